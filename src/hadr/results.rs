@@ -21,7 +21,7 @@ pub use hadr_study::compat::results::{
 
 /// The result of fitting a scenario to incident logs. Times are in seconds, and intervals hold 90%.
 pub mod calibration {
-    pub use hadr_results::calibration::{
+    pub use hadr_results::studies::calibration::{
         Breakdown, Calibration, Fit, FittedRates, LogSummary, LoggedOutage, ObservedYear, Prediction, RowCounts,
         UserDowntime, ValueDowntime,
     };
@@ -29,12 +29,12 @@ pub mod calibration {
 
 /// The result of [`Study::explain`](crate::Study::explain): the reasons of verdicts, and changes that pass.
 pub mod explanation {
-    pub use hadr_results::explanation::{ExplainedFigure, ExplainedObjective, Explanation, Fix, Hunk};
+    pub use hadr_results::studies::explanation::{ExplainedFigure, ExplainedObjective, Explanation, Fix, Hunk};
 }
 
 /// The arithmetic behind a verdict.
 pub mod reason {
-    pub use hadr_results::reason::{
+    pub use hadr_results::objective::reason::{
         Arithmetic, Breakdown, CriticalPath, Factor, FactorKind, LoadRatio, Obstacle, ObstacleKind, Reason,
         ScenarioKey, Term, TermKind, Wait, WaitKind,
     };
@@ -42,14 +42,14 @@ pub mod reason {
 
 /// The double failures that are worse than their parts, and how many failures each service tolerates.
 pub mod stress {
-    pub use hadr_results::stress::{DoubleFailure, Effect, Phase, Shortfall, Step, Stress, Tolerance};
+    pub use hadr_results::failure::stress::{DoubleFailure, Effect, Phase, Shortfall, Step, Stress, Tolerance};
 }
 
 /// The structure of a design, and its state in normal operation and during failures.
 ///
 /// Parts refer to each other by name, so a saved result needs no index checks. Times are in seconds.
 pub mod topology {
-    pub use hadr_results::topology::{
+    pub use hadr_results::failure::topology::{
         Caller, Dependency, DependencyKind, FailureState, InstanceGroup, Link, PartitionList, Role, Service,
         ServiceState, SinglePoint, Site, State, Status, Topology, Traffic, Usage, UserGroup, UserImpact,
     };
@@ -57,7 +57,7 @@ pub mod topology {
 
 #[doc(hidden)]
 pub mod amount {
-    pub use hadr_results::amount::{
+    pub use hadr_results::figure::amount::{
         YEAR, Yearly, availability, beside, by_inputs, count, data, figure, lasting, moment, percent, time,
         times_beside, yearly,
     };

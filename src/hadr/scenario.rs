@@ -41,7 +41,7 @@ pub mod value {
 
 #[doc(hidden)]
 pub mod find {
-    pub use hadr_scenario::find::{
+    pub use hadr_scenario::query::find::{
         OUTSIDE, Unclear, callers, carriers, each, every, find, ground, grounds, home, is_within, place_of, said, site,
         spots, stand, there, zones,
     };
@@ -49,7 +49,7 @@ pub mod find {
 
 #[doc(hidden)]
 pub mod hosts {
-    pub use hadr_scenario::hosts::{Host, Hosting, room};
+    pub use hadr_scenario::query::hosts::{Host, Hosting, room};
 }
 
 #[doc(hidden)]

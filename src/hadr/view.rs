@@ -24,5 +24,5 @@ pub mod chart {
 
 /// The arithmetic behind a verdict, in full.
 pub mod reason {
-    pub use hadr_view::reason::{arithmetic, explained};
+    pub use hadr_view::objective::reason::{arithmetic, explained};
 }

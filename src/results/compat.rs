@@ -3,7 +3,7 @@
 #![allow(deprecated)]
 
 use crate::comparison::quantity;
-use crate::label::failure;
+use crate::failure::label::failure;
 use crate::{Compared, Comparison, Judged, Report, Row, Scope};
 use hadr_core::ordering::SharedSort;
 

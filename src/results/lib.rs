@@ -5,105 +5,59 @@
 //!
 //! This crate is internal to `hadr`, and can change in any release.
 
-mod accessors;
-#[doc(hidden)]
-pub mod amount;
-mod backlog;
-mod bottleneck;
-mod builder;
-pub mod calibration;
-mod capacity;
-mod comparison;
+pub mod annual;
+pub mod comparison;
 mod compat;
-pub mod contract;
-pub mod cut_set;
-pub mod data_risk;
-mod details;
-mod disaster;
-mod disruption;
-mod earlier;
-mod elapsed;
 mod error;
-pub mod exceeded;
-pub mod explanation;
-pub(crate) mod extension;
-pub mod failback;
-pub mod failure_name;
+pub mod failure;
 mod fields;
+pub mod figure;
 #[doc(hidden)]
 pub mod findings;
-pub mod frequency;
-pub mod horizon;
-mod identity;
-mod inventory;
-pub mod label;
-mod lookup;
-mod lost_data;
-pub mod note;
-pub mod occurrence;
-mod omission;
-mod optimization;
-pub mod overload;
-pub mod reason;
-mod redistribution;
-pub mod repeated;
-pub mod replay;
-mod row;
-mod sampling;
-pub mod saturation;
+pub mod objective;
+pub mod report;
 mod saved;
-pub mod schedule;
-mod scorecard;
-pub mod sensitivity;
-pub mod series;
-pub mod spread;
-pub mod stages;
-pub mod standing;
-pub mod stress;
-pub mod target;
-pub mod timeline;
-pub mod topology;
-mod verdict;
-mod version;
-pub mod weakness;
+pub mod studies;
 
-pub use backlog::{Backlog, BacklogFields};
-pub use bottleneck::{Bottleneck, obstacle_label};
-pub use builder::ReportBuilder;
-pub use capacity::{
-    Capacity, CapacityFields, Headroom, HeadroomFields, LinkCapacity, LinkCapacityFields, PoolCapacity,
-    PoolCapacityFields, PoolSize, PoolSizeFields, Shortfall, ShortfallFields,
-};
+pub use annual::data_risk::{DataRisk, DataRiskFields, Evidence, RiskCause, RiskCauseFields};
+pub use annual::omission::OmittedCause;
+pub use annual::sampling::{Caveat, CaveatFields, CaveatKind, SamplingSummary, SamplingSummaryFields};
+pub use comparison::scorecard::{Scorecard, ScorecardFields};
 pub use comparison::{Change, Compared, Comparison, CostEstimate, Judged, Line, Summary, least_difference};
 pub use compat::*;
-pub use data_risk::{DataRisk, DataRiskFields, Evidence, RiskCause, RiskCauseFields};
-pub use disaster::{Disaster, DisasterFields, DisasterLoss, DisasterLossFields};
-pub use disruption::{Disruption, Origin};
 pub use error::Error;
-use hadr_core::numerals::endless;
-use hadr_core::ordering::CollectTree;
-pub use hadr_scenario::Assumption;
-pub use hadr_scenario::model::Kind;
-pub use identity::{Condition, Figure, FigureFields, FigureId, FigureIdFields, Measure, MeasureFields, Statistic};
-pub use inventory::{Cost, CostFields, Inventory, downtime_price};
-pub use lookup::FailureImpact;
-pub use lost_data::LostData;
-pub use omission::OmittedCause;
-pub use optimization::{Candidate, CandidateFields, Evaluation, Optimization, OptimizationFields};
-pub use redistribution::{
+pub use failure::backlog::{Backlog, BacklogFields};
+pub use failure::disaster::{Disaster, DisasterFields, DisasterLoss, DisasterLossFields};
+pub use failure::disruption::{Disruption, Origin};
+pub use failure::redistribution::{
     InstanceLoad, InstanceLoadFields, LoadMove, LoadMoveFields, LoadPoint, LoadPointFields, LoadStages,
     LoadStagesFields, PoolRedistribution, PoolRedistributionFields, RecoveryPhase, RecoveryPhaseFields, Redistribution,
     RedistributionFields, RtoMark, RtoMarkFields,
 };
-pub use row::{ALWAYS, Drawn, FULL_SERVICE, LIMITS, Metric, PLANNED, Row, Scope};
-pub use sampling::{Caveat, CaveatFields, CaveatKind, SamplingSummary, SamplingSummaryFields};
+pub use figure::identity::{
+    Condition, Figure, FigureFields, FigureId, FigureIdFields, Measure, MeasureFields, Statistic,
+};
+pub use figure::lost_data::LostData;
+pub use figure::row::{ALWAYS, Drawn, FULL_SERVICE, LIMITS, Metric, PLANNED, Row, Scope};
+use hadr_core::numerals::endless;
+use hadr_core::ordering::CollectTree;
+pub use hadr_scenario::Assumption;
+pub use hadr_scenario::model::Kind;
+pub use objective::bottleneck::{Bottleneck, obstacle_label};
+pub use objective::verdict::{FailureVerdict, FailureVerdictFields, Held, Verdict};
+pub use report::builder::ReportBuilder;
+pub use report::inventory::{Cost, CostFields, Inventory, downtime_price};
+pub use report::lookup::FailureImpact;
+pub use saved::version::FormatVersion;
 pub use saved::{from_json, to_json};
-pub use scorecard::{Scorecard, ScorecardFields};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
-pub use verdict::{FailureVerdict, FailureVerdictFields, Held, Verdict};
-pub use version::FormatVersion;
+pub use studies::capacity::{
+    Capacity, CapacityFields, Headroom, HeadroomFields, LinkCapacity, LinkCapacityFields, PoolCapacity,
+    PoolCapacityFields, PoolSize, PoolSizeFields, Shortfall, ShortfallFields,
+};
+pub use studies::optimization::{Candidate, CandidateFields, Evaluation, Optimization, OptimizationFields};
 
 /// The complete result of a study.
 #[derive(Clone, Debug, Default)]
@@ -166,11 +120,11 @@ pub struct Report {
     /// The capacity study that proposed this design.
     pub capacity: Option<Capacity>,
     /// The incident logs to which this design was fitted.
-    pub calibration: Option<calibration::Calibration>,
+    pub calibration: Option<studies::calibration::Calibration>,
     /// The search for double failures.
-    pub stress: Option<stress::Stress>,
+    pub stress: Option<failure::stress::Stress>,
     /// Placement, dependencies and state, for diagrams.
-    pub topology: Option<topology::Topology>,
+    pub topology: Option<failure::topology::Topology>,
 }
 
 impl Report {
@@ -241,7 +195,7 @@ impl ReportBuilder {
             }
             if others.into_iter().any(|other| other.verdict != verdict.verdict) {
                 verdict.verdict = Held::Undecided;
-                self.set_notes(number, vec![note::Note::UncertainInputs]);
+                self.set_notes(number, vec![objective::note::Note::UncertainInputs]);
             }
             self.doubt_service_figures(number, guesses);
         }
@@ -311,7 +265,7 @@ pub struct Loss {
     pub lasts: f64,
     /// The failures of a double failure or a longer sequence, whose `kind` is `Incident`. Otherwise empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub sequence: Vec<stress::Step>,
+    pub sequence: Vec<failure::stress::Step>,
 }
 
 impl Loss {
@@ -340,7 +294,7 @@ impl Loss {
     /// The name and duration: `site lisbon, for 14 h`.
     pub fn title(&self) -> String {
         if self.lasts > 0.0 && !self.is_sequence() {
-            format!("{}, {}", self.name, amount::lasting(self.lasts))
+            format!("{}, {}", self.name, figure::amount::lasting(self.lasts))
         } else {
             self.name.clone()
         }

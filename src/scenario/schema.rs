@@ -1,7 +1,8 @@
 //! Generates the JSON Schema of scenario files. Unlike the derived schema of `model`, it includes the short forms.
 
-use super::shape::{self, BOOLEANS, Field, NEVER, Object, Shape};
-use super::{data, shared_options};
+use crate::expand::data;
+use crate::grammar::shape::{self, BOOLEANS, Field, NEVER, Object, Shape};
+use crate::grammar::shared_options;
 use hadr_core::value::{self, word_pattern};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;

@@ -1,12 +1,12 @@
 //! Objectives from an OpenSLO file (<https://openslo.com>). Each target becomes an availability objective, or is named
 //! in a warning.
 
-use super::limits;
 use super::model::Scenario;
-use super::problem::{File, Place, Problems};
-use super::setting::Setting;
-use super::tree::{Kind, Node};
-use super::yaml;
+use crate::design::setting::Setting;
+use crate::syntax::limits;
+use crate::syntax::problem::{File, Place, Problems};
+use crate::syntax::tree::{Kind, Node};
+use crate::syntax::yaml;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::quote;
 use hadr_core::value::{Share, Span};

@@ -7,7 +7,7 @@
 use super::engine::on_grid;
 use super::health::Health;
 use super::system::urgency::Turn;
-use super::system::{Link, Service, Site, System};
+use super::system::{Channel, Link, Service, Site, System};
 use hadr_core::ordering::SharedSort;
 use smallvec::SmallVec;
 
@@ -34,20 +34,6 @@ impl Flow {
     /// Whether this rate per unit of weight satisfies its demand.
     fn fits(&self, level: f64) -> bool {
         self.demand <= level * self.weight * (1.0 + RELATIVE_TOLERANCE)
-    }
-}
-
-/// One direction of a link.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Channel {
-    pub link: Link,
-    /// Whether it runs from the second end of the link to the first.
-    pub is_reversed: bool,
-}
-
-impl Channel {
-    fn index(self) -> usize {
-        2 * self.link as usize + usize::from(self.is_reversed)
     }
 }
 

@@ -31,7 +31,7 @@ use execution::reference::Reference;
 use execution::reuse::Memo;
 pub use execution::work::{share, thread_count};
 use hadr_core::checkpoint::{Checkpoint, Role};
-use hadr_results::exceeded::ExceededKind;
+use hadr_results::objective::exceeded::ExceededKind;
 use hadr_results::{Held, OmittedCause, Report, ReportBuilder, Verdict};
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::System;

@@ -5,7 +5,7 @@ use crate::execution::options::Asked;
 use crate::record::Goal;
 use crate::search::pairs::Request;
 use hadr_core::ordering::CollectTree;
-use hadr_results::overload::FULL;
+use hadr_results::failure::overload::FULL;
 use hadr_results::{Report, Row, Scorecard};
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::System;

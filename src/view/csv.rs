@@ -1,8 +1,8 @@
 //! All rows and verdicts as CSV. The column order is stable: new columns are appended.
 
-use super::data_risk;
+use crate::annual::data_risk;
 use hadr_core::phrase::one_line;
-use hadr_results::repeated::SiteTotal;
+use hadr_results::failure::repeated::SiteTotal;
 use hadr_results::{Change, Drawn, Metric, Report, Row, Scorecard, Verdict};
 
 const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,high,trials,p5,median,p95,worst,limit,verdict,inputs_low,inputs_high,before,judged";
@@ -29,10 +29,10 @@ pub fn csv(report: &Report) -> String {
         records.push(fields(variant, &row, None, None));
     }
     records.extend(scorecards(report));
-    for (metric, row) in report.capacity.iter().flat_map(|result| super::capacity::rows(report, result)) {
+    for (metric, row) in report.capacity.iter().flat_map(|result| crate::studies::capacity::rows(report, result)) {
         records.push(with_metric(metric, variant, &row));
     }
-    for (metric, row) in data_risk::rows(report.data_risks()).into_iter().chain(super::backlog::rows(report)) {
+    for (metric, row) in data_risk::rows(report.data_risks()).into_iter().chain(crate::failure::backlog::rows(report)) {
         records.push(with_metric(metric, variant, &row));
     }
     for objective in &report.objectives {

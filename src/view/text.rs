@@ -1,9 +1,9 @@
 //! The text views as functions. Their lines have at most 80 columns, as when the program's output is redirected.
 
-use super::style::TextStyle;
 use super::topology::TopologyError;
+use crate::format::style::TextStyle;
 use hadr_results::Report;
-use hadr_results::explanation::Explanation;
+use hadr_results::studies::explanation::Explanation;
 
 /// The default output of `hadr run`: the verdict and its reasons, the deciding failure, and annual downtime.
 pub fn answer(report: &Report, color: bool) -> String {

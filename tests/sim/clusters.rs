@@ -4,11 +4,11 @@ use crate::support::baseline;
 use Step::{Cut, Destroy, Down, FailBack, FailOver, Heal, Up};
 use hadr_core::event::Blocker;
 use hadr_core::seconds::HOUR;
-use hadr_sim::change::Change;
 use hadr_sim::failover::{
     By, Cluster, ClusterSpec, Decider, Detectors, Environment, Facts, OperatorOrder, PartitionId, Wait,
 };
-use hadr_sim::order::{Moment, Order};
+use hadr_sim::moment::change::Change;
+use hadr_sim::moment::order::{Moment, Order};
 use hadr_sim::system::{NodeId, NodeSet, System};
 
 const ID: PartitionId = PartitionId::FIRST;

@@ -4,7 +4,7 @@ use crate::support::{Cases, MustReplace, Random, assert_says, model, sample_size
 use hadr::results::Held;
 use hadr::results::reason::Arithmetic;
 use hadr::{Report, Study, view};
-use hadr_results::schedule::Activity;
+use hadr_results::failure::schedule::Activity;
 use std::collections::BTreeSet;
 
 const HOUR: f64 = 3600.0;

@@ -5,7 +5,7 @@ use hadr::phrase::length;
 use hadr::results::{Held, Report};
 use hadr::view::TextStyle;
 use hadr::{Study, view};
-use hadr_results::note;
+use hadr_results::objective::note;
 
 fn mean_times(text: &str) -> Report {
     Study::new(&model(text)).trials(0).without_annual_estimate().run().expect("a report")

@@ -5,11 +5,11 @@
 
 use hadr_core::checkpoint::digest_of;
 use hadr_core::ordering::CollectTree;
-use hadr_results::note::Note;
-use hadr_results::standing::LeftOut;
+use hadr_results::objective::note::Note;
+use hadr_results::report::standing::LeftOut;
 use hadr_results::{Kind, Report, Verdict};
 use hadr_scenario::model::{DataLossCost, Map, Objective};
-use hadr_scenario::selector::Target;
+use hadr_scenario::query::selector::Target;
 use hadr_scenario::{Design, Scenario, without_place};
 use hadr_sim::system::{Component, System};
 use hadr_study::record::{Goal, Hazard};

@@ -6,7 +6,7 @@ use hadr_core::phrase::quote;
 use hadr_input::fit::{self, FitOptions, History, OUTAGE};
 use hadr_results::Error;
 use hadr_results::Report;
-use hadr_results::calibration::{Calibration, Fit};
+use hadr_results::studies::calibration::{Calibration, Fit};
 use hadr_scenario::model::Service;
 use hadr_scenario::without_place;
 

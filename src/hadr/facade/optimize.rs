@@ -5,7 +5,7 @@
 
 use super::session::Session;
 use hadr_core::checkpoint::Role;
-use hadr_results::exceeded::Exceeded;
+use hadr_results::objective::exceeded::Exceeded;
 use hadr_results::{
     Candidate, CandidateFields, CostEstimate, Evaluation, Held, Inventory, OptimizationFields, Report, ReportBuilder,
     Scorecard, ScorecardFields,

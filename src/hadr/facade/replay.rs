@@ -2,7 +2,7 @@
 
 use super::analysis::{Analysis, Designs};
 use hadr_results::ReportBuilder;
-use hadr_results::replay::ComparedDesign;
+use hadr_results::failure::replay::ComparedDesign;
 
 /// A study with more designs has a replay only of its first.
 const DESIGNS: usize = 12;

@@ -13,7 +13,7 @@ use hadr_core::phrase::one_line;
 use hadr_input::fit::FitOptions;
 use hadr_results::Error;
 use hadr_results::Report;
-use hadr_results::explanation::Explanation;
+use hadr_results::studies::explanation::Explanation;
 use hadr_study::{Asked, Extent, Progress, Runner};
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};

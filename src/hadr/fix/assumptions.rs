@@ -2,7 +2,7 @@
 
 use super::clues::own_path;
 use hadr_core::phrase::some_of;
-use hadr_results::reason::{Arithmetic, Reason};
+use hadr_results::objective::reason::{Arithmetic, Reason};
 use hadr_scenario::{Design, Setting, without_place};
 use std::collections::BTreeSet;
 

@@ -2,11 +2,12 @@
 
 use super::remedy::{distinct, key};
 use hadr_core::ordering::SharedSort;
-use hadr_results::cut_set::CutSet;
-use hadr_results::reason::{Arithmetic, LoadRatio, Obstacle, ObstacleKind, Reason, Wait, WaitKind};
+use hadr_results::figure::cut_set::CutSet;
+use hadr_results::objective::reason::{Arithmetic, LoadRatio, Obstacle, ObstacleKind, Reason, Wait, WaitKind};
 use hadr_results::{Held, Metric, Report, Verdict};
 use hadr_scenario::model::{Service, site_number};
-use hadr_scenario::{Design, Scenario, Setting, find, without_place};
+use hadr_scenario::query::find;
+use hadr_scenario::{Design, Scenario, Setting, without_place};
 
 /// A cut set counts if it causes this share of an annual figure.
 const MAJOR_CAUSE: f64 = 0.05;

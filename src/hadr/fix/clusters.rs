@@ -5,10 +5,11 @@ use super::counts::placed;
 use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
 use super::work::automated;
 use hadr_results::Metric;
-use hadr_results::reason::ObstacleKind;
-use hadr_scenario::draft::scalar;
+use hadr_results::objective::reason::ObstacleKind;
 use hadr_scenario::model::{Automatic, Enough, Failover, Service};
-use hadr_scenario::{find, without_place};
+use hadr_scenario::query::find;
+use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::without_place;
 
 /// Moves a witness out of the place that fails.
 pub(super) fn witness_moves(clues: &Clues) -> Vec<Remedy> {

@@ -4,9 +4,10 @@ use super::clues::Clues;
 use super::remedy::{Edit, Remedy, distinct, key, list};
 use hadr_core::ordering::SharedSort;
 use hadr_results::Metric;
-use hadr_results::reason::{ObstacleKind, WaitKind};
+use hadr_results::objective::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::model::{ReadFrom, Service, Writers};
-use hadr_scenario::{find, hosts::room};
+use hadr_scenario::query::find;
+use hadr_scenario::query::hosts::room;
 
 /// A pool at this utilization is full. One that refuses users, or drains a backlog, gets no higher than 1.
 const SATURATED: f64 = 0.999;

@@ -1,6 +1,6 @@
 //! The lines in which two versions of a file differ.
 
-use hadr_results::explanation::{Hunk, HunkFields};
+use hadr_results::studies::explanation::{Hunk, HunkFields};
 
 /// Each hunk ends at the nearest line that both have, which suffices for a few small edits.
 pub(crate) fn hunks(before: &str, after: &str) -> Vec<Hunk> {

@@ -4,11 +4,12 @@ use super::clues::Clues;
 use super::clusters::votes_alone;
 use super::remedy::{Edit, Remedy, distinct};
 use super::work::operator;
-use hadr_results::reason::ObstacleKind;
+use hadr_results::objective::reason::ObstacleKind;
 use hadr_results::{Kind, Metric};
-use hadr_scenario::draft::scalar;
 use hadr_scenario::model::{Failback, Service};
-use hadr_scenario::{find, without_place};
+use hadr_scenario::query::find;
+use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::without_place;
 
 /// A service that stays away after a failover depends on what fails there, and on the link to it. Only a figure that
 /// covers several failures in a row can show that.

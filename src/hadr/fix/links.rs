@@ -2,9 +2,9 @@
 
 use super::clues::Clues;
 use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
-use hadr_results::amount::data_rate;
-use hadr_scenario::draft::scalar;
+use hadr_results::figure::amount::data_rate;
 use hadr_scenario::model::Link;
+use hadr_scenario::syntax::draft::scalar;
 use hadr_scenario::without_place;
 
 const INDEPENDENT: &str = "a new link fails independently of the others, at the default rate";

@@ -4,10 +4,11 @@ use super::clues::Clues;
 use super::remedy::{Edit, Remedy, distinct, key};
 use hadr_core::phrase::some_of;
 use hadr_results::Metric;
-use hadr_results::reason::WaitKind;
-use hadr_scenario::draft::scalar;
+use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::model::Objective;
-use hadr_scenario::{find, without_place};
+use hadr_scenario::query::find;
+use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::without_place;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The usual times in which somebody on call comes in, the longest first.

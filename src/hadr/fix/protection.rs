@@ -4,10 +4,11 @@ use super::clues::Clues;
 use super::remedy::{Edit, Remedy, key, new_name};
 use super::requirements::{LEAST_CONFIGURED, shorter};
 use super::work::{ON_CALL, Work, of_new_copy, operator};
-use hadr_results::reason::{ObstacleKind, WaitKind};
-use hadr_scenario::draft::scalar;
+use hadr_results::objective::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::model::{Replication, Service};
-use hadr_scenario::{find, without_place};
+use hadr_scenario::query::find;
+use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::without_place;
 
 /// A fixed source for the restores of a service that has a choice: a faster one for an RTO, a newer one for an RPO.
 pub(super) fn restore_sources(clues: &Clues) -> Vec<Remedy> {

@@ -4,10 +4,11 @@ use super::clues::Clues;
 use super::clusters::{cluster_of_witness, third_place, votes_alone, with_failover, with_witness};
 use super::counts::{assuming_no_data, grown, larger, placed, resized, scales_out};
 use super::remedy::{Edit, Remedy, key, new_name};
-use hadr_results::reason::ObstacleKind;
-use hadr_scenario::draft::scalar;
+use hadr_results::objective::reason::ObstacleKind;
 use hadr_scenario::model::{Enough, Service};
-use hadr_scenario::{find, without_place};
+use hadr_scenario::query::find;
+use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::without_place;
 
 /// Moves a spare member of a group out of the place that fails. Any other service would only fail elsewhere.
 pub(super) fn member_moves(clues: &Clues) -> Vec<Remedy> {

@@ -1,7 +1,7 @@
 //! An edit, a remedy that has edits of several strengths, and a plan that combines remedies.
 
 use hadr_core::phrase::some_of;
-use hadr_scenario::draft::scalar;
+use hadr_scenario::syntax::draft::scalar;
 use hadr_scenario::{Design, Setting};
 
 /// What a remedy takes, in the order in which an architect would consider it.

@@ -7,8 +7,8 @@ use hadr_core::numerals::magnitude;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
 use hadr_results::Metric;
-use hadr_results::amount::data_rate;
-use hadr_results::reason::WaitKind;
+use hadr_results::figure::amount::data_rate;
+use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::{Setting, without_place};
 
 /// The keys of times that are a matter of configuration, and can be cut to this share.

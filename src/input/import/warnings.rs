@@ -1,7 +1,7 @@
 //! What to review after an import. Each message is given once, with all that it concerns.
 
 use hadr_core::phrase::{cut, some_of};
-use hadr_scenario::draft::{Draft, printable};
+use hadr_scenario::syntax::draft::{Draft, printable};
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};
 

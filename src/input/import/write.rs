@@ -2,7 +2,7 @@
 
 use super::topology::{Entry, Origin, Topology, rotation};
 use hadr_core::ordering::CollectTree;
-use hadr_scenario::draft::Draft;
+use hadr_scenario::syntax::draft::Draft;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 

@@ -2,7 +2,7 @@
 
 use super::difference::Uncertainty;
 use super::rule::{Difference, Judged};
-use crate::amount::{beside, times_beside};
+use crate::figure::amount::{beside, times_beside};
 use crate::{Metric, Row};
 use hadr_core::seconds::YEAR;
 use serde::{Deserialize, Serialize};

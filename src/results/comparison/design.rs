@@ -2,14 +2,14 @@
 
 use super::change::{Change, Compared, Threshold, scale};
 use super::rule::{Judged, least_difference};
-use crate::amount::{percent, time};
-use crate::contract::{Contract, how_many, share_text};
-use crate::data_risk::estimate_text;
-use crate::failure_name::FailureName;
+use super::series::Series;
+use crate::annual::data_risk::estimate_text;
+use crate::failure::failure_name::FailureName;
+use crate::failure::label::occasion;
+use crate::failure::overload::FULL;
+use crate::figure::amount::{percent, time};
 use crate::findings::until_repaired;
-use crate::label::occasion;
-use crate::overload::FULL;
-use crate::series::Series;
+use crate::objective::contract::{Contract, how_many, share_text};
 use crate::{FULL_SERVICE, Held, Kind, Loss, LostData, Metric, Report, Row, Scope, Scorecard};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use serde::{Deserialize, Serialize};

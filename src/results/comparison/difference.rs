@@ -1,7 +1,7 @@
 //! The uncertainty of the difference between two designs' unavailability.
 
 use crate::Row;
-use crate::spread::{half_width, student, student_quantile};
+use crate::figure::spread::{half_width, student, student_quantile};
 
 /// The chance that noise marks any figure of a comparison. Each test gets an equal part of it (Bonferroni).
 const SIGNIFICANCE: f64 = 0.01;

@@ -2,12 +2,18 @@
 //! significant.
 //!
 //! Random streams are keyed by component name, so designs share common random numbers and are compared in pairs.
+//!
+//! May use `fields`, `figure`, `objective`, `failure`, `annual`, `report` and `findings`.
 
 mod change;
 mod cost;
 mod design;
 mod difference;
+mod earlier;
+pub mod horizon;
 mod rule;
+pub(crate) mod scorecard;
+pub mod series;
 mod table;
 
 use super::{Metric, Report, Scope};
@@ -17,7 +23,6 @@ pub use change::{Change, Compared};
 pub use cost::CostEstimate;
 use design::DesignRows;
 pub use design::Summary;
-pub(super) use rule::Difference;
 pub use rule::Judged;
 pub use rule::least_difference;
 use serde::{Deserialize, Serialize};

@@ -1,8 +1,8 @@
 //! When a difference between two designs is better or worse. The saved changes, the tables, the charts and the
 //! recommendation all apply this rule, after their own test for sampling error.
 
-use crate::amount::time;
-use crate::overload::FULL;
+use crate::failure::overload::FULL;
+use crate::figure::amount::time;
 use serde::{Deserialize, Serialize};
 
 /// The least difference in utilization that counts on one side of the capacity, in percentage points.

@@ -3,7 +3,7 @@
 use super::change::{Change, Compared};
 use super::design::{DesignRows, Subject, zero_row};
 use super::rule::Judged;
-use crate::overload::FULL;
+use crate::failure::overload::FULL;
 use crate::{Metric, Row};
 use hadr_core::ordering::SharedSort;
 use std::collections::BTreeMap;

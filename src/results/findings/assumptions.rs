@@ -1,10 +1,11 @@
 //! Finds and marks the assumed values on which a result depends.
 
 use super::Candidate;
-use crate::cut_set::{Cause, CauseKind};
-use crate::reason::{Arithmetic, Reason, Wait};
-use crate::weakness::{TimedPhase, WeaknessKind};
-use crate::{Held, Report, Scope, overload};
+use crate::failure::overload;
+use crate::figure::cut_set::{Cause, CauseKind};
+use crate::objective::reason::{Arithmetic, Reason, Wait};
+use crate::report::weakness::{TimedPhase, WeaknessKind};
+use crate::{Held, Report, Scope};
 use hadr_core::event::{Subject, SubjectKind};
 use hadr_core::ordering::CollectTree;
 use hadr_core::value::Span;

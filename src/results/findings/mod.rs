@@ -1,18 +1,21 @@
 //! Derives findings from the rows of a report, each with the scenario key that affects it.
+//!
+//! May use `figure`, `objective`, `failure` and `report`.
 
 mod assumptions;
 
-use super::failure_name::FailureName;
-use super::reason::WaitKind;
-use super::stages::stages;
-use super::weakness::{Weakness, WeaknessKind};
-use super::{Loss, Metric, Report, ReportBuilder, Row, Scope, overload};
+use super::{Loss, Metric, Report, ReportBuilder, Row, Scope};
+use crate::failure::failure_name::FailureName;
+use crate::failure::overload;
+use crate::failure::stages::stages;
+use crate::objective::reason::WaitKind;
+use crate::report::weakness::{Weakness, WeaknessKind};
 use hadr_core::event::{Subject, SubjectKind};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::seconds::YEAR;
 use hadr_core::wait_reason::WaitReason;
-use hadr_scenario::find::callers;
 use hadr_scenario::model::Service;
+use hadr_scenario::query::find::callers;
 use hadr_scenario::{Design, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 

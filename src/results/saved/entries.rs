@@ -1,15 +1,15 @@
 //! The entries of a report as they are saved: each with its data from the companion.
 
 use super::beside::{Added, Beside, Readable};
-use crate::cut_set::CutSet;
-use crate::exceeded::Exceeded;
-use crate::extension::{Extension, ObjectiveData};
-use crate::note::Note;
-use crate::reason::Reason;
-use crate::schedule::ServiceFigure;
-use crate::target::Target;
-use crate::timeline::TimelineEntry;
-use crate::weakness::Weakness;
+use crate::failure::schedule::ServiceFigure;
+use crate::failure::timeline::TimelineEntry;
+use crate::figure::cut_set::CutSet;
+use crate::objective::exceeded::Exceeded;
+use crate::objective::note::Note;
+use crate::objective::reason::Reason;
+use crate::objective::target::Target;
+use crate::report::extension::{Extension, ObjectiveData};
+use crate::report::weakness::Weakness;
 use crate::{Bottleneck, Finding, Report, Row, Timeline, Verdict};
 use serde::de::MapAccess;
 use serde::{Deserialize, Serialize};

@@ -1,22 +1,25 @@
 //! A report as it is saved: its public fields, with the members of its companion beside them.
+//!
+//! May use `figure`, `objective`, `failure`, `annual`, `report`, `comparison` and `studies`.
 
 mod beside;
 mod entries;
+pub(crate) mod version;
 
-use super::backlog::Backlog;
-use super::calibration::Calibration;
-use super::contract::Contract;
-use super::extension::Extension;
-use super::occurrence::Occurrence;
-use super::repeated::Repeated;
-use super::replay::Replay;
-use super::schedule::Schedule;
-use super::stress::Stress;
-use super::topology::Topology;
 use super::{
     Assumption, Capacity, Comparison, Course, DataRisk, Disaster, FormatVersion, Inventory, Loss, OmittedCause,
     Optimization, Redistribution, Report, SamplingSummary,
 };
+use crate::failure::backlog::Backlog;
+use crate::failure::occurrence::Occurrence;
+use crate::failure::repeated::Repeated;
+use crate::failure::replay::Replay;
+use crate::failure::schedule::Schedule;
+use crate::failure::stress::Stress;
+use crate::failure::topology::Topology;
+use crate::objective::contract::Contract;
+use crate::report::extension::Extension;
+use crate::studies::calibration::Calibration;
 use entries::{SavedFinding, SavedLimit, SavedRow, SavedTimeline, SavedVerdict};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::borrow::Cow::{self, Borrowed};

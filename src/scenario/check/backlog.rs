@@ -1,8 +1,8 @@
 //! Checks backlogs, and the objectives on their delay.
 
 use super::Checker;
-use crate::find::find;
 use crate::model::{Backlog, Scenario, Users};
+use crate::query::find::find;
 use crate::without_place;
 use hadr_core::phrase::{instead, quote};
 use std::collections::BTreeSet;

@@ -1,8 +1,8 @@
 //! Checks response times against duty hours, and maintenance against its window.
 
 use super::Checker;
-use crate::find::callers;
 use crate::model::{Maintenance, Person, Response};
+use crate::query::find::callers;
 use hadr_core::phrase::quote;
 use hadr_core::seconds::{DAY, WEEK};
 use hadr_core::value::{Span, WorkWindow};

@@ -2,7 +2,7 @@
 
 use super::Checker;
 use super::names::{Use, unit};
-use crate::hint::code;
+use crate::grammar::hint::code;
 use crate::model::Service;
 use crate::without_place;
 use hadr_core::ordering::CollectTree;

@@ -1,7 +1,7 @@
 //! Warns of ambiguous names: those defined in two sections, and those that are also keywords.
 
 use super::Checker;
-use crate::find::{each, site};
+use crate::query::find::{each, site};
 use hadr_core::phrase::{all, quote};
 
 pub fn check(checker: &mut Checker<'_>) {

@@ -1,9 +1,9 @@
 //! Checks the size of data, and warns where a rebuild is too fast for lack of one.
 
 use super::Checker;
-use crate::find::site;
 use crate::model::size::Data;
 use crate::model::{Rates, Service};
+use crate::query::find::site;
 use crate::without_place;
 use hadr_core::phrase::quote;
 use hadr_core::seconds::{DAY, HOUR};

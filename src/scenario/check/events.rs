@@ -1,10 +1,10 @@
 //! Checks the targets of incidents, destructions and objectives.
 
 use super::{Checker, places};
-use crate::find::{Unclear, each, find, ground, site};
-use crate::hosts::Hosting;
 use crate::model::extension::EventExtension;
 use crate::model::{Event, InstanceName, Objective, Scenario, Service};
+use crate::query::find::{Unclear, each, find, ground, site};
+use crate::query::hosts::Hosting;
 use crate::{DEMAND_FACTORS, without_place};
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{all, instead, plural, quote};

@@ -1,10 +1,10 @@
 //! Failover groups: quorum, replication, split brain, and the shapes that a product profile covers.
 
 use super::Checker;
-use crate::cluster::{self, ClusterShape};
-use crate::data;
-use crate::find::{find, place_of, site};
+use crate::expand::data;
 use crate::model::{Demand, Detect, Enough, Failover, Link, OrNever, Replication, Service, Writers, by_size};
+use crate::query::cluster::{self, ClusterShape};
+use crate::query::find::{find, place_of, site};
 use crate::without_place;
 use hadr_core::phrase::{plural, quote};
 use hadr_core::value::{Law, Span};

@@ -2,10 +2,10 @@
 
 use super::names::Use;
 use super::{Checker, placement};
-use crate::find::{MAX_NESTING, callers, carriers, host_pools, is_within, nesting, place_of, said};
-use crate::guest_size::{converted, counts_guests};
-use crate::hosts::{Hosting, room};
 use crate::model::{Instances, ReschedulePolicy, Service};
+use crate::query::find::{MAX_NESTING, callers, carriers, host_pools, is_within, nesting, place_of, said};
+use crate::query::guest_size::{converted, counts_guests};
+use crate::query::hosts::{Hosting, room};
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{either, plural, quote};
 use std::collections::BTreeSet;

@@ -1,8 +1,8 @@
 //! Checks of weights, spill-over, instance sizes, autoscaling, sticky sessions, read replicas and demand profiles.
 
 use super::Checker;
-use crate::find::{carriers, find, said};
 use crate::model::{Autoscale, Demand, Instances, Map, ReadFrom, Service, SpillOver, StandbyServes, Writers};
+use crate::query::find::{carriers, find, said};
 use hadr_core::phrase::{plural, quote};
 use hadr_core::value::Share;
 

@@ -2,9 +2,9 @@
 
 use super::Checker;
 use super::places;
-use crate::equal_sites::RepeatedSites;
-use crate::find::{Unclear, each, find, place_of, resolving_place, site};
 use crate::model::{Link, Map, Need, Scenario, Users};
+use crate::query::equal_sites::RepeatedSites;
+use crate::query::find::{Unclear, each, find, place_of, resolving_place, site};
 use hadr_core::phrase::{all, quote};
 use hadr_core::value::LoadRatio;
 

@@ -1,10 +1,10 @@
 //! The passive sites of partitioned groups: each has members and gets copies, and another site is active.
 
 use super::Checker;
-use crate::cluster;
-use crate::find::{find, grounds, home, site, stand};
-use crate::hosts::Hosting;
 use crate::model::{Partitions, Scenario, by_size};
+use crate::query::cluster;
+use crate::query::find::{find, grounds, home, site, stand};
+use crate::query::hosts::Hosting;
 use crate::without_place;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::quote;

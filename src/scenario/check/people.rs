@@ -2,8 +2,8 @@
 
 use super::names::Use;
 use super::{Checker, events};
-use crate::find::{callers, every, home, there};
 use crate::model::{Repoint, Scenario, ServiceName};
+use crate::query::find::{callers, every, home, there};
 use crate::without_place;
 use hadr_core::phrase::quote;
 use std::collections::{BTreeMap, BTreeSet};

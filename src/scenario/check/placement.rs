@@ -1,9 +1,9 @@
 //! Placement rules and automatic recovery: that they have an effect, and can be met.
 
 use super::Checker;
-use crate::find::{every, grounds, host_pools, stand};
-use crate::hosts::{Hosting, domain_of};
 use crate::model::{FailureDomain, ReschedulePolicy, Service};
+use crate::query::find::{every, grounds, host_pools, stand};
+use crate::query::hosts::{Hosting, domain_of};
 use hadr_core::phrase::{plural, quote};
 use std::collections::BTreeSet;
 

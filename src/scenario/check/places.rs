@@ -1,8 +1,8 @@
 //! Checks sites, zones and links: unique names, valid link ends, and applicable failure settings.
 
 use super::Checker;
-use crate::find::{site, zones};
 use crate::model::{Place, Zones, numbered_site};
+use crate::query::find::{site, zones};
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{plural, quote};
 use std::collections::BTreeMap;

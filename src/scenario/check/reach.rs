@@ -2,8 +2,8 @@
 
 use super::Checker;
 use super::names::Use;
-use crate::find::site;
 use crate::model::{Link, Scenario};
+use crate::query::find::site;
 use hadr_core::phrase::quote;
 use std::collections::BTreeMap;
 

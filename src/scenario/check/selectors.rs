@@ -1,12 +1,12 @@
 //! Checks the `after` and `then` of objectives.
 
 use super::Checker;
-use crate::complete::Notes;
-use crate::find::zones;
+use crate::expand::complete::Notes;
+use crate::grammar::shape;
 use crate::model::{Coverage, Kind, Objective, Scenario, site_number, without_place};
-use crate::problem::{Place, Problems};
-use crate::selector::{Selector, Target, split_kind, targets};
-use crate::shape;
+use crate::query::find::zones;
+use crate::query::selector::{Selector, Target, split_kind, targets};
+use crate::syntax::problem::{Place, Problems};
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{either, nearest, quote};
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,9 +3,9 @@
 use super::Checker;
 use super::names::Use;
 use super::stored_on;
-use crate::find::each;
-use crate::hint::code;
+use crate::grammar::hint::code;
 use crate::model::{Only, Overload, Service};
+use crate::query::find::each;
 use crate::without_place;
 use hadr_core::phrase::{plural, quote};
 use std::collections::{BTreeMap, BTreeSet};

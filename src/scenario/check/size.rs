@@ -1,9 +1,9 @@
 //! Limits on counts. They are checked first, because the other rules take time in proportion to them.
 
 use super::Checker;
-use crate::find::{MAX_NESTING, host_pools, zones};
-use crate::limits::PLACES;
 use crate::model::{Map, Need, Scenario, Service};
+use crate::query::find::{MAX_NESTING, host_pools, zones};
+use crate::syntax::limits::PLACES;
 use hadr_core::ordering::CollectTree;
 use std::collections::BTreeMap;
 

@@ -3,10 +3,10 @@
 //! The name is among the `needs` of its service, so unknown names and cycles are reported as for any dependency.
 
 use super::Checker;
-use crate::find::{callers, find, stacks};
-use crate::hint::code;
+use crate::grammar::hint::code;
 use crate::model::{Scenario, Service};
-use crate::stored_on::LOCAL;
+use crate::query::find::{callers, find, stacks};
+use crate::query::stored_on::LOCAL;
 use crate::without_place;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{all, quote};

@@ -1,8 +1,8 @@
 //! Warns of the general defaults that a service takes although the vendor of its product documents something else.
 
 use super::Checker;
-use crate::data;
-use crate::find::{place_of, site};
+use crate::expand::data;
+use crate::query::find::{place_of, site};
 use hadr_core::phrase::quote;
 
 /// A value that may have been left to its default.

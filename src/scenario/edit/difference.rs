@@ -1,6 +1,6 @@
 //! Compares the expanded designs of two versions of a scenario file.
 
-use crate::serialize::json_value;
+use crate::model::serialize::json_value;
 use crate::without_place;
 use crate::{Design, Document};
 use serde_json::Value;

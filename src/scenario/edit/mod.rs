@@ -1,15 +1,18 @@
 //! Changes single values in the text of a scenario, and keeps its comments and layout.
+//!
+//! May use `syntax`, `model`, `grammar`, `expand`, `unused`, `design` and `read`.
 
 pub mod difference;
+mod heirs;
 mod setting;
 mod written;
 
 pub(crate) use setting::long_form;
 
-use super::json;
-use super::problem::Problems;
 use super::read::{Document, is_json, read};
-use crate::draft::scalar;
+use crate::syntax::draft::scalar;
+use crate::syntax::json;
+use crate::syntax::problem::Problems;
 use granit_parser::StructureStyle;
 use std::ops::Range;
 use written::{Form, Written};

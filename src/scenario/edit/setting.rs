@@ -2,12 +2,14 @@
 
 use super::Source;
 use super::written::Form;
-use crate::draft::scalar;
-use crate::normalize::Normalizer;
-use crate::problem::{File, Problems};
-use crate::setting::Setting;
-use crate::tree::{Entry, Kind, Node};
-use crate::{effect, path, shape, yaml};
+use crate::design::setting::Setting;
+use crate::grammar::normalize::Normalizer;
+use crate::grammar::{path, shape};
+use crate::syntax::draft::scalar;
+use crate::syntax::problem::{File, Problems};
+use crate::syntax::tree::{Entry, Kind, Node};
+use crate::syntax::yaml;
+use crate::unused::effect;
 use hadr_core::ordering::SharedSort;
 
 impl Source {

@@ -1,6 +1,6 @@
 //! The values of a YAML text as they are written, with their positions, anchors and aliases.
 
-use crate::draft::scalar;
+use crate::syntax::draft::scalar;
 use granit_parser::{Event, Parser, ScalarStyle, StrInput, StructureStyle};
 use std::num::NonZeroUsize;
 use std::ops::Range;

@@ -11,7 +11,7 @@ use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
 use super::failover::Balance;
 use super::names::{AnyName, PlaceName};
 use super::operations::Response;
-use crate::order::NameOrder;
+use super::order::NameOrder;
 use hadr_core::value::{Factor, Hours, Law, LoadRatio, Share, WorkWindow};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};

@@ -3,6 +3,8 @@
 //!
 //! Short forms, `like`, `in_each`, product profiles and defaults are expanded before these types are deserialized, so a
 //! field with a default always has a value. Times are in seconds, and shares are fractions from 0 to 1.
+//!
+//! May use `syntax`.
 
 mod backlog;
 pub mod contract;
@@ -16,9 +18,11 @@ mod incidents;
 mod names;
 mod objectives;
 mod operations;
+pub(crate) mod order;
 mod placement;
 mod places;
 mod recovery;
+pub mod serialize;
 mod service;
 pub(crate) mod size;
 mod study;

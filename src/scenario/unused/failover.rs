@@ -1,10 +1,10 @@
 //! The settings of failover groups that their other settings leave unused, and those of links that only groups use.
 
 use super::{REMOVE, Unused};
-use crate::cluster::ClusterShape;
 use crate::model::{
     Automatic, Detect, Enough, Failback, Failover, Membership, Replication, Scenario, Service, StandbyServes, by_size,
 };
+use crate::query::cluster::ClusterShape;
 
 pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
     let mut is_throttled = scenario.sized_data().next().is_some();

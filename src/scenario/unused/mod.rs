@@ -2,8 +2,11 @@
 //!
 //! Such a value gets a warning if the file states it, and is no assumption if it is a default.
 //! A rule holds for every study and every sequence of failures. Where that is not certain, the value counts as used.
+//!
+//! May use `syntax`, `model`, `grammar` and `query`.
 
 mod defaults;
+pub(crate) mod effect;
 mod failover;
 mod people;
 mod services;

@@ -3,8 +3,8 @@
 //! All places of an `in_each` are taken together here: a service counts as called if it is called in any of them.
 
 use super::{REMOVE, Unused};
-use crate::find::callers;
 use crate::model::{HealthCheck, Map, Need, Overload, Rates, ReadFrom, Scenario, Service, Standby, Writers};
+use crate::query::find::callers;
 use crate::without_place;
 use hadr_core::phrase::quote;
 use hadr_core::value::Law;

@@ -3,9 +3,9 @@
 //! Variants, `like`, `in_each` and anchors copy values. A value counts if any of its copies does.
 
 use super::{Cause, Unused};
+use crate::grammar::path::without_places;
 use crate::model::Scenario;
-use crate::path::without_places;
-use crate::problem::{Place, Problems};
+use crate::syntax::problem::{Place, Problems};
 use hadr_core::hashing::{SharedHashMap, SharedHashSet};
 use std::collections::{BTreeMap, HashSet};
 

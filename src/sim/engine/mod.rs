@@ -1,4 +1,6 @@
 //! The event calendar, random numbers and distributions. Nothing here is specific to availability.
+//!
+//! May use nothing else of this crate.
 
 mod calendar;
 mod chance;

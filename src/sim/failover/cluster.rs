@@ -7,11 +7,11 @@ use super::rebuild::{self, RebuildPlan};
 use super::spec::{ClusterSpec, Environment, PartitionId};
 use super::timing::Scheduler;
 use super::view::PartitionView;
-use crate::order::Moment;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
+use crate::memory::tracked::Tracked;
+use crate::moment::order::Moment;
 use crate::system::graph::{Id, Table};
 use crate::system::{Group, NodeSet, Service, System};
-use crate::tracked::Tracked;
 use hadr_core::seconds::DAY;
 use std::sync::Arc;
 

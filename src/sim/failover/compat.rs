@@ -7,7 +7,7 @@ use super::detector::{Detector, Detectors};
 use super::member;
 use super::view::PartitionView;
 use super::writes::WriteLog;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::{Group, GroupSpec, Node, NodeId, NodeSet, System};
 use hadr_scenario::model::Diverged;
 

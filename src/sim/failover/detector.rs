@@ -18,8 +18,8 @@ use super::timing::{jitter, next_heartbeat, next_probe, timeout};
 use super::view::PartitionView;
 use crate::engine::on_grid;
 use crate::journal::{ClusterWait, Label};
-use crate::order::{Event, Moment};
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
+use crate::moment::order::{Event, Moment};
 use crate::system::{Group, How, NodeId, NodeSet};
 use std::ops::Index;
 

@@ -12,6 +12,8 @@
 //! | `Cluster::apply` | the next pass | the changes take effect together |
 //!
 //! `eligibility.rs` alone decides who may become primary, and `wait.rs` explains why nobody is.
+//!
+//! May use `engine`, `system`, `memory`, `journal`, `moment` and `bandwidth`.
 
 mod acknowledgment;
 mod apply;

@@ -1,7 +1,7 @@
 //! Which nodes take part in a cluster, and which reach each other. All partitions share this.
 
 use super::spec::ClusterSpec;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
 use crate::system::graph::{Id, Table};
 use crate::system::{NodeId, NodeSet};
 use smallvec::SmallVec;

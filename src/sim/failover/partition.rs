@@ -8,7 +8,7 @@ use super::timing::Scheduler;
 use super::writes::WriteLog;
 use crate::bandwidth::Unsent;
 use crate::journal::ClusterWait;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
 use crate::system::{NodeId, NodeSet};
 
 #[derive(Default)]

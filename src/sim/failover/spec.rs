@@ -1,6 +1,6 @@
 //! The configuration of a cluster, and what it needs to know about its surroundings.
 
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::data::SizeSpec;
 use crate::system::graph::{Id, Table};
 use crate::system::{Group, GroupSpec, How, Node, NodeId, NodeSet, Service, System, Who};

@@ -11,7 +11,7 @@ use super::view::PartitionView;
 use super::writes::WRITE_TOLERANCE_SECONDS;
 use crate::bandwidth::Unsent;
 use crate::journal::ClusterWait;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::writes::WriteLevels;
 use crate::system::{NodeId, NodeSet};
 

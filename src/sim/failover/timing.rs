@@ -1,10 +1,10 @@
 //! Timers, and the clocks of nodes.
 
 use super::spec::{ClusterSpec, Layout};
-use crate::change::Change;
 use crate::engine::{Chance, on_grid};
 use crate::journal::{ClusterWait, Label};
-use crate::order::{Event, Moment, Order};
+use crate::moment::change::Change;
+use crate::moment::order::{Event, Moment, Order};
 use crate::system::{Group, NodeId, NodeSet};
 
 /// Schedules the timers of one partition, and issues its changes.

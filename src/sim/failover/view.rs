@@ -7,7 +7,7 @@ use super::quorum::Quorum;
 use super::spec::{ClusterSpec, Layout};
 use super::writes::WriteLog;
 use crate::bandwidth::Unsent;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::{NodeId, NodeSet, Replication};
 use hadr_core::event::Subject;
 use hadr_scenario::model::Enough;

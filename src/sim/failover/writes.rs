@@ -2,7 +2,7 @@
 //! intervals, so data loss is measured in seconds of writes.
 
 use super::by_node::Sparse;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
 use crate::system::{Node, NodeId, NodeSet};
 use hadr_core::ordering::SharedSort;
 use smallvec::SmallVec;

@@ -3,7 +3,7 @@
 //! The next stage knows whether it has them, and orders the start to run or to wait. A start that has to wait begins again.
 
 use super::Health;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::{Instance, Service, System};
 use hadr_core::event::EventKind;
 

@@ -1,7 +1,7 @@
 //! Autoscaling slots. An instance exists for every slot up to the maximum, and is down until it is provisioned.
 
 use super::Health;
-use crate::order::{Moment, Provisioning};
+use crate::moment::order::{Moment, Provisioning};
 use crate::system::{Instance, Placement, System};
 use hadr_scenario::model::Locality;
 

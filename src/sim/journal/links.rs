@@ -1,7 +1,6 @@
 //! Whose data each link has carried in a logged trial. Times are in seconds, and rates in bytes per second.
 
-use crate::bandwidth::Channel;
-use crate::system::{Link, Service, System};
+use crate::system::{Channel, Link, Service, System};
 use smallvec::SmallVec;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

@@ -2,6 +2,8 @@
 //!
 //! Nothing happens between instants, so whatever begins at a time was caused by a timer that expired at that time. That
 //! also holds for the end of a wait for a host, a vote, a link or a dependency. Times are in seconds, on the clock's grid.
+//!
+//! May use `engine` and `system`.
 
 mod label;
 mod links;

@@ -8,7 +8,7 @@ use super::staff::absence;
 use super::steps::RunbookContext;
 use crate::engine::on_grid;
 use crate::journal::Task;
-use crate::order::Event;
+use crate::moment::order::Event;
 use crate::system::{Person, PersonSpec};
 use hadr_core::event::EventKind;
 use hadr_core::value::Hours;

@@ -3,7 +3,7 @@
 //!
 //! A failback falls due whenever it becomes possible, so a step that has failed is not repeated until something changes.
 
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
 use crate::system::{Command, Level, Runbook, System, When};
 use crate::traffic::Stages;
 

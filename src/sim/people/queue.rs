@@ -8,7 +8,7 @@ use super::readiness;
 use super::steps::RunbookContext;
 use super::triage::{Claim, Triage};
 use super::{People, State};
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::storage::Services;
 use crate::system::{Person, Runbook, Service, System, When};
 use crate::traffic::{Stages, Traffic};

@@ -2,7 +2,7 @@
 //! team for that time. The course of a trial does not depend on it.
 
 use crate::journal::Task;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::storage::Services;
 use crate::system::{Command, Placement, Service, System};
 use crate::traffic::Stages;

@@ -1,11 +1,11 @@
 //! Executes the steps of a runbook.
 
 use super::State;
-use crate::attempts::Action;
-use crate::change::Change;
 use crate::failover::{FailbackState, PartitionView};
 use crate::journal::{Label, Task, TaskWait};
-use crate::order::{Event, Moment, NoEffect, Order};
+use crate::moment::attempts::Action;
+use crate::moment::change::Change;
+use crate::moment::order::{Event, Moment, NoEffect, Order};
 use crate::serve::Sites;
 use crate::storage::DataStage;
 use crate::system::{Command, Condition, Group, Level, Runbook, RunbookSpec, Service, StepSpec, System};

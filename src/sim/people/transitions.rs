@@ -8,7 +8,7 @@ use super::steps::{RunbookContext, StepOutcome};
 use super::triage::Triage;
 use super::{Decision, People, RunbookState, Source, State, Work};
 use crate::journal::{Task, TaskWait};
-use crate::order::Event;
+use crate::moment::order::Event;
 use crate::system::{Command, Runbook, When};
 use hadr_core::event::{EventKind, StepFault};
 

@@ -1,9 +1,9 @@
 //! The runbooks that are due to be advanced.
 
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
+use crate::memory::worklist::Worklist;
 use crate::system::Runbook;
 use crate::system::graph::Table;
-use crate::worklist::Worklist;
 
 /// A multiset of runbooks that yields the lowest first. A runbook has one turn for each change that concerns it.
 pub(super) struct Turns {

@@ -5,10 +5,10 @@
 
 use super::Serve;
 use super::connectivity::Sites;
-use crate::change::Change;
 use crate::failover::PartitionView;
 use crate::health::Health;
-use crate::order::Moment;
+use crate::moment::change::Change;
+use crate::moment::order::Moment;
 use crate::system::{Group, Level, Replication, Service, System};
 use std::ops::Range;
 

@@ -4,7 +4,7 @@ use super::Serve;
 use crate::engine::on_grid;
 use crate::health::Health;
 use crate::journal::Label;
-use crate::order::{Event, Moment};
+use crate::moment::order::{Event, Moment};
 use crate::system::{Instance, Level, Placement, Service, System};
 
 impl Serve {

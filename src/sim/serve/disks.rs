@@ -3,7 +3,7 @@
 
 use super::Serve;
 use crate::health::{Boot, Health};
-use crate::order::{Moment, Order};
+use crate::moment::order::{Moment, Order};
 use crate::system::{Level, Placement, Service, Site, System};
 
 impl Serve {

@@ -2,7 +2,7 @@
 
 use super::Serve;
 use crate::health::Health;
-use crate::order::{Moment, Order};
+use crate::moment::order::{Moment, Order};
 use crate::system::graph::IdSet;
 use crate::system::{Command, Placement, Service, System};
 

@@ -1,7 +1,7 @@
 //! Logs when the transfers of a service are paused or throttled for more urgent ones, and when they are resumed.
 
 use crate::bandwidth::{Flow, Hold, Share};
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::{Service, System};
 use hadr_core::event::EventKind;
 use std::collections::BTreeMap;

@@ -3,7 +3,7 @@
 //! A repoint moves all dependencies on a service together, so those that name the same service share one target.
 
 use super::Serve;
-use crate::order::{Moment, NoEffect};
+use crate::moment::order::{Moment, NoEffect};
 use crate::system::graph::RouteSpec;
 use crate::system::{NeedSpec, Service, System};
 use hadr_core::event::{EventKind, Futility};

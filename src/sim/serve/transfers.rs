@@ -10,7 +10,7 @@ use crate::engine::{TICK, on_grid};
 use crate::failover::Stream;
 use crate::health::Health;
 use crate::journal::{ClusterWait, Label, LinkUser};
-use crate::order::{Event, Moment};
+use crate::moment::order::{Event, Moment};
 use crate::system::graph::DemandStep;
 use crate::system::urgency::{Restores, Turn};
 use crate::system::writes::{Shift, Surge, WriteLevels};

@@ -1,9 +1,9 @@
 //! Which backups exist. None is simulated as an event: they follow from the schedule and from when it could not run.
 
-use crate::deviation::SchedulePhase;
 use crate::engine::Chance;
-use crate::order::Moment;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
+use crate::moment::deviation::SchedulePhase;
+use crate::moment::order::Moment;
 use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing, abortable};
 use std::ops::Range;
 

@@ -6,7 +6,7 @@ use super::transfer::{Load, Purpose, Transfer};
 use super::{Shard, Storage, Store};
 use crate::bandwidth::{Flow, Share};
 use crate::health::Health;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::data::SizeSpec;
 use crate::system::urgency::Restores;
 use crate::system::{Instance, Site, System, Who};

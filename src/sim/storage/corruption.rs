@@ -5,7 +5,7 @@
 use super::{Shard, Storage, Store, World};
 use crate::failover::PartitionView;
 use crate::journal::{Label, ServiceWait};
-use crate::order::{Event, Moment};
+use crate::moment::order::{Event, Moment};
 use crate::system::graph::ViewId;
 use crate::system::{Group, Instance, NodeId, NodeSet, Service, System, Who};
 use hadr_core::event::EventKind;

@@ -1,9 +1,9 @@
 //! Destroys copies of the data, and reseeds rebuilt instances from a primary.
 
 use super::{Data, Shard, Storage, Store, World};
-use crate::change::Change;
 use crate::health::Health;
-use crate::order::Moment;
+use crate::moment::change::Change;
+use crate::moment::order::Moment;
 use crate::system::data::Timing;
 use crate::system::{Component, Instance, Service, System};
 use hadr_core::event::EventKind;

@@ -2,7 +2,7 @@
 
 use super::sources::{Candidate, Origin};
 use super::{Data, Shard, Storage, Store, World};
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::{Component, Service};
 
 #[derive(Clone, Default)]

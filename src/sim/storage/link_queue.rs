@@ -7,7 +7,7 @@ use super::sources::Candidate;
 use super::transfer::Load;
 use super::{Storage, Store};
 use crate::bandwidth::channels;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::urgency::Restores;
 use crate::system::{Service, System};
 use hadr_core::ordering::SharedSort;

@@ -4,8 +4,8 @@ use super::restore::{Plan, Run};
 use super::sources::Origin;
 use super::stored_on::Volume;
 use super::{Storage, Store};
-use crate::change::Change;
-use crate::order::{Moment, Order};
+use crate::moment::change::Change;
+use crate::moment::order::{Moment, Order};
 use crate::system::{Group, Instance, NodeSet, Who};
 use hadr_core::event::EventKind;
 

@@ -2,7 +2,7 @@
 
 use super::{Shard, Storage, World};
 use crate::failover::PartitionView;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::{Group, NodeId, Service, System, Who};
 
 /// The data figures of a service, in seconds. Of several partitions, the worst one counts.

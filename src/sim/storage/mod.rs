@@ -4,6 +4,8 @@
 //!
 //! Each evaluation of a service calls `Storage::advance` first, which detects corruptions and moves restores and
 //! rebuilds on, and `Storage::review` afterwards, which records what is damaged now and whether a restore could begin.
+//!
+//! May use `engine`, `system`, `memory`, `journal`, `moment`, `health`, `bandwidth` and `failover`.
 
 mod backups;
 mod choice;
@@ -21,16 +23,16 @@ mod storage_failover;
 mod stored_on;
 mod transfer;
 
-use super::change::Change;
 use super::failover::{Clusters, PartitionView};
 use super::health::Health;
-use super::order::{Event, Moment};
 use super::system::data::{DataSpec, Holds};
 use super::system::service_map::ServiceMap;
 use super::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service, Site, System, Who};
 use crate::journal::{Label, ServiceWait};
-use crate::refill::clone_in_place;
-use crate::tracked::Tracked;
+use crate::memory::refill::clone_in_place;
+use crate::memory::tracked::Tracked;
+use crate::moment::change::Change;
+use crate::moment::order::{Event, Moment};
 pub(crate) use backups::BackupGap;
 use backups::BackupLog;
 pub use choice::{OlderRestore, RestoreChoices};

@@ -10,9 +10,9 @@
 use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin, Tradeoff};
 use super::transfer::{Purpose, Transfer};
 use super::{Shard, Storage, Store};
-use crate::attempts::Action;
 use crate::engine::{Chance, mix, on_grid};
-use crate::order::{Moment, Order};
+use crate::moment::attempts::Action;
+use crate::moment::order::{Moment, Order};
 use crate::system::data::Holds;
 use crate::system::{Instance, Placement, Service};
 use hadr_core::event::EventKind;

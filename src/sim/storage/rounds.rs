@@ -5,8 +5,8 @@
 
 use super::backups::{BackupLog, Damage, Due};
 use super::{Storage, Store};
-use crate::deviation::SchedulePhase;
-use crate::order::Moment;
+use crate::moment::deviation::SchedulePhase;
+use crate::moment::order::Moment;
 use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing, UsualRound, common_cycle, worst_times};
 use crate::system::excess::Excess;
 use crate::system::{Service, System};

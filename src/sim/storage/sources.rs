@@ -4,7 +4,7 @@ use super::backups::Damage;
 use super::corruption::Spared;
 use super::{Data, Shard, Storage, Store};
 use crate::engine::Law;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::data::SourceSpec;
 use crate::system::graph::Id;
 use crate::system::{Group, Instance, NodeId, Service, Site, Who};

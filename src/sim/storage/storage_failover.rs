@@ -7,7 +7,7 @@ use super::corruption::Corruption;
 use super::sources::LOSS_TOLERANCE_SECONDS;
 use super::{Data, Storage, Store};
 use crate::engine::TICK;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::{Group, NodeId, Replication, Site};
 use hadr_core::event::EventKind;
 

@@ -10,8 +10,8 @@ use super::corruption::Corruption;
 use super::restore::{Plan, Restore, Run};
 use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin, Tradeoff};
 use super::{Data, Shard, Storage, Store, World};
-use crate::deviation::SchedulePhase;
-use crate::order::Moment;
+use crate::moment::deviation::SchedulePhase;
+use crate::moment::order::Moment;
 use crate::system::{Service, System};
 use hadr_core::event::EventKind;
 

@@ -3,7 +3,7 @@
 use super::Store;
 use crate::bandwidth::{Flow, Hold, Share, Unsent};
 use crate::journal::{Label, ServiceWait};
-use crate::order::{Event, Moment};
+use crate::moment::order::{Event, Moment};
 use crate::system::urgency::Turn;
 use crate::system::{Link, Service, Site};
 

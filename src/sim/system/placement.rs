@@ -2,8 +2,8 @@
 
 use super::{Instance, Law, Placement, Service, System};
 use hadr_core::variants::unmatched_variant;
-use hadr_scenario::guest_size::SLOTS_PER_UNIT;
 use hadr_scenario::model::{FailureDomain, Locality, ReschedulePolicy};
+use hadr_scenario::query::guest_size::SLOTS_PER_UNIT;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]

@@ -3,7 +3,7 @@
 
 use super::Traffic;
 use super::context::Context;
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::Level;
 use crate::system::graph::MissSpec;
 

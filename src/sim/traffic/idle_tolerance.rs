@@ -6,7 +6,7 @@ use super::Traffic;
 use super::context::{Context, NEGLIGIBLE, Stages};
 use crate::engine::on_grid;
 use crate::journal::Label;
-use crate::order::{Event, Moment};
+use crate::moment::order::{Event, Moment};
 use crate::system::graph::{IdSet, PoolId};
 use crate::system::{Placement, Service, System};
 use hadr_core::ordering::SharedSort;

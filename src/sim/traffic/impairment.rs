@@ -1,6 +1,6 @@
 //! Which flows are impaired, and which lead to one. Queries skip all others, whose users have full service.
 
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
 use crate::system::graph::{FlowId, Graph, Table, UserGroupId};
 
 #[derive(Clone, Copy, Default)]

@@ -7,7 +7,7 @@ use super::Traffic;
 use super::context::Stages;
 use crate::engine::on_grid;
 use crate::journal::Label;
-use crate::order::{Event, Moment};
+use crate::moment::order::{Event, Moment};
 use crate::system::graph::{EdgeId, FlowId, Ids, RouteId, Table, UserGroupId};
 use crate::system::{NeedSpec, Placement, System};
 use smallvec::SmallVec;

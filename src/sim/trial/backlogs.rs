@@ -2,9 +2,9 @@
 //! dependencies and its autoscaler, so both are simulated in full, by a trial that nobody observes.
 
 use super::{Observer, Trial, TrialSetup, Unobserved};
-use crate::autoscale::ScalingState;
 use crate::engine::TICK;
 use crate::system::{System, UserGroup};
+use crate::traffic::autoscale::ScalingState;
 use crate::traffic::{Backlog, BacklogFigures, Queue, Window};
 use hadr_core::seconds::WEEK;
 use std::sync::Arc;

@@ -9,7 +9,7 @@
 use super::Trial;
 use crate::engine::{Chance, Distribution, Law, mix, on_grid};
 use crate::journal::{Label, ServiceWait};
-use crate::order::{Event, Moment};
+use crate::moment::order::{Event, Moment};
 use crate::system::{Instance, Placement, Service, System, View};
 use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;

@@ -1,11 +1,11 @@
 //! Delivers the events and orders of a trial to their stages.
 
 use super::{Injection, Trial};
-use crate::change::Change;
 use crate::engine::on_grid;
 use crate::failover::OperatorOrder;
 use crate::health::Damage;
-use crate::order::{Event, NoEffect, Order};
+use crate::moment::change::Change;
+use crate::moment::order::{Event, NoEffect, Order};
 use crate::system::{Command, Component, Placement};
 use crate::traffic::Stages;
 use hadr_core::event::{EventKind, Futility};

@@ -1,7 +1,7 @@
 //! Tells observers what kind of instant a trial has just had.
 
 use super::Trial;
-use crate::order::Event;
+use crate::moment::order::Event;
 use crate::storage::DataStage;
 use std::hash::{DefaultHasher, Hash, Hasher};
 

@@ -1,5 +1,8 @@
 //! The event loop of one trial. Each instant delivers its events, then runs passes over the stages until none issues an
 //! order. A stage reads only earlier stages. A trial that is not stable after `MAX_PASSES` is abandoned.
+//!
+//! May use `engine`, `system`, `journal`, `moment`, `health`, `failover`, `storage`, `serve`, `watch`, `lead`,
+//! `traffic` and `people`.
 
 /// Borrows the stages before `traffic`. Unlike a method, a macro leaves the other fields free to be borrowed mutably.
 macro_rules! stages {
@@ -13,17 +16,15 @@ mod compat;
 mod crash_loop;
 mod delivery;
 mod instant;
+pub(crate) mod limits;
 mod phase_changes;
 mod setup;
 mod start;
 mod usual;
 
-use super::autoscale::Autoscaling;
 use super::engine::Law;
 use super::health::Health;
 use super::lead::Lead;
-use super::limits::{EventCount, add_simulated_instants};
-use super::order::{Event, Moment, Order};
 use super::people::{People, review_queue};
 use super::serve::Serve;
 use super::storage::DataStage;
@@ -31,9 +32,12 @@ use super::system::writes::Shift;
 use super::system::{Component, Instance, Service, System};
 use super::traffic::{Lacks, Stages, Traffic};
 use super::watch::Watch;
+use crate::moment::order::{Event, Moment, Order};
+use crate::traffic::autoscale::Autoscaling;
 use backlogs::UsualWeek;
 pub use compat::{ScriptAction, TrialOptions};
 use crash_loop::CrashLoops;
+use limits::{EventCount, add_simulated_instants};
 pub use setup::Injection;
 pub use setup::TrialSetup;
 use start::{QuietStart, Settled};

@@ -1,7 +1,7 @@
 //! Whose recovery phase an instant can have changed. After a disaster, most instants concern one of many applications.
 
 use super::Trial;
-use crate::order::Event;
+use crate::moment::order::Event;
 use crate::system::graph::{IdSet, PoolId};
 use crate::system::{Command, Service, UserGroup};
 use crate::traffic::with_dependents;

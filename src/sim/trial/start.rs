@@ -3,12 +3,12 @@
 use super::Trial;
 use super::backlogs::Past;
 use super::crash_loop::CrashLoops;
+use super::limits::EventCount;
 use super::setup::TrialSetup;
 use super::usual::NormalOperation;
 use crate::journal::Journal;
 use crate::lead::Lead;
-use crate::limits::EventCount;
-use crate::order::{Event, Provisioning};
+use crate::moment::order::{Event, Provisioning};
 use crate::people::People;
 use crate::serve::Serve;
 use crate::traffic::{Stages, Traffic, Window};

@@ -5,7 +5,7 @@ use super::strategy::Strategy;
 use crate::record::annual::{Estimate, Estimates, LossEstimate, LossKind, LossMeasure, LossMeasures, MeasureId, label};
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
-use hadr_results::spread::student;
+use hadr_results::figure::spread::student;
 use hadr_results::{Caveat, CaveatFields, CaveatKind, SamplingSummary, SamplingSummaryFields};
 use hadr_scenario::model::Sampling;
 use hadr_sim::system::Service;

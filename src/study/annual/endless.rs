@@ -3,7 +3,7 @@
 use crate::record::annual::Estimates;
 use crate::record::{Counted, Goal};
 use hadr_results::downtime_price;
-use hadr_results::standing::EndlessOutage;
+use hadr_results::report::standing::EndlessOutage;
 use hadr_scenario::Scenario;
 use hadr_sim::system::System;
 use std::collections::BTreeMap;

@@ -2,7 +2,7 @@
 
 use super::reading::Reading;
 use hadr_results::Verdict;
-use hadr_results::failure_name::FailureName;
+use hadr_results::failure::failure_name::FailureName;
 use std::collections::BTreeMap;
 
 /// The recovery time of one failure in one design, in seconds.

@@ -8,7 +8,7 @@ use super::reading::Reading;
 use super::root::{self, LEAST, PRECISION, Shape, is_over};
 use crate::record::saturation_of;
 use hadr_core::ordering::CollectTree;
-use hadr_results::saturation::Saturation;
+use hadr_results::objective::saturation::Saturation;
 use hadr_results::{ALWAYS, HeadroomFields, LinkCapacity, LinkCapacityFields};
 use hadr_scenario::model::Objective;
 use hadr_scenario::{Design, without_place};

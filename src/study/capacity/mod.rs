@@ -17,7 +17,7 @@ use crate::record::Goal;
 use crate::record::inventory_of;
 use crate::{Asked, Request, Runner, describe};
 use hadr_core::ordering::SharedSort;
-use hadr_results::note::Note;
+use hadr_results::objective::note::Note;
 use hadr_results::{
     Capacity, CapacityFields, Headroom, HeadroomFields, Held, PoolCapacityFields, Report, ReportBuilder,
     ShortfallFields,

@@ -3,9 +3,9 @@
 use super::passive::SideProbe;
 use hadr_core::ordering::SharedSort;
 use hadr_results::{PoolSize, PoolSizeFields};
-use hadr_scenario::find::{carriers, ground, host_pools, said, site};
-use hadr_scenario::hosts::Hosting;
 use hadr_scenario::model::{Instances, PlaceName, Service};
+use hadr_scenario::query::find::{carriers, ground, host_pools, said, site};
+use hadr_scenario::query::hosts::Hosting;
 use hadr_scenario::without_place;
 use hadr_scenario::{Design, Scenario, Setting};
 use std::collections::BTreeMap;

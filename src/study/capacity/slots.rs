@@ -6,8 +6,8 @@
 use super::reading::Reading;
 use super::sizes::{Pool, Pools};
 use hadr_results::{ALWAYS, Loss, PoolRedistribution, Report};
-use hadr_scenario::hosts::Hosting;
 use hadr_scenario::model::InstanceName;
+use hadr_scenario::query::hosts::Hosting;
 use hadr_scenario::{Design, Scenario};
 
 /// As many slots as a scenario can have instances.

@@ -8,7 +8,7 @@ pub mod cases {
     use crate::failures::singles::Singles;
     use crate::failures::{case, incident};
     use hadr_results::Loss;
-    use hadr_results::failure_name::at_time;
+    use hadr_results::failure::failure_name::at_time;
     use hadr_scenario::Scenario;
     use hadr_sim::ScriptAction;
     use hadr_sim::system::System;

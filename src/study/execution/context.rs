@@ -11,7 +11,7 @@ use crate::record::annual::Estimates;
 use hadr_core::checkpoint::{Checkpoint, Role, Unit};
 use hadr_core::phrase::all;
 use hadr_results::SamplingSummary;
-use hadr_results::exceeded::RunawayTrial;
+use hadr_results::objective::exceeded::RunawayTrial;
 use hadr_sim::Trial;
 use hadr_sim::system::{Service, System};
 use serde::de::DeserializeOwned;

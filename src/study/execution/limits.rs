@@ -1,6 +1,6 @@
 //! The error for a trial that has reached a limit on its events or its memory.
 
-use hadr_results::exceeded::{RunawayCause, RunawayTrial, TrialLimit};
+use hadr_results::objective::exceeded::{RunawayCause, RunawayTrial, TrialLimit};
 use hadr_sim::system::Service;
 use hadr_sim::{Activity, EventLimit, Trial};
 

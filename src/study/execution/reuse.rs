@@ -4,7 +4,7 @@
 use hadr_core::checkpoint::digest_of;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Event;
-use hadr_scenario::serialize::{events_digest, scenario_digest};
+use hadr_scenario::model::serialize::{events_digest, scenario_digest};
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};

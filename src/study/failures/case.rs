@@ -6,7 +6,7 @@ use super::script::Action;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::DAY;
 use hadr_core::value::WorkWindow;
-use hadr_results::failure_name::{MEAN_REPAIRS, at_time};
+use hadr_results::failure::failure_name::{MEAN_REPAIRS, at_time};
 use hadr_results::{Disruption, Kind, Origin};
 use hadr_scenario::model::Scenario;
 use hadr_sim::engine::Chance;

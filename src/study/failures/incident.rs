@@ -2,8 +2,8 @@
 
 use super::case::Case;
 use super::script::{Action, destruction, usual_rebuilding, usual_repair};
-use hadr_scenario::find::is_link;
 use hadr_scenario::model::{Event, Scenario};
+use hadr_scenario::query::find::is_link;
 use hadr_sim::system::graph::DemandStep;
 use hadr_sim::system::runbook::commands;
 use hadr_sim::system::{Component, Place, System};

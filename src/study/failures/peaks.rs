@@ -4,7 +4,7 @@ use crate::record::TrialRecord;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, WEEK};
 use hadr_core::value::WorkWindow;
-use hadr_results::overload::FULL;
+use hadr_results::failure::overload::FULL;
 use hadr_sim::system::graph::{Profile, UserGroupId};
 use hadr_sim::system::{Component, Service, System};
 use hadr_sim::{Injection, Trial, TrialSetup};

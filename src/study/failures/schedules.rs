@@ -2,7 +2,7 @@
 
 use super::case::Case;
 use hadr_core::ordering::CollectTree;
-use hadr_results::failure_name::{
+use hadr_results::failure::failure_name::{
     AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup, read_before_slower_backup,
 };
 use hadr_sim::system::data::{Holds, SourceSpec};

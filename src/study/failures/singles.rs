@@ -9,7 +9,7 @@ use super::script::usual_repair;
 use crate::structure::symmetry::{Outline, Role, Symmetry};
 use hadr_core::ordering::SharedSort;
 use hadr_core::spelling::folded;
-use hadr_results::failure_name::FailureName;
+use hadr_results::failure::failure_name::FailureName;
 use hadr_results::{Disruption, Kind, Origin};
 use hadr_scenario::Scenario;
 use hadr_sim::Trial;

@@ -3,9 +3,9 @@
 use crate::record::{Goal, Outcome, TrialRecord};
 use crate::search::refine::exceeds;
 use hadr_core::event::Subject;
-use hadr_results::note::Note;
-use hadr_results::overload::above_capacity;
-use hadr_results::weakness::{Weakness, WeaknessKind};
+use hadr_results::failure::overload::above_capacity;
+use hadr_results::objective::note::Note;
+use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_results::{ALWAYS, BacklogFields, Held, ReportBuilder};
 use hadr_sim::system::System;
 use std::collections::BTreeSet;

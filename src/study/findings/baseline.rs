@@ -4,7 +4,7 @@ use crate::record::TrialRecord;
 use crate::record::baseline::{Affected, Baseline};
 use hadr_core::event::Subject;
 use hadr_core::seconds::WEEK;
-use hadr_results::weakness::{Lack, Weakness, WeaknessKind};
+use hadr_results::report::weakness::{Lack, Weakness, WeaknessKind};
 use hadr_sim::system::System;
 use std::collections::BTreeSet;
 use std::ops::Range;

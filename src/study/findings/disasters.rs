@@ -2,7 +2,7 @@
 
 use crate::record;
 use crate::record::Goal;
-use hadr_results::note::Note;
+use hadr_results::objective::note::Note;
 use hadr_results::{Held, Kind, ReportBuilder, Verdict};
 use hadr_scenario::Scenario;
 use hadr_sim::Exposure;

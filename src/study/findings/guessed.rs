@@ -2,11 +2,11 @@
 
 use hadr_core::event::Subject;
 use hadr_core::ordering::{CollectTree, SharedSort};
-use hadr_results::cut_set::{CauseKind, CutSet};
-use hadr_results::weakness::{Weakness, WeaknessKind};
+use hadr_results::figure::cut_set::{CauseKind, CutSet};
+use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_results::{Report, ReportBuilder};
-use hadr_scenario::find::{every, find, site, spots};
 use hadr_scenario::model::Service;
+use hadr_scenario::query::find::{every, find, site, spots};
 use hadr_scenario::{Assumption, Design, Scenario, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 

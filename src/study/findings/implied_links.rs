@@ -3,8 +3,8 @@
 use hadr_core::event::Subject;
 use hadr_core::ordering::CollectTree;
 use hadr_core::seconds::YEAR;
-use hadr_results::cut_set::CauseKind;
-use hadr_results::weakness::WeaknessKind;
+use hadr_results::figure::cut_set::CauseKind;
+use hadr_results::report::weakness::WeaknessKind;
 use hadr_results::{Metric, Report, ReportBuilder, Row};
 use hadr_scenario::Design;
 use std::collections::BTreeMap;

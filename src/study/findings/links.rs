@@ -3,8 +3,8 @@
 use crate::record::saturation_of;
 use hadr_core::event::Subject;
 use hadr_results::Assumption;
-use hadr_results::amount::data_rate;
-use hadr_results::weakness::{Weakness, WeaknessKind};
+use hadr_results::figure::amount::data_rate;
+use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_scenario::{Scenario, without_place};
 use hadr_sim::LinkUse;
 use hadr_sim::system::{Service, System};

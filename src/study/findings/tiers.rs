@@ -3,8 +3,8 @@
 use crate::record::{Goal, Outcome};
 use hadr_core::event::{EventKind, Subject};
 use hadr_core::ordering::CollectTree;
-use hadr_results::reason::ObstacleKind;
-use hadr_results::weakness::{Weakness, WeaknessKind};
+use hadr_results::objective::reason::ObstacleKind;
+use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_sim::system::{Place, Service, System};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,8 +5,8 @@ use crate::record::{Goal, Outcome, TrialRecord};
 use hadr_core::event::Subject;
 use hadr_core::ordering::SharedSort;
 use hadr_results::Disruption;
-use hadr_results::overload::FULL;
-use hadr_results::weakness::{Weakness, WeaknessKind};
+use hadr_results::failure::overload::FULL;
+use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Service, System};
 

@@ -2,8 +2,8 @@
 
 use hadr_core::event::Subject;
 use hadr_results::ReportBuilder;
-use hadr_results::topology::Usage;
-use hadr_results::weakness::WeaknessKind;
+use hadr_results::failure::topology::Usage;
+use hadr_results::report::weakness::WeaknessKind;
 use hadr_scenario::{Design, without_place};
 
 pub(crate) fn add_finding(report: &mut ReportBuilder, design: &Design) {

@@ -5,7 +5,7 @@ use crate::record::{Outcome, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::seconds::{MINUTE, WEEK, YEAR};
 use hadr_results::ReportBuilder;
-use hadr_results::occurrence::{Occurrence, RecurringOutage};
+use hadr_results::failure::occurrence::{Occurrence, RecurringOutage};
 use hadr_sim::system::System;
 use hadr_sim::{Deviation, Trial};
 

@@ -11,7 +11,7 @@ use crate::record::load::Transient;
 use crate::record::{Figures, Key, Outcome, TrialRecord, acts, changed_figures};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::checkpoint::{Unit, digest, digest_of};
-use hadr_scenario::serialize::events_digest;
+use hadr_scenario::model::serialize::events_digest;
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
 use serde::{Deserialize, Serialize};

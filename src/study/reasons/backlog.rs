@@ -6,9 +6,9 @@ use crate::record::TrialRecord;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::numerals::number;
 use hadr_core::ordering::SharedSort;
-use hadr_results::amount::{count, time};
-use hadr_results::overload::FULL;
-use hadr_results::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
+use hadr_results::failure::overload::FULL;
+use hadr_results::figure::amount::{count, time};
+use hadr_results::objective::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
 use hadr_sim::BacklogFigures;
 use hadr_sim::system::Service;
 

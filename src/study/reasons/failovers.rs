@@ -1,6 +1,6 @@
 //! Tracks how many seconds of writes each primary has lost during a trial, and attributes them to their causes.
 
-use hadr_results::reason::{Term, TermFields, TermKind};
+use hadr_results::objective::reason::{Term, TermFields, TermKind};
 use hadr_scenario::Scenario;
 use hadr_sim::system::{Group, Link, NodeId, Replication, Service, Site, System, Who};
 use hadr_sim::{Observer, Trial};

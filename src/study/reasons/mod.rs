@@ -18,8 +18,8 @@ pub(super) use schedule::add_schedules;
 use crate::record::{Goal, Key, Outcome};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use deciding::DecidingTrial;
-use hadr_results::note::Note;
-use hadr_results::reason::{
+use hadr_results::objective::note::Note;
+use hadr_results::objective::reason::{
     Arithmetic, BreakdownFields, Factor, FactorKind, Reason, ReasonFields, ScenarioKey, ScenarioKeyFields,
 };
 use hadr_results::{Held, Report, ReportBuilder, Verdict};

@@ -2,8 +2,8 @@
 
 use hadr_core::numerals::number;
 use hadr_core::phrase::plural;
-use hadr_results::amount::percent;
-use hadr_results::reason::{Factor, FactorKind};
+use hadr_results::figure::amount::percent;
+use hadr_results::objective::reason::{Factor, FactorKind};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{Balance, Detect, Failback, Failover};
 use hadr_sim::Trial;

@@ -5,7 +5,7 @@ use crate::record::critical_path::Dependencies;
 use crate::record::{Goal, Key, Outcome, TrialRecord};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::event::EventKind;
-use hadr_results::note::Note;
+use hadr_results::objective::note::Note;
 use hadr_results::{Held, ReportBuilder};
 use hadr_sim::engine::Chance;
 use hadr_sim::{Trial, Unobserved};

@@ -7,7 +7,7 @@ use crate::record::critical_path::{Interruption, ObstacleProbe, Setting};
 use crate::record::{Goal, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
 use hadr_results::Bottleneck;
-use hadr_results::reason::{Arithmetic, CriticalPath, Reason, ReasonFields};
+use hadr_results::objective::reason::{Arithmetic, CriticalPath, Reason, ReasonFields};
 use hadr_sim::{Trial, TrialSetup, Unobserved};
 
 /// None if nothing that the objective covers is interrupted. `trial` is none if the RTO is missed without a failure.

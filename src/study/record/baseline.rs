@@ -6,7 +6,7 @@
 use super::periods::{NEGLIGIBLE_SHARE, Periods};
 use super::{TrialRecord, UserGroupRecord};
 use hadr_core::seconds::{HOUR, WEEK};
-use hadr_results::stages::Segment;
+use hadr_results::failure::stages::Segment;
 use hadr_scenario::model::Overload;
 use hadr_sim::system::{Service, System};
 use std::ops::Range;

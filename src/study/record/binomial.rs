@@ -2,7 +2,7 @@
 //!
 //! If failed attempts, such as promotions, are rare, their trials form a stratum whose share is known exactly.
 
-use hadr_results::spread::Spread;
+use hadr_results::figure::spread::Spread;
 use statrs::distribution::{Beta, Binomial, ContinuousCDF, DiscreteCDF};
 use std::collections::BTreeMap;
 

@@ -5,7 +5,7 @@ use super::binomial::BinomialTest;
 use super::load::Transient;
 use hadr_core::event::Action;
 use hadr_core::ordering::CollectTree;
-use hadr_results::spread::Spread;
+use hadr_results::figure::spread::Spread;
 use hadr_results::{ALWAYS, Disruption, Drawn, Metric, Row};
 use hadr_sim::system::{Runbook, RunbookSpec, Service, System, UserGroup, When};
 use hadr_sim::{WaitReason, Work};

@@ -1,6 +1,6 @@
 //! The samples of one service, user group or component through a trial, for load reports and replays.
 
-use hadr_results::replay::{Track, TrackId, TrackTable, rounded_time};
+use hadr_results::failure::replay::{Track, TrackId, TrackTable, rounded_time};
 use std::ops::Deref;
 use std::rc::Rc;
 

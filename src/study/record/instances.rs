@@ -3,7 +3,7 @@
 //! The topology and the replay both sample a service through this file, so that they agree.
 
 use hadr_core::ordering::SharedSort;
-use hadr_results::topology::{InstanceGroup, InstanceGroupFields, PartitionListFields, Role, Status};
+use hadr_results::failure::topology::{InstanceGroup, InstanceGroupFields, PartitionListFields, Role, Status};
 use hadr_scenario::model::Writers;
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{

@@ -1,6 +1,6 @@
 //! The names that a result gives to sites and callers.
 
-use hadr_results::topology::Caller;
+use hadr_results::failure::topology::Caller;
 use hadr_sim::system::{Site, System};
 use hadr_sim::traffic::Origin;
 

@@ -1,7 +1,7 @@
 //! Sets of times, and the times at which one curve lies above another.
 
 use hadr_core::ordering::SharedSort;
-use hadr_results::stages::Segment;
+use hadr_results::failure::stages::Segment;
 
 /// Shares that differ by less are equal but for rounding error.
 pub(super) const NEGLIGIBLE_SHARE: f64 = 1e-6;

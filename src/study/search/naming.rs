@@ -7,7 +7,7 @@ use crate::failures::schedules;
 use crate::failures::singles::Singles;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::spelling::same_name;
-use hadr_results::failure_name::FailureName;
+use hadr_results::failure::failure_name::FailureName;
 
 /// The case that a name means, if the study has yet to add it. None leaves the caller to find the name among
 /// `study.cases`: it is either one of theirs, or describes no other case. The error says how to correct the name.

@@ -7,8 +7,8 @@
 
 use crate::record::{Key, Of};
 use hadr_core::ordering::{CollectTree, SharedSort};
-use hadr_scenario::find::zones;
-use hadr_scenario::serialize::json_values;
+use hadr_scenario::model::serialize::json_values;
+use hadr_scenario::query::find::zones;
 use hadr_scenario::{Scenario, without_place};
 use hadr_sim::engine::{mix, owner};
 use hadr_sim::system::dependencies::TriggerSubject;

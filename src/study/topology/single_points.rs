@@ -9,7 +9,7 @@ use crate::failures::case::{Case, LONG_FOLLOW_UP};
 use crate::structure::symmetry::Symmetry;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::Kind;
-use hadr_results::topology::{SinglePoint, SinglePointFields};
+use hadr_results::failure::topology::{SinglePoint, SinglePointFields};
 use hadr_scenario::EqualSites;
 use hadr_sim::engine::Chance;
 use hadr_sim::system::{self, Component, Instance, System};

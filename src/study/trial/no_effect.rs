@@ -2,8 +2,8 @@
 
 use crate::record::TrialRecord;
 use hadr_core::event::{EventKind, FailureKey, Futility, Subject, SubjectKind};
-use hadr_scenario::find::is_link;
 use hadr_scenario::model::{Event, Scenario};
+use hadr_scenario::query::find::is_link;
 use hadr_sim::engine::on_grid;
 use hadr_sim::system::{Component, System};
 use hadr_sim::{LoggedEvent, NoEffect, Trial};

@@ -2,7 +2,7 @@
 
 use crate::record::TrialRecord;
 use hadr_results::ReportBuilder;
-use hadr_results::overload::FULL;
+use hadr_results::failure::overload::FULL;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Overload;
 use hadr_sim::system::{ServiceSpec, System};

@@ -4,11 +4,11 @@ use super::contender::{Contender, cards, shortlist};
 use super::request::Chart;
 use super::slide::{BODY, Frame};
 use super::{panels, rows};
-use crate::terms;
+use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::cut;
 use hadr_results::Scorecard;
-use hadr_results::series::Series;
+use hadr_results::comparison::series::Series;
 
 /// The most pixels for the row of a design, and those for the heading and the axis together.
 const ROW: i32 = 150;

@@ -8,11 +8,11 @@ use super::scale::Scale;
 use super::slide::{BODY, Slide, TEXT};
 use super::subject::NO_YEAR;
 use super::{palette, panels};
-use crate::terms;
-use crate::year::{by_feature, downtimes};
+use crate::annual::year::{by_feature, downtimes};
+use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, plural};
-use hadr_results::series::{Point, Series};
+use hadr_results::comparison::series::{Point, Series};
 use hadr_results::{Figure, Held, Judged, Metric, Report, Verdict};
 
 const ABOUT: &str = "Downtime per user, with 95% confidence intervals";

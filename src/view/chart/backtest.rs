@@ -7,11 +7,11 @@ use super::request::Chart;
 use super::rows::positions;
 use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, TEXT};
-use crate::calibration::{downtime_subject, hours, interval};
+use crate::studies::calibration::{downtime_subject, hours, interval};
 use hadr_core::phrase::{cut, plural};
 use hadr_core::seconds::HOUR;
-use hadr_results::amount::{count, percent};
-use hadr_results::calibration::{Calibration, Fit, Prediction};
+use hadr_results::figure::amount::{count, percent};
+use hadr_results::studies::calibration::{Calibration, Fit, Prediction};
 use plotters::style::Color;
 
 /// A year of the log, or the next one. Downtime is in seconds.

@@ -6,11 +6,11 @@ use super::request::Chart;
 use super::rows::{Cell, Rows, positions};
 use super::scale::Scale;
 use super::subject::{Downtime, label};
-use crate::outages::is_cut_set;
-use crate::terms;
+use crate::annual::outages::is_cut_set;
+use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line};
-use hadr_results::amount::{percent, time};
+use hadr_results::figure::amount::{percent, time};
 use hadr_results::{Figure, Held, Metric, Report};
 
 /// Further causes, and those with a smaller share, are folded into "other".

@@ -2,11 +2,13 @@
 
 use super::palette::{self, SLATE};
 use super::scale::Scale;
-use crate::{reason_lines, recommendation, scorecards, terms};
+use crate::designs::{recommendation, scorecards};
+use crate::format::terms;
+use crate::objective::reason_lines;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
-use hadr_results::amount::{percent, yearly};
-use hadr_results::series::{Point, Series};
+use hadr_results::comparison::series::{Point, Series};
+use hadr_results::figure::amount::{percent, yearly};
 use hadr_results::{Comparison, Cost, Figure, Held, LostData, Metric, Scorecard, Statistic, Summary};
 use plotters::style::RGBColor;
 

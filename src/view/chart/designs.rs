@@ -6,11 +6,11 @@ use super::request::Chart;
 use super::rows::{self, Cell, Rows};
 use super::slide::{BODY, Frame, NOTE};
 use super::{palette, panels};
-use crate::recommendation::tradeoff;
-use crate::scorecards::{Column, Layout};
+use crate::designs::recommendation::tradeoff;
+use crate::designs::scorecards::{Column, Layout};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::one_line;
-use hadr_results::series::{Point, Series};
+use hadr_results::comparison::series::{Point, Series};
 use hadr_results::{Held, Metric};
 
 /// With more designs, there is room for only one plot, beside the table.

@@ -8,12 +8,12 @@ use super::request::Chart;
 use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, TEXT};
 use super::subject::{Downtime, label};
-use crate::objectives::breaches;
-use crate::terms;
+use crate::format::terms;
+use crate::objective::objectives::breaches;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Share;
-use hadr_results::amount::{availability, time};
-use hadr_results::contract::{Contract, how_many, share_text};
+use hadr_results::figure::amount::{availability, time};
+use hadr_results::objective::contract::{Contract, how_many, share_text};
 use hadr_results::{Figure, LIMITS, Metric, Report, Row, Scope, Verdict};
 
 /// The share of periods with more than some downtime.

@@ -4,7 +4,7 @@ use super::letters::Letters;
 use super::palette::{GRID, RED};
 use super::slide::{Area, BODY, Drawn, NOTE, TEXT, write};
 use hadr_core::numerals::number;
-use hadr_results::amount::count;
+use hadr_results::figure::amount::count;
 use plotters::prelude::{Color, PathElement, RGBColor, Rectangle};
 use plotters::style::text_anchor::HPos;
 

@@ -2,8 +2,8 @@
 
 use hadr_core::phrase::one_line;
 use hadr_core::value::Share;
-use hadr_results::amount::time;
-use hadr_results::series::Series;
+use hadr_results::comparison::series::Series;
+use hadr_results::figure::amount::time;
 use hadr_results::{Measure, Metric, Report, Verdict};
 
 /// A limit beyond this many times the data would squeeze them on a linear axis, and stays off it.

@@ -1,4 +1,6 @@
 //! Charts as SVG or PNG. They need only a report, so they can be redrawn from a saved result.
+//!
+//! May use `format`, `failure`, `annual`, `objective`, `designs`, `studies`, `topology` and `replay`.
 
 mod agreements;
 mod availability;

@@ -3,18 +3,22 @@
 use super::limit_bars::{Entry, Layout, MOST};
 use super::palette::{self, OCHER};
 use super::request::Chart;
-use crate::objectives::{note, overload, overloaded_pool, result, tally, worst_case};
-use crate::recommendation::recommendation;
+use crate::annual::data_risk;
+use crate::designs::recommendation::recommendation;
+use crate::failure::how_often;
+use crate::failure::scope::uncovered_loss;
+use crate::format::terms;
+use crate::objective::objectives::{note, overload, overloaded_pool, result, tally, worst_case};
+use crate::objective::reason_lines;
 use crate::replay::remark;
-use crate::scope::uncovered_loss;
-use crate::{data_risk, how_often, reason_lines, terms};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
 use hadr_core::value::Share;
-use hadr_results::amount::{availability, beside, percent, time, times_beside};
-use hadr_results::contract::how_many;
-use hadr_results::overload::{FULL, overloads};
-use hadr_results::{Held, Metric, Redistribution, Report, Verdict, frequency};
+use hadr_results::failure::overload::{FULL, overloads};
+use hadr_results::figure::amount::{availability, beside, percent, time, times_beside};
+use hadr_results::figure::frequency;
+use hadr_results::objective::contract::how_many;
+use hadr_results::{Held, Metric, Redistribution, Report, Verdict};
 
 /// The most risks of data loss.
 const RISKS: usize = 2;

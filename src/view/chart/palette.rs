@@ -1,7 +1,7 @@
 //! The colors of Okabe and Ito, which stay distinct with color blindness.
 
-use crate::table::Ink;
-use crate::terms;
+use crate::format::table::Ink;
+use crate::format::terms;
 use hadr_results::Held;
 use plotters::style::RGBColor;
 

@@ -7,7 +7,7 @@ use super::palette::{GRID, RED};
 use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, TEXT, check_if_pass, widest, write};
 use hadr_results::Report;
-use hadr_results::series::Series;
+use hadr_results::comparison::series::Series;
 use plotters::prelude::*;
 use plotters::style::text_anchor::HPos;
 

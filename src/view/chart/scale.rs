@@ -2,7 +2,7 @@
 
 use hadr_core::phrase::one_line;
 use hadr_core::seconds::{HOUR, YEAR};
-use hadr_results::amount::{availability, count, frequency, percent, time, unit};
+use hadr_results::figure::amount::{availability, count, frequency, percent, time, unit};
 use plotters::coord::combinators::{IntoLogRange, LogCoord};
 use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
 use plotters::coord::types::RangedCoordf64;

@@ -5,11 +5,11 @@ use super::letters::Letters;
 use super::palette::GRID;
 use super::request::Chart;
 use super::slide::{Area, BODY, Drawn, NOTE, TEXT, write};
-use crate::stress::{effect, figure, once_in, once_in_units};
+use crate::studies::stress::{effect, figure, once_in, once_in_units};
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::HOUR;
 use hadr_results::Metric;
-use hadr_results::stress::{DoubleFailure, Effect, Step, Stress};
+use hadr_results::failure::stress::{DoubleFailure, Effect, Step, Stress};
 use plotters::prelude::{Color, FontTransform, RGBColor, Rectangle};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 

@@ -1,11 +1,11 @@
 //! Chooses what a chart shows: the figures that `of` names, or else those that decide.
 
 use super::request::Chart;
-use crate::terms;
+use crate::format::terms;
 use hadr_core::phrase::cut;
 use hadr_core::spelling::respell;
-use hadr_results::contract::Contract;
-use hadr_results::series::Series;
+use hadr_results::comparison::series::Series;
+use hadr_results::objective::contract::Contract;
 use hadr_results::{Figure, FigureFields, Metric, Report, Row, Scorecard, Verdict};
 
 pub(super) const NO_YEAR: &str = "the result has no annual estimate: let `hadr run` finish on a scenario with users";

@@ -8,12 +8,12 @@ use super::request::Chart;
 use super::rows::{Rows, positions};
 use super::scale::Scale;
 use super::slide::{Drawn, NOTE};
-use crate::sensitivity::{Amounts, is_complement, source};
-use crate::terms;
+use crate::format::terms;
+use crate::studies::sensitivity::{Amounts, is_complement, source};
 use hadr_core::phrase::{cut, plural};
-use hadr_results::amount::{frequency, percent};
-use hadr_results::sensitivity::{Sensitivity, Swing};
-use hadr_results::series::{Point, Series};
+use hadr_results::comparison::series::{Point, Series};
+use hadr_results::figure::amount::{frequency, percent};
+use hadr_results::studies::sensitivity::{Sensitivity, Swing};
 use hadr_results::{Metric, Report};
 
 const ROWS: usize = 12;

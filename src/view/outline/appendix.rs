@@ -1,9 +1,12 @@
 //! The tables that few readers need. Only these are folded, because browsers do not print what is collapsed.
 
-use crate::block::{Block, Detail, Picture};
-use crate::designs::BETTER;
-use crate::table::{Ink, Table};
-use crate::{designs, figures, load, sampling, stress};
+use crate::annual::sampling;
+use crate::designs::comparison;
+use crate::designs::comparison::BETTER;
+use crate::failure::{figures, load};
+use crate::format::block::{Block, Detail, Picture};
+use crate::format::table::{Ink, Table};
+use crate::studies::stress;
 use hadr_results::{Comparison, Report};
 use std::collections::BTreeSet;
 
@@ -46,7 +49,7 @@ pub(super) fn blocks(
         add("Every double failure", stress::details(report, search).into_iter().map(part).collect());
     }
     if let Some(comparison) = varied {
-        let tables = designs::blocks(comparison, "INPUT", detail);
+        let tables = comparison::blocks(comparison, "INPUT", detail);
         add("Every halved and doubled input", tables.into_iter().map(|block| vec![block]).collect());
     }
     add("Load redistribution in further failures", loads(report, shown, detail));

@@ -1,10 +1,11 @@
 //! The result in a sentence.
 
-use crate::objectives::result;
-use crate::outages::is_cut_set;
-use crate::{stress, terms};
+use crate::annual::outages::is_cut_set;
+use crate::format::terms;
+use crate::objective::objectives::result;
+use crate::studies::stress;
 use hadr_core::phrase::{one_line, plural};
-use hadr_results::series::Series;
+use hadr_results::comparison::series::Series;
 use hadr_results::{Figure, Held, Metric, Report, Scorecard, ScorecardFields, Summary, Verdict};
 use hadr_scenario::model::ServedAt;
 

@@ -1,15 +1,18 @@
 //! The sections on the simulated design, which every study has.
 
-use crate::alike::{Alike, fold};
-use crate::block::{Block, Detail, Panel, Picture, REST, omitted_parts};
-use crate::failure_summary::FailureSummary;
+use crate::annual::{outages, sampling, year};
+use crate::failure::alike::{Alike, fold};
+use crate::failure::failure_summary::FailureSummary;
+use crate::failure::timeline::{events, impact_sentence};
+use crate::failure::{backlog, deciding, disaster, load};
+use crate::format::block::{Block, Detail, Panel, Picture, REST, omitted_parts};
+use crate::format::table::Ink;
+use crate::objective::{findings, objectives};
 use crate::replay::captions;
-use crate::table::Ink;
-use crate::timeline::{events, impact_sentence};
+use crate::summary::{assumed, impact};
 use crate::topology::{self, scene::Scene};
-use crate::{assumed, backlog, deciding, disaster, findings, impact, load, objectives, outages, sampling, year};
 use hadr_results::Report;
-use hadr_results::replay::caption::Captions;
+use hadr_results::failure::replay::caption::Captions;
 
 /// With more failures, similar ones share a row and a panel, except in the full text.
 const FAILURES: usize = 40;

@@ -2,20 +2,27 @@
 //!
 //! A summary comes first, then the result of the study, then the simulated design and reference material. The sections
 //! depend only on the report, so a saved result has those of the command that wrote it.
+//!
+//! May use `format`, `failure`, `annual`, `objective`, `designs`, `studies`, `summary`, `topology` and `replay`.
 
 mod appendix;
 pub(super) mod conclusion;
 mod design;
+pub(crate) mod markdown;
 mod risks;
+mod screens;
 pub(super) mod summary;
 
-use super::block::{Block, Detail};
-use super::failure_summary::summarize_failures;
-use super::{
-    calibration, capacity, data_risk, designs, optimization, reason, sensitivity, stress, sweep, terms, title,
-};
+use crate::annual::data_risk;
+use crate::designs::{comparison, optimization, sweep};
+use crate::failure::failure_summary::summarize_failures;
+use crate::format::block::{Block, Detail};
+use crate::format::terms;
+use crate::objective::reason;
+use crate::studies::{calibration, capacity, sensitivity, stress};
+use crate::summary::title;
 use hadr_core::ordering::CollectTree;
-use hadr_results::sensitivity::Sensitivity;
+use hadr_results::studies::sensitivity::Sensitivity;
 use hadr_results::{Comparison, Report};
 
 pub(super) struct Outline {
@@ -98,7 +105,7 @@ impl Outline {
             let blocks = if is_sweep {
                 sweep::blocks(comparison, detail)
             } else {
-                designs::blocks(comparison, "DESIGNS", detail)
+                comparison::blocks(comparison, "DESIGNS", detail)
             };
             self.add("designs", "Designs", Topic::Study, blocks);
         }

@@ -1,12 +1,12 @@
 //! The causes of the most annual downtime, whichever feature they take down.
 
-use crate::alike::{MANY_PLACES, and_like_it, together};
-use crate::outages::is_cut_set;
-use crate::table::Table;
-use crate::terms;
+use crate::annual::outages::is_cut_set;
+use crate::failure::alike::{MANY_PLACES, and_like_it, together};
+use crate::format::table::Table;
+use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
-use hadr_results::amount::time;
+use hadr_results::figure::amount::time;
 use hadr_results::{FULL_SERVICE, Report, Row};
 use hadr_scenario::without_place;
 use std::collections::BTreeMap;

@@ -1,15 +1,19 @@
 //! Page 1: the conclusion, the verdicts, the top risks and the key assumptions.
 
 use super::{conclusion, risks};
-use crate::alike::fold_places;
-use crate::block::{Block, Setting};
-use crate::failure_summary::FailureSummary;
-use crate::recommendation::{missing_failback, recommendation, tradeoff};
-use crate::table::Ink;
-use crate::timeline::impact_sentence;
-use crate::title::{inventory, reliability_warnings};
+use crate::annual::{data_risk, sampling, year};
+use crate::designs::recommendation::{missing_failback, recommendation, tradeoff};
+use crate::failure::alike::fold_places;
+use crate::failure::failure_summary::FailureSummary;
+use crate::failure::timeline::impact_sentence;
+use crate::format::block::{Block, Setting};
+use crate::format::table::Ink;
+use crate::format::terms;
+use crate::objective::objectives;
+use crate::studies::capacity;
+use crate::summary::title::{inventory, reliability_warnings};
+use crate::summary::{assumed, impact};
 use crate::topology::single_point_names;
-use crate::{assumed, capacity, data_risk, impact, objectives, sampling, terms, year};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::{Assumption, Kind, Loss, Report};
@@ -62,7 +66,7 @@ pub fn capacity_result(report: &Report) -> Vec<Block> {
 /// What the verdict does not cover, and why the run may be unreliable.
 pub fn limitations(report: &Report) -> Vec<Block> {
     let mut blocks = Vec::new();
-    for gap in crate::coverage::gaps(report) {
+    for gap in crate::objective::coverage::gaps(report) {
         blocks.push(Block::Verdict { ink: Ink::Doubtful, headline: String::new(), detail: gap });
     }
     for (ink, warning) in reliability_warnings(report) {

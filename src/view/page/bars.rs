@@ -1,6 +1,6 @@
 //! The verdicts and bars of the first screen. They are HTML rather than charts, so that they stay legible on a phone.
 
-use crate::table::Ink;
+use crate::format::table::Ink;
 use hadr_results::{Held, Verdict};
 use maud::{Markup, html};
 

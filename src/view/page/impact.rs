@@ -1,13 +1,16 @@
 //! The deciding failure on the first screen: how long users are down, and where the load goes.
 
 use super::bars::gauge;
-use crate::failure_summary::FailureSummary;
-use crate::markup::Backticks;
-use crate::table::Ink;
-use crate::{consequences, how_often, load, terms, verdicts};
+use crate::failure::failure_summary::FailureSummary;
+use crate::failure::{how_often, load};
+use crate::format::markup::Backticks;
+use crate::format::table::Ink;
+use crate::format::terms;
+use crate::objective::verdicts;
+use crate::summary::consequences;
 use hadr_core::phrase::one_line;
-use hadr_results::amount::beside;
-use hadr_results::overload::FULL;
+use hadr_results::failure::overload::FULL;
+use hadr_results::figure::amount::beside;
 use hadr_results::{LoadStages, Metric, PoolRedistribution, Redistribution, Report};
 use maud::{Markup, html};
 

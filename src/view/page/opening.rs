@@ -2,13 +2,17 @@
 
 use super::bars::{badge, gauge, share_of_limit};
 use super::{impact, pictures};
-use crate::block::{Block, Picture};
-use crate::failure_summary::{FailureSummary, summarize_failures};
-use crate::markup::Backticks;
+use crate::annual::{outages, sampling};
+use crate::designs::scorecards;
+use crate::failure::failure_summary::{FailureSummary, summarize_failures};
+use crate::failure::which::which;
+use crate::format::block::{Block, Picture};
+use crate::format::markup::Backticks;
+use crate::format::table::Ink;
+use crate::format::terms;
+use crate::objective::{objectives, verdicts};
 use crate::outline::{conclusion, summary};
-use crate::table::Ink;
-use crate::which::which;
-use crate::{objectives, outages, sampling, scorecards, terms, title, verdicts};
+use crate::summary::title;
 use hadr_core::numerals::number;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};

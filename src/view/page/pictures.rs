@@ -1,7 +1,7 @@
 //! The charts in the HTML report. A chart with nothing to draw is left out.
 
-use crate::block::Picture;
 use crate::chart::{Chart, Format, topology};
+use crate::format::block::Picture;
 use crate::outline::sensitivity_of;
 use crate::topology::scene::Scene;
 use hadr_results::Report;

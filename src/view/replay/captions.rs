@@ -1,23 +1,25 @@
 //! Words the figures, events and verdicts beside a replay. They are those of the report's tables.
 
-use crate::backlog;
-use crate::deciding;
-use crate::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
-use crate::markup::Backticks;
-use crate::phases::phases;
-use crate::scope;
+use crate::failure::backlog;
+use crate::failure::deciding;
+use crate::failure::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
+use crate::failure::phases::phases;
+use crate::failure::scope;
+use crate::format::markup::Backticks;
+use crate::format::terms;
+use crate::objective::{objectives, reason_lines};
+use crate::summary::title;
 use crate::topology::cards::utilization;
-use crate::{objectives, reason_lines, terms, title};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::plural;
-use hadr_results::amount::{beside, data, lasting, time};
-use hadr_results::failure_name::FailureName;
-use hadr_results::frequency::how_often;
-use hadr_results::overload::{FULL, overloads};
-use hadr_results::reason::Reason;
-use hadr_results::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
-use hadr_results::replay::{RecordedFailure, Recording, rounded_time};
-use hadr_results::timeline::TimelineEntry;
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::overload::{FULL, overloads};
+use hadr_results::failure::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
+use hadr_results::failure::replay::{RecordedFailure, Recording, rounded_time};
+use hadr_results::failure::timeline::TimelineEntry;
+use hadr_results::figure::amount::{beside, data, lasting, time};
+use hadr_results::figure::frequency::how_often;
+use hadr_results::objective::reason::Reason;
 use hadr_results::{Held, Metric, Redistribution, Report, Timeline, Verdict};
 use std::collections::BTreeMap;
 

@@ -3,14 +3,14 @@
 //! It has the text of every value at a point of a track, so the script formats only what it interpolates.
 
 use super::captions::captions;
-use crate::terms;
+use crate::format::terms;
 use crate::topology::cards;
 use hadr_core::ordering::SharedSort;
 use hadr_results::Report;
-use hadr_results::amount::{count, moment, time};
-use hadr_results::failure_name::{FailureName, at_time};
-use hadr_results::replay::caption::{Captions, FailureCaption};
-use hadr_results::replay::{RecordedFailure, Recording, Replay, Scene, TrackId, TrackTable};
+use hadr_results::failure::failure_name::{FailureName, at_time};
+use hadr_results::failure::replay::caption::{Captions, FailureCaption};
+use hadr_results::failure::replay::{RecordedFailure, Recording, Replay, Scene, TrackId, TrackTable};
+use hadr_results::figure::amount::{count, moment, time};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 

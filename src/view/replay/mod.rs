@@ -1,4 +1,6 @@
 //! The content of a replay: its captions, and the document that the player in `page/player` shows.
+//!
+//! May use `format`, `failure`, `objective`, `summary` and `topology`.
 
 mod captions;
 #[cfg(feature = "charts")]

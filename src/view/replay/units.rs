@@ -1,9 +1,9 @@
 //! The units in the load of a service. One that states none counts each user group in the unit of that group.
 
 use hadr_results::Report;
-use hadr_results::replay::Recording;
-use hadr_results::replay::caption::CallerUnit;
-use hadr_results::topology::Caller;
+use hadr_results::failure::replay::Recording;
+use hadr_results::failure::replay::caption::CallerUnit;
+use hadr_results::failure::topology::Caller;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// By service: the callers that send it load at any time.

@@ -1,13 +1,15 @@
 //! The boxes of a diagram: one for each user group, and one for each service in each of its sites.
 
 use super::scene::Scene;
-use crate::table::Ink;
+use crate::format::table::Ink;
 use hadr_core::numerals::with_unit;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::plural;
 use hadr_core::variants::unmatched_variant;
-use hadr_results::amount::{beside, count, percent};
-use hadr_results::topology::{Caller, InstanceGroup, Role, Service, ServiceState, Site, Status, Usage, UserGroup};
+use hadr_results::failure::topology::{
+    Caller, InstanceGroup, Role, Service, ServiceState, Site, Status, Usage, UserGroup,
+};
+use hadr_results::figure::amount::{beside, count, percent};
 use hadr_results::{Kind, Metric};
 use std::collections::BTreeSet;
 

@@ -4,7 +4,7 @@ use super::cards::Card;
 use super::scene::Scene;
 use hadr_core::ordering::CollectTree;
 use hadr_core::variants::unmatched_variant;
-use hadr_results::topology::{Caller, Dependency, DependencyKind, Role};
+use hadr_results::failure::topology::{Caller, Dependency, DependencyKind, Role};
 use hadr_scenario::without_place;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,10 +3,10 @@
 use super::cards::{Card, cards, tally};
 use super::edges::{EdgeKind, edges};
 use super::scene::{Scene, TopologyError, link_label};
-use crate::table::Ink;
+use crate::format::table::Ink;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::one_line;
-use hadr_results::topology::{Caller, Status};
+use hadr_results::failure::topology::{Caller, Status};
 use hadr_results::{Kind, Report};
 use std::collections::BTreeSet;
 

@@ -1,4 +1,6 @@
 //! The topology as text and as Mermaid, and the content that `chart::topology` draws.
+//!
+//! May use `format` and `failure`.
 
 pub(super) mod cards;
 pub(super) mod edges;

@@ -1,9 +1,9 @@
 //! The state of a topology at any time of a failure, read from its replay.
 
 use super::scene::Scene;
-use crate::deciding;
-use hadr_results::replay::{Instances, Recording, ServiceScene, Track, TrackId, rounded_time};
-use hadr_results::topology::{
+use crate::failure::deciding;
+use hadr_results::failure::replay::{Instances, Recording, ServiceScene, Track, TrackId, rounded_time};
+use hadr_results::failure::topology::{
     InstanceGroup, InstanceGroupFields, ServiceState, ServiceStateFields, State, TrafficFields, UserImpactFields,
 };
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,11 +1,11 @@
 //! A topology in one of its states.
 
-use crate::deciding::Moment;
-use crate::terms;
-use crate::which::which;
+use crate::failure::deciding::Moment;
+use crate::failure::which::which;
+use crate::format::terms;
 use hadr_core::phrase::{plural, quote};
-use hadr_results::amount::{count, time};
-use hadr_results::topology::{Link, ServiceState, State, Topology};
+use hadr_results::failure::topology::{Link, ServiceState, State, Topology};
+use hadr_results::figure::amount::{count, time};
 use hadr_results::{Kind, Report};
 use std::sync::LazyLock;
 

@@ -2,20 +2,20 @@
 
 use super::cards::{condition, guests, impact, role, utilization};
 use super::scene::{Scene, TopologyError};
-use crate::alike::and_like_it;
-use crate::load;
-use crate::style::TextStyle;
-use crate::table::{Cell, Ink, Table};
+use crate::failure::alike::and_like_it;
+use crate::failure::load;
+use crate::format::style::TextStyle;
+use crate::format::table::{Cell, Ink, Table};
 use hadr_core::numerals::with_unit;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{plural, some_of};
 use hadr_core::variants::unmatched_variant;
 use hadr_results::Report;
-use hadr_results::amount::{count, percent, time};
-use hadr_results::overload::FULL;
-use hadr_results::topology::{
+use hadr_results::failure::overload::FULL;
+use hadr_results::failure::topology::{
     Caller, Dependency, DependencyKind, InstanceGroup, Role, Service, SinglePoint, Status, Traffic, Usage,
 };
+use hadr_results::figure::amount::{count, percent, time};
 use std::collections::{BTreeMap, BTreeSet};
 
 const TIE_BREAK: &str = "Ties go to what the file lists first (host assignment, @any, DR copies, runbooks, repairs).";

@@ -3,6 +3,7 @@
 //!
 //! An import counts for the file that defines the name, whichever re-export it goes through.
 
+mod folders;
 mod imports;
 
 use imports::{Graph, Module};

@@ -33,21 +33,21 @@ const MAY_READ_WORDS: &[&str] = &[
     "src/input/import/",
     "src/study/failures/incident.rs::is_link",
     "src/study/search/pairs/replay.rs",
-    "src/view/which.rs",
-    "src/view/plan.rs::is_step",
-    "src/view/terms.rs::reword_old_step",
+    "src/view/failure/which.rs",
+    "src/view/plan/mod.rs::is_step",
+    "src/view/format/terms.rs::reword_old_step",
     // This edits the markup of an SVG.
     "src/view/page/pictures.rs",
     // The name of a failure is an identifier with a grammar, such as `leader db/1`.
-    "src/results/failure_name.rs",
-    "src/results/label.rs",
+    "src/results/failure/failure_name.rs",
+    "src/results/failure/label.rs",
     // Results of earlier releases have only the sentences.
     "src/input/legacy/",
-    "src/results/earlier.rs",
+    "src/results/report/earlier.rs",
 ];
 
 const MAY_READ_SENTENCES: &[&str] = &[
-    "src/results/earlier.rs",
+    "src/results/report/earlier.rs",
     // A warning is new if no earlier one says the same. `Problem` can gain no kind, and its position moves with `-P`.
     "src/hadr/facade/capacity.rs",
 ];
@@ -56,7 +56,7 @@ const MAY_READ_SENTENCES: &[&str] = &[
 fn no_code_parses_or_compares_a_message() {
     let mut found = Vec::new();
     let sources = rust_files("src");
-    assert!(sources.iter().any(|file| file.ends_with("results/earlier.rs")), "the sources were not found");
+    assert!(sources.iter().any(|file| file.ends_with("results/report/earlier.rs")), "the sources were not found");
     for file in sources.iter().filter(|file| !file.ends_with("tests.rs")) {
         let path = file.to_string_lossy().replace('\\', "/");
         found.extend(violations(&path, &read_text(file)));

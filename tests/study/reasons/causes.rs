@@ -83,7 +83,7 @@ objectives: {goal: {availability: 99.95%}}";
     let report = Study::new(&model(text)).trials(0).threads(1).run().expect("a report");
     let saved = hadr::read_report("result.json", hadr::view::json(&report).as_bytes()).expect("a saved report");
     for report in [report, saved] {
-        let explained = hadr_view::reason::explained(&report, &report.objectives[0]);
+        let explained = hadr_view::objective::reason::explained(&report, &report.objectives[0]);
         assert_says(&explained, &["Behind these causes, db never fails back"]);
     }
 }

@@ -7,7 +7,7 @@ use hadr_core::phrase::one_line;
 use hadr_core::spelling::folded;
 use hadr_core::value::{Span, Until};
 use hadr_results::Error;
-use hadr_results::explanation::{ExplainedFigureFields, Explanation, ExplanationFields};
+use hadr_results::studies::explanation::{ExplainedFigureFields, Explanation, ExplanationFields};
 use hadr_results::{ALWAYS, Held, Kind, Verdict};
 use hadr_scenario::Design;
 use hadr_scenario::model::{Objective, Rpo, Rto, ServedAt, Since, Utilization};

@@ -14,7 +14,7 @@ use fixes::Fixer;
 use hadr_core::phrase::{instead, one_line};
 use hadr_core::spelling::folded;
 use hadr_results::Error;
-use hadr_results::explanation::{ExplainedObjectiveFields, Explanation, ExplanationFields};
+use hadr_results::studies::explanation::{ExplainedObjectiveFields, Explanation, ExplanationFields};
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::objective_entry;
 use hadr_sim::system::System;

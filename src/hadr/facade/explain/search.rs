@@ -10,10 +10,10 @@ use crate::facade::model::Model;
 use crate::facade::session::Event;
 use crate::fix::{Clues, Means, Plan, Remedy, obstacles, remedies};
 use hadr_core::ordering::SharedSort;
-use hadr_results::overload::{above_capacity, overloads};
+use hadr_results::failure::overload::{above_capacity, overloads};
 use hadr_results::{Held, Report, Scope, Verdict};
 use hadr_scenario::Setting;
-use hadr_scenario::serialize::scenario_digest;
+use hadr_scenario::model::serialize::scenario_digest;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 

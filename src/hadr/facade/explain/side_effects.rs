@@ -1,7 +1,7 @@
 //! Finds failures that a change makes far worse, although no verdict shows it.
 
 use hadr_core::seconds::HOUR;
-use hadr_results::failure_name::FailureName;
+use hadr_results::failure::failure_name::FailureName;
 use hadr_results::{Held, Loss, Metric, Report};
 use std::collections::BTreeMap;
 

@@ -3,10 +3,10 @@
 use crate::facade::model::Model;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Span;
-use hadr_results::amount;
+use hadr_results::figure::amount;
 use hadr_scenario::model::Instances;
 use hadr_scenario::{Design, Setting};
-use hadr_view::terms;
+use hadr_view::format::terms;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

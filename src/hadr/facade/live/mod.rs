@@ -7,7 +7,7 @@ use hadr_core::phrase::{design_options, one_line, shell_option};
 use hadr_input::legacy;
 use hadr_results::Error;
 use hadr_results::Report;
-use hadr_scenario::serialize::scenario_digest;
+use hadr_scenario::model::serialize::scenario_digest;
 use hadr_scenario::{Problems, Setting, Severity};
 use serde_json::Value;
 

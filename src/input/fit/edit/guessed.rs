@@ -1,8 +1,8 @@
 //! Keeps the `guessed` keys of a scenario true: a fitted value is no guess, unless the log may not be of outages.
 
 use hadr_scenario::Document;
-use hadr_scenario::draft::scalar;
 use hadr_scenario::edit::Source;
+use hadr_scenario::syntax::draft::scalar;
 
 const KEY: &str = "guessed";
 

@@ -10,7 +10,7 @@ use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{all, plural, quote};
 use hadr_core::seconds::HOUR;
 use hadr_core::value::Share;
-use hadr_results::calibration::{Calibration, Fit, FittedRates};
+use hadr_results::studies::calibration::{Calibration, Fit, FittedRates};
 use hadr_scenario::edit::Source;
 use hadr_scenario::edit::difference::{Difference, differences};
 use hadr_scenario::model::{Rates, Service};

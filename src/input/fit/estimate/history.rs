@@ -12,7 +12,7 @@ use crate::tabular::Document;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line, quote};
 use hadr_core::seconds::YEAR;
-use hadr_results::calibration::{
+use hadr_results::studies::calibration::{
     BreakdownFields, Calibration, CalibrationFields, Fit, FitFields, LoggedOutage, ObservedYear, ObservedYearFields,
     RowCounts, ValueDowntimeFields,
 };

@@ -8,8 +8,8 @@ use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{all, plural, quote};
 use hadr_core::seconds::{HOUR, YEAR};
 use hadr_core::spelling::same_name;
-use hadr_results::amount::{count, percent, time};
-use hadr_results::calibration::{Calibration, Fit};
+use hadr_results::figure::amount::{count, percent, time};
+use hadr_results::studies::calibration::{Calibration, Fit};
 use std::collections::BTreeSet;
 
 /// More downtime suggests that the rows are not outages.

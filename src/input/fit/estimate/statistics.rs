@@ -1,7 +1,7 @@
 //! Estimates rates and durations from outages, and predicts a year's downtime.
 
 use hadr_core::seconds::YEAR;
-use hadr_results::calibration::{FittedRates, FittedRatesFields, Prediction, PredictionFields};
+use hadr_results::studies::calibration::{FittedRates, FittedRatesFields, Prediction, PredictionFields};
 use rand::SeedableRng;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand_distr::{Distribution, Gamma, Poisson, StandardNormal};

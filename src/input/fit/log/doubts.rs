@@ -7,7 +7,7 @@ use crate::fit::suggestion::option;
 use crate::tabular::cell;
 use csv::StringRecord;
 use hadr_core::phrase::{all, plural, quote};
-use hadr_results::amount::time;
+use hadr_results::figure::amount::time;
 
 #[derive(Default)]
 pub(super) struct Doubts(Vec<Case>);

@@ -9,7 +9,7 @@ use super::targets::{TargetId, Targets};
 use crate::fit::options::{FitError, FitOptions, Refusal};
 use crate::tabular::{File, cell};
 use hadr_core::phrase::{cut, instead, one_line, quote};
-use hadr_results::calibration::{LogSummary, LogSummaryFields, LoggedOutage, LoggedOutageFields};
+use hadr_results::studies::calibration::{LogSummary, LogSummaryFields, LoggedOutage, LoggedOutageFields};
 use std::collections::BTreeMap;
 
 pub(in crate::fit) struct Log<'t> {

@@ -20,7 +20,7 @@ use crate::fit::suggestion::option;
 use crate::tabular::{cell, count_numbers, has_digit, may_be_list, parts, values};
 use csv::StringRecord;
 use hadr_core::phrase::{all, plural, quote};
-use hadr_results::amount::time;
+use hadr_results::figure::amount::time;
 use smallvec::SmallVec;
 use std::hash::{DefaultHasher, Hash, Hasher};
 

@@ -6,8 +6,8 @@ use crate::fit::suggestion;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{composed, instead, quote};
 use hadr_core::spelling::same_name;
-use hadr_scenario::find::{callers, host_pools};
 use hadr_scenario::model::{Service, ServiceName};
+use hadr_scenario::query::find::{callers, host_pools};
 use hadr_scenario::{Scenario, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,7 +5,7 @@ use super::table::Table;
 use crate::cells::date_words::is_total;
 use crate::tabular::cell;
 use hadr_core::phrase::plural;
-use hadr_results::amount::time;
+use hadr_results::figure::amount::time;
 
 /// The share by which rounding may have changed a sum.
 const ROUNDING: f64 = 0.01;

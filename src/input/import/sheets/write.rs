@@ -7,7 +7,7 @@ use super::protections::Protection;
 use crate::import::warnings::Warnings;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
-use hadr_scenario::draft::Draft;
+use hadr_scenario::syntax::draft::Draft;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 

@@ -1,7 +1,7 @@
 //! Writes the converted scenario, with a comment for each value that was not converted exactly.
 
 use super::field::{Outcome, Remark};
-use hadr_scenario::draft::{Draft, printable};
+use hadr_scenario::syntax::draft::{Draft, printable};
 use serde_json::Value;
 use std::collections::BTreeMap;
 

@@ -1,13 +1,13 @@
 //! Switchovers and forced failovers. While a primary is running and reachable, no order loses its writes.
 
 use super::Decider;
-use crate::change::Change;
 use crate::failover::eligibility::{By, FailbackState};
 use crate::failover::member::Cause;
 use crate::failover::spec::Environment;
 use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
-use crate::order::NoEffect;
+use crate::moment::change::Change;
+use crate::moment::order::NoEffect;
 use crate::system::{NodeId, NodeSet};
 use hadr_core::event::{EventKind, Futility};
 use hadr_core::seconds::WEEK;

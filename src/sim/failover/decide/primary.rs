@@ -1,10 +1,10 @@
 //! A primary keeps its role only while it has quorum and knows of no successor.
 
 use super::Decider;
-use crate::change::Change;
 use crate::failover::member::{Rejoin, Role};
 use crate::failover::timing::next_heartbeat;
 use crate::journal::ClusterWait;
+use crate::moment::change::Change;
 use crate::system::{NodeId, NodeSet};
 
 impl Decider<'_> {

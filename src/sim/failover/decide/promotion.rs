@@ -5,13 +5,13 @@
 //! handles them, and at the last one issues `Change::Promote` or `Change::AbortPromotion`.
 
 use super::Decider;
-use crate::attempts::Action;
-use crate::change::Change;
 use crate::engine::Law;
 use crate::failover::member::{Cause, Promotion, Role, Startup};
 use crate::failover::timing::Timer;
 use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
+use crate::moment::attempts::Action;
+use crate::moment::change::Change;
 use crate::system::NodeId;
 use hadr_core::event::EventKind;
 

@@ -1,11 +1,11 @@
 //! A primary fences unreachable members, keeps its in-sync set, and replaces lost replicas.
 
 use super::Decider;
-use crate::change::Change;
 use crate::failover::member::{Replica, Role};
 use crate::failover::nodes::NodeState;
 use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
+use crate::moment::change::Change;
 use crate::system::graph::Id;
 use crate::system::{NodeId, NodeSet, Replication};
 use hadr_scenario::model::Enough;

@@ -14,8 +14,8 @@ use super::graph::Table;
 use super::*;
 use hadr_core::ordering::CollectTree;
 use hadr_scenario::RepeatedSites;
-use hadr_scenario::hosts::Hosting;
 use hadr_scenario::model::Scenario;
+use hadr_scenario::query::hosts::Hosting;
 
 impl System {
     /// Builds the tables in an order in which each refers only to earlier ones: places and links, services, maintenance

@@ -15,10 +15,10 @@ use hadr_core::event::{Action, Subject, SubjectKind};
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::WEEK;
 use hadr_core::value::{Hours, WorkWindow};
-use hadr_scenario::find::{callers, find, home, there};
 use hadr_scenario::model::{
     self, Automatic, Bootstrap, Conditions, Diverged, Orders, Response, Scenario, ServiceName, Step,
 };
+use hadr_scenario::query::find::{callers, find, home, there};
 
 /// The operator who takes the manual actions for which the scenario names nobody.
 const ON_CALL: &str = "on-call";

@@ -4,7 +4,7 @@
 //! depend on how many backlogs it leaves alone.
 
 use super::Backlog;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
 use crate::system::graph::{BacklogId, Graph, Id, UserGroupId};
 use crate::traffic::Traffic;
 use hadr_core::event::BacklogState;

@@ -3,7 +3,7 @@
 
 use super::lane::{Delay, Lane, RELATIVE_TOLERANCE, Rates};
 use crate::engine::TICK;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
 
 /// Queues whose amounts differ by less than the arrivals of so many seconds are equal. Event times are rounded.
 const SLACK_SECONDS: f64 = 1e-3;

@@ -1,10 +1,10 @@
 //! The load that each flow asks of the consumers of backlogs, kept so that an event computes only what it changes.
 
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
+use crate::memory::worklist::Worklist;
 use crate::system::graph::{BacklogId, FlowId, Graph, Id, PoolId};
 use crate::traffic::pool::{Cell, Pools};
 use crate::traffic::view::Views;
-use crate::worklist::Worklist;
 
 /// The load of every flow that is not `stale` is up to date. Sums are recomputed after a change, so they cannot
 /// drift.

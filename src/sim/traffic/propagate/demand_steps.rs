@@ -1,6 +1,6 @@
 //! Follows the steps in the demand of user groups, which come from profiles and from scripted surges.
 
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::System;
 use crate::system::graph::{DemandStep, Graph, UserGroupId};
 use crate::traffic::{Traffic, Window};

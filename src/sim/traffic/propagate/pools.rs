@@ -1,6 +1,6 @@
 //! Updates the pending flows of a pool: admits their users, forwards them, and crashes overloaded instances.
 
-use crate::order::{Moment, Order};
+use crate::moment::order::{Moment, Order};
 use crate::system::Level;
 use crate::system::graph::{FlowId, FlowSpec, Graph, PoolId, PoolSpec, SpillOver};
 use crate::traffic::context::Context;

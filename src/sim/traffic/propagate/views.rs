@@ -1,6 +1,6 @@
 //! Updates a stale view, and marks the flows and user groups that it affects.
 
-use crate::order::Moment;
+use crate::moment::order::Moment;
 use crate::system::Level;
 use crate::system::graph::{Graph, ViewId};
 use crate::traffic::Traffic;

@@ -9,9 +9,9 @@ mod policy;
 use super::MIN_LEVEL;
 use super::context::NEGLIGIBLE;
 use super::pool::Arrival;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
+use crate::memory::worklist::Worklist;
 use crate::system::graph::{BranchId, EntryId, FlowId, FlowSpec, Graph, Inflow, MissId, RouteId, Table};
-use crate::worklist::Worklist;
 use entry::Migration;
 use meter::PerUser;
 

@@ -6,7 +6,7 @@ mod monitor;
 mod replicated;
 
 use super::context::Context;
-use crate::refill::clone_in_place;
+use crate::memory::refill::clone_in_place;
 use crate::system::graph::{Graph, PoolId, PoolKind, Table, TargetId, ViewId};
 use crate::system::{Group, Instance, Level, NodeId, NodeSet};
 use crate::watch::InstanceNews;

@@ -5,8 +5,8 @@
 use super::outcome::Outcome;
 use crate::record::Goal;
 use crate::record::annual::{Counted, Estimates, Ledger, Measures, PERIODS, Tally, Window};
-use hadr_results::note::{self, Note};
-use hadr_results::spread::Mean;
+use hadr_results::figure::spread::Mean;
+use hadr_results::objective::note::{self, Note};
 use hadr_results::{LIMITS, Row, Verdict};
 use hadr_sim::system::graph::UserGroupId;
 use hadr_sim::system::{Component, System, UserGroup};

@@ -1,7 +1,7 @@
 //! Downtime by cut set: the combination of failures that caused it.
 
 use hadr_core::ordering::SharedSort;
-use hadr_results::cut_set::{Cause, CauseKind, CutSet};
+use hadr_results::figure::cut_set::{Cause, CauseKind, CutSet};
 use hadr_sim::system::{Component, Instance, Service, ServiceSpec, System};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;

@@ -8,7 +8,7 @@ use super::estimate::{Estimate, Estimates};
 use super::measure::{Counted, MeasureId, Measures};
 use super::tally::Tally;
 use super::together::RANKS;
-use hadr_results::repeated::{AllDown, SiteTotal};
+use hadr_results::failure::repeated::{AllDown, SiteTotal};
 use hadr_scenario::SAMPLE_SIZE;
 use hadr_sim::system::System;
 use hadr_sim::system::repeats::RepeatedUsers;

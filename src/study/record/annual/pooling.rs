@@ -6,7 +6,7 @@
 
 use super::estimate::{Estimate, Estimates, Uncertainty};
 use super::measure::MeasureId;
-use hadr_results::spread::{student, student_quantile};
+use hadr_results::figure::spread::{student, student_quantile};
 use hadr_sim::system::repeats::Standing;
 
 /// The significance level of the test of equality, over all estimates (Bonferroni).

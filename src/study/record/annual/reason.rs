@@ -1,8 +1,8 @@
 //! The reason of an annual figure: the part of it that each cut set causes.
 
 use super::{Estimate, Estimates, LossEstimate, label};
-use hadr_results::cut_set::{CauseKind, CutSet};
-use hadr_results::reason::{Arithmetic, BreakdownFields, Reason, ReasonFields, Term, TermKind};
+use hadr_results::figure::cut_set::{CauseKind, CutSet};
+use hadr_results::objective::reason::{Arithmetic, BreakdownFields, Reason, ReasonFields, Term, TermKind};
 use hadr_sim::system::{Service, System};
 
 /// The most cut sets that get a term of their own.

@@ -4,7 +4,7 @@ use super::equal_sites;
 use super::estimate::{Estimate, Estimates};
 use super::measure::Counted;
 use hadr_core::ordering::SharedSort;
-use hadr_results::cut_set::CutSet;
+use hadr_results::figure::cut_set::CutSet;
 use hadr_results::{FULL_SERVICE, LIMITS, Metric, PLANNED, ReportBuilder, Row, Scope};
 use hadr_sim::Lacks;
 use hadr_sim::system::System;

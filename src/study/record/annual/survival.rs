@@ -3,7 +3,7 @@
 //! A year exceeds a threshold at one moment, and takes the weight of that moment. The weighted number of such
 //! crossings per year is an unbiased estimate of the probability of exceeding the threshold.
 
-use hadr_results::spread::proportion_interval;
+use hadr_results::figure::spread::proportion_interval;
 use std::collections::BTreeMap;
 
 /// The leading bits of a downtime in seconds: 64 bins for each doubling.

@@ -4,7 +4,7 @@ use super::cut_set::CutSets;
 use super::measure::{Counted, PERIODS, Window};
 use super::survival::Crossings;
 use hadr_results::LIMITS;
-use hadr_results::contract::MULTIPLES;
+use hadr_results::objective::contract::MULTIPLES;
 use hadr_sim::system::Component;
 use hadr_sim::system::graph::Profile;
 

@@ -3,8 +3,8 @@
 use super::Setting;
 use super::walk::Step;
 use hadr_core::numerals::number;
-use hadr_results::amount::{data_rate, time};
-use hadr_results::reason::WaitKind;
+use hadr_results::figure::amount::{data_rate, time};
+use hadr_results::objective::reason::WaitKind;
 use hadr_sim::journal::FullLink;
 use hadr_sim::system::{Link, LinkSpec, Service, Site};
 

@@ -13,7 +13,7 @@ pub(crate) use obstacles::ObstacleProbe;
 use super::TrialRecord;
 use super::baseline::Affected;
 use dependencies::Node;
-use hadr_results::reason::{CriticalPath, CriticalPathFields, Obstacle, Wait};
+use hadr_results::objective::reason::{CriticalPath, CriticalPathFields, Obstacle, Wait};
 use hadr_scenario::Scenario;
 use hadr_sim::engine::on_grid;
 use hadr_sim::journal::Label;

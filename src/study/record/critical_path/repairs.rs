@@ -3,9 +3,9 @@
 use super::dependencies::Node;
 use super::waits::Term;
 use super::{Interruption, Setting};
-use hadr_results::reason::WaitKind;
-use hadr_scenario::find::is_link;
+use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::model::{Event, Map, Rates};
+use hadr_scenario::query::find::is_link;
 use hadr_sim::engine::on_grid;
 use hadr_sim::journal::FailureWait;
 use hadr_sim::system::{Component, FailureMode, Service};

@@ -5,7 +5,7 @@ use super::walk::Step;
 use super::{Interruption, Setting};
 use hadr_core::numerals::number;
 use hadr_core::phrase::some_of;
-use hadr_results::reason::{ScenarioKey, Wait, WaitFields, WaitKind};
+use hadr_results::objective::reason::{ScenarioKey, Wait, WaitFields, WaitKind};
 use hadr_scenario::model::{self, Via};
 use hadr_scenario::without_place;
 use hadr_sim::journal::{

@@ -7,8 +7,8 @@ use crate::record::Counted;
 use crate::record::annual::{Estimate, Estimates, label};
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
-use hadr_results::contract::{Contract, MULTIPLES, WindowsAbove};
-use hadr_results::spread::Mean;
+use hadr_results::figure::spread::Mean;
+use hadr_results::objective::contract::{Contract, MULTIPLES, WindowsAbove};
 use hadr_results::{Condition, FigureFields, FigureIdFields, Inventory, Measure, Scope};
 use hadr_sim::system::System;
 

@@ -1,10 +1,10 @@
 //! Threats to an RPO that its simulated failures miss: the destruction of data, and replication lag that keeps growing.
 
 use super::{Aim, Goal};
-use hadr_results::note::{Destruction, Note};
-use hadr_results::saturation::Saturation;
+use hadr_results::objective::note::{Destruction, Note};
+use hadr_results::objective::saturation::Saturation;
 use hadr_results::{Held, Kind, Verdict};
-use hadr_scenario::selector::Selector;
+use hadr_scenario::query::selector::Selector;
 use hadr_sim::system::{Component, Service, Site, System};
 use hadr_sim::{Direction, Exposure, LinkUse};
 

@@ -3,8 +3,8 @@
 use super::{Aim, Goal, interval_of_worst};
 use crate::record::annual::{LossEstimate, LossMeasures};
 use hadr_core::ordering::SharedSort;
-use hadr_results::note::Note;
-use hadr_results::reason::Reason;
+use hadr_results::objective::note::Note;
+use hadr_results::objective::reason::Reason;
 use hadr_results::{FigureIdFields, Held, Scope, Verdict};
 use hadr_scenario::model::LossLimit;
 use hadr_sim::system::{Service, System};

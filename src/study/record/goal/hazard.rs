@@ -4,7 +4,7 @@ use super::durability::destructible;
 use super::{Aim, Goal, Subject};
 use crate::record::annual::{DataSet, LossKind, LossMeasures};
 use hadr_results::Kind;
-use hadr_results::note::{Destruction, Note};
+use hadr_results::objective::note::{Destruction, Note};
 use hadr_scenario::Scenario;
 use hadr_sim::Exposure;
 use hadr_sim::system::{Component, System};

@@ -4,9 +4,9 @@ use super::{Aim, Goal};
 use crate::record::binomial::BinomialTest;
 use crate::record::{Figures, Key, Outcome, TrialRecord};
 use hadr_core::seconds::YEAR;
-use hadr_results::frequency::PER_YEAR;
-use hadr_results::note::Note;
-use hadr_results::target::Target;
+use hadr_results::figure::frequency::PER_YEAR;
+use hadr_results::objective::note::Note;
+use hadr_results::objective::target::Target;
 use hadr_results::{
     ALWAYS, FailureVerdict, FailureVerdictFields, FigureIdFields, Held, Kind, LostData, MeasureFields, Metric,
     ReportBuilder, Statistic, Verdict,

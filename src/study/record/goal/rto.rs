@@ -5,7 +5,7 @@ use crate::record::baseline::{Affected, Baseline};
 use crate::record::critical_path::Interruption;
 use crate::record::scope::UserScope;
 use crate::record::{Key, Outcome, TrialRecord};
-use hadr_results::note::Note;
+use hadr_results::objective::note::Note;
 use hadr_results::{Held, RtoMark, RtoMarkFields, Verdict};
 use hadr_scenario::model::{Rto, ServedAt, Since};
 use hadr_sim::system::{System, UserGroup};

@@ -1,10 +1,10 @@
 //! The failures that the `after` or the `then` of an objective selects, resolved to the components of a system.
 
-use hadr_results::stress::Step;
+use hadr_results::failure::stress::Step;
 use hadr_results::{Disruption, Kind};
 use hadr_scenario::Scenario;
-use hadr_scenario::find::is_link;
-use hadr_scenario::selector::{Named, Selector, Target};
+use hadr_scenario::query::find::is_link;
+use hadr_scenario::query::selector::{Named, Selector, Target};
 use hadr_sim::system::{Component, Instance, Service, System};
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -4,7 +4,7 @@ use super::{Aim, Goal, Subject, data_services};
 use crate::record::baseline::Affected;
 use crate::record::critical_path::{Dependencies, Interruption};
 use crate::record::{Key, Outcome, TrialRecord};
-use hadr_results::note::Note;
+use hadr_results::objective::note::Note;
 use hadr_results::{Held, Verdict};
 use hadr_scenario::model::ServedAt;
 use hadr_sim::system::graph::PoolId;

@@ -3,7 +3,7 @@
 use super::Goal;
 use crate::record::Outcome;
 use hadr_results::findings::until_repaired;
-use hadr_results::note::Note;
+use hadr_results::objective::note::Note;
 use hadr_results::{Held, Metric, Report, Row, Verdict};
 use hadr_sim::WaitReason;
 use hadr_sim::system::System;

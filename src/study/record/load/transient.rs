@@ -5,7 +5,7 @@
 //! raise each peak to the sustained part of its pool's load, and open a transient if the load is higher still. Only
 //! `observe` ends transients: it keeps open only those whose load is still above the peak.
 
-use hadr_results::overload::FULL;
+use hadr_results::failure::overload::FULL;
 use hadr_sim::system::Service;
 use hadr_sim::traffic::PoolFilter;
 use hadr_sim::{Admitted, Trial};

@@ -6,8 +6,8 @@ mod users;
 
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::ReportBuilder;
-use hadr_results::replay::{Recording, Replay, Scene, TrackTable};
-use hadr_results::topology::Topology;
+use hadr_results::failure::replay::{Recording, Replay, Scene, TrackTable};
+use hadr_results::failure::topology::Topology;
 use hadr_sim::system::{Component, System};
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -10,7 +10,7 @@ use super::service::ServiceSample;
 use super::users::UsersSample;
 use crate::record::figures::{Key, Of, Outcome};
 use crate::record::history::{Arrival, History};
-use hadr_results::replay::{RecordedFailure, Scene, Target, Track, TrackTable, rounded_time};
+use hadr_results::failure::replay::{RecordedFailure, Scene, Target, Track, TrackTable, rounded_time};
 use hadr_sim::system::graph::Table;
 use hadr_sim::system::{Component, Service, System, UserGroup};
 use hadr_sim::{Observer, Trial};

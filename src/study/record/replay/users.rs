@@ -1,7 +1,7 @@
 //! The users of one group, or of all groups with one unit, at one time.
 
 use crate::record::history::History;
-use hadr_results::replay::{Total, TrackTable, Users};
+use hadr_results::failure::replay::{Total, TrackTable, Users};
 use hadr_sim::Trial;
 use hadr_sim::system::graph::Table;
 use hadr_sim::system::{System, UserGroup};

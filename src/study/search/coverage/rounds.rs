@@ -8,7 +8,7 @@ use crate::search::line::{Line, Measured, Point, highest};
 use crate::search::refine::Effort;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use crate::trial::maintenance;
-use hadr_results::overload::FULL;
+use hadr_results::failure::overload::FULL;
 use hadr_sim::Trial;
 use std::cell::LazyCell;
 

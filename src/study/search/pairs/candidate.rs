@@ -10,7 +10,7 @@ use crate::record::named_instances;
 use crate::structure::symmetry::{Role, Symmetry};
 use hadr_core::ordering::CollectTree;
 use hadr_results::Kind;
-use hadr_results::stress::{Step, StepFields, timing};
+use hadr_results::failure::stress::{Step, StepFields, timing};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Coverage;
 use hadr_sim::Trial;

@@ -2,7 +2,7 @@
 
 use hadr_core::ordering::SharedSort;
 use hadr_results::Metric;
-use hadr_results::stress::{BinaryEffect, Effect, rank};
+use hadr_results::failure::stress::{BinaryEffect, Effect, rank};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 

@@ -6,7 +6,7 @@
 use super::effects::{SIMILAR, TrialEffect};
 use super::windows::{Window, roundest};
 use hadr_core::ordering::SharedSort;
-use hadr_results::stress::{Effect, EffectFields};
+use hadr_results::failure::stress::{Effect, EffectFields};
 use std::cmp::Reverse;
 
 /// A boundary is located to this share of the time in which the effect occurs, or to `MIN_STEP` seconds.

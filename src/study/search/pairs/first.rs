@@ -14,7 +14,7 @@ use crate::structure::independence::{Footprint, Influence};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use crate::trial::maintenance;
 use hadr_core::seconds::MINUTE;
-use hadr_results::stress::Step;
+use hadr_results::failure::stress::Step;
 use hadr_sim::engine::Chance;
 use hadr_sim::system::{Component, Instance, Service, System};
 use hadr_sim::{Deviation, Trial};

@@ -2,7 +2,7 @@
 //!
 //! Such a search runs a part of the trials of the full one. Its figures are therefore lower bounds, and no verdicts.
 
-use hadr_results::stress::Step;
+use hadr_results::failure::stress::Step;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The classes of the second failures, by that of the first. Unlike names, classes hold for a pool of any size.

@@ -11,7 +11,7 @@ use crate::search::refine::are_close;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
-use hadr_results::stress::{DoubleFailure, Effect, EffectFields};
+use hadr_results::failure::stress::{DoubleFailure, Effect, EffectFields};
 use hadr_sim::Trial;
 use std::collections::BTreeMap;
 

@@ -3,7 +3,7 @@
 use super::candidate::Candidate;
 use super::effects::{Severity, TrialEffect};
 use super::windows::Window;
-use hadr_results::stress::Phase;
+use hadr_results::failure::stress::Phase;
 use hadr_sim::system::Service;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

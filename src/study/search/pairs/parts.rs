@@ -6,7 +6,7 @@ use hadr_core::phrase::{either, quote};
 use hadr_core::seconds::YEAR;
 use hadr_core::spelling::{Piece, pieces};
 use hadr_core::value::Span;
-use hadr_results::stress::Phase;
+use hadr_results::failure::stress::Phase;
 
 /// Tells a sequence from an incident of the same name.
 pub(super) const PREFIX: &str = "sequence ";

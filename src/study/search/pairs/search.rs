@@ -14,7 +14,7 @@ use crate::structure::independence::{Footprint, Influence};
 use crate::trial::cache::CaseCache;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
-use hadr_results::stress::{DoubleFailure, DoubleFailureFields, Stress, StressFields, rank};
+use hadr_results::failure::stress::{DoubleFailure, DoubleFailureFields, Stress, StressFields, rank};
 use hadr_sim::system::Component;
 use hadr_sim::{Deviation, SchedulePhase, Trial};
 use std::collections::{BTreeMap, BTreeSet};

@@ -16,7 +16,7 @@ use crate::trial::cache::CaseCache;
 use crate::trial::failure_study::{BesideHarm, Detail, FailureStudy, Loads};
 use hadr_core::ordering::SharedSort;
 use hadr_results::Metric;
-use hadr_results::stress::{Effect, Phase};
+use hadr_results::failure::stress::{Effect, Phase};
 use hadr_sim::{SchedulePhase, Trial};
 use std::cell::Cell;
 

@@ -17,7 +17,7 @@ use crate::search::signature::Signature;
 use crate::trial::cache::CaseCache;
 use crate::trial::failure_study::{BesideHarm, Detail, FailureStudy, Loads};
 use hadr_core::seconds::{WEEK, YEAR};
-use hadr_results::stress::{Effect, EffectFields, Phase};
+use hadr_results::failure::stress::{Effect, EffectFields, Phase};
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
 

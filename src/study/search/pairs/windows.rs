@@ -11,7 +11,7 @@ use crate::record::Goal;
 use crate::structure::symmetry::Shape;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, WEEK};
-use hadr_results::stress::Phase;
+use hadr_results::failure::stress::Phase;
 use hadr_scenario::Scenario;
 use hadr_sim::system::repeats::Standing;
 use hadr_sim::system::{Command, Component, Group, Instance};

@@ -1,11 +1,11 @@
 //! The curves of the load panel: which pools it shows, and their legend.
 
-use crate::alike::together;
 use crate::chart::letters::Letters;
-use crate::load::{amount, is_host, loaded};
+use crate::failure::alike::together;
+use crate::failure::load::{amount, is_host, loaded};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::one_line;
-use hadr_results::amount::percent;
+use hadr_results::figure::amount::percent;
 use hadr_results::{PoolRedistribution, Redistribution, Report};
 
 /// The most curves that can be told apart.

@@ -1,10 +1,10 @@
 //! The rows of the timeline chart: when each component was down, and when each user group was affected.
 
-use crate::alike::{and_like_it, together};
 use crate::chart::palette::{AMBER, RED, SLATE};
+use crate::failure::alike::{and_like_it, together};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, some_of};
-use hadr_results::amount::{count, lasting};
+use hadr_results::figure::amount::{count, lasting};
 use hadr_results::{Course, Curve, Report};
 use plotters::style::RGBColor;
 

@@ -1,12 +1,13 @@
 //! What the title and the subtitle of the load chart say.
 
 use super::pools::{Series, VISIBLE};
-use crate::failure_summary::FailureSummary;
+use crate::failure::failure_summary::FailureSummary;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{cut, one_line};
-use hadr_results::amount::{count, data, lasting, percent, time};
-use hadr_results::overload::FULL;
-use hadr_results::{Curve, Metric, Redistribution, Report, stages};
+use hadr_results::failure::overload::FULL;
+use hadr_results::failure::stages;
+use hadr_results::figure::amount::{count, data, lasting, percent, time};
+use hadr_results::{Curve, Metric, Redistribution, Report};
 use std::collections::BTreeMap;
 
 /// In seconds: a shorter difference is rounding.

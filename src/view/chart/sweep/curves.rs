@@ -7,12 +7,12 @@ use crate::chart::palette::{self, PASS, SLATE};
 use crate::chart::plot::{LINE, Plot, axis_height};
 use crate::chart::scale::Scale;
 use crate::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT};
-use crate::terms;
+use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Span;
 use hadr_results::Report;
-use hadr_results::amount::count;
-use hadr_results::series::Series;
+use hadr_results::comparison::series::Series;
+use hadr_results::figure::amount::count;
 use plotters::prelude::{Color, LineSeries};
 
 /// Pixels above each panel.

@@ -1,15 +1,16 @@
 //! Two parameters: a cell for each combination, in the color of its verdict.
 
 use super::Parameter;
-use crate::alike::together;
 use crate::chart::contender::Contender;
 use crate::chart::letters::{INK, Letters};
 use crate::chart::plot::{LINE, Plot, axis_height};
 use crate::chart::scale::Scale;
 use crate::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT, write};
-use crate::{scorecards, terms};
+use crate::designs::scorecards;
+use crate::failure::alike::together;
+use crate::format::terms;
 use hadr_core::phrase::some_of;
-use hadr_results::series::{Point, Series};
+use hadr_results::comparison::series::{Point, Series};
 use plotters::prelude::{Color, Rectangle, WHITE};
 use plotters::style::text_anchor::HPos;
 

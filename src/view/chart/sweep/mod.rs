@@ -8,10 +8,10 @@ use super::limits::Limit;
 use super::panels;
 use super::request::Chart;
 use super::slide::Slide;
-use crate::terms;
+use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::cut;
-use hadr_results::series::Series;
+use hadr_results::comparison::series::Series;
 
 /// The most panels on a slide.
 const PANELS: usize = 3;

@@ -4,10 +4,10 @@ use super::style::{Label, NAME, NOTE, ORANGE, RED, Span, outlined, panel, wrap};
 use crate::chart::letters::Letters;
 use crate::chart::palette::{BLUE, SLATE};
 use crate::chart::paper::{At, Paper};
-use crate::table::Ink;
+use crate::format::table::Ink;
 use crate::topology::cards::{Card, Tally, tally};
-use hadr_results::overload::FULL;
-use hadr_results::topology::{Caller, InstanceGroup, Role, Status};
+use hadr_results::failure::overload::FULL;
+use hadr_results::failure::topology::{Caller, InstanceGroup, Role, Status};
 use plotters::style::{RGBColor, WHITE};
 
 pub(super) const PADDING: f64 = 8.0;

@@ -12,7 +12,7 @@ use crate::topology::scene::{Scene, link_label};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::plural;
 use hadr_results::Kind;
-use hadr_results::topology::Link;
+use hadr_results::failure::topology::Link;
 use std::collections::BTreeSet;
 
 const LINE_HEIGHT: f64 = 22.0;

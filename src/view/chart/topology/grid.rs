@@ -12,7 +12,7 @@ use crate::topology::cards::Card;
 use crate::topology::edges::CardId;
 use crate::topology::scene::Scene;
 use hadr_core::ordering::{CollectTree, SharedSort};
-use hadr_results::topology::Caller;
+use hadr_results::failure::topology::Caller;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 

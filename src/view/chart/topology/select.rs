@@ -4,7 +4,7 @@ use crate::topology::cards::{Card, cards};
 use crate::topology::scene::Scene;
 use hadr_core::ordering::SharedSort;
 use hadr_core::variants::unmatched_variant;
-use hadr_results::topology::{Caller, Site};
+use hadr_results::failure::topology::{Caller, Site};
 use std::cmp::Reverse;
 
 /// A system with at most this many cards and sites is drawn whole.

@@ -6,7 +6,7 @@ use crate::chart::letters::Letters;
 use crate::chart::paper::Paper;
 use crate::topology::scene::Scene;
 use hadr_results::Kind;
-use hadr_results::topology::Site;
+use hadr_results::failure::topology::Site;
 use plotters::style::RGBColor;
 
 /// Between cards, and between the cards of neighboring zones: enough for one line to pass.

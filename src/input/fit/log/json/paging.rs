@@ -2,7 +2,7 @@
 
 use super::objects::Object;
 use hadr_core::phrase::{plural, quote};
-use hadr_results::amount::count;
+use hadr_results::figure::amount::count;
 
 /// Keys, without case and punctuation: of the number of all rows, and of all pages.
 const TOTALS: &str = "total totalcount totalresults totalrecords totalitems totalelements totalentries totalsize \

@@ -7,7 +7,7 @@ use crate::record::annual::cut_set::CutSets;
 use crate::record::annual::measure::Window;
 use crate::record::annual::tally::{BATCHES, Tally};
 use hadr_core::seconds::YEAR;
-use hadr_results::spread::student;
+use hadr_results::figure::spread::student;
 
 /// The 97.5 % quantile of the normal distribution.
 const Z: f64 = 1.96;

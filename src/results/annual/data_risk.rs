@@ -1,0 +1,149 @@
+//! The annual risk of data loss: how often each service loses writes, and how often all its data.
+
+use crate::fields::{fields, macro_rules_derive};
+use crate::figure::cut_set::CutSet;
+use crate::figure::frequency::how_often;
+use crate::figure::lost_data::LostData;
+use crate::{Condition, Figure, FigureId, Measure, Report, Scope};
+use serde::{Deserialize, Serialize};
+
+/// An estimate is rough if an end of its interval differs from it by more than this factor.
+const ROUGH: f64 = 1.5;
+
+/// How often one service has one kind of data loss. Frequencies are per year in which the service still has its data.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct DataRisk {
+    /// Its name in the scenario.
+    pub service: String,
+    /// What is lost.
+    pub lost: LostData,
+    /// For lost writes: the service's longest RPO in seconds, which a loss must exceed. Without one, every loss counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub beyond: Option<f64>,
+    /// The estimate. If it is 0, `evidence` says why.
+    pub per_year: f64,
+    /// The 95 % confidence interval. If no loss was observed, from 0 to an upper bound.
+    pub interval: (f64, f64),
+    /// The (lowest, highest) estimate over the uncertain inputs, if that range is wider than the interval.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inputs: Option<(f64, f64)>,
+    /// How far the estimate can be trusted.
+    pub evidence: Evidence,
+    /// Whether summaries and comparisons show it: a key asks for it, random failures destroy or corrupt the data, or
+    /// they break its RPO often enough for an estimate that is not rough.
+    #[doc(hidden)]
+    pub headline: bool,
+    /// The most frequent first. Empty in a scorecard.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<RiskCause>,
+}
+
+/// What the trials show of a risk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Evidence {
+    /// The interval is within a factor of 1.5 of the estimate.
+    Estimated,
+    /// The interval is wider.
+    Rough,
+    /// No such loss occurred, and only the upper end of the interval is known.
+    NotObserved,
+    /// No random failure of the scenario can cause it.
+    NotModeled,
+}
+
+/// The part of a risk that one combination of failures causes.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct RiskCause {
+    /// The failed components, as in the `because` of a row.
+    pub because: String,
+    /// The losses per year that it causes.
+    pub per_year: f64,
+    #[doc(hidden)]
+    pub cut_set: CutSet,
+}
+
+impl Evidence {
+    #[doc(hidden)]
+    pub fn of(per_year: f64, (low, high): (f64, f64)) -> Self {
+        if high == 0.0 {
+            Self::NotModeled
+        } else if per_year == 0.0 {
+            Self::NotObserved
+        } else if high > ROUGH * per_year || ROUGH * low < per_year {
+            Self::Rough
+        } else {
+            Self::Estimated
+        }
+    }
+}
+
+impl LostData {
+    /// The measure of the worst service, with its own RPO.
+    #[doc(hidden)]
+    pub fn measure(self) -> Measure {
+        Measure::of_losses(match self {
+            Self::AllData => Condition::TotalLoss,
+            Self::Writes => Condition::WriteLoss(None),
+        })
+    }
+}
+
+impl DataRisk {
+    pub(crate) fn figure(&self) -> Figure {
+        let when = Scope::Year.as_str().into();
+        let id = FigureId {
+            design: None,
+            is_weighted: false,
+            when,
+            of: Some(self.service.clone()),
+            measure: self.lost.measure(),
+        };
+        Figure { id, value: self.per_year, interval: Some(self.interval), differs: None }
+    }
+
+    pub(crate) fn without_causes(&self) -> Self {
+        Self { causes: Vec::new(), ..self.clone() }
+    }
+
+    /// Records its range over other estimates of the same design.
+    pub(crate) fn rest_on(&mut self, guesses: &[Report]) {
+        let mut lowest = self.per_year;
+        let mut highest = self.per_year;
+        for other in guesses.iter().filter_map(|guess| guess.data_risk(&self.service, self.lost)) {
+            lowest = lowest.min(other.per_year);
+            highest = highest.max(other.per_year);
+        }
+        self.inputs = (highest - lowest > self.interval.1 - self.interval.0).then_some((lowest, highest));
+    }
+}
+
+impl Report {
+    /// The annual risks of each service with data. Empty without an annual estimate, and in results of 0.4 or earlier.
+    pub fn data_risks(&self) -> &[DataRisk] {
+        &self.extension().data_risks
+    }
+
+    /// One of [`Self::data_risks`].
+    pub fn data_risk(&self, service: &str, lost: LostData) -> Option<&DataRisk> {
+        self.data_risks().iter().find(|risk| risk.service == service && risk.lost == lost)
+    }
+}
+
+/// An estimate with what is known of it: `about once in 300 years`, `under once in 40 years`.
+pub fn estimate_text(per_year: f64, interval: Option<(f64, f64)>) -> String {
+    let interval = interval.unwrap_or((per_year, per_year));
+    match Evidence::of(per_year, interval) {
+        // Two digits could round it out of so narrow an interval.
+        Evidence::Estimated if interval.0 < interval.1 && interval.1 < 1.1 * interval.0 => how_often(per_year, 3),
+        Evidence::Estimated => how_often(per_year, 2),
+        Evidence::Rough => format!("about {}", how_often(per_year, 2)),
+        Evidence::NotObserved => format!("under {}", how_often(interval.1, 2)),
+        Evidence::NotModeled => "not modeled".into(),
+    }
+}

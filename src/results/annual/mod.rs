@@ -1,0 +1,9 @@
+//! What a report says about the annual estimate: how it was sampled, what it omits, and the risk to data.
+//!
+//! May use `fields`, `figure`, `objective` and `failure`.
+
+pub mod data_risk;
+mod elapsed;
+pub mod failback;
+pub(crate) mod omission;
+pub(crate) mod sampling;

@@ -1,0 +1,77 @@
+//! How an annual estimate was sampled, and where it is weak.
+
+use crate::fields::{fields, macro_rules_derive};
+use crate::figure::lost_data::LostData;
+use hadr_scenario::model::Sampling;
+use serde::{Deserialize, Serialize};
+
+/// The effort and precision of one design's annual estimate.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct SamplingSummary {
+    /// The title of a compared design; none for the report's own design.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub design: Option<String>,
+    /// The method used: never `Auto`.
+    pub method: Sampling,
+    /// How many trials were run, each as long as `study.year.horizon`.
+    pub trials: u32,
+    /// Branches of the trials in which failures were forced.
+    pub episodes: u64,
+    /// The requested relative half-width of the 95 % intervals.
+    pub target_precision: f64,
+    /// The widest one obtained; none after a single trial.
+    pub precision: Option<f64>,
+    /// About how many trials would resolve the caveats that more trials can resolve.
+    pub trials_needed: Option<u32>,
+    /// Sorted by kind, then by descending value.
+    pub caveats: Vec<Caveat>,
+    /// In a sensitivity study: the design moved no figure in so many trials, and has the annual estimate of the baseline.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub screened_after: Option<u32>,
+}
+
+/// A reason to distrust the annual figures of a user group or feature.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct Caveat {
+    /// Also defines what `value` means.
+    pub kind: CaveatKind,
+    /// The name of the user group, or of the service if it is about a risk of data loss.
+    pub of: String,
+    /// None if it is about the service itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub feature: Option<String>,
+    /// A share, as each kind defines it; none if it is unknown.
+    pub value: Option<f64>,
+    /// The service whose total loss of data makes the figure depend on the horizon, if that is the reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub lost_data: Option<String>,
+    /// The kind of data loss whose frequency it is about; none if it is about downtime.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub risk: Option<LostData>,
+}
+
+/// Why an annual estimate is less reliable than it looks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum CaveatKind {
+    /// The interval is wider than requested. The value is its relative half-width.
+    PrecisionMissed,
+    /// The interval itself is unreliable. The value is the share of the estimate that comes from one outage.
+    FewOutages,
+    /// Likely failure combinations were not sampled. The value is the unavailability that they could add.
+    UntriedCombinations,
+    /// No outage occurred, although components can fail. The value is the upper bound on the unavailability.
+    NoOutages,
+    /// Downtime rises or falls during a trial, so the figure depends on the horizon. The value is the size of that
+    /// trend, as a share of the figure.
+    DependsOnHorizon,
+    /// No data was lost, and the upper bound is too high for an objective or a price. The value is that bound, per year.
+    NoDataLoss,
+}

@@ -1,0 +1,59 @@
+//! Whether the length of the annual trials decides between designs.
+//!
+//! Without `restore.start_empty`, the outage after a loss of all data lasts until its trial ends. While such losses are
+//! rare, their part of the downtime is therefore in proportion to the horizon.
+
+use crate::report::standing::EndlessOutage;
+use crate::{Held, Scorecard};
+use hadr_core::seconds::YEAR;
+
+/// The shortest and the longest time for which a system is usually planned, in seconds.
+const HORIZONS: [f64; 2] = [YEAR, 30.0 * YEAR];
+
+/// The outage by which another horizon could change the choice of the `best` design. `unjudged` are the candidates that
+/// were too expensive to simulate.
+pub fn deciding_outage<'a>(
+    best: Option<&'a Scorecard>,
+    judged: &[&'a Scorecard],
+    unjudged: &[&Scorecard],
+) -> Option<&'a EndlessOutage> {
+    let outage_of = |design: &'a Scorecard| design.standing.endless_outage.as_ref();
+    let of_best = best.and_then(outage_of);
+    for horizon in HORIZONS {
+        let is_cheaper = |rival: &Scorecard| best.is_none_or(|best| rank_at(rival, horizon) < rank_at(best, horizon));
+        let is_lost = best.is_some_and(|best| !passes_at(best, horizon)) || unjudged.iter().copied().any(is_cheaper);
+        if is_lost && of_best.is_some() {
+            return of_best;
+        }
+        for &rival in judged {
+            if let Some(outage) = outage_of(rival).or(of_best)
+                && passes_at(rival, horizon)
+                && is_cheaper(rival)
+            {
+                return Some(outage);
+            }
+        }
+    }
+    None
+}
+
+fn passes_at(design: &Scorecard, horizon: f64) -> bool {
+    let Some(outage) = &design.standing.endless_outage else { return design.passes() };
+    let mut design = design.clone();
+    for verdict in &mut design.objectives {
+        if let Some(part) = outage.parts.get(&verdict.name) {
+            let value = verdict.value + part * (horizon / outage.horizon - 1.0);
+            verdict.verdict = Held::of_interval((value, value), verdict.limit);
+        }
+    }
+    design.passes()
+}
+
+/// See `Inventory::rank`.
+fn rank_at(design: &Scorecard, horizon: f64) -> Option<(u128, u32, u32)> {
+    let mut inventory = design.inventory.as_ref()?.detached();
+    if let Some((cost, outage)) = inventory.cost.as_mut().zip(design.standing.endless_outage.as_ref()) {
+        cost.downtime = Some(cost.downtime.unwrap_or(0.0) + outage.cost * (horizon / outage.horizon - 1.0));
+    }
+    Some(inventory.rank())
+}

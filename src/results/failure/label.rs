@@ -1,0 +1,134 @@
+//! Standard terms for the stored values that findings and other saved sentences mention.
+
+use super::failure_name::{FailureName, at_time};
+use crate::{ALWAYS, Kind, Loss, Report, Verdict};
+use hadr_core::wait_reason::WaitReason;
+
+/// The stored title of the design without any variant or setting.
+pub const BASELINE: &str = "as it is";
+
+/// The name of a failure as people read it: `primary db/1` for `leader db/1`.
+pub(crate) fn displayed_name(name: &str, kind: Kind) -> String {
+    match FailureName(name).primary() {
+        Some(instance) if kind == Kind::Leader => format!("primary {instance}"),
+        _ => name.into(),
+    }
+}
+
+impl Loss {
+    #[doc(hidden)]
+    pub fn label(&self) -> String {
+        displayed_name(&self.name, self.kind)
+    }
+
+    /// `instance web/1 fails at Sat 03:00`; the label, if that names no component.
+    #[doc(hidden)]
+    pub fn sentence(&self) -> String {
+        let label = self.label();
+        let usual = FailureName(&label).usual();
+        let variation = FailureName(&label).variation();
+        if self.kind == Kind::Site && self.of == "site" {
+            return format!("the site fails{variation}");
+        }
+        if self.names_component() { format!("{usual} fails{variation}") } else { label }
+    }
+
+    /// Whether the name is that of a component, rather than of an incident or a failure mode.
+    #[doc(hidden)]
+    pub fn names_component(&self) -> bool {
+        self.origin().names_component()
+    }
+}
+
+impl super::stress::Step {
+    /// `db` for the class `primary db`.
+    #[doc(hidden)]
+    pub fn class_without_role(&self) -> &str {
+        self.class.strip_prefix("primary ").unwrap_or(&self.class)
+    }
+}
+
+/// The `when` of a row or a verdict. An incident keeps its name, whatever that resembles.
+pub fn failure(report: &Report, name: &str) -> String {
+    match (report.losses.iter().find(|failure| failure.name == name), name) {
+        (Some(failure), _) => failure.label(),
+        (None, ALWAYS) => "normal operation".into(),
+        (None, "any loss") => "any failure".into(),
+        // A failure that only a compared design has.
+        (None, _) => match FailureName(name).primary() {
+            Some(instance) if instance.ends_with("/1") => format!("primary {instance}"),
+            _ => name.into(),
+        },
+    }
+}
+
+/// The `when` of a verdict, with its time of the week if that can matter.
+pub fn worst_case(report: &Report, verdict: &Verdict) -> Option<String> {
+    let when = verdict.when.as_deref()?;
+    let label = failure(report, when);
+    let Some(timed) = verdict.worst_case().and_then(|worst| worst.when_with_time.as_deref()) else {
+        return Some(label);
+    };
+    match FailureName(timed).primary() {
+        Some(instance) if label != when => Some(format!("primary {instance}")),
+        _ => Some(timed.into()),
+    }
+}
+
+/// `failure`, with its time of the week if the report shows that this matters.
+pub fn failure_with_time(report: &Report, name: &str) -> String {
+    let label = failure(report, name);
+    let is_timed =
+        |failure: &Loss| failure.name == name && failure.kind != Kind::Incident && !FailureName(name).is_variation();
+    let has_profile = report.redistribution.iter().any(|load| load.when == name && !load.demand.is_empty());
+    // Duty hours leave no curve, but make the study name the time of some case.
+    let mut cases = report.objectives.iter().flat_map(|verdict| &verdict.failures);
+    let time_matters = has_profile
+        || cases.any(|case| case.when_with_time.is_some())
+        || report.losses.iter().any(|failure| failure.names_component() && FailureName(&failure.name).ends_with_time());
+    let mut recorded = report.extension().replay.iter().flat_map(|replay| &replay.recording.failures);
+    match recorded.find(|replay| replay.when == name) {
+        Some(replay) if time_matters && report.losses.iter().any(is_timed) => at_time(&label, replay.starts_at),
+        _ => {
+            let verdicts = report.objectives.iter().filter(|verdict| verdict.when.as_deref() == Some(name));
+            verdicts.filter_map(|verdict| worst_case(report, verdict)).find(|timed| *timed != label).unwrap_or(label)
+        }
+    }
+}
+
+/// `after site dc1 fails`, `during "fire"` or `in normal operation`.
+pub fn occasion(report: &Report, name: &str) -> String {
+    let found = report.losses.iter().find(|failure| failure.name == name);
+    let usual = FailureName(name).usual();
+    let variation = FailureName(name).variation();
+    if let Some(component) = FailureName(usual).destroyed()
+        && found.is_none_or(|failure| failure.kind == Kind::Disaster)
+    {
+        return format!("if {component} is destroyed{variation}");
+    }
+    match found {
+        Some(failure) if failure.names_component() => format!("after {}", failure.sentence()),
+        None if name == ALWAYS => "in normal operation".into(),
+        _ => format!("during \"{}\"", failure(report, name)),
+    }
+}
+
+/// The recovery phase behind the `because` of a `waiting` row.
+pub fn phase(reason: &str) -> &str {
+    WaitReason::from_word(reason).map_or(reason, |reason| phase_name(reason))
+}
+
+pub(crate) fn phase_name(reason: WaitReason) -> &'static str {
+    match reason {
+        WaitReason::Undetected => "detection",
+        WaitReason::Deciding => "decision",
+        WaitReason::Switching => "failover",
+        WaitReason::FindingLeader => "reconnection",
+        WaitReason::SigningIn => "sign-in",
+        WaitReason::NoRoom => "over capacity",
+        WaitReason::Restoring => "restore",
+        WaitReason::Repair => "repair",
+        WaitReason::PlannedWork => "maintenance",
+        WaitReason::OwnPlace => "users' site down",
+    }
+}

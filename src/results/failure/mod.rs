@@ -1,0 +1,19 @@
+//! What a report says about one failure: its name, its timeline, and its effect on users, load and data.
+//!
+//! May use `fields`, `figure` and `objective`.
+
+pub(crate) mod backlog;
+pub(crate) mod disaster;
+pub(crate) mod disruption;
+pub mod failure_name;
+pub mod label;
+pub mod occurrence;
+pub mod overload;
+pub(crate) mod redistribution;
+pub mod repeated;
+pub mod replay;
+pub mod schedule;
+pub mod stages;
+pub mod stress;
+pub mod timeline;
+pub mod topology;

@@ -1,0 +1,215 @@
+//! What a report says about places with a `count`: which figures stand for several equal sites, and the totals.
+
+use super::timeline::TimelineEntry;
+use crate::{Metric, Report, Row, Scope, Timeline};
+use hadr_core::ordering::CollectTree;
+use hadr_scenario::model::name_parts;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Repeated {
+    /// Lists of equal sites. Only the first of each has its own failures, annual rows and risks.
+    pub equal_sites: Vec<Vec<String>>,
+    /// Lists of sites that are equal but for their turn in maintenance. Only the first of each has its own failures.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub staggered_sites: Vec<Vec<String>>,
+    /// By name: how many equal ones a single failure, a user group or a service stands for, itself included.
+    pub failures: BTreeMap<String, u32>,
+    pub users: BTreeMap<String, u32>,
+    pub services: BTreeMap<String, u32>,
+    /// Empty without an annual estimate.
+    pub totals: Vec<SiteTotal>,
+}
+
+/// The annual downtime of the user groups that one entry has in the sites of one place.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct SiteTotal {
+    pub of: String,
+    pub place: String,
+    pub sites: u32,
+    /// The sum over the sites: the mean number of them that are down.
+    pub unavailability: f64,
+    pub interval: (f64, f64),
+    pub all_down: AllDown,
+    /// The same without the weights of demand, if those matter.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub elapsed: Option<Box<SiteTotal>>,
+}
+
+/// The users of all sites are down at once. Times and outages are weighted by the smallest share down in a site.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AllDown {
+    pub unavailability: f64,
+    pub interval: (f64, f64),
+    pub per_year: f64,
+    /// Whether only the upper end of the interval is known.
+    pub is_bound: bool,
+}
+
+impl SiteTotal {
+    /// For CSV, each with the name of its metric.
+    pub fn rows(&self) -> Vec<(&'static str, Row)> {
+        let row = |value, interval, unit| Row {
+            because: Some(self.place.clone()),
+            interval,
+            ..Row::new(Scope::Year.as_str(), &self.of, Metric::Unavailability, value, unit)
+        };
+        let AllDown { unavailability, interval, per_year, .. } = self.all_down;
+        vec![
+            ("sites_down", row(self.unavailability, Some(self.interval), "sites")),
+            ("all_sites_down", row(unavailability, Some(interval), "1")),
+            ("all_sites_outages_per_year", row(per_year, None, "1/year")),
+        ]
+    }
+}
+
+impl Repeated {
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// How many user groups an annual row stands for.
+    pub fn user_groups(&self, name: &str) -> u32 {
+        self.users.get(name).copied().unwrap_or(1)
+    }
+
+    pub fn failure_count(&self, name: &str) -> u32 {
+        self.failures.get(name).copied().unwrap_or(1)
+    }
+
+    /// `shop@branch-1 (and 39 like it)`.
+    pub fn users_label(&self, name: &str) -> String {
+        with_others(name, self.user_groups(name))
+    }
+
+    pub fn service_label(&self, name: &str) -> String {
+        with_others(name, self.services.get(name).copied().unwrap_or(1))
+    }
+
+    pub fn site_label(&self, name: &str) -> String {
+        let equal = self.equal_in_failures().find(|sites| sites.first().is_some_and(|first| first == name));
+        with_others(name, equal.map_or(1, |sites| sites.len() as u32))
+    }
+
+    /// Whether another site stands for this one.
+    pub fn is_follower(&self, site: &str) -> bool {
+        self.equal_in_failures().any(|sites| sites.iter().skip(1).any(|follower| follower == site))
+    }
+
+    pub fn equal_in_failures(&self) -> impl Iterator<Item = &Vec<String>> {
+        self.equal_sites.iter().chain(&self.staggered_sites)
+    }
+
+    pub fn counterparts(&self) -> Counterparts<'_> {
+        Counterparts::new(self.equal_in_failures())
+    }
+
+    /// Only the sites that share their annual figures too.
+    pub fn annual_counterparts(&self) -> Counterparts<'_> {
+        Counterparts::new(self.equal_sites.iter())
+    }
+}
+
+/// By site: the first of those that it is equal to.
+pub struct Counterparts<'r>(BTreeMap<&'r str, &'r str>);
+
+impl<'r> Counterparts<'r> {
+    fn new(lists: impl Iterator<Item = &'r Vec<String>>) -> Self {
+        Self(lists.flat_map(|sites| sites.iter().map(|site| (&**site, &*sites[0]))).collect_tree())
+    }
+
+    /// `till@branch-1/2` for `till@branch-7/2`. A name that belongs to no equal site stays.
+    pub fn first<'n>(&self, name: &'n str) -> Cow<'n, str> {
+        if !self.is_follower(name) {
+            return name.into();
+        }
+        let parts = name_parts(name).flat_map(|(part, separator)| [*self.0.get(part).unwrap_or(&part), separator]);
+        parts.collect::<String>().into()
+    }
+
+    /// Applies `first` to each name in a value.
+    fn in_first(&self, value: Value) -> Value {
+        match value {
+            Value::String(name) => self.first(&name).into(),
+            Value::Array(items) => items.into_iter().map(|item| self.in_first(item)).collect(),
+            Value::Object(fields) => fields.into_iter().map(|(key, field)| (key, self.in_first(field))).collect(),
+            other => other,
+        }
+    }
+
+    /// Whether another site stands for the one that a name belongs to.
+    pub fn is_follower(&self, name: &str) -> bool {
+        !self.0.is_empty() && name_parts(name).any(|(part, _)| self.0.get(part).is_some_and(|first| *first != part))
+    }
+
+    /// Merges the items that equal sites have in common, at the position of the first. Each comes with their number.
+    pub fn fold<T>(
+        &self,
+        items: impl IntoIterator<Item = T>,
+        name_of: impl Fn(&T) -> &str,
+        are_alike: impl Fn(&T, &T) -> bool,
+    ) -> Vec<(T, u32)> {
+        let mut folded: Vec<(T, u32)> = Vec::new();
+        // By the name in the first site: the position of each item that stays, and the names merged into it.
+        let mut known: BTreeMap<String, Vec<(usize, BTreeSet<String>)>> = BTreeMap::new();
+        for item in items {
+            if !self.0.is_empty() {
+                let name = name_of(&item);
+                let kept = known.entry(self.first(name).into()).or_default();
+                let alike =
+                    kept.iter_mut().find(|(at, names)| !names.contains(name) && are_alike(&folded[*at].0, &item));
+                if let Some((at, names)) = alike {
+                    names.insert(name.into());
+                    folded[*at].1 += 1;
+                    continue;
+                }
+                kept.push((folded.len(), [name.into()].into_iter().collect_tree()));
+            }
+            folded.push((item, 1));
+        }
+        folded
+    }
+}
+
+/// The name of the first of so many.
+pub fn with_others(name: &str, count: u32) -> String {
+    if count > 1 { format!("{name} (and {} like it)", count - 1) } else { name.into() }
+}
+
+impl Report {
+    #[doc(hidden)]
+    pub fn repeated(&self) -> &Repeated {
+        &self.extension().repeated
+    }
+
+    /// The moments of a timeline, with one for what happens in several equal sites at once.
+    #[doc(hidden)]
+    pub fn folded_moments(&self, timeline: &Timeline) -> Vec<(f64, String)> {
+        let events = self.events(timeline);
+        // Results of earlier releases have only the text.
+        if events.len() < timeline.moments.len() {
+            return timeline.moments.clone();
+        }
+        self.folded_events(timeline).into_iter().map(|entry| (entry.at, entry.text)).collect()
+    }
+
+    /// The events behind `folded_moments`.
+    #[doc(hidden)]
+    pub fn folded_events(&self, timeline: &Timeline) -> Vec<TimelineEntry> {
+        let counterparts = self.repeated().counterparts();
+        let kind = |entry: &TimelineEntry| counterparts.in_first(json!(entry.event.kind));
+        let folded = counterparts.fold(
+            self.events(timeline),
+            |entry| &entry.event.subject.name,
+            |one, other| one.at == other.at && one.repetition == other.repetition && kind(one) == kind(other),
+        );
+        folded
+            .into_iter()
+            .map(|(entry, count)| TimelineEntry { text: with_others(&entry.text, count), ..entry.clone() })
+            .collect()
+    }
+}

@@ -1,0 +1,182 @@
+//! The text beside the picture of a replay, as `view::replay` words it.
+
+use crate::Held;
+use crate::failure::timeline::TimelineEntry;
+use crate::failure::topology::Caller;
+use hadr_core::event::EventKind;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Captions {
+    /// `6 of 7 met`.
+    pub tally: String,
+    pub objectives: Vec<ObjectiveCaption>,
+    /// The worst first. Only those that are recorded.
+    pub failures: Vec<FailureCaption>,
+    /// The failures that were simulated, recorded or not.
+    pub simulated: usize,
+    /// Lists of equal sites, of which only the first has failures.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub equal_sites: Vec<Vec<String>>,
+    /// The highest overload, as a sentence.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overload: Option<String>,
+    /// `7 servers, $9,600 per year`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inventory: Option<String>,
+    /// The failure that all views show by default. None before 0.7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deciding: Option<String>,
+    /// By service whose load has several units: those of its callers that send only one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub mixed_loads: BTreeMap<String, Vec<CallerUnit>>,
+}
+
+impl Captions {
+    /// The failure to open on: the deciding one, or the first if that is not recorded.
+    pub fn deciding_failure(&self) -> Option<&str> {
+        let deciding = self.failures.iter().find(|failure| self.deciding.as_ref() == Some(&failure.when));
+        Some(&deciding.or(self.failures.first())?.when)
+    }
+}
+
+/// The unit of the load that a caller sends.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct CallerUnit {
+    pub from: Caller,
+    pub unit: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ObjectiveCaption {
+    pub name: String,
+    pub verdict: Held,
+    /// `PASS`.
+    pub word: String,
+    /// `8.1 min`.
+    pub value: String,
+    /// `recovery time 8.1 min, target 10 min`.
+    pub result: String,
+    /// The value over the limit, up to 1.
+    pub used: f64,
+    /// The worst case.
+    pub when: Option<String>,
+    /// Its arithmetic, in one or two lines.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reason: Vec<String>,
+    /// The paths of the keys in that arithmetic, the most important first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub keys: Vec<String>,
+    /// Its target and its scope: `at most 10 min for calls after a site failure`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub asks: Option<String>,
+    /// `95th percentile`, or `missed in 17% of months`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub remark: Option<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct FailureCaption {
+    pub when: String,
+    /// `primary db/1`.
+    pub label: String,
+    /// `primary db/1 fails`.
+    pub title: String,
+    /// `It stays down for 4 h`, or empty.
+    pub duration: String,
+    /// `2,600 users down`.
+    pub impact: String,
+    /// `26 s`, or empty if nobody is down.
+    pub recovery: String,
+    pub is_severe: bool,
+    /// The equivalent components that it represents.
+    pub any_of: u32,
+    /// (name, value), as in the table of failure impact.
+    pub figures: Vec<(String, String)>,
+    pub events: Vec<EventCaption>,
+    /// (start, end, name) of what unserved users wait for. It has no end if they never recover.
+    pub phases: Vec<(f64, Option<f64>, String)>,
+    /// (start, end) of the recovery that each RTO measures, which users need not notice.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub recoveries: Vec<(f64, f64)>,
+    /// (time, objective, verdict) of each RTO.
+    pub deadlines: Vec<(f64, String, Held)>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub backlogs: Vec<BacklogCurve>,
+    /// `once in 2 years (any of 8)`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub frequency: Option<String>,
+    /// The objectives that do not cover it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_covered_by: Vec<String>,
+    /// (start, end, text) of the period whose writes are lost. It has no start if all data is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost_writes: Option<(Option<f64>, f64, String)>,
+    /// (pool, peak utilization) of each pool above its capacity. The track of one that refuses users or crashes is lower.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub peaks: Vec<(String, String)>,
+    /// `web at 104%`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overload: Option<String>,
+    /// The time that decides a miss or an overload.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moment: Option<f64>,
+}
+
+/// The work of one user group that waits during a failure.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct BacklogCurve {
+    pub of: String,
+    pub unit: String,
+    /// `orders: up to 10,000 messages wait`.
+    pub label: String,
+    /// (time, amount) whenever it begins or ceases to grow or to drain.
+    pub points: Vec<(f64, f64)>,
+    /// Whether it still grows after the last point.
+    pub keeps_growing: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct EventCaption {
+    pub at: f64,
+    pub class: EventClass,
+    pub subject: String,
+    pub text: String,
+}
+
+/// The most notable first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum EventClass {
+    Failure,
+    Operator,
+    Recovery,
+    Change,
+}
+
+impl TimelineEntry {
+    pub fn class(&self) -> EventClass {
+        use EventKind::*;
+        match self.event.kind {
+            Failed | RequestsFail { .. } | Deployed { .. } | Crashed { .. } | StartFailed => EventClass::Failure,
+            DataDestroyed | DataCorrupted | RunbookAborted { .. } | PromotionAborted { .. } => EventClass::Failure,
+            RestoreFailed { .. } | StepRetried { .. } | ToleranceEnded { .. } | HostsFull => EventClass::Failure,
+            RunbookBegun { .. } | Ordered { .. } | RepairBegun { .. } | MaintenanceBegun => EventClass::Operator,
+            RepairInterrupted { .. } | TransferPaused { .. } | TransferThrottled { .. } => EventClass::Operator,
+            TransferResumed => EventClass::Operator,
+            Repaired | RolledBack | Back | Restarted | Replaced | ReplacedElsewhere { .. } => EventClass::Recovery,
+            Started | StartedOnHost { .. } | Promoted { .. } | DataRestored { .. } => EventClass::Recovery,
+            DataRebuilt => EventClass::Recovery,
+            MaintenanceEnded | ServiceRestored | FullServiceRestored | NormalLevelRestored { .. } => {
+                EventClass::Recovery
+            }
+            _ => EventClass::Change,
+        }
+    }
+
+    /// The name of its subject.
+    pub fn subject(&self) -> &str {
+        &self.event.subject.name
+    }
+}

@@ -1,0 +1,84 @@
+//! What a replay shows: the state of a design over time, in each of its failures.
+//!
+//! Every quantity is a `Track`, and a failure stores only what it changes. Times are in seconds since the failure.
+
+pub mod caption;
+mod scene;
+mod track;
+
+use super::topology::Topology;
+use crate::Report;
+use caption::Captions;
+pub use scene::{Condition, Flow, Instances, Scene, ServiceScene, Total, Users};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+pub use track::{Track, TrackId, TrackTable, rounded_time};
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Replay {
+    /// The recording of the report's design. Its captions come from the rest of the report.
+    pub recording: Recording,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub compared: Vec<ComparedDesign>,
+    /// A report with a replay of the only site, and of instances without a failure mode.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unlisted: Option<Box<Report>>,
+}
+
+/// A design of which a report keeps neither rows nor timelines.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ComparedDesign {
+    pub title: String,
+    pub captions: Captions,
+    pub recording: Recording,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Recording {
+    /// Without states.
+    pub structure: Topology,
+    /// By service: the names of its instances, to whose positions scenes refer.
+    pub instances: BTreeMap<String, Vec<String>>,
+    /// The random trial that was recorded; none for the one with mean times.
+    pub trial: Option<u32>,
+    /// The whole system before a failure. There are several if demand follows a profile.
+    pub starts: Vec<Scene>,
+    /// The most severe first. A large system leaves some out.
+    pub failures: Vec<RecordedFailure>,
+    pub tracks: Vec<Track>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RecordedFailure {
+    /// As in `Row::when`.
+    pub when: String,
+    /// What fails, unless it is an incident or a failure in which nothing goes down.
+    pub target: Option<Target>,
+    /// Its time of the week, in seconds since Monday 00:00.
+    pub starts_at: f64,
+    /// When the last failure of an incident or a sequence occurs.
+    pub last_failure: f64,
+    /// The time of the last change.
+    pub end: f64,
+    /// Whether the trial went on changing for too long to be recorded.
+    pub is_cut_short: bool,
+    /// A position in `Recording::starts`.
+    pub start: usize,
+    /// Each entry replaces that of the start.
+    pub changes: Scene,
+    /// The positions of the objectives that judge it. None in results of earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub judged_by: Option<Vec<u32>>,
+    /// How often one component fails in this way, if the scenario gives it a rate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per_year: Option<f64>,
+}
+
+/// A component, by name.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Target {
+    Instance(String),
+    Place(String),
+    Link(String),
+}

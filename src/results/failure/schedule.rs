@@ -1,0 +1,86 @@
+//! The recovery of many services after one failure, and the figure of each for the objectives that name it.
+
+use crate::{Held, Report, Verdict};
+use hadr_core::numerals::endless;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// From the trial that a report shows. Times are in seconds since the failure.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Schedule {
+    pub when: String,
+    /// The interrupted services that an RTO names, in the order of their recovery.
+    pub services: Vec<ServiceRecovery>,
+    /// By team, person and time.
+    pub tasks: Vec<ScheduledTask>,
+    /// The `of` of the `done_after` rows in which an operator notices or decides in no time.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub empty_steps: BTreeSet<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ServiceRecovery {
+    pub service: String,
+    pub tier: Option<u32>,
+    /// The RTO with the earliest deadline among those that cover the failure.
+    pub objective: Option<String>,
+    /// When the clock of that RTO starts.
+    pub from: f64,
+    #[serde(deserialize_with = "endless")]
+    pub to: f64,
+    /// (start, end, activity), without gaps. Empty without a recovery.
+    pub stages: Vec<(f64, f64, Activity)>,
+    /// The team, the link or the component of its longest wait, or what is missing for good.
+    pub waited_for: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Activity {
+    /// The failure is detected, and people respond and decide.
+    Decision,
+    /// A bad release of the service itself is rolled back, or its service-wide outage ends.
+    Repair,
+    /// Something that the service needs is recovered.
+    Dependency,
+    /// All people of a team have other tasks.
+    BusyTeam,
+    /// Its transfer is paused, since more urgent ones take all of a link.
+    BusyLink,
+    /// The service itself is recovered.
+    Work,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ScheduledTask {
+    pub team: String,
+    /// Numbered from 1 within the team.
+    pub person: usize,
+    pub from: f64,
+    #[serde(deserialize_with = "endless")]
+    pub to: f64,
+    /// `restores wiki`.
+    pub text: String,
+}
+
+/// What an RTO or an RPO measures for one of its services, in seconds and at its confidence.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ServiceFigure {
+    pub service: String,
+    #[serde(deserialize_with = "endless")]
+    pub value: f64,
+    pub verdict: Held,
+}
+
+impl Report {
+    #[doc(hidden)]
+    pub fn schedule(&self, when: &str) -> Option<&Schedule> {
+        self.extension().schedules.iter().find(|schedule| schedule.when == when)
+    }
+
+    /// Empty unless it is an RTO or an RPO of services.
+    #[doc(hidden)]
+    pub fn service_figures(&self, verdict: &Verdict) -> &[ServiceFigure] {
+        self.extension().objectives.get(&verdict.name).map_or(&[], |objective| &objective.services)
+    }
+}

@@ -1,0 +1,127 @@
+//! Partial recovery: splits an outage into stages, each with its number of affected users and its duration.
+
+use crate::Curve;
+use hadr_core::ordering::SharedSort;
+
+/// A constant number of users is a stage if it lasts at least `MIN_SECONDS` and `MIN_SHARE` of the outage. That leaves
+/// out the steps in which clients retry or DNS records expire.
+const MIN_SECONDS: f64 = 60.0;
+const MIN_SHARE: f64 = 0.1;
+/// Numbers of users that differ by less than this fraction are equal.
+const ROUNDING: f64 = 1e-6;
+
+/// A straight line: the time and the number of users at both ends.
+pub type Segment = [(f64, f64); 2];
+
+/// [time, users down, users degraded] in all these groups together. Each time has two points: before and after any step.
+pub fn total(curves: &[&Curve]) -> Vec<[f64; 3]> {
+    let mut times = Vec::new();
+    for curve in curves {
+        times.extend(curve.points.iter().map(|&[time, ..]| time));
+    }
+    times.shared_sort_by(f64::total_cmp);
+    times.dedup();
+
+    let mut points = Vec::new();
+    for time in times {
+        for is_after_step in [false, true] {
+            let mut all_down = 0.0;
+            let mut all_degraded = 0.0;
+            for curve in curves.iter().filter(|curve| !curve.points.is_empty()) {
+                let [down, degraded] = interpolate(&curve.points, time, is_after_step);
+                all_down += down;
+                all_degraded += degraded;
+            }
+            points.push([time, all_down, all_degraded]);
+        }
+    }
+    points
+}
+
+/// [users down, users degraded] at a time. The first and the last point also hold beyond the curve.
+fn interpolate(points: &[[f64; 3]], time: f64, is_after_step: bool) -> [f64; 2] {
+    debug_assert!(!points.is_empty());
+    let next = points.partition_point(|&[at, ..]| at < time || is_after_step && at == time);
+    let [start, down, degraded] = points[next.saturating_sub(1)];
+    let [end, next_down, next_degraded] = points[next.min(points.len() - 1)];
+    let share = if start < end { (time - start) / (end - start) } else { 0.0 };
+    [down + share * (next_down - down), degraded + share * (next_degraded - degraded)]
+}
+
+/// The peak and each lower stage, as (upper bound on the users down, seconds). Empty if there is no stage.
+pub fn stages(curves: &[&Curve]) -> Vec<(f64, f64)> {
+    let segments = outage_segments(curves);
+    let mut levels: Vec<f64> = plateaus(&segments).into_iter().map(|(_, users)| users).collect();
+    if levels.is_empty() {
+        return Vec::new();
+    }
+    levels.push(segments.iter().map(peak).fold(0.0, f64::max));
+    levels.shared_sort_by(|a, b| b.total_cmp(a));
+    levels.dedup_by(|lower, higher| *lower >= *higher * (1.0 - ROUNDING));
+
+    // A stage lasts as long as more users are down than in the next one. As for the recovery time, the longest
+    // interruption counts, so a failback with fewer users is no stage of the failover.
+    let mut stages: Vec<(f64, f64)> = Vec::new();
+    for (index, &level) in levels.iter().enumerate() {
+        let next_level = levels.get(index + 1).copied().unwrap_or(0.0);
+        let is_above = |segment: &&Segment| peak(segment) > next_level * (1.0 + ROUNDING);
+        let interruptions = segments.chunk_by(|[_, (end, _)], [(start, _), _]| end == start);
+        let seconds = interruptions
+            .map(|interruption| interruption.iter().filter(is_above).map(duration).sum())
+            .fold(0.0, f64::max);
+        if stages.last().is_none_or(|&(_, higher)| seconds > higher) {
+            stages.push((level, seconds));
+        }
+    }
+    stages
+}
+
+fn duration(&[(start, _), (end, _)]: &Segment) -> f64 {
+    end - start
+}
+
+fn peak(&[(_, first), (_, last)]: &Segment) -> f64 {
+    first.max(last)
+}
+
+fn stays_at(segment: &Segment, level: f64) -> bool {
+    segment.iter().all(|(_, users)| (users - level).abs() <= ROUNDING * level)
+}
+
+/// The segments in which any user is down. Users still down at the last point never recover.
+fn outage_segments(curves: &[&Curve]) -> Vec<Segment> {
+    let mut points = total(curves);
+    if let Some(&[_, down, degraded]) = points.last() {
+        points.push([f64::INFINITY, down, degraded]);
+    }
+    let mut segments = Vec::new();
+    for (&[start, users_at_start, _], &[end, users_at_end, _]) in points.iter().zip(points.iter().skip(1)) {
+        if start < end && users_at_start + users_at_end > 0.0 {
+            segments.push([(start, users_at_start), (end, users_at_end)]);
+        }
+    }
+    segments
+}
+
+/// When each stage starts, and its number of users.
+pub fn plateaus(segments: &[Segment]) -> Vec<(f64, f64)> {
+    let outage: f64 = segments.iter().map(duration).filter(|seconds| seconds.is_finite()).sum();
+    let min_duration = (MIN_SHARE * outage).max(MIN_SECONDS);
+
+    let mut plateaus = Vec::new();
+    for run in segments.chunk_by(continues_flat) {
+        let [(start, users), _] = run[0];
+        let [_, (end, _)] = run[run.len() - 1];
+        if stays_at(&run[0], users) && end - start >= min_duration {
+            plateaus.push((start, users));
+        }
+    }
+    plateaus
+}
+
+/// Whether two segments form one horizontal line.
+fn continues_flat(earlier: &Segment, later: &Segment) -> bool {
+    let [(_, level), (end, _)] = *earlier;
+    let [(start, _), _] = *later;
+    end == start && stays_at(earlier, level) && stays_at(later, level)
+}

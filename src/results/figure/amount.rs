@@ -1,0 +1,236 @@
+//! Formats durations, counts and availabilities, with two significant digits unless more tell two figures apart.
+
+use crate::{Metric, Row};
+use hadr_core::numerals::{self, fixed, magnitude, number, trim_zeros};
+
+/// A Julian year, in seconds.
+pub const YEAR: f64 = hadr_core::seconds::YEAR;
+
+/// The unit in which to show a duration: (its length in seconds, its name).
+pub fn unit(seconds: f64) -> (f64, &'static str) {
+    numerals::time_unit(seconds)
+}
+
+/// A duration with two significant digits: `5.2 min`.
+pub fn time(seconds: f64) -> String {
+    time_in(seconds, 2)
+}
+
+/// Formats related durations in one unit, unless they are orders of magnitude apart: `1.7 min`, `2.3 min`.
+pub fn times<const N: usize>(seconds: [f64; N]) -> [String; N] {
+    let positive = || seconds.into_iter().filter(|value| value.is_normal());
+    let min = positive().fold(f64::INFINITY, f64::min);
+    let max = positive().fold(0.0, f64::max);
+    let suits = |(size, _): &(f64, &str)| min < max && min >= *size && max < 1_000.0 * size;
+    // Slightly above `min`, so that `unit` returns the plural.
+    let shared = [unit(max), unit(min * 1.001)].into_iter().find(suits);
+    seconds.map(|value| match shared {
+        Some((size, name)) if value.is_finite() && value != size => format!("{} {name}", number(value / size, 2)),
+        _ => time(value),
+    })
+}
+
+/// A duration with `digits` significant digits.
+pub fn time_in(seconds: f64, digits: i32) -> String {
+    numerals::duration(seconds, digits)
+}
+
+/// A duration as an adverbial: `for 14 h`, or `indefinitely`.
+pub fn lasting(seconds: f64) -> String {
+    if seconds.is_infinite() { "indefinitely".into() } else { format!("for {}", time(seconds)) }
+}
+
+/// A time on a timeline, with three significant digits: `0 s`, `12.5 s`.
+#[doc(alias = "timestamp")]
+pub fn moment(seconds: f64) -> String {
+    time_in(seconds, 3)
+}
+
+/// A count with thousands separators: `1,250`. Values below ten have two significant digits.
+pub fn count(value: f64) -> String {
+    numerals::count(value)
+}
+
+/// A fraction as a percentage: `133%` for 1.33.
+pub fn percent(share: f64) -> String {
+    format!("{}%", number(share * 100.0, 2))
+}
+
+/// Formats 1 − `unavailability` as a percentage: `99.976%`.
+pub fn availability(unavailability: f64) -> String {
+    availability_in(unavailability, 2)
+}
+
+fn availability_in(unavailability: f64, digits: i32) -> String {
+    let percent_down = unavailability * 100.0;
+    let decimals = if percent_down > 0.0 { digits - 1 - magnitude(percent_down) } else { 0 };
+    complement(unavailability, decimals)
+}
+
+/// Formats 1 − `unavailability` in integer arithmetic, because a float near 100 has too few digits left. Only an
+/// unavailability of 0 gives 100%.
+fn complement(unavailability: f64, decimals: i32) -> String {
+    let decimals = decimals.clamp(0, 15) as usize;
+    let one = 10_u64.pow(decimals as u32);
+    let down = (unavailability * 100.0 * one as f64 * (1.0 - 1e-12)).round() as u64;
+    let up = (100 * one).saturating_sub(down.max(u64::from(unavailability > 0.0)));
+    format!("{}%", trim_zeros(format!("{}.{:0decimals$}", up / one, up % one)))
+}
+
+/// Events per year: `88`, `0.37`, `6.6e-6`.
+pub fn frequency(per_year: f64) -> String {
+    if per_year > 0.0 && per_year < 1e-3 { format!("{per_year:.1e}") } else { number(per_year, 2) }
+}
+
+/// Data loss in seconds of writes: `30 s`, or `all` if it is infinite.
+pub fn data(seconds: f64) -> String {
+    if seconds.is_infinite() { "all".into() } else { time(seconds) }
+}
+
+/// Bytes per second in the unit of network links, with three significant digits: `160 Mbit/s`.
+pub fn data_rate(bytes_per_second: f64) -> String {
+    let bits = 8.0 * bytes_per_second;
+    let (size, prefix) = [(1e9, "G"), (1e6, "M")].into_iter().find(|(size, _)| bits >= *size).unwrap_or((1e3, "k"));
+    format!("{} {prefix}bit/s", number(bits / size, 3))
+}
+
+/// Formats `value` according to the metric and unit of `row`.
+pub fn figure(row: &Row, value: f64) -> String {
+    match row.metric {
+        Metric::Unavailability => format!("{} per year", time(value * YEAR)),
+        Metric::Breach if row.because.is_some() => format!("{} of periods", percent(value)),
+        Metric::Exceedance | Metric::Breach => format!("{} of {}s", percent(value), row.when),
+        Metric::OutagesPerYear => frequency(value),
+        metric => of_metric(metric, &row.unit, value, 2),
+    }
+}
+
+/// The range of a row's value over the uncertain inputs, if it has one: `2 min to 3 h (input range)`.
+pub fn by_inputs(row: &Row) -> Option<String> {
+    let figure = |value| if row.metric == Metric::Unavailability { time(value * YEAR) } else { figure(row, value) };
+    row.inputs.map(|(min, max)| format!("{} to {} (input range)", figure(min), figure(max)))
+}
+
+fn of_metric(metric: Metric, unit: &str, value: f64, digits: i32) -> String {
+    match (metric, unit) {
+        (Metric::DataLost | Metric::DataMissing | Metric::DisasterDataLoss, _) if value.is_infinite() => {
+            "all data".into()
+        }
+        (Metric::TimeToRecover | Metric::DoneAfter, _) if value.is_infinite() => "never".into(),
+        _ if value.is_infinite() => "unbounded".into(),
+        (Metric::Unavailability, _) => availability_in(value, digits),
+        (Metric::Utilization | Metric::Breach, _) => format!("{}%", number(100.0 * value, digits)),
+        (Metric::Waiting, _) => format!("{} user-hours", number(value / 3_600.0, digits)),
+        (_, "%") => format!("{}%", number(value, digits)),
+        (_, "s") => time_in(value, digits),
+        _ => format!("{} {unit}", number(value, digits)),
+    }
+}
+
+/// Formats `value` with enough digits to distinguish it from `limit`: `15.1 min`, not `15 min`. A value just
+/// below its limit reads like the limit.
+pub fn beside(metric: Metric, unit: &str, value: f64, limit: f64) -> String {
+    let render = |value, digits| of_metric(metric, unit, value, digits);
+    // A failure "just before" a backup loses up to a second less than the interval. Beside a limit that two digits
+    // round, a pass must be closer still to do without further digits, or it might read like a miss.
+    let is_near = |share: f64| value <= limit && limit - value <= share * value;
+    let is_at_limit = value == limit || is_near(1e-5) || is_near(1e-3) && render(limit, 2) == render(limit, 6);
+    let digits = (2..9).find(|&digits| is_at_limit || render(value, digits) != render(limit, digits));
+    render(value, digits.unwrap_or(9))
+}
+
+/// [`beside`] for two durations in seconds.
+pub fn times_beside(value: f64, other: f64) -> String {
+    if value.is_infinite() { time(value) } else { beside(Metric::TimeToRecover, "s", value, other) }
+}
+
+/// Downtime per user and year, as text.
+pub struct Yearly {
+    /// Downtime per year: `2.1 h`, or `under 2 min` if no outage was observed.
+    pub time: String,
+    /// The 95 % confidence interval: `1.7 to 2.5 h`.
+    pub between: String,
+    /// `99.976%`.
+    pub availability: String,
+}
+
+/// Formats an unavailability and its 95 % confidence interval as downtime per year.
+pub fn yearly(value: f64, interval: Option<(f64, f64)>) -> Yearly {
+    format_yearly(value, interval, true)
+}
+
+/// `yearly` for a table, whose interval has the unit of the time beside it: `1.7 to 2.5`.
+pub fn yearly_in_table(value: f64, interval: Option<(f64, f64)>) -> Yearly {
+    format_yearly(value, interval, false)
+}
+
+fn format_yearly(value: f64, interval: Option<(f64, f64)>, repeats_unit: bool) -> Yearly {
+    let Some((low, high)) = interval.filter(|(low, high)| high > low) else {
+        return Yearly { time: time(value * YEAR), between: String::new(), availability: availability(value) };
+    };
+    if value <= 0.0 {
+        let time = format!("under {}", time(high * YEAR));
+        return Yearly { time, between: "none seen".into(), availability: format!("over {}", availability(high)) };
+    }
+    if high - low >= 1.0 {
+        let between = "unknown".into();
+        return Yearly { time: time(value * YEAR), between, availability: availability(value) };
+    }
+    let (size, name) = unit(value * YEAR);
+    let [low, high] = [low, high].map(|share| share * YEAR / size);
+    // The ends get up to three more digits, if they differ only in those. Identical trials leave rounding errors.
+    let least = 1 - magnitude(value * YEAR / size);
+    let decimals = (least..least + 3).find(|&decimals| fixed(low, decimals) != fixed(high, decimals));
+    let [low, high] = [low, high].map(|end| fixed(end, decimals.unwrap_or(least + 3)));
+    let between = if repeats_unit { format!("{low} to {high} {name}") } else { format!("{low} to {high}") };
+    Yearly { time: time(value * YEAR), between, availability: availability(value) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn durations_have_two_digits_and_a_readable_unit() {
+        let texts = [0.05, 1.25, 26.0, 60.0, 905.0, 3_600.0, 21_300.0, 86_400.0, 4e6, 1e9].map(time);
+        assert_eq!(texts.join(", "), "50 ms, 1.3 s, 26 s, 1 min, 15 min, 1 h, 5.9 h, 24 h, 46 days, 32 years");
+        assert_eq!([99.4, 99.6, 103.0, 6_720.0].map(time), ["99 s", "1.7 min", "1.7 min", "1.9 h"]);
+    }
+
+    #[test]
+    fn counts_of_ten_or_more_have_no_decimals() {
+        assert_eq!([0.0, 0.25, 3.3, 866.667, 1_410_150.0].map(count).join("; "), "0; 0.25; 3.3; 867; 1,410,150");
+    }
+
+    #[test]
+    fn only_the_ends_of_a_narrow_interval_get_more_digits() {
+        let render = |margin: f64| {
+            let Yearly { time, between, availability } = yearly(2.5e-4, Some((2.5e-4 - margin, 2.5e-4 + margin)));
+            [time, between, availability]
+        };
+        assert_eq!(render(5e-5), ["2.2 h", "1.8 to 2.6 h", "99.975%"]);
+        assert_eq!(render(5e-7), ["2.2 h", "2.19 to 2.20 h", "99.975%"]);
+        // A single trial gives the uninformative interval [0, 1].
+        assert_eq!(yearly(2.5e-4, Some((0.0, 1.0))).between, "unknown");
+    }
+
+    #[test]
+    fn a_positive_unavailability_never_rounds_to_100_percent() {
+        assert_eq!(
+            [1e-12, 4.2e-13, 1.4e-18, 1.0, 0.0].map(availability),
+            ["99.9999999999%", "99.999999999958%", "99.999999999999999%", "0%", "100%"]
+        );
+        for value in (3..300).map(|power| 0.7 * 10_f64.powi(-power)) {
+            assert!(yearly(value, Some((0.9 * value, 1.1 * value))).availability.starts_with("99.9"), "{value}");
+        }
+    }
+
+    #[test]
+    fn a_value_prints_differently_from_a_limit_that_it_misses() {
+        assert_eq!(beside(Metric::TimeToRecover, "s", 900.5, 900.0), "15.01 min");
+        assert_eq!(beside(Metric::TimeToRecover, "s", 900.0, 900.0), "15 min");
+        assert_eq!(beside(Metric::DataLost, "s", 93_599.0, 93_600.0), "26 h");
+        assert_eq!(beside(Metric::DataLost, "s", 93_601.0, 93_600.0), "26.0003 h");
+        assert_eq!(beside(Metric::Unavailability, "1", 1.004e-3, 1e-3), "99.8996%");
+    }
+}

@@ -1,0 +1,11 @@
+//! Single figures: their rows, identity, statistics and formatting.
+//!
+//! May use `fields`.
+
+pub mod amount;
+pub mod cut_set;
+pub mod frequency;
+pub(crate) mod identity;
+pub(crate) mod lost_data;
+pub(crate) mod row;
+pub mod spread;

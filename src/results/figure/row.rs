@@ -1,0 +1,244 @@
+//! The row, which is the common form of all reported metrics.
+
+use crate::endless;
+use hadr_core::wait_reason::WaitReason;
+use serde::{Deserialize, Serialize};
+
+/// The [`Row::when`] of normal operation.
+#[doc(alias = "normal operation")]
+pub const ALWAYS: &str = "always";
+/// The [`Row::feature`] of rows that count degraded service as downtime.
+pub const FULL_SERVICE: &str = "full service";
+/// The `because` of the row with all downtime that involves planned maintenance.
+pub const PLANNED: &str = "planned work";
+
+/// The thresholds of annual downtime whose exceedance is reported, in seconds and as text.
+pub const LIMITS: [(f64, &str); 6] = [
+    (60.0, "more than 1 min"),
+    (600.0, "more than 10 min"),
+    (3_600.0, "more than 1 h"),
+    (28_800.0, "more than 8 h"),
+    (86_400.0, "more than 1 day"),
+    (604_800.0, "more than 1 week"),
+];
+
+/// One value of one metric, for one subject and [`Scope`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Row {
+    /// The name of the failure or incident, or `always`, `year` or `month`. [`Self::scope`] is the typed form.
+    pub when: String,
+    /// Subject: a user group or service. For [`Metric::DoneAfter`] the runbook step, and for [`Metric::Breach`] the
+    /// objective.
+    #[doc(alias = "subject")]
+    pub of: String,
+    /// The feature that the figure is about, or [`FULL_SERVICE`]; none for the service itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub feature: Option<String>,
+    /// Cause: the recovery phase for [`Metric::Waiting`], or the cut set for [`Metric::Unavailability`]. Other metrics
+    /// that use it say so.
+    #[doc(alias = "cause")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub because: Option<String>,
+    /// What `value` measures.
+    pub metric: Metric,
+    /// For a failure, the value in the trial with mean times. For a year, the estimate over all trials.
+    #[serde(deserialize_with = "endless")]
+    pub value: f64,
+    /// Such as `s`, `users` or `writes/s`; `1` for a fraction.
+    pub unit: String,
+    /// The 95 % confidence interval of an estimate. If no outage was observed, from 0 to an upper bound.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub interval: Option<(f64, f64)>,
+    /// The (lowest, highest) value over the uncertain inputs, if that range is wider than the confidence interval.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inputs: Option<(f64, f64)>,
+    /// Random trials: the distribution of this value over them.
+    #[doc(alias = "random trials")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub drawn: Option<Drawn>,
+    /// Batch means of an annual unavailability: up to 64, for paired comparisons. Not saved.
+    #[doc(alias = "batch means")]
+    #[serde(skip)]
+    pub each: Vec<f64>,
+}
+
+impl Row {
+    /// A row without a feature, cause, interval or distribution.
+    pub fn new(when: &str, of: &str, metric: Metric, value: f64, unit: &str) -> Self {
+        Self {
+            when: when.into(),
+            of: of.into(),
+            feature: None,
+            because: None,
+            metric,
+            value,
+            unit: unit.into(),
+            interval: None,
+            inputs: None,
+            drawn: None,
+            each: Vec::new(),
+        }
+    }
+
+    /// Whether this row describes normal operation, one failure, or the annual estimate.
+    pub fn scope(&self) -> Scope<'_> {
+        Scope::of(&self.when)
+    }
+
+    /// The recovery phase of a `waiting` row.
+    pub(crate) fn phase(&self) -> Option<WaitReason> {
+        if self.metric != Metric::Waiting {
+            return None;
+        }
+        WaitReason::from_word(self.because.as_deref()?)
+    }
+
+    /// A short label: the feature, or else the subject. Full service is qualified by its user group.
+    #[doc(alias = "label")]
+    pub fn does(&self) -> String {
+        match self.feature.as_deref() {
+            Some(FULL_SERVICE) => format!("{}, {FULL_SERVICE}", self.of),
+            feature => feature.unwrap_or(&self.of).to_owned(),
+        }
+    }
+}
+
+/// The situation or period that a [`Row`] describes: the typed form of [`Row::when`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Scope<'a> {
+    /// Normal operation, without any failure.
+    Normal,
+    /// The failure or scripted incident of this name.
+    Failure(&'a str),
+    /// The annual estimate.
+    Year,
+    /// One month of the annual estimate. Only [`Metric::Breach`] has such rows.
+    Month,
+}
+
+impl<'a> Scope<'a> {
+    /// Parses the `when` of a row or a verdict. No failure has one of the reserved names: see `study::failures::cases`.
+    #[doc(hidden)]
+    pub fn of(when: &'a str) -> Self {
+        [Self::Normal, Self::Year, Self::Month]
+            .into_iter()
+            .find(|scope| scope.as_str() == when)
+            .unwrap_or(Self::Failure(when))
+    }
+
+    /// The text that is stored in `when`.
+    #[doc(hidden)]
+    pub const fn as_str(self) -> &'a str {
+        match self {
+            Self::Normal => ALWAYS,
+            Self::Failure(name) => name,
+            Self::Year => "year",
+            Self::Month => "month",
+        }
+    }
+}
+
+/// Quantiles of a value over the random trials of one failure.
+#[doc(alias("quantiles", "distribution"))]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Drawn {
+    /// How many trials the quantiles rest on.
+    pub trials: u32,
+    /// 5% of the trials stay within this.
+    #[serde(deserialize_with = "endless")]
+    pub p5: f64,
+    /// Half of the trials stay within this.
+    #[serde(deserialize_with = "endless")]
+    pub median: f64,
+    /// 95% of the trials stay within this.
+    #[serde(deserialize_with = "endless")]
+    pub p95: f64,
+    /// The highest value of any trial.
+    #[serde(deserialize_with = "endless")]
+    pub worst: f64,
+}
+
+/// What is measured.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Metric {
+    /// The size of a user group, in users or as a request rate.
+    Count,
+    /// The peak number of users who are down.
+    #[doc(alias("down", "affected"))]
+    Out,
+    /// The peak number of users who are served, but degraded or without a feature.
+    Degraded,
+    /// Recovery time: the longest stretch in which any user is down or, with a `feature`, lacks it.
+    #[doc(alias = "recovery time")]
+    TimeToRecover,
+    /// Time degraded: the total time in which any user has degraded service.
+    #[doc(alias = "time degraded")]
+    TimeLimited,
+    /// The total time in which a feature is unavailable to users who are otherwise served.
+    #[doc(alias = "time unavailable")]
+    TimeLacking,
+    /// User-seconds of downtime, by recovery phase (`because`).
+    Waiting,
+    /// The peak load on one instance of a service.
+    PeakLoad,
+    /// The capacity of one instance of a service.
+    Capacity,
+    /// Seconds of acknowledged writes that are missing on the new primary.
+    DataMissing,
+    /// Data loss: seconds of acknowledged writes that are lost permanently.
+    DataLost,
+    /// Split brain: the time in which a service has two primaries.
+    #[doc(alias = "split brain")]
+    TwoLeaders,
+    /// The time from the failure until a runbook step is complete.
+    DoneAfter,
+    /// The fraction of time in which a user is down.
+    #[doc(alias = "downtime")]
+    Unavailability,
+    /// The fraction of years whose downtime per user exceeds the threshold in `because`.
+    Exceedance,
+    /// The fraction of months or years that miss the availability objective in `of`.
+    Breach,
+    /// Interruptions per user and year. An outage that affects a quarter of the users counts a quarter.
+    OutagesPerYear,
+    /// Annual downtime over outages per year.
+    MeanOutageDuration,
+    /// The downtime per user that half of all years stay within.
+    MedianDowntime,
+    /// The downtime per user that 95 % of all years stay within.
+    P95Downtime,
+    /// Load over capacity, of the server where that is highest.
+    Utilization,
+    /// The servers of a pool that are up.
+    ServersUp,
+    /// The load of all servers of a pool together.
+    Load,
+    /// The load of the server with the highest utilization.
+    LoadPerServer,
+    /// How long some server of a pool was above its capacity.
+    TimeOverCapacity,
+    /// Load that moved from `of` to `because`.
+    Moved,
+    /// When that move was complete.
+    MovedWithin,
+    /// The servers of a design.
+    Servers,
+    /// The annual cost of a design, including that of downtime.
+    Cost,
+    /// Mean seconds of acknowledged writes that are lost if a site is destroyed.
+    DisasterDataLoss,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_name_that_is_not_reserved_is_a_failure() {
+        let rows = ["always", "year", "month", "incident year"].map(|when| Row::new(when, "", Metric::Count, 0.0, ""));
+        let expected = [Scope::Normal, Scope::Year, Scope::Month, Scope::Failure("incident year")];
+        assert_eq!(rows.each_ref().map(Row::scope), expected);
+    }
+}

@@ -1,0 +1,110 @@
+//! How often an availability is missed in the periods for which it is agreed.
+
+use crate::figure::amount::percent;
+use crate::{Condition, Figure, Measure, Metric, Report, Verdict};
+use hadr_core::seconds::{DAY, MONTH, WEEK, YEAR};
+use hadr_core::value::{Share, Span};
+use serde::{Deserialize, Serialize};
+
+/// The figures of an availability objective with a `window`, for the user group that misses it most often.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Contract {
+    pub objective: String,
+    /// The share of the windows that miss the target.
+    pub missed: Figure,
+    /// The share of the years with at least one such window. None unless a year has several, and a trial a whole year.
+    pub years_with_miss: Option<Figure>,
+    /// The distribution of downtime over its windows, around the point that `missed` gives. Empty before 0.7.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exceedance: Vec<WindowsAbove>,
+}
+
+/// The multiples of a window's allowed downtime at which its distribution is estimated.
+pub const MULTIPLES: [f64; 6] = [0.1, 0.25, 0.5, 2.0, 4.0, 10.0];
+
+/// The share of the windows with more than a multiple of the allowed downtime.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct WindowsAbove {
+    pub multiple: f64,
+    pub share: f64,
+    /// The 95 % confidence interval of `share`.
+    pub interval: (f64, f64),
+}
+
+impl Contract {
+    pub fn figures(&self) -> impl Iterator<Item = &Figure> {
+        std::iter::once(&self.missed).chain(&self.years_with_miss)
+    }
+
+    /// `missed in 17% of months, at least once in 89% of years`.
+    pub fn text(&self) -> String {
+        let years = self.years_with_miss.iter().map(|years| format!(", at least once in {}", how_many(years)));
+        format!("missed in {}{}", how_many(&self.missed), years.collect::<String>())
+    }
+}
+
+impl Report {
+    /// None for an objective without a `window`, for that of another design, and in results saved before 0.6.
+    #[doc(hidden)]
+    pub fn contract(&self, verdict: &Verdict) -> Option<&Contract> {
+        let contract = self.extension().contracts.iter().find(|contract| contract.objective == verdict.name)?;
+        self.objectives
+            .iter()
+            .any(|known| known.name == verdict.name && known.value == verdict.value)
+            .then_some(contract)
+    }
+}
+
+impl Measure {
+    /// Whether it is a share of the periods that miss an availability.
+    #[doc(hidden)]
+    pub fn counts_misses(&self) -> bool {
+        self.metric == Metric::Breach
+    }
+
+    /// The length in seconds and the target of the windows that it counts.
+    #[doc(hidden)]
+    pub fn window(&self) -> Option<(f64, Share)> {
+        self.conditions.iter().find_map(|condition| match *condition {
+            Condition::Window { length, at_least } => Some((length, Share(at_least))),
+            _ => None,
+        })
+    }
+
+    #[doc(hidden)]
+    pub fn counts_years(&self) -> bool {
+        self.conditions.contains(&Condition::AnyInYear)
+    }
+
+    /// The periods of which it is a share: `months`.
+    #[doc(hidden)]
+    pub fn periods(&self) -> String {
+        match self.window() {
+            Some((length, _)) if !self.counts_years() => periods(length),
+            _ => periods(YEAR),
+        }
+    }
+}
+
+/// `months`, or `periods of 30 days`.
+pub(crate) fn periods(seconds: f64) -> String {
+    const NAMES: [(f64, &str); 5] =
+        [(DAY, "days"), (WEEK, "weeks"), (MONTH, "months"), (3.0 * MONTH, "quarters"), (YEAR, "years")];
+    match NAMES.iter().find(|(length, _)| (length - seconds).abs() < 1.0) {
+        Some((_, name)) => (*name).into(),
+        None => format!("periods of {}", Span(seconds)),
+    }
+}
+
+/// An estimated share, or its upper bound if no case was seen.
+pub fn share_text(value: f64, interval: Option<(f64, f64)>) -> String {
+    match interval {
+        Some((_, high)) if value == 0.0 && high > 0.0 => format!("under {}", percent(high)),
+        _ => percent(value),
+    }
+}
+
+/// `17% of months`.
+pub fn how_many(figure: &Figure) -> String {
+    format!("{} of {}", share_text(figure.value, figure.interval), figure.id.measure.periods())
+}

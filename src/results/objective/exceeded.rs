@@ -1,0 +1,116 @@
+//! The limits on its work that a study has exceeded, and their messages.
+
+use crate::figure::amount::count;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+pub(crate) const PAIR_SEARCH_CUT_SHORT: &str =
+    "the search for double failures was cut short: raise `study.max_pair_trials`";
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Exceeded {
+    /// None for the report's own design.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub design: Option<String>,
+    #[serde(flatten)]
+    pub kind: ExceededKind,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum ExceededKind {
+    Trial(RunawayTrial),
+    PairSearch,
+}
+
+/// A trial that was ended because it needs too much time or memory.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RunawayTrial {
+    /// The failure, or what stands for the annual estimate.
+    pub subject: String,
+    pub limit: TrialLimit,
+    pub cause: RunawayCause,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TrialLimit {
+    /// The events that follow from one failure or repair.
+    Cascade(u64),
+    Events(u64),
+    Megabytes(usize),
+}
+
+/// What keeps a trial busy, with the service if one is to blame.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RunawayCause {
+    CrashLoop(String),
+    Demand,
+    Maintenance,
+    Failovers(String),
+    StateChanges,
+    Failures,
+}
+
+impl From<ExceededKind> for Exceeded {
+    fn from(kind: ExceededKind) -> Self {
+        Self { design: None, kind }
+    }
+}
+
+impl fmt::Display for Exceeded {
+    fn fmt(&self, to: &mut fmt::Formatter) -> fmt::Result {
+        if let Some(design) = &self.design {
+            write!(to, "in {design}, ")?;
+        }
+        match &self.kind {
+            ExceededKind::Trial(RunawayTrial { subject, limit, cause }) => {
+                write!(to, "a trial of {subject} exceeds the limit of {limit}: {cause}.")
+            }
+            ExceededKind::PairSearch => to.write_str(PAIR_SEARCH_CUT_SHORT),
+        }
+    }
+}
+
+impl fmt::Display for TrialLimit {
+    fn fmt(&self, to: &mut fmt::Formatter) -> fmt::Result {
+        match *self {
+            Self::Cascade(events) => {
+                write!(to, "{} events that follow from one failure or repair", count(events as f64))
+            }
+            Self::Events(events) => write!(to, "{} events in all", count(events as f64)),
+            Self::Megabytes(size) => write!(to, "{size} MB of recorded data"),
+        }
+    }
+}
+
+/// The cause, and what to change.
+impl fmt::Display for RunawayCause {
+    fn fmt(&self, to: &mut fmt::Formatter) -> fmt::Result {
+        match self {
+            Self::CrashLoop(service) => write!(
+                to,
+                "{service} is in a crash loop, in which each instance that restarts is overloaded again. Add capacity, \
+                 or set `overload: refuse`"
+            ),
+            Self::Demand => to.write_str(
+                "demand follows its profile for too long. Shorten the failure (`for`, `mttr`) or the `horizon`, or use \
+                 fewer `periods`",
+            ),
+            Self::Maintenance => to.write_str(
+                "maintenance is too frequent for so long a trial. Raise its `every`, or shorten the `horizon`",
+            ),
+            Self::Failovers(service) => {
+                write!(to, "{service} keeps failing over. Check its `failover` settings, or shorten the `horizon`")
+            }
+            Self::StateChanges => to.write_str(
+                "too many servers change their state one after another. Use fewer `instances`, or a health check with \
+                 a fixed `noticed_after`",
+            ),
+            Self::Failures => to.write_str(
+                "components fail too often for so long a trial. Check each `mtbf`, or shorten the `horizon`",
+            ),
+        }
+    }
+}

@@ -1,0 +1,12 @@
+//! Objectives: their targets and verdicts, with the notes and the arithmetic behind each.
+//!
+//! May use `fields` and `figure`.
+
+pub(crate) mod bottleneck;
+pub mod contract;
+pub mod exceeded;
+pub mod note;
+pub mod reason;
+pub mod saturation;
+pub mod target;
+pub(crate) mod verdict;

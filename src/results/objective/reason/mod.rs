@@ -1,0 +1,76 @@
+//! The arithmetic behind a verdict.
+
+mod key;
+mod path;
+mod terms;
+
+pub use key::{ScenarioKey, ScenarioKeyFields};
+pub use path::{CriticalPath, CriticalPathFields, Obstacle, ObstacleFields, ObstacleKind, Wait, WaitFields, WaitKind};
+pub use terms::{
+    Breakdown, BreakdownFields, Factor, FactorFields, FactorKind, LoadRatio, LoadRatioFields, Term, TermFields,
+    TermKind,
+};
+
+use crate::endless;
+use crate::fields::{fields, macro_rules_derive};
+use hadr_core::ordering::SharedSort;
+use serde::{Deserialize, Serialize};
+
+/// Why the figure of an objective is what it is. See [`Report::reason`](crate::Report::reason).
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct Reason {
+    /// The random trial at the judged quantile, numbered as `--trial` takes it. None for the trial with mean times, and
+    /// for the annual estimate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trial: Option<u32>,
+    /// The figure that the arithmetic gives, in the unit of the verdict. The verdict rounds a quantile up by at most 0.5 %.
+    #[serde(deserialize_with = "endless")]
+    pub value: f64,
+    /// How that figure comes about.
+    pub arithmetic: Arithmetic,
+}
+
+/// The terms of a figure, which depend on the kind of objective.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Arithmetic {
+    /// A recovery time is a sum of waits.
+    Recovery(CriticalPath),
+    /// A utilization is offered load over surviving capacity.
+    Utilization(LoadRatio),
+    /// A data loss is what the newest surviving copy lacks.
+    DataLoss(Breakdown),
+    /// The longest delay in a backlog is the stall of its consumer, and the drain of the work ahead.
+    Backlog(Breakdown),
+    /// An unavailability, or a frequency of data loss, is a sum over its causes.
+    Annual(Breakdown),
+}
+
+impl Reason {
+    /// The paths of its keys, each once. Those of the longest waits come first.
+    #[doc(hidden)]
+    pub fn key_paths(&self) -> Vec<String> {
+        let mut paths = Vec::new();
+        if let Arithmetic::Recovery(path) = &self.arithmetic {
+            let mut waits: Vec<&Wait> = path.waits.iter().collect();
+            waits.shared_sort_by(|a, b| b.duration.total_cmp(&a.duration));
+            paths.extend(waits.iter().flat_map(|wait| &wait.key).map(|key| key.path.clone()));
+        }
+        paths.extend(self.clone().keys_mut().into_iter().map(|key| key.path.clone()));
+        let mut seen = std::collections::BTreeSet::new();
+        paths.retain(|path| seen.insert(path.clone()));
+        paths
+    }
+
+    #[doc(hidden)]
+    pub fn keys_mut(&mut self) -> Vec<&mut ScenarioKey> {
+        match &mut self.arithmetic {
+            Arithmetic::Recovery(path) => path.keys_mut(),
+            Arithmetic::Utilization(load) => load.keys_mut(),
+            Arithmetic::DataLoss(sum) | Arithmetic::Backlog(sum) | Arithmetic::Annual(sum) => sum.keys_mut(),
+        }
+    }
+}

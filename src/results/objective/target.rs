@@ -1,0 +1,112 @@
+//! What an objective asks for.
+
+use super::contract::periods;
+use crate::figure::frequency::how_often;
+use crate::figure::lost_data::LostData;
+use hadr_core::seconds::{DAY, HOUR};
+use hadr_core::value::{Share, Span};
+use hadr_scenario::model::DEFAULT_CONFIDENCE;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// The significant digits of a frequency that a scenario states.
+const STATED_DIGITS: i32 = 4;
+
+/// `confidence` is the share of the trials that must be within the limit.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum Target {
+    /// An RTO or an RPO, in seconds.
+    Time {
+        at_most: f64,
+        confidence: f64,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        in_service_hours: bool,
+    },
+    Utilization {
+        at_most: f64,
+        confidence: f64,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        in_service_hours: bool,
+    },
+    Availability {
+        at_least: f64,
+        in_service_hours: bool,
+        excludes_maintenance: bool,
+    },
+    /// The share of the periods of `window` seconds whose availability is below `at_least`.
+    Windows {
+        at_most: f64,
+        window: f64,
+        at_least: f64,
+    },
+    /// Losses of data per year. `beyond` is in seconds of writes, if the objective states it.
+    Frequency {
+        at_most: f64,
+        lost: LostData,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        beyond: Option<f64>,
+    },
+}
+
+impl Target {
+    /// The `asks` of a verdict: `at most 15 min`.
+    pub fn asks(&self) -> String {
+        match self {
+            Self::Time { .. } | Self::Utilization { .. } => format!("at most {self}"),
+            Self::Availability { .. } => format!("at least {self}"),
+            Self::Windows { window, at_least, .. } => {
+                format!("at most {self} of {} below {}", periods(*window), Share(*at_least))
+            }
+            Self::Frequency { lost, .. } => format!("{} at most {self}", lost.name()),
+        }
+    }
+}
+
+/// A limit without rounding: `25 h 54 min` instead of `1554 min`, since the figure beside it is in hours.
+fn exact_time(seconds: f64) -> String {
+    if seconds == DAY {
+        return "24 h".into();
+    }
+    let rest = seconds % HOUR;
+    if seconds < 2.0 * HOUR || rest == 0.0 {
+        return Span(seconds).to_string();
+    }
+    format!("{} {}", Span(seconds - rest), Span((rest * 1e3).round() / 1e3))
+}
+
+impl fmt::Display for Target {
+    fn fmt(&self, to: &mut fmt::Formatter) -> fmt::Result {
+        let in_trials = |confidence: f64| {
+            if confidence == DEFAULT_CONFIDENCE {
+                String::new()
+            } else {
+                format!(" in {} of trials", Share(confidence))
+            }
+        };
+        let in_service_hours = match *self {
+            Self::Time { in_service_hours, .. }
+            | Self::Utilization { in_service_hours, .. }
+            | Self::Availability { in_service_hours, .. } => in_service_hours,
+            Self::Windows { .. } | Self::Frequency { .. } => false,
+        };
+        let hours = if in_service_hours { " in service hours" } else { "" };
+        match *self {
+            Self::Time { at_most, confidence, .. } => {
+                write!(to, "{}{hours}{}", exact_time(at_most), in_trials(confidence))
+            }
+            Self::Utilization { at_most, confidence, .. } => {
+                write!(to, "{}{hours}{}", Share(at_most), in_trials(confidence))
+            }
+            Self::Availability { at_least, excludes_maintenance, .. } => {
+                let maintenance = if excludes_maintenance { " excluding maintenance" } else { "" };
+                write!(to, "{}{hours}{maintenance}", Share(at_least))
+            }
+            Self::Windows { at_most, .. } => write!(to, "{}", Share(at_most)),
+            Self::Frequency { at_most, beyond, .. } => {
+                let size = beyond.map(|seconds| format!(" beyond {}", Span(seconds))).unwrap_or_default();
+                write!(to, "{}{size}", how_often(at_most, STATED_DIGITS))
+            }
+        }
+    }
+}

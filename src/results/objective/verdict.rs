@@ -1,0 +1,172 @@
+//! The verdict on an objective, with the figure that it rests on.
+
+use crate::endless;
+use crate::fields::{fields, macro_rules_derive};
+use crate::figure::frequency::PER_YEAR;
+use crate::figure::identity::FigureId;
+use crate::figure::row::Metric;
+use serde::{Deserialize, Serialize};
+
+/// The result of checking one objective.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Verdict {
+    /// The objective's key in the scenario.
+    pub name: String,
+    /// Whether the design meets the objective.
+    pub verdict: Held,
+    /// The metric that is limited. Lower is always better, so an availability objective limits the unavailability.
+    pub metric: Metric,
+    /// The target as text: `at most 15 min`.
+    #[doc(alias = "target")]
+    pub asks: String,
+    /// The worst value, in `unit`. For an unavailability, the mean of the worst user group.
+    #[serde(deserialize_with = "endless")]
+    pub value: f64,
+    /// The highest acceptable `value`.
+    #[serde(deserialize_with = "endless")]
+    pub limit: f64,
+    /// `s` for seconds, `1` for a fraction, or `1/year` for the frequency of data loss.
+    pub unit: String,
+    /// The worst case, named as in [`Row::when`](crate::Row::when).
+    #[doc(alias = "worst case")]
+    pub when: Option<String>,
+    /// A remark for people, such as why the objective is untested, or which pool is the busiest.
+    pub note: Option<String>,
+    /// What `value` is. None if nothing was measured, and in results saved before 0.4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub figure: Option<FigureId>,
+    /// The 95 % confidence interval of `value`, if it is bounded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub interval: Option<(f64, f64)>,
+    /// The worst case, and for an RTO every covered failure that interrupts its subject.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failures: Vec<FailureVerdict>,
+}
+
+/// An RTO, RPO or utilization objective, judged for one failure.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct FailureVerdict {
+    /// The failure, as in [`Row::when`](crate::Row::when).
+    pub when: String,
+    /// The same name with the time of the week at which the failure starts. Only a worst case has it, if that time can
+    /// matter and `when` leaves it out as the usual one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub when_with_time: Option<String>,
+    /// Whether the objective holds for this failure alone.
+    pub verdict: Held,
+    /// The judged value: the quantile of the random trials, or `mean_times` if these do not decide.
+    #[serde(deserialize_with = "endless")]
+    pub value: f64,
+    /// The same measure in the trial with mean times.
+    #[serde(deserialize_with = "endless")]
+    pub mean_times: f64,
+    /// The random trials that were judged; 0 if only the trial with mean times was.
+    pub trials: u32,
+    /// The trials that exceed the limit.
+    pub violations: u32,
+    /// The probability of exceeding the limit, if it is not `violations / trials`, because trials with a failed
+    /// promotion, cold start or runbook step were sampled separately.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub weighted_share: Option<f64>,
+    /// The trial with the highest value, numbered as `--trial` takes it.
+    pub worst_trial: Option<u32>,
+}
+
+/// The status of an objective: pass, fail, inconclusive or untested.
+#[doc(alias = "status")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Held {
+    /// Pass: the figure is within the limit.
+    Met,
+    /// Fail: the figure exceeds the limit.
+    Missed,
+    /// Inconclusive: the confidence interval includes the limit, or the verdict depends on uncertain inputs.
+    #[doc(alias = "inconclusive")]
+    Undecided,
+    /// Nothing was simulated that could have violated it.
+    Untested,
+}
+
+impl Verdict {
+    /// An objective that nothing has tested yet.
+    #[doc(hidden)]
+    pub fn untested(name: &str, metric: Metric, asks: String, limit: f64) -> Self {
+        let unit =
+            if matches!(metric, Metric::Unavailability | Metric::Utilization | Metric::Breach) { "1" } else { "s" };
+        Self {
+            name: name.into(),
+            verdict: Held::Untested,
+            metric,
+            asks,
+            value: 0.0,
+            limit,
+            unit: unit.into(),
+            when: None,
+            note: None,
+            figure: None,
+            interval: None,
+            failures: Vec::new(),
+        }
+    }
+
+    /// Whether the annual estimate judges it, rather than the trials of each failure.
+    pub fn is_annual(&self) -> bool {
+        matches!(self.metric, Metric::Unavailability | Metric::Breach) || self.is_frequency()
+    }
+
+    /// Whether it limits how often data is lost.
+    #[doc(hidden)]
+    pub fn is_frequency(&self) -> bool {
+        self.unit == PER_YEAR
+    }
+
+    /// The worse verdict comes first, and then the smaller margin.
+    #[doc(hidden)]
+    pub fn by_margin(&self, other: &Self) -> std::cmp::Ordering {
+        self.verdict
+            .rank()
+            .cmp(&other.verdict.rank())
+            .then((self.limit / self.value).total_cmp(&(other.limit / other.value)))
+    }
+
+    /// A copy with only the worst of its failures.
+    #[doc(hidden)]
+    pub fn brief(&self) -> Self {
+        Self { failures: Vec::from_iter(self.worst_case().cloned()), ..self.clone() }
+    }
+
+    #[doc(hidden)]
+    pub fn worst_case(&self) -> Option<&FailureVerdict> {
+        self.failures.iter().find(|failure| Some(&failure.when) == self.when.as_ref())
+    }
+}
+
+impl Held {
+    /// From the worst to the best.
+    #[doc(hidden)]
+    pub const BY_SEVERITY: [Self; 4] = [Self::Missed, Self::Undecided, Self::Untested, Self::Met];
+
+    #[doc(hidden)]
+    pub fn worst(all: impl IntoIterator<Item = Self>) -> Option<Self> {
+        all.into_iter().min_by_key(|held| held.rank())
+    }
+
+    /// Lower is worse.
+    #[doc(hidden)]
+    pub fn rank(self) -> usize {
+        Self::BY_SEVERITY.iter().take_while(|other| **other != self).count()
+    }
+
+    /// The verdict on an estimate with this confidence interval.
+    #[doc(hidden)]
+    pub fn of_interval((low, high): (f64, f64), limit: f64) -> Self {
+        match () {
+            () if high <= limit => Self::Met,
+            () if low > limit => Self::Missed,
+            () => Self::Undecided,
+        }
+    }
+}

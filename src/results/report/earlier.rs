@@ -1,0 +1,128 @@
+//! Recovers what earlier results did not save: the identity of figures before 0.4, and the data behind sentences before
+//! 0.5. Entries that a caller of the library has written lack the same. No other code may read a sentence of a report.
+
+use super::extension::ObjectiveData;
+use crate::failure::label;
+use crate::figure::cut_set::{Cause, CauseKind, CutSet};
+use crate::figure::identity::{Figure, FigureId, Measure, Statistic};
+use crate::{Finding, Held, Metric, PLANNED, Report, Row, Scope, Verdict};
+
+impl Verdict {
+    /// The figure of a verdict that has it only in its note.
+    #[doc(hidden)]
+    pub fn stated_figure(&self) -> Option<&str> {
+        if self.figure.is_some() { None } else { stated_figure(self) }
+    }
+
+    /// The figure that was judged; none if the objective is untested. `downtime` is that of the same design.
+    #[doc(hidden)]
+    pub fn judged(&self, downtime: &[Figure]) -> Option<Figure> {
+        let figure = |id, interval| Figure { id, value: self.value, interval, differs: None };
+        if self.verdict == Held::Untested {
+            return None;
+        }
+        if let Some(id) = &self.figure {
+            return Some(figure(id.clone(), self.interval));
+        }
+        // An earlier verdict does not name its user group, but has the same estimate.
+        let is_same = |estimate: &&Figure| (self.value - estimate.value).abs() <= 1e-9 * estimate.value;
+        if self.metric == Metric::Unavailability
+            && let Some(estimate) = downtime.iter().find(is_same)
+        {
+            return Some(figure(estimate.id.clone(), estimate.interval));
+        }
+        // The verdict's conditions are unknown, so its measure must not match that of any other figure.
+        let mut measure = Measure { only: Some(self.name.clone()), ..Measure::new(self.metric) };
+        if !measure.is_annual() {
+            measure.statistic = Statistic::Quantile(0.95);
+        }
+        let when = self.when.clone().unwrap_or(Scope::Year.as_str().into());
+        Some(figure(FigureId { design: None, is_weighted: false, when, of: None, measure }, None))
+    }
+}
+
+/// False if a caller has rewritten the note of a verdict, which the stored data then no longer describes.
+pub(crate) fn keeps_note(verdict: &Verdict, stored: &ObjectiveData) -> bool {
+    verdict.note == stored.note
+}
+
+/// False if a caller has rewritten the target of a verdict.
+pub(crate) fn keeps_target(verdict: &Verdict, stored: &ObjectiveData) -> bool {
+    verdict.asks == stored.asks
+}
+
+/// Whether a finding still says what the `original` did.
+pub(crate) fn keeps_finding(original: &Finding, finding: &Finding) -> bool {
+    original.path == finding.path && original.text == finding.text
+}
+
+/// The figure as a note states it, before the target: `web at 125% (at most 80%)`.
+pub(crate) fn stated_figure(verdict: &Verdict) -> Option<&str> {
+    verdict.note.as_deref()?.strip_suffix(&format!(" ({})", verdict.asks))
+}
+
+/// `asks` without its first words, and with those of 0.2 in standard terms.
+pub(crate) fn target(verdict: &Verdict) -> String {
+    let target = verdict.asks.trim_start_matches("at most ").trim_start_matches("at least ");
+    target.replace(" %", "%").replace("without planned work", "excluding maintenance").replace("the cases", "trials")
+}
+
+/// A finding without its advice; none for a brief peak.
+pub(crate) fn risk_statement(finding: &str) -> Option<&str> {
+    const ADVICE: [&str; 6] = [
+        "; add capacity, or set `",
+        "; set `drain`",
+        "; state `for`",
+        "; if they cannot, set `",
+        "; also guessed: ",
+        ": is a `needs`",
+    ];
+    let end = ADVICE.iter().find_map(|start| finding.rfind(start)).unwrap_or(finding.len());
+    (!finding.contains("; no objective counts this")).then(|| &finding[..end])
+}
+
+/// The instance whose maintenance ends in a moment of a timeline.
+pub(crate) fn ended_maintenance(moment: &str) -> Option<&str> {
+    moment.strip_prefix("maintenance ends on ")
+}
+
+pub(crate) fn is_step_of(row: &Row, person: &str) -> bool {
+    row.metric == Metric::DoneAfter && row.of.starts_with(&format!("{person} "))
+}
+
+/// The cut set that a `because` spells, if no name resembles the words around it.
+pub(crate) fn cut_set(because: &str) -> CutSet {
+    let mut causes: Vec<Cause> = Vec::new();
+    for part in because.split(" and ") {
+        match causes.last_mut() {
+            Some(last) if part.starts_with("another ") => last.count += 1,
+            _ => causes.push(cause(part)),
+        }
+    }
+    CutSet(causes)
+}
+
+fn cause(text: &str) -> Cause {
+    const PREFIXES: [(&str, CauseKind); 5] = [
+        ("planned work on ", CauseKind::Maintenance),
+        ("site ", CauseKind::Site),
+        ("zone ", CauseKind::Zone),
+        ("link ", CauseKind::Link),
+        ("release ", CauseKind::Release),
+    ];
+    let counted = text.split_once(" × ").and_then(|(count, name)| Some((count.parse().ok()?, name)));
+    let (count, name) = counted.unwrap_or((1, text));
+    let prefixed = PREFIXES.iter().find_map(|(prefix, kind)| Some((*kind, name.strip_prefix(prefix)?)));
+    let (kind, subject) = prefixed.unwrap_or((CauseKind::Instance, name));
+    Cause { kind, subject: subject.into(), count }
+}
+
+/// A cut set with "maintenance" for "planned work", unless that is part of a name. Before 0.3, a cause may be a failure.
+pub(crate) fn cause_label(report: &Report, because: &str) -> String {
+    let is_in_name = || report.losses.iter().any(|loss| loss.of.contains(PLANNED) && because.contains(&loss.of));
+    if because.contains(PLANNED) && !is_in_name() {
+        because.replace("planned work on ", "maintenance of ")
+    } else {
+        label::failure(report, because)
+    }
+}

@@ -1,0 +1,56 @@
+//! The common figures of a report, by name.
+
+use crate::error::Error;
+use crate::{Metric, Report, Row};
+use hadr_core::phrase::instead;
+use hadr_core::spelling::{respell, same_name};
+
+/// The figures of one failure or incident, from the trial with mean times.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct FailureImpact<'a> {
+    report: &'a Report,
+    name: &'a str,
+}
+
+impl Report {
+    /// A failure such as `instance web/1` or `site lisbon`, or an incident.
+    pub fn failure(&self, name: &str) -> Result<FailureImpact<'_>, Error> {
+        let names = || self.losses.iter().map(|failure| &*failure.name);
+        let unknown = || Error::UnknownFailure { name: name.into(), help: instead(name, names()) };
+        let respelled = respell(name, names());
+        Ok(FailureImpact { report: self, name: names().find(|known| *known == respelled).ok_or_else(unknown)? })
+    }
+
+    /// The share of the time in which a user group is served, at least with degraded service.
+    pub fn availability(&self, users: &str) -> Option<f64> {
+        self.total("year", users, Metric::Unavailability).map(|unavailability| 1.0 - unavailability)
+    }
+
+    fn total(&self, when: &str, of: &str, metric: Metric) -> Option<f64> {
+        let is_total = |row: &&Row| row.metric == metric && row.feature.is_none() && row.because.is_none();
+        self.rows.iter().filter(is_total).find(|row| row.when == when && same_name(&row.of, of)).map(|row| row.value)
+    }
+}
+
+impl FailureImpact<'_> {
+    /// The most users of a group without service at once; none if the group is unaffected.
+    pub fn affected(self, users: &str) -> Option<f64> {
+        self.report.total(self.name, users, Metric::Out)
+    }
+
+    /// Seconds until all users of a group are served again; infinite if they never are.
+    pub fn recovery_time(self, users: &str) -> Option<f64> {
+        self.report.total(self.name, users, Metric::TimeToRecover)
+    }
+
+    /// Seconds of acknowledged writes that a service loses; infinite if it loses all data.
+    pub fn data_loss(self, service: &str) -> Option<f64> {
+        self.report.total(self.name, service, Metric::DataLost)
+    }
+
+    /// The highest load on one instance of a service, in the unit of its users.
+    pub fn peak_load(self, service: &str) -> Option<f64> {
+        self.report.total(self.name, service, Metric::PeakLoad)
+    }
+}

@@ -1,0 +1,13 @@
+//! Writes and reads a whole report, including the members that have no public field.
+//!
+//! May use `fields`, `error`, `figure`, `objective`, `failure` and `annual`.
+
+mod accessors;
+pub(crate) mod builder;
+mod details;
+mod earlier;
+pub(crate) mod extension;
+pub(crate) mod inventory;
+pub(crate) mod lookup;
+pub mod standing;
+pub mod weakness;

@@ -1,0 +1,131 @@
+//! What a study of several designs knows about one of them, beyond its own verdicts.
+
+use crate::annual::failback::MissingFailback;
+use crate::{Kind, Row, Verdict};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+/// How a design stands in a study of several designs. These fields are saved beside those of its scorecard.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Standing {
+    /// The highest utilization above capacity of any pool that no objective covers, refused users included.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overload: Option<Row>,
+    /// The design's verdicts by the objectives of the baseline. Empty if it has all of those objectives itself.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub baseline_objectives: Vec<Verdict>,
+    /// What the baseline has to withstand or to serve, and this design does not.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub leaves_out: Vec<LeftOut>,
+    /// The kinds of failure that harm data only in other designs, and by which this one could miss an objective.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub missing_hazards: BTreeSet<Kind>,
+    /// Whether it is one of several passing designs whose costs are within sampling error of the lowest.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub tied: bool,
+    /// Whether its cost differs significantly from the baseline's; none if neither has a cost of downtime or data loss.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cost_differs: Option<bool>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub endless_outage: Option<EndlessOutage>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_failback: Option<MissingFailback>,
+    /// By user group of `missing_failback`: how many equal ones it stands for, itself included, if there are several.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub equal_users: BTreeMap<String, u32>,
+}
+
+impl Standing {
+    /// Adds those that are not listed yet.
+    #[doc(hidden)]
+    pub fn add_left_out(&mut self, further: Vec<LeftOut>) {
+        for left_out in further {
+            if !self.leaves_out.contains(&left_out) {
+                self.leaves_out.push(left_out);
+            }
+        }
+    }
+}
+
+/// The downtime after losses of all data that lasts until the end of the annual trials.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct EndlessOutage {
+    /// The service that causes most of it, without its place.
+    pub service: String,
+    /// The length of those trials, in seconds.
+    pub horizon: f64,
+    /// By availability objective: how much of its value this is.
+    pub parts: BTreeMap<String, f64>,
+    /// How much of the cost per year this is.
+    pub cost: f64,
+}
+
+/// Something that objectives cover in the baseline, but not in another design.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum LeftOut {
+    Users {
+        name: String,
+    },
+    /// The user group is smaller, or has another demand profile.
+    Demand {
+        name: String,
+    },
+    /// The downtime of the user group has a lower price, or none.
+    DowntimeCost {
+        name: String,
+    },
+    /// A loss of the service's data has a lower price, or none.
+    DataLossCost {
+        name: String,
+    },
+    /// The objective has other credits, or none.
+    Credits {
+        name: String,
+    },
+    Feature {
+        name: String,
+    },
+    Incident {
+        name: String,
+    },
+    /// The incident has other events.
+    IncidentEvents {
+        name: String,
+    },
+    /// `of` is a service, place or link that both designs have.
+    FailureMode {
+        name: String,
+        of: String,
+    },
+    BadRelease {
+        name: String,
+    },
+    Maintenance {
+        name: String,
+    },
+    /// `name` is an item of an objective's `after` or `then`, or a failure above the limit that those omit.
+    Failure {
+        name: String,
+    },
+}
+
+impl fmt::Display for LeftOut {
+    fn fmt(&self, to: &mut fmt::Formatter) -> fmt::Result {
+        match self {
+            Self::Users { name } => write!(to, "the users {name}"),
+            Self::Demand { name } => write!(to, "part of the users {name}"),
+            Self::DowntimeCost { name } => write!(to, "the baseline's price for downtime of {name}"),
+            Self::DataLossCost { name } => write!(to, "the baseline's price for data loss of {name}"),
+            Self::Credits { name } => write!(to, "the baseline's credits for {name}"),
+            Self::Feature { name } => write!(to, "the feature {name}"),
+            Self::Incident { name } => write!(to, "the incident {name}"),
+            Self::IncidentEvents { name } => write!(to, "the baseline's version of the incident {name}"),
+            Self::FailureMode { name, of } => write!(to, "the failure mode {name} of {of}"),
+            Self::BadRelease { name } => write!(to, "the bad release {name}"),
+            Self::Maintenance { name } => write!(to, "the maintenance {name}"),
+            Self::Failure { name } => write!(to, "the failure {name}"),
+        }
+    }
+}

@@ -1,0 +1,59 @@
+//! The version of the result format.
+
+use serde::{Deserialize, Serialize};
+
+/// Rises when a reader of the previous version could misread a result. Older results still open.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(try_from = "u32")]
+#[non_exhaustive]
+pub struct FormatVersion(u32);
+
+impl FormatVersion {
+    /// The version that this program writes.
+    pub const CURRENT: Self = Self(3);
+
+    /// Results of hadr 0.2 carry no version.
+    pub(crate) fn unmarked() -> Self {
+        Self(2)
+    }
+
+    /// Explains an unreadable result that has a newer format, or that a newer release wrote.
+    #[doc(hidden)]
+    pub fn too_new(json: &str) -> Option<String> {
+        #[derive(Deserialize)]
+        struct Header {
+            #[serde(default)]
+            hadr: String,
+            #[serde(default)]
+            format_version: u32,
+        }
+        let Header { hadr, format_version } = serde_json::from_str(json).ok()?;
+        Self::try_from(format_version).err().or_else(|| Some(format!("{}: upgrade hadr", Self::newer_release(&hadr)?)))
+    }
+
+    /// Says so if `release`, the `hadr` field of a result, is a later major or minor release than this one.
+    pub fn newer_release(release: &str) -> Option<String> {
+        const OWN: &str = env!("CARGO_PKG_VERSION");
+        let numbers = |release: &str| release.split('.').take(2).map_while(|n| n.parse().ok()).collect::<Vec<u32>>();
+        let name = hadr_core::phrase::quote(release);
+        (numbers(release) > numbers(OWN)).then(|| format!("it was written by a newer hadr, {name}, and this is {OWN}"))
+    }
+}
+
+impl Default for FormatVersion {
+    fn default() -> Self {
+        Self::CURRENT
+    }
+}
+
+impl TryFrom<u32> for FormatVersion {
+    type Error = String;
+
+    fn try_from(version: u32) -> Result<Self, String> {
+        let Self(current) = Self::CURRENT;
+        if version > current {
+            return Err(format!("result format {version} needs a newer hadr (this one reads up to format {current})"));
+        }
+        Ok(Self(version))
+    }
+}

@@ -1,0 +1,100 @@
+//! The result of `Study::explain`: the reasons of verdicts, and changes that pass.
+
+use crate::fields::{fields, macro_rules_derive};
+use crate::objective::reason::Reason;
+use crate::{Inventory, Metric, Report, Verdict};
+use hadr_scenario::Setting;
+use serde::Serialize;
+
+/// The answer to an `Inquiry`.
+#[derive(Clone, Debug, Serialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// The name of the scenario file; none for a saved result.
+    pub file: Option<String>,
+    /// The failure that was asked for, as in [`Row::when`](crate::Row::when). The verdicts then cover only this one.
+    pub when: Option<String>,
+    /// The objectives that were asked for.
+    pub objectives: Vec<ExplainedObjective>,
+    /// With `when`: those figures of the failure that none of `objectives` limits, in its trial with mean times.
+    pub figures: Vec<ExplainedFigure>,
+    /// The run that gave the verdicts. It has an annual estimate only if an objective needs one.
+    #[serde(skip)]
+    pub report: Report,
+    /// The run that gave `figures`, each as an objective of its name.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub measured: Report,
+}
+
+/// One objective, with its reason and what would meet it.
+#[derive(Clone, Debug, Serialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct ExplainedObjective {
+    /// Of its `failures`, it keeps only the worst case. In JSON, its fields stand beside the others.
+    #[serde(flatten)]
+    pub verdict: Verdict,
+    /// See [`Report::reason`].
+    pub reason: Option<Reason>,
+    /// Whether a search for fixes ran to its end.
+    pub searched: bool,
+    /// Alternatives, each of which suffices. The first is recommended.
+    pub fixes: Vec<Fix>,
+}
+
+/// A figure without a target.
+#[derive(Clone, Debug, Serialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct ExplainedFigure {
+    /// `recovery time`, `data loss` or `peak utilization`.
+    pub name: String,
+    /// What `value` measures.
+    pub metric: Metric,
+    /// In seconds, or a fraction.
+    pub value: f64,
+    /// None if the failure has no such effect.
+    pub reason: Option<Reason>,
+}
+
+/// A design that meets a missed objective in a full run, loses no PASS, and has no new warning or overload.
+#[derive(Clone, Debug, Serialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct Fix {
+    /// The variant of the file that is the fix; none if `settings` are.
+    pub variant: Option<String>,
+    /// What to change in the design, for people: `run 6 instances of web instead of 4`.
+    pub changes: Vec<String>,
+    /// The times and capacities that must be achieved, for people.
+    pub requirements: Vec<String>,
+    /// What the fix takes for granted, for people.
+    pub caveats: Vec<String>,
+    /// The changes and requirements, as `-P` takes them.
+    pub settings: Vec<Setting>,
+    /// The same as an edit of the file. Empty for a variant, and where the text cannot be edited exactly.
+    pub diff: Vec<Hunk>,
+    /// The `hadr run` that simulates the fixed design, for a POSIX shell.
+    pub command: String,
+    /// The verdicts on all objectives with the fix, each with only its worst case.
+    pub objectives: Vec<Verdict>,
+    /// The size and cost of the fixed design.
+    pub inventory: Inventory,
+    /// The added cost of infrastructure per year; none if the scenario has no prices.
+    pub added_cost: Option<f64>,
+}
+
+/// Adjacent lines that an edit replaces.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[macro_rules_derive(fields!)]
+#[non_exhaustive]
+pub struct Hunk {
+    /// Where they begin in the unedited file, counted from 1.
+    pub line: usize,
+    /// Empty for an insertion before `line`.
+    pub removed: Vec<String>,
+    /// The lines that take their place.
+    pub added: Vec<String>,
+}

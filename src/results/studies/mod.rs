@@ -1,0 +1,9 @@
+//! The results of `capacity`, `fit`, `sensitivity`, `optimize` and `explain`.
+//!
+//! May use `fields`, `figure`, `objective`, `report` and `comparison`.
+
+pub mod calibration;
+pub(crate) mod capacity;
+pub mod explanation;
+pub(crate) mod optimization;
+pub mod sensitivity;

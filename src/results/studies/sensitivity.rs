@@ -1,0 +1,146 @@
+//! The effect of halving and doubling each input on each figure.
+
+use crate::comparison::series::{Point, Series};
+use crate::{Comparison, Judged, Scorecard};
+use hadr_core::ordering::SharedSort;
+use hadr_scenario::Setting;
+use std::collections::BTreeMap;
+
+/// A significant difference is listed from this ratio on, even if it is below [`Comparison::matters`].
+const LEAST_RATIO: f64 = 1.1;
+
+/// The result of a sensitivity study.
+pub struct Sensitivity<'a> {
+    pub inputs: Vec<Input<'a>>,
+    /// The series that objectives judge come first, the one with the least margin before the others of its kind.
+    pub series: Vec<Series>,
+    /// The least difference, in seconds.
+    pub matters: f64,
+}
+
+pub struct Input<'a> {
+    pub path: &'a str,
+    /// In the baseline.
+    pub value: &'a str,
+    /// The designs with the input halved and doubled. One is missing if it is no valid scenario.
+    designs: [Option<usize>; 2],
+}
+
+/// The effect of one input on one figure.
+pub struct Swing<'a> {
+    pub input: &'a Input<'a>,
+    /// With the input halved and doubled, and whether that differs from the baseline.
+    pub ends: [Option<(&'a Point, Judged)>; 2],
+}
+
+impl<'a> Sensitivity<'a> {
+    /// None if the comparison is another kind of study.
+    pub fn new(comparison: &'a Comparison) -> Option<Self> {
+        let inputs = varied_inputs(comparison);
+        if inputs.is_empty() {
+            return None;
+        }
+        let scorecards = comparison.scorecards();
+        let mut series = Series::all(&scorecards.iter().collect::<Vec<&Scorecard>>());
+        series.retain(|series| series.points[0].is_some());
+        series.shared_sort_by_key(|series| {
+            let Some(verdict) = series.objective() else { return (true, None) };
+            // Missed objectives, then availability objectives, since most inputs affect only those.
+            let is_per_failure = !verdict.is_annual();
+            let margin = verdict.limit / verdict.value;
+            (false, Some((verdict.verdict.rank(), is_per_failure, margin.to_bits())))
+        });
+        Some(Self { inputs, series, matters: comparison.matters })
+    }
+
+    /// Whether there are figures for an input when it is halved, and when it is doubled.
+    pub fn tried(&self, input: &Input) -> [bool; 2] {
+        let has_figures = |design: usize| self.series.iter().any(|series| series.points[design].is_some());
+        input.designs.map(|design| design.is_some_and(has_figures))
+    }
+
+    /// The inputs with a significant effect on a figure, the strongest first.
+    pub fn swings<'s>(&'s self, series: &'s Series) -> Vec<Swing<'s>> {
+        let end = |design: usize| {
+            let matters = if series.ratio(design) >= LEAST_RATIO { 0.0 } else { self.matters };
+            Some((series.points[design].as_ref()?, series.change(design, matters)))
+        };
+        let mut swings = Vec::new();
+        for input in &self.inputs {
+            let swing = Swing { input, ends: input.designs.map(|design| end(design?)) };
+            if swing.is_significant() {
+                swings.push(swing);
+            }
+        }
+
+        let baseline = baseline(series);
+        swings.shared_sort_by(|a, b| b.width(baseline).total_cmp(&a.width(baseline)));
+        swings
+    }
+
+    /// Whether an objective judges the same quantity after a failure, at most 10% lower, and shows all the same effects.
+    pub fn repeats_objective(&self, series: &Series) -> bool {
+        if series.measure.is_estimated() {
+            return false;
+        }
+        let swings = self.swings(series);
+        self.series.iter().filter(|other| other.objective().is_some()).any(|judged| {
+            let ranked = self.swings(judged);
+            judged.measure.quantity() == series.measure.quantity()
+                && baseline(series) <= LEAST_RATIO * baseline(judged)
+                && swings.iter().all(|swing| ranked.iter().any(|other| other.covers(swing)))
+        })
+    }
+}
+
+impl Swing<'_> {
+    /// Whether another swing has the same input, and is at most 10% higher at each end.
+    fn covers(&self, other: &Self) -> bool {
+        let mut ends = self.ends.iter().flatten().zip(other.ends.iter().flatten());
+        self.input.path == other.input.path
+            && ends.all(|((end, _), (other, _))| other.figure.value <= LEAST_RATIO * end.figure.value)
+    }
+
+    fn is_significant(&self) -> bool {
+        self.ends.iter().flatten().any(|(_, change)| *change != Judged::Same)
+    }
+
+    /// The distances of both ends from the baseline's value, added up.
+    fn width(&self, baseline: f64) -> f64 {
+        let mut width = 0.0;
+        for (end, _) in self.ends.iter().flatten() {
+            // Both may be infinite.
+            if end.figure.value != baseline {
+                width += (end.figure.value - baseline).abs();
+            }
+        }
+        width
+    }
+}
+
+fn baseline(series: &Series) -> f64 {
+    series.known().next().map_or(0.0, |point| point.figure.value)
+}
+
+/// The settings of the baseline that some other design halves or doubles, and changes nothing else.
+fn varied_inputs(comparison: &Comparison) -> Vec<Input<'_>> {
+    let Some(baseline) = comparison.designs.first() else { return Vec::new() };
+    let mut positions = BTreeMap::new();
+    for (position, design) in comparison.designs.iter().enumerate().skip(1) {
+        if let [setting] = &design.settings[..] {
+            positions.insert(setting, position);
+        }
+    }
+
+    let mut inputs = Vec::new();
+    for (path, value) in &baseline.settings {
+        let designs = [0.5, 2.0].map(|factor| {
+            let scaled = Setting { path: path.clone(), value: value.clone() }.scaled(factor)?;
+            positions.get(&(scaled.path, scaled.value)).copied()
+        });
+        if designs != [None; 2] {
+            inputs.push(Input { path, value, designs });
+        }
+    }
+    inputs
+}

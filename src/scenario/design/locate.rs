@@ -1,0 +1,127 @@
+//! Finds where a file states the value of a key that its design has: through `in_each`, `like`, profiles and defaults.
+
+use super::Design;
+use crate::expand::complete::Assumption;
+use crate::grammar::path::without_places;
+
+pub struct Location {
+    /// The path that sets the value.
+    pub path: String,
+    /// Of the value, of its product profile, or else of the entry that would state it. None for a default.
+    pub line: Option<usize>,
+    pub is_assumed: bool,
+}
+
+impl Design {
+    /// `path` names its entry as results do: `services.web@lisbon.start`.
+    #[doc(hidden)]
+    pub fn locate(&self, path: &str) -> Location {
+        let is_stated = self.states(path);
+        let general = without_places(path);
+        let defaults: Vec<&Assumption> = self.assumed.iter().filter(|one| one.is_within(&general)).collect();
+        // An object is not assumed because one of its values is.
+        let is_assumed = match defaults.iter().find(|one| one.path == general) {
+            Some(exact) => exact.assumed,
+            None => !is_stated && !defaults.is_empty() && defaults.iter().all(|one| one.assumed),
+        };
+        let is_default = !is_stated && (path.starts_with("assume.") || !defaults.is_empty());
+        let Some((section, name, key)) = self.split(path) else {
+            let line = if is_default { None } else { self.deciding_line(path) };
+            return Location { path: path.into(), line, is_assumed };
+        };
+
+        let first_key = key.split('.').next().unwrap_or(key);
+        let has_profile = !is_assumed
+            && ["failover", "health_check", "reschedule"].contains(&first_key)
+            && self.states(&format!("{section}.{name}.{first_key}"));
+        let line = if is_default && !has_profile { None } else { self.deciding_line(path) };
+        let has_one_mode = key.starts_with("failures.") && self.has_short_form(section, name);
+        let written = if has_one_mode { key.rsplit('.').next().unwrap_or(key) } else { key };
+
+        let (mut base, place) = name.split_once('@').map_or((name, None), |(base, place)| (base, Some(place)));
+        let suffix = place.map_or_else(String::new, |place| format!("@{place}"));
+        while let Some(parent) = self.origins.parents.get(&format!("{section}.{base}"))
+            && is_stated
+            && ["", &suffix]
+                .iter()
+                .any(|suffix| self.offset(&format!("{section}.{parent}{suffix}.{key}")) == self.offset(path))
+        {
+            base = parent;
+        }
+        let written_key = written.split('.').next().unwrap_or(written);
+        let is_local = self.is_overridden(name, written_key);
+        let is_site_key = self.origins.site_keys.contains(&format!("{section}.{name}.{written_key}"));
+        let path = match place {
+            Some(place) if section == "services" && is_local => format!("services.{base}.in_each.{place}.{written}"),
+            Some(_) if is_site_key => format!("{section}.{name}.{written}"),
+            _ => format!("{section}.{base}.{written}"),
+        };
+        Location { path, line, is_assumed }
+    }
+
+    /// Whether a service, named without its place, inherits with `like`.
+    #[doc(hidden)]
+    pub fn is_like_another(&self, service: &str) -> bool {
+        self.origins.parents.contains_key(&format!("services.{service}"))
+    }
+
+    /// Like `line`, but an object that a variant only passes through has the line of its definition.
+    fn deciding_line(&self, path: &str) -> Option<usize> {
+        let mut owner = path;
+        let mut unstated_key = None;
+        while !self.states(owner) {
+            let (outer, key) = owner.rsplit_once('.')?;
+            owner = outer;
+            unstated_key = Some(key);
+        }
+        let Some(reopened) = self.offset(owner).and_then(|offset| self.origins.reopened.get(&offset)) else {
+            return self.line(owner);
+        };
+
+        let decider = format!("{path}.decided_by");
+        let is_changed = if let Some(key) = unstated_key {
+            reopened.changed_keys.iter().any(|changed| changed == key)
+        } else if self.states(&decider) {
+            // This key makes a failover manual, whatever else the variant changes.
+            return self.line(&decider);
+        } else {
+            let is_entry = path.split_once('.').is_some_and(|(section, name)| self.has_entry(section, name));
+            !is_entry && !reopened.changed_keys.is_empty()
+        };
+        if is_changed { self.line(owner) } else { Some(reopened.definition_line) }
+    }
+
+    /// (section, entry, key within that entry). The name of an entry may contain dots.
+    fn split<'p>(&self, path: &'p str) -> Option<(&'p str, &'p str, &'p str)> {
+        let (section, rest) = path.split_once('.')?;
+        let (dot, _) = rest.rmatch_indices('.').find(|&(dot, _)| self.has_entry(section, &rest[..dot]))?;
+        Some((section, &rest[..dot], &rest[dot + 1..]))
+    }
+
+    fn has_entry(&self, section: &str, name: &str) -> bool {
+        match section {
+            "services" => self.scenario.services.contains_key(name),
+            "users" => self.scenario.users.contains_key(name),
+            "places" => self.scenario.places.contains_key(name),
+            "links" => self.scenario.links.contains_key(name),
+            _ => false,
+        }
+    }
+
+    /// Whether an entry states `mttr` itself, instead of `failures`.
+    fn has_short_form(&self, section: &str, name: &str) -> bool {
+        self.states(&format!("{section}.{name}.mttr"))
+    }
+
+    fn offset(&self, path: &str) -> Option<u32> {
+        self.origins.offsets.get(path).copied()
+    }
+}
+
+impl Assumption {
+    /// Whether it is the value at a path, or one below it.
+    #[doc(hidden)]
+    pub fn is_within(&self, path: &str) -> bool {
+        self.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    }
+}

@@ -1,0 +1,350 @@
+//! The designs of a file: applies variants and settings, and turns the tree of each design into a checked `Scenario`.
+//!
+//! May use `syntax`, `model`, `grammar`, `query`, `expand`, `check` and `unused`.
+
+pub(crate) mod inputs;
+mod locate;
+pub(crate) mod setting;
+pub(crate) mod variants;
+
+use super::check::{UnknownFailures, check};
+use super::model::without_place;
+use super::model::{Assume, OrNever, Rates, Scenario};
+use super::unused::{Unused, Warnings};
+use crate::expand::complete::{Assumption, Notes, complete};
+use crate::expand::families::Families;
+use crate::expand::guess::{self, guesses};
+use crate::expand::reopened::Reopened;
+use crate::expand::repeat::{self, Counts};
+use crate::expand::shorthands::CountsPerPlace;
+use crate::expand::{deserialize, load_units, merge, profile, shorthands};
+use crate::grammar::path::without_places;
+use crate::grammar::shape;
+use crate::model::order::NameOrder;
+use crate::query::guest_size;
+use crate::query::placement::Volume;
+use crate::query::{find, stored_on};
+use crate::syntax::limits::{Budget, Total};
+use crate::syntax::problem::{Lines, Place, Problems};
+use crate::syntax::tree::Node;
+use hadr_core::hashing::SharedHashMap;
+use hadr_core::value::{Law, Span};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::sync::Arc;
+
+/// The baseline or one variant of a file, with all short forms and defaults expanded.
+#[derive(Clone)]
+pub struct Design {
+    /// The variant's key in `what_if`; empty for the baseline.
+    pub name: String,
+    /// The checked scenario, with the changes of the variant applied.
+    pub scenario: Scenario,
+    /// The defaults, profile values and guesses that the design relies on.
+    pub assumed: Vec<Assumption>,
+    lines: SharedHashMap<String, usize>,
+    pub(super) origins: Origins,
+    /// The keys that a place of `in_each` sets for itself: `web@lisbon.instances`.
+    overrides: HashSet<String>,
+    /// By service: its `instances`, if they are stated for each place.
+    #[doc(hidden)]
+    pub counts_per_place: CountsPerPlace,
+    /// Copies of the scenario with sampled values for its uncertain (`between`) durations. Empty if it has none.
+    #[doc(alias = "uncertainty_samples")]
+    pub guesses: Vec<Scenario>,
+    /// How many designs the file has. Kept for callers; it does not affect a study.
+    #[doc(alias = "design_count")]
+    pub among: usize,
+}
+
+/// What tells an inherited value from one that an entry or a variant states itself.
+#[derive(Clone)]
+pub(super) struct Origins {
+    /// By entry, such as `services.crm`: the name in its `like`.
+    pub parents: HashMap<String, String>,
+    /// By path: where its value begins, in bytes. Empty for a baseline without `parents`.
+    pub offsets: SharedHashMap<String, u32>,
+    pub families: Arc<Families>,
+    /// By offset. Empty for the baseline.
+    pub reopened: HashMap<u32, Reopened>,
+    /// The keys that one site states for its link or user group: `links.fibre@branch-7.mttr`.
+    pub site_keys: HashSet<String>,
+}
+
+impl Design {
+    /// Whether a place of `in_each` sets a key of a service such as `web@lisbon` for itself.
+    pub(super) fn is_overridden(&self, service: &str, key: &str) -> bool {
+        self.overrides.contains(&format!("{service}.{key}"))
+    }
+
+    /// The path at which a key of a service such as `web@lisbon` takes effect.
+    #[doc(hidden)]
+    pub fn service_path(&self, service: &str, key: &str) -> String {
+        match service.split_once('@') {
+            Some((base, place)) if self.is_overridden(service, key) => {
+                format!("services.{base}.in_each.{place}.{key}")
+            }
+            Some((base, _)) => format!("services.{base}.{key}"),
+            None => format!("services.{service}.{key}"),
+        }
+    }
+
+    /// Whether the file or a setting states the value at a path.
+    #[doc(hidden)]
+    pub fn states(&self, path: &str) -> bool {
+        self.lines.contains_key(path)
+    }
+
+    /// The assumptions that the file itself states, and lists under `guessed`.
+    #[doc(hidden)]
+    pub fn guessed(&self) -> impl Iterator<Item = &Assumption> {
+        self.assumed.iter().filter(|one| one.assumed && self.lines.contains_key(&one.path))
+    }
+
+    /// Lets the values that are defaults in `baseline` behave as defaults here too, although a setting has changed them.
+    /// A stated health check, for example, also delays the discovery of a new primary.
+    #[doc(hidden)]
+    pub fn keep_defaults_of(&mut self, baseline: &Self) {
+        for scenario in self.guesses.iter_mut().chain([&mut self.scenario]) {
+            for (name, service) in &mut scenario.services {
+                let Some(before) = baseline.scenario.services.get(name) else { continue };
+                service.health_check_is_stated = before.health_check_is_stated;
+                service.replacement_is_implied = before.replacement_is_implied;
+            }
+        }
+    }
+
+    /// Whether it uses several sites, some of which can fail. Its objectives then cover their outages.
+    #[doc(hidden)]
+    pub fn is_judged_on_sites(&self) -> bool {
+        let sites = find::sites_in_use(&self.scenario);
+        let can_fail =
+            |site: &&str| self.scenario.places[*site].failures.as_ref().is_none_or(|modes| !modes.is_empty());
+        sites.len() > 1 && sites.iter().any(can_fail)
+    }
+
+    /// Makes its objectives cover an outage of its only site, if it has just one.
+    #[doc(hidden)]
+    pub fn cover_only_site(&mut self) {
+        if find::sites_in_use(&self.scenario).len() == 1 {
+            for scenario in self.guesses.iter_mut().chain([&mut self.scenario]) {
+                scenario.order.cover_only_site();
+            }
+        }
+    }
+
+    /// The line, from 1, of a path such as `services.web.instances`, or of its nearest ancestor that the file states.
+    pub fn line(&self, path: &str) -> Option<usize> {
+        let owners = std::iter::successors(Some(path), |path| path.rsplit_once('.').map(|(owner, _)| owner));
+        owners.into_iter().find_map(|path| self.lines.get(path).copied())
+    }
+}
+
+/// A design with `like`, `count`, `in_each` and shorthands expanded, and known to be within the limits on size.
+pub(super) struct Draft<'t> {
+    pub name: String,
+    tree: Node<'t>,
+    parents: HashMap<String, String>,
+    families: Families,
+    overrides: HashSet<String>,
+    site_keys: HashSet<String>,
+    counts_per_place: CountsPerPlace,
+    counts: Counts,
+}
+
+impl<'t> Draft<'t> {
+    pub fn new(name: &str, mut tree: Node<'t>, total: &mut Total, problems: &mut Problems) -> Option<Self> {
+        let budget = &mut Budget::new(&tree);
+        let mut parents = HashMap::new();
+        let mut families = Families::default();
+        // The keys of `assume` are no names, so a `like` below one is a product.
+        for section in tree.entries_mut().iter_mut().filter(|section| section.name != "assume") {
+            for entry in section.value.entries() {
+                if let Some(parent) = entry.value.get("like").and_then(Node::text) {
+                    parents.insert(format!("{}.{}", section.name, entry.name), parent.to_owned());
+                }
+            }
+            families.add(section);
+            merge::resolve_likes(&mut section.value, budget, problems)?;
+        }
+        let counts = Counts::of(&tree);
+        problems.has_repeated_places = !counts.0.is_empty();
+        let site_keys = repeat::site_keys(&tree, &counts);
+        repeat::expand(&mut tree, &counts, budget, problems)?;
+        let overrides = merge::expand_in_each(&mut tree, budget, problems)?;
+        repeat::localize(&mut tree, &counts);
+        let counts_per_place = shorthands::counts_per_place(&tree);
+        shorthands::expand(&mut tree, budget, problems)?;
+        merge::add_implied(&mut tree);
+        total.add(&tree, 1 + guess::count(&tree), problems)?;
+        Some(Self { name: name.to_owned(), tree, parents, families, overrides, site_keys, counts_per_place, counts })
+    }
+
+    pub fn complete(
+        self,
+        order: &NameOrder,
+        lines: &Lines<'_>,
+        warnings: &mut Warnings,
+        unknown: &mut UnknownFailures,
+        problems: &mut Problems,
+    ) -> Option<Design> {
+        let Self { name, mut tree, parents, families, overrides, site_keys, counts_per_place, counts } = self;
+        problems.has_repeated_places = !counts.0.is_empty();
+        profile::apply(&mut tree);
+        let order = order.extended(&tree, counts.0);
+        let notes = complete(&mut tree, shape::file(), problems);
+        load_units::align(&mut tree);
+        // Deserialization fails only if a required value is missing, which `complete` has reported.
+        let scenario = |tree: &Node| {
+            let mut scenario = deserialize::scenario(tree, order.clone()).ok()?;
+            for (name, service) in &mut scenario.services {
+                service.runs_on = service.host_pools.first().cloned();
+                service.replacement_is_implied = service.replaced_after.is_some()
+                    && !notes.positions.contains_key(&format!("services.{name}.replaced_after"));
+                service.health_check_is_stated = notes.positions.contains_key(&format!("services.{name}.health_check"));
+                // With a size, the duration is only the fixed part of a restore.
+                let is_default = !notes.positions.contains_key(&format!("services.{name}.restore.duration"));
+                if is_default
+                    && service.data.is_some()
+                    && let Some(restore) = &mut service.restore
+                {
+                    restore.duration = Law::Fixed(Span(0.0));
+                }
+            }
+            stored_on::mark_storage(&mut scenario);
+            guest_size::mark_pools(&mut scenario);
+            Some(scenario)
+        };
+        let mut guesses: Vec<Scenario> = guesses(&tree).iter().filter_map(scenario).collect();
+        let mut scenario = scenario(&tree)?;
+        check(&scenario, &notes, problems);
+        if problems.errors() == 0 {
+            unknown.add(&scenario, &notes, problems);
+        }
+        let unused = if problems.errors() == 0 { Unused::of(&scenario) } else { Unused::default() };
+        warnings.add(&name, &scenario, &unused, &notes.positions);
+        let demand = scenario.stated_demand();
+        for sample in guesses.iter_mut().chain([&mut scenario]) {
+            sample.scale_demand(demand);
+        }
+        let Notes { positions, mut defaults, guessed, .. } = notes;
+        defaults.retain(|(path, _)| !unused.contains(path) && !is_inherited_check(path, &scenario));
+        defaults.retain(|(path, _)| !is_replaced_by_size(path, &scenario));
+        let mut assumed = BTreeMap::new();
+        for assumption in guessed.into_iter().chain(defaults.into_iter().map(|(_, default)| default)) {
+            assumed.insert(assumption.path.clone(), assumption);
+        }
+        assume_overload(&scenario, &positions, &unused, &mut assumed);
+        assume_stretched_clusters(&scenario, &mut assumed);
+        assume_joint_tests(&scenario, &unused, &mut assumed);
+        if problems.errors() == 0 {
+            assume_volumes(&scenario, &mut assumed);
+        }
+        let families = Arc::new(families);
+        let mut origins =
+            Origins { parents, offsets: SharedHashMap::default(), families, reopened: HashMap::new(), site_keys };
+        if !origins.parents.is_empty() || !name.is_empty() {
+            origins.offsets = positions.iter().map(|(path, place)| (path.clone(), place.start)).collect();
+        }
+        let lines = positions.into_iter().map(|(path, place)| (path, lines.line(place.start as usize))).collect();
+        Some(Design {
+            name,
+            scenario,
+            assumed: assumed.into_values().collect(),
+            lines,
+            origins,
+            overrides,
+            counts_per_place,
+            guesses,
+            among: 1,
+        })
+    }
+}
+
+/// Whether a value is in the copy of `assume.health_check` that a service has. It is listed once, under `assume`.
+fn is_inherited_check(path: &str, scenario: &Scenario) -> bool {
+    let owner = path.strip_prefix("services.").and_then(|path| path.rsplit_once(".health_check."));
+    let service = owner.and_then(|(name, _)| scenario.services.get(name));
+    scenario.assume.health_check.is_some()
+        && service.is_some_and(|service| !service.health_check_is_stated && service.members.is_empty())
+}
+
+/// Whether a path is the duration of a restore whose time follows from the size of the data.
+fn is_replaced_by_size(path: &str, scenario: &Scenario) -> bool {
+    let name = path.strip_prefix("services.").and_then(|path| path.strip_suffix(".restore.duration"));
+    name.and_then(|name| scenario.services.get(name)).is_some_and(|service| service.data.is_some())
+}
+
+/// The default for `overload` is an assumption only where there is a capacity to exceed.
+fn assume_overload(
+    scenario: &Scenario,
+    positions: &SharedHashMap<String, Place>,
+    unused: &Unused,
+    assumed: &mut BTreeMap<String, Assumption>,
+) {
+    for (name, service) in &scenario.services {
+        let is_limited = service.capacity_each.as_ref().is_some_and(|capacity| !capacity.unit.starts_with("instance"));
+        let key = format!("services.{name}.overload");
+        if is_limited && !positions.contains_key(&key) && !unused.contains(&key) {
+            let path = format!("services.{}.overload", without_place(name));
+            let source = "servers above their capacity still serve everyone; see `refuse` and `crash`".into();
+            assumed.insert(
+                path.clone(),
+                Assumption { path, value: "serve".into(), source, assumed: true, decides: false },
+            );
+        }
+    }
+}
+
+/// Instances that a file counts per site are easily taken to stay there, so this is always a key assumption.
+fn assume_stretched_clusters(scenario: &Scenario, assumed: &mut BTreeMap<String, Assumption>) {
+    for (name, _) in scenario.services.iter().filter(|(_, service)| service.is_stretched(scenario)) {
+        let path = format!("services.{name}.placement.within");
+        let source = "a stretched cluster, whose guests restart in another site; `site` keeps them in theirs".into();
+        assumed.insert(path.clone(), Assumption { path, value: "null".into(), source, assumed: true, decides: true });
+    }
+}
+
+/// `tested` states an interval, but no dates. A pair that is tested on different dates is down a quarter less.
+fn assume_joint_tests(scenario: &Scenario, unused: &Unused, assumed: &mut BTreeMap<String, Assumption>) {
+    let Assume { server, zone, site, link, .. } = &scenario.assume;
+    let mut modes: Vec<(String, &Rates)> = Vec::new();
+    for (kind, rates) in [("server", server), ("zone", zone), ("site", site), ("link", link)] {
+        modes.push((format!("assume.{kind}"), rates));
+    }
+    let places = scenario.places.iter().map(|(name, place)| ("places", name, &place.failures));
+    let links = scenario.links.iter().map(|(name, link)| ("links", name, &link.failures));
+    let services = scenario.services.iter().map(|(name, service)| ("services", name, &service.failures));
+    for (section, owner, failures) in places.chain(links).chain(services) {
+        for (mode, rates) in failures.iter().flatten() {
+            modes.push((format!("{section}.{owner}.failures.{mode}"), rates));
+        }
+    }
+
+    for (mode, rates) in modes {
+        if matches!(rates.tested, Some(OrNever::After(_))) && !unused.contains(&format!("{mode}.tested")) {
+            // The path is that of the mode, because `tested` itself is stated and no key sets the dates.
+            let path = without_places(&mode);
+            let value = "tested together".into();
+            let source = "the usual schedule for redundant components, and the pessimistic one".into();
+            assumed.insert(path.clone(), Assumption { path, value, source, assumed: false, decides: false });
+        }
+    }
+}
+
+/// Whether data follows an instance out of a failed place decides between minutes and the whole outage.
+fn assume_volumes(scenario: &Scenario, assumed: &mut BTreeMap<String, Assumption>) {
+    for (name, service) in scenario.services.iter().filter(|(_, service)| service.is_mobile()) {
+        let source = match scenario.volume(name) {
+            Volume::Shared(_) => continue,
+            _ if !scenario.can_change_places(service) => continue,
+            Volume::Local => {
+                "local storage, so an instance waits for its failed place; `site` or `anywhere` means shared".into()
+            }
+            Volume::Datastore(store) => {
+                format!("shared storage on {store}, so the data follows an instance; `zone` keeps it in place")
+            }
+        };
+        let path = format!("services.{name}.placement.within");
+        assumed.insert(path.clone(), Assumption { path, value: "null".into(), source, assumed: true, decides: true });
+    }
+}

@@ -1,0 +1,361 @@
+//! Completes a design with product profiles and defaults, and reports required values that are still missing.
+//!
+//! Every value records the file that it comes from. The same traversal therefore collects the source positions of the
+//! user's values, and the assumptions, which are the values from `defaults.yaml` and `products.yaml`.
+
+use super::data;
+use super::merge::merge;
+use crate::grammar::path::without_places;
+use crate::grammar::shape::{Field, NEVER, Object, Shape};
+use crate::syntax::problem::{File, Place, Problems};
+use crate::syntax::tree::{Entry, Kind, Node};
+use hadr_core::hashing::SharedHashMap;
+use hadr_core::phrase::{all, either, nearest, quote};
+use hadr_core::value::Law;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeSet, HashMap};
+
+/// A value that the scenario does not state, or marks as guessed.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Assumption {
+    /// The path that sets it: `services.web.health_check.interval`.
+    pub path: String,
+    /// The value, in the syntax of the scenario language.
+    pub value: String,
+    /// The source of the value, such as a product's documentation.
+    pub source: String,
+    /// Whether the value is an estimate, with no known source.
+    pub assumed: bool,
+    /// Whether a figure in the summary of the report depends on it.
+    #[doc(alias = "affects_summary")]
+    #[serde(default)]
+    pub decides: bool,
+}
+
+/// What completing a design records for the checks. The keys are paths such as `services.web.instances`.
+#[derive(Default)]
+pub struct Notes {
+    /// The product profile that each object is `like`.
+    pub products: HashMap<String, String>,
+    /// The source position of each value that the user's file states.
+    pub positions: SharedHashMap<String, Place>,
+    /// The paths of values that could not be parsed, or are incomplete.
+    pub broken: BTreeSet<String>,
+    /// The values from profiles and defaults, used or not. Each path here has the place of its service.
+    pub defaults: Vec<(String, Assumption)>,
+    /// The stated values that are marked as guessed.
+    pub guessed: Vec<Assumption>,
+    /// Every reference by name, as (path, type name such as `PlaceName`, the name).
+    pub names: Vec<(String, &'static str, String)>,
+}
+
+impl Notes {
+    /// Whether the value at `path`, or any value below it, could not be parsed.
+    pub fn is_broken(&self, path: &str) -> bool {
+        let below = format!("{path}.");
+        let mut from = self.broken.range(below.clone()..);
+        self.broken.contains(path) || from.next().is_some_and(|broken| broken.starts_with(&below))
+    }
+}
+
+/// Fills in profiles and defaults, removes broken values, and reports missing ones.
+pub fn complete(design: &mut Node<'_>, shape: &'static Object, problems: &mut Problems) -> Notes {
+    let mut completer = Completer::new(problems);
+    completer.object("the file", Place::default(), design, shape);
+    completer.notes
+}
+
+/// Changes a design as `complete` does, and neither reports nor records anything.
+pub fn complete_quietly(design: &mut Node<'_>, shape: &'static Object) {
+    let problems = &mut Problems::default();
+    let mut completer = Completer { takes_notes: false, ..Completer::new(problems) };
+    completer.object("the file", Place::default(), design, shape);
+}
+
+struct Completer<'p> {
+    problems: &'p mut Problems,
+    path: String,
+    /// Set inside a distribution, whose parameters are not listed as assumptions of their own.
+    skips_assumptions: bool,
+    /// Whether to record positions and assumptions, which is half of the work.
+    takes_notes: bool,
+    notes: Notes,
+}
+
+impl<'p> Completer<'p> {
+    fn new(problems: &'p mut Problems) -> Self {
+        Self { problems, path: String::new(), skips_assumptions: false, takes_notes: true, notes: Notes::default() }
+    }
+
+    /// Completes a value. `step` extends the current path, and `name` is the key to quote in messages. Returns false if
+    /// the value is broken or incomplete, in which case the caller removes it.
+    fn value(&mut self, step: &str, (name, place): (&str, Place), node: &mut Node<'_>, shape: &'static Shape) -> bool {
+        let length = self.path.len();
+        let skips_assumptions = self.skips_assumptions;
+        if !step.starts_with('$') {
+            self.path += if length == 0 { "" } else { "." };
+            self.path += step;
+        }
+        if self.takes_notes {
+            self.note(place, node, shape);
+        }
+        if let (Shape::Text(of), Some(text)) = (shape, node.text())
+            && of.name.ends_with("Name")
+        {
+            self.notes.names.push((self.path.clone(), &of.name, text.to_owned()));
+        }
+        let is_valid = match (shape, &mut node.kind) {
+            (_, Kind::Broken) => false,
+            (Shape::Object(object), Kind::Map(_)) => self.object(name, place, node, object),
+            (Shape::Names(of), Kind::Map(entries)) => {
+                // A `null` remains where a variant removes a name that does not exist.
+                entries.retain(|entry| entry.value.kind != Kind::Null);
+                entries.retain_mut(|Entry { name, place, value, .. }| self.value(name, (name, *place), value, of));
+                true
+            }
+            (Shape::List(of, length), Kind::List(items)) => {
+                let before = items.len();
+                let mut next = 1;
+                items.retain_mut(|item| {
+                    let is_valid = self.value(&next.to_string(), (name, item.place), item, of);
+                    next += usize::from(is_valid);
+                    is_valid
+                });
+                length.is_none() || next > before
+            }
+            (Shape::List(..), Kind::Map(items)) => {
+                let place = items.first().map_or(node.place, |item| item.place);
+                self.problems.error(place, "the list has no such item", "its items are numbered from 1");
+                self.notes.broken.insert(self.path.clone());
+                node.kind = Kind::List(Vec::new());
+                true
+            }
+            (Shape::Choice(choice), Kind::Choice(entry)) => {
+                self.skips_assumptions |= shape.is_single_value();
+                let Entry { name, place, value, .. } = &mut **entry;
+                choice.field(name).is_none_or(|field| {
+                    self.value(name, (name, *place), value, &field.shape) && !self.reject_none(value)
+                })
+            }
+            _ => true,
+        };
+        let is_valid = is_valid && self.check_distribution(node, shape);
+        if !is_valid {
+            self.notes.broken.insert(self.path.clone());
+        }
+        self.path.truncate(length);
+        self.skips_assumptions = skips_assumptions;
+        is_valid
+    }
+
+    /// Records the source position of a value from the user's file, or the assumption for one from the data files.
+    fn note(&mut self, name: Place, node: &Node<'_>, shape: &Shape) {
+        let place = match &node.kind {
+            Kind::Map(_) => name,
+            Kind::Choice(entry) => entry.place,
+            _ => node.place,
+        };
+        if place.file == File::Own {
+            if self.path.contains('@') {
+                self.notes.positions.entry(without_places(&self.path)).or_insert(place);
+            }
+            self.notes.positions.insert(self.path.clone(), place);
+        } else if let (false, Some(data::Source { text, assumed })) = (self.skips_assumptions, data::source(place)) {
+            let value = match &node.kind {
+                Kind::Map(_) => return,
+                Kind::Choice(entry) if !shape.is_single_value() => entry.name.to_string(),
+                _ => node.to_string(),
+            };
+            let path = without_places(&self.path);
+            let assumption = Assumption { path, value, source: text.clone(), assumed: *assumed, decides: false };
+            self.notes.defaults.push((self.path.clone(), assumption));
+        }
+    }
+
+    /// Completes an object from the product profile in `like`, then from the defaults of its kind. Returns whether it
+    /// has all required fields.
+    fn object(&mut self, name: &str, place: Place, node: &mut Node<'_>, object: &'static Object) -> bool {
+        self.take_guesses(node);
+        let broken_keys = self.take_broken(node);
+        let defaults = data::defaults(&object.name).map(Node::entries).unwrap_or_default();
+        if object.like.as_deref() == Some(&object.name) {
+            let default_like = defaults.iter().find(|entry| entry.name == "like");
+            if default_like.is_some() && node.get("like").is_none() {
+                // The defaults win over a product that the file does not name.
+                fill_in(defaults, node);
+            }
+            match node.take("like") {
+                Some(like) if !self.product(&like.value, node, &object.name) => {
+                    // The product is unknown. The default product stands in, to avoid follow-on errors about missing
+                    // keys.
+                    if let Some(default_like) = default_like {
+                        self.product(&default_like.value, node, &object.name);
+                    }
+                    self.notes.broken.insert(self.path.clone());
+                }
+                _ => {}
+            }
+        }
+        if node.kind == Kind::Null {
+            return true;
+        }
+        if let Some(Kind::Choice(entry)) = node.get("detect").map(|detect| &detect.kind)
+            && let Some(by) = data::defaults(&format!("{} by {}", object.name, entry.name))
+        {
+            fill_in(by.entries(), node);
+        }
+        fill_in(defaults, node);
+        let mut missing = Vec::new();
+        let mut is_complete = true;
+        for field in &object.fields {
+            // Until now, it has kept the value of a profile out.
+            if field.may_be_never && node.get(&field.name).and_then(Node::text) == Some(NEVER) {
+                node.take(&field.name);
+            }
+            let empty = match &field.shape {
+                Shape::Object(_) => Some(Node::empty(place)),
+                Shape::Names(_) => Some(Node::empty(Place::IMPLIED)),
+                Shape::List(_, None) => Some(Node::new(Place::IMPLIED, Kind::List(Vec::new()))),
+                _ => None,
+            };
+            if let Some(value) = empty
+                && field.required
+                && node.get(&field.name).is_none()
+            {
+                node.put(Entry::new(field.name.as_str(), value.place, value));
+            }
+            let name = field.name.as_str();
+            let is_valid = node.get_mut(name).map(|Entry { place, value, .. }| {
+                self.value(name, (name, *place), value, &field.shape) && !(field.required && self.reject_none(value))
+            });
+            if is_valid == Some(false) {
+                node.take(&field.name);
+            }
+            is_complete &= is_valid == Some(true) || !field.required;
+            if is_valid.is_none()
+                && field.required
+                && !broken_keys.contains(&field.name)
+                && !broken_keys.contains("like")
+            {
+                missing.push(field);
+            }
+        }
+        let is_stated = |word: &String| node.get(word).is_some_and(|value| value.kind != Kind::List(Vec::new()));
+        if !object.any_of.is_empty() && broken_keys.is_empty() && !object.any_of.iter().any(is_stated) {
+            let words = either(&object.any_of);
+            self.problems.error(place, format!("{} requires {words}", quote(name)), "");
+        }
+        if let [first, ..] = missing[..] {
+            let names = all(missing.iter().map(|field| &field.name));
+            self.problems.error(place, format!("{} requires {names}", quote(name)), first.help());
+        }
+        is_complete
+    }
+
+    /// Turns the values that `guessed` names into assumptions.
+    fn take_guesses(&mut self, node: &mut Node<'_>) {
+        let Some(guessed) = node.take("guessed") else { return };
+        for Entry { name, place, value: guess, .. } in guessed.value.entries() {
+            // An `afr` has been restated.
+            let restated = name.strip_suffix("afr").map(|owner| format!("{owner}mtbf"));
+            let name = restated.as_deref().filter(|path| node.at(path).is_some()).unwrap_or(name);
+            let Some(value) = node.at(name) else {
+                // A variant may have removed it.
+                if self.problems.variant.is_empty() {
+                    let message = format!("{} is marked as guessed but is not set here", quote(name));
+                    self.problems.warn(*place, message, "remove it from `guessed`");
+                }
+                continue;
+            };
+            let path = without_places(&format!("{}.{name}", self.path)).trim_start_matches('.').to_owned();
+            let source = guess.get("source").and_then(Node::text).unwrap_or("marked as guessed").to_owned();
+            let assumption = Assumption { path, value: value.to_string(), source, assumed: true, decides: false };
+            self.notes.guessed.push(assumption);
+        }
+    }
+
+    /// Removes broken and null entries. Returns the keys of the broken ones.
+    fn take_broken(&mut self, node: &mut Node<'_>) -> BTreeSet<String> {
+        let mut broken_keys = BTreeSet::new();
+        if let Kind::Map(entries) = &mut node.kind {
+            entries.retain(|entry| {
+                if entry.value.kind == Kind::Broken {
+                    let path = format!("{}.{}", self.path, entry.name);
+                    self.notes.broken.insert(path.trim_start_matches('.').to_owned());
+                    broken_keys.insert(entry.name.to_string());
+                }
+                !matches!(entry.value.kind, Kind::Broken | Kind::Null)
+            });
+        }
+        broken_keys
+    }
+
+    /// Reports a required value that is `none`, and returns true if it did.
+    fn reject_none(&mut self, node: &Node<'_>) -> bool {
+        let is_none = node.kind == Kind::Null;
+        if is_none {
+            self.problems.error(node.place, "this cannot be `none`", "name a product, or write its settings");
+        }
+        is_none
+    }
+
+    /// Reports a distribution with inconsistent parameters, and returns false if it did.
+    fn check_distribution(&mut self, node: &Node<'_>, shape: &Shape) -> bool {
+        let (Shape::Choice(choice), Kind::Choice(entry)) = (shape, &node.kind) else { return true };
+        let is_possible = choice.name != "law" || node.read().is_ok_and(|law: Law| law.is_possible());
+        // An unreadable parameter has been reported, and removed.
+        let is_reported = || self.notes.is_broken(&self.path);
+        if !is_possible && !is_reported() {
+            let help = choice.field(&entry.name).map(Field::help).unwrap_or_default();
+            self.problems.error(node.place, format!("invalid distribution: {node}"), help);
+        }
+        is_possible
+    }
+
+    /// Fills in unstated settings from the product that `like` names. Reports an unknown product, and returns false.
+    fn product(&mut self, like: &Node<'_>, node: &mut Node<'_>, section: &str) -> bool {
+        let name = like.text().unwrap_or_default();
+        self.notes.products.insert(self.path.clone(), name.to_owned());
+        let product = data::product(section, name).map(|product| &product.kind);
+        match product {
+            Some(Kind::Map(settings)) => fill_in(settings, node),
+            Some(Kind::Bool(false)) => node.kind = Kind::Null,
+            _ => {
+                let meant = meant_products(section, name);
+                let help = if meant.is_empty() {
+                    format!("write {}", either(data::products(section)))
+                } else {
+                    format!("did you mean {}?", either(meant))
+                };
+                self.problems.error(like.place, format!("unknown product {}", quote(name)), help);
+            }
+        }
+        matches!(product, Some(Kind::Map(_) | Kind::Bool(false)))
+    }
+}
+
+/// The products that an unknown name may mean: those with all its words in their name or in their vendor's name for
+/// them, or else the one with the nearest spelling.
+fn meant_products(section: &str, name: &str) -> Vec<&'static str> {
+    let name = name.to_lowercase();
+    let typed: Vec<&str> = name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    let mut meant = Vec::new();
+    for product in data::products(section) {
+        let profile = if section == "failover" { data::profile(product) } else { None };
+        let names = format!("{product} {}", profile.map_or("", |profile| profile.version.as_str())).to_lowercase();
+        let has_word = |word: &&str| names.split([' ', '-']).any(|known| known.starts_with(*word));
+        if !typed.is_empty() && typed.iter().all(has_word) {
+            meant.push(product);
+        }
+    }
+    if meant.is_empty() {
+        meant.extend(nearest(&name, data::products(section)));
+    }
+    meant
+}
+
+fn fill_in<'t>(below: &[Entry<'t>], node: &mut Node<'t>) {
+    if let Kind::Map(entries) = &mut node.kind {
+        *entries = merge(below, std::mem::take(entries));
+    }
+}

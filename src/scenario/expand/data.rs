@@ -1,0 +1,302 @@
+//! The built-in defaults and product profiles. They are written in the scenario language, with a source for each value.
+//!
+//! A scenario uses few of the products, so each is parsed when it is first needed.
+
+use crate::grammar::normalize::Normalizer;
+use crate::grammar::shape;
+use crate::query::cluster::{ClusterShape, Condition};
+use crate::syntax::problem::{File, Place, Problems};
+use crate::syntax::tree::{Entry, Kind, Node};
+use crate::syntax::yaml;
+use hadr_core::ordering::SharedSort;
+use hadr_core::value::{Law, Span, same_word};
+use std::collections::BTreeMap;
+use std::sync::{LazyLock, OnceLock};
+
+const PRODUCTS_YAML: &str = include_str!("../products.yaml");
+
+/// The provenance of a value in `defaults.yaml` or `products.yaml`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Source {
+    pub text: String,
+    /// Whether the value is an estimate, with no known source.
+    pub assumed: bool,
+}
+
+/// The defaults for a kind of object, such as `service`.
+pub fn defaults(kind: &str) -> Option<&'static Node<'static>> {
+    DEFAULTS.settings.get(kind)
+}
+
+/// The lag of asynchronous replication that states none.
+pub fn default_lag() -> Span {
+    let lag = defaults("asynchronous").and_then(|defaults| defaults.get("lag")).expect("defaults.yaml has a lag");
+    match lag.read() {
+        Ok(Law::Fixed(lag)) => lag,
+        _ => unreachable!("the default lag is a constant"),
+    }
+}
+
+/// The settings of a product. `section` is the key that it configures, such as `failover`.
+pub fn product(section: &str, name: &str) -> Option<&'static Node<'static>> {
+    Some(&find(section, name)?.parsed().settings)
+}
+
+/// A product by its name, in any letter case.
+fn find(section: &str, name: &str) -> Option<&'static Product> {
+    PRODUCTS.iter().find(|product| product.section == section && same_word(product.name, name))
+}
+
+/// The names of the products in a section, sorted.
+pub fn products(section: &str) -> impl Iterator<Item = &'static str> {
+    let mut names: Vec<&'static str> =
+        PRODUCTS.iter().filter(|product| product.section == section).map(|product| product.name).collect();
+    names.shared_sort();
+    names.into_iter()
+}
+
+/// The source of the built-in value at this position; `None` if it is not listed as an assumption.
+pub fn source(place: Place) -> Option<&'static Source> {
+    let data: &'static Data = match place.file {
+        File::Own => return None,
+        File::Defaults => &DEFAULTS,
+        File::Products => {
+            let following = PRODUCTS.partition_point(|product| product.start <= place.start as usize);
+            PRODUCTS[following.checked_sub(1)?].parsed()
+        }
+    };
+    data.sources.get(&place.start)
+}
+
+/// What a failover profile has besides its settings.
+pub(crate) struct Profile {
+    pub version: String,
+    pub covers: Condition,
+    pub shapes: Vec<ShapeRule>,
+    /// Keys that the product derives from another setting, each with the path of that setting.
+    pub proportional: Vec<(String, String)>,
+    pub documented: Documented,
+}
+
+/// What the vendor documents for values that a profile cannot set, where that contradicts their defaults.
+pub(crate) struct Documented {
+    pub copy_lag: Option<String>,
+    pub copy_promotion: Option<String>,
+    pub backup_retention: Option<String>,
+}
+
+/// Settings and advice for clusters of some shapes.
+pub(crate) struct ShapeRule {
+    when: Condition,
+    /// Whether replication must be synchronous, or must not. None if that does not matter.
+    when_synchronous: Option<bool>,
+    pub failover: Node<'static>,
+    pub service: Node<'static>,
+    /// A message and its help.
+    pub warning: Option<(String, String)>,
+}
+
+pub(crate) fn profile(name: &str) -> Option<&'static Profile> {
+    find("failover", name)?.parsed().profile.as_ref()
+}
+
+impl Profile {
+    /// Removes the keys that are not settings from a product.
+    fn take_from(product: &mut Node<'static>, problems: &mut Problems) -> Self {
+        let mut shapes = take_map(product, "shapes");
+        let rules = shapes.entries_mut().iter_mut().map(|Entry { value: rule, .. }| {
+            let replication = rule.get_mut("when").and_then(|when| take_text(&mut when.value, "replication"));
+            let when_synchronous = replication.map(|mode| mode == "synchronous");
+            let when = take_condition(rule, "when");
+            let mut service = take_map(rule, "service");
+            let warning = take_text(rule, "warning").zip(take_text(rule, "help"));
+            normalize("service", &mut service, problems);
+            normalize("failover", rule, problems);
+            ShapeRule { when, when_synchronous, failover: rule.clone(), service, warning }
+        });
+        let version = take_text(product, "version").expect("every profile names its version");
+        let shapes = rules.collect();
+        let bases = take_map(product, "proportional");
+        let base = |entry: &Entry| Some((entry.name.to_string(), entry.value.text()?.to_owned()));
+        let proportional = bases.entries().iter().filter_map(base).collect();
+        let mut texts = take_map(product, "documented");
+        let documented = Documented {
+            copy_lag: take_text(&mut texts, "copy_lag"),
+            copy_promotion: take_text(&mut texts, "copy_promotion"),
+            backup_retention: take_text(&mut texts, "backup_retention"),
+        };
+        Self { version, covers: take_condition(product, "covers"), shapes, proportional, documented }
+    }
+
+    /// Whether its settings are the same for every cluster.
+    pub fn is_constant(&self) -> bool {
+        self.shapes.is_empty() && self.proportional.is_empty()
+    }
+
+    pub fn rules_for(&self, shape: ClusterShape) -> impl Iterator<Item = &ShapeRule> {
+        self.shapes.iter().filter(move |rule| {
+            rule.when.mismatch(shape).is_none()
+                && (rule.when_synchronous.is_none() || rule.when_synchronous == shape.is_synchronous)
+        })
+    }
+}
+
+fn take_map(node: &mut Node<'static>, key: &str) -> Node<'static> {
+    node.take(key).map_or(Node::empty(node.place), |entry| entry.value)
+}
+
+fn take_text(node: &mut Node<'static>, key: &str) -> Option<String> {
+    node.take(key)?.value.text().map(str::to_owned)
+}
+
+fn take_condition(node: &mut Node<'static>, key: &str) -> Condition {
+    Condition::parse(&take_map(node, key)).expect("the conditions in products.yaml are well formed")
+}
+
+/// The defaults, or one product.
+struct Data {
+    settings: Node<'static>,
+    /// Only for a product of the section `failover`.
+    profile: Option<Profile>,
+    /// By the offset of a value in its file.
+    sources: BTreeMap<u32, Source>,
+}
+
+static DEFAULTS: LazyLock<Data> = LazyLock::new(|| {
+    let problems = &mut Problems::default();
+    let mut settings = yaml::read(File::Defaults, include_str!("../defaults.yaml"), problems).expect("valid YAML");
+    let mut sources = BTreeMap::new();
+    take_sources(&mut settings, &mut sources);
+    for entry in settings.entries_mut() {
+        // The first word of a key such as `failover by election` is the kind of object.
+        normalize(entry.name.split(' ').next().unwrap_or_default(), &mut entry.value, problems);
+    }
+    assert!(problems.errors() == 0, "the defaults are written in the language: {}", problems.json());
+    Data { settings, profile: None, sources }
+});
+
+/// An entry of `products.yaml`.
+struct Product {
+    section: &'static str,
+    name: &'static str,
+    /// The range of its lines, in bytes.
+    start: usize,
+    end: usize,
+    data: OnceLock<Data>,
+}
+
+/// In the order of the file, where a section begins without indentation, and a product with two spaces.
+static PRODUCTS: LazyLock<Vec<Product>> = LazyLock::new(|| {
+    let mut products: Vec<Product> = Vec::new();
+    let mut section = "";
+    let mut end = 0;
+    for line in PRODUCTS_YAML.split_inclusive('\n') {
+        let start = end;
+        end += line.len();
+        let key = || line.split(':').next().unwrap_or_default().trim_start();
+        match line.as_bytes() {
+            [b'#' | b'\r' | b'\n', ..] => {}
+            [b' ', b' ', b' ' | b'#', ..] => products.last_mut().expect("a product comes first").end = end,
+            [b' ', ..] => products.push(Product { section, name: key(), start, end, data: OnceLock::new() }),
+            _ => section = key(),
+        }
+    }
+    products
+});
+
+impl Product {
+    /// Its value as it is written, with its positions in the whole file.
+    fn read(&self, problems: &mut Problems) -> Node<'static> {
+        let mut entry = yaml::read(File::Products, &PRODUCTS_YAML[self.start..self.end], problems).expect("valid YAML");
+        let mut value = take_map(&mut entry, self.name);
+        shift(&mut value, self.start as u32);
+        value
+    }
+
+    fn parsed(&self) -> &Data {
+        self.data.get_or_init(|| {
+            let problems = &mut Problems::default();
+            let mut settings = self.read(problems);
+            let mut sources = BTreeMap::new();
+            take_sources(&mut settings, &mut sources);
+            let profile = (self.section == "failover").then(|| Profile::take_from(&mut settings, problems));
+            settings.take("version");
+            normalize(self.section, &mut settings, problems);
+            assert!(problems.errors() == 0, "the products are written in the language: {}", problems.json());
+            Data { settings, profile, sources }
+        })
+    }
+}
+
+/// Adds an offset to every position in a tree that has not been normalized.
+fn shift(node: &mut Node<'_>, offset: u32) {
+    let shifted = |place: Place| Place { start: place.start + offset, end: place.end + offset, ..place };
+    node.place = shifted(node.place);
+    if let Kind::List(items) = &mut node.kind {
+        for item in items {
+            shift(item, offset);
+        }
+    }
+    for entry in node.entries_mut() {
+        entry.place = shifted(entry.place);
+        shift(&mut entry.value, offset);
+    }
+}
+
+fn normalize(kind: &str, node: &mut Node<'static>, problems: &mut Problems) {
+    if !matches!(node.kind, Kind::Map(_)) {
+        return;
+    }
+    let Some(shape) = shape::objects().get(kind) else { return };
+    let settings = std::mem::replace(node, Node::broken(node.place));
+    *node = Normalizer { problems, variant: false }.object(settings, shape);
+}
+
+/// Removes the annotations `source`, `assumed` and `plain` from a tree, and records the `Source` of each value that
+/// they cover. Returns the relative paths and positions of the values not yet covered, for an enclosing object to
+/// claim.
+fn take_sources(node: &mut Node<'static>, sources: &mut BTreeMap<u32, Source>) -> Vec<(String, Place)> {
+    let mut text = take_text(node, "source").unwrap_or_default();
+    if let Some(version) = node.get("version").and_then(Node::text) {
+        text = format!("{version}, {text}");
+    }
+    let mut paths = |name| match node.take(name).map(|entry| entry.value.kind) {
+        Some(Kind::List(paths)) => paths.iter().filter_map(Node::text).map(|path| format!("{path}.")).collect(),
+        _ => Vec::new(),
+    };
+    let assumed = paths("assumed");
+    let plain = paths("plain");
+    let mut values = vec![(String::new(), node.place)];
+    for Entry { name, place, value, .. } in node.entries_mut() {
+        let below = take_sources(value, sources).into_iter().chain([(String::new(), *place)]);
+        values.extend(below.map(|(path, place)| (format!("{name}.{path}"), place)));
+    }
+    if text.is_empty() && assumed.is_empty() {
+        return values;
+    }
+    for (path, place) in values {
+        let is_in = |paths: &[String]| paths.iter().any(|start| path.starts_with(start));
+        let assumed = is_in(&assumed);
+        if assumed || !text.is_empty() && !is_in(&plain) {
+            sources.insert(place.start, Source { text: text.clone(), assumed });
+        }
+    }
+    Vec::new()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_product_is_valid_and_reads_as_in_the_whole_file() {
+        let problems = &mut Problems::default();
+        let file = yaml::read(File::Products, PRODUCTS_YAML, problems).expect("valid YAML");
+        assert_eq!(problems.errors(), 0);
+        assert_eq!(file.children().flat_map(Node::entries).count(), PRODUCTS.len());
+        for product in PRODUCTS.iter() {
+            assert_eq!(Some(&product.read(problems)), file.descend(&[product.section, product.name]));
+            assert_eq!(product.parsed().profile.is_some(), product.section == "failover");
+        }
+    }
+}

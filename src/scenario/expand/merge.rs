@@ -1,0 +1,212 @@
+//! Merges trees: a variant over the baseline, an entry over the one that it is `like`, and stated values over a
+//! profile. Also expands `in_each`, and adds implied entries.
+
+use crate::query::stored_on;
+use crate::syntax::limits::Budget;
+use crate::syntax::problem::{Place, Problems};
+use crate::syntax::tree::{Entry, Kind, Node};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{instead, quote};
+use std::collections::{HashMap, HashSet};
+
+/// Applies `over` on top of `under`. Objects merge key by key, and an object with item numbers as keys changes those
+/// items of a list. Null removes a key. A scalar, a list, a short form or another alternative of a choice replaces the
+/// old value.
+pub fn overlay<'t>(under: &Node<'t>, mut over: Node<'t>) -> Node<'t> {
+    if over.whole {
+        for shared in under.entries().iter().filter(|entry| entry.is_shared) {
+            if matches!(over.kind, Kind::Map(_)) {
+                over.put(shared.clone());
+            }
+        }
+        return over;
+    }
+    let kind = match (&under.kind, over.kind) {
+        (Kind::Map(below), Kind::Map(above)) => Kind::Map(merge(below, above)),
+        (Kind::Choice(below), Kind::Choice(above)) if below.name == "$names" && above.name == "$names" => {
+            Kind::Choice(Box::new(Entry { value: merge_pairs(&below.value, &above.value), ..*above }))
+        }
+        // An objective with one target is a choice, and one with several is an object.
+        (Kind::Map(below), Kind::Choice(above)) => Kind::Map(merge(below, vec![*above])),
+        (Kind::Choice(below), Kind::Map(above)) => Kind::Map(merge(std::slice::from_ref(below), above)),
+        (Kind::Choice(below), Kind::Choice(above)) if below.name == above.name => {
+            Kind::Choice(Box::new(Entry { value: overlay(&below.value, above.value), ..*above }))
+        }
+        (Kind::List(below), Kind::Map(above)) => overlay_items(below, above),
+        (_, kind) => kind,
+    };
+    Node { kind, ..over }
+}
+
+/// Changed pairs keep their position, and new ones follow.
+fn merge_pairs<'t>(below: &Node<'t>, above: &Node<'t>) -> Node<'t> {
+    let all = || below.pairs().chain(above.pairs());
+    let mut latest: HashMap<&str, &Entry<'t>> = all().map(|pair| (&*pair.name, pair)).collect();
+    let pairs = all().filter_map(|pair| latest.remove(&*pair.name)).cloned().map(Entry::into_choice);
+    Node::new(above.place, Kind::List(pairs.collect()))
+}
+
+/// Changes list items by their numbers, from 1. For an unknown number, returns a map, which `complete` reports.
+fn overlay_items<'t>(below: &[Node<'t>], above: Vec<Entry<'t>>) -> Kind<'t> {
+    let mut items = below.to_vec();
+    for Entry { name, place, value, .. } in above {
+        match name.parse::<usize>().ok().and_then(|number| items.get_mut(number.checked_sub(1)?)) {
+            Some(item) => *item = overlay(item, value),
+            None => return Kind::Map(vec![Entry::new(name, place, value)]),
+        }
+    }
+    items.retain(|item| item.kind != Kind::Null);
+    Kind::List(items)
+}
+
+/// Merges the sorted entries of two objects, with `above` taking precedence. A value of `{}` clears the one below.
+pub fn merge<'t>(below: &[Entry<'t>], above: Vec<Entry<'t>>) -> Vec<Entry<'t>> {
+    let mut merged = Vec::with_capacity(below.len().max(above.len()));
+    let mut below = below.iter().peekable();
+    for entry in above {
+        while let Some(lower) = below.next_if(|lower| lower.name < entry.name) {
+            merged.push(lower.clone());
+        }
+        let lower = below.next_if(|lower| lower.name == entry.name);
+        match (lower, &entry.value.kind) {
+            (_, Kind::Null) => {}
+            (Some(lower), kind) if *kind != Kind::Map(Vec::new()) => {
+                merged.push(Entry { value: overlay(&lower.value, entry.value), ..entry });
+            }
+            _ => merged.push(entry),
+        }
+    }
+    merged.extend(below.cloned());
+    merged
+}
+
+/// Resolves inheritance in a section: each entry gets the unstated settings of the entry that it is `like`.
+pub fn resolve_likes<'t>(section: &mut Node<'t>, budget: &mut Budget, problems: &mut Problems) -> Option<()> {
+    let entries = section.entries_mut();
+    for first in 0..entries.len() {
+        // Follow the chain to its root, then merge back from there. Chains may be too long for recursion.
+        let mut chain = Vec::new();
+        let mut seen = HashSet::new();
+        let mut current = first;
+        while let Some(like) = entries[current].value.take("like") {
+            let Some(name) = like.value.text() else { break };
+            let found = entries.binary_search_by(|entry| (*entry.name).cmp(name));
+            let (message, help) = match found {
+                Ok(at) if at != first && seen.insert(at) => {
+                    chain.push((current, at));
+                    current = at;
+                    continue;
+                }
+                Ok(_) => (format!("{} inherits from itself", quote(name)), "remove one `like`".into()),
+                Err(_) => {
+                    let help = if problems.are_many() {
+                        String::new()
+                    } else {
+                        instead(name, entries.iter().map(|entry| &*entry.name))
+                    };
+                    (format!("unknown name {}", quote(name)), help)
+                }
+            };
+            problems.error(like.value.place, message, help);
+            // A broken `like` suppresses follow-on errors about keys that it might have supplied.
+            entries[current].value.put(Entry { value: Node::broken(like.value.place), ..like });
+            break;
+        }
+        for (over, under) in chain.into_iter().rev() {
+            let Kind::Map(overrides) = std::mem::replace(&mut entries[over].value.kind, Kind::Broken) else {
+                continue;
+            };
+            budget.spend(entries[under].value.size(), entries[over].place, problems)?;
+            entries[over].value.kind = Kind::Map(merge(entries[under].value.entries(), overrides));
+        }
+    }
+    Some(())
+}
+
+/// Adds implied entries: a site if there is none, a `restore` for services with backups or corruptions, the health
+/// check of `assume` for services without their own, the dependency on a storage, and a `failback` where it has a window.
+pub fn add_implied(design: &mut Node<'_>) {
+    if design.get("places").is_none_or(|places| places.entries().is_empty()) {
+        let site = Entry::new("site", Place::IMPLIED, Node::empty(Place::IMPLIED));
+        let places = Node::new(Place::IMPLIED, Kind::Map(vec![site]));
+        design.put(Entry::new("places", Place::IMPLIED, places));
+    }
+    add_replaced_keys(design);
+    let default_check = design.get("assume").and_then(|assume| assume.get("health_check")).cloned();
+    let services = design.get_mut("services").map_or(&mut [][..], |services| services.value.entries_mut());
+    for Entry { value: service, .. } in services {
+        if let (Some(default_check), None, None) = (&default_check, service.get("health_check"), service.get("members"))
+        {
+            service.put(Entry::new("health_check", Place::IMPLIED, default_check.clone()));
+        }
+        stored_on::add_dependency(service);
+        let has_any = |key: &str| service.get(key).is_some_and(|all| !all.entries().is_empty());
+        let has_restore = service.get("restore").is_some_and(|restore| restore.kind != Kind::Null);
+        if !has_restore && (has_any("backups") || has_any("corruptions")) {
+            service.put(Entry::new("restore", Place::IMPLIED, Node::empty(Place::IMPLIED)));
+        }
+        if let Some(Entry { value: failover, .. }) = service.get_mut("failover")
+            && failover.get("failback_at").is_some()
+            && failover.get("failback").is_none()
+        {
+            let automatic = Node::new(Place::IMPLIED, Kind::Text("immediate".into()));
+            failover.put(Entry::new("failback", Place::IMPLIED, automatic));
+        }
+    }
+}
+
+/// Derives `enter` and `members` from `split`, and `capacity_each` from `capacities`.
+fn add_replaced_keys(design: &mut Node<'_>) {
+    let implied = |kind| Node::new(Place::IMPLIED, kind);
+    for (section, key, replaced) in
+        [("users", "split", "enter"), ("services", "split", "members"), ("services", "capacities", "capacity_each")]
+    {
+        let owners = design.get_mut(section).map_or(&mut [][..], |section| section.value.entries_mut());
+        for Entry { value: owner, .. } in owners.iter_mut().filter(|owner| owner.value.get(replaced).is_none()) {
+            let items: Vec<Node<'_>> = match owner.get(key).map(|value| &value.kind) {
+                Some(Kind::Map(weights)) => {
+                    let weights = weights.iter().filter(|weight| weight.value.kind != Kind::Null);
+                    weights.map(|weight| implied(Kind::Text(weight.name.clone()))).collect()
+                }
+                Some(Kind::List(items)) => items.iter().map(|item| implied(item.kind.clone())).collect(),
+                Some(Kind::Broken) => vec![implied(Kind::Broken)],
+                _ => continue,
+            };
+            let value = if replaced == "members" { Some(implied(Kind::List(items))) } else { items.into_iter().next() };
+            if let Some(value) = value {
+                owner.put(Entry::new(replaced, Place::IMPLIED, value));
+            }
+        }
+    }
+}
+
+/// Expands `in_each` into one service for each place: `web` becomes `web@lisbon` and `web@porto`.
+///
+/// Returns the keys that a place sets for itself, as `web@lisbon.instances`; `None` if the design grows too large.
+pub fn expand_in_each(design: &mut Node<'_>, budget: &mut Budget, problems: &mut Problems) -> Option<HashSet<String>> {
+    let mut overrides = HashSet::new();
+    let Some(Kind::Map(entries)) = design.get_mut("services").map(|services| &mut services.value.kind) else {
+        return Some(overrides);
+    };
+    let mut spread = Vec::with_capacity(entries.len());
+    for mut entry in std::mem::take(entries) {
+        let each = entry.value.take("in_each").filter(|each| !each.value.entries().is_empty());
+        let Some(each) = each else {
+            spread.push(entry);
+            continue;
+        };
+        budget.spend(entry.value.size().saturating_mul(each.value.entries().len()), each.place, problems)?;
+        for location in each.value.entries() {
+            overrides.extend(
+                location.value.entries().iter().map(|key| format!("{}@{}.{}", entry.name, location.name, key.name)),
+            );
+            let mut value = overlay(&entry.value, Node { whole: false, ..location.value.clone() });
+            let here = Entry::new(location.name.clone(), location.place, Node::empty(location.place));
+            value.put(Entry::new("in_each", each.place, Node::new(each.value.place, Kind::Map(vec![here]))));
+            spread.push(Entry::new(format!("{}@{}", entry.name, location.name), entry.place, value));
+        }
+    }
+    spread.shared_sort_by(|a, b| a.name.cmp(&b.name));
+    *entries = spread;
+    Some(overrides)
+}

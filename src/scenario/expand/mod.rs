@@ -1,0 +1,17 @@
+//! Turns what a file states into a complete scenario: inheritance, repeated sites, shorthands, profiles and defaults.
+//!
+//! May use `syntax`, `model`, `grammar` and `query`.
+
+pub(crate) mod complete;
+pub(crate) mod data;
+pub(crate) mod deserialize;
+pub(crate) mod families;
+pub(crate) mod guess;
+pub(crate) mod load_units;
+pub(crate) mod merge;
+pub(crate) mod profile;
+pub(crate) mod reopened;
+pub(crate) mod repeat;
+pub(crate) mod shorthands;
+mod sla;
+pub(crate) mod stateful;

@@ -1,0 +1,92 @@
+//! Applies the settings of a product profile that depend on the shape of the cluster, or on another setting.
+
+use super::complete::complete_quietly;
+use super::data::{self, Profile};
+use super::deserialize;
+use super::merge::merge;
+use crate::grammar::shape;
+use crate::model::order::NameOrder;
+use crate::model::{Scenario, Service};
+use crate::query::cluster::ClusterShape;
+use crate::syntax::tree::{Entry, Kind, Node};
+use hadr_core::value::Span;
+
+/// Call before `complete`. The file's own settings win over those of a shape, and those over the rest of the profile.
+pub(crate) fn apply(design: &mut Node<'_>) {
+    keep_partition_settings(design);
+    let services = design.get("services").map(Node::entries).unwrap_or_default();
+    if services.iter().filter_map(|service| profile_of(&service.value)).all(Profile::is_constant) {
+        return;
+    }
+    // Counting members takes a complete scenario. Its errors are reported when the design itself is completed.
+    let mut draft = design.clone();
+    complete_quietly(&mut draft, shape::file());
+    let Ok(scenario) = deserialize::scenario(&draft, NameOrder::default()) else { return };
+    let Some(services) = design.get_mut("services") else { return };
+    for Entry { name, value, .. } in services.value.entries_mut() {
+        if let Some(service) = scenario.services.get(&**name) {
+            apply_to(value, service, &scenario);
+        }
+        if let Some(failover) = value.get_mut("failover")
+            && let Some(completed) = draft.descend(&["services", &**name, "failover"])
+        {
+            scale_proportional(&mut failover.value, completed);
+        }
+    }
+}
+
+/// Other short forms replace all that a profile says about their key. `partitions: 200` changes only the count.
+fn keep_partition_settings(design: &mut Node<'_>) {
+    for service in design.get_mut("services").into_iter().flat_map(|services| services.value.entries_mut()) {
+        let failover = service.value.get_mut("failover");
+        if let Some(partitions) = failover.and_then(|failover| failover.value.get_mut("partitions")) {
+            partitions.value.whole = false;
+        }
+    }
+}
+
+fn profile_of(service: &Node<'_>) -> Option<&'static Profile> {
+    data::profile(service.get("failover")?.get("like")?.text()?)
+}
+
+fn apply_to(node: &mut Node<'_>, service: &Service, scenario: &Scenario) {
+    let (Some(profile), Some(failover)) = (profile_of(node), &service.failover) else { return };
+    for rule in profile.rules_for(ClusterShape::of(scenario, service, failover)) {
+        if let Some(failover) = node.get_mut("failover") {
+            fill_in(&rule.failover, &mut failover.value);
+        }
+        // A platform manages only servers of its own.
+        if service.members.is_empty() && service.runs_on.is_none() && service.sla.is_none() {
+            fill_in(&rule.service, node);
+        }
+    }
+}
+
+/// Gives each unstated `proportional` key the ratio to its base that it has in the profile.
+fn scale_proportional(failover: &mut Node<'_>, completed: &Node<'_>) {
+    let Some(name) = failover.get("like").and_then(Node::text) else { return };
+    let Some((profile, product)) = data::profile(name).zip(data::product("failover", name)) else { return };
+    for (key, base) in &profile.proportional {
+        if failover.get(key).is_none()
+            && let Some(value) = scaled(product, key, base, completed)
+        {
+            failover.put(Entry::new(key.clone(), value.place, value));
+        }
+    }
+}
+
+/// The value keeps its position in the profile, and so its source. None if the group lacks the base, or the result is
+/// no valid duration.
+fn scaled(product: &Node<'_>, key: &str, base: &str, completed: &Node<'_>) -> Option<Node<'static>> {
+    let seconds = |failover: &Node<'_>, path: &str| Some(failover.at(path)?.read::<Span>().ok()?.0);
+    let time = Span(seconds(product, key)? / seconds(product, base)? * seconds(completed, base)?);
+    let value = Node::new(product.get(key)?.place, Kind::Text(time.to_string().into()));
+    value.read::<Span>().is_ok().then_some(value)
+}
+
+fn fill_in<'t>(settings: &Node<'t>, node: &mut Node<'t>) {
+    if let Kind::Map(entries) = &mut node.kind {
+        entries.retain(|entry| entry.value.kind != Kind::Null);
+        *entries = merge(settings.entries(), std::mem::take(entries));
+    }
+}

@@ -1,0 +1,230 @@
+//! Shorthands that have no field in the model. They are expanded after variants and settings are applied, so that
+//! those can refer to them as written.
+
+use super::sla;
+use crate::model;
+use crate::model::without_place;
+use crate::query::find;
+use crate::syntax::limits::Budget;
+use crate::syntax::problem::{Place, Problems};
+use crate::syntax::tree::{Entry, Kind, Node, sorted};
+use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::phrase::quote;
+use hadr_core::seconds::{DAY, WEEK};
+use hadr_core::value::{Moment, Span};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The zones of each site.
+type Sites = BTreeMap<String, Vec<String>>;
+
+/// By service, the (place, count) pairs of its `instances`.
+pub(crate) type CountsPerPlace = BTreeMap<String, Vec<(String, u32)>>;
+
+/// What `instances: {a: 2, b: 1}` states, before it is expanded.
+pub(crate) fn counts_per_place(design: &Node<'_>) -> CountsPerPlace {
+    let of_service = |service: &Entry<'_>| {
+        let counts = service.value.get("instances")?.child("$names")?.pairs();
+        Some((
+            service.name.to_string(),
+            counts.map(|count| (count.name.to_string(), count.value.read().unwrap_or(0))).collect(),
+        ))
+    };
+    design.get("services").into_iter().flat_map(Node::entries).filter_map(of_service).collect_tree()
+}
+
+/// Expands all shorthands of a design; `None` if it grows too large.
+pub fn expand(design: &mut Node<'_>, budget: &mut Budget, problems: &mut Problems) -> Option<()> {
+    let sites = sites(design);
+    sla::restate_all(design, problems);
+    for (name, mode) in [("services", "crash"), ("places", "outage"), ("links", "cut")] {
+        for entry in section(design, name) {
+            failure_mode(&mut entry.value, mode, problems);
+        }
+    }
+    for service in section(design, "services") {
+        instances_per_place(&mut service.value, &sites, budget, problems)?;
+        guest_policy(&mut service.value);
+    }
+    for incident in section(design, "incidents") {
+        clock_times(&mut incident.value, problems);
+    }
+    if let Some(services) = design.get_mut("services") {
+        witnesses(&mut services.value, &sites, problems);
+    }
+    if let Some(objectives) = design.get_mut("objectives") {
+        split_objectives(&mut objectives.value, problems);
+    }
+    Some(())
+}
+
+fn section<'d, 't>(design: &'d mut Node<'t>, name: &str) -> &'d mut [Entry<'t>] {
+    design.get_mut(name).map_or(&mut [], |section| section.value.entries_mut())
+}
+
+fn sites(design: &Node<'_>) -> Sites {
+    let zones = |site: &Entry<'_>| {
+        let place: model::Place = site.value.get("zones")?.clone().under("zones").read().ok()?;
+        Some(find::zones(&site.name, &place))
+    };
+    let sites = design.get("places").into_iter().flat_map(Node::entries);
+    sites.map(|site| (site.name.to_string(), zones(site).unwrap_or_default())).collect_tree()
+}
+
+/// `mtbf` and `mttr` become the only entry of `failures`.
+fn failure_mode(owner: &mut Node<'_>, mode: &'static str, problems: &mut Problems) {
+    let is_rate = |entry: &&Entry<'_>| ["mtbf", "mttr"].contains(&&*entry.name) && entry.value.kind != Kind::Null;
+    let rates: Vec<Entry<'_>> = owner.entries().iter().filter(is_rate).cloned().collect();
+    let Some(Entry { name, place, .. }) = rates.first() else { return };
+    if let Some(failures) = owner.get("failures").filter(|failures| failures.kind != Kind::Null) {
+        let mode = failures.entries().first().map_or(mode, |first| &first.name);
+        let help = format!(
+            "use either `{name}` or {}, also in variants and settings",
+            quote(&format!("failures.{mode}.{name}"))
+        );
+        return problems.error(*place, format!("`{name}` cannot be combined with `failures`"), help);
+    }
+    let place = *place;
+    owner.put(Entry::new("failures", place, Node::new(place, Kind::Map(rates)).under(mode)));
+}
+
+/// `instances: {a: 2, b: 1}` becomes `instances: 3, in: [a, a, b]`, with the zones of each site in turn.
+fn instances_per_place(
+    service: &mut Node<'_>,
+    sites: &Sites,
+    budget: &mut Budget,
+    problems: &mut Problems,
+) -> Option<()> {
+    let Some(counts) = service.get("instances").and_then(|instances| instances.child("$names")) else {
+        return Some(());
+    };
+    let place = counts.place;
+    let mut locations = Vec::new();
+    let mut counts: Vec<&Entry<'_>> = counts.pairs().collect();
+    let listed: Vec<&str> = service.get("in").into_iter().flat_map(Node::children).filter_map(Node::text).collect();
+    let ranks: BTreeMap<&str, usize> = listed.into_iter().zip(0..).collect_tree();
+    counts.shared_sort_by_key(|count| ranks.get(&*count.name));
+    let agrees = counts.len() == ranks.len() && counts.iter().all(|count| ranks.contains_key(&*count.name));
+    if !ranks.is_empty() && !agrees {
+        problems.error(place, "`instances` and `in` name different places", "give each place a count, or remove `in`");
+    }
+    for Entry { name, place, value, .. } in counts {
+        // An unreadable count has been reported.
+        let count = if value.kind == Kind::Broken { 1 } else { value.read().unwrap_or(0) };
+        budget.spend(count, *place, problems)?;
+        // Guests go to the zones that have hosts.
+        let is_guest = service.get("runs_on").is_some();
+        let zones = match sites.get(&**name) {
+            Some(zones) if !is_guest => zones.as_slice(),
+            _ => &[],
+        };
+        let names = zones.iter().cycle().map(|zone| zone.clone().into()).chain(std::iter::repeat(name.clone()));
+        locations.extend(names.take(count).map(|name| Node::new(*place, Kind::Text(name))));
+    }
+    if locations.is_empty() {
+        problems.error(place, "there is no instance in any place", "write at least 1 for one of them");
+        service.put(Entry::new("instances", place, Node::broken(place)));
+        return Some(());
+    }
+    let total = Entry::new("$number", place, Node::new(place, Kind::Number(locations.len().to_string().into())));
+    service.put(Entry::new("instances", place, total.into_choice()));
+    service.put(Entry::new("in", place, Node::new(place, Kind::List(locations))));
+    Some(())
+}
+
+/// On a guest, `reschedule: never` becomes `placement: {reschedule: never}`, and so do the other policies.
+fn guest_policy(service: &mut Node<'_>) {
+    let Some([Entry { name, value, .. }]) = service.get("reschedule").map(Node::entries) else { return };
+    let mut placement = service.get("placement").cloned().unwrap_or(Node::empty(value.place));
+    let is_policy = name == "like" && value.read::<model::ReschedulePolicy>().is_ok();
+    if is_policy && service.get("runs_on").is_some() && placement.get("reschedule").is_none() {
+        placement.put(Entry::new("reschedule", value.place, value.clone()));
+        service.take("reschedule");
+        service.put(Entry::new("placement", placement.place, placement));
+    }
+}
+
+/// `witness: PLACE` becomes a server of its own in that place.
+fn witnesses(services: &mut Node<'_>, sites: &Sites, problems: &mut Problems) {
+    let Kind::Map(entries) = &mut services.kind else { return };
+    let mut places: BTreeSet<&str> = sites.keys().chain(sites.values().flatten()).map(String::as_str).collect_tree();
+    let taken = entries.iter().map(|service| without_place(&service.name));
+    for name in taken.chain(["managed"]) {
+        places.remove(name);
+    }
+    let mut added = Vec::new();
+    for service in entries.iter_mut() {
+        let witness = service.value.get_mut("failover").and_then(|failover| failover.value.get_mut("witness"));
+        let Some(Entry { value: witness, .. }) = witness else { continue };
+        if witness.text().is_some_and(|name| places.contains(name)) {
+            let name = format!("{}-witness", service.name.replace('@', "-"));
+            let place = witness.place;
+            let location = std::mem::replace(witness, Node::new(place, Kind::Text(name.clone().into())));
+            added.push(Entry::new(name, place, Node::new(place, Kind::List(vec![location])).under("in")));
+        }
+    }
+    if !added.is_empty() {
+        entries.append(&mut added);
+        *entries = sorted(std::mem::take(entries), problems);
+    }
+}
+
+/// `dr: {rto: 1 h, rpo: 5 min}` becomes the objectives `dr (rto)` and `dr (rpo)`.
+fn split_objectives(objectives: &mut Node<'_>, problems: &mut Problems) {
+    let Kind::Map(entries) = &mut objectives.kind else { return };
+    let mut split = Vec::new();
+    for objective in std::mem::take(entries) {
+        let Kind::Map(targets) = objective.value.kind else {
+            split.push(objective);
+            continue;
+        };
+        for target in targets.into_iter().filter(|target| target.value.kind != Kind::Null) {
+            split.push(Entry::new(format!("{} ({})", objective.name, target.name), target.place, target.into_choice()));
+        }
+    }
+    *entries = sorted(split, problems);
+}
+
+/// The entry that `split_objectives` has named an objective after: `dr` for `dr (rto)`.
+pub fn objective_entry(name: &str) -> &str {
+    name.rsplit_once('(').map_or(name, |(entry, _)| entry.trim_end())
+}
+
+/// Puts each clock time of an incident on the day, or in the week, of the event before it.
+///
+/// If it then comes first, it moves on by a day or a week where that is nearer, as for 23:00 and 01:00. Otherwise the
+/// events are taken to be listed out of order, with a warning.
+fn clock_times(incident: &mut Node<'_>, problems: &mut Problems) {
+    let Kind::List(events) = &mut incident.kind else { return };
+    let mut previous: Option<f64> = None;
+    for event in events {
+        let Some(Entry { value: at, .. }) = event.get_mut("at") else {
+            if previous.is_some_and(|previous| previous > 60.0) && event.kind != Kind::Broken {
+                out_of_order(event.place, "without `at`, it happens 1 min after the start: add `at`", problems);
+            }
+            continue;
+        };
+        let text = at.text().unwrap_or_default().trim();
+        let Ok(Moment(mut time)) = text.parse() else { continue };
+        if let (Some(previous), Err(_)) = (previous, text.parse::<Span>()) {
+            let period = if text.starts_with(char::is_alphabetic) { WEEK } else { DAY };
+            time += (previous / period).floor() * period;
+            if previous - time > period / 2.0 {
+                time += period;
+            } else if time < previous {
+                let help = format!("reorder the events; if it comes later, write `at: {}`", later(time + period));
+                out_of_order(at.place, &help, problems);
+            }
+            at.kind = Kind::Text(format!("{time} s").into());
+        }
+        previous = Some(time);
+    }
+}
+
+/// A time after the start, in days and the rest.
+fn later(seconds: f64) -> String {
+    format!("{} {}", Span(seconds - seconds % DAY), Span(seconds % DAY))
+}
+
+fn out_of_order(place: Place, help: &str, problems: &mut Problems) {
+    problems.warn(place, "this event happens before the one listed above it", help);
+}

@@ -1,0 +1,92 @@
+//! Which services hold data, and whether anything destroys it.
+
+use super::data;
+use crate::model::without_place;
+use crate::model::{Kind, Objective, Rates, Scenario};
+use crate::syntax::tree::{self, Node};
+use hadr_core::ordering::CollectTree;
+use std::collections::BTreeSet;
+
+impl Scenario {
+    /// Whether a service says that it holds data, protects any, or is the subject of an objective on data loss.
+    #[doc(hidden)]
+    pub fn holds_data(&self, name: &str) -> bool {
+        let Some(service) = self.services.get(name) else { return false };
+        let is_meant = |other: &str| other == name || without_place(name) == other;
+        let is_subject = |(name, objective): (&String, &Objective)| {
+            matches!(objective, Objective::Rpo(_)) && self.subjects_of(name).into_iter().any(is_meant)
+        };
+        service.stateful.unwrap_or_else(|| {
+            service.restore.is_some()
+                || self.unprotected.contains(name)
+                || !service.copies.is_empty()
+                || service.pieces_needed.is_some()
+                || service.data.is_some()
+                || service.stored_on.is_some()
+                || service.is_storage
+                || service.failover.as_ref().is_some_and(|failover| failover.replication.is_some())
+                || service.data_loss_cost.is_some()
+                || self.objectives.iter().any(is_subject)
+                || self.loss_limits().any(|(_, limit)| limit.of.is_some_and(is_meant))
+        })
+    }
+
+    /// Whether an objective says `after: disaster`, with or without a name.
+    #[doc(hidden)]
+    pub fn judges_disasters(&self) -> bool {
+        self.objectives.keys().flat_map(|name| self.after_of(name)).any(|selector| selector.asks_for(Kind::Disaster))
+    }
+
+    /// Whether any trial corrupts or destroys data, so that there is something to restore.
+    #[doc(hidden)]
+    pub fn needs_restores(&self) -> bool {
+        self.has_destruction()
+            || self.services.values().any(|service| !service.corruptions.is_empty())
+            || self.incidents.values().flatten().any(|event| !event.corrupt.is_empty())
+    }
+
+    /// Whether any trial destroys data.
+    #[doc(hidden)]
+    pub fn has_destruction(&self) -> bool {
+        let stated = self
+            .places
+            .values()
+            .map(|place| &place.failures)
+            .chain(self.services.values().map(|service| &service.failures));
+        let assumed = [&self.assume.server, &self.assume.zone, &self.assume.site];
+        let mut modes = stated.flatten().flat_map(|modes| modes.values()).chain(assumed);
+        self.judges_disasters()
+            || modes.any(|mode: &Rates| mode.destroys)
+            || self.incidents.values().flatten().any(|event| !event.destroy.is_empty())
+    }
+}
+
+/// The services whose data any design of a file protects or describes. They hold data in every design, so that a variant cannot
+/// hide its data loss by removing the replicas.
+pub(crate) struct Protected(BTreeSet<String>);
+
+impl Protected {
+    pub fn of(file: &Node<'_>) -> Self {
+        let variants = file.get("what_if").into_iter().flat_map(Node::entries).map(|variant| &variant.value);
+        let services = variants.chain([file]).filter_map(|design| design.get("services")).flat_map(Node::entries);
+        Self(services.filter(|service| protects(&service.value)).map(|service| service.name.to_string()).collect_tree())
+    }
+
+    pub fn mark(&self, scenario: &mut Scenario) {
+        let is_protected = |name: &&String| self.0.contains(without_place(name));
+        let names = scenario.services.keys().filter(is_protected).filter(|name| !scenario.holds_data(name));
+        scenario.unprotected = names.cloned().collect_tree();
+    }
+}
+
+fn protects(service: &Node<'_>) -> bool {
+    let failover = service.get("failover");
+    let product = failover.and_then(|failover| data::product("failover", failover.get("like")?.text()?));
+    let has_entries = |key: &&str| service.get(key).is_some_and(|all| !all.entries().is_empty());
+    let is_stated = |key: &&str| service.get(key).is_some_and(|value| value.kind != tree::Kind::Null);
+    ["copies", "backups", "corruptions"].iter().any(has_entries)
+        || ["pieces_needed", "data", "restore", "data_loss_cost", "stored_on"].iter().any(is_stated)
+        || service.get("stateful").is_some_and(|value| value.kind == tree::Kind::Bool(true))
+        || failover.into_iter().chain(product).any(|settings| settings.get("replication").is_some())
+        || service.get("in_each").is_some_and(|each| each.entries().iter().any(|location| protects(&location.value)))
+}

@@ -1,0 +1,77 @@
+//! All prices of a file are added and compared, so they must be in one currency.
+
+use crate::syntax::problem::{Place, Problems};
+use crate::syntax::tree::{Entry, Kind, Node};
+use hadr_core::phrase::quote;
+use hadr_core::value::{Money, Price};
+
+/// The codes of ISO 4217 for currencies in circulation, and `RMB`.
+const CODES: &str = "\
+    AED AFN ALL AMD ANG AOA ARS AUD AWG AZN BAM BBD BDT BGN BHD BIF BMD BND BOB BRL BSD BTN BWP BYN BZD CAD CDF \
+    CHF CLP CNY COP CRC CUP CVE CZK DJF DKK DOP DZD EGP ERN ETB EUR FJD FKP GBP GEL GHS GIP GMD GNF GTQ GYD HKD \
+    HNL HTG HUF IDR ILS INR IQD IRR ISK JMD JOD JPY KES KGS KHR KMF KPW KRW KWD KYD KZT LAK LBP LKR LRD LSL LYD \
+    MAD MDL MGA MKD MMK MNT MOP MRU MUR MVR MWK MXN MYR MZN NAD NGN NIO NOK NPR NZD OMR PAB PEN PGK PHP PKR PLN \
+    PYG QAR RMB RON RSD RUB RWF SAR SBD SCR SDG SEK SGD SHP SLE SOS SRD SSP STN SVC SYP SZL THB TJS TMT TND TOP \
+    TRY TTD TWD TZS UAH UGX USD UYU UZS VES VND VUV WST XAF XCD XCG XOF XPF YER ZAR ZMW ZWG";
+
+/// Whether the currency of a price is absent, a symbol or a code. Three other letters may be a magnitude or a unit.
+pub fn is_known(currency: &str) -> bool {
+    currency.chars().count() < 3 || CODES.split(' ').any(|code| code == currency)
+}
+
+/// Whether amounts in a currency are written with a decimal point at home.
+pub fn has_decimal_point(currency: &str) -> bool {
+    ["$", "£", "¥", "₹", "USD", "GBP", "JPY", "CNY", "INR", "AUD", "NZD"].contains(&currency)
+}
+
+/// Reports prices in another currency than the first one. A price without a currency goes with any.
+pub fn check<'n, 't: 'n>(designs: impl Iterator<Item = &'n Node<'t>>, problems: &mut Problems) {
+    let mut found = Vec::new();
+    for design in designs {
+        currencies(design, &mut found);
+    }
+    let Some((_, first)) = found.iter().min() else { return };
+    for (place, other) in found.iter().filter(|(_, currency)| currency != first) {
+        let message = format!("this price is in {}, and the first one in {}", quote(other), quote(first));
+        problems.error(*place, message, "write all prices with the same symbol or code; they are not converted");
+    }
+}
+
+/// Whether an entry is a price, or a group of them.
+pub fn is_price(entry: &Entry<'_>) -> bool {
+    let is_periodic =
+        entry.name.contains("cost") && entry.value.text().is_some_and(|text| text.parse::<Price>().is_ok());
+    is_periodic || entry.name == "data_loss_cost" || credits(entry).next().is_some()
+}
+
+/// The amounts of an entry that lists tiers of credits.
+fn credits<'n, 't>(entry: &'n Entry<'t>) -> impl Iterator<Item = &'n Node<'t>> {
+    let tiers = match &entry.value.kind {
+        Kind::List(tiers) if entry.name == "credits" => &tiers[..],
+        _ => &[],
+    };
+    tiers.iter().filter_map(|tier| tier.get("cost"))
+}
+
+/// The currency of a price, with or without a period. It may be empty.
+pub fn of(text: &str) -> Option<String> {
+    let periodic = text.parse().map(|price: Price| price.currency);
+    periodic.or_else(|_| text.parse().map(|money: Money| money.currency)).ok()
+}
+
+fn currencies(node: &Node<'_>, found: &mut Vec<(Place, String)>) {
+    if let Kind::Choice(only) = &node.kind {
+        currencies(&only.value, found);
+    }
+    for entry in node.entries() {
+        if is_price(entry) {
+            for value in
+                entry.value.entries().iter().map(|part| &part.value).chain([&entry.value]).chain(credits(entry))
+            {
+                let currency = value.text().and_then(of).filter(|currency| !currency.is_empty());
+                found.extend(currency.map(|currency| (value.place, currency)));
+            }
+        }
+        currencies(&entry.value, found);
+    }
+}

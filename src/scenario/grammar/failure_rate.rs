@@ -1,0 +1,110 @@
+//! Restates failure rates as `mtbf`: `afr: 12%`, `mtbf: 3 per year` and `failures: 3 per year`.
+//!
+//! This precedes all merging, so a variant or a setting in one form overrides a value in another.
+
+use super::shape::Object;
+use crate::syntax::problem::Problems;
+use crate::syntax::tree::{Entry, Kind, Node};
+use hadr_core::phrase::{either, quote};
+use hadr_core::value::{Afr, FailureRate, Span, complement};
+
+const AVAILABILITY: &str =
+    "an availability is the `sla` of a service, place or link; otherwise, state `mtbf` as a time";
+
+/// The mean time between failures that an entry states as a rate.
+pub fn mtbf(key: &str, text: &str) -> Option<Span> {
+    match key {
+        "afr" => text.parse().ok().map(|Afr(mtbf)| mtbf),
+        "mtbf" | "failures" => text.parse().ok().map(|rate: FailureRate| rate.0),
+        _ => None,
+    }
+}
+
+/// Restates the rate of one object that can have an `mtbf`. An invalid value stays, for the caller to report.
+pub fn restate(owner: &mut Node<'_>, problems: &mut Problems) {
+    for key in ["mtbf", "afr", "failures"] {
+        let Some(value) = owner.get(key) else { continue };
+        if key == "failures" && means_never(value) {
+            let place = value.place;
+            owner.put(Entry::new("failures", place, Node::new(place, Kind::Map(Vec::new()))));
+            continue;
+        }
+        let kind = match value.text().and_then(|text| mtbf(key, text)) {
+            Some(mtbf) => Kind::Text(mtbf.to_string().into()),
+            None if key == "afr" && value.kind == Kind::Null => Kind::Null,
+            None => continue,
+        };
+        if let Some(text) = value.text().filter(|text| is_like_availability(text)) {
+            let message = format!("{} is read as a failure rate, but looks like an availability", quote(text));
+            problems.warn(value.place, message, AVAILABILITY);
+        }
+        let Some(Entry { place, value, .. }) = owner.take(key) else { continue };
+        if owner.get("mtbf").is_none_or(|mtbf| mtbf.kind == Kind::Null) {
+            owner.put(Entry::new("mtbf", place, Node { kind, ..value }));
+        } else if kind != Kind::Null {
+            problems.error(place, format!("`{key}` and `mtbf` both state the failure rate"), "remove one of them");
+        }
+    }
+}
+
+/// Restates all rates of a tree that has not been normalized.
+pub fn restate_all(node: &mut Node<'_>) {
+    restate(node, &mut Problems::default());
+    for entry in node.entries_mut() {
+        restate_all(&mut entry.value);
+    }
+}
+
+/// The entry of an object that states a text as its failure rate.
+pub fn entry(owner: &Object, text: &str) -> Option<String> {
+    let key = ["mtbf", "afr"].into_iter().find(|key| owner.field(key).is_some() && mtbf(key, text).is_some())?;
+    Some(format!("{key}: {text}"))
+}
+
+/// Help for a value that looks like a failure rate, and that `restate` has left.
+pub fn help(owner: &Object, key: &str, node: &Node<'_>) -> Option<String> {
+    // An `mtbf` of 0 would mean the opposite.
+    if ["mtbf", "afr"].contains(&key) && means_never(node) && (key, node.text()) != ("mtbf", Some("0")) {
+        return Some("for something that never fails, write `failures: {}`; leave out a mode that never occurs".into());
+    }
+    let text = node.text().filter(|text| ["mtbf", "failures"].contains(&key) && text.len() <= 100)?;
+    if is_like_availability(text) {
+        return Some(AVAILABILITY.into());
+    }
+    if let Some(entry) = entry(owner, text) {
+        return Some(format!("for a percentage per year, write `{entry}`"));
+    }
+    if key != "mtbf" {
+        return None;
+    }
+    if let Some(monthly) = text.strip_suffix(['m', 'M']).map(|start| format!("{start}mo"))
+        && mtbf(key, &monthly).is_some()
+    {
+        return Some(format!("`m` may mean minutes or months: write `{monthly}`"));
+    }
+    if text.parse().is_ok_and(|number: f64| number > 0.0 && number.is_finite()) {
+        let completed = ["h", "years", "per year"].map(|unit| format!("{text} {unit}"));
+        return Some(format!("the unit is missing: write {}", either(completed)));
+    }
+    // The higher rate has the shorter time.
+    let (low, high) = text.split_once(['-', '–']).or(text.split_once(" to "))?;
+    let period = high.trim_start().trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
+    let shorter = mtbf(key, high)?;
+    let longer = mtbf(key, &format!("{}{period}", low.trim_end()))?;
+    (shorter <= longer).then(|| format!("for an uncertain rate, write `{{between: [{shorter}, {longer}]}}`"))
+}
+
+/// Whether a value is a negation, or a rate of zero.
+fn means_never(node: &Node<'_>) -> bool {
+    let Some(text) = node.text() else { return node.kind == Kind::Bool(false) };
+    let unit = text.trim_start_matches(['0', '.']);
+    let is_zero = text.starts_with('0')
+        && !unit.starts_with(|c: char| c.is_ascii_digit() || c == ',')
+        && (unit.is_empty() || mtbf("afr", &format!("1{unit}")).is_some());
+    is_zero || ["none", "never", "no", "off", "false"].contains(&&*text.to_lowercase())
+}
+
+/// Whether a text is a percentage from 99 to below 100.
+fn is_like_availability(text: &str) -> bool {
+    text.starts_with("99") && complement(text).is_some()
+}

@@ -1,0 +1,12 @@
+//! The keys and values that a file may have: validates a tree, expands its short forms, and suggests corrections.
+//!
+//! May use `syntax` and `model`.
+
+pub(crate) mod currency;
+pub(crate) mod failure_rate;
+pub(crate) mod hint;
+mod lint;
+pub(crate) mod normalize;
+pub(crate) mod path;
+pub(crate) mod shape;
+pub(crate) mod shared_options;

@@ -1,0 +1,78 @@
+//! Options that stand beside the kinds of an objective, as in `{rto: 4 h, rpo: 15 min, after: disaster}`.
+
+use super::hint::{self, long_form};
+use super::shape::{self, Field, Object, Shape};
+use crate::syntax::problem::Problems;
+use crate::syntax::tree::{Entry, Kind, Node};
+use hadr_core::phrase::{all, nearest, quote};
+
+/// The options of one kind of objective, without its limit.
+pub fn of_kind(kind: &Field) -> impl Iterator<Item = &Field> {
+    let object = if let Shape::Object(object) = &kind.shape { Some(object) } else { None };
+    object.into_iter().flat_map(|object| object.fields.iter().filter(|field| object.bare.as_ref() != Some(&field.name)))
+}
+
+/// Moves each option into the kinds that can have it, unless they state their own. `objective` is not yet normalized.
+pub fn distribute<'t>(objective: &mut Node<'t>, choice: &'static Object, problems: &mut Problems) {
+    let Kind::Map(entries) = &mut objective.kind else { return };
+    // Null removes a kind in a variant.
+    let kind_of = |entry: &Entry<'_>| match entry.value.kind {
+        Kind::Null => None,
+        _ => choice.alternative(&entry.name),
+    };
+    if entries.iter().all(|entry| kind_of(entry).is_none()) {
+        return;
+    }
+    let (kinds, options): (Vec<_>, Vec<_>) =
+        entries.drain(..).partition(|entry| choice.alternative(&entry.name).is_some());
+    *entries = kinds;
+    for option in options {
+        let mut is_known = false;
+        let mut is_used = false;
+        for entry in entries.iter_mut() {
+            let Some(kind @ Field { shape: Shape::Object(object), .. }) = kind_of(entry) else { continue };
+            if of_kind(kind).all(|field| field.name != option.name) {
+                continue;
+            }
+            is_known = true;
+            if entry.value.get(&option.name).is_none() {
+                entry.value = long_form(entry.value.clone(), object);
+                entry.value.put(Entry { is_shared: true, ..option.clone() });
+                is_used = true;
+            }
+        }
+        let name = quote(&option.name);
+        if !is_known {
+            let known = entries.iter().filter_map(kind_of).flat_map(of_kind).map(|field| &*field.name);
+            problems.error(option.place, format!("unknown key {name}"), help(&option.name, known, choice));
+        } else if !is_used {
+            problems.warn(option.place, format!("{name} has no effect"), "remove it: each objective has its own");
+        }
+    }
+}
+
+/// Overrides that set an option in each kind of a normalized objective that can have it; none if no kind can.
+pub fn for_each_kind<'t>(objective: &Node<'t>, option: &'t str, value: &Node<'t>) -> Option<Node<'t>> {
+    let Shape::Names(entry) = &shape::file().field("objectives")?.shape else { return None };
+    let Shape::Choice(choice) = &**entry else { return None };
+    let mut overrides = Node::empty(value.place);
+    for kind in &choice.fields {
+        if objective.child(&kind.name).is_some() && of_kind(kind).any(|field| field.name == option) {
+            overrides.put(Entry::new(kind.name.as_str(), value.place, value.clone().under(option)));
+        }
+    }
+    (!overrides.entries().is_empty()).then_some(overrides)
+}
+
+/// The help for a key that is neither a kind, nor one of the `options` of the kinds beside it.
+fn help<'o>(key: &str, options: impl Iterator<Item = &'o str>, choice: &Object) -> String {
+    let owners = choice.fields.iter().filter(|kind| of_kind(kind).any(|field| field.name == key));
+    let owners: Vec<&str> = owners.map(|kind| &*kind.name).collect();
+    let options = Vec::from_iter(options);
+    match nearest(key, options.iter().copied()) {
+        _ if key == "when" && options.contains(&"after") => hint::AFTER.into(),
+        _ if !owners.is_empty() => format!("remove it: it is an option of {}", all(owners)),
+        Some(meant) => format!("did you mean {}?", quote(meant)),
+        None => hint::alternatives(choice, key),
+    }
+}

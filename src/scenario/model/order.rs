@@ -1,0 +1,135 @@
+//! The order in which a file declares its names.
+//!
+//! The maps of a scenario are sorted by name, but a name must never decide a result. Where equal candidates cannot
+//! share, the one that the file declares first wins.
+
+use super::names::{Map, site_number, without_place};
+use crate::syntax::problem::Place;
+use crate::syntax::tree::Node;
+use hadr_core::ordering::SharedSort;
+use serde::{Serialize, Serializer};
+use std::collections::BTreeMap;
+
+/// Names are at most this deep: `services.web.copies.dr`.
+const DEPTH: usize = 4;
+const SERVICES: &str = "services";
+const ORDERED: [&str; 11] =
+    ["places", "links", SERVICES, "users", "runbooks", "in_each", "split", "needs", "failures", "copies", "backups"];
+
+/// Where each name was first declared.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NameOrder {
+    position: Position,
+    children: BTreeMap<String, NameOrder>,
+    /// Only at the top: the `count` of each place. Its sites share its position, and follow their numbers.
+    counts: Map<u32>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Position {
+    File(Place),
+    /// Added by a variant, a setting, `like` or a default.
+    Added(Place),
+    /// Added by a program that changed the scenario after it was read.
+    #[default]
+    Unknown,
+}
+
+impl NameOrder {
+    /// The order of a file, before settings and variants: changing a value must not move its owner.
+    pub(crate) fn of(file: &Node<'_>) -> Self {
+        let mut order = Self::default();
+        order.record(file, Position::File, DEPTH);
+        order
+    }
+
+    /// The order of a design. Names that only it has come last.
+    pub(crate) fn extended(&self, design: &Node<'_>, counts: Map<u32>) -> Self {
+        let mut order = Self::default();
+        order.record(design, Position::Added, DEPTH);
+        order.inherit(self, &counts);
+        Self { counts, ..order }
+    }
+
+    pub(crate) fn counts(&self) -> &Map<u32> {
+        &self.counts
+    }
+
+    fn inherit(&mut self, file: &Self, counts: &Map<u32>) {
+        self.position = file.position;
+        for (name, child) in &mut self.children {
+            let declared_name = site_number(name, counts).map_or(name.as_str(), |(place, _)| place);
+            if let Some(declared) = file.children.get(declared_name) {
+                child.inherit(declared, counts);
+            }
+        }
+    }
+
+    fn record(&mut self, node: &Node<'_>, position: fn(Place) -> Position, depth: usize) {
+        if depth == 0 {
+            return;
+        }
+        for entry in node.entries() {
+            let name = if depth == DEPTH - 1 { without_place(&entry.name) } else { &entry.name };
+            let child = self.children.entry(name.to_owned()).or_default();
+            child.position = child.position.min(position(entry.place));
+            child.record(&entry.value, position, depth - 1);
+        }
+    }
+
+    /// The entries of the map at a path, such as `["links"]` or `["services", "db", "copies"]`, in file order.
+    pub(crate) fn sorted<'m, T>(&self, path: &[&str], map: &'m BTreeMap<String, T>) -> Vec<(&'m String, &'m T)> {
+        let mut entries: Vec<_> = map.iter().collect();
+        if entries.len() < 2 {
+            return entries;
+        }
+        if path == [SERVICES] {
+            entries.shared_sort_by_key(|(name, _)| self.service(name));
+        } else if let Some(parent) = self.at(path) {
+            entries.shared_sort_by_key(|(name, _)| (parent.position_of(name), self.number(name)));
+        }
+        entries
+    }
+
+    /// The sort key of a service. Those that `in_each` makes follow its list.
+    pub(crate) fn service(&self, name: &str) -> impl Ord + use<> {
+        let position = |path: &[&str]| self.at(path).map_or(Position::Unknown, |node| node.position);
+        let place = name.split_once('@').map(|(_, place)| position(&[SERVICES, name, "in_each", place]));
+        (position(&[SERVICES, name]), place, self.number(name))
+    }
+
+    /// The number of the repeated site that a name is, or ends with.
+    fn number(&self, name: &str) -> Option<u32> {
+        let site = name.rsplit_once('@').map_or(name, |(_, site)| site);
+        site_number(site, &self.counts).map(|(_, number)| number)
+    }
+
+    /// All names outside one section, depth first. Equal for designs that break their ties alike.
+    pub(crate) fn names_without(&self, section: &str) -> Vec<&str> {
+        let mut children: Vec<_> = self.children.iter().filter(|(name, _)| *name != section).collect();
+        children.shared_sort_by_key(|(_, child)| child.position);
+        children
+            .into_iter()
+            .flat_map(|(name, child)| std::iter::once(name.as_str()).chain(child.names_without("")))
+            .collect()
+    }
+
+    fn at(&self, path: &[&str]) -> Option<&Self> {
+        path.iter().try_fold(self, |parent, name| parent.children.get(without_place(name)))
+    }
+
+    fn position_of(&self, name: &str) -> Position {
+        let child = self.children.get(name).or_else(|| self.children.get(without_place(name)));
+        child.map_or(Position::Unknown, |child| child.position)
+    }
+}
+
+/// Writes the orders that can break a tie, and no byte offsets: work directories identify a scenario by its digest.
+impl Serialize for NameOrder {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let breaks_ties =
+            |(key, child): &(&String, &Self)| ORDERED.contains(&key.as_str()) && !child.children.is_empty();
+        let sections = self.children.iter().filter(breaks_ties);
+        serializer.collect_seq(sections.map(|(section, names)| (section, names.sorted(&[], &names.children))))
+    }
+}

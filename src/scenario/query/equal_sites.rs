@@ -1,0 +1,353 @@
+//! Which sites of a repeated place are equal, and whether a few of them can stand for all.
+//!
+//! The scenario is read as data, so that every key is covered. Two sites are equal if their entries are the same but for
+//! the name of the site, nothing else names either of them, and no rule treats the sites in file order. Equal sites
+//! then differ only in their random numbers, even where they compete for people, spares or capacity.
+
+use super::find::{callers, zones};
+use super::selector::split_kind;
+use crate::model::serialize::{json_value, json_values};
+use crate::model::{Assume, Map, Rates, Scenario, Service, name_parts, numbered_site, without_place};
+use hadr_core::ordering::CollectTree;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The sections with entries that belong to one site.
+const OWNED: [&str; 4] = ["places", "links", "services", "users"];
+/// The keys of a scenario and its extension in which a name does not make a site behave differently.
+const IGNORED: [&str; 8] =
+    ["incidents", "order", "title", "question", "sources", "unprotected", "repeated", "omitted_sites"];
+/// Takes the place of a site's name.
+const OWN_SITE: &str = "\0";
+/// The number of equal sites that stand for all of them in a sample.
+pub const SAMPLE_SIZE: usize = 4;
+
+/// The sites that places with a `count` have made. It is empty for a scenario without any.
+#[derive(Clone, Default)]
+pub struct RepeatedSites {
+    /// The sites of each place, in order.
+    pub places: BTreeMap<String, Vec<String>>,
+    pub equal: Vec<EqualSites>,
+    /// The sites that are equal but for their turn in a round of maintenance.
+    pub staggered: Vec<EqualSites>,
+    /// The sites, their zones and the witnesses of their services.
+    words: BTreeMap<String, Word>,
+    /// The sites that services or users elsewhere can call.
+    called: BTreeSet<String>,
+}
+
+/// A group of at least two equal sites. The first stands for all.
+#[derive(Clone)]
+pub struct EqualSites {
+    pub sites: Vec<String>,
+    /// Further ones, which a sample leaves out.
+    pub omitted: Vec<String>,
+}
+
+/// A name, or a part of a reference, that belongs to one site.
+#[derive(Clone)]
+struct Word {
+    site: String,
+    /// The form of the word that is the same in every site.
+    neutral: String,
+}
+
+/// What the entries of a scenario say about the sites.
+#[derive(Default)]
+struct Survey {
+    /// By site: its entries in neutral words, by (document, section, name).
+    entries: BTreeMap<String, BTreeMap<(usize, String, String), Value>>,
+    /// The sites that an entry other than their own names.
+    named: BTreeSet<String>,
+    called: BTreeSet<String>,
+    /// The sites in which file order can matter.
+    ordered: BTreeSet<String>,
+    /// The sites with a service that has maintenance.
+    maintained: BTreeSet<String>,
+}
+
+impl RepeatedSites {
+    pub fn of(scenario: &Scenario) -> Self {
+        let mut repeated = Self::default();
+        for (place, &count) in &scenario.extension().repeated {
+            let sites = (1..=count).map(|number| numbered_site(place, number));
+            repeated.places.insert(place.clone(), sites.filter(|site| scenario.places.contains_key(site)).collect());
+        }
+        if repeated.places.is_empty() {
+            return repeated;
+        }
+        repeated.words = words_of(repeated.places.values().flatten(), scenario);
+        let survey = repeated.survey(scenario);
+        let alike = repeated.places.values().flat_map(|sites| survey.equal(sites, scenario));
+        (repeated.staggered, repeated.equal) = alike.partition(|equal| survey.maintained.contains(&equal.sites[0]));
+        repeated.called = survey.called;
+        repeated
+    }
+
+    /// The site that a place, link, service or user group belongs to.
+    pub fn site_of(&self, name: &str) -> Option<&str> {
+        name_parts(name).find_map(|(word, _)| Some(&*self.words.get(word)?.site))
+    }
+
+    /// A text of one site, in words that are the same for every site.
+    pub fn neutral(&self, text: &str, site: &str) -> String {
+        let neutral =
+            |word| self.words.get(word).filter(|local| local.site == site).map_or(word, |local| &*local.neutral);
+        let mut neutral_text = String::with_capacity(text.len());
+        for (word, separator) in name_parts(text) {
+            neutral_text.push_str(neutral(word));
+            neutral_text.push_str(separator);
+        }
+        neutral_text
+    }
+
+    /// Gives the counterpart of a name if two equal sites trade places.
+    pub fn swapper(&self) -> impl Fn(&str, [&str; 2]) -> String {
+        let by_site: BTreeMap<(&str, &str), &str> =
+            self.words.iter().map(|(name, word)| ((&*word.site, &*word.neutral), &**name)).collect_tree();
+        move |text, sites| {
+            let swapped = |name| {
+                let word = self.words.get(name)?;
+                let other = sites[1 - sites.iter().position(|site| *site == word.site)?];
+                by_site.get(&(other, &*word.neutral)).copied()
+            };
+            name_parts(text).flat_map(|(name, separator)| [swapped(name).unwrap_or(name), separator]).collect()
+        }
+    }
+
+    /// Whether two sites are both repeated and never call each other, so that no link between them is implied.
+    pub fn are_apart(&self, one: &str, other: &str) -> bool {
+        [one, other].iter().all(|&site| self.words.contains_key(site) && !self.called.contains(site))
+    }
+
+    /// The scenario with only `SAMPLE_SIZE` of each kind of equal sites, if that changes nothing for those that stay.
+    pub fn sample(&self, scenario: &Scenario) -> Option<Scenario> {
+        let large = self.equal.iter().filter(|equal| equal.sites.len() > SAMPLE_SIZE);
+        let omitted: BTreeMap<String, Vec<String>> =
+            large.map(|equal| (equal.sites[0].clone(), equal.sites[SAMPLE_SIZE..].to_vec())).collect_tree();
+        if omitted.is_empty() || self.can_interact(scenario) {
+            return None;
+        }
+        let sites: BTreeSet<String> = omitted.values().flatten().cloned().collect_tree();
+        let is_kept = |name: &str| self.site_of(name).is_none_or(|site| !sites.contains(site));
+        let mut sample = scenario.clone();
+        sample.places.retain(|name, _| is_kept(name));
+        sample.links.retain(|name, _| is_kept(name));
+        sample.services.retain(|name, _| is_kept(name));
+        sample.users.retain(|name, _| is_kept(name));
+        sample.unprotected.retain(|name| is_kept(name));
+        sample.order.omit_sites(omitted, &is_kept);
+        Some(sample)
+    }
+
+    /// Whether one of the equal sites can affect anything outside of itself. In doubt, it can.
+    fn can_interact(&self, scenario: &Scenario) -> bool {
+        let equal: BTreeSet<&str> = self.equal.iter().flat_map(|group| &group.sites).map(String::as_str).collect_tree();
+        let own_site = |name: &str| self.site_of(name).filter(|site| equal.contains(site));
+        let has_queues = scenario.people.values().any(|person| person.count.is_some()) || !scenario.spares.is_empty();
+        let is_shared = |(name, service): (&String, &Service)| match own_site(name) {
+            Some(_) => reaches_out(service),
+            // A shared spare that one site has failed to start is down for the others too.
+            None => depends_on_load(service) || service.fails_to_start.0 > 0.0,
+        };
+
+        // A site with transit links to two others can carry the traffic between those.
+        let mut neighbors: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        for (name, link) in &scenario.links {
+            match own_site(name) {
+                None if link.bandwidth.is_some() => return true,
+                Some(site) if link.transit => {
+                    let ends = link.between.iter().map(|end| &**end);
+                    neighbors.entry(site).or_default().extend(ends.filter(|end| *end != site));
+                }
+                _ => {}
+            }
+        }
+        has_queues
+            || !scenario.runbooks.is_empty()
+            || scenario.services.iter().any(is_shared)
+            || neighbors.values().any(|others| others.len() > 1)
+            || has_reported_failures(scenario, &|name| own_site(name).is_none())
+    }
+
+    fn survey(&self, scenario: &Scenario) -> Survey {
+        let [released, newer] = json_values(scenario);
+        let mut survey = Survey::default();
+        for (document, sections) in [released, newer].iter().enumerate() {
+            for (section, value) in sections.as_object().into_iter().flatten() {
+                if OWNED.contains(&section.as_str()) {
+                    for (name, entry) in value.as_object().into_iter().flatten() {
+                        self.survey_entry((document, section, name), entry, scenario, &mut survey);
+                    }
+                } else if !IGNORED.contains(&section.as_str()) {
+                    self.note_names(section, None, value, scenario, &mut survey);
+                }
+            }
+        }
+
+        // The failures of an incident leave the system as it is, but its orders can add routes and roles.
+        for event in scenario.incidents.values().flatten() {
+            let orders = json_value(&event.orders);
+            self.note_names("incidents", None, &orders, scenario, &mut survey);
+        }
+
+        // In `site branch-7`, the name follows a kind.
+        for objective in scenario.extension().objectives.values() {
+            for (_, name) in objective.after.iter().chain(&objective.then).filter_map(|text| split_kind(text)) {
+                self.note_names("objectives", None, &Value::from(name), scenario, &mut survey);
+            }
+        }
+
+        // Rollouts and rounds go through the services of all sites in turn. A runbook can begin a round after a failure.
+        let sites_of =
+            |names| callers(scenario, names).into_iter().filter_map(|name| self.site_of(name)).map(String::from);
+        for release in scenario.bad_releases.values().filter(|release| release.rollout.is_some()) {
+            survey.ordered.extend(sites_of(&release.of));
+        }
+        let runbooks = json_value(&scenario.runbooks);
+        for (name, round) in &scenario.maintenance {
+            let is_ordered = texts(&runbooks).contains(&name.as_str());
+            if is_ordered { &mut survey.ordered } else { &mut survey.maintained }.extend(sites_of(&round.of));
+        }
+        survey
+    }
+
+    fn survey_entry(&self, key: (usize, &str, &str), entry: &Value, scenario: &Scenario, survey: &mut Survey) {
+        let (document, section, name) = key;
+        let site = self.site_of(name);
+        let named_entry = Value::from(vec![name.into(), entry.clone(), scenario.unprotected.contains(name).into()]);
+        self.note_names(section, site, &named_entry, scenario, survey);
+        if let Some(site) = site {
+            let key = (document, section.to_owned(), self.neutral(name, site));
+            survey.entries.entry(site.into()).or_default().insert(key, self.neutral_value(&named_entry, site));
+        }
+    }
+
+    /// Records what the names in a value of a section mean for the sites. `owner` is the site that it belongs to.
+    fn note_names(&self, section: &str, owner: Option<&str>, value: &Value, scenario: &Scenario, survey: &mut Survey) {
+        let can_call = !["places", "links", "objectives"].contains(&section);
+        for text in texts(value) {
+            let sites = name_parts(text).filter_map(|(word, _)| Some(&self.words.get(word)?.site));
+            for site in sites.filter(|site| Some(site.as_str()) != owner) {
+                survey.named.insert(site.clone());
+                if can_call {
+                    survey.called.insert(site.clone());
+                }
+            }
+
+            // `@any` prefers the sites in file order.
+            let is_any = text.contains('@') && name_parts(text).any(|(word, _)| word == "any");
+            if is_any {
+                for site in self.places.values().flatten() {
+                    if scenario.services.contains_key(&format!("{}@{site}", without_place(text))) {
+                        survey.ordered.insert(site.clone());
+                        survey.called.insert(site.clone());
+                    }
+                }
+            }
+
+            // One event can call for a decision in every site, and a small team then takes them in file order.
+            if scenario.people.get(text).is_some_and(|person| person.count.is_some()) {
+                if section == "runbooks" {
+                    survey.ordered.extend(self.places.values().flatten().cloned());
+                }
+                survey.ordered.extend(owner.map(String::from));
+            }
+        }
+    }
+
+    fn neutral_value(&self, value: &Value, site: &str) -> Value {
+        match value {
+            Value::String(text) => self.neutral(text, site).into(),
+            Value::Array(items) => items.iter().map(|item| self.neutral_value(item, site)).collect(),
+            Value::Object(entries) => {
+                entries.iter().map(|(key, child)| (self.neutral(key, site), self.neutral_value(child, site))).collect()
+            }
+            Value::Null | Value::Bool(_) | Value::Number(_) => value.clone(),
+        }
+    }
+}
+
+impl Survey {
+    fn equal(&self, sites: &[String], scenario: &Scenario) -> Vec<EqualSites> {
+        let mut all: Vec<EqualSites> = Vec::new();
+        for site in sites.iter().filter(|&site| !self.named.contains(site) && !self.ordered.contains(site)) {
+            match all.iter_mut().find(|equal| self.entries[&equal.sites[0]] == self.entries[site]) {
+                Some(equal) => equal.sites.push(site.clone()),
+                None => {
+                    let omitted = scenario.extension().omitted_sites.get(site).cloned().unwrap_or_default();
+                    all.push(EqualSites { sites: vec![site.clone()], omitted });
+                }
+            }
+        }
+        all.retain(|equal| equal.sites.len() > 1);
+        all
+    }
+}
+
+fn words_of<'s>(sites: impl Iterator<Item = &'s String>, scenario: &Scenario) -> BTreeMap<String, Word> {
+    let mut words = BTreeMap::new();
+    for site in sites {
+        let word = |rest: &str| Word { site: site.clone(), neutral: format!("{OWN_SITE}{rest}") };
+        words.insert(site.clone(), word(""));
+        for (position, zone) in zones(site, &scenario.places[site]).into_iter().enumerate() {
+            words.insert(zone, word(&position.to_string()));
+        }
+    }
+    for (service, site) in scenario.services.keys().filter_map(|name| name.split_once('@')) {
+        let witness = format!("{service}-{site}-witness");
+        if words.contains_key(site) && scenario.services.contains_key(&witness) {
+            words.insert(witness, Word { site: site.into(), neutral: format!("{OWN_SITE} {service}") });
+        }
+    }
+    words
+}
+
+/// The keys and texts in a value, without those of a `repair`: failures at random times join its queue in any order.
+fn texts(value: &Value) -> Vec<&str> {
+    let mut all = Vec::new();
+    add_texts(value, &mut all);
+    all
+}
+
+fn add_texts<'v>(value: &'v Value, all: &mut Vec<&'v str>) {
+    match value {
+        Value::String(text) => all.push(text),
+        Value::Array(items) => {
+            for item in items {
+                add_texts(item, all);
+            }
+        }
+        Value::Object(entries) => {
+            for (key, child) in entries {
+                let is_repair = key == "repair" && child.get("by").is_some();
+                if !is_repair {
+                    all.push(key);
+                    add_texts(child, all);
+                }
+            }
+        }
+        Value::Null | Value::Bool(_) | Value::Number(_) => {}
+    }
+}
+
+/// Whether something shared has a failure that users report. The more sites there are, the sooner one of them does.
+fn has_reported_failures(scenario: &Scenario, is_shared: &dyn Fn(&str) -> bool) -> bool {
+    let places = scenario.places.iter().map(|(name, place)| (name, &place.failures));
+    let links = scenario.links.iter().map(|(name, link)| (name, &link.failures));
+    let services = scenario.services.iter().map(|(name, service)| (name, &service.failures));
+    let shared = places.chain(links).chain(services).filter(|(name, _)| is_shared(name));
+    let stated = shared.flat_map(|(_, failures)| failures.iter().flat_map(Map::values));
+    let Assume { server, zone, site, link, sla, .. } = &scenario.assume;
+    let is_reported = |rates: &Rates| rates.tested.is_some() || rates.fails.is_some();
+    !scenario.bad_releases.is_empty() || stated.chain([server, zone, site, link, sla]).any(is_reported)
+}
+
+fn depends_on_load(service: &Service) -> bool {
+    service.capacity_each.is_some() || service.sign_in_rate_each.is_some() || service.autoscale.is_some()
+}
+
+/// Whether a service of one site can change the state of servers elsewhere: as their group, or as their guest.
+fn reaches_out(service: &Service) -> bool {
+    service.failover.is_some() && !service.members.is_empty() || service.runs_on.is_some() && !service.copies.is_empty()
+}

@@ -1,0 +1,342 @@
+//! Resolves service names such as `web`, `web@lisbon` and `web@any`, and finds the places in which services run.
+
+use crate::model::without_place;
+use crate::model::{Copy, Locality, Place, Scenario, Service, ServiceName, Zones};
+use hadr_core::ordering::{CollectTree, SharedSort};
+use std::collections::BTreeSet;
+
+/// Why a service name cannot be resolved.
+#[doc(alias = "ResolveError")]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Unclear<'s> {
+    /// No service has this name.
+    Unknown,
+    /// The name is ambiguous: the service exists in each of these places, and none is the single nearest.
+    #[doc(alias = "Ambiguous")]
+    Which(Vec<&'s str>),
+}
+
+/// Resolves a service name as seen from the place `here`, best match first. `None` is a caller without a location.
+///
+/// For a service with `in_each`, `web` is the one in the same zone, or else in the same site, and `web@any` is all of
+/// them, nearest first and then in file order. An instance such as `web/2` resolves to its service.
+#[doc(alias = "resolve")]
+pub fn find<'s>(scenario: &'s Scenario, name: &str, here: Option<&str>) -> Result<Vec<&'s str>, Unclear<'s>> {
+    let name = name.split('/').next().unwrap_or_default();
+    let (base, at) = name.split_once('@').map_or((name, None), |(base, at)| (base, Some(at)));
+    let exact = scenario.services.get_key_value(name).or_else(|| scenario.services.get_key_value(base));
+    if let Some((exact, _)) = exact {
+        return Ok(vec![exact]);
+    }
+    // Nothing is nearer than the same place, so the services of all other places need not be sorted.
+    if let (None, Some(here)) = (at, here)
+        && let Some((local, _)) = scenario.services.get_key_value(format!("{base}@{here}").as_str())
+    {
+        return Ok(vec![local]);
+    }
+    let from = here.map(|here| (here, site(scenario, here)));
+    let all = each(scenario, base).into_iter();
+    let mut all: Vec<(u8, &str, &str)> =
+        all.map(|(name, place)| (distance(scenario, from, place), name, place)).collect();
+    all.shared_sort_by_key(|(distance, ..)| *distance);
+    let Some((nearest, name, _)) = all.first().copied() else { return Err(Unclear::Unknown) };
+    let as_near = all.iter().filter(|(far, ..)| *far == nearest).count();
+    match at {
+        Some("any") => Ok(all.into_iter().map(|(_, name, _)| name).collect()),
+        Some(_) => Err(Unclear::Unknown),
+        None if as_near == 1 && (nearest < FAR || here.is_none()) => Ok(vec![name]),
+        None => Err(Unclear::Which(all.into_iter().map(|(.., place)| place).collect())),
+    }
+}
+
+/// The first of these places from which a name can be resolved, or else the first.
+pub fn resolving_place<'p>(scenario: &Scenario, name: &str, places: &[Option<&'p str>]) -> Option<&'p str> {
+    let mut places = places.iter().flatten().copied();
+    places.clone().find(|&place| find(scenario, name, Some(place)).is_ok()).or_else(|| places.next())
+}
+
+/// The per-place services that `in_each` expands `base` into, as (name, place) in file order.
+#[doc(alias = "per_place_services")]
+pub fn each<'s>(scenario: &'s Scenario, base: &str) -> Vec<(&'s str, &'s str)> {
+    let start = format!("{base}@");
+    let from = scenario.services.range(start.clone()..);
+    let mut all: Vec<_> = from.map_while(|(name, _)| Some((name.as_str(), name.strip_prefix(&start)?))).collect();
+    all.shared_sort_by_key(|(name, _)| scenario.order.service(name));
+    all
+}
+
+/// The name that matches a service in all its places: `web` becomes `web@any`. A name with a place is unchanged.
+#[doc(alias = "in_any_place")]
+pub fn every(name: &str) -> String {
+    if name.contains('@') { name.to_owned() } else { format!("{name}@any") }
+}
+
+/// All services that these names match, in any place and without duplicates, such as the triggers of a runbook. Not the
+/// dependents of a service.
+#[doc(alias = "matching_services")]
+pub fn callers<'s>(scenario: &'s Scenario, names: &[ServiceName]) -> Vec<&'s str> {
+    let mut all = Vec::new();
+    for name in names.iter().flat_map(|name| find(scenario, &every(name), None).unwrap_or_default()) {
+        if !all.contains(&name) {
+            all.push(name);
+        }
+    }
+    all
+}
+
+/// The home place of a service: its `in_each` place, or else its first site. A service with `members` and no `in_each`
+/// has the home of its first member.
+#[doc(alias = "home_place")]
+pub fn home<'s>(scenario: &'s Scenario, service: &str) -> Option<&'s str> {
+    let first_member = |owner: &&'s Service| {
+        if !owner.in_each.is_empty() {
+            return None;
+        }
+        let member = owner.members.first()?;
+        scenario.services.get(*find(scenario, member, None).ok()?.first()?)
+    };
+    // The checks call this before they have ruled out a cycle of members.
+    let service =
+        std::iter::successors(scenario.services.get(service), first_member).take(scenario.services.len()).last()?;
+    let first = || site(scenario, spots(scenario, service).first()?);
+    service.in_each.keys().next().map(String::as_str).or_else(first)
+}
+
+/// Substitutes the place in a name in a runbook that the service `caller` has triggered. `@lost` and `@back` become the
+/// home of `caller`, and `@other` becomes the other place of its `in_each` if there is exactly one.
+#[doc(alias = "substitute_place")]
+pub fn there(scenario: &Scenario, name: &str, caller: &str) -> String {
+    let Some((base, at)) = name.split_once('@') else { return name.to_owned() };
+    let here = home(scenario, caller);
+    let others = each(scenario, without_place(caller));
+    let mut others = others.into_iter().map(|(_, place)| place).filter(|place| Some(*place) != here);
+    let place = match (at, others.next(), others.next()) {
+        ("lost" | "back", ..) => here,
+        ("other", Some(partner), None) => Some(partner),
+        _ => None,
+    };
+    format!("{base}@{}", place.unwrap_or(at))
+}
+
+/// The `distance` to a place in another site.
+const FAR: u8 = 2;
+
+/// 0 for the same place, 1 for the same site, and otherwise `FAR`. `here` is a place and its site.
+fn distance(scenario: &Scenario, here: Option<(&str, Option<&str>)>, place: &str) -> u8 {
+    match here {
+        Some((here, _)) if here == place => 0,
+        Some((_, near)) if near == site(scenario, place) => 1,
+        _ => FAR,
+    }
+}
+
+/// The site that contains a zone, or the site itself. `None` for an unknown place.
+pub fn site<'s>(scenario: &'s Scenario, place: &str) -> Option<&'s str> {
+    let exact = scenario.places.get_key_value(place);
+    exact
+        .or_else(|| scenario.places.iter().find(|(site, spec)| zones(site, spec).iter().any(|zone| zone == place)))
+        .map(|(site, _)| &**site)
+}
+
+/// The zone names of a site. `zones: 3` gives `NAME-a` to `NAME-c`.
+pub fn zones(site: &str, spec: &Place) -> Vec<String> {
+    match &spec.zones {
+        None => Vec::new(),
+        Some(Zones::Names(names)) => names.clone(),
+        Some(Zones::Count(count)) => {
+            ('a'..='z').take(*count as usize).map(|letter| format!("{site}-{letter}")).collect()
+        }
+    }
+}
+
+/// The place of a disaster-recovery replica: its `in`, or else the place with its name, or else the only site.
+pub fn place_of<'s>(scenario: &'s Scenario, name: &'s str, copy: &'s Copy) -> &'s str {
+    let mut sites = scenario.places.keys();
+    match (&copy.place, sites.next(), sites.next()) {
+        (Some(place), ..) => place,
+        (None, Some(only), None) if site(scenario, name).is_none() => only,
+        _ => name,
+    }
+}
+
+impl Service {
+    /// The instance count that the service states, by default one for each of its places. With autoscaling, the
+    /// maximum. Use [`Service::count`] if it may have `instances: each`.
+    #[doc(alias = "stated_count")]
+    pub fn stated(&self) -> usize {
+        self.initial_count().max(self.autoscale.as_ref().map_or(0, |autoscale| autoscale.max as usize))
+    }
+}
+
+/// The zones of a site, or the place itself if it has none.
+#[doc(alias = "zones_or_self")]
+pub fn ground(scenario: &Scenario, place: &str) -> Vec<String> {
+    let zones = scenario.places.get(place).map(|spec| zones(place, spec)).unwrap_or_default();
+    if zones.is_empty() { vec![place.to_owned()] } else { zones }
+}
+
+/// The sites that have a server, a backup, a restore, users or a stated link. If none has, the first.
+pub fn sites_in_use(scenario: &Scenario) -> BTreeSet<&str> {
+    let mut places: BTreeSet<&str> = BTreeSet::new();
+    let mut uses_first = false;
+    for service in scenario.services.values() {
+        let has_servers = service.sla.is_none() && service.runs_on.is_none() && service.members.is_empty();
+        uses_first |= has_servers && service.places.is_empty() && service.in_each.is_empty();
+        places.extend(service.places.iter().map(|place| &**place));
+        places.extend(service.in_each.keys().map(String::as_str));
+        places.extend(service.copies.iter().map(|(name, copy)| place_of(scenario, name, copy)));
+        places.extend(service.backups.values().filter_map(|backup| backup.place.as_deref()));
+        places.extend(service.restore.iter().filter_map(|restore| restore.to.as_deref()));
+    }
+    places.extend(scenario.users.values().filter_map(|users| users.place.as_deref()));
+    places.extend(scenario.links.values().flat_map(|link| &link.between).map(|end| &**end));
+    if uses_first || places.is_empty() {
+        places.extend(first_site(scenario));
+    }
+    places.into_iter().filter_map(|place| site(scenario, place)).collect_tree()
+}
+
+fn first_site(scenario: &Scenario) -> Option<&str> {
+    scenario.order.sorted(&["places"], &scenario.places).first().map(|(name, _)| name.as_str())
+}
+
+/// The place of a managed service that names no site while several are in use. Every site that is up reaches it.
+pub const OUTSIDE: &str = "outside of all sites";
+
+/// The candidate zones of a service: one list for each entry of its `in`. A managed service fails as a whole, so its
+/// site is not divided into zones.
+#[doc(alias = "candidate_zones")]
+pub fn grounds(scenario: &Scenario, service: &Service) -> Vec<Vec<String>> {
+    let places = service.places.iter().map(|place| &**place).chain(service.in_each.keys().map(String::as_str));
+    let default_place = || match service.sla {
+        // `places` is empty only if none could be parsed. The checks still run then, and need a place.
+        None => first_site(scenario).unwrap_or(OUTSIDE),
+        Some(_) => match Vec::from_iter(sites_in_use(scenario))[..] {
+            [only] => only,
+            _ => OUTSIDE,
+        },
+    };
+    let only = places.clone().next().is_none().then(default_place);
+    let ground = |place: &str| if service.sla.is_some() { vec![place.to_owned()] } else { ground(scenario, place) };
+    places.chain(only).map(ground).collect()
+}
+
+/// The zone of an instance, counted from 0: round-robin over the places of [`grounds`], then over their zones.
+#[doc(alias = "zone_of_instance")]
+pub fn stand<T>(grounds: &[Vec<T>], instance: usize) -> &T {
+    let zones = &grounds[instance % grounds.len()];
+    &zones[instance / grounds.len() % zones.len()]
+}
+
+/// The distinct zones or sites in which the instances of a service can run.
+#[doc(alias = "placements")]
+pub fn spots(scenario: &Scenario, service: &Service) -> Vec<String> {
+    distinct(stacks(scenario, service).iter().map(|stack| &stack.place))
+}
+
+/// The most layers of hosts below a service. It also ends the recursion in a cycle that the checks have yet to report.
+pub(crate) const MAX_NESTING: usize = 4;
+
+/// A place where a service can run, with the host pools below it there, nearest first.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Stack<'s> {
+    pub place: String,
+    pub hosts: Vec<&'s str>,
+}
+
+/// Everywhere that the instances of a service can run, at first or after a move.
+pub fn stacks<'s>(scenario: &'s Scenario, service: &Service) -> Vec<Stack<'s>> {
+    stacks_within(scenario, service, MAX_NESTING)
+}
+
+/// Everywhere that a copy of a guest can run: on the hosts in its own place.
+pub fn copy_stacks<'s>(scenario: &'s Scenario, guest: &Service, place: &str) -> Vec<Stack<'s>> {
+    stacks_in(scenario, guest, vec![Some(place)], MAX_NESTING)
+}
+
+fn stacks_within<'s>(scenario: &'s Scenario, service: &Service, layers: usize) -> Vec<Stack<'s>> {
+    if service.runs_on.is_none() || layers == 0 {
+        return own_places(scenario, service).into_iter().map(|place| Stack { place, hosts: Vec::new() }).collect();
+    }
+    stacks_in(scenario, service, said(service), layers)
+}
+
+fn stacks_in<'s>(
+    scenario: &'s Scenario,
+    service: &Service,
+    places: Vec<Option<&str>>,
+    layers: usize,
+) -> Vec<Stack<'s>> {
+    let mut stacks = Vec::new();
+    let mut seen = BTreeSet::new();
+    let mut visited = BTreeSet::new();
+    for place in places.into_iter().filter(|&place| visited.insert(place)) {
+        for pool in carriers(scenario, service, place) {
+            for mut stack in stacks_within(scenario, &scenario.services[pool], layers - 1) {
+                stack.hosts.insert(0, pool);
+                if is_within(scenario, &stack.place, place) && seen.insert(stack.clone()) {
+                    stacks.push(stack);
+                }
+            }
+        }
+    }
+    stacks
+}
+
+/// The layers of hosts below a service, counted up to one more than `MAX_NESTING`.
+pub(crate) fn nesting(scenario: &Scenario, service: &Service) -> usize {
+    let below = |layer: &BTreeSet<&str>| {
+        Some(layer.iter().flat_map(|&pool| host_pools(scenario, &scenario.services[pool])).collect_tree())
+    };
+    let layers = std::iter::successors(Some(host_pools(scenario, service)), below);
+    layers.take_while(|layer| !layer.is_empty()).take(MAX_NESTING + 1).count()
+}
+
+/// The services that `runs_on` means from any place of a service.
+pub fn host_pools<'s>(scenario: &'s Scenario, guest: &Service) -> BTreeSet<&'s str> {
+    said(guest).into_iter().flat_map(|place| carriers(scenario, guest, place)).collect_tree()
+}
+
+/// The first occurrence of each place.
+fn distinct<'p>(places: impl Iterator<Item = &'p String>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    places.filter(|place| seen.insert(*place)).cloned().collect()
+}
+
+/// The places of a service with its own servers. A replacement may use a zone that has none at first.
+fn own_places(scenario: &Scenario, service: &Service) -> Vec<String> {
+    let grounds = grounds(scenario, service);
+    let most = grounds.len() * grounds.iter().map(Vec::len).max().unwrap_or_default();
+    let moves = service.replacement_time().is_some() && service.placement.within != Some(Locality::Zone);
+    distinct((0..if moves { most } else { service.stated().min(most) }).map(|instance| stand(&grounds, instance)))
+}
+
+/// The host pools that `runs_on` resolves to from one place of the guest.
+#[doc(alias = "host_pools")]
+pub fn carriers<'s>(scenario: &'s Scenario, guest: &Service, place: Option<&str>) -> Vec<&'s str> {
+    let pools = guest.host_pools().filter_map(|name| find(scenario, name, place).ok());
+    let mut seen = BTreeSet::new();
+    pools.flatten().filter(|&pool| seen.insert(pool)).collect()
+}
+
+/// The places that a service states in `in` or `in_each`; a single `None` if it states none.
+#[doc(alias = "stated_places")]
+pub fn said(service: &Service) -> Vec<Option<&str>> {
+    let places = service.places.iter().map(|place| &**place).chain(service.in_each.keys().map(String::as_str));
+    let places: Vec<_> = places.map(Some).collect();
+    if places.is_empty() { vec![None] } else { places }
+}
+
+/// Whether the zone or site `spot` lies in `place`. `None` contains everything.
+pub fn is_within(scenario: &Scenario, spot: &str, place: Option<&str>) -> bool {
+    place.is_none_or(|place| spot == place || site(scenario, spot) == Some(place))
+}
+
+/// Whether a name in an incident means a link. The ends of an implied link may be written in either order.
+pub fn is_link(written: &str, link: &str, scenario: &Scenario) -> bool {
+    if written == link {
+        return true;
+    }
+    let Some((from, to)) = written.split_once(" to ") else { return false };
+    !scenario.links.contains_key(written) && format!("{to} to {from}") == link
+}

@@ -1,0 +1,72 @@
+//! The room that guests take on their hosts.
+//!
+//! Room is counted in whole slots, so that sums are exact. A slot is one guest, or a millionth of the unit of a pool whose
+//! guests have sizes.
+
+use super::find::host_pools;
+use crate::model::{Scenario, Service};
+use hadr_core::value::{Amount, DataSize};
+
+pub const SLOTS_PER_UNIT: f64 = 1e6;
+/// Keeps the sum over all instances of a scenario within an integer.
+const MAX_SLOTS: f64 = 1e15;
+/// The units of a capacity that is a number of guests.
+const GUESTS: [&str; 6] = ["instance", "guest", "pod", "vm", "container", "slot"];
+
+/// Gives each host pool with a sized guest its unit: that of its capacity, or else of the first such guest.
+pub(crate) fn mark_pools(scenario: &mut Scenario) {
+    let mut units = Vec::new();
+    for guest in scenario.services.values() {
+        if let Some(size) = &guest.size_each {
+            units.extend(host_pools(scenario, guest).into_iter().map(|pool| (pool.to_owned(), size.unit.clone())));
+        }
+    }
+    for (name, unit) in units {
+        let Some(pool) = scenario.services.get_mut(&name) else { continue };
+        pool.size_unit.get_or_insert(pool.capacity_each.as_ref().map_or(unit, |capacity| capacity.unit.clone()));
+    }
+}
+
+fn singular(unit: &str) -> String {
+    unit.to_lowercase().trim_end_matches('s').into()
+}
+
+pub(crate) fn counts_guests(unit: &str) -> bool {
+    GUESTS.contains(&&*singular(unit))
+}
+
+/// None unless the units are the same, or both are data sizes.
+pub(crate) fn converted(size: &Amount, unit: &str) -> Option<f64> {
+    if singular(&size.unit) == singular(unit) || counts_guests(&size.unit) && counts_guests(unit) {
+        return Some(size.value);
+    }
+    let bytes = |unit: &str| format!("1 {unit}").parse().ok().map(|size: DataSize| size.0);
+    Some(size.value * bytes(&size.unit)? / bytes(unit)?)
+}
+
+impl Service {
+    /// The slots in one unit of a host pool's capacity.
+    #[doc(hidden)]
+    pub fn slots_per_unit(&self) -> f64 {
+        if self.size_unit.is_some() { SLOTS_PER_UNIT } else { 1.0 }
+    }
+
+    /// The slots of one of these hosts, counted from 0.
+    #[doc(hidden)]
+    pub fn slots_of(&self, number: usize) -> usize {
+        self.capacity_of(number).map_or(usize::MAX, |capacity| self.slots_in(capacity))
+    }
+
+    /// The slots that one instance of this guest takes in a pool.
+    #[doc(hidden)]
+    pub fn slots_on(&self, pool: &Self) -> usize {
+        let Some(unit) = &pool.size_unit else { return 1 };
+        let stated = self.size_each.as_ref().and_then(|size| converted(size, unit));
+        pool.slots_in(stated.unwrap_or(f64::from(counts_guests(unit))))
+    }
+
+    /// Rounds down, so that three thirds fit a whole.
+    fn slots_in(&self, amount: f64) -> usize {
+        (amount * self.slots_per_unit() + 1e-3).min(MAX_SLOTS) as usize
+    }
+}

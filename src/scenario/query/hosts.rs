@@ -1,0 +1,361 @@
+//! The initial assignment of guests to hosts. `docs/placement.md` states the rules.
+
+use super::find::{callers, carriers, ground, grounds, host_pools, is_within, nesting, place_of, said, site, stand};
+use crate::model::without_place;
+use crate::model::{FailureDomain, Scenario, Service};
+use hadr_core::ordering::{CollectTree, SharedSort};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::ops::Range;
+use std::rc::Rc;
+
+/// An instance of a host pool.
+#[derive(Debug)]
+pub struct Host<'s> {
+    pub service: &'s str,
+    /// Its index in the pool, from 0.
+    pub number: usize,
+    pub place: String,
+    /// The number of guest instances on it.
+    #[doc(alias = "guest_count")]
+    pub carries: usize,
+    /// The number of its guests that do not come from `instances: each`.
+    pub movable: usize,
+}
+
+/// The initial host of every guest.
+#[derive(Default)]
+pub struct Hosting<'s> {
+    pub hosts: Vec<Host<'s>>,
+    /// For each instance of a service, an index into `hosts`.
+    pub guests: BTreeMap<&'s str, Vec<usize>>,
+    /// Services with an instance that no host can take. Their list in `guests` ends before it.
+    #[doc(alias = "unplaced")]
+    pub too_many: BTreeSet<&'s str>,
+    /// By service and name of a copy, an index into `hosts`. A copy that is not listed has its own server.
+    copies: BTreeMap<(&'s str, &'s str), usize>,
+    /// The slots that are taken on each of `hosts`.
+    used: Vec<usize>,
+    /// The part of `hosts` that each service has.
+    pools: BTreeMap<&'s str, Range<usize>>,
+    /// `apart_from` in both directions.
+    apart: BTreeMap<&'s str, BTreeSet<&'s str>>,
+}
+
+/// Where one of the `copies` of a service starts, and what it is called.
+pub struct PlacedCopy<'s> {
+    pub name: &'s str,
+    /// The site or zone that the scenario states.
+    pub place: &'s str,
+    /// The zone in which it starts, or the site if that has no zones.
+    pub zone: String,
+    /// An index into `Hosting::hosts`. None if it has its own server.
+    pub host: Option<usize>,
+    /// What may follow `SERVICE/` to refer to it, and to no other instance. Reports print the first.
+    pub labels: Vec<String>,
+}
+
+/// The hosts that a guest may use in one entry of its `in`, by zone.
+type Candidates = Rc<[Vec<usize>]>;
+
+/// The slots that are taken on a host, and its guests.
+type Occupancy = (usize, usize);
+
+/// The hosts of one zone while a service is placed, ordered by its instances on each, then by all guests.
+struct Zone {
+    placed: usize,
+    hosts: BinaryHeap<Reverse<(usize, Occupancy, usize)>>,
+}
+
+/// The hosts and places that anti-affinity closes to a service.
+struct Closed {
+    hosts: BTreeSet<usize>,
+    places: BTreeSet<String>,
+}
+
+impl<'s> Hosting<'s> {
+    /// Places hosts before their guests, the most constrained and then the largest first, and otherwise in file order.
+    /// Copies come last, so that adding one moves no member.
+    pub fn new(scenario: &'s Scenario) -> Self {
+        let mut hosting = Self::default();
+        let mut guests = scenario.order.sorted(&["services"], &scenario.services);
+        guests.retain(|(_, service)| service.runs_on.is_some());
+        for &(name, guest) in &guests {
+            for other in callers(scenario, &guest.placement.apart_from).into_iter().filter(|other| other != name) {
+                hosting.apart.entry(name).or_default().insert(other);
+                hosting.apart.entry(other).or_default().insert(name);
+            }
+        }
+        guests.shared_sort_by_key(|(name, guest)| {
+            let is_free = guest.placement.anti_affinity.is_none() && !hosting.apart.contains_key(name.as_str());
+            let pool = if guest.size_each.is_some() { host_pools(scenario, guest).into_iter().next() } else { None };
+            let size = pool.map(|pool| guest.slots_on(&scenario.services[pool]));
+            (
+                nesting(scenario, guest),
+                !guest.is_on_each_host(),
+                guest.placement.hosts.is_empty(),
+                is_free,
+                Reverse(size),
+            )
+        });
+        let mut known = BTreeMap::new();
+        for &(name, guest) in &guests {
+            let candidates = said(guest).into_iter().map(|place| {
+                let entry = known.entry((carriers(scenario, guest, place), place));
+                Rc::clone(entry.or_insert_with_key(|(pools, _)| hosting.candidates(scenario, pools, place)))
+            });
+            let candidates: Vec<Candidates> = candidates.collect();
+            hosting.guests.insert(name, Vec::new());
+            if hosting.place(scenario, name, &candidates).is_none() {
+                hosting.too_many.insert(name);
+            }
+        }
+        for (name, _) in guests {
+            for (copy, spec) in scenario.copies(name) {
+                hosting.place_copy(scenario, name, copy, place_of(scenario, copy, spec));
+            }
+        }
+        hosting
+    }
+
+    /// The copies of a service, in file order.
+    pub fn copies(&self, scenario: &'s Scenario, service: &'s str) -> Vec<PlacedCopy<'s>> {
+        let placed = scenario.copies(service).map(|(name, copy)| {
+            let place = place_of(scenario, name, copy);
+            let host = self.copies.get(&(service, name.as_str())).copied();
+            let zone =
+                host.map_or_else(|| ground(scenario, place).swap_remove(0), |host| self.hosts[host].place.clone());
+            PlacedCopy { name, place, zone, host, labels: Vec::new() }
+        });
+        let mut all: Vec<PlacedCopy> = placed.collect();
+        let members = self.guests.get(service).map_or_else(|| scenario.services[service].stated(), Vec::len);
+        for index in 0..all.len() {
+            let PlacedCopy { name, place, ref zone, .. } = all[index];
+            let is_shared = |label: &str| {
+                all.iter().any(|other| other.name != name && [other.name, other.place, &other.zone].contains(&label))
+            };
+            let labels = [zone.as_str(), name, place].into_iter().filter(|&label| label == name || !is_shared(label));
+            let is_member = |label: &str| label.parse().is_ok_and(|number| (1..=members).contains(&number));
+            all[index].labels =
+                labels.map(|label| if is_member(label) { format!("copy {label}") } else { label.to_owned() }).collect();
+        }
+        all
+    }
+
+    /// Puts a copy on a host in its own place, by the criteria that place a member. It stays without a host if none
+    /// can take it.
+    fn place_copy(&mut self, scenario: &'s Scenario, name: &'s str, copy: &'s str, place: &str) {
+        let guest = &scenario.services[name];
+        let zones = self.candidates(scenario, &carriers(scenario, guest, Some(place)), Some(place));
+        let siblings = self.hosts_of(name);
+        let mut closed: Vec<usize> = self.apart_from(name).flat_map(|other| self.hosts_of(other)).collect();
+        if guest.placement.anti_affinity.is_some() {
+            closed.extend(&siblings);
+        }
+        let is_open = |index: &usize| self.has_room(scenario, guest, *index) && !closed.contains(index);
+        let cost = |&index: &usize| {
+            let host = &self.hosts[index];
+            let in_zone = siblings.iter().filter(|&&other| self.hosts[other].place == host.place).count();
+            (siblings.iter().filter(|&&other| other == index).count(), in_zone, self.occupancy(index), index)
+        };
+        let Some(index) = zones.iter().flatten().copied().filter(is_open).min_by_key(cost) else { return };
+        self.occupy(scenario, guest, index);
+        self.copies.insert((name, copy), index);
+    }
+
+    pub fn used_slots(&self, host: usize) -> usize {
+        self.used[host]
+    }
+
+    pub(crate) fn free_slots(&self, scenario: &Scenario, host: usize) -> usize {
+        let Host { service, number, .. } = self.hosts[host];
+        scenario.services[service].slots_of(number) - self.used[host]
+    }
+
+    pub(crate) fn slots_on(&self, scenario: &Scenario, guest: &Service, host: usize) -> usize {
+        guest.slots_on(&scenario.services[self.hosts[host].service])
+    }
+
+    fn has_room(&self, scenario: &Scenario, guest: &Service, host: usize) -> bool {
+        self.slots_on(scenario, guest, host) <= self.free_slots(scenario, host)
+    }
+
+    fn occupancy(&self, host: usize) -> Occupancy {
+        (self.used[host], self.hosts[host].carries)
+    }
+
+    fn occupy(&mut self, scenario: &Scenario, guest: &Service, host: usize) {
+        self.used[host] += self.slots_on(scenario, guest, host);
+        self.hosts[host].carries += 1;
+        self.hosts[host].movable += usize::from(!guest.is_on_each_host());
+    }
+
+    /// The host of each member and copy of a service that has one so far.
+    fn hosts_of(&self, service: &str) -> Vec<usize> {
+        let copies = self.copies.iter().filter(|((of, _), _)| *of == service).map(|(_, host)| host);
+        self.guests.get(service).into_iter().flatten().chain(copies).copied().collect()
+    }
+
+    /// The services that never share a host with this one.
+    pub fn apart_from(&self, guest: &str) -> impl Iterator<Item = &'s str> {
+        self.apart.get(guest).into_iter().flatten().copied()
+    }
+
+    /// A host, the host that it runs on, and so on.
+    pub fn stack(&self, host: usize) -> impl Iterator<Item = &Host<'s>> {
+        let below = |host: &&Host| self.hosts.get(*self.guests.get(host.service)?.get(host.number)?);
+        std::iter::successors(self.hosts.get(host), below)
+    }
+
+    /// Whether `runs_on` and `in` allow a guest on a host.
+    pub(crate) fn allows(&self, scenario: &Scenario, guest: &Service, host: usize) -> bool {
+        said(guest).into_iter().any(|place| self.allows_in(scenario, guest, place, host))
+    }
+
+    /// Whether a host is in a place, and `runs_on` means its pool from there.
+    pub(crate) fn allows_in(&self, scenario: &Scenario, guest: &Service, place: Option<&str>, host: usize) -> bool {
+        let host = &self.hosts[host];
+        is_within(scenario, &host.place, place) && carriers(scenario, guest, place).contains(&host.service)
+    }
+
+    /// The host that an entry of `placement.hosts` names, if the guest may run there.
+    pub(crate) fn named(&self, scenario: &Scenario, guest: &Service, name: &str) -> Option<usize> {
+        let (pool, number) = name.split_once('/').map_or((name, None), |(pool, number)| (pool, Some(number)));
+        let pools = said(guest).into_iter().flat_map(|place| carriers(scenario, guest, place));
+        let pools: BTreeSet<&str> =
+            pools.filter(|carrier| *carrier == pool || without_place(carrier) == pool).collect_tree();
+        if pools.len() != 1 {
+            return None;
+        }
+        let mut hosts = self.pools.get(pools.first()?)?.clone();
+        let number = number.map_or((hosts.len() == 1).then_some(1), |number| number.parse::<usize>().ok())?;
+        hosts.nth(number.checked_sub(1)?).filter(|&host| self.allows(scenario, guest, host))
+    }
+
+    fn candidates(&mut self, scenario: &Scenario, pools: &[&'s str], place: Option<&str>) -> Candidates {
+        let hosts: Vec<usize> = pools.iter().flat_map(|pool| self.pool(scenario, pool)).collect();
+        let mut zones: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+        for host in hosts {
+            zones.entry(&self.hosts[host].place).or_default().push(host);
+        }
+        zones.into_iter().filter(|(zone, _)| is_within(scenario, zone, place)).map(|(_, hosts)| hosts).collect()
+    }
+
+    /// The hosts of a service, which are added on first use.
+    fn pool(&mut self, scenario: &Scenario, service: &'s str) -> Range<usize> {
+        if let Some(known) = self.pools.get(service) {
+            return known.clone();
+        }
+        let spec = &scenario.services[service];
+        let first = self.hosts.len();
+        let places: Vec<String> = if spec.runs_on.is_some() {
+            self.guests.get(service).into_iter().flatten().map(|&host| self.hosts[host].place.clone()).collect()
+        } else {
+            let grounds = grounds(scenario, spec);
+            (0..spec.stated()).map(|number| stand(&grounds, number).clone()).collect()
+        };
+        let host = |(number, place)| Host { service, number, place, carries: 0, movable: 0 };
+        self.hosts.extend(places.into_iter().enumerate().map(host));
+        self.used.resize(self.hosts.len(), 0);
+        self.pools.insert(service, first..self.hosts.len());
+        first..self.hosts.len()
+    }
+
+    /// Returns `None` at the first instance that no host can take.
+    fn place(&mut self, scenario: &Scenario, name: &str, candidates: &[Candidates]) -> Option<()> {
+        let guest = &scenario.services[name];
+        let hosts = self.apart_from(name).filter_map(|other| self.guests.get(other)).flatten().copied().collect_tree();
+        let closed = &mut Closed { hosts, places: BTreeSet::new() };
+        if guest.is_on_each_host() {
+            for &host in candidates.iter().flat_map(|zones| zones.iter().flatten().collect_tree::<BTreeSet<_>>()) {
+                self.assign(scenario, name, host, closed)?;
+            }
+        } else if guest.placement.hosts.is_empty() {
+            self.spread(scenario, name, candidates, closed)?;
+        } else {
+            for host in &guest.placement.hosts {
+                self.assign(scenario, name, self.named(scenario, guest, host)?, closed)?;
+            }
+        }
+        Some(())
+    }
+
+    fn spread(
+        &mut self,
+        scenario: &Scenario,
+        name: &str,
+        candidates: &[Candidates],
+        closed: &mut Closed,
+    ) -> Option<()> {
+        let entry = |&host: &usize| Reverse((0, self.occupancy(host), host));
+        let zone = |hosts: &Vec<usize>| Zone { placed: 0, hosts: hosts.iter().map(entry).collect() };
+        // A place may repeat in `in`.
+        let mut places: BTreeMap<_, Vec<Zone>> = BTreeMap::new();
+        for zones in candidates {
+            places.entry(Rc::as_ptr(zones)).or_insert_with(|| zones.iter().map(zone).collect());
+        }
+        let mut placed = 0;
+        while placed < scenario.services[name].stated() {
+            let zones = places
+                .get_mut(&Rc::as_ptr(&candidates[placed % candidates.len()]))?
+                .iter_mut()
+                .filter(|zone| !zone.hosts.is_empty());
+            let zone = zones.min_by_key(|zone| {
+                zone.hosts.peek().map(|&Reverse((siblings, all, host))| (siblings, zone.placed, all, host))
+            })?;
+            let Reverse((siblings, _, host)) = zone.hosts.pop()?;
+            if self.assign(scenario, name, host, closed).is_some() {
+                zone.hosts.push(Reverse((siblings + 1, self.occupancy(host), host)));
+                zone.placed += 1;
+                placed += 1;
+            }
+        }
+        Some(())
+    }
+
+    /// Puts the next instance of a service on a host, if its capacity and anti-affinity allow that.
+    fn assign(&mut self, scenario: &Scenario, name: &str, index: usize, closed: &mut Closed) -> Option<()> {
+        let guest = &scenario.services[name];
+        let host = &self.hosts[index];
+        if !self.has_room(scenario, guest, index) || closed.hosts.contains(&index) {
+            return None;
+        }
+        let is_alone = match guest.placement.anti_affinity {
+            None => true,
+            Some(FailureDomain::Host) => closed.hosts.insert(index),
+            Some(domain) => closed.places.insert(domain_of(scenario, &host.place, domain).to_owned()),
+        };
+        if !is_alone {
+            return None;
+        }
+        self.guests.get_mut(name)?.push(index);
+        self.occupy(scenario, guest, index);
+        Some(())
+    }
+}
+
+/// The zone or the site that a place is in.
+pub(crate) fn domain_of<'a>(scenario: &'a Scenario, place: &'a str, domain: FailureDomain) -> &'a str {
+    if domain == FailureDomain::Site { site(scenario, place).unwrap_or(place) } else { place }
+}
+
+/// The capacity, in guest instances, of the largest host of a pool; `usize::MAX` if it is unlimited. If its guests
+/// have sizes, it is in millionths of their unit.
+#[doc(alias = "capacity")]
+pub fn room(host: &Service) -> usize {
+    (1..host.capacities.len()).map(|number| host.slots_of(number)).fold(host.slots_of(0), usize::max)
+}
+
+impl Service {
+    /// The number of instances, with `instances: each` resolved against the hosts.
+    pub fn count(&self, scenario: &Scenario) -> usize {
+        if !self.is_on_each_host() {
+            return self.stated();
+        }
+        // The places of virtual hosts follow from their own placement.
+        let mut hosting = if nesting(scenario, self) > 1 { Hosting::new(scenario) } else { Hosting::default() };
+        let places = said(self).into_iter();
+        let candidates = places.map(|place| hosting.candidates(scenario, &carriers(scenario, self, place), place));
+        candidates.map(|zones| zones.iter().map(Vec::len).sum::<usize>()).sum()
+    }
+}

@@ -1,0 +1,105 @@
+//! Values derived from the keys that describe load and capacity.
+
+use crate::model::extension::{EventExtension, NeedExtension};
+use crate::model::{Demand, Instances, Need, Scenario, Service, without_place};
+use hadr_core::ordering::SharedSort;
+use hadr_core::seconds::WEEK;
+use hadr_core::value::LoadRatio;
+
+impl Scenario {
+    /// The `load` of the dependency `name` of a service, if it states one.
+    #[doc(hidden)]
+    pub fn load_of(&self, service: &str, name: &str) -> Option<LoadRatio> {
+        let mut ratio = self.services[service].needs[name].ratio()?;
+        if let Some(stated) = self.need_extension(service, name).and_then(|need| need.load.as_ref()) {
+            ratio.per.clone_from(&stated.per);
+        }
+        Some(ratio)
+    }
+
+    /// The `load_without` of the dependency `name` of a service.
+    #[doc(hidden)]
+    pub fn loads_without(&self, service: &str, name: &str) -> impl Iterator<Item = (&String, &LoadRatio)> {
+        self.need_extension(service, name).into_iter().flat_map(|need| &need.load_without)
+    }
+
+    fn need_extension(&self, service: &str, name: &str) -> Option<&NeedExtension> {
+        self.extension().services.get(service)?.needs.get(name)
+    }
+
+    /// The newer keys of the events of an incident, in their order. Empty if it has none.
+    pub(crate) fn event_extensions(&self, incident: &str) -> &[EventExtension] {
+        self.extension().incidents.get(incident).map_or(&[], Vec::as_slice)
+    }
+}
+
+impl Need {
+    /// Its `load`, for a caller whose own load is its users.
+    #[doc(hidden)]
+    pub fn ratio(&self) -> Option<LoadRatio> {
+        self.load.as_ref().map(LoadRatio::of)
+    }
+}
+
+impl Service {
+    /// The dependency that a key of `load_without` means: `cache` also stands for `cache@any`.
+    #[doc(hidden)]
+    pub fn need_named(&self, name: &str) -> Option<(&String, &Need)> {
+        self.needs.get_key_value(name).or_else(|| self.needs.iter().find(|(needed, _)| without_place(needed) == name))
+    }
+
+    /// The number of instances without autoscaling.
+    #[doc(hidden)]
+    pub fn initial_count(&self) -> usize {
+        match self.instances {
+            Some(Instances::Count(count)) => count as usize,
+            _ if !self.capacities.is_empty() => self.capacities.len(),
+            _ => self.places.len().max(1),
+        }
+    }
+
+    /// The capacity of an instance, counted from 0. A list of `capacities` repeats.
+    #[doc(hidden)]
+    pub fn capacity_of(&self, number: usize) -> Option<f64> {
+        let listed = number.checked_rem(self.capacities.len()).map(|position| &self.capacities[position]);
+        listed.or(self.capacity_each.as_ref()).map(|capacity| capacity.value)
+    }
+
+    #[doc(hidden)]
+    pub fn smallest_capacity(&self) -> Option<f64> {
+        self.capacities.iter().chain(&self.capacity_each).map(|capacity| capacity.value).reduce(f64::min)
+    }
+
+    /// The key that states the capacity.
+    pub(crate) fn capacity_key(&self) -> &'static str {
+        if self.capacities.is_empty() { "capacity_each" } else { "capacities" }
+    }
+
+    #[doc(hidden)]
+    pub fn key_for_more_capacity(&self) -> &'static str {
+        // More instances add no capacity to a service with a primary, or to a managed service.
+        let has_fixed_size = self.sla.is_some() || self.failover.is_some();
+        if has_fixed_size || !self.capacities.is_empty() { self.capacity_key() } else { "instances" }
+    }
+}
+
+impl Demand {
+    /// The start of each step of the week, in seconds since Monday 00:00, with its level.
+    #[doc(hidden)]
+    pub fn steps(&self) -> Vec<(f64, f64)> {
+        let mut starts: Vec<f64> =
+            self.periods.iter().flat_map(|period| period.hours.boundaries()).chain([0.0]).collect();
+        starts.shared_sort_by(f64::total_cmp);
+        starts.dedup();
+        let period = |time| self.periods.iter().rfind(|period| period.hours.wait(time) == 0.0);
+        starts.into_iter().map(|start| (start, period(start).map_or(self.base, |period| period.level).0)).collect()
+    }
+
+    /// The mean level of a week, relative to the peak.
+    #[doc(hidden)]
+    pub fn mean_level(&self) -> f64 {
+        let steps = self.steps();
+        let ends = steps.iter().skip(1).map(|(start, _)| *start).chain([WEEK]);
+        steps.iter().zip(ends).map(|((start, level), end)| level * (end - start)).sum::<f64>() / WEEK
+    }
+}

@@ -1,0 +1,15 @@
+//! What follows from a complete scenario: what a name refers to, where a service runs, and what it carries.
+//!
+//! May use `syntax`, `model` and `grammar`.
+
+pub(crate) mod cluster;
+pub(crate) mod equal_sites;
+pub mod find;
+pub(crate) mod growth;
+pub mod guest_size;
+pub mod hosts;
+mod load;
+pub(crate) mod placement;
+pub mod selector;
+pub(crate) mod stored_on;
+mod writes;

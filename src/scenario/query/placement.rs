@@ -1,0 +1,149 @@
+//! Values derived from the keys that describe placement and automatic recovery.
+
+use super::find::{host_pools, site, stacks};
+use crate::model::{FailureDomain, Instances, Locality, Reschedule, ReschedulePolicy, Scenario, Service, ServiceName};
+use crate::without_place;
+use hadr_core::ordering::CollectTree;
+use hadr_core::value::Law;
+use std::collections::BTreeSet;
+
+/// What becomes of the data of an instance that is to leave a failed place.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Volume<'s> {
+    /// The file says that the data is available in this area, or there is none to keep the instance.
+    Shared(Locality),
+    /// The data is assumed to be on this service, which holds data and which the hosts need.
+    Datastore(&'s str),
+    /// The data is assumed to be in the zone of the instance.
+    Local,
+}
+
+impl Volume<'_> {
+    /// The area in which an instance can start with its data.
+    pub fn area(self) -> Locality {
+        match self {
+            Self::Shared(area) => area,
+            Self::Datastore(_) => Locality::Anywhere,
+            Self::Local => Locality::Zone,
+        }
+    }
+}
+
+impl Scenario {
+    /// Where a service keeps its data.
+    #[doc(hidden)]
+    pub fn volume(&self, name: &str) -> Volume<'_> {
+        let service = &self.services[name];
+        // A new server of a failover group gets its data from the others.
+        let is_rebuilt = service.runs_on.is_none() && service.failover.is_some();
+        if !self.holds_data(name) || is_rebuilt || service.stored_on().is_some() {
+            return Volume::Shared(Locality::Anywhere);
+        }
+        let layers = self.layers(service);
+        if let Some(area) = layers.iter().find_map(|layer| layer.placement.within) {
+            return Volume::Shared(area);
+        }
+        if service.failover.as_ref().is_some_and(|failover| failover.shared_storage) {
+            return Volume::Shared(Locality::Site);
+        }
+        // The file says `stored_on: local`.
+        if service.stored_on.is_some() {
+            return Volume::Local;
+        }
+        let needs = layers[1..].iter().flat_map(|host| &host.needs);
+        let mut required = needs.filter(|(_, need)| need.only.is_none() && need.then.is_none()).map(|(name, _)| name);
+        let holds_data = |needed: &&String| {
+            let mut services = self.services.keys();
+            services.any(|name| without_place(name) == without_place(needed) && self.holds_data(name))
+        };
+        required.find(holds_data).map_or(Volume::Local, |datastore| Volume::Datastore(datastore))
+    }
+
+    /// Whether an instance of a service, or a host below it, can be started in another zone or site after a failure.
+    pub(crate) fn can_change_places(&self, service: &Service) -> bool {
+        let moves = |layer: &Service| {
+            let mut schedulers =
+                host_pools(self, layer).into_iter().map(|pool| self.services[pool].reschedule.as_ref());
+            layer.replacement_time().is_some()
+                || schedulers.any(|scheduler| layer.reschedule_policy(scheduler) == ReschedulePolicy::Automatic)
+        };
+        let stacks = stacks(self, service);
+        stacks.iter().any(|stack| stack.place != stacks[0].place) && self.layers(service).into_iter().any(moves)
+    }
+
+    /// A service, and then the host pools below it.
+    fn layers<'s>(&'s self, service: &'s Service) -> Vec<&'s Service> {
+        let hosts = stacks(self, service).into_iter().flat_map(|stack| stack.hosts);
+        let mut seen = BTreeSet::new();
+        let pools = hosts.filter(|&pool| seen.insert(pool)).map(|pool| &self.services[pool]);
+        std::iter::once(service).chain(pools).collect()
+    }
+}
+
+impl Service {
+    /// The names in `runs_on`. The public field takes precedence, since a program may have changed it.
+    pub(crate) fn host_pools(&self) -> impl Iterator<Item = &ServiceName> {
+        self.runs_on.iter().flat_map(|first| std::iter::once(first).chain(self.host_pools.iter().skip(1)))
+    }
+
+    #[doc(hidden)]
+    pub fn is_on_each_host(&self) -> bool {
+        self.instances == Some(Instances::Each) && self.runs_on.is_some()
+    }
+
+    /// When a scheduler moves the instances of this service.
+    #[doc(hidden)]
+    pub fn reschedule_policy(&self, scheduler: Option<&Reschedule>) -> ReschedulePolicy {
+        let Some(scheduler) = scheduler else { return ReschedulePolicy::Never };
+        if self.is_on_each_host() {
+            return ReschedulePolicy::Never;
+        }
+        let is_stateful = self.stateful.unwrap_or(self.failover.is_some());
+        let moves = scheduler.moves_stateful || !is_stateful || self.placement.evict_after.is_some();
+        self.placement.reschedule.unwrap_or(if moves { ReschedulePolicy::Automatic } else { ReschedulePolicy::OnDrain })
+    }
+
+    /// Whether a scheduler can restart its instances in another site, as in a stretched cluster.
+    #[doc(hidden)]
+    pub fn is_stretched(&self, scenario: &Scenario) -> bool {
+        let moves = |pool: &Service| self.reschedule_policy(pool.reschedule.as_ref()) == ReschedulePolicy::Automatic;
+        if self.placement.within.is_some()
+            || !host_pools(scenario, self).iter().any(|&pool| moves(&scenario.services[pool]))
+        {
+            return false;
+        }
+        let stacks = stacks(scenario, self);
+        let zones: BTreeSet<&str> = stacks.iter().map(|stack| &*stack.place).collect_tree();
+        let sites: BTreeSet<_> = zones.iter().map(|zone| site(scenario, zone)).collect_tree();
+        let pools: BTreeSet<&str> = stacks.iter().filter_map(|stack| stack.hosts.first().copied()).collect_tree();
+        let mut pools = pools.iter().map(|&pool| &scenario.services[pool]);
+        let domains = match self.placement.anti_affinity {
+            None => usize::MAX,
+            Some(FailureDomain::Host) => pools.clone().map(|pool| pool.count(scenario)).sum(),
+            Some(FailureDomain::Zone) => zones.len(),
+            Some(FailureDomain::Site) => sites.len(),
+        };
+        sites.len() > 1 && self.stated() < domains && pools.any(moves)
+    }
+
+    /// `replaced_after`, where it applies: only a service with its own servers has any to replace.
+    #[doc(hidden)]
+    pub fn replacement_time(&self) -> Option<&Law> {
+        if self.runs_on.is_some() || self.sla.is_some() || !self.members.is_empty() {
+            return None;
+        }
+        self.replaced_after.as_ref()
+    }
+
+    /// Whether its instances can come to run in another place.
+    #[doc(hidden)]
+    pub fn is_mobile(&self) -> bool {
+        self.runs_on.is_some() || self.replacement_time().is_some() || self.recovery_place().is_some()
+    }
+
+    /// `restore.to`.
+    #[doc(hidden)]
+    pub fn recovery_place(&self) -> Option<&str> {
+        self.restore.as_ref()?.to.as_deref()
+    }
+}

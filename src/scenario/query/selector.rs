@@ -1,0 +1,267 @@
+//! What the `after` and `then` of an objective select: failures of a kind, or those of something with a name.
+//!
+//! The released types hold one kind. Anything else is a list of texts in the extension, which this file reads.
+
+use super::find::{is_within, place_of, site, zones};
+use crate::grammar::shape;
+use crate::model::{Kind, Objective, Scenario, numbered_site, site_number, without_place};
+
+/// One item of `after` or `then`.
+#[derive(Clone, PartialEq)]
+pub enum Selector {
+    /// Every failure of a kind, and every incident that has one.
+    Kind(Kind),
+    Named(Named),
+}
+
+/// The failures of something with a name, without the incidents in which it fails.
+#[derive(Clone, PartialEq)]
+pub struct Named {
+    /// As it is written.
+    pub text: String,
+    /// None for every failure that the scenario states.
+    pub kind: Option<Kind>,
+    /// Empty if this design has nothing of that name.
+    pub targets: Vec<Target>,
+}
+
+/// Something that can fail, by its name in the expanded scenario.
+#[derive(Clone, PartialEq)]
+pub enum Target {
+    Site(String),
+    Zone(String),
+    Link(String),
+    Service(String),
+    Instance(String),
+    Release(String),
+    Incident(String),
+}
+
+impl Target {
+    pub fn name(&self) -> &str {
+        let (Self::Site(name)
+        | Self::Zone(name)
+        | Self::Link(name)
+        | Self::Service(name)
+        | Self::Instance(name)
+        | Self::Release(name)
+        | Self::Incident(name)) = self;
+        name
+    }
+
+    /// The kinds that may precede its name, the usual one first.
+    pub(crate) fn kinds(&self) -> &'static [Kind] {
+        match self {
+            Self::Site(_) => &[Kind::Site, Kind::Disaster],
+            Self::Zone(_) => &[Kind::Zone, Kind::Disaster],
+            Self::Link(_) => &[Kind::Link],
+            Self::Service(_) => &[Kind::Service, Kind::Instance, Kind::Leader, Kind::Data, Kind::Disaster],
+            Self::Instance(_) => &[Kind::Instance, Kind::Leader, Kind::Disaster],
+            Self::Release(_) => &[Kind::Release],
+            Self::Incident(_) => &[Kind::Incident],
+        }
+    }
+}
+
+impl Selector {
+    /// A kind wins over a name, and `KIND NAME` over a name that reads like it, as in the names of results.
+    pub(crate) fn new(text: &str, scenario: &Scenario) -> Self {
+        if let Some(kind) = kind_named(text) {
+            return Self::Kind(kind);
+        }
+        let named = |kind, targets| Self::Named(Named { text: text.into(), kind, targets });
+        let of_whole_text = targets(text, scenario);
+        let Some((kind, name)) = split_kind(text) else { return named(None, of_whole_text) };
+        let of_kind = targets_of_kind(kind, name, scenario);
+        if of_kind.is_empty() && !of_whole_text.is_empty() {
+            return named(None, of_whole_text);
+        }
+        // No single failure takes down a redundant service, so `service db` is any failure of it.
+        named(Some(kind).filter(|&kind| kind != Kind::Service), of_kind)
+    }
+
+    /// The kind that it states.
+    pub fn kind(&self) -> Option<Kind> {
+        match self {
+            Self::Kind(kind) => Some(*kind),
+            Self::Named(named) => named.kind,
+        }
+    }
+
+    pub fn named(&self) -> Option<&Named> {
+        if let Self::Named(named) = self { Some(named) } else { None }
+    }
+
+    pub fn targets(&self) -> &[Target] {
+        self.named().map_or(&[][..], |named| named.targets.as_slice())
+    }
+
+    pub fn text(&self) -> String {
+        match self {
+            Self::Kind(kind) => kind.to_string(),
+            Self::Named(named) => named.text.clone(),
+        }
+    }
+
+    /// Whether it asks for some failures of this kind. A name alone does not ask for a disaster.
+    pub fn asks_for(&self, kind: Kind) -> bool {
+        match self.kind() {
+            Some(stated) => stated == kind,
+            None => kind != Kind::Disaster && self.targets().iter().any(|target| target.kinds().contains(&kind)),
+        }
+    }
+}
+
+impl Scenario {
+    /// The `after` of an objective; empty for any failure.
+    #[doc(hidden)]
+    pub fn after_of(&self, objective: &str) -> Vec<Selector> {
+        let extended = self.extension().objectives.get(objective);
+        let kind = match self.objectives.get(objective) {
+            Some(released) => released.after(),
+            None => extended.and_then(|extended| extended.delay.as_ref()?.after),
+        };
+        self.selectors(kind, extended.map_or(&[][..], |extended| extended.after.as_slice()))
+    }
+
+    /// The `then` of an objective; empty for any failure.
+    #[doc(hidden)]
+    pub fn then_of(&self, objective: &str) -> Vec<Selector> {
+        let kind = self.objectives.get(objective).and_then(Objective::then);
+        self.selectors(
+            kind,
+            self.extension().objectives.get(objective).map_or(&[][..], |extended| extended.then.as_slice()),
+        )
+    }
+
+    /// A caller that sets the public field replaces the whole list.
+    fn selectors(&self, kind: Option<Kind>, list: &[String]) -> Vec<Selector> {
+        match kind {
+            Some(kind) => vec![Selector::Kind(kind)],
+            None => list.iter().map(|text| Selector::new(text, self)).collect(),
+        }
+    }
+
+    /// The `after` and `then` of an objective together.
+    #[doc(hidden)]
+    pub fn selectors_of(&self, objective: &str) -> Vec<Selector> {
+        [self.after_of(objective), self.then_of(objective)].concat()
+    }
+
+    /// The items with a name in the `after` and `then` of all objectives.
+    #[doc(hidden)]
+    pub fn named_failures(&self) -> Vec<Named> {
+        let delays = self.delay_objectives().map(|(name, _)| name);
+        let selectors = self.objectives.keys().chain(delays).flat_map(|name| self.selectors_of(name));
+        selectors.filter_map(|selector| selector.named().cloned()).collect()
+    }
+
+    /// Whether it has something that an item of `after` or `then` names.
+    #[doc(hidden)]
+    pub fn has_failure(&self, text: &str) -> bool {
+        Selector::new(text, self).named().is_none_or(|named| !named.targets.is_empty())
+    }
+}
+
+/// The kind that a word means, in any spelling.
+pub(crate) fn kind_named(word: &str) -> Option<Kind> {
+    let field = shape::kinds().alternative(word)?;
+    serde_json::from_value(field.name.as_str().into()).ok()
+}
+
+/// The kind and the name in `site east`.
+pub(crate) fn split_kind(text: &str) -> Option<(Kind, &str)> {
+    let (word, name) = text.split_once(' ')?;
+    Some((kind_named(word)?, name))
+}
+
+/// `zone east` means the zones of that site.
+fn targets_of_kind(kind: Kind, name: &str, scenario: &Scenario) -> Vec<Target> {
+    let mut all = Vec::new();
+    for target in targets(name, scenario) {
+        match target {
+            Target::Site(site) if kind == Kind::Zone => {
+                all.extend(zones(&site, &scenario.places[&site]).into_iter().map(Target::Zone));
+            }
+            _ if target.kinds().contains(&kind) => all.push(target),
+            _ => {}
+        }
+    }
+    all
+}
+
+/// Everything that a name means.
+pub(crate) fn targets(name: &str, scenario: &Scenario) -> Vec<Target> {
+    let mut all: Vec<Target> = sites(name, scenario).into_iter().map(Target::Site).collect();
+    if site(scenario, name).is_some_and(|site| site != name) {
+        all.push(Target::Zone(name.into()));
+    }
+    let is_meant = |entry: &&String| without_place(entry) == name || is_in_named_place(entry, name, scenario);
+    all.extend(scenario.links.keys().filter(is_meant).cloned().map(Target::Link));
+    all.extend(implied_links(name, scenario).into_iter().map(Target::Link));
+    all.extend(scenario.services.keys().filter(is_meant).cloned().map(Target::Service));
+    all.extend(instances(name, scenario).into_iter().map(Target::Instance));
+    if scenario.bad_releases.contains_key(name) {
+        all.push(Target::Release(name.into()));
+    }
+    if scenario.incidents.contains_key(name) {
+        all.push(Target::Incident(name.into()));
+    }
+    all
+}
+
+/// One site, or all those of a place with a `count`.
+fn sites(name: &str, scenario: &Scenario) -> Vec<String> {
+    let mut all = match scenario.place_count(name) {
+        Some(count) => (1..=count).map(|number| numbered_site(name, number)).collect(),
+        None => vec![name.to_owned()],
+    };
+    all.retain(|site| scenario.places.contains_key(site));
+    all
+}
+
+/// Whether an entry such as `till@branch-7` has this name, or is one of `till@branch`.
+fn is_in_named_place(entry: &str, name: &str, scenario: &Scenario) -> bool {
+    let repeated = entry.split_once('@').and_then(|(base, site)| {
+        let (place, _) = site_number(site, scenario.place_counts())?;
+        Some((base, place))
+    });
+    entry == name || repeated.is_some() && repeated == name.split_once('@')
+}
+
+/// The links of a name such as `east to west`. Only a site without stated links has implied ones.
+fn implied_links(name: &str, scenario: &Scenario) -> Vec<String> {
+    let Some((one, other)) = name.split_once(" to ") else { return Vec::new() };
+    let [from, to] = [one, other].map(|end| sites(end, scenario));
+    let mut links = Vec::new();
+    if from.len() > 1 && to.len() > 1 {
+        return links;
+    }
+    let is_linked = |site: &str| scenario.links.values().flat_map(|link| &link.between).any(|end| **end == *site);
+    for from in &from {
+        let ends = to.iter().filter(|to| *to != from && !(is_linked(from) && is_linked(to)));
+        links.extend(ends.map(|to| format!("{from} to {to}")));
+    }
+    links
+}
+
+/// The instances of a name such as `web/2`, `web@east/2`, or `db/west` for a copy.
+fn instances(name: &str, scenario: &Scenario) -> Vec<String> {
+    let Some((owner, label)) = name.split_once('/') else { return Vec::new() };
+    let number = label.parse::<usize>().ok().filter(|number| number.to_string() == label);
+    let mut all = Vec::new();
+    for (entry, service) in &scenario.services {
+        if !is_in_named_place(entry, owner, scenario) || !service.members.is_empty() {
+            continue;
+        }
+        let is_member = number.is_some_and(|number| (1..=service.count(scenario)).contains(&number));
+        let is_copy = service
+            .copies
+            .iter()
+            .any(|(copy, spec)| copy == label || is_within(scenario, label, Some(place_of(scenario, copy, spec))));
+        if is_member || is_copy {
+            all.push(format!("{entry}/{label}"));
+        }
+    }
+    all
+}

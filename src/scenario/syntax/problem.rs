@@ -1,0 +1,265 @@
+//! Errors and warnings about a file, with source positions and help, rendered like compiler diagnostics.
+//!
+//! The number of problems and the length of each excerpt are limited, so the output is bounded for any input.
+
+use annotate_snippets::{AnnotationKind, Level, Origin, Renderer, Snippet, normalize_untrusted_str};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{plural, quote};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::panic::Location;
+
+/// A source position: a range of bytes in a file. Not a site or zone, which is `model::Place`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Place {
+    pub file: File,
+    pub start: u32,
+    pub end: u32,
+}
+
+impl Place {
+    /// The position of an implied value, which no file states.
+    pub const IMPLIED: Self = Self { file: File::Defaults, start: 0, end: 0 };
+    /// Stands in for the position of something that the user's file lacks.
+    pub(crate) const START: Self = Self { file: File::Own, start: 0, end: 1 };
+}
+
+/// The file that a value comes from.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum File {
+    /// The user's file.
+    #[default]
+    Own,
+    /// `defaults.yaml`, compiled in.
+    Defaults,
+    /// `products.yaml`, compiled in.
+    Products,
+}
+
+/// Whether a problem stops the simulation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// The scenario cannot be simulated until it is fixed.
+    Error,
+    /// The scenario can still be simulated.
+    Warning,
+}
+
+/// One error or warning.
+#[doc(alias = "Diagnostic")]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Problem {
+    /// The source position, as a range of bytes.
+    #[doc(alias = "position")]
+    pub place: Place,
+    /// Whether the scenario can be simulated all the same.
+    pub severity: Severity,
+    /// What is wrong, for people.
+    pub message: String,
+    /// How to fix it; may be empty.
+    pub help: String,
+}
+
+/// The errors and warnings of one file, with the source text needed to show them.
+#[doc(alias = "Diagnostics")]
+#[derive(Clone, Debug, Default)]
+pub struct Problems {
+    name: Box<str>,
+    text: String,
+    /// Sorted by source position.
+    list: BTreeMap<Problem, Rule>,
+    /// The positions and messages so far. Every variant repeats the errors of the baseline, which are kept only once.
+    known: BTreeSet<(Place, String)>,
+    /// The variant being read, which new messages name. Empty for the baseline.
+    pub(crate) variant: String,
+    /// Whether a place has a `count`. Its sites share their source positions, and each would repeat a problem.
+    pub(crate) has_repeated_places: bool,
+    /// Whether a setting adds a section to the file. Its problems are at `Place::START`, and have no line to show.
+    pub(crate) has_added_section: bool,
+    errors: u32,
+}
+
+/// The kind of a problem: the check that reports it, identified by its position in the code.
+type Rule = &'static Location<'static>;
+
+/// The maximum number of problems that `render` shows.
+const SHOWN: usize = 50;
+/// How many errors, and how many warnings, are kept.
+const KEPT: usize = 1_000;
+/// Longer lines, as in minified JSON, take too long to lay out, so only the position is shown.
+const LONGEST_LINE: usize = 10_000;
+
+impl Problems {
+    #[doc(hidden)]
+    pub fn of(name: &str) -> Self {
+        Self { name: name.into(), ..Self::default() }
+    }
+
+    /// `help` says what to do; it may be empty.
+    pub(crate) fn error(&mut self, place: Place, message: impl Into<String>, help: impl Into<String>) {
+        self.push(Severity::Error, place, message.into(), help.into());
+    }
+
+    #[track_caller]
+    pub(crate) fn warn(&mut self, place: Place, message: impl Into<String>, help: impl Into<String>) {
+        self.push(Severity::Warning, place, message.into(), help.into());
+    }
+
+    /// Adds a problem that spans from a byte of the attached text to the end of its line.
+    #[doc(hidden)]
+    pub fn on_line(&mut self, severity: Severity, start: usize, message: &str, help: &str) {
+        let length = self.text.get(start..).and_then(|rest| rest.split(['\n', '\r']).next()).map_or(0, str::len);
+        let place = Place { start: start as u32, end: (start + length) as u32, ..Place::default() };
+        self.push(severity, place, message.into(), help.into());
+    }
+
+    #[track_caller]
+    pub(crate) fn push(&mut self, severity: Severity, place: Place, message: String, help: String) {
+        let count = if severity == Severity::Error { self.errors() } else { self.warnings() };
+        let is_repeated = self.has_repeated_places && self.has_reported(Location::caller(), severity, place);
+        if count >= KEPT || is_repeated || !self.known.insert((place, message.clone())) {
+            return;
+        }
+        let variant = quote(&self.variant);
+        let message = if self.variant.is_empty() { message } else { format!("{message}, in the variant {variant}") };
+        let is_new = self.list.insert(Problem { place, severity, message, help }, Location::caller()).is_none();
+        self.errors += u32::from(is_new && severity == Severity::Error);
+    }
+
+    /// Whether a check has found a problem at this position of the user's file.
+    fn has_reported(&self, rule: Rule, severity: Severity, place: Place) -> bool {
+        let is_same =
+            |(known, by): (&Problem, &Rule)| known.place == place && known.severity == severity && *by == rule;
+        place.file == File::Own && place != Place::default() && self.list.iter().any(is_same)
+    }
+
+    /// Attaches the source text that the positions refer to.
+    #[doc(hidden)]
+    pub fn about(self, text: &str) -> Self {
+        Self { text: text.to_owned(), ..self }
+    }
+
+    /// The problems, in source order.
+    pub fn iter(&self) -> impl Iterator<Item = &Problem> {
+        self.list.keys()
+    }
+
+    /// The problems that `known`, of the same file, lacks for the same rule and value, whatever figures they quote.
+    #[doc(hidden)]
+    pub fn beyond<'p>(&'p self, known: &'p Self) -> impl Iterator<Item = &'p Problem> {
+        let is_known = |new: &Problem, rule: Rule| {
+            known.list.iter().any(|(old, old_rule)| old.place == new.place && *old_rule == rule)
+        };
+        self.list.iter().filter(move |(new, rule)| !is_known(new, rule)).map(|(new, _)| new)
+    }
+
+    /// Whether there are far more problems than are shown, so that callers can skip computing suggestions.
+    pub(crate) fn are_many(&self) -> bool {
+        self.list.len() > 4 * SHOWN
+    }
+
+    /// How many errors there are. The scenario is valid if there are none.
+    pub fn errors(&self) -> usize {
+        self.errors as usize
+    }
+
+    /// How many of the problems are only warnings.
+    pub fn warnings(&self) -> usize {
+        self.list.len() - self.errors()
+    }
+
+    /// The problems as text with source excerpts, optionally with ANSI colors.
+    pub fn render(&self, color: bool) -> String {
+        let renderer = if color { Renderer::styled() } else { Renderer::plain() };
+        let lines = Lines::of(&self.text);
+        let mut output = String::new();
+        // Warnings must not crowd out the errors.
+        let mut shown: Vec<&Problem> = self.iter().collect();
+        shown.shared_sort_by_key(|problem| problem.severity);
+        shown.truncate(SHOWN);
+        shown.shared_sort();
+        for Problem { place, severity, message, help } in shown {
+            let (line, from, to) = lines.around(place.start as usize);
+            let start = lines.floor((place.start as usize).min(to));
+            let end = lines.floor((place.end as usize).clamp(start, to));
+            let mark = AnnotationKind::Primary.span(start - from..end - from);
+            let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
+            let excerpt = Snippet::source(&self.text[from..to]).line_start(line).path(&*self.name);
+            let title = level.primary_title(message.as_str());
+            let mut group = if self.has_added_section && *place == Place::START {
+                title.element(Origin::path(format!("a setting for {}", self.name)))
+            } else if to - from > LONGEST_LINE {
+                let column = self.text[from..start].chars().count() + 1;
+                title.element(Origin::path(&*self.name).line(line).char_column(column))
+            } else {
+                title.element(excerpt.annotation(mark))
+            };
+            if !help.is_empty() {
+                group = group.element(Level::HELP.message(normalize_untrusted_str(help)));
+            }
+            output += &renderer.render(&[group]);
+            output += "\n\n";
+        }
+        let hidden = self.list.len().saturating_sub(SHOWN);
+        if hidden > 0 { output + &format!("and {}\n", plural(hidden, "more problem")) } else { output }
+    }
+
+    /// The problems as a JSON array, with lines and columns counted from 1.
+    pub fn json(&self) -> Value {
+        let lines = Lines::of(&self.text);
+        let one = |problem: &Problem| {
+            let start = lines.floor(problem.place.start as usize);
+            let (line, from, _) = lines.around(start);
+            let severity = if problem.severity == Severity::Error { "error" } else { "warning" };
+            json!({
+                "severity": severity, "file": self.name, "line": line, "column": self.text[from..start].chars().count() + 1,
+                "message": problem.message, "help": problem.help,
+            })
+        };
+        self.iter().map(one).collect()
+    }
+}
+
+impl fmt::Display for Problems {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.render(false).trim_end())
+    }
+}
+
+impl std::error::Error for Problems {}
+
+/// An index of line starts, which maps byte offsets to lines.
+pub struct Lines<'t> {
+    text: &'t str,
+    starts: Vec<usize>,
+}
+
+impl<'t> Lines<'t> {
+    pub fn of(text: &'t str) -> Self {
+        // As in YAML, a carriage return alone ends a line too.
+        let is_break = |&(at, byte): &(usize, u8)| byte == b'\n' || byte == b'\r' && !text[at + 1..].starts_with('\n');
+        let breaks = text.bytes().enumerate().filter(is_break);
+        Self { text, starts: std::iter::once(0).chain(breaks.map(|(at, _)| at + 1)).collect() }
+    }
+
+    /// The line number of a byte offset, counted from 1.
+    pub fn line(&self, byte: usize) -> usize {
+        self.starts.partition_point(|start| *start <= byte)
+    }
+
+    /// The line that contains a byte offset, as (line number, start offset, end offset without the line break).
+    fn around(&self, byte: usize) -> (usize, usize, usize) {
+        let line = self.line(byte);
+        let start = self.starts[line - 1];
+        let text = self.text[start..self.starts.get(line).map_or(self.text.len(), |next| *next)]
+            .trim_end_matches(['\n', '\r']);
+        (line, start, start + text.len())
+    }
+
+    /// The nearest character boundary at or before a byte offset.
+    fn floor(&self, byte: usize) -> usize {
+        let byte = byte.min(self.text.len());
+        (0..=byte).rev().find(|byte| self.text.is_char_boundary(*byte)).unwrap_or(0)
+    }
+}

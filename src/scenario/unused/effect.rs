@@ -1,0 +1,137 @@
+//! Finds changes by settings and variants that something more specific overrides, or that nothing uses.
+
+use super::{Rate, has_implied_links};
+use crate::grammar::hint::code;
+use crate::model::without_place;
+use crate::model::{Map, Rates, Scenario};
+use crate::syntax::tree::{Entry, Kind, Node};
+
+/// If a change has no effect on a design: why, and what to set instead.
+///
+/// `value` is at the path `keys`. `tree` is the design with the change, before anything is expanded.
+pub fn missing(keys: &[&str], value: &Node<'_>, tree: &Node<'_>, scenario: &Scenario) -> Option<String> {
+    match keys {
+        ["hadr"] => Some("the language version cannot be changed".into()),
+        ["assume", kind, rest @ ..] => unused_default(kind, rest, tree, scenario),
+        ["services", name, rest @ ..] => overridden(name, rest, value, tree.get("services")?)
+            .or_else(|| inherited(keys, value, tree))
+            .or_else(|| fixed_detection(keys, tree)),
+        _ => inherited(keys, value, tree).or_else(|| fixed_detection(keys, tree)),
+    }
+}
+
+/// A value of a service that every place of its `in_each` replaces.
+pub fn overridden(name: &str, keys: &[&str], value: &Node<'_>, services: &Node<'_>) -> Option<String> {
+    let places = lineage(services, name).find_map(|(_, service)| service.get("in_each"))?.entries();
+    let is_template = || services.children().any(|other| other.get("like").and_then(Node::text) == Some(name));
+    if keys.is_empty()
+        || places.is_empty()
+        // With `in`, the places of `in_each` are the exceptions among the sites of a repeated place.
+        || lineage(services, name).any(|(_, service)| service.get("in").is_some())
+        || !places.iter().all(|place| replaces(&place.value, keys, value))
+        || is_template()
+    {
+        return None;
+    }
+    let path = |place: &Entry<'_>| code(&format!("services.{name}.in_each.{}.{}", place.name, keys.join(".")));
+    let paths: Vec<String> = places.iter().take(3).map(path).collect();
+    Some(format!("each place of `in_each` has its own value: set {}", paths.join(" or ")))
+}
+
+/// Whether overlaying `over` completely replaces `value` at the path `keys`.
+fn replaces(over: &Node<'_>, keys: &[&str], value: &Node<'_>) -> bool {
+    let at = |key: &str, rest: &[&str], value: &Node<'_>| {
+        let is_emptied = |over: &Node<'_>| over.kind == Kind::Map(Vec::new());
+        over.child(key).is_some_and(|over| is_emptied(over) || replaces(over, rest, value))
+    };
+    match (&over.kind, keys) {
+        (Kind::Map(_) | Kind::Choice(_), [key, rest @ ..]) if !over.whole => at(key, rest, value),
+        (Kind::Map(_) | Kind::Choice(_), []) if !over.whole => {
+            let entries = value.entries();
+            !value.whole && !entries.is_empty() && entries.iter().all(|entry| at(&entry.name, &[], &entry.value))
+        }
+        _ => true,
+    }
+}
+
+/// An entry of a section, followed by those that it is `like`.
+fn lineage<'n, 't>(section: &'n Node<'t>, name: &'n str) -> impl Iterator<Item = (&'n str, &'n Node<'t>)> {
+    let entry = |name: &'n str| Some((name, section.get(name)?));
+    // The bound ends a cycle.
+    std::iter::successors(entry(name), move |(_, definition)| entry(definition.get("like")?.text()?)).take(100)
+}
+
+/// The entry from which another inherits the value at a path, unless it states that itself.
+pub fn source_of<'n>(keys: &[&'n str], tree: &'n Node<'_>) -> Option<&'n str> {
+    let [section, name, rest @ ..] = keys else { return None };
+    let mut ancestors = lineage(tree.get(section)?, name).skip(1);
+    ancestors.find(|(_, other)| !rest.is_empty() && other.descend(rest).is_some()).map(|(source, _)| source)
+}
+
+/// `null` for a value that comes from `like`: in a variant, it removes only what is written in place.
+fn inherited(keys: &[&str], value: &Node<'_>, tree: &Node<'_>) -> Option<String> {
+    let ([section, _, rest @ ..], Kind::Null, None) = (keys, &value.kind, tree.descend(keys)) else { return None };
+    let source = source_of(keys, tree)?;
+    Some(format!("the value comes from `like`: set {}", code(&format!("{section}.{source}.{}", rest.join(".")))))
+}
+
+/// The detection settings of a health check that states its detection time directly.
+fn fixed_detection(keys: &[&str], tree: &Node<'_>) -> Option<String> {
+    let [.., "health_check", "timeout" | "unhealthy_threshold"] = keys else { return None };
+    let check = &keys[..keys.len() - 1];
+    tree.descend(check)?.get("noticed_after")?;
+    Some(format!("the detection time is stated directly: set {}", code(&format!("{}.noticed_after", check.join(".")))))
+}
+
+/// A default of `assume` that applies to nothing, or that everything replaces. A setting of such a key is an error, so
+/// this covers only the certain cases; `unused` warns of the others.
+fn unused_default(kind: &str, keys: &[&str], tree: &Node<'_>, scenario: &Scenario) -> Option<String> {
+    let services = &scenario.services;
+    let places = &scenario.places;
+    let absent = |what: &str| Some(format!("the design has no {what}"));
+    match kind {
+        "zone" if places.values().all(|place| place.zones.is_none()) => absent("zones"),
+        "link" if places.len() < 2 => absent("links"),
+        "sla" if services.values().all(|service| service.sla.is_none()) => absent("service with an `sla`"),
+        "sla" if keys.first() == Some(&"mtbf") => Some("the failure rate follows from the `sla`: set that".into()),
+        "sla" if services.values().all(|service| service.sla.is_none() || service.failures.is_some()) => {
+            Some("all services with an `sla` have their own: set `services.NAME.mttr`".into())
+        }
+        "health_check" if tree.get("services")?.children().all(|service| service.get(kind).is_some()) => {
+            Some("all services have their own: set `services.NAME.health_check`".into())
+        }
+        "promotion" if services.values().all(|service| service.failover.is_none()) => absent("`failover`"),
+        "site" => own_rates("places", places.iter().map(|(name, place)| (name, &place.failures)), keys, tree),
+        // Implied links use the default.
+        "link" if !has_implied_links(scenario) => {
+            own_rates("links", scenario.links.iter().map(|(name, link)| (name, &link.failures)), keys, tree)
+        }
+        "server" => {
+            let servers = services.iter().filter(|(_, service)| service.fails_like_a_server());
+            own_rates("services", servers.map(|(name, service)| (name, &service.failures)), keys, tree)
+        }
+        _ => None,
+    }
+}
+
+/// Help if every failure mode of a section states the rate itself.
+fn own_rates<'s>(
+    section: &str,
+    owners: impl Iterator<Item = (&'s String, &'s Option<Map<Rates>>)>,
+    keys: &[&str],
+    tree: &Node<'_>,
+) -> Option<String> {
+    let rate = Rate::ALL.into_iter().find(|rate| keys.first() == Some(&rate.key()))?;
+    let key = rate.key();
+    let mut example = None;
+    for (name, modes) in owners {
+        if rate.is_inherited_by(modes.as_ref()) {
+            return None;
+        }
+        let Some(mode) = modes.iter().flat_map(Map::keys).next() else { continue };
+        let is_shorthand = tree.descend(&[section, without_place(name), key]).is_some();
+        let mode = if is_shorthand { String::new() } else { format!("failures.{mode}.") };
+        example.get_or_insert_with(|| format!("{section}.{name}.{mode}{key}"));
+    }
+    Some(format!("all {section} have their own `{key}`: set {}", code(&example?)))
+}

@@ -1,0 +1,382 @@
+//! The data loss if a component is destroyed during normal operation. It is computed from where replicas and backups
+//! are placed, without running a trial.
+
+use crate::system::data::{Holds, stateful};
+use crate::system::excess::Excess;
+use crate::system::{Component, Group, Instance, Node, NodeId, NodeSet, Replication, Service, Site, System, Who};
+use crate::{LinkUse, NormalOperation, Trial, serve, storage};
+use hadr_core::phrase::plural;
+use hadr_scenario::Scenario;
+use std::cmp::Ordering;
+use std::collections::BTreeSet;
+
+/// The surviving copy from which a service goes on.
+#[derive(Clone, Debug)]
+pub struct Survivor {
+    /// The minimum data loss, in seconds of writes, with mean replication lags. Infinite if nothing survives.
+    lag: f64,
+    /// A periodic copy loses up to this many seconds more, uniformly distributed.
+    interval: f64,
+    /// What the peaks of demand and aborted backups add.
+    excess: Excess,
+    /// None if the primary survives, or nothing does. With an infinite `lag`, a replica that falls ever further behind.
+    pub name: Option<String>,
+    pub is_backup: bool,
+    role: Role,
+    /// The expected seconds of its restore, as far as they count against it.
+    duration: f64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Role {
+    /// It takes over without a restore.
+    InPlace,
+    Source,
+    /// The source that `restore.from` names.
+    Named,
+}
+
+impl Survivor {
+    const PRIMARY: Self = Self::unnamed(0.0);
+    const NONE: Self = Self::unnamed(f64::INFINITY);
+
+    const fn unnamed(lag: f64) -> Self {
+        Self {
+            lag,
+            interval: 0.0,
+            excess: Excess::NONE,
+            name: None,
+            is_backup: false,
+            role: Role::InPlace,
+            duration: 0.0,
+        }
+    }
+
+    /// A quantile of the data loss, in seconds. The median stands for the mean, and any higher quantile is taken at the
+    /// worst time of the week.
+    pub fn loss(&self, quantile: f64) -> f64 {
+        let excess = if quantile > 0.5 { self.excess.worst } else { self.excess.mean };
+        self.lag + quantile * self.interval + excess
+    }
+
+    pub fn is_primary(&self) -> bool {
+        self.lag == 0.0 && self.name.is_none()
+    }
+
+    /// The survivor that a restore takes at the mean ages, with the most that any choice among them can lose.
+    fn chosen(mut all: Vec<Self>) -> Self {
+        if all.iter().any(|survivor| survivor.role == Role::Named && survivor.lag.is_finite()) {
+            all.retain(|survivor| survivor.role != Role::Source);
+        }
+        let cost = |survivor: &Self, quantile| survivor.loss(quantile) + survivor.duration;
+        let by_name = |a: &Self, b: &Self| if a.is_backup { a.name.cmp(&b.name) } else { Ordering::Equal };
+        let best = all.iter().min_by(|a, b| {
+            let by_cost = cost(a, 0.5).total_cmp(&cost(b, 0.5)).then(a.loss(0.5).total_cmp(&b.loss(0.5)));
+            by_cost.then(a.is_backup.cmp(&b.is_backup)).then_with(|| by_name(a, b))
+        });
+        let mut best = best.cloned().unwrap_or(Self::NONE);
+        all.retain(|survivor| survivor.loss(1.0).is_finite());
+        if all.len() < 2 || !best.loss(1.0).is_finite() {
+            return best;
+        }
+
+        // A faster copy is taken until it is so old that it costs as much as the best one at its oldest.
+        let limit = all.iter().map(|survivor| cost(survivor, 1.0)).fold(f64::INFINITY, f64::min);
+        let mut worst = 0.0_f64;
+        for survivor in all.iter().filter(|survivor| survivor.lag + survivor.duration <= limit) {
+            worst =
+                worst.max(if cost(survivor, 1.0) <= limit { survivor.loss(1.0) } else { limit - survivor.duration });
+        }
+        best.excess.worst += worst - best.loss(1.0);
+        best
+    }
+
+    /// The same data for a service that finds it on its storage or its member, and so needs no restore of its own.
+    fn in_place(self) -> Self {
+        Self { role: Role::InPlace, duration: 0.0, ..self }
+    }
+
+    /// The survivor with the highest median loss. Any other replaces the primary, even without a loss, so that it is
+    /// named.
+    fn oldest(survivors: impl Iterator<Item = Self>) -> Self {
+        let mut worst = Self::PRIMARY;
+        for next in survivors {
+            if worst.is_primary() || next.loss(0.5) > worst.loss(0.5) {
+                worst = next;
+            }
+        }
+        worst
+    }
+}
+
+/// How far a replica is behind its primary, in seconds: at least `lag`, and up to `interval` more.
+#[derive(Clone, Copy)]
+struct Delay {
+    lag: f64,
+    interval: f64,
+}
+
+impl Delay {
+    const NONE: Self = Self::constant(0.0);
+    /// The replica receives no writes.
+    const DISCONNECTED: Self = Self::constant(f64::INFINITY);
+
+    const fn constant(lag: f64) -> Self {
+        Self { lag, interval: 0.0 }
+    }
+}
+
+/// The stateful services of a healthy system.
+pub struct Exposure<'s> {
+    pub system: &'s System,
+    trial: Trial<'s>,
+    stateful: BTreeSet<Service>,
+    links: LinkUse,
+}
+
+impl<'s> Exposure<'s> {
+    /// None if no service holds data.
+    pub fn new(scenario: &Scenario, system: &'s System) -> Option<Self> {
+        let stateful = stateful(scenario, system);
+        if stateful.is_empty() {
+            return None;
+        }
+        // The system then knows which backups maintenance aborts.
+        NormalOperation::of(system);
+        let mut trial = Trial::new(system);
+        trial.health.start(&mut trial.at, system, false);
+        Some(Self { system, trial, stateful, links: LinkUse::new(system) })
+    }
+
+    /// The services that each hold a distinct data set. A replicated service counts once, in place of its members; the
+    /// members of any other composite service count separately.
+    pub fn data_sets(&self) -> impl Iterator<Item = Service> {
+        let system = self.system;
+        let stores = move |&service: &Service| system.service(service).members.is_empty() || system.replicates(service);
+        self.stateful.iter().copied().filter(stores).filter(move |&service| system.replicating(service).is_empty())
+    }
+
+    /// The surviving replica or backup from which a service goes on. Of several partitions, the worst one counts.
+    pub fn survivor(&self, service: Service, destroyed: Component) -> Survivor {
+        let system = self.system;
+        let spec = self.system.service(service);
+        if !self.stateful.contains(&service) {
+            return Survivor::PRIMARY;
+        }
+        let replica = if let Some(storage) = system.storage_of(service) {
+            self.survivor(storage, destroyed).in_place()
+        } else if system.replicates(service) {
+            Survivor::oldest(system.partitions_of(service).map(|group| self.of_group(group, destroyed)))
+        } else if spec.members.is_empty() {
+            self.of_pool(service, destroyed)
+        } else {
+            Survivor::oldest(spec.members.iter().map(|&member| self.survivor(member, destroyed)))
+        };
+        if replica.is_primary() {
+            return replica;
+        }
+        Survivor::chosen(std::iter::once(replica).chain(self.backups(service, destroyed)).collect())
+    }
+
+    /// Without replication, the instances in the site of the first one share the data.
+    fn of_pool(&self, service: Service, destroyed: Component) -> Survivor {
+        let instances = self.system.service(service).instances.clone();
+        let mut intact = instances.clone().filter(|&instance| self.survives(instance, destroyed));
+        if let Some(&needed) = self.system.pieces_needed.get(&service) {
+            let pieces = intact.count();
+            if pieces < needed {
+                return Survivor::NONE;
+            }
+            if pieces == instances.len() {
+                return Survivor::PRIMARY;
+            }
+            return Survivor { name: Some(plural(pieces, "piece")), ..Survivor::PRIMARY };
+        }
+        let site = |instance| self.site(Who::Instance(instance));
+        match intact.find(|&instance| site(instance) == site(instances.start)) {
+            None => Survivor::NONE,
+            Some(first) if first == instances.start => Survivor::PRIMARY,
+            Some(other) => {
+                Survivor { name: Some(self.system.name_of(Component::Instance(other))), ..Survivor::PRIMARY }
+            }
+        }
+    }
+
+    /// The newest copy of one partition that survives. Node 0 is its primary. Each replica is as far behind as its
+    /// replication allows, except where a surviving log or a lost acknowledgment changes that.
+    fn of_group(&self, group: Group, destroyed: Component) -> Survivor {
+        let spec = self.system.failover_group(group);
+        let stored = |node: Node| self.stored_at(spec.nodes[usize::from(node)].who, destroyed);
+        let primary = stored(0);
+        if primary.is_primary() {
+            return primary;
+        }
+        // A surviving copy of the log brings every connected replica up to date.
+        let has_log = spec.log_only.iter().any(|log| stored(log.0).is_primary() && self.is_connected(group, log.0));
+        let unawaited = self.unawaited(group, |node| stored(node).loss(1.0) > 0.0);
+
+        let mut newest = primary;
+        for node in self.replicas(group) {
+            let delay = if has_log && self.is_connected(group, node) {
+                Delay::NONE
+            } else if unawaited.contains(NodeId(node)) {
+                Delay::constant(spec.default_lag + self.latency(group, node))
+            } else {
+                self.delay(group, node)
+            };
+            let mut replica = self.of_replica(spec.nodes[usize::from(node)].who, delay, destroyed);
+            // `links` numbers the nodes as the first partition does.
+            let key = (group, NodeId(self.system.voting(group, node).1));
+            if !has_log && let Some(peak_lag) = self.links.peak_lags.get(&key) {
+                replica.excess.mean += peak_lag.mean;
+                replica.excess.worst += peak_lag.worst;
+            }
+            if let Some(number) = self.unpromoted_copy(group, node) {
+                replica = self.as_source(replica, spec.service, number, destroyed);
+            }
+            if !self.links.lagging.contains(&key) {
+                newest = Survivor::chosen(vec![newest, replica]);
+            } else if newest.lag.is_infinite() && replica.lag.is_finite() {
+                // Its lag has no bound, so it does not limit the loss. It is named only if nothing else survives.
+                newest.name = replica.name;
+            }
+        }
+        newest
+    }
+
+    /// The nodes other than the primary that have a database: the members that hold the partition, and the copies.
+    fn replicas(&self, group: Group) -> impl Iterator<Item = Node> {
+        let spec = self.system.failover_group(group);
+        (1..spec.members + spec.copies).filter(|&node| {
+            let is_holder = node >= spec.members || NodeSet(spec.holders).contains(NodeId(node));
+            is_holder && !spec.log_only.contains(NodeId(node))
+        })
+    }
+
+    /// What survives of the data on one node, regardless of how far that node is behind its primary.
+    fn stored_at(&self, who: Who, destroyed: Component) -> Survivor {
+        match who {
+            Who::Service(member) => self.survivor(member, destroyed).in_place(),
+            Who::Instance(instance) if self.survives(instance, destroyed) => Survivor::PRIMARY,
+            Who::Instance(_) | Who::Managed => Survivor::NONE,
+        }
+    }
+
+    /// What survives on a replica that is `delay` behind its primary.
+    fn of_replica(&self, who: Who, delay: Delay, destroyed: Component) -> Survivor {
+        let mut survivor = self.stored_at(who, destroyed);
+        survivor.lag += delay.lag;
+        survivor.interval += delay.interval;
+        survivor.name.get_or_insert_with(|| format!("replica {}", self.system.node_name(who)));
+        survivor
+    }
+
+    /// The synchronous replicas for which no write needs to have waited, because the lost ones could acknowledge it.
+    fn unawaited(&self, group: Group, is_lost: impl Fn(Node) -> bool) -> NodeSet {
+        let spec = self.system.failover_group(group);
+        let primary = NodeId(0);
+        let holders = NodeSet(spec.holders);
+        let others = holders.without(primary) - NodeSet(spec.volume(primary.0));
+        let replicas = others.filter(|node| self.is_connected(group, node.0));
+        let lost = replicas.filter(|node| is_lost(node.0));
+        match spec.acknowledgments_needed(primary, holders, spec.voters.len() as u32) {
+            Some(needed) if lost.len() >= needed => replicas - lost,
+            _ => NodeSet::EMPTY,
+        }
+    }
+
+    fn is_connected(&self, group: Group, node: Node) -> bool {
+        self.delay(group, node).lag.is_finite()
+    }
+
+    fn delay(&self, group: Group, node: Node) -> Delay {
+        let spec = self.system.failover_group(group);
+        let replica = &spec.nodes[usize::from(node)];
+        let from = self.site(spec.nodes[0].who);
+        let to = self.site(replica.who);
+        if !self.trial.health.can_reach(from, to) {
+            return Delay::DISCONNECTED;
+        }
+        let is_copy = node >= spec.members;
+        if is_copy {
+            return Delay::constant(replica.lag.mean() + self.latency(group, node));
+        }
+        match &spec.replication {
+            // Without replication, only the members in one site share their data.
+            None if from != to => Delay::DISCONNECTED,
+            None | Some(Replication::Synchronous { .. }) => Delay::NONE,
+            Some(Replication::Asynchronous { lag }) => Delay::constant(lag.mean() + self.latency(group, node)),
+            Some(Replication::Batches { every, duration, .. }) => Delay { lag: *duration, interval: *every },
+        }
+    }
+
+    /// The network latency between the primary and a replica, in seconds.
+    fn latency(&self, group: Group, node: Node) -> f64 {
+        let nodes = &self.system.failover_group(group).nodes;
+        self.trial.health.latency(self.system, self.site(nodes[0].who), self.site(nodes[usize::from(node)].who))
+    }
+
+    /// The backups of a service that survive, and from which a restore can succeed.
+    fn backups(&self, service: Service, destroyed: Component) -> Vec<Survivor> {
+        let sources = self.system.service(service).data.iter().flat_map(|data| &data.sources);
+        let success = self.system.restores.get(&service).into_iter().flat_map(|restore| &restore.success);
+        let mut backups = Vec::new();
+        for (number, (source, &success)) in sources.zip(success).enumerate() {
+            let Holds::Backups { every, lasts, keep, .. } = source.holds else { continue };
+            let place = self.system.place(source.place);
+            let excess = self.system.usual_backups(service).map_or(Excess::NONE, |usual| usual.excess[number]);
+            let has_route = self.trial.health.can_reach(self.site(Who::Service(service)), place.site);
+            let is_made = has_route && excess.mean.is_finite();
+            // A backup that expires before the next one is complete cannot be relied on.
+            let is_reliable = success > 0.0 && keep >= every + lasts;
+            if is_made && is_reliable && !self.system.contains(destroyed, source.place) {
+                let name = Some(format!("{} in {}", source.name, place.name));
+                let backup = Survivor { lag: lasts, interval: every, excess, is_backup: true, name, ..Survivor::NONE };
+                backups.push(self.as_source(backup, service, number, destroyed));
+            }
+        }
+        backups
+    }
+
+    /// The index in `DataSpec::sources` of a node that is one of the `copies`, and that nobody promotes.
+    fn unpromoted_copy(&self, group: Group, node: Node) -> Option<usize> {
+        let spec = self.system.failover_group(group);
+        if NodeSet(spec.promoted).contains(NodeId(node)) {
+            return None;
+        }
+        let sources = &self.system.service(spec.service).data.as_ref()?.sources;
+        sources.iter().position(|source| source.copy.map(Who::Instance) == Some(spec.nodes[usize::from(node)].who))
+    }
+
+    /// A survivor that has to be restored from the source with this number. The restore goes to the first placement that
+    /// survives, or else to the first of all.
+    fn as_source(&self, survivor: Survivor, service: Service, number: usize, destroyed: Component) -> Survivor {
+        let system = self.system;
+        let Some(data) = &system.service(service).data else { return survivor };
+        if system.restores.get(&service).is_some_and(|restore| restore.from == Some(number)) {
+            return Survivor { role: Role::Named, ..survivor };
+        }
+        let source = &data.sources[number];
+        let mut duration = source.takes.mean();
+        if let Some(size) = system.sizes.get(&service)
+            && source.copy.is_none_or(|copy| !size.timed_copies.contains(&copy))
+        {
+            let from = system.place(source.place).site;
+            let mut placements =
+                system.service(system.bottom_storage(service)).placements().map(|id| system.placement(id));
+            let intact = placements.clone().find(|placement| !system.contains(destroyed, placement.place));
+            let to = intact.or(placements.next()).map_or(from, |placement| placement.site);
+            duration += size.bytes / size.restore_rate.min(self.trial.health.bandwidth(system, from, to));
+        }
+        Survivor { role: Role::Source, duration, ..survivor }
+    }
+
+    fn survives(&self, instance: Instance, destroyed: Component) -> bool {
+        self.trial.health.is_provisioned(instance)
+            && !storage::erases(destroyed, instance, self.system, &self.trial.health)
+    }
+
+    fn site(&self, who: Who) -> Site {
+        serve::site_of(who, self.system, &self.trial.health)
+    }
+}

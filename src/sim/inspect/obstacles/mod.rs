@@ -1,0 +1,273 @@
+//! What keeps users or a service from being served in one state of a trial: a search down their dependencies.
+
+mod absences;
+mod faults;
+
+pub use absences::{Absence, Absences};
+pub use faults::{Fault, HostShortage, Overload};
+
+use crate::engine::on_grid;
+use crate::system::graph::{FeatureNeed, UserGroupId};
+use crate::system::{Component, Level, NeedSpec, Place, Placement, Service, Site, UserGroup, Who};
+use crate::traffic::Lacks;
+use crate::trial::Trial;
+use hadr_core::event::Blocker;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+/// A fault, and the dependencies that lead to it.
+#[derive(Clone)]
+pub struct Obstacle {
+    /// Ends with the service that has the fault. Empty if the users' own place is down.
+    pub chain: Vec<Service>,
+    pub fault: Fault,
+    /// The site from which the service is called.
+    pub from: Site,
+    pub absences: Vec<Absence>,
+    pub relevance: Relevance,
+}
+
+/// What the recovery has to do with a fault, the most important first. A chain counts as its least important link.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Relevance {
+    /// The fault must end.
+    Direct,
+    /// It must end too, but a service on its chain has no running instance that would notice it.
+    Masked,
+    /// There is another way to recover, which does not work either but is more promising.
+    Alternative,
+    /// Another way works, or the fault only follows from that of a dependency.
+    Incidental,
+}
+
+/// A service to look at, as its callers at a site see it.
+#[derive(Clone)]
+struct Visit {
+    /// Ends with that service.
+    chain: Vec<Service>,
+    from: Site,
+    relevance: Relevance,
+}
+
+pub struct Search<'a> {
+    trial: &'a Trial<'a>,
+    /// The pools that have crashed from overload.
+    crashes: &'a BTreeMap<Service, Overload>,
+    absences: &'a Absences,
+    required: Level,
+    open: VecDeque<Visit>,
+    seen: BTreeSet<(Service, Site, Relevance)>,
+}
+
+impl<'a> Search<'a> {
+    pub fn new(trial: &'a Trial<'a>, crashes: &'a BTreeMap<Service, Overload>, absences: &'a Absences) -> Self {
+        Self { trial, crashes, absences, required: Level::Limited, open: VecDeque::new(), seen: BTreeSet::new() }
+    }
+
+    /// The obstacles of a user group. Those with the shortest chain of dependencies come first.
+    pub fn of_users(mut self, group: UserGroup, lacks: Lacks) -> Vec<Obstacle> {
+        if let Some(place) = self.failed_own_place(group) {
+            let fault = Fault::Down { up: 0, causes: vec![Component::Place(place)] };
+            let from = self.trial.system.user_group(group).site;
+            return vec![Obstacle {
+                chain: Vec::new(),
+                fault,
+                from,
+                absences: Vec::new(),
+                relevance: Relevance::Direct,
+            }];
+        }
+        let Trial { system, serve, .. } = self.trial;
+        let graph = &system.graph;
+        let spec = &graph.groups[UserGroupId(group)];
+        let from = system.user_group(group).site;
+
+        let feature = if let Lacks::Feature(position) = lacks { Some(&spec.features[position]) } else { None };
+        if lacks == Lacks::FullService || feature.is_some_and(|feature| !feature.works_limited) {
+            self.required = Level::Full;
+        }
+        let users = Visit { chain: Vec::new(), from, relevance: Relevance::Direct };
+        for routes in graph.entry_routes(UserGroupId(group)) {
+            self.add_options(&users, routes.iter().map(|route| (serve.destination(route, system), from)).collect());
+        }
+        for need in feature.iter().flat_map(|feature| &feature.needs) {
+            self.add_feature_need(&users, need);
+        }
+        for need in &spec.sign_in_needs {
+            self.add_need(&users, need, from);
+        }
+        self.run()
+    }
+
+    /// The obstacles of a service as a whole, and then those of its callers that cannot reach it.
+    pub fn of_service(mut self, service: Service, required: Level) -> Vec<Obstacle> {
+        let Trial { system, traffic, .. } = self.trial;
+        self.required = required;
+        let mut sites = vec![system.anywhere()];
+        if self.works(service, system.anywhere()) {
+            let callers = traffic.calling_sites(service, system, &self.trial.stages());
+            sites.extend(callers.into_iter().filter(|&from| !self.works(service, from)));
+        }
+        let visit = |from| Visit { chain: vec![service], from, relevance: Relevance::Direct };
+        self.open.extend(sites.into_iter().map(visit));
+        self.run()
+    }
+
+    /// The site or else the zone in which the users are, if it is down.
+    fn failed_own_place(&self, group: UserGroup) -> Option<Place> {
+        let Trial { system, health, .. } = self.trial;
+        let own_place = system.graph.groups[UserGroupId(group)].place?;
+        let site = system.place_of(system.user_group(group).site);
+        [site, own_place].into_iter().find(|&place| !health.is_place_up(place))
+    }
+
+    fn run(mut self) -> Vec<Obstacle> {
+        let mut found = Vec::new();
+        while let Some(visit) = self.open.pop_front() {
+            let service = *visit.chain.last().expect("a visit has its service");
+            let key = (service, visit.from, visit.relevance);
+            if self.seen.contains(&key) {
+                continue;
+            }
+            self.seen.insert(key);
+            let fault = match self.crashes.get(&service) {
+                Some(&overload) => Some(Fault::Crashes(overload)),
+                // A storage that has started empty is no obstacle to the services on it.
+                None if visit.chain.len() == 1 && self.trial.serve.has_started_empty(service) => {
+                    Some(Fault::AllDataLost)
+                }
+                None => faults::of(service, visit.from, self.required, self.trial),
+            };
+            self.add_dependencies(&visit, service);
+            self.add_causes(&visit, service, fault.as_ref());
+            let Some(fault) = fault else { continue };
+            let relevance = if self.is_symptom(service, &fault) { Relevance::Incidental } else { visit.relevance };
+            let absences = self.absences.behind(service, &fault, self.trial);
+            found.push(Obstacle { chain: visit.chain, fault, from: visit.from, absences, relevance });
+        }
+        found
+    }
+
+    /// Whether an operator cannot fail a service over, because each candidate lacks a dependency.
+    fn is_symptom(&self, service: Service, fault: &Fault) -> bool {
+        let Trial { system, health, serve, at, .. } = self.trial;
+        let lacks_candidate = |group| serve.awaits_dependency(group, at.now, system, health);
+        matches!(fault, Fault::NoPrimary { blocker: Some(Blocker::NeedsOperator), .. })
+            && system.partitions_of(service).all(lacks_candidate)
+    }
+
+    /// Queues the members of a service, and the dependencies of the placements from which it could serve.
+    fn add_dependencies(&mut self, visit: &Visit, service: Service) {
+        let Trial { system, health, serve, at, .. } = self.trial;
+        let spec = system.service(service);
+        let works = self.works(service, visit.from);
+        self.add_options(visit, spec.members.iter().map(|&member| (member, visit.from)).collect());
+
+        for placement in self.likely_placements(service) {
+            let is_up = health.is_placement_up(placement, system);
+            let site = if is_up { system.placement(placement).site } else { system.anywhere() };
+            // If the service works although this placement does not, other placements bypass its obstacles.
+            let relevance = if works && serve.fine(placement) < self.required {
+                Relevance::Incidental
+            } else if health.up_at(placement) == 0 {
+                Relevance::Masked
+            } else {
+                Relevance::Direct
+            };
+            let caller = Visit { relevance: visit.relevance.max(relevance), ..visit.clone() };
+            for (index, need) in system.placement(placement).needs.iter().enumerate() {
+                let down_since = serve.lacks(placement, index);
+                let is_tolerated = down_since.is_some_and(|since| at.now < on_grid(since + need.tolerate));
+                let is_required = !need.limits || self.required == Level::Full;
+                if is_required && !is_tolerated {
+                    self.add_need(&caller, need, site);
+                }
+            }
+        }
+    }
+
+    /// Those of a service that have running instances, or else those whose place is up, or else all.
+    fn likely_placements(&self, service: Service) -> Vec<Placement> {
+        let Trial { system, health, .. } = self.trial;
+        let placements = system.service(service).placements();
+        let state = |placement| (health.up_at(placement) > 0, health.is_placement_up(placement, system));
+        let best = placements.clone().map(state).max();
+        placements.filter(|&placement| Some(state(placement)) == best).collect()
+    }
+
+    /// Queues the services that a fault points to: a startup dependency, a dependency of the hosts, or the voters. They
+    /// are other ways to end that fault.
+    fn add_causes(&mut self, visit: &Visit, service: Service, fault: Option<&Fault>) {
+        let system = self.trial.system;
+        let spec = system.service(service);
+        match fault {
+            Some(&Fault::AwaitsStart { needs, site, .. }) => self.add(visit, needs, site, Relevance::Alternative),
+            Some(&Fault::NoHost { shortage: HostShortage::Needs(needs, site), .. }) => {
+                self.add(visit, needs, site, Relevance::Alternative)
+            }
+            Some(Fault::NoPrimary { blocker: Some(_), .. }) => {
+                for node in spec.group().iter().flat_map(|&group| &system.failover_group(group).nodes) {
+                    if let Who::Service(voter) = node.who {
+                        self.add(visit, voter, visit.from, Relevance::Alternative);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Queues the options of a feature's dependency, each as seen from the site that calls it.
+    fn add_feature_need(&mut self, users: &Visit, need: &FeatureNeed) {
+        let Trial { system, serve, .. } = self.trial;
+        let graph = &system.graph;
+        let mut options = Vec::new();
+        for route in &graph.routes[need.routes] {
+            let view = graph.flows[route.to].view;
+            options.push((serve.destination(route, system), graph.views[view].from));
+        }
+        self.add_options(users, options);
+    }
+
+    fn add_need(&mut self, caller: &Visit, need: &NeedSpec, from: Site) {
+        self.add_options(caller, self.trial.serve.options(need).map(|option| (option, from)).collect());
+    }
+
+    /// Queues the alternatives of one dependency. If none works, the most promising is the first that is running
+    /// within reach, or else the first that is only cut off.
+    fn add_options(&mut self, caller: &Visit, options: Vec<(Service, Site)>) {
+        let has_alternative = options.iter().any(|&(option, from)| self.works(option, from));
+        let anywhere = self.trial.system.anywhere();
+        let reachable = options.iter().position(|&(option, from)| self.is_running(option, from));
+        let cut_off = || options.iter().position(|&(option, _)| self.is_running(option, anywhere));
+        let promising = reachable.or_else(cut_off).unwrap_or(0);
+        for (position, (option, from)) in options.into_iter().enumerate() {
+            let relevance = if self.works(option, from) {
+                Relevance::Direct
+            } else if has_alternative {
+                Relevance::Incidental
+            } else if position == promising {
+                Relevance::Direct
+            } else {
+                Relevance::Alternative
+            };
+            self.add(caller, option, from, relevance);
+        }
+    }
+
+    /// Whether a site reaches any running instance of a service, or of its members.
+    fn is_running(&self, service: Service, from: Site) -> bool {
+        let Trial { system, health, .. } = self.trial;
+        let spec = system.service(service);
+        spec.instances.clone().chain(spec.copies.clone()).any(|instance| health.serves(instance, from, system))
+            || spec.members.iter().any(|&member| self.is_running(member, from))
+    }
+
+    fn add(&mut self, caller: &Visit, service: Service, from: Site, relevance: Relevance) {
+        let mut chain = caller.chain.clone();
+        chain.push(service);
+        self.open.push_back(Visit { chain, from, relevance: relevance.max(caller.relevance) });
+    }
+
+    fn works(&self, service: Service, from: Site) -> bool {
+        self.trial.serve.level(service, from, self.trial.system, &self.trial.health) >= self.required
+    }
+}

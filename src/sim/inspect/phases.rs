@@ -1,0 +1,37 @@
+//! What the users who are down wait for, including how far the operators are. Only observers need it.
+
+use crate::system::{Purpose, UserGroup};
+use crate::traffic::{KnownReasons, Shares};
+use crate::trial::Trial;
+use hadr_core::wait_reason::WaitReason;
+
+/// The recovery phases in the current state of a trial.
+pub struct Phases<'t> {
+    trial: &'t Trial<'t>,
+    known_reasons: KnownReasons,
+}
+
+impl<'t> Phases<'t> {
+    #[inline]
+    pub fn new(trial: &'t Trial<'t>) -> Self {
+        Self { trial, known_reasons: KnownReasons::default() }
+    }
+
+    /// How many users of a group are not served, by phase.
+    pub fn of(&self, user_group: UserGroup) -> Vec<(WaitReason, f64)> {
+        let orders = |purpose: Purpose| self.pending_phase(purpose);
+        let trial = self.trial;
+        trial.traffic.phases(user_group, &orders, &self.known_reasons, trial.system, &trial.stages())
+    }
+
+    /// `Traffic::features` and `of`, if computing them together saves time.
+    pub fn with_features(&self, user_group: UserGroup) -> Option<(Shares, Vec<(WaitReason, f64)>)> {
+        let orders = |purpose: Purpose| self.pending_phase(purpose);
+        let trial = self.trial;
+        trial.traffic.features_and_phases(user_group, &orders, &self.known_reasons, trial.system, &trial.stages())
+    }
+
+    fn pending_phase(&self, purpose: Purpose) -> Option<WaitReason> {
+        self.trial.people.pending_phase(purpose, self.trial.at.now, self.trial.system)
+    }
+}

@@ -1,0 +1,78 @@
+//! The timeline of a trial. Stages log events, and `Moment::story` receives their text.
+//!
+//! An event is built only if the trial records a timeline, so the other trials pay for one test.
+
+use super::order::{LoggedEvent, Moment, NoEffect};
+use crate::system::{Group, System};
+use hadr_core::event::TimelineEvent;
+
+/// A position in the timeline.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) struct Mark {
+    events: usize,
+    lines: usize,
+}
+
+impl Moment {
+    /// Adds a line of the caller's own to the timeline. `text` is called only if a timeline is recorded.
+    #[inline]
+    pub fn log(&mut self, text: impl FnOnce() -> String) {
+        if let Some(story) = &mut self.story {
+            story.push((self.now, text()));
+        }
+    }
+
+    #[inline]
+    pub(crate) fn log_event(&mut self, event: impl FnOnce() -> TimelineEvent) {
+        if self.story.is_some() {
+            self.push_event(event(), None);
+        }
+    }
+
+    /// Logs an event, unless this instant has it already.
+    #[cold]
+    pub(crate) fn log_once(&mut self, event: TimelineEvent) {
+        let mut simultaneous = self.events.iter().rev().take_while(|logged| logged.at == self.now);
+        if self.story.is_some() && simultaneous.all(|logged| logged.event != event) {
+            self.push_event(event, None);
+        }
+    }
+
+    /// Logs that a scripted event or an order has no effect.
+    #[cold]
+    pub(crate) fn log_no_effect(&mut self, kind: NoEffect, event: impl FnOnce() -> TimelineEvent) {
+        if self.story.is_some() {
+            self.push_event(event(), Some(kind));
+        }
+    }
+
+    #[cold]
+    pub(crate) fn push_event(&mut self, event: TimelineEvent, no_effect: Option<NoEffect>) {
+        self.log(|| event.to_string());
+        self.events.push(LoggedEvent { at: self.now, event, no_effect, partitions: Vec::new() });
+    }
+
+    /// The end of the timeline so far.
+    #[inline]
+    pub(crate) fn mark(&self) -> Mark {
+        Mark { events: self.events.len(), lines: self.story.as_ref().map_or(0, Vec::len) }
+    }
+
+    /// Attributes the events since `mark` to a group, which stands for `weight` equal partitions. Their lines in
+    /// `story` are repeated, so that each partition has its own. `events` keeps one copy, which names the group and its
+    /// weight.
+    #[inline]
+    pub(crate) fn attribute(&mut self, mark: Mark, group: Group, system: &System) {
+        let Some(story) = &mut self.story else { return };
+        let spec = system.failover_group(group);
+        if spec.weight > 1 || system.partitions_of(spec.service).len() > 1 {
+            for logged in &mut self.events[mark.events..] {
+                logged.partitions.push((group, spec.weight));
+            }
+        }
+        let lines = mark.lines..story.len();
+        for _ in 1..spec.weight {
+            story.extend_from_within(lines.clone());
+        }
+    }
+}

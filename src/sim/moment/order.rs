@@ -1,0 +1,381 @@
+//! What all stages share: events, orders, and the clock, calendar, random source and timeline of a trial.
+
+use super::admissions::Admissions;
+use super::attempts::{Action, Attempts};
+use super::change::Change;
+use super::deviation::{Deviation, SchedulePhase};
+use super::ramps::Ramps;
+use crate::engine::{Calendar, Chance, Law, on_grid};
+use crate::journal::{Journal, Label};
+use crate::memory::refill::clone_in_place;
+use crate::system::CheckSpec;
+use crate::system::data::Timing;
+use crate::system::{Command, Component, FailureMode, Group, Instance, Placement, Runbook, Service, Spares, UserGroup};
+use hadr_core::event::TimelineEvent;
+use std::collections::BTreeMap;
+
+/// A scheduled event. Events are never cancelled: a stage remembers the due time, and ignores a stale event.
+/// Simultaneous events are delivered in the order of the variants, so reordering them changes results.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Event {
+    /// The scripted action with this index in `TrialSetup::script` is due.
+    Script(u32),
+    /// A random failure begins or ends.
+    FailOrRepair(FailureMode),
+    /// The next forced failure occurs.
+    Forced,
+    /// A common-cause failure occurs. Holds an index into `System::commons`.
+    CommonCause(u32),
+    /// A hidden failure is detected.
+    FailureFound(FailureMode),
+    /// The next wave of a bad release is due. Holds an index into `System::releases`.
+    RolloutWave(u32),
+    /// An instance that was stopped by `Order::Stop` is repaired.
+    Repaired(Instance),
+    /// The automatic restart or replacement of an instance is due.
+    RecoveryTimer(Instance),
+    /// A queued repair ends, or an operator comes on duty.
+    RepairTimer,
+    /// A maintenance round is due, or one of its instances enters the next phase.
+    MaintenanceTimer,
+    /// A spare part is delivered.
+    Restocked(Spares),
+    /// The scheduler detects the failure of a host, or an eviction timeout expires.
+    HostTimer(Instance),
+    /// The start time of an instance has passed.
+    Started(Instance),
+    /// A placement has been without a dependency for as long as it tolerates.
+    ToleranceExpired(Placement),
+    /// A spare has started, data corruption is detected, or a restore ends.
+    ServiceTimer(Service),
+    /// A health check changes its result. Holds an index into `Checks::beliefs`.
+    HealthCheck(u32),
+    /// The health check of a service's callers may have discovered its new primary.
+    PrimaryDiscovered(Service),
+    /// The health check of one of a user group's entries changes its result.
+    EntryCheck(UserGroup),
+    /// The next share of a user group migrates to another entry.
+    Migration(UserGroup),
+    /// A node of a failover group times out on its primary, or hears from one again.
+    DetectionTimer(Group),
+    /// A step of a failover is due, such as an election or a promotion.
+    FailoverTimer(Group),
+    /// Clients retry on other instances, or the sign-in queue of a service empties.
+    AdmissionTimer(Service),
+    /// An operator has decided to execute a runbook, or has finished a step.
+    RunbookTimer(Runbook),
+    /// A demand profile changes its level, or a ramp needs a step.
+    DemandStep,
+    /// An instance has been provisioned, or surplus instances are due for removal.
+    Autoscale,
+    /// An operator notices a problem, which changes only the recovery phase.
+    Noticed,
+}
+
+/// The phase of an instance under planned maintenance.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum MaintenanceState {
+    /// The instance is up, but its users are sent to others.
+    Drained,
+    Down,
+    /// Maintenance has ended.
+    Back,
+}
+
+/// The state of an instance under autoscaling. All other instances are always provisioned.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub enum Provisioning {
+    #[default]
+    Provisioned,
+    Launching,
+    Unused,
+}
+
+/// A request to change the state of an earlier stage. It ends the current pass; all pending orders are applied together
+/// at the start of the next one.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Order {
+    /// Fails an instance that is overloaded, or a spare that does not start.
+    Stop(Instance),
+    /// Erases the stored data of a component that has just failed.
+    Destroy(Component, Timing),
+    /// Corrupts the data that this failure mode strikes. It is noticed at the given time.
+    Corrupt(FailureMode, f64),
+    /// Launches a destroyed instance on a new server in this placement.
+    Relaunch(Instance, Placement),
+    /// Autoscaling requests, adds or removes an instance.
+    Provision(Instance, Provisioning),
+    /// (guest, host): moves the guest to the host.
+    RunOn(Instance, Instance),
+    /// A starting instance has its disks, so its start time passes.
+    RunBoot(Instance),
+    /// A starting instance has no disks, because this service is down.
+    StallBoot(Instance, Service),
+    /// Moves an instance to the next phase of planned maintenance.
+    Maintenance(Instance, MaintenanceState),
+    /// Returns a drained instance to service without maintaining it.
+    CancelDrain(Instance),
+    /// Changes a partition or its cluster.
+    Change(Group, Change),
+    /// Switches a partition over, because its primary is about to be shut down.
+    Drain(Group),
+    /// Starts a partition on its restored data.
+    Restart(Group),
+    /// A command from a runbook, a script or planned maintenance.
+    Command(Command),
+}
+
+impl Order {
+    /// The group, if the order applies to each of its partitions.
+    pub(crate) fn partition(self) -> Option<Group> {
+        match self {
+            Self::Change(group, change) if !change.is_shared() => Some(group),
+            Self::Drain(group)
+            | Self::Restart(group)
+            | Self::Command(Command::FailOver(group) | Command::FailBack(group)) => Some(group),
+            _ => None,
+        }
+    }
+}
+
+/// The clock and calendar of a trial, with its random source, pending orders and timeline. Usually named `at`.
+#[doc(alias = "Clock")]
+pub struct Moment {
+    /// The simulated time, in seconds.
+    pub now: f64,
+    pub calendar: Calendar<Event>,
+    /// The random source.
+    #[doc(alias = "random_source")]
+    pub chance: Chance,
+    /// Orders issued since the last pass began.
+    pub orders: Vec<Order>,
+    /// The timeline, as (time in seconds, message). `None` if the trial records none.
+    #[doc(alias = "timeline")]
+    pub story: Option<Vec<(f64, String)>>,
+    /// The events behind the lines of `story`.
+    pub events: Vec<LoggedEvent>,
+    /// Empty unless the trial records a timeline.
+    pub journal: Journal,
+    pub(crate) admissions: Admissions,
+    /// No health check that is under way ends after this time, in seconds.
+    pub(crate) checks_until: f64,
+    pub attempts: Attempts,
+    pub ramps: Ramps,
+    /// Whether repairs take their mean time, even in a random trial. It holds for all later trials.
+    pub has_mean_repairs: bool,
+    /// Whether transfers share a link equally despite their tiers. It holds for all later trials.
+    pub has_equal_shares: bool,
+    /// Only for trials without random numbers.
+    pub deviation: Deviation,
+    pub schedule_phase: SchedulePhase,
+    /// By `SourceSpec::key`: a time just after which one of its backups begins. It replaces `SchedulePhase::Oldest`,
+    /// which takes a separate worst time for each damage.
+    pub backup_anchors: BTreeMap<u64, f64>,
+    /// Whether every restore takes the newest copy, however long that takes. It shows what depends on the usual choice.
+    pub restores_newest: bool,
+    /// The time of the first scripted action, in seconds; 0 without a script.
+    pub(crate) script_start: f64,
+    /// Whether components fail at random, as in the annual estimate.
+    pub(crate) has_random_failures: bool,
+    /// Whether the system has been put into operation at the time 0, so that its periodic tests count from then.
+    pub starts_new: bool,
+    /// Demand follows its profiles at least until this time, in seconds, in this and all later scripted trials.
+    pub follows_demand_until: f64,
+    /// The times at which duty hours or a window matter, of the last instant that had any: (instant, time) in seconds.
+    pub calls: Vec<(f64, f64)>,
+}
+
+clone_in_place!(Moment {
+    now,
+    calendar,
+    chance,
+    orders,
+    story,
+    events,
+    journal,
+    admissions,
+    checks_until,
+    attempts,
+    ramps,
+    has_mean_repairs,
+    has_equal_shares,
+    deviation,
+    schedule_phase,
+    backup_anchors,
+    restores_newest,
+    script_start,
+    has_random_failures,
+    starts_new,
+    follows_demand_until,
+    calls
+});
+
+/// An event in the timeline of a trial.
+#[derive(Clone, Debug)]
+pub struct LoggedEvent {
+    /// In seconds on the trial's clock.
+    pub at: f64,
+    pub event: TimelineEvent,
+    /// Set if the event reports an action without effect, which can become a finding.
+    pub no_effect: Option<NoEffect>,
+    /// In a service with several partitions: the groups that it is about, and how many partitions each represents.
+    pub partitions: Vec<(Group, u32)>,
+}
+
+/// Why an action has no effect.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum NoEffect {
+    /// What it asks for is already the case, or under way.
+    Needless,
+    /// It is impossible, or was aborted.
+    Failed,
+}
+
+impl Default for Moment {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl Moment {
+    pub fn new() -> Self {
+        Self {
+            now: 0.0,
+            calendar: Calendar::default(),
+            chance: Chance::Expected,
+            orders: Vec::new(),
+            story: None,
+            events: Vec::new(),
+            journal: Journal::default(),
+            admissions: Admissions::default(),
+            checks_until: f64::NEG_INFINITY,
+            attempts: Attempts::default(),
+            ramps: Ramps::default(),
+            has_mean_repairs: false,
+            has_equal_shares: false,
+            deviation: Deviation::default(),
+            schedule_phase: SchedulePhase::Any,
+            backup_anchors: BTreeMap::new(),
+            restores_newest: false,
+            script_start: 0.0,
+            has_random_failures: false,
+            starts_new: false,
+            follows_demand_until: 0.0,
+            calls: Vec::new(),
+        }
+    }
+
+    /// The same time and random source, for work on a copy of a stage. Its events and orders go nowhere.
+    pub(crate) fn scratch(&self) -> Self {
+        let Self { now, chance, schedule_phase, script_start, has_random_failures, .. } = *self;
+        let backup_anchors = self.backup_anchors.clone();
+        Self {
+            now,
+            chance,
+            schedule_phase,
+            backup_anchors,
+            script_start,
+            has_random_failures,
+            has_equal_shares: self.has_equal_shares,
+            restores_newest: self.restores_newest,
+            ..Self::new()
+        }
+    }
+
+    /// When a timer that fires `every` so many seconds does so first, as a share of that interval. With mean times the
+    /// script begins halfway between two firings, so that no figure depends on the second at which it begins.
+    pub(crate) fn timer_phase(&self, key: u64, every: f64) -> f64 {
+        match self.chance {
+            Chance::Expected if every > 0.0 => (self.script_start / every + 0.5).fract(),
+            chance => chance.phase(key, 0.0),
+        }
+    }
+
+    /// `set_timer_in` for the change of a health check's result. `admits` is the check, if the result becomes healthy.
+    #[inline]
+    pub(crate) fn schedule_check(&mut self, delay: f64, admits: Option<&CheckSpec>, event: Event, label: Label) -> f64 {
+        let due = self.set_timer_in(delay, event, label);
+        if due < f64::INFINITY {
+            self.checks_until = self.checks_until.max(due);
+            if let Some(check) = admits {
+                let mean_delay = check.until(true, Chance::Expected, 0, self.now, false);
+                self.admissions.add(self.now, mean_delay, due);
+            }
+        }
+        due
+    }
+
+    /// `set_timer` for `delay` seconds from now.
+    #[inline]
+    pub(crate) fn set_timer_in(&mut self, delay: f64, event: Event, label: Label) -> f64 {
+        self.set_timer(self.now + delay, event, label)
+    }
+
+    /// Schedules an event, unless `time` is infinite. Returns the due time, rounded by `on_grid`.
+    #[inline]
+    pub(crate) fn set_timer(&mut self, time: f64, event: Event, label: Label) -> f64 {
+        self.set_timer_since(self.now, event, &[(time, label)])
+    }
+
+    /// `set_timer` for a wait that has its own start, and consists of parts. Each is given with the time of its end.
+    #[inline(never)]
+    pub(crate) fn set_timer_since(&mut self, start: f64, event: Event, parts: &[(f64, Label)]) -> f64 {
+        let (end, _) = parts[parts.len() - 1];
+        let due = on_grid(end);
+        if due < f64::INFINITY {
+            self.calendar.push(due, event);
+        }
+        if let Some(journal) = self.open_journal() {
+            journal.add_timer(start, due, parts);
+        }
+        due
+    }
+
+    /// None unless the trial records a timeline.
+    #[inline]
+    pub(crate) fn open_journal(&mut self) -> Option<&mut Journal> {
+        if self.story.is_some() { Some(&mut self.journal) } else { None }
+    }
+
+    /// Samples a duration in seconds from the random stream `key`. Calls in one instant reuse the same random numbers.
+    #[inline(never)]
+    pub fn sample(&self, distribution: &Law, key: u64) -> f64 {
+        self.sample_since(distribution, key, self.now)
+    }
+
+    /// `sample`, with the random numbers of the instant at which the duration began.
+    pub(crate) fn sample_since(&self, distribution: &Law, key: u64, since: f64) -> f64 {
+        self.chance.span_at(self.deviation.quantile, distribution, key, since)
+    }
+
+    /// Samples the seconds until a health check detects a failure or, if `is_healthy`, a recovery.
+    #[inline]
+    pub(crate) fn sample_check(&self, check: &CheckSpec, is_healthy: bool, key: u64, times_out: bool) -> f64 {
+        match (self.chance, self.deviation.quantile) {
+            (Chance::Expected, Some(share)) => check.quantile(share, is_healthy, times_out),
+            _ => check.until(is_healthy, self.chance, key, self.now, times_out),
+        }
+    }
+
+    /// Records that someone with duty hours, or the window of a runbook or failback, is needed at a time.
+    pub(crate) fn note_call(&mut self, time: f64) {
+        self.calls.retain(|&(instant, known)| instant == self.now && known != time);
+        self.calls.push((self.now, time));
+    }
+
+    /// The times that `note_call` has recorded in this instant.
+    pub fn calls_now(&self) -> impl Iterator<Item = f64> {
+        self.calls.iter().filter(|(instant, _)| *instant == self.now).map(|(_, time)| *time)
+    }
+
+    /// `sample` for the duration of a repair.
+    pub(crate) fn sample_repair(&self, distribution: &Law, key: u64) -> f64 {
+        if self.has_mean_repairs { distribution.mean() } else { self.sample(distribution, key) }
+    }
+
+    /// Draws whether an action succeeds, which it does with the probability `success`, from the random stream `key`.
+    pub(crate) fn attempt(&mut self, action: Action, success: f64, key: u64) -> bool {
+        self.attempts.make(action, success, key, self.chance, self.now)
+    }
+}

@@ -1,0 +1,254 @@
+//! Target-tracking autoscaling. It runs after traffic, and acts through orders.
+//!
+//! A controller sees the demand offered to its pool and the results of health checks. It keeps at least the initial
+//! number of healthy instances, and enough capacity to stay at or below its target utilization.
+
+use super::{Stages, Traffic};
+use crate::health::Health;
+use crate::journal::{Label, ServiceWait};
+use crate::moment::order::{Event, Moment, Order, Provisioning};
+use crate::system::graph::{AutoscalerSpec, PoolSpec};
+use crate::system::{Instance, System};
+use hadr_core::event::{EventKind, Subject};
+
+#[derive(Clone, Default)]
+pub(crate) struct Autoscaling {
+    controllers: Vec<Controller>,
+}
+
+#[derive(Clone, Default)]
+struct Controller {
+    /// Instances being launched, each with the time at which it is provisioned.
+    launches: Vec<(Instance, f64)>,
+    scale_in_at: Option<f64>,
+    /// Whether it lacks capacity and has no usable slot.
+    is_starved: bool,
+    /// Whether its pool has begun at the size that another trial left.
+    is_inherited: bool,
+}
+
+/// A controller and the slots of its pool, which one trial takes over from another.
+#[derive(Clone)]
+pub(crate) struct ScalingState {
+    /// An index into `Graph::autoscalers`.
+    position: usize,
+    controller: Controller,
+    slots: Vec<(Instance, Provisioning)>,
+}
+
+impl ScalingState {
+    /// The same state, with its timers `shift` seconds later.
+    pub fn shifted(&self, shift: f64) -> Self {
+        let mut state = self.clone();
+        for due in state.controller.timers() {
+            *due += shift;
+        }
+        state
+    }
+}
+
+/// The difference between a pool and its desired size.
+struct Plan {
+    launch: Vec<Instance>,
+    surplus: Vec<Instance>,
+    is_starved: bool,
+}
+
+impl Autoscaling {
+    pub fn start(&mut self, system: &System) {
+        self.controllers.clear();
+        self.controllers.resize_with(system.graph.autoscalers.len(), Controller::default);
+    }
+
+    /// The state of each pool that takes work from a backlog.
+    pub fn of_consumers(&self, system: &System, health: &Health) -> Vec<ScalingState> {
+        let mut states = Vec::new();
+        for (position, spec) in system.graph.autoscalers.iter().enumerate() {
+            if system.graph.is_consumer(spec.pool) {
+                let controller = self.controllers[position].clone();
+                let slots = system.graph.pools[spec.pool].instances.clone();
+                let slots = slots.map(|slot| (slot, health.provisioning(slot))).collect();
+                states.push(ScalingState { position, controller, slots });
+            }
+        }
+        states
+    }
+
+    pub fn inherit(&mut self, states: &[ScalingState], at: &mut Moment, system: &System, health: &mut Health) {
+        for state in states {
+            let mut controller = Controller { is_inherited: true, ..state.controller.clone() };
+            let label = Label::Service(system.graph.autoscalers[state.position].pool.0, ServiceWait::ScaleOut);
+            for due in controller.timers() {
+                *due = at.set_timer(due.max(at.now), Event::Autoscale, label);
+            }
+            self.controllers[state.position] = controller;
+            for &(slot, provisioning) in &state.slots {
+                health.preset(slot, provisioning, system);
+            }
+        }
+    }
+
+    /// The unused slots that are needed to meet the current demand, in the pools whose size is not inherited.
+    pub fn shortfall(&self, system: &System, upstream: &Stages, traffic: &Traffic) -> Vec<Instance> {
+        let fresh =
+            self.controllers.iter().zip(&system.graph.autoscalers).filter(|(controller, _)| !controller.is_inherited);
+        fresh.flat_map(|(_, spec)| plan(spec, system, upstream, traffic).launch).collect()
+    }
+
+    pub fn settle(&mut self, at: &mut Moment, system: &System, upstream: &Stages, traffic: &Traffic) {
+        let changed = traffic.changed_pools(system, upstream);
+        for (controller, spec) in self.controllers.iter_mut().zip(&system.graph.autoscalers) {
+            let is_busy = controller.is_starved || controller.scale_in_at.is_some() || !controller.launches.is_empty();
+            if is_busy || changed.binary_search(&spec.pool.0).is_ok() {
+                controller.apply(plan(spec, system, upstream, traffic), spec, at, system);
+            }
+        }
+    }
+}
+
+impl Controller {
+    fn timers(&mut self) -> impl Iterator<Item = &mut f64> {
+        self.launches.iter_mut().map(|(_, due)| due).chain(&mut self.scale_in_at)
+    }
+
+    fn apply(&mut self, plan: Plan, spec: &AutoscalerSpec, at: &mut Moment, system: &System) {
+        self.is_starved = plan.is_starved;
+        self.scale_out(&plan.launch, spec, at, system);
+        self.scale_in(&plan.surplus, spec, at, system);
+    }
+
+    /// Begins to launch these instances, and provisions those whose launch delay has passed.
+    fn scale_out(&mut self, launch: &[Instance], spec: &AutoscalerSpec, at: &mut Moment, system: &System) {
+        order(launch, Provisioning::Launching, spec, at, system);
+        self.launches.retain(|(instance, _)| !launch.contains(instance));
+        for &instance in launch {
+            let delay = at.sample(&spec.delay, system.key_of(instance) ^ LAUNCH_STREAM);
+            let due = at.set_timer_in(delay, Event::Autoscale, Label::Service(spec.pool.0, ServiceWait::ScaleOut));
+            self.launches.push((instance, due));
+        }
+        let now = at.now;
+        let ready: Vec<_> =
+            self.launches.extract_if(.., |(_, due)| *due <= now).map(|(instance, _)| instance).collect();
+        order(&ready, Provisioning::Provisioned, spec, at, system);
+    }
+
+    /// Removes the surplus instances once the pool has had a surplus for `scale_in_after`.
+    fn scale_in(&mut self, surplus: &[Instance], spec: &AutoscalerSpec, at: &mut Moment, system: &System) {
+        if surplus.is_empty() {
+            self.scale_in_at = None;
+            return;
+        }
+        if self.scale_in_at.is_none() {
+            let label = Label::Service(spec.pool.0, ServiceWait::ScaleIn);
+            self.scale_in_at = Some(at.set_timer_in(spec.scale_in_after, Event::Autoscale, label));
+        }
+        if self.scale_in_at.is_some_and(|due| due <= at.now) {
+            self.scale_in_at = None;
+            order(surplus, Provisioning::Unused, spec, at, system);
+        }
+    }
+}
+
+/// Orders instances into a state, and logs that.
+fn order(instances: &[Instance], state: Provisioning, spec: &AutoscalerSpec, at: &mut Moment, system: &System) {
+    if instances.is_empty() {
+        return;
+    }
+    at.log_event(|| scaling(state, instances.len()).of(Subject::service(&system.service(spec.pool.0).name)));
+    at.orders.extend(instances.iter().map(|&instance| Order::Provision(instance, state)));
+}
+
+/// The event that reports a number of instances entering a state.
+fn scaling(state: Provisioning, instances: usize) -> EventKind {
+    match state {
+        Provisioning::Launching => EventKind::ScaleOutRequested { instances },
+        Provisioning::Provisioned => EventKind::ScaledOut { instances },
+        Provisioning::Unused => EventKind::ScaledIn { instances },
+    }
+}
+
+/// Separates the random launch delay of an instance from its start time.
+const LAUNCH_STREAM: u64 = 3;
+
+/// A desired size that exceeds the actual one by less than this many instances is rounding error.
+const ROUNDING_INSTANCES: f64 = 1e-9;
+
+/// The instances that have been counted toward the desired size of a pool. Sizes are relative to its smallest instance.
+struct Sizing<'a> {
+    pool: &'a PoolSpec,
+    min_count: u32,
+    desired_size: f64,
+    count: u32,
+    size: f64,
+}
+
+impl Sizing<'_> {
+    fn is_short(&self) -> bool {
+        self.count < self.min_count || self.size < self.desired_size
+    }
+
+    fn add(&mut self, instance: Instance) {
+        self.count += 1;
+        self.size += self.pool.size_of(instance);
+    }
+}
+
+/// Fills the desired size with instances in service, then with those that are expected soon, then with unused slots.
+/// The slots of a failed zone come last, and are launched in another.
+fn plan(spec: &AutoscalerSpec, system: &System, upstream: &Stages, traffic: &Traffic) -> Plan {
+    let pool = &system.graph.pools[spec.pool];
+    let health = upstream.health;
+    let is_in_service = |instance| is_in_service(instance, spec, system, upstream);
+    let load = traffic.offered_load(spec.pool, system, upstream);
+    let desired_size = load / (spec.target * pool.capacity) - ROUNDING_INSTANCES;
+    let mut sizing = Sizing { pool, min_count: spec.min, desired_size, count: 0, size: 0.0 };
+
+    let mut surplus = Vec::new();
+    for instance in pool.instances.clone().filter(|&instance| is_in_service(instance)) {
+        if sizing.is_short() {
+            sizing.add(instance);
+        } else {
+            surplus.push(instance);
+        }
+    }
+    for instance in pool.instances.clone() {
+        if sizing.is_short() && !is_in_service(instance) && is_expected_soon(instance, system, health) {
+            sizing.add(instance);
+        }
+    }
+    let mut launch = Vec::new();
+    for instance in pool.instances.clone() {
+        if sizing.is_short() && health.can_launch(instance) {
+            sizing.add(instance);
+            launch.push(instance);
+        }
+    }
+    for instance in pool.instances.clone() {
+        if sizing.is_short() && health.launch_zone(instance, system).is_some() {
+            sizing.add(instance);
+            launch.push(instance);
+        }
+    }
+    Plan { launch, surplus, is_starved: sizing.is_short() }
+}
+
+/// Whether an instance is provisioned and passes the health check of some caller, or is up if nobody checks it.
+fn is_in_service(instance: Instance, spec: &AutoscalerSpec, system: &System, upstream: &Stages) -> bool {
+    if !upstream.health.is_provisioned(instance) {
+        return false;
+    }
+    let views = system.graph.pools[spec.pool].views;
+    let is_checked = system.service(spec.pool.0).check.is_some() && !views.is_empty();
+    if is_checked {
+        views.iter().any(|view| upstream.watch.checks.passes(view.0, instance, system))
+    } else {
+        upstream.health.up(instance)
+    }
+}
+
+/// Whether an instance that is not in service only awaits its health check, its start or its launch. A launch whose
+/// zone has failed begins again elsewhere.
+fn is_expected_soon(instance: Instance, system: &System, health: &Health) -> bool {
+    let is_launching = || health.is_launching(instance) && health.launch_zone(instance, system).is_none();
+    health.up(instance) || health.starts(instance) || is_launching()
+}

@@ -1,0 +1,136 @@
+//! The limits on the events of one trial, and what keeps a trial busy when it reaches one.
+
+use crate::moment::order::{Event, Order};
+use crate::system::{Service, System};
+use std::mem::discriminant;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+/// A limit on events that grows with the system. Simultaneous events count as one.
+struct Budget {
+    fixed: u64,
+    /// For each instance and each simulated partition.
+    each: u64,
+}
+
+const CASCADE: Budget = Budget { fixed: 1_000_000, each: 200 };
+const TOTAL: Budget = Budget { fixed: 50_000_000, each: 5_000 };
+/// The limits are checked, and the activity is judged, after so many events.
+const INTERVAL: u64 = 4096;
+
+/// Only for diagnosis: no trial reads it.
+static SIMULATED_INSTANTS: AtomicU64 = AtomicU64::new(0);
+
+/// The instants of all trials of this process so far. It measures work, and is repeatable on one thread.
+#[doc(hidden)]
+pub fn simulated_instants() -> u64 {
+    SIMULATED_INSTANTS.load(Relaxed)
+}
+
+pub(crate) fn add_simulated_instants(instants: u64) {
+    SIMULATED_INSTANTS.fetch_add(instants, Relaxed);
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum EventLimit {
+    /// This number of events without a random failure, a random repair or a scripted event between them.
+    Cascade(u64),
+    Total(u64),
+}
+
+impl EventLimit {
+    pub fn cascade(system: &System) -> u64 {
+        scaled(CASCADE, system)
+    }
+}
+
+fn scaled(Budget { fixed, each }: Budget, system: &System) -> u64 {
+    fixed + each * (system.instances.len() + system.groups.len()) as u64
+}
+
+/// The source of a trial's latest events. Of several, the last variant counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Activity {
+    #[default]
+    Failures,
+    Failover(Service),
+    Maintenance,
+    Demand,
+    Crashes(Service),
+}
+
+#[derive(Clone, Default)]
+pub struct EventCount {
+    pub total: u64,
+    /// The total at the latest event with an outside cause.
+    cascade_start: u64,
+    /// The activities of the current interval, each with its events.
+    tallies: Vec<(Activity, u64)>,
+    pub activity: Activity,
+    pub exceeded: Option<EventLimit>,
+}
+
+impl EventCount {
+    /// Counts an instant, and returns whether the trial may go on.
+    #[inline]
+    pub(crate) fn count(&mut self, system: &System) -> bool {
+        self.total += 1;
+        if !self.total.is_multiple_of(INTERVAL) {
+            return true;
+        }
+        self.end_interval(system);
+        self.exceeded.is_none()
+    }
+
+    #[inline]
+    pub(crate) fn begin_cascade(&mut self) {
+        self.cascade_start = self.total;
+    }
+
+    #[inline]
+    pub(crate) fn note_event(&mut self, event: Event, system: &System) {
+        match event {
+            Event::Script(_) | Event::Forced | Event::CommonCause(_) => self.begin_cascade(),
+            // The first interval is not analyzed, since most trials end in it.
+            _ if self.total < INTERVAL => {}
+            Event::DemandStep if !system.graph.profiled.is_empty() => self.tally(Activity::Demand),
+            Event::MaintenanceTimer => self.tally(Activity::Maintenance),
+            Event::FailoverTimer(group) => self.tally(Activity::Failover(system.failover_group(group).service)),
+            _ => {}
+        }
+    }
+
+    pub(crate) fn note_order(&mut self, order: Order, system: &System) {
+        if let Order::Stop(instance) = order {
+            self.tally(Activity::Crashes(system.service_of(instance)));
+        }
+    }
+
+    fn tally(&mut self, activity: Activity) {
+        let is_same_variant = |known: &Activity| discriminant(known) == discriminant(&activity);
+        match self.tallies.iter_mut().find(|(known, _)| is_same_variant(known)) {
+            Some((known, count)) => {
+                // The tally names the service of the latest event.
+                *known = activity;
+                *count += 1;
+            }
+            None => self.tallies.push((activity, 1)),
+        }
+    }
+
+    /// Judges the activity of the interval, and whether a limit is exceeded.
+    #[cold]
+    fn end_interval(&mut self, system: &System) {
+        // Each crash or step causes several other events, so a small share of the interval counts as frequent.
+        let frequent = self.tallies.drain(..).filter(|(_, count)| *count > INTERVAL / 32);
+        self.activity = frequent.map(|(activity, _)| activity).max().unwrap_or_default();
+        let cascade = scaled(CASCADE, system);
+        let total = scaled(TOTAL, system);
+        self.exceeded = if self.total - self.cascade_start > cascade {
+            Some(EventLimit::Cascade(cascade))
+        } else if self.total > total {
+            Some(EventLimit::Total(total))
+        } else {
+            None
+        };
+    }
+}

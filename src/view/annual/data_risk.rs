@@ -1,0 +1,135 @@
+//! The annual risk of data loss.
+
+use crate::format::block::{Block, Detail};
+use crate::format::table::{Cell, Ink, Table};
+use hadr_core::ordering::SharedSort;
+use hadr_core::variants::unmatched_variant;
+use hadr_results::annual::data_risk::estimate_text;
+use hadr_results::figure::amount::{percent, time};
+use hadr_results::figure::frequency::{PER_YEAR, how_often, range_text};
+use hadr_results::{DataRisk, Evidence, LostData, Metric, Report, Row, Scope};
+
+/// The greatest headline risk, for a summary: `Data loss: orders loses all data once in 80 years`.
+pub(crate) fn sentence(report: &Report) -> Option<String> {
+    sentences(report).next()
+}
+
+pub(crate) fn sentences(report: &Report) -> impl Iterator<Item = String> {
+    headlines(report).into_iter().filter(|risk| risk.per_year > 0.0).map(|risk| {
+        let frequency = estimate_text(risk.per_year, Some(risk.interval));
+        format!("Data loss: {} loses {} {frequency}", report.repeated().service_label(&risk.service), extent(risk))
+    })
+}
+
+/// Every risk of every service, and their causes.
+pub(crate) fn blocks(report: &Report, detail: Detail) -> Vec<Block> {
+    let risks: Vec<&DataRisk> = report.data_risks().iter().collect();
+    let Some(table) = frequencies(report, &risks) else { return Vec::new() };
+    let mut blocks = vec![Block::Table(detail.shorten(table))];
+    blocks.extend(causes(report, &risks).map(|table| Block::Table(detail.shorten(table))));
+    blocks.push(Block::Paragraph(Ink::Faint, legend(&risks)));
+    blocks
+}
+
+/// For CSV: each risk and each of its causes, with the name that replaces the row's metric.
+#[deny(clippy::wildcard_enum_match_arm)]
+pub(crate) fn rows(risks: &[DataRisk]) -> Vec<(&'static str, Row)> {
+    let mut rows = Vec::new();
+    for risk in risks {
+        let metric = match risk.lost {
+            LostData::AllData => "total_losses_per_year",
+            LostData::Writes => "write_losses_per_year",
+            _ => unmatched_variant(),
+        };
+        let row = |value| Row::new(Scope::Year.as_str(), &risk.service, Metric::DataLost, value, PER_YEAR);
+        rows.push((metric, Row { interval: Some(risk.interval), inputs: risk.inputs, ..row(risk.per_year) }));
+        for cause in &risk.causes {
+            rows.push((metric, Row { because: Some(cause.because.clone()), ..row(cause.per_year) }));
+        }
+    }
+    rows
+}
+
+/// Losses of all data, and then of writes, the most frequent first.
+fn headlines(report: &Report) -> Vec<&DataRisk> {
+    let mut risks: Vec<&DataRisk> = report.data_risks().iter().filter(|risk| risk.headline).collect();
+    risks.shared_sort_by(|a, b| a.lost.cmp(&b.lost).then(b.per_year.total_cmp(&a.per_year)));
+    risks
+}
+
+/// None without risks.
+fn frequencies(report: &Report, risks: &[&DataRisk]) -> Option<Table> {
+    let mut table = Table::text(&["DATA LOSS", "how often", "95% CI", "top cause"]);
+    for risk in risks {
+        let is_observed = risk.per_year > 0.0;
+        let interval = match risk.inputs {
+            Some(inputs) => format!("{} (input range)", range_text(risk.per_year, inputs)),
+            None if is_observed => range_text(risk.per_year, risk.interval),
+            None if risk.evidence == Evidence::NotObserved => "none observed".into(),
+            None => String::new(),
+        };
+        let ink =
+            if matches!(risk.evidence, Evidence::Rough | Evidence::NotObserved) { Ink::Doubtful } else { Ink::Plain };
+        table.row(vec![
+            name(report, risk).into(),
+            Cell::new(estimate_text(risk.per_year, Some(risk.interval)), ink),
+            interval.into(),
+            top_cause(risk).unwrap_or_default().into(),
+        ]);
+    }
+    (!risks.is_empty()).then_some(table)
+}
+
+/// The top cause of a risk, with its share unless it accounts for the whole risk.
+fn top_cause(risk: &DataRisk) -> Option<String> {
+    let top = risk.causes.first()?;
+    let share = top.per_year / risk.per_year;
+    let label = top.cut_set.label();
+    Some(if share < 0.995 { format!("{label} ({})", percent(share)) } else { label })
+}
+
+/// None unless some risk has several causes.
+fn causes(report: &Report, risks: &[&DataRisk]) -> Option<Table> {
+    let mut table = Table::text(&["CAUSES OF DATA LOSS", "cause", "how often", "share"]);
+    for risk in risks {
+        for cause in &risk.causes {
+            let share = percent(cause.per_year / risk.per_year);
+            table.row(vec![
+                name(report, risk).into(),
+                cause.cut_set.label().into(),
+                how_often(cause.per_year, 2).into(),
+                share.into(),
+            ]);
+        }
+    }
+    risks.iter().any(|risk| risk.causes.len() > 1).then_some(table)
+}
+
+fn legend(risks: &[&DataRisk]) -> String {
+    let mut text = String::from("Frequencies are for a service that still has its data.");
+    let has = |evidence| risks.iter().any(|risk| risk.evidence == evidence);
+    if has(Evidence::Rough) || has(Evidence::NotObserved) {
+        text += " A rough figure or a bound needs more trials; a `total_loss` or `write_loss` objective asks for them.";
+    }
+    if has(Evidence::NotModeled) {
+        text += " Not modeled: no random failure of the scenario can cause the loss; see `destroys` and `corruptions`.";
+    }
+    text
+}
+
+fn name(report: &Report, risk: &DataRisk) -> String {
+    format!("  {}, {}", report.repeated().service_label(&risk.service), extent(risk))
+}
+
+/// `all data`, `over 15 min of writes` or `any writes`.
+#[deny(clippy::wildcard_enum_match_arm)]
+fn extent(risk: &DataRisk) -> String {
+    match risk.lost {
+        LostData::AllData => "all data".into(),
+        LostData::Writes => match risk.beyond {
+            Some(rpo) if rpo > 0.0 => format!("over {} of writes", time(rpo)),
+            _ => "any writes".into(),
+        },
+        _ => unmatched_variant(),
+    }
+}

@@ -1,0 +1,123 @@
+//! Why and how often users are down: outage statistics and ranked cut sets.
+
+use crate::format::table::{Cell, Table};
+use crate::format::terms;
+use hadr_core::seconds::YEAR;
+use hadr_results::figure::amount::{frequency, percent, time};
+use hadr_results::{Metric, PLANNED, Report, Row, Scope, Verdict};
+use std::collections::BTreeMap;
+
+/// Cut sets with a smaller share appear only among all figures.
+const MIN_SHARE: f64 = 0.005;
+
+/// The annual rows of each user group and feature.
+pub(crate) fn by_subject<'a>(
+    rows: impl Iterator<Item = &'a Row>,
+) -> BTreeMap<(&'a str, Option<&'a str>), Vec<&'a Row>> {
+    let mut subjects: BTreeMap<_, Vec<&Row>> = BTreeMap::new();
+    for row in rows.filter(|row| row.scope() == Scope::Year) {
+        subjects.entry((&*row.of, row.feature.as_deref())).or_default().push(row);
+    }
+    subjects
+}
+
+pub(crate) fn is_cut_set(row: &Row) -> bool {
+    row.metric == Metric::Unavailability && row.because.as_deref().is_some_and(|cause| cause != PLANNED)
+}
+
+/// Annual rows that count the same downtime.
+struct Counted<'a> {
+    name: String,
+    rows: Vec<&'a Row>,
+    /// The seconds of a year in which it counts.
+    year: f64,
+}
+
+impl<'a> Counted<'a> {
+    /// The downtime of each user group and feature that has outages, and then that in the hours of each objective.
+    fn all(report: &'a Report) -> Vec<Self> {
+        let totals = by_subject(report.elapsed_rows())
+            .into_values()
+            .filter(|rows| value(rows, Metric::OutagesPerYear).is_some());
+        let totals = totals.map(|rows| Self { name: terms::subject(rows[0]), rows, year: YEAR });
+        totals.chain(report.objectives.iter().filter_map(|objective| Self::in_hours(report, objective))).collect()
+    }
+
+    /// None unless the objective has `hours`, and downtime in them.
+    fn in_hours(report: &'a Report, objective: &Verdict) -> Option<Self> {
+        let rows: Vec<&Row> = report.elapsed_in_hours(objective).iter().collect();
+        let total = rows.first().filter(|total| total.value > 0.0)?;
+        let name = format!("{}, in the hours of {}", terms::subject(total), objective.name);
+        Some(Self { name, rows, year: objective.figure.as_ref()?.measure.seconds(1.0) })
+    }
+}
+
+/// For an objective with `hours`: `2.4 h a year in these hours; top cause: server (90%)`.
+pub(crate) fn in_hours(report: &Report, objective: &Verdict) -> Option<String> {
+    let Counted { rows, year, .. } = Counted::in_hours(report, objective)?;
+    let total = value(&rows, Metric::Unavailability)?;
+    let (cause, part) = ranked_causes(report, &rows, total).into_iter().next()?;
+    Some(format!("{} a year in these hours; top cause: {cause} ({})", time(total * year), percent(part / total)))
+}
+
+/// Empty if no outage was seen.
+pub(crate) fn tables(report: &Report) -> Vec<Table> {
+    let mut outages =
+        Table::new(&["OUTAGES PER USER", "per year", "mean duration", "downtime/year", "median year", "p95 year", ""]);
+    let mut causes = Table::new(&["CAUSES OF DOWNTIME", "share", "downtime/year", "minimal cut set"]);
+    let mut is_empty = true;
+    for Counted { name, rows, year } in Counted::all(report) {
+        let Some(total) = value(&rows, Metric::Unavailability) else { continue };
+        let per_year = value(&rows, Metric::OutagesPerYear).map(frequency).unwrap_or_default();
+        let mut name = format!("  {name}");
+        let mut cells = vec![Cell::from(&name), per_year.into()];
+        cells.extend(durations(&rows, total * year));
+        outages.row(cells);
+        for (cause, part) in ranked_causes(report, &rows, total) {
+            // Only the first cause has the name.
+            let name = std::mem::take(&mut name);
+            causes.row(vec![name.into(), percent(part / total).into(), time(part * year).into(), cause.into()]);
+        }
+        is_empty = false;
+    }
+    if is_empty {
+        return Vec::new();
+    }
+    if !report.sampling.is_empty() && !report.rows.iter().any(|row| row.metric == Metric::MedianDowntime) {
+        outages.note("no median or p95 year: study.year.horizon is under a year");
+    }
+    vec![outages, causes]
+}
+
+/// The value of a metric for all causes together.
+fn value(rows: &[&Row], metric: Metric) -> Option<f64> {
+    let row = rows.iter().find(|row| row.metric == metric && row.because.is_none())?;
+    Some(row.value)
+}
+
+/// The mean outage, and the mean, median and p95 downtime of a year.
+fn durations(rows: &[&Row], mean: f64) -> Vec<Cell> {
+    let seconds = [
+        value(rows, Metric::MeanOutageDuration),
+        Some(mean),
+        value(rows, Metric::MedianDowntime),
+        value(rows, Metric::P95Downtime),
+    ];
+    seconds.map(|duration| duration.map(time).unwrap_or_default().into()).into()
+}
+
+/// The main cut sets with their unavailability, and what they leave of the `total`.
+fn ranked_causes(report: &Report, rows: &[&Row], total: f64) -> Vec<(String, f64)> {
+    let least = MIN_SHARE * total;
+    let mut ranked = Vec::new();
+    let mut explained = 0.0;
+    for row in rows.iter().filter(|row| is_cut_set(row) && row.value >= least) {
+        let Some(cause) = &row.because else { continue };
+        ranked.push((terms::cause(report, cause), row.value));
+        explained += row.value;
+    }
+    if total - explained >= least {
+        ranked.push(("(other)".into(), total - explained));
+    }
+    ranked
+}

@@ -1,0 +1,152 @@
+//! How far the annual estimate can be trusted.
+
+use crate::format::style::TextStyle;
+use crate::format::terms;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_core::seconds::YEAR;
+use hadr_core::variants::unmatched_variant;
+use hadr_results::figure::amount::{count, percent, time};
+use hadr_results::{Caveat, CaveatKind, Report, SamplingSummary};
+use hadr_scenario::model::Sampling;
+
+/// One sentence for each kind of caveat in the annual estimates of all designs, and one on how to continue.
+pub fn caveats(report: &Report) -> Vec<String> {
+    let mut lines = doubts(report);
+    if let Some(trials) = trials_needed(report) {
+        lines.push(format!("To continue, set study.year.trials={trials} in the file or with -P."));
+    }
+    lines
+}
+
+/// [`caveats`] without the advice.
+pub(crate) fn doubts(report: &Report) -> Vec<String> {
+    let sentence = |caveats: &Vec<Found>| format!("{}{}.", statement(caveats, report), usual_cause(caveats[0].1));
+    by_kind(report).iter().map(sentence).collect()
+}
+
+/// A caveat, and the estimate that has it.
+type Found<'a> = (&'a SamplingSummary, &'a Caveat);
+
+/// The caveats of each kind, the gravest first.
+fn by_kind(report: &Report) -> Vec<Vec<Found<'_>>> {
+    let mut all: Vec<Found> =
+        report.sampling.iter().flat_map(|run| run.caveats.iter().map(move |caveat| (run, caveat))).collect();
+    let gravity = |caveat: &Caveat| caveat.value.unwrap_or(f64::INFINITY);
+    // Downtime and the risk of data loss depend on the horizon for different reasons.
+    let topic = |caveat: &Caveat| (caveat.kind, caveat.kind == CaveatKind::DependsOnHorizon && caveat.risk.is_some());
+    all.shared_sort_by(|(_, a), (_, b)| topic(a).cmp(&topic(b)).then(gravity(b).total_cmp(&gravity(a))));
+    all.chunk_by(|(_, a), (_, b)| topic(a) == topic(b)).map(Vec::from).collect()
+}
+
+/// `staff/presence`, with the design if there are several.
+fn subject((run, caveat): &Found) -> String {
+    let mut names = vec![&*caveat.of];
+    names.extend(caveat.feature.as_deref().map(terms::feature));
+    names.extend(caveat.risk.map(|lost| lost.name()));
+    let design = run.design.as_deref().map(|title| format!(" in “{}”", terms::design(title)));
+    one_line(&(names.join("/") + &design.unwrap_or_default()))
+}
+
+/// For the caveats of one kind, the gravest first.
+#[deny(clippy::wildcard_enum_match_arm)]
+fn statement(caveats: &[Found], report: &Report) -> String {
+    let (run, caveat) = caveats[0];
+    let subject = some_of(caveats.iter().map(subject), 1);
+    let target = percent(run.target_precision);
+    let Some(value) = caveat.value else {
+        return format!("Precision ±{target} not reached: one trial gives no interval ({subject})");
+    };
+    match caveat.kind {
+        // Rounded up, so that it differs from the target.
+        CaveatKind::PrecisionMissed => {
+            let step = 10_f64.powf(value.log10().floor() - 1.0);
+            format!("Precision ±{target} not reached: ±{} ({subject})", percent((value / step).ceil() * step))
+        }
+        CaveatKind::FewOutages => {
+            format!("Few outages sampled: one makes up {} of the estimate ({subject})", percent(value))
+        }
+        CaveatKind::UntriedCombinations => {
+            format!("Untried failure combinations could add {} per year ({subject})", time(value * YEAR))
+        }
+        CaveatKind::DependsOnHorizon if caveat.risk.is_some() => {
+            format!("The risk of data loss depends on study.year.horizon ({subject})")
+        }
+        CaveatKind::DependsOnHorizon => match &caveat.lost_data {
+            Some(service) => format!(
+                "All data of {} can be lost, and that outage never ends, so downtime grows with study.year.horizon ({subject}). restore.start_empty would end it",
+                one_line(service)
+            ),
+            None => format!("Downtime changes over the years ({subject}), as when a failover has no failback"),
+        },
+        CaveatKind::NoDataLoss => format!("No loss of data was seen, so the figure is an upper bound ({subject})"),
+        CaveatKind::NoOutages if has_backlog(&caveat.of, report) => format!(
+            "No outage was seen, so the figure is an upper bound ({subject}); work that waits in a backlog is not downtime"
+        ),
+        CaveatKind::NoOutages => format!("No outage was seen, so the figure is an upper bound ({subject})"),
+        _ => unmatched_variant(),
+    }
+}
+
+/// Whether the work of a user group waits in some failure.
+fn has_backlog(users: &str, report: &Report) -> bool {
+    report.backlogs().iter().any(|backlog| backlog.of == users)
+}
+
+/// What follows the statement if there is room.
+fn usual_cause(caveat: &Caveat) -> &'static str {
+    if caveat.kind != CaveatKind::DependsOnHorizon || caveat.value.is_none() {
+        ""
+    } else if caveat.risk.is_some() {
+        ": it changes over the years, as when a restored service stays beside its backups"
+    } else if caveat.lost_data.is_none() {
+        " or components age. The figure is the mean over study.year.horizon"
+    } else {
+        ""
+    }
+}
+
+/// The caveats as lines of a screen, and how to reach the precision.
+pub(crate) fn warnings(report: &Report, style: TextStyle) -> String {
+    let mut sentences = statements(report);
+    sentences.extend(trials_needed(report).map(|trials| format!("Try -P study.year.trials={trials}.")));
+    if sentences.is_empty() { String::new() } else { style.warning(&sentences.join(" ")) }
+}
+
+/// The caveats for a screen. Of those that only say that the sample is too small, it has the first.
+pub(crate) fn statements(report: &Report) -> Vec<String> {
+    use CaveatKind::{FewOutages, PrecisionMissed, UntriedCombinations};
+    let (small_sample, others): (Vec<_>, Vec<_>) = by_kind(report)
+        .into_iter()
+        .partition(|caveats| matches!(caveats[0].1.kind, PrecisionMissed | FewOutages | UntriedCombinations));
+    let shown = small_sample.first().into_iter().chain(&others);
+    shown.map(|caveats| statement(caveats, report) + ".").collect()
+}
+
+fn trials_needed(report: &Report) -> Option<u32> {
+    report.sampling.iter().filter_map(|run| run.trials_needed).max()
+}
+
+/// A line on the method and effort of each design.
+#[deny(clippy::wildcard_enum_match_arm)]
+pub(crate) fn effort(report: &Report) -> Vec<String> {
+    let line = |run: &SamplingSummary| {
+        let design =
+            run.design.as_ref().map(|title| format!(" ({})", one_line(terms::design(title)))).unwrap_or_default();
+        let method = match run.method {
+            Sampling::Plain => "plain Monte Carlo".to_owned(),
+            Sampling::Auto | Sampling::Importance => {
+                format!("importance sampling with {} episodes", count(run.episodes as f64))
+            }
+            _ => unmatched_variant(),
+        };
+        let precision =
+            run.precision.filter(|widest| *widest > 0.0).map(|widest| format!(", within ±{}", percent(widest)));
+        format!(
+            "annual estimate{design}: {}, {method}{}",
+            plural(run.trials as usize, "trial"),
+            precision.unwrap_or_default()
+        )
+    };
+    report.sampling.iter().map(line).collect()
+}

@@ -1,0 +1,230 @@
+//! The availability table: downtime per user and year.
+
+use super::outages::{by_subject, is_cut_set};
+use crate::failure::alike::and_like_it;
+use crate::format::block::REST;
+use crate::format::table::{Cell, Table};
+use crate::format::terms;
+use hadr_core::ordering::SharedSort;
+use hadr_core::seconds::{HOUR, YEAR};
+use hadr_results::comparison::series::Series;
+use hadr_results::failure::repeated::SiteTotal;
+use hadr_results::figure::amount::{Yearly, by_inputs, count, percent, time, yearly, yearly_in_table};
+use hadr_results::figure::frequency::how_often;
+use hadr_results::{FULL_SERVICE, Metric, OmittedCause, PLANNED, Report, Row, Scorecard, ScorecardFields};
+use std::collections::BTreeMap;
+
+/// The most lines in the summary.
+const SUMMARY_ROWS: usize = 3;
+
+/// The downtime of a user group, or of one of its features.
+#[derive(Clone, Debug)]
+pub struct Downtime<'a> {
+    pub row: &'a Row,
+    /// The cut set that causes the most downtime.
+    cause: Option<&'a Row>,
+    /// Indented below its user group, if it is a part of one.
+    name: String,
+}
+
+/// The lines of the table, starting with the user group with the most downtime. A group's total comes first, followed
+/// by its planned downtime and its features where they differ from the total.
+pub fn downtimes(report: &Report) -> Vec<Downtime<'_>> {
+    let mut by_group: BTreeMap<&str, Vec<Downtime>> = BTreeMap::new();
+    for line in all(report) {
+        by_group.entry(&line.row.of).or_default().push(line);
+    }
+    let mut groups: Vec<Vec<Downtime>> = by_group.into_values().collect();
+    let most = |lines: &[Downtime]| lines.iter().map(|line| line.row.value).fold(0.0, f64::max);
+    groups.shared_sort_by(|a, b| most(b).total_cmp(&most(a)));
+    groups.into_iter().flat_map(without_repeats).collect()
+}
+
+/// Orders the lines of one user group, and leaves out those that show no new figure.
+fn without_repeats(mut lines: Vec<Downtime>) -> Vec<Downtime> {
+    lines.shared_sort_by_key(|line| (&line.row.feature, &line.row.because));
+    let first = lines.first().expect("a group is known by its lines");
+    if first.row.feature.is_none() {
+        let total = first.text().time;
+        let is_total = |row: &Row| row.feature.is_none() && row.because.is_none();
+        lines.retain(|line| is_total(line.row) || line.text().time != total);
+    }
+    // Degraded service that equals another line is only that feature.
+    let is_degraded = |line: &Downtime| line.row.feature.as_deref() == Some(FULL_SERVICE);
+    let others: Vec<String> = lines.iter().filter(|line| !is_degraded(line)).map(|line| line.text().time).collect();
+    lines.retain(|line| !is_degraded(line) || !others.contains(&line.text().time));
+    lines
+}
+
+fn all(report: &Report) -> Vec<Downtime<'_>> {
+    let mut all = Vec::new();
+    for rows in by_subject(report.rows.iter()).into_values() {
+        for &row in rows.iter().filter(|row| row.metric == Metric::Unavailability && !is_cut_set(row)) {
+            // Cut sets are ranked, so the first one is the top cause.
+            let cause = rows.iter().copied().find(|other| !is_planned(row) && is_cut_set(other));
+            let name = match &row.feature {
+                Some(feature) => format!("    {}", terms::feature(feature)),
+                None if is_planned(row) => format!("    {}", terms::cause(report, PLANNED)),
+                None => format!("  {}", and_like_it(&row.of, report.repeated().user_groups(&row.of))),
+            };
+            all.push(Downtime { row, cause, name });
+        }
+    }
+    all
+}
+
+/// Each feature once, for its worst user group and the most downtime first. None unless several groups share a feature.
+pub fn by_feature(report: &Report) -> Option<Vec<Downtime<'_>>> {
+    let scorecard = ScorecardFields { downtime: report.downtime(), ..Scorecard::default().into() }.build();
+    let series = Series::downtime(&[&scorecard], None);
+    let featured = scorecard.downtime.iter().filter(|figure| figure.id.measure.feature.is_some()).count();
+    if featured <= series.iter().filter(|series| series.measure.feature.is_some()).count() {
+        return None;
+    }
+    let all = all(report);
+    let line = |series: &Series| {
+        let id = &series.known().next()?.figure.id;
+        let total = all.iter().find(|total| total.row.because.is_none() && id.has_subject_of(total.row))?;
+        Some(Downtime { name: format!("  {}", terms::series(series)), ..total.clone() })
+    };
+    let mut lines: Vec<Downtime> = series.iter().filter_map(line).collect();
+    lines.shared_sort_by(|a, b| b.row.value.total_cmp(&a.row.value));
+    Some(lines)
+}
+
+/// Whether a row is the part of the downtime that is due to planned maintenance.
+fn is_planned(row: &Row) -> bool {
+    row.because.as_deref() == Some(PLANNED)
+}
+
+/// Every user group with its features; none without an annual estimate.
+pub fn table(report: &Report) -> Option<Table> {
+    let lines = downtimes(report);
+    let mut table = Table::new(&["AVAILABILITY", "downtime/year", "95% CI", "availability", "top cause"]);
+    for line in &lines {
+        table.row(line.cells(report));
+    }
+    for cells in report.repeated().totals.iter().flat_map(total_rows) {
+        table.row(cells);
+    }
+    if !report.repeated().totals.is_empty() {
+        table.note(&format!("in the totals of sites, {BY_USERS}"));
+    }
+    add_notes(&mut table, report, &lines);
+    if let Some(text) = omitted_causes(report) {
+        table.note(&text);
+    }
+    (!lines.is_empty()).then_some(table)
+}
+
+/// The lines with the most downtime, in which no feature repeats.
+pub fn summary(report: &Report) -> Option<Table> {
+    let (whose, lines) = match by_feature(report) {
+        Some(lines) => ("worst group", with_judged(report, lines)),
+        None => ("per user", downtimes(report)),
+    };
+    let mut table = Table::new(&["DOWNTIME A YEAR", whose, "input range", "availability", "main cause"]);
+    for line in &lines {
+        let elapsed = report.elapsed(line.row);
+        let range = elapsed.inputs.map(|(min, max)| format!("{} to {}", time(min * YEAR), time(max * YEAR)));
+        let cause = line.cause.and_then(|cause| cause.because.as_deref()).map(|cause| terms::cause(report, cause));
+        let downtime = yearly(elapsed.value, elapsed.interval).time;
+        let texts = [line.name.clone(), downtime, range.unwrap_or_default(), line.text().availability];
+        table.row(texts.into_iter().chain(cause).map(Cell::from).collect());
+    }
+    let mut table = table.first(SUMMARY_ROWS, REST);
+    for total in &report.repeated().totals {
+        table.row(vec![format!("  {}.", total_sentence(total)).into()]);
+    }
+    add_notes(&mut table, report, &lines[..lines.len().min(SUMMARY_ROWS + 1)]);
+    (!lines.is_empty()).then_some(table)
+}
+
+/// Puts first the user groups that an objective names, if `lines` lack them because another is worse.
+fn with_judged<'a>(report: &'a Report, mut lines: Vec<Downtime<'a>>) -> Vec<Downtime<'a>> {
+    let judged = report.objectives.iter().filter_map(|objective| objective.figure.as_ref());
+    let all = all(report);
+    for id in judged.filter(|id| id.measure.metric == Metric::Unavailability && id.measure.only.is_some()).rev() {
+        let is_judged = |line: &&Downtime| line.row.because.is_none() && id.has_subject_of(line.row);
+        if let (None, Some(line)) = (lines.iter().find(is_judged), all.iter().find(is_judged)) {
+            lines.insert(0, Downtime { name: format!("  {}", terms::subject(line.row)), ..line.clone() });
+        }
+    }
+    lines
+}
+
+fn add_notes(table: &mut Table, report: &Report, lines: &[Downtime]) {
+    let shown = || lines.iter().map(|line| line.row);
+    if shown().any(|row| report.is_weighted(&row.of)) {
+        table.note("downtime is elapsed time; availability and its causes are weighted by demand");
+    }
+    let is_exceeded = |row: &Row| shown().any(|other| other.of == row.of && other.value > row.value);
+    if shown().any(|row| row.feature.as_deref() == Some(FULL_SERVICE) && is_exceeded(row)) {
+        table.note("\"down or degraded\" does not count a feature that fails on its own");
+    }
+}
+
+/// What the annual figures leave out, and how to add it.
+fn omitted_causes(report: &Report) -> Option<String> {
+    let is_fitted_by_log = |cause: &_| matches!(cause, OmittedCause::BadChanges | OmittedCause::SoftwareFaults);
+    let hint = if report.omitted_causes.iter().any(is_fitted_by_log) { "; see `hadr fit`" } else { "" };
+    Some(terms::omitted_causes(report)? + hint)
+}
+
+/// The times and the count in a `SiteTotal` are weighted by the share of users, so no site need be wholly down.
+const BY_USERS: &str = "an outage for half of the users counts half";
+
+/// The totals of a repeated place, for a reader of the first page.
+pub(crate) fn total_sentence(total: &SiteTotal) -> String {
+    let total = total.elapsed.as_deref().unwrap_or(total);
+    let SiteTotal { of, sites, all_down, .. } = total;
+    let sum = count(total.unavailability * YEAR / HOUR);
+    let together = if all_down.is_bound {
+        format!("for under {} a year", time(all_down.interval.1 * YEAR))
+    } else {
+        format!("{}, for {} a year on average", how_often(all_down.per_year, 2), time(all_down.unavailability * YEAR))
+    };
+    format!("The {sites} sites of {of} are down for {sum} h a year in total, and all together {together}; {BY_USERS}")
+}
+
+/// The sum over the sites of a repeated place, and the time in which all of them are down.
+fn total_rows(total: &SiteTotal) -> [Vec<Cell>; 2] {
+    let total = total.elapsed.as_deref().unwrap_or(total);
+    let SiteTotal { of, sites, all_down, .. } = total;
+    let hours = |unavailability: f64| count(unavailability * YEAR / HOUR);
+    let (low, high) = total.interval;
+    let sum = [
+        format!("  {of}, sum of {sites} sites"),
+        format!("{} h", hours(total.unavailability)),
+        format!("{} to {}", hours(low), hours(high)),
+    ];
+
+    let mut together = vec![format!("  {of}, all {sites} at once")];
+    if all_down.is_bound {
+        together.push(format!("under {}", time(all_down.interval.1 * YEAR)));
+    } else {
+        let Yearly { time, between, availability } = yearly_in_table(all_down.unavailability, Some(all_down.interval));
+        together.extend([time, between, availability, format!("({})", how_often(all_down.per_year, 2))]);
+    }
+    [sum.map(Cell::from).into(), together.into_iter().map(Cell::from).collect()]
+}
+
+impl Downtime<'_> {
+    pub fn text(&self) -> Yearly {
+        yearly(self.row.value, self.row.interval)
+    }
+
+    fn cells(&self, report: &Report) -> Vec<Cell> {
+        let elapsed = report.elapsed(self.row);
+        let availability = yearly(self.row.value, self.row.interval).availability;
+        let text = Yearly { availability, ..yearly_in_table(elapsed.value, elapsed.interval) };
+        let cause = self.cause.map(|cause| {
+            let name = terms::cause(report, cause.because.as_deref().unwrap_or_default());
+            format!("{name} ({})", percent(cause.value / self.row.value))
+        });
+
+        // An input range is only stored if it is wider than the confidence interval, so prefer it.
+        let between = by_inputs(elapsed).unwrap_or(text.between);
+        [self.name.clone(), text.time, between, text.availability, cause.unwrap_or_default()].map(Cell::from).into()
+    }
+}

@@ -1,0 +1,196 @@
+//! Compared designs: their scorecards, their differences from the baseline, and the largest change of each.
+
+use super::recommendation::of_comparison;
+use super::scorecards;
+use crate::failure::alike::together;
+use crate::format::block::{Block, Detail, Picture};
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms::{self, mark};
+use hadr_core::phrase::one_line;
+use hadr_results::figure::amount::{data, percent, time, yearly};
+use hadr_results::least_difference;
+use hadr_results::{Compared, Comparison, Figure, Held, Judged, Metric, Report, Row, Scope, Summary, Verdict};
+
+/// Without scorecards each design takes a column, and only so many fit on the first screen.
+const SCREEN_COLUMNS: usize = 4;
+/// The most designs in a summary.
+const SUMMARY_ROWS: usize = 8;
+
+/// All designs, the conclusions, and each significant difference from the baseline. `first_column` heads the designs.
+pub(crate) fn blocks(comparison: &Comparison, first_column: &str, detail: Detail) -> Vec<Block> {
+    let rows = detail.rows(usize::MAX);
+    let mut blocks =
+        vec![Block::chart(Picture::Designs, scorecards::compared(comparison, first_column, rows, detail.width()))];
+    let shown = comparison.designs.len().min(rows);
+    let mut conclusions = of_comparison(comparison);
+    conclusions.extend((1..shown).map(|design| describe_design(comparison, design)));
+    conclusions.extend(busiest(comparison, shown));
+    blocks.extend(Block::list(conclusions));
+    for (heading, judged) in [("WORSE", Judged::Worse), (BETTER, Judged::Better)] {
+        blocks.extend(differences(comparison, heading, judged).map(|table| Block::Table(detail.shorten(table))));
+    }
+    blocks.push(Block::Table(detail.shorten(first_columns(comparison, rows))));
+    let annual = if comparison.is_weighted() { "Availability" } else { "Downtime per year" };
+    let legend = format!("{annual} / longest typical recovery. ▲ worse, ▼ better than the first design");
+    blocks.push(Block::Paragraph(Ink::Faint, format!("{legend}: {}.", significance_rule(comparison))));
+    blocks
+}
+
+/// The heading of the table of improvements.
+pub(crate) const BETTER: &str = "BETTER";
+
+/// The `when` of a compared figure. Its failure may exist in one design only.
+fn failure(when: &str) -> String {
+    if Scope::of(when) == Scope::Year { "per year".into() } else { terms::failure(&Report::default(), when) }
+}
+
+/// The table of the differences that are judged so; none if there are none.
+fn differences(comparison: &Comparison, heading: &str, judged: Judged) -> Option<Table> {
+    let changes: Vec<&Compared> = comparison.changes.iter().filter(|compared| compared.judged() == judged).collect();
+    let mut table = Table::new(&[heading, "design", "baseline", "failure"]);
+    let is_weighted = comparison.is_weighted();
+    for compared in changes.iter().filter(|change| !is_repeat(change, &changes)) {
+        let [now, before] = compared.texts(is_weighted);
+        let feature =
+            compared.row.feature.as_ref().map(|feature| format!(", {}", terms::feature(feature))).unwrap_or_default();
+        // With only two designs, the name of the one that differs is redundant.
+        let design = if comparison.designs.len() > 2 { format!("{}: ", compared.design) } else { String::new() };
+        let metric_suffix = match compared.row.metric {
+            Metric::PeakLoad => ", peak utilization",
+            Metric::DataLost | Metric::DisasterDataLoss => ", data loss",
+            _ => "",
+        };
+        let name = format!("  {design}{}{feature}{metric_suffix}", compared.row.of);
+        table.row(vec![name.into(), Cell::new(now, mark(judged).1), before.into(), failure(&compared.row.when).into()]);
+    }
+    (!changes.is_empty()).then_some(table)
+}
+
+/// The data loss in a disaster is known from the placement, and also simulated if an objective covers it.
+fn is_repeat(change: &Compared, all: &[&Compared]) -> bool {
+    let is_simulated = |other: &&Compared| {
+        let is_same_case = other.design == change.design && other.row.when == change.row.when;
+        is_same_case && other.row.of == change.row.of && other.row.metric == Metric::DataLost
+    };
+    change.row.metric == Metric::DisasterDataLoss && all.iter().any(is_simulated)
+}
+
+/// For the summary of designs that are not variants of one scenario: the table of the first, and the conclusions.
+pub(crate) fn summary(comparison: &Comparison, width: usize) -> Table {
+    let table = scorecards::compared(comparison, "DESIGNS", SUMMARY_ROWS, width);
+    let mut table = table.unwrap_or_else(|| first_columns(comparison, SCREEN_COLUMNS));
+    let described = (1..comparison.designs.len().min(SUMMARY_ROWS)).map(|design| describe_design(comparison, design));
+    for text in of_comparison(comparison).into_iter().chain(described) {
+        table.row(vec![format!("  {text}").into()]);
+    }
+    table
+}
+
+/// [`beside`] for the first designs.
+fn first_columns(comparison: &Comparison, columns: usize) -> Table {
+    let designs = comparison.designs.iter().take(columns).cloned().collect();
+    let mut table = beside(&Comparison { designs, rows: comparison.rows.clone(), ..Comparison::default() });
+    table.more(comparison.designs.len().saturating_sub(columns), "see --full");
+    table
+}
+
+/// The pool and the failure behind the peak utilization of the first `designs` designs.
+pub fn busiest(comparison: &Comparison, designs: usize) -> Option<String> {
+    let peaks = comparison.rows.iter().filter(|compared| compared.row.metric == Metric::PeakLoad).take(designs);
+    let peaks = peaks.filter(|compared| compared.row.value > 0.0);
+    let peaks = together(peaks.collect::<Vec<_>>(), |a, b| (&a.row.of, &a.row.when) == (&b.row.of, &b.row.when));
+    let places = peaks.iter().map(|same| {
+        let titles: Vec<&str> = same.iter().map(|compared| terms::design(&compared.design)).collect();
+        let titles =
+            if same.len() < comparison.designs.len() { format!(" ({})", titles.join("; ")) } else { String::new() };
+        format!("{}, worst case {}{titles}", same[0].row.of, failure(&same[0].row.when))
+    });
+    (!peaks.is_empty()).then(|| format!("peak utilization: {}", places.collect::<Vec<_>>().join("; ")))
+}
+
+/// The objectives that a design misses, each with its figure.
+fn missed(design: &Summary) -> Vec<(&Verdict, Figure)> {
+    let all = design
+        .scorecard
+        .iter()
+        .flat_map(|card| card.unmet().filter_map(|objective| Some((objective, objective.judged(&card.downtime)?))));
+    all.filter(|(objective, _)| objective.verdict == Held::Missed).collect()
+}
+
+/// The objectives that a design misses, what it changes most, and its new single points of failure.
+fn describe_design(comparison: &Comparison, design: usize) -> String {
+    let baseline = &comparison.designs[0];
+    let summary = &comparison.designs[design];
+    let [before, missed] = [baseline, summary].map(missed);
+    let is_new =
+        missed.iter().map(|(objective, _)| &objective.name).ne(before.iter().map(|(objective, _)| &objective.name));
+    let names: Vec<String> = missed
+        .iter()
+        .map(|(objective, figure)| format!("{} ({})", objective.name, terms::amount_beside(figure, objective.limit)))
+        .collect();
+    let start = if is_new && !names.is_empty() { format!(" misses {};", names.join(", ")) } else { String::new() };
+    one_line(&format!("{}:{start} {}", summary.title, changes(baseline, summary)))
+}
+
+/// What a design changes most, and its new single points of failure.
+fn changes(baseline: &Summary, design: &Summary) -> String {
+    let new = design.single_points.iter().filter(|point| !baseline.single_points.contains(point));
+    match new.cloned().reduce(|all, next| all + ", " + &next) {
+        Some(names) => format!("{}; new single points of failure: {names}", design.says),
+        None => design.says.clone(),
+    }
+}
+
+/// Each user group or feature in each design.
+pub fn beside(comparison: &Comparison) -> Table {
+    let mut head = vec!["DOWNTIME / RECOVERY"];
+    head.extend(comparison.designs.iter().map(|design| terms::design(&design.title)));
+    // `Table` left-aligns its last column, so an empty one keeps all designs right-aligned.
+    head.push("");
+    let mut table = Table::new(&head);
+    let is_weighted = comparison.is_weighted();
+    for line in comparison.lines() {
+        assert_eq!(line.cells.len(), comparison.designs.len());
+        let mut cells = vec![Cell::from(format!("  {}", line.name))];
+        cells.extend(line.cells.into_iter().map(|figures| both_figures(figures, is_weighted)));
+        table.row(cells);
+    }
+    if comparison.designs.iter().any(|design| design.missed > 0) {
+        let mut cells = vec![Cell::from("  objectives missed")];
+        cells.extend(comparison.designs.iter().map(|design| Cell::from(design.missed.to_string())));
+        table.row(cells);
+    }
+    table
+}
+
+/// `7 min▲ / 26 s`. It is red if either figure is worse, and otherwise has the color of the annual one.
+fn both_figures([annual, worst]: [Option<&Compared>; 2], is_weighted: bool) -> Cell {
+    let mut texts = Vec::new();
+    let mut ink = annual.map_or(Ink::Plain, |annual| mark(annual.judged()).1);
+    for compared in [annual, worst].into_iter().flatten() {
+        let (symbol, own_ink) = mark(compared.judged());
+        texts.push(format_value(&compared.row, is_weighted) + symbol);
+        if compared.judged() == Judged::Worse {
+            ink = own_ink;
+        }
+    }
+    Cell::new(texts.join(" / "), ink)
+}
+
+/// The condition for marking a difference as better or worse, as text.
+fn significance_rule(comparison: &Comparison) -> String {
+    let has_utilization = comparison.rows.iter().any(|compared| compared.row.metric == Metric::PeakLoad);
+    let crossing = if has_utilization { ", or across a capacity" } else { "" };
+    format!("significant, and at least {}{crossing}", least_difference(comparison.matters, has_utilization))
+}
+
+/// A row's value in its shortest form.
+fn format_value(row: &Row, is_weighted: bool) -> String {
+    match row.metric {
+        Metric::Unavailability if is_weighted => yearly(row.value, row.interval).availability,
+        Metric::Unavailability => yearly(row.value, row.interval).time,
+        Metric::DataLost | Metric::DisasterDataLoss => data(row.value),
+        Metric::PeakLoad => percent(row.value),
+        _ => time(row.value),
+    }
+}

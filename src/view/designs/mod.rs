@@ -1,0 +1,11 @@
+//! Describes several designs: variants, comparisons, sweeps, and the choice among them.
+//!
+//! May use `format`, `failure` and `objective`.
+
+mod accepted_overload;
+pub(crate) mod comparison;
+pub(crate) mod optimization;
+pub(crate) mod recommendation;
+pub(crate) mod scorecards;
+pub(crate) mod sweep;
+pub(crate) mod variants;

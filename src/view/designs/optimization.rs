@@ -1,0 +1,79 @@
+//! The result of a search for the cheapest design.
+
+use super::accepted_overload;
+use super::recommendation::{Statement, of_search};
+use super::scorecards;
+use crate::format::block::{Block, Detail, Picture};
+use crate::format::table::{Ink, Table};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{design_options, plural};
+use hadr_results::{Evaluation, Optimization, Report};
+
+/// The candidates on a screen.
+const ROWS: usize = 12;
+
+/// The recommendation, the options that reproduce it, and the candidates around it.
+pub(crate) fn blocks(report: &Report, search: &Optimization, detail: Detail) -> Vec<Block> {
+    let mut blocks = Vec::new();
+    for Statement { text, reasons } in of_search(report, search) {
+        if blocks.is_empty() {
+            blocks.push(Block::Paragraph(Ink::Heading, text));
+            blocks.extend(options(search).map(|options| detail.run_command(options)));
+        } else {
+            blocks.push(Block::Paragraph(Ink::Plain, text));
+        }
+        blocks.extend(Block::list(reasons));
+    }
+    if search.best.is_none() && search.candidates.len() == 1 {
+        let hint = "There was no other design to try. `hadr explain` searches for a change that passes.";
+        blocks.push(Block::Paragraph(Ink::Plain, hint.into()));
+    }
+    blocks.extend(accepted_overload::blocks(report, search));
+    blocks.push(Block::chart(Picture::Cost, [table(search, detail)]));
+    blocks
+}
+
+/// The arguments of `hadr run` for the chosen design.
+fn options(search: &Optimization) -> Option<String> {
+    let best = search.chosen()?;
+    let options = design_options(best.variant.as_deref(), &best.settings);
+    (!options.is_empty()).then(|| options.join(" "))
+}
+
+/// The simulated candidates around the chosen one, or else those closest to passing.
+fn table(search: &Optimization, detail: Detail) -> Table {
+    let max_rows = detail.rows(ROWS);
+    let mut shown: Vec<_> = search
+        .candidates
+        .iter()
+        .enumerate()
+        .filter(|(_, candidate)| candidate.evaluation != Evaluation::Skipped)
+        .collect();
+    let hidden = shown.len().saturating_sub(max_rows);
+    shown.shared_sort_by_key(|(index, candidate)| match search.best {
+        Some(best) => (false, best.abs_diff(*index)),
+        None => (candidate.evaluation != Evaluation::Full, candidate.scorecard.unmet().count()),
+    });
+    shown.truncate(max_rows);
+    shown.shared_sort_by_key(|(index, _)| *index);
+    let designs: Vec<_> = shown.iter().map(|(_, candidate)| (&*candidate.title, &candidate.scorecard)).collect();
+    let mut table = scorecards::table("CANDIDATES", &designs, None, [hidden, detail.width()]);
+    table.note(&effort(search));
+    for (title, error) in search.invalid.iter().take(detail.rows(1)) {
+        table.note(&format!("invalid: {title}: {error}"));
+    }
+    table
+}
+
+fn effort(search: &Optimization) -> String {
+    let count = |evaluation| search.candidates.iter().filter(|candidate| candidate.evaluation == evaluation).count();
+    let parts = [
+        (count(Evaluation::Full), "simulated in full"),
+        (count(Evaluation::Failures), "rejected on single failures"),
+        (count(Evaluation::Skipped), "skipped"),
+        (search.invalid.len(), "invalid"),
+    ];
+    let parts: Vec<String> =
+        parts.iter().filter(|(number, _)| *number > 0).map(|(number, outcome)| format!("{number} {outcome}")).collect();
+    format!("{}: {}", plural(search.candidates.len() + search.invalid.len(), "candidate"), parts.join(", "))
+}

@@ -1,0 +1,440 @@
+//! Which design to choose, and what rules out cheaper ones.
+
+use super::scorecards::{describe, is_priced};
+use crate::failure::alike::fold_places;
+use crate::format::terms;
+use crate::objective::objectives::result;
+use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_results::comparison::horizon::deciding_outage;
+use hadr_results::comparison::series::Series;
+use hadr_results::figure::amount::{count, percent};
+use hadr_results::{
+    Compared, Comparison, Cost, Evaluation, Held, Inventory, Judged, Kind, Metric, Optimization, Report, Scope,
+    Scorecard, Verdict,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The most figures that are named as given up.
+const GIVEN_UP: usize = 3;
+/// The most designs that are named as tied, and the most things that a design is said to leave out.
+const NAMED: usize = 3;
+/// A search has no `--matters` in its result, so this is the least difference that it names, in seconds.
+const SEARCH_MATTERS: f64 = 60.0;
+
+/// A part of a conclusion, and the facts that it rests on.
+pub(crate) struct Statement {
+    pub text: String,
+    pub reasons: Vec<String>,
+}
+
+impl From<String> for Statement {
+    fn from(text: String) -> Self {
+        Self { text, reasons: Vec::new() }
+    }
+}
+
+/// The conclusion of a search or a comparison, one statement each. Empty if there are no objectives.
+pub fn recommendation(report: &Report) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let Some(search) = &report.optimization {
+        for Statement { text, reasons } in of_search(report, search) {
+            lines.push(text);
+            lines.extend(reasons.iter().map(|reason| format!("  {reason}")));
+        }
+    } else if let Some(comparison) = &report.comparison {
+        lines = of_comparison(comparison);
+    }
+    lines.iter().map(|line| one_line(line)).collect()
+}
+
+pub(crate) fn of_comparison(comparison: &Comparison) -> Vec<String> {
+    let scorecards: Vec<&Scorecard> = comparison.designs.iter().flat_map(|design| &design.scorecard).collect();
+    let mut lines = Vec::new();
+    if let Some(best) = comparison.cheapest_passing() {
+        let scorecard = best.scorecard.as_ref().expect("a design passes by its scorecard");
+        let others = comparison.designs.iter().filter(|design| !std::ptr::eq(*design, best));
+        let tied = tied(others.filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))));
+        lines.push(choice(scorecard, &scorecards, &describe(&best.title, scorecard), &tied));
+        lines.extend(tradeoff_in(comparison));
+    } else if scorecards.iter().any(|scorecard| scorecard.verdict().is_some()) {
+        lines.push(format!("{}.", none_passes(&scorecards)));
+    }
+    let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
+    lines.extend(horizon_warning(best, &scorecards, &[]));
+    lines.extend(missing_failback_in(comparison));
+    lines.extend(caveats(comparison));
+    lines
+}
+
+/// What limits the verdicts and the costs of the designs, whichever is chosen.
+pub(crate) fn caveats(comparison: &Comparison) -> Vec<String> {
+    let designs = || comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?)));
+    let unpriced = unpriced(designs().map(|(_, scorecard)| scorecard));
+    let caveats = [only_by_own_objectives(comparison), missing_hazards(designs()), unpriced];
+    caveats.into_iter().flatten().collect()
+}
+
+fn horizon_warning(best: Option<&Scorecard>, judged: &[&Scorecard], unjudged: &[&Scorecard]) -> Option<String> {
+    let service = &deciding_outage(best, judged, unjudged)?.service;
+    Some(format!(
+        "This choice depends on study.year.horizon, since the outage after a loss of all data never ends. \
+         State services.{service}.restore.start_empty."
+    ))
+}
+
+/// That a design is judged without a failback which would lower its downtime, and so may lose or cost more unfairly.
+pub(crate) fn missing_failback(report: &Report) -> Option<String> {
+    match &report.optimization {
+        Some(search) => missing_failback_among(search),
+        None => missing_failback_in(report.comparison.as_ref()?),
+    }
+}
+
+pub(crate) fn missing_failback_in(comparison: &Comparison) -> Option<String> {
+    failback_warning(comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))))
+}
+
+fn missing_failback_among(search: &Optimization) -> Option<String> {
+    failback_warning(search.candidates.iter().map(|candidate| (&candidate.title, &candidate.scorecard)))
+}
+
+/// The figures are those of the first design that lacks one.
+fn failback_warning<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
+    let lacking: Vec<_> = designs
+        .filter_map(|(title, design)| Some((title, design, design.standing.missing_failback.as_ref()?)))
+        .collect();
+    let (&(title, design, missing), others) = lacking.split_first()?;
+    // The finding concerns annual downtime, so it is no reason to expect another verdict on a failure.
+    let is_ruled_out = |design: &Scorecard| {
+        design.unmet().any(|objective| !objective.is_annual() && objective.verdict == Held::Missed)
+    };
+    let mut text = String::new();
+    if !lacking.iter().all(|(_, design, _)| is_ruled_out(design)) {
+        text += "A failback may change this result. ";
+    }
+    text += &format!("In {}, {}.", terms::design(title), missing.text(&design.standing.equal_users));
+    let cost = design.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
+    if let Some((cost, saving)) = cost.zip(missing.saving.filter(|saving| *saving >= 1.0)) {
+        text += &format!(" It would save about {} a year.", cost.rough_text(saving));
+    }
+    let others: Vec<&str> = others.iter().map(|(title, ..)| terms::design(title)).collect();
+    if !others.is_empty() {
+        text += &format!(" Also without one: {}.", some_of(others, NAMED));
+    }
+    Some(one_line(&text))
+}
+
+/// Why the cheapest design that the table shows as passing is not recommended, if it is not.
+fn only_by_own_objectives(comparison: &Comparison) -> Option<String> {
+    let designs = comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?)));
+    let shown_as_passing = designs.filter(|(_, scorecard)| scorecard.verdict() == Some(Held::Met));
+    let rank = |scorecard: &Scorecard| scorecard.inventory.as_ref().map(Inventory::rank);
+    let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
+    let cheaper = shown_as_passing.filter(|(_, scorecard)| best.is_none_or(|best| rank(scorecard) < rank(best)));
+    let unmet =
+        cheaper.filter_map(|(title, scorecard)| Some((rank(scorecard), title, scorecard.unmet_of_baseline().next()?)));
+    let (_, title, objective) = unmet.min_by_key(|(rank, ..)| *rank)?;
+    let obstacle = obstacle(&Report::default(), objective);
+    Some(format!("{} passes only its own objectives. By the baseline's: {obstacle}", terms::design(title)))
+}
+
+/// Why the designs that pass without a failure which others must withstand are not recommended.
+fn missing_hazards<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
+    let mut titles = Vec::new();
+    let mut failures = BTreeSet::new();
+    for (title, scorecard) in designs.filter(|(_, scorecard)| scorecard.verdict() == Some(Held::Met)) {
+        let Some(&kind) = scorecard.standing.missing_hazards.first() else { continue };
+        titles.push(terms::design(title));
+        failures.insert(if kind == Kind::Data { "corruption".into() } else { format!("{kind} destruction") });
+    }
+    let failures = Vec::from_iter(failures).join(" or ");
+    (!titles.is_empty())
+        .then(|| format!("Not recommended, since only others are judged on {failures}: {}", some_of(titles, NAMED)))
+}
+
+/// The names of those designs that tie for the lowest cost.
+fn tied<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Vec<String> {
+    designs.filter(|(_, scorecard)| scorecard.standing.tied).map(|(title, _)| terms::design(title).into()).collect()
+}
+
+/// `Cheapest design that meets all objectives: NAME`, where `best` is the best of `all`, and ties with those in `tied`.
+pub(crate) fn choice(best: &Scorecard, all: &[&Scorecard], name: &str, tied: &[String]) -> String {
+    let name = match &best.standing.leaves_out[..] {
+        [] => name.to_owned(),
+        left_out => format!("{name}, which leaves out {}", some_of(left_out.iter().map(ToString::to_string), NAMED)),
+    };
+    if !tied.is_empty() {
+        let others = some_of(tied, NAMED);
+        return format!("Cheapest designs that meet all objectives, a tie within sampling error: {name} and {others}");
+    }
+    let size = |design: &Scorecard| design.inventory.as_ref().map(Inventory::rank);
+    let is_tie = all.iter().all(|other| size(other) == size(best));
+    let superlative = match (is_tie, is_priced(best)) {
+        (true, _) => "First",
+        (false, true) => "Cheapest",
+        (false, false) => "Smallest",
+    };
+    format!("{superlative} design that meets all objectives: {name}")
+}
+
+/// Why none of the designs is recommended.
+pub(crate) fn none_passes(all: &[&Scorecard]) -> &'static str {
+    let mut is_overload = false;
+    for design in all {
+        match design.verdict() {
+            None | Some(Held::Missed) => {}
+            Some(_) if design.has_unjudged_overload() => is_overload = true,
+            // It passes only by relaxing an objective of the baseline.
+            Some(Held::Met) if design.standing.missing_hazards.is_empty() => {}
+            Some(_) => return "No design is shown to meet all objectives",
+        }
+    }
+    if is_overload { "No design meets all objectives without overload" } else { "No design meets all objectives" }
+}
+
+/// How the recommended design differs from the baseline; none if it is the baseline.
+pub(crate) fn tradeoff(report: &Report) -> Option<String> {
+    let Some(search) = &report.optimization else { return tradeoff_in(report.comparison.as_ref()?) };
+    let baseline = search.baseline.as_ref()?;
+    let best = &search.chosen()?.scorecard;
+    if baseline == best {
+        return None;
+    }
+    Some(against("the scenario as written", baseline, best, &given_up(baseline, best, SEARCH_MATTERS)))
+}
+
+fn tradeoff_in(comparison: &Comparison) -> Option<String> {
+    let best = comparison.cheapest_passing()?;
+    let position = comparison.designs.iter().position(|design| std::ptr::eq(design, best)).filter(|at| *at > 0)?;
+    let scorecards = comparison.scorecards();
+    let baseline = &scorecards[0];
+    let design = &scorecards[position];
+    let mut given_up = given_up(baseline, design, comparison.matters);
+    if given_up.is_empty() {
+        // A single failure can get worse and still not be the worst.
+        let worse =
+            comparison.changes.iter().filter(|change| change.design == best.title && change.judged() == Judged::Worse);
+        given_up.extend(worse.map(|change| with_occasion(change, comparison.is_weighted())));
+    }
+    let first = &comparison.designs[0].title;
+    let name = if terms::is_baseline(first) { "the baseline" } else { first };
+    Some(against(name, baseline, design, &given_up))
+}
+
+fn with_occasion(change: &Compared, is_weighted: bool) -> String {
+    match change.row.scope() {
+        Scope::Year => change.statement(is_weighted),
+        // The failure may exist in one design only.
+        _ => format!("{} {}", change.statement(is_weighted), terms::occasion(&Report::default(), &change.row.when)),
+    }
+}
+
+/// `Against the baseline: 2 servers fewer. It gives up: presence 7 min → 27 min of downtime a year.`
+fn against(name: &str, baseline: &Scorecard, design: &Scorecard, given_up: &[String]) -> String {
+    let size = match (&baseline.inventory, &design.inventory) {
+        (Some(before), Some(after)) => size_against(before, after, design.standing.cost_differs),
+        _ => String::new(),
+    };
+    let given_up = match given_up {
+        [] => "No figure is significantly worse".into(),
+        _ => format!("It gives up: {}", some_of(given_up, GIVEN_UP)),
+    };
+    one_line(&format!("Against {name}: {size}. {given_up}."))
+}
+
+/// `2 servers fewer, $200 per year less`. `cost_differs` is none if the costs have no sampling error.
+fn size_against(baseline: &Inventory, design: &Inventory, cost_differs: Option<bool>) -> String {
+    let servers = match design.servers.abs_diff(baseline.servers) as usize {
+        0 => "as many servers".into(),
+        by if design.servers > baseline.servers => format!("{} more", plural(by, "server")),
+        by => format!("{} fewer", plural(by, "server")),
+    };
+    let Some(priced) = design.cost.as_ref().or(baseline.cost.as_ref()) else { return servers };
+    let mut free = Cost::default();
+    free.currency.clone_from(&priced.currency);
+    let [before, cost] = [baseline, design].map(|inventory| inventory.cost.as_ref().unwrap_or(&free));
+    let amount = cost.difference_text(before);
+    match cost.total() - before.total() {
+        // A design without any price is not known to be cheaper.
+        _ if baseline.cost.is_none() => format!("{servers}, {amount} per year instead of no stated cost"),
+        _ if design.cost.is_none() => format!("{servers}, no stated cost instead of {amount} per year"),
+        rise if rise.abs() < 0.5 => format!("{servers}, the same cost"),
+        _ if cost_differs == Some(false) => format!("{servers}, the same cost within sampling error"),
+        rise if rise > 0.0 => format!("{servers}, {amount} per year more"),
+        _ => format!("{servers}, {amount} per year less"),
+    }
+}
+
+/// The demand that a design does not serve, and its headline figures that are worse than the baseline's.
+fn given_up(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<String> {
+    let mut all = Vec::new();
+    for (unit, &before) in &baseline.demand {
+        let after = design.demand.get(unit).copied().unwrap_or(0.0);
+        if after < before {
+            all.push(format!("demand {} → {} {unit}", count(before), count(after)));
+        }
+    }
+    for series in worse_series(baseline, design, matters) {
+        all.push(worsening(&series));
+    }
+    all
+}
+
+/// `presence 7 min → 27 min of downtime a year`.
+fn worsening(series: &Series) -> String {
+    let [Some(before), Some(after)] = &series.points[..] else {
+        unreachable!("only a figure that both designs have can be worse")
+    };
+    let change = terms::change(&before.figure, &after.figure);
+    let measure = &series.measure;
+    let is_of_any_service = measure.metric == Metric::Unavailability
+        && measure.conditions.is_empty()
+        && measure.only.is_none()
+        && measure.row_feature().is_none();
+    match (is_of_any_service, measure.is_annual() && !series.is_weighted()) {
+        (true, true) => format!("downtime {change} a year"),
+        (true, false) => format!("availability {change}"),
+        (false, true) => format!("{} {change} of downtime a year", terms::series(series)),
+        (false, false) => format!("{} {change}", terms::series(series)),
+    }
+}
+
+/// Annual figures come first, and then the largest ratio.
+fn worse_series(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Series> {
+    /// The position of `design` in each series.
+    const DESIGN: usize = 1;
+    let pair = [baseline, design];
+    let is_worse = |series: &Series| series.change(DESIGN, matters) == Judged::Worse;
+    let mut worse = Series::all(&pair);
+    worse.retain(is_worse);
+    // A user group can get worse and still not be the worst.
+    let groups: BTreeSet<&str> = design.downtime.iter().filter_map(|figure| figure.id.of.as_deref()).collect_tree();
+    let mut of_groups = Vec::new();
+    for group in groups {
+        for series in Series::downtime(&pair, Some(group)) {
+            let is_listed =
+                worse.iter().any(|other| other.measure.covers(&series.measure, series.measure.only.as_deref()));
+            if is_worse(&series) && !is_listed {
+                of_groups.push(series);
+            }
+        }
+    }
+    worse.extend(of_groups);
+    worse.shared_sort_by(|a, b| {
+        let annual_first = b.measure.is_estimated().cmp(&a.measure.is_estimated());
+        annual_first.then(b.ratio(DESIGN).total_cmp(&a.ratio(DESIGN)))
+    });
+    worse
+}
+
+/// The first statement is the outcome.
+pub(crate) fn of_search(report: &Report, search: &Optimization) -> Vec<Statement> {
+    let simulated = search.candidates.iter().filter(|candidate| candidate.evaluation != Evaluation::Skipped);
+    let simulated: Vec<&Scorecard> = simulated.map(|candidate| &candidate.scorecard).collect();
+    let mut statements: Vec<Statement> = Vec::new();
+    if let Some(best) = search.chosen() {
+        let so_far = if report.interrupted { " (so far)" } else { "" };
+        let others = search.candidates.iter().filter(|candidate| !std::ptr::eq(*candidate, best));
+        let tied = tied(others.map(|candidate| (&candidate.title, &candidate.scorecard)));
+        let all: Vec<&Scorecard> = search.candidates.iter().map(|candidate| &candidate.scorecard).collect();
+        let outcome = choice(&best.scorecard, &all, &describe(&best.title, &best.scorecard), &tied);
+        statements.push((outcome + so_far).into());
+        statements.extend(tradeoff(report).map(Statement::from));
+        statements.push(next_cheaper(report, search, &best.scorecard));
+    } else if report.interrupted {
+        let outcome = "The search was interrupted before it found a design that meets all objectives.";
+        statements.push(outcome.to_owned().into());
+    } else {
+        statements.push(Statement { text: format!("{}.", none_passes(&simulated)), reasons: tally(report, search) });
+    }
+    let skipped = search.candidates.iter().filter(|candidate| candidate.evaluation == Evaluation::Skipped);
+    let skipped: Vec<&Scorecard> = skipped.map(|candidate| &candidate.scorecard).collect();
+    let best = search.chosen().map(|best| &best.scorecard);
+    statements.extend(horizon_warning(best, &simulated, &skipped).map(Statement::from));
+    statements.extend(missing_failback_among(search).map(Statement::from));
+    let mut open = search.cheaper().filter(|candidate| candidate.is_inconclusive());
+    if let Some(first) = open.next() {
+        let title = terms::design(&first.title);
+        let designs = plural(open.count() + 1, "design");
+        let advice = "For availability, try a tighter study.year.precision.";
+        statements
+            .push(format!("Inconclusive, which is not a pass: {designs}, starting with {title}. {advice}").into());
+    }
+    statements.extend(
+        missing_hazards(search.cheaper().map(|candidate| (&candidate.title, &candidate.scorecard)))
+            .map(Statement::from),
+    );
+    statements.extend(unpriced(search.candidates.iter().map(|candidate| &candidate.scorecard)).map(Statement::from));
+    statements
+}
+
+fn next_cheaper(report: &Report, search: &Optimization, best: &Scorecard) -> Statement {
+    let cheaper = if is_priced(best) { "cheaper" } else { "smaller" };
+    let Some(next) = search.next_cheaper() else {
+        return format!("No {cheaper} design was among the candidates.").into();
+    };
+    let has_expected_cost =
+        best.inventory.iter().flat_map(|inventory| &inventory.cost).any(|cost| cost.expected().is_some());
+    let order = if has_expected_cost { " by infrastructure" } else { "" };
+    Statement {
+        text: format!("Next {cheaper} design{order}: {}", describe(&next.title, &next.scorecard)),
+        reasons: obstacles(report, &next.scorecard),
+    }
+}
+
+/// Why a design does not pass.
+fn obstacles(report: &Report, scorecard: &Scorecard) -> Vec<String> {
+    let mut obstacles: Vec<String> = scorecard.unmet().map(|objective| obstacle(report, objective)).collect();
+    if let Some(peak) = scorecard.unjudged_overload() {
+        let (word, _) = terms::OVERLOAD;
+        let when = terms::failure(report, &peak.when);
+        obstacles.push(format!("{word} {} at {}; worst case: {when}", peak.of, percent(peak.value)));
+    }
+    obstacles
+}
+
+fn obstacle(report: &Report, objective: &Verdict) -> String {
+    let (word, _) = terms::verdict(objective.verdict);
+    let is_annual = objective.when.as_deref().is_some_and(|when| Scope::of(when) == Scope::Year);
+    let when = match terms::worst_case(report, objective) {
+        Some(name) if !is_annual => format!("; worst case: {name}"),
+        _ => String::new(),
+    };
+    format!("{word} {}: {}{when}", objective.name, result(report, objective))
+}
+
+/// How many designs each objective blocks, with its best result. Those that block every design come first.
+fn tally(report: &Report, search: &Optimization) -> Vec<String> {
+    let mut by_name: BTreeMap<&str, Vec<&Verdict>> = BTreeMap::new();
+    for objective in search.cheaper().flat_map(|candidate| &candidate.scorecard.objectives) {
+        by_name.entry(&objective.name).or_default().push(objective);
+    }
+    let mut by_passes = BTreeSet::new();
+    for (name, judged) in by_name {
+        let passes = judged.iter().filter(|objective| objective.verdict == Held::Met).count();
+        let blocked = judged.len() - passes;
+        if blocked == 0 {
+            continue;
+        }
+        let tested = judged.iter().filter(|objective| objective.verdict != Held::Untested);
+        let best = tested.min_by(|a, b| a.value.total_cmp(&b.value)).unwrap_or(&judged[0]);
+        let designs = plural(judged.len(), "design");
+        by_passes.insert((
+            passes,
+            format!("{name}: blocks {blocked} of {designs} judged; at best {}", result(report, best)),
+        ));
+    }
+    let mut lines: Vec<String> = by_passes.into_iter().map(|(_, line)| line).collect();
+    let overloaded = search.cheaper().filter(|candidate| candidate.scorecard.has_unjudged_overload()).count();
+    if overloaded > 0 {
+        lines.push(format!("overload: blocks {}", plural(overloaded, "design")));
+    }
+    lines
+}
+
+fn unpriced<'a>(scorecards: impl Iterator<Item = &'a Scorecard>) -> Option<String> {
+    let costs = scorecards.flat_map(|scorecard| &scorecard.inventory).flat_map(|inventory| &inventory.cost);
+    let names: BTreeSet<&str> = costs.flat_map(|cost| &cost.unpriced).map(String::as_str).collect_tree();
+    (!names.is_empty()).then(|| format!("Counted as free, without `cost_each`: {}", fold_places(names).join(", ")))
+}

@@ -1,0 +1,334 @@
+//! One line for each design: size, cost, the figures that decide, and the verdict.
+
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::plural;
+use hadr_results::comparison::series::{Point, Series};
+use hadr_results::figure::amount::{beside, count, yearly};
+use hadr_results::{Comparison, Cost, Held, Inventory, Judged, Metric, Scorecard};
+
+/// The columns of figures, from left to right.
+const METRICS: [Metric; 6] = [
+    Metric::Breach,
+    Metric::Unavailability,
+    Metric::TimeToRecover,
+    Metric::DataLost,
+    Metric::DisasterDataLoss,
+    Metric::Utilization,
+];
+/// The most columns of figures in a table without a limit on its width.
+const COLUMNS: usize = 14;
+
+/// The amount of detail in a table.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Layout {
+    /// Figures and verdicts only.
+    Narrow,
+    /// Also the busiest pool.
+    Wide,
+}
+
+/// One figure of each design.
+pub(crate) struct Column {
+    pub series: Series,
+    pub heading: String,
+    /// The only annual figure is given as an availability, and several as downtime.
+    is_availability: bool,
+}
+
+impl Column {
+    pub fn all(designs: &[&Scorecard]) -> Vec<Self> {
+        let mut all = Series::all(designs);
+        // Objectives with several limits on the same downtime share the column of the strictest.
+        let is_stricter = |one: &Series, other: &Series| {
+            let limits = one.objective().zip(other.objective());
+            one.measure.is_annual()
+                && one.measure == other.measure
+                && limits.is_some_and(|(a, b)| (a.limit, &a.name) < (b.limit, &b.name))
+        };
+        let others = all.clone();
+        all.retain(|series| !others.iter().any(|other| is_stricter(other, series)));
+        all.shared_sort_by_key(|series| {
+            let (metric, losses) = series.measure.quantity();
+            (METRICS.iter().position(|known| *known == metric), losses)
+        });
+        let is_weighted = all.iter().any(Series::is_weighted);
+        let column = |series: &Series| {
+            let measure = &series.measure;
+            let is_only = all.iter().filter(|other| other.measure.quantity() == measure.quantity()).count() == 1;
+            let is_general =
+                series.objective().is_none() || is_only && measure.conditions.is_empty() && measure.only.is_none();
+            let is_plain = is_only && measure.row_feature().is_none();
+            let is_availability = measure.is_annual() && (is_plain || is_weighted);
+            // The highest of all failures with mean times, beside the figures that objectives judge.
+            let is_typical = series.objective().is_none() && !is_only;
+            let basis = if series.has_worst_start() { "worst-start" } else { "typical" };
+            let heading = match measure.metric {
+                _ if is_availability && is_plain => "availability".into(),
+                _ if measure.is_frequency() => match measure.counted_losses() {
+                    Some(lost) if is_only && measure.conditions == lost.measure().conditions => lost.name().into(),
+                    _ => terms::series(series),
+                },
+                Metric::TimeToRecover if is_typical => format!("{basis} recovery"),
+                Metric::DataLost if is_typical => format!("{basis} data loss"),
+                Metric::TimeToRecover if is_general && measure.row_feature().is_none() => "recovery".into(),
+                Metric::DataLost if is_general => "data loss".into(),
+                Metric::DisasterDataLoss => "disaster".into(),
+                Metric::Utilization if is_general => "peak util.".into(),
+                _ => terms::series(series),
+            };
+            Self { series: series.clone(), heading, is_availability }
+        };
+        let mut columns: Vec<Self> = all.iter().map(column).collect();
+        while columns.len() > COLUMNS && Self::drop_one(&mut columns) {}
+        columns
+    }
+
+    /// Removes the column that says least about how the designs differ, unless it is the last.
+    pub fn drop_one(columns: &mut Vec<Self>) -> bool {
+        if columns.len() <= 1 {
+            return false;
+        }
+        let worth = |column: &Self| {
+            let [decides, fails, differs] = column.series.relevance();
+            let is_annual = column.series.measure.is_estimated();
+            let is_judged = column.series.objective().is_some();
+            let is_alone = columns
+                .iter()
+                .filter(|other| other.series.measure.quantity() == column.series.measure.quantity())
+                .count()
+                == 1;
+            // A risk of data loss that no objective limits must not displace the reason for a verdict.
+            let leads = is_annual && (is_judged || !column.series.measure.is_frequency());
+            let is_main = leads && (decides || differs) && (is_judged || is_alone);
+            (is_main, decides, fails && is_judged, leads && differs, fails, differs, is_judged || is_alone, is_annual)
+        };
+        let least = (0..columns.len()).rev().min_by_key(|at| worth(&columns[*at]));
+        least.map(|at| columns.remove(at)).is_some()
+    }
+
+    /// For a chart, whose verdicts name no objectives. A figure that misses an objective says so.
+    #[cfg(feature = "charts")]
+    pub fn text(&self, point: &Point, layout: Layout) -> String {
+        let is_capacity = self.series.measure.metric == Metric::Utilization && self.series.objective().is_none();
+        let mark = if point.verdict() == Some(Held::Missed) && !is_capacity { "FAIL " } else { "" };
+        format!("{mark}{}", self.figure(point, layout))
+    }
+
+    fn figure(&self, point: &Point, layout: Layout) -> String {
+        let mark = if self.series.is_rough(point) { "~" } else { "" };
+        let figure = &point.figure;
+        let text = match (&figure.id.of, point.limit()) {
+            (_, Some(limit)) if self.is_availability && figure.value > limit => {
+                beside(Metric::Unavailability, "1", figure.value, limit)
+            }
+            _ if self.is_availability => yearly(figure.value, figure.interval).availability,
+            (Some(pool), _) if figure.id.measure.metric == Metric::Utilization && layout == Layout::Wide => {
+                return format!("{pool} {mark}{}", terms::point(point));
+            }
+            _ => terms::point(point),
+        };
+        format!("{mark}{text}")
+    }
+
+    /// The figure of a design, after the mark of its change. Only a figure that does not pass has a color.
+    fn cell(&self, design: usize, matters: Option<f64>, layout: Layout) -> Cell {
+        let Some(point) = &self.series.points[design] else { return Cell::default() };
+        let text = self.figure(point, layout);
+        let ink = match point.verdict() {
+            None | Some(Held::Met) => Ink::Plain,
+            Some(held) => terms::verdict(held).1,
+        };
+        match self.change(design, matters) {
+            Judged::Same => Cell::new(text, ink),
+            change => Cell::new(format!("{} {text}", terms::mark(change).0), ink),
+        }
+    }
+
+    /// Only annual downtime has sampling error to tell from a real difference.
+    fn change(&self, design: usize, matters: Option<f64>) -> Judged {
+        match matters {
+            Some(matters) if self.is_downtime() => self.series.change(design, matters),
+            _ => Judged::Same,
+        }
+    }
+
+    /// What the marks and the short headings of these columns mean.
+    pub fn meanings(columns: &[Self], matters: Option<f64>) -> Vec<String> {
+        let any = |has: &dyn Fn(&Self) -> bool| columns.iter().any(has);
+        let has_change =
+            |judged| any(&|column| (0..column.series.points.len()).any(|at| column.change(at, matters) == judged));
+        let parts = [
+            (has_change(Judged::Worse), "▲ worse than the first design"),
+            (has_change(Judged::Better), "▼ better than the first design"),
+            (any(&|column| column.series.known().any(|point| column.series.is_rough(point))), "~ typical value only"),
+            (
+                any(&|column| column.series.measure.metric == Metric::DisasterDataLoss),
+                "disaster: data loss if a site is destroyed",
+            ),
+        ];
+        parts.into_iter().filter(|(is_used, _)| *is_used).map(|(_, text)| text.to_owned()).collect()
+    }
+
+    /// Each such column is a feature, a user group or an objective. They are adjacent.
+    fn is_downtime(&self) -> bool {
+        self.series.measure.is_annual() && !self.is_availability
+    }
+}
+
+/// The table of the first `max_rows` designs, at most `width` wide if possible. None for results saved by 0.2.
+pub(crate) fn compared(comparison: &Comparison, heading: &str, max_rows: usize, width: usize) -> Option<Table> {
+    if comparison.designs.iter().any(|design| design.scorecard.is_none()) {
+        return None;
+    }
+    let scorecards = comparison.scorecards();
+    let designs = comparison
+        .designs
+        .iter()
+        .zip(&scorecards)
+        .take(max_rows)
+        .map(|(design, scorecard)| (&*design.title, scorecard));
+    let hidden = comparison.designs.len().saturating_sub(max_rows);
+    Some(table(heading, &designs.collect::<Vec<_>>(), Some(comparison.matters), [hidden, width]))
+}
+
+/// With `matters`, the first design is the baseline. `hidden` designs are counted in a last row.
+pub(crate) fn table(
+    heading: &str,
+    designs: &[(&str, &Scorecard)],
+    matters: Option<f64>,
+    [hidden, width]: [usize; 2],
+) -> Table {
+    let scorecards: Vec<&Scorecard> = designs.iter().map(|(_, scorecard)| *scorecard).collect();
+    let mut columns = Column::all(&scorecards);
+    let mut table = layout(heading, designs, &columns, matters, Layout::Wide);
+    while !table.fits(width) {
+        table = layout(heading, designs, &columns, matters, Layout::Narrow);
+        if table.fits(width) || !Column::drop_one(&mut columns) {
+            break;
+        }
+    }
+    table.more(hidden, "see --full");
+    let name = |column: &Column| column.series.objective().map(|objective| objective.name.clone());
+    let is_shown = |column: &Column| columns.iter().any(|shown| name(shown) == name(column));
+    for column in Column::all(&scorecards).iter().filter(|column| !is_shown(column)) {
+        if let Some(text) = misses(column, designs) {
+            table.row(vec![format!("  {text}").into()]);
+        }
+    }
+    let legend = Column::meanings(&columns, matters);
+    if !legend.is_empty() {
+        table.row(vec![Cell::new(format!("  {}", legend.join("; ")), Ink::Faint)]);
+    }
+    table
+}
+
+/// For a column that does not fit: `“back” is missed by “web=2” (14 h), “web=3” (2 h).`
+fn misses(column: &Column, designs: &[(&str, &Scorecard)]) -> Option<String> {
+    let mut misses = Vec::new();
+    for ((title, _), point) in designs.iter().zip(&column.series.points) {
+        if let Some(point) = point.as_ref().filter(|point| point.verdict() == Some(Held::Missed)) {
+            misses.push(format!("“{}” ({})", terms::design(title), column.figure(point, Layout::Narrow)));
+        }
+    }
+    if misses.is_empty() {
+        return None;
+    }
+    let objective = column.series.objective()?;
+    Some(format!("“{}” is missed by {}.", objective.name, misses.join(", ")))
+}
+
+fn layout(
+    heading: &str,
+    designs: &[(&str, &Scorecard)],
+    columns: &[Column],
+    matters: Option<f64>,
+    layout: Layout,
+) -> Table {
+    debug_assert!(columns.iter().all(|column| column.series.points.len() == designs.len()));
+    let has_expected_cost =
+        designs.iter().any(|(_, scorecard)| cost(scorecard).is_some_and(|cost| cost.expected().is_some()));
+    let mut head = vec![heading, "servers", "cost/year"];
+    let offset = head.len();
+    head.extend(columns.iter().map(|column| &*column.heading));
+    head.push("verdict");
+    let mut table = Table::new(&head);
+    if let Some((first, last)) =
+        columns.iter().position(Column::is_downtime).zip(columns.iter().rposition(Column::is_downtime))
+    {
+        table.group_columns(offset + first..=offset + last, "downtime/year");
+    }
+    for (number, (title, scorecard)) in designs.iter().enumerate() {
+        let servers = scorecard.inventory.as_ref().map(|inventory| count(inventory.servers.into()));
+        // Without an annual estimate, the cost lacks that of downtime and data loss.
+        let bound = if has_expected_cost && scorecard.unavailability.is_none() && scorecard.data_risks.is_empty() {
+            "≥ "
+        } else {
+            ""
+        };
+        let total = cost(scorecard).map(|cost| format!("{bound}{}", cost.total_text()));
+        let mut cells = vec![Cell::from(format!("  {}", terms::design(title)))];
+        cells.push(servers.unwrap_or_default().into());
+        cells.push(total.unwrap_or_default().into());
+        cells.extend(columns.iter().map(|column| column.cell(number, matters, layout)));
+        cells.push(verdict(scorecard));
+        table.row(cells);
+    }
+    table
+}
+
+pub(crate) fn cost(scorecard: &Scorecard) -> Option<&Cost> {
+    scorecard.inventory.as_ref()?.cost.as_ref()
+}
+
+/// The verdict on a design in a word, and its color; none without objectives or overload.
+pub(crate) fn status(scorecard: &Scorecard) -> Option<(&'static str, Ink)> {
+    match scorecard.verdict() {
+        None | Some(Held::Met) if scorecard.has_unjudged_overload() => Some(terms::OVERLOAD),
+        verdict => verdict.map(terms::verdict),
+    }
+}
+
+fn verdict(scorecard: &Scorecard) -> Cell {
+    let Some((word, ink)) = status(scorecard) else { return Cell::default() };
+    let obstacles = obstacles(scorecard);
+    Cell::new(if obstacles.is_empty() { word.into() } else { format!("{word}: {}", obstacles.join(", ")) }, ink)
+}
+
+/// What gives a design its status: the names of objectives, or an overloaded pool with its offered load.
+pub(crate) fn obstacles(scorecard: &Scorecard) -> Vec<String> {
+    let worst = scorecard.unmet().filter(|objective| Some(objective.verdict) == scorecard.verdict());
+    let mut obstacles: Vec<String> = worst.map(|objective| objective.name.clone()).collect();
+    if obstacles.is_empty()
+        && let Some(peak) = scorecard.unjudged_overload()
+    {
+        obstacles.push(format!("{} {}", peak.of, beside(Metric::Utilization, "1", peak.value, 1.0)));
+    }
+    obstacles
+}
+
+/// `web=5 (7 servers, $9,600 per year)`.
+pub(crate) fn describe(title: &str, scorecard: &Scorecard) -> String {
+    let Some(Inventory { servers, cost, .. }) = &scorecard.inventory else { return terms::design(title).into() };
+    let cost = cost.iter().map(|cost| {
+        let parts = cost.expected_texts().into_iter().map(|(name, amount)| format!("{amount} of {name}"));
+        let parts = parts.reduce(|first, second| format!("{first} and {second}"));
+        format!(
+            "{} per year{}",
+            cost.total_text(),
+            parts.map(|parts| format!(" including {parts}")).unwrap_or_default()
+        )
+    });
+    let servers = (*servers > 0).then(|| plural(*servers as usize, "server"));
+    let sizes: Vec<String> = servers.into_iter().chain(cost).collect();
+    if sizes.is_empty() {
+        terms::design(title).into()
+    } else {
+        format!("{} ({})", terms::design(title), sizes.join(", "))
+    }
+}
+
+pub(crate) fn is_priced(scorecard: &Scorecard) -> bool {
+    cost(scorecard).is_some()
+}

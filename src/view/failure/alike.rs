@@ -1,0 +1,125 @@
+//! Groups failures to save rows. A row always has the name and the figures of one real failure.
+
+use super::failure_summary::FailureSummary;
+use hadr_core::phrase::{cut_middle, length};
+use hadr_results::Kind;
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::figure::amount::count;
+use std::collections::BTreeMap;
+
+/// Explains the name of a group.
+#[cfg(feature = "charts")]
+pub const MERGED: &str = "Failures in one row have the same or less impact than the one named";
+
+/// Fewer places of one service are named one by one.
+pub const MANY_PLACES: usize = 3;
+
+/// A failure, followed by those that are no worse in any figure.
+#[derive(Clone, Debug)]
+pub struct Alike<'a>(pub Vec<FailureSummary<'a>>);
+
+/// Merges similar failures with a growing tolerance, until they fit `rows` or no more can be merged. Keeps their order.
+pub fn fold<'a>(summaries: &[FailureSummary<'a>], rows: usize) -> Vec<Alike<'a>> {
+    fold_if(summaries, rows, &|_, _| true)
+}
+
+/// `fold`, in which only the failures that `may_merge` share a row.
+pub(crate) fn fold_if<'a>(
+    summaries: &[FailureSummary<'a>],
+    rows: usize,
+    may_merge: &dyn Fn(&FailureSummary, &FailureSummary) -> bool,
+) -> Vec<Alike<'a>> {
+    let mut groups: Vec<Vec<&FailureSummary>> = summaries.iter().map(|summary| vec![summary]).collect();
+    for factor in [1.01, 2.0, 10.0, f64::INFINITY] {
+        if groups.len() > rows {
+            groups = together(summaries, |first, summary| {
+                first.covers(summary, factor) && !is_named(first) && !is_named(summary) && may_merge(first, summary)
+            });
+        }
+    }
+    groups.into_iter().map(|group| Alike(group.into_iter().cloned().collect())).collect()
+}
+
+/// A reader looks for an incident or a maintenance by the name that the scenario gives it.
+fn is_named(summary: &FailureSummary) -> bool {
+    summary.failure.kind == Kind::Incident && !summary.failure.is_sequence()
+}
+
+/// Adds each item to the first group whose first item it is like. The order stays.
+pub fn together<T>(items: impl IntoIterator<Item = T>, alike: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
+    let mut all: Vec<Vec<T>> = Vec::new();
+    for item in items {
+        match all.iter_mut().find(|group| alike(&group[0], &item)) {
+            Some(group) => group.push(item),
+            None => all.push(vec![item]),
+        }
+    }
+    all
+}
+
+/// `store (40 places)` for `store@b01` to `store@b40`, at the position of the first.
+pub fn fold_places(names: impl IntoIterator<Item = impl AsRef<str>>) -> Vec<String> {
+    let names: Vec<String> = names.into_iter().map(|name| name.as_ref().into()).collect();
+    // An instance has its number after its place.
+    let service = |name: &str| Some(name.split_once('@').filter(|(_, place)| !place.contains('/'))?.0.to_owned());
+    let mut places: BTreeMap<String, usize> = BTreeMap::new();
+    for base_name in names.iter().filter_map(|name| service(name)) {
+        *places.entry(base_name).or_default() += 1;
+    }
+    places.retain(|_, count| *count >= MANY_PLACES);
+    let mut unnamed = places.clone();
+    let mut folded = Vec::new();
+    for name in names {
+        match service(&name).filter(|base_name| places.contains_key(base_name)) {
+            Some(base_name) => {
+                folded.extend(unnamed.remove(&base_name).map(|count| format!("{base_name} ({count} places)")))
+            }
+            None => folded.push(name),
+        }
+    }
+    folded
+}
+
+impl Alike<'_> {
+    /// The failures that it stands for.
+    pub fn count(&self) -> u32 {
+        self.0.iter().map(|summary| summary.count).sum()
+    }
+
+    /// The components whose failure it stands for, at whatever time.
+    pub fn components(&self) -> u32 {
+        let mut by_failure: BTreeMap<&str, u32> = BTreeMap::new();
+        for summary in &self.0 {
+            by_failure.insert(FailureName(&summary.failure.name).usual(), components(summary));
+        }
+        by_failure.into_values().fold(0, u32::saturating_add)
+    }
+
+    /// How often any of them fails. A rate is that at any time of the week and at any age of the backups, so a failure
+    /// at a particular time has none.
+    pub fn per_year(&self) -> Option<f64> {
+        let rate = |summary: &FailureSummary| {
+            if FailureName(&summary.failure.name).is_variation() {
+                return None;
+            }
+            Some(summary.occurrence.per_year? * f64::from(components(summary)))
+        };
+        rate(&self.0[0]).map(|_| self.0.iter().filter_map(rate).sum())
+    }
+
+    /// The group's name in at most `width` columns: `zone east-a and 2 like it`.
+    pub fn name(&self, width: usize) -> String {
+        let others = and_like_it("", self.count());
+        cut_middle(&self.0[0].failure.label(), width.saturating_sub(length(&others))) + &others
+    }
+}
+
+/// `web/1 and 3 like it`, for a name that stands for `all`.
+pub(crate) fn and_like_it(name: &str, all: u32) -> String {
+    if all > 1 { format!("{name} and {} like it", count((all - 1).into())) } else { name.into() }
+}
+
+/// The equal components, in all equal sites, that one failure stands for.
+pub(crate) fn components(summary: &FailureSummary) -> u32 {
+    summary.failure.any_of.max(1).saturating_mul(summary.count)
+}

@@ -1,0 +1,185 @@
+//! The failure that decides the verdict, and the moment in it that does. All views take their default from here.
+
+use super::failure_summary::FailureSummary;
+use super::{backlog, scope};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{cut, one_line};
+use hadr_results::failure::overload::overloads;
+use hadr_results::figure::cut_set::{CauseKind, CutSet};
+use hadr_results::objective::note::Note;
+use hadr_results::{Held, Kind, Loss, Metric, Redistribution, Report, Verdict};
+
+/// A load above this share of the peak is at its peak.
+const NEAR_PEAK: f64 = 0.999;
+/// The most columns of a name.
+const NAME: usize = 40;
+
+/// The time at which a failure shows why it decides.
+pub(crate) struct Moment {
+    /// In seconds since the failure.
+    pub at: f64,
+    /// What happens then, as a clause: `the RTO of “back” expires`.
+    pub text: String,
+}
+
+/// The worst case of the largest miss, which views list first, or for an annual objective the failure in its main cause.
+/// Without a miss, it is the first failure with an overload that an objective covers, or else an outage that a PASS would
+/// hide, or else the worst case of the objective with the least margin, or else any overload. If there is none of these,
+/// it is the first of `summaries`.
+///
+/// A view that can show only some failures passes only their summaries, and gets the one that decides among those.
+pub(crate) fn failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
+    let names = || summaries.iter().map(|summary| summary.failure).map(|failure| failure.name.as_str());
+    let worst_case = |objective: &Verdict| names().find(|name| objective.when.as_deref() == Some(name));
+    if missed(report).next().is_some() {
+        let explaining = |objective: &Verdict| {
+            if !report.losses.iter().any(|failure| objective.when.as_ref() == Some(&failure.name)) {
+                return main_cause(report, objective, summaries);
+            }
+            worst_case(objective).or_else(|| worst_miss(objective, summaries))
+        };
+        return missed(report).find_map(explaining).or_else(|| names().next());
+    }
+    let overloads = overloads(report);
+    let is_overload = |name: &str| overloads.iter().any(|(_, row)| row.when == name) || refuses(report, name);
+    let is_covered = |name: &str| report.objectives.iter().any(|objective| scope::is_known_to_cover(objective, name));
+    let mut measured: Vec<&Verdict> = report.objectives.iter().filter(|objective| objective.value > 0.0).collect();
+    measured.shared_sort_by(|a, b| a.by_margin(b));
+    let tightest = measured.into_iter().find_map(worst_case);
+    names()
+        .find(|name| is_overload(name) && is_covered(name))
+        .or_else(|| hidden_outage(report, summaries, tightest))
+        .or(tightest)
+        .or_else(|| names().find(|name| is_overload(name)))
+        .or_else(|| names().next())
+}
+
+/// A covered failure that says more than the `tightest` worst case: one in which users stay down beside a utilization
+/// that is met or, if that worst case is harmless, any that takes users down. None if an objective is inconclusive.
+fn hidden_outage<'a>(report: &Report, summaries: &[FailureSummary<'a>], tightest: Option<&str>) -> Option<&'a str> {
+    if report.objectives.iter().any(|objective| objective.verdict == Held::Undecided) {
+        return None;
+    }
+    let is_noted = |failure: &Loss| {
+        let mut notes = report.objectives.iter().flat_map(|objective| report.notes(objective));
+        notes.any(|note| matches!(note, Note::UsersStayDown { when, .. } if *when == failure.label()))
+    };
+    let is_harmless = summaries.iter().any(|summary| tightest == Some(&*summary.failure.name) && !summary.has_impact());
+    let is_covered = |failure: &Loss| report.objectives.iter().any(|objective| scope::selects(objective, failure));
+    let outages = || summaries.iter().filter(|summary| summary.recovery_time > 0.0).map(|summary| summary.failure);
+    let noted = outages().find(|failure| is_noted(failure));
+    let found = noted.or_else(|| outages().find(|failure| is_harmless && is_covered(failure)));
+    found.map(|failure| failure.name.as_str())
+}
+
+/// That of the first missed objective whose worst case is this failure, or else that of its highest overload. None if
+/// the failure decides neither, or only a loss of data.
+pub(crate) fn moment(report: &Report, when: &str) -> Option<Moment> {
+    let load = report.redistribution.iter().find(|load| load.when == when)?;
+    for objective in missed(report).filter(|objective| objective.when.as_deref() == Some(when)) {
+        let subject = objective.figure.as_ref().and_then(|id| id.of.as_deref());
+        let moment = match objective.metric {
+            Metric::TimeToRecover => deadline(load, &objective.name),
+            Metric::Utilization => subject.and_then(|pool| peak_load(load, pool)),
+            Metric::DoneAfter => peak_backlog(report, when, subject),
+            _ => None,
+        };
+        if moment.is_some() {
+            return moment;
+        }
+    }
+    let (_, overload) = overloads(report).into_iter().find(|(_, row)| row.when == when)?;
+    peak_load(load, &overload.of)
+}
+
+/// The largest miss comes first.
+fn missed(report: &Report) -> impl Iterator<Item = &Verdict> {
+    let mut all: Vec<&Verdict> =
+        report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).collect();
+    all.shared_sort_by(|a, b| a.by_margin(b));
+    all.into_iter()
+}
+
+/// The failure of `summaries` in which an objective is missed by most.
+fn worst_miss<'a>(objective: &Verdict, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
+    let mut misses: Vec<_> = objective.failures.iter().filter(|case| case.verdict == Held::Missed).collect();
+    misses.shared_sort_by(|a, b| b.value.total_cmp(&a.value));
+    let found = misses.iter().find_map(|case| summaries.iter().find(|summary| summary.failure.name == case.when));
+    found.map(|summary| summary.failure.name.as_str())
+}
+
+/// A simulated failure in the largest cut set that has one. Of a loss of data it is the one that loses most, and of
+/// downtime the one with the most impact.
+fn main_cause<'a>(report: &Report, objective: &Verdict, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
+    let id = objective.figure.as_ref()?;
+    let found = if let Some(lost) = report.limited_losses(objective) {
+        let risks =
+            report.data_risks().iter().filter(|risk| risk.lost == lost && id.of.as_ref() == Some(&risk.service));
+        risks.flat_map(|risk| &risk.causes).find_map(|cause| {
+            let parts = summaries.iter().filter(|summary| is_part_of(summary, &cause.cut_set));
+            parts.min_by(|a, b| b.data_loss.total_cmp(&a.data_loss))
+        })
+    } else {
+        let rows = report.rows.iter().filter(|row| id.has_subject_of(row));
+        let mut cut_sets = rows.filter_map(|row| report.cut_set(row));
+        cut_sets
+            .find_map(|cut_set| summaries.iter().find(|summary| summary.has_impact() && is_part_of(summary, &cut_set)))
+    };
+    found.map(|summary| summary.failure.name.as_str())
+}
+
+fn is_part_of(summary: &FailureSummary, cut_set: &CutSet) -> bool {
+    let failure = summary.failure;
+    cut_set.0.iter().any(|cause| {
+        let kinds: &[Kind] = match cause.kind {
+            // A service with an `sla` fails as a whole.
+            CauseKind::Instance => &[Kind::Instance, Kind::Leader, Kind::Service],
+            CauseKind::Site | CauseKind::OnlySite => &[Kind::Site, Kind::Disaster],
+            CauseKind::Zone => &[Kind::Zone, Kind::Disaster],
+            CauseKind::Link => &[Kind::Link],
+            CauseKind::Release => &[Kind::Release],
+            CauseKind::Outage => &[Kind::Service],
+            CauseKind::Corruption => &[Kind::Data],
+            CauseKind::Maintenance => &[],
+            CauseKind::DataLoss => return summary.data_loss.is_infinite(),
+        };
+        kinds.contains(&failure.kind) && failure.of == cause.subject
+    })
+}
+
+/// Whether a pool refuses users, which the rows show only if its offered load is known.
+fn refuses(report: &Report, when: &str) -> bool {
+    let mut recorded = report.replay().into_iter().flat_map(|replay| &replay.recording.failures);
+    recorded.any(|failure| failure.when == when && failure.changes.refusing_service().is_some())
+}
+
+/// None if the trial that the report shows recovers in time.
+fn deadline(load: &Redistribution, objective: &str) -> Option<Moment> {
+    let mark = load.rto.iter().find(|mark| mark.objective == objective)?;
+    let took = load.recovery_times.get(objective)?.unwrap_or(f64::INFINITY);
+    let text = format!("the RTO of “{}” expires", name(objective));
+    (took > mark.limit).then_some(Moment { at: mark.from + mark.limit, text })
+}
+
+/// When the pool first stays at its peak. A brief peak, which no objective counts, is passed over.
+fn peak_load(load: &Redistribution, pool: &str) -> Option<Moment> {
+    let pool = load.pools.iter().find(|candidate| candidate.pool == pool)?;
+    let peak = if pool.stages.peak_is_brief { pool.stages.during } else { pool.stages.peak };
+    // Of several points with one time, only the last lasts.
+    let mut lasting = pool.series.chunk_by(|a, b| a.at == b.at).map(|step| step[step.len() - 1]);
+    let first = lasting.find(|point| point.at >= 0.0 && point.pressure() >= NEAR_PEAK * peak.pressure());
+    Some(Moment { at: first.unwrap_or(peak).at.max(0.0), text: format!("{} reaches its peak load", name(&pool.pool)) })
+}
+
+/// Of this user group, or of the one with the longest delay.
+fn peak_backlog(report: &Report, when: &str, group: Option<&str>) -> Option<Moment> {
+    let curves = backlog::curves(report, when);
+    let curve = curves.iter().find(|curve| group == Some(&curve.of)).or(curves.first())?;
+    let &(at, amount) = curve.points.iter().rev().max_by(|a, b| a.1.total_cmp(&b.1))?;
+    let text = format!("the backlog of {} reaches its peak", name(&curve.of));
+    (amount > 0.0 && !curve.keeps_growing).then_some(Moment { at, text })
+}
+
+fn name(text: &str) -> String {
+    one_line(&cut(text, NAME))
+}

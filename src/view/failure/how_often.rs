@@ -1,0 +1,94 @@
+//! How often the failures occur that miss an objective, or overload a pool. The worst is often not the most frequent.
+
+use super::alike::components;
+use super::failure_summary::summarize_failures;
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::label::worst_case;
+use hadr_results::figure::frequency::how_often;
+use hadr_results::{Condition, Held, Loss, Metric, Report, Verdict};
+use std::collections::BTreeMap;
+
+/// The rates of the first two objectives that differ in them.
+pub(crate) fn of_objectives(report: &Report, objectives: &[&Verdict]) -> Option<String> {
+    let mut texts = Vec::new();
+    let mut is_timed = false;
+    for objective in objectives {
+        let Some(text) = of_objective(report, objective) else { continue };
+        if !texts.contains(&text) {
+            if texts.len() == 2 {
+                continue;
+            }
+            texts.push(text);
+        }
+        let has_rate = objective.when.iter().any(|when| report.occurrence(when).per_year.is_some());
+        is_timed |= has_rate && worst_case(report, objective).is_some_and(|name| FailureName(&name).is_variation());
+    }
+    let separator = if texts.len() > 1 { "; " } else { ", " };
+    if is_timed {
+        texts.push("not always at the worst time".into());
+    }
+    (!texts.is_empty()).then(|| texts.join(separator))
+}
+
+/// For the worst case of an objective, and all other single failures that miss it.
+fn of_objective(report: &Report, objective: &Verdict) -> Option<String> {
+    let missed = objective.failures.iter().filter(|failure| failure.verdict == Held::Missed);
+    let mut names: Vec<&str> = missed.map(|failure| &*failure.when).collect();
+    // The verdict on a utilization lists only its worst case.
+    if let Some(figure) = &objective.figure
+        && objective.metric == Metric::Utilization
+        && objective.verdict == Held::Missed
+    {
+        let is_covered = |failure: &Loss| {
+            figure
+                .measure
+                .conditions
+                .iter()
+                .all(|condition| matches!(condition, Condition::After(kind) if failure.classes.contains(kind)))
+        };
+        for (utilization, row) in report.utilizations() {
+            if utilization > objective.limit
+                && figure.of.as_ref() == Some(&row.of)
+                && report.losses.iter().any(|failure| failure.name == row.when && is_covered(failure))
+            {
+                names.push(&row.when);
+            }
+        }
+    }
+    of_failures(report, objective.when.as_ref()?, &names)
+}
+
+/// `site a or one of 2 other failures occurs 4.6 times a year`. None for a pair, and for a result of an earlier release.
+pub(crate) fn of_failures(report: &Report, worst: &str, others: &[&str]) -> Option<String> {
+    report.occurrences().first_key_value()?;
+    let failure =
+        report.losses.iter().find(|failure| failure.name == worst).filter(|failure| !failure.is_sequence())?;
+    let label = failure.label();
+    let name = FailureName(&label).usual();
+
+    // By failure, whatever its time: the components that it stands for, and the rate of each.
+    let mut classes: BTreeMap<&str, (u32, f64)> = BTreeMap::new();
+    for summary in summarize_failures(report) {
+        let when = &*summary.failure.name;
+        if let Some(per_year) = summary.occurrence.per_year
+            && (when == worst || others.contains(&when))
+            && !summary.failure.is_sequence()
+        {
+            let (most, _) = classes.entry(FailureName(when).usual()).or_insert((0, per_year));
+            *most = components(&summary).max(*most);
+        }
+    }
+    let count: usize = classes.values().map(|(components, _)| *components as usize).sum();
+    let total = || how_often(classes.values().map(|(components, rate)| f64::from(*components) * rate).sum(), 2);
+    Some(match (classes.contains_key(FailureName(worst).usual()), count) {
+        (_, 0) => format!("{name} has no stated rate"),
+        (false, _) => format!("{name} has no stated rate, but {} occurs {}", other_failure(count), total()),
+        (true, 1) if failure.names_component() => format!("{name} fails {}", total()),
+        (true, 1) => format!("“{name}” occurs {}", total()),
+        (true, _) => format!("{name} or {} occurs {}", other_failure(count - 1), total()),
+    })
+}
+
+fn other_failure(count: usize) -> String {
+    if count == 1 { "one other failure".into() } else { format!("one of {count} other failures") }
+}

@@ -1,0 +1,300 @@
+//! The table of load redistribution.
+
+use crate::format::style::TextStyle;
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{one_line, plural};
+use hadr_results::failure::overload::FULL;
+use hadr_results::figure::amount::{count, percent, time};
+use hadr_results::{LoadMove, LoadPoint, LoadStages, PoolRedistribution, Redistribution, Report};
+
+/// The most pools in a summary.
+pub(crate) const POOLS: usize = 4;
+/// The most moves in a summary.
+const MOVES: usize = 2;
+/// The least factor between two loads that are shown as different.
+const VISIBLE: f64 = 1.005;
+/// From this utilization on, a pool has so little headroom that a summary shows its rise.
+const NEARLY_FULL: f64 = 0.8;
+
+pub(crate) fn find<'a>(report: &'a Report, when: &str) -> Option<&'a Redistribution> {
+    report.redistribution.iter().find(|load| load.when == when && !load.pools.is_empty())
+}
+
+/// Whether it says more than that servers were down, and came back to the load that they had.
+pub(crate) fn is_telling(load: &Redistribution) -> bool {
+    let is_loaded = |stages: &LoadStages| {
+        stages.time_over_capacity > 0.0 || stages.peak.pressure() > VISIBLE * stages.before.pressure()
+    };
+    let pools = loaded(load);
+    !pools.is_empty() && (!load.moves.is_empty() || pools.iter().any(|pool| is_loaded(&pool.stages)))
+}
+
+/// The pools above their capacity, the highest first, and then the others in their saved order.
+fn ordered(load: &Redistribution) -> Vec<&PoolRedistribution> {
+    let overload = |pool: &PoolRedistribution| {
+        let share = pool.stages.peak.utilization.filter(|share| *share > FULL);
+        share.map(|share| (!pool.stages.peak_is_brief, (share as f32).to_bits()))
+    };
+    let mut pools: Vec<_> = load.pools.iter().collect();
+    pools.shared_sort_by_key(|pool| std::cmp::Reverse(overload(pool)));
+    pools
+}
+
+/// The pools that carry any load at some time, overloaded ones first.
+pub(crate) fn loaded(load: &Redistribution) -> Vec<&PoolRedistribution> {
+    ordered(load).into_iter().filter(|pool| pool.stages.peak.load_per_server > 0.0).collect()
+}
+
+/// The load of a host is its guest instances.
+pub(crate) fn is_host(pool: &PoolRedistribution) -> bool {
+    pool.unit == "instances" || pool.has_sized_guests
+}
+
+/// `352 GB of guests moved to esx@colo`, for each pool of hosts that gains guests while another loses some. The saved
+/// moves of guests are only those within one pool.
+pub(crate) fn guest_moves(load: &Redistribution) -> Vec<String> {
+    let hosts = || load.pools.iter().filter(|pool| is_host(pool));
+    let mut texts = Vec::new();
+    for pool in hosts().filter(|pool| load.moves.iter().all(|moved| moved.to != pool.pool)) {
+        let alike = hosts().filter(|other| other.unit == pool.unit);
+        let lost: f64 = alike.map(|other| (other.stages.before.load - other.stages.during.load).max(0.0)).sum();
+        let LoadStages { before, during, .. } = &pool.stages;
+        if lost > 0.0 && during.load > VISIBLE * before.load {
+            let gained = amount(lost.min(during.load - before.load), &pool.unit);
+            let of_guests = if pool.has_sized_guests { " of guests" } else { "" };
+            texts.push(format!("{gained}{of_guests} moved to {}", pool.pool));
+        }
+    }
+    texts
+}
+
+/// `300 users`, `1 instance`.
+pub(crate) fn amount(load: f64, unit: &str) -> String {
+    match (&*count(load), unit) {
+        ("1", "instances" | "users") => format!("1 {}", unit.trim_end_matches('s')),
+        (load, _) => format!("{load} {unit}"),
+    }
+}
+
+pub(crate) fn heading(report: &Report, load: &Redistribution) -> String {
+    format!("LOAD REDISTRIBUTION: {}", one_line(&terms::failure(report, &load.when)))
+}
+
+/// The heading and the complete table, after a blank line.
+pub(crate) fn print(report: &Report, load: &Redistribution, style: TextStyle) -> String {
+    format!("\n{}{}", style.paragraph(Ink::Heading, &heading(report, load), 2), style.table(&table(report, load)))
+}
+
+/// All pools, instances and moves.
+pub(crate) fn table(report: &Report, load: &Redistribution) -> Table {
+    let mut table = empty();
+    let instances = load.pools.iter().flat_map(|pool| &pool.instances).map(|group| &group.stages);
+    let has_peak = load.pools.iter().map(|pool| &pool.stages).chain(instances).any(has_own_peak);
+    for pool in ordered(load) {
+        let unit = if pool.has_mixed_units { "several units" } else { &pool.unit };
+        table.row(cells(format!("  {} ({unit})", pool.pool), pool, &pool.stages, has_peak));
+        for group in &pool.instances {
+            table.row(cells(format!("    {}", group.instances), pool, &group.stages, has_peak));
+        }
+    }
+    add_offered(&mut table, report, load);
+    for transfer in &load.moves {
+        let moved = sentence(report, &load.when, transfer);
+        let users = if transfer.users.len() > 3 {
+            plural(transfer.users.len(), "user group")
+        } else {
+            transfer.users.join(", ")
+        };
+        table.row(vec![if users.is_empty() { format!("  {moved}") } else { format!("  {moved} ({users})") }.into()]);
+    }
+    table
+}
+
+/// The columns have the load that servers carry, so this names the pool that is offered most beyond its capacity.
+fn add_offered(table: &mut Table, report: &Report, load: &Redistribution) {
+    let offered = load.pools.iter().filter_map(|pool| Some((report.offered(&load.when, &pool.pool)?, &pool.pool)));
+    if let Some((utilization, pool)) = offered.max_by(|a, b| a.0.total_cmp(&b.0))
+        && utilization > FULL
+    {
+        table
+            .note(&format!("{pool} is offered up to {}; the table has the load that it carries", percent(utilization)));
+    }
+}
+
+/// Whether no other column shows the peak.
+fn has_own_peak(stages: &LoadStages) -> bool {
+    stages.peak.pressure() > VISIBLE * stages.before.pressure().max(stages.during.pressure())
+}
+
+/// The first pools and the first move.
+pub(crate) fn brief(report: &Report, load: &Redistribution, pools: usize) -> Table {
+    let mut table = empty();
+    let shown = &loaded(load)[..];
+    let shown = &shown[..pools.min(shown.len())];
+    let has_peak = shown.iter().any(|pool| has_own_peak(&pool.stages));
+    for pool in shown {
+        table.row(cells(format!("  {}", pool.pool), pool, &pool.stages, has_peak));
+    }
+    add_offered(&mut table, report, load);
+    let rest = (load.pools.len() > shown.len() || load.moves.len() > 1).then(|| "more: --timeline".to_owned());
+    let first = load.moves.first().map(|moved| sentence(report, &load.when, moved));
+    let notes: Vec<String> = first.into_iter().chain(rest).collect();
+    if !notes.is_empty() {
+        table.row(vec![format!("  {}", notes.join("; ")).into()]);
+    }
+    table
+}
+
+/// For the summary: the pools of the first service whose load per server changes, where its load goes, and any other
+/// pool that is overloaded, or becomes nearly full.
+pub(crate) fn summary(report: &Report, load: &Redistribution) -> Option<Table> {
+    let changes = |LoadStages { before, peak, during, .. }: &LoadStages| {
+        peak.pressure() > VISIBLE * before.pressure() || VISIBLE * during.pressure() < before.pressure()
+    };
+    let mut pools = loaded(load);
+    pools.retain(|pool| changes(&pool.stages) || pool.stages.time_over_capacity > 0.0);
+    pools.retain(|pool| !pool.has_mixed_units || pool.stages.peak.utilization.is_some());
+    let first = pools.first().map(|pool| service(&pool.pool));
+    let main_move = load.moves.iter().find(|moved| Some(service(&moved.from)) == first).or(load.moves.first());
+    let moves = load.moves.iter().filter(|moved| main_move.is_some_and(|main| main.from == moved.from));
+    let moves: Vec<&LoadMove> = moves.take(MOVES).collect();
+    pools.retain(|PoolRedistribution { pool, stages, .. }| {
+        Some(service(pool)) == first || moves.iter().any(|moved| moved.to == *pool) || lacks_headroom(stages)
+    });
+    let hidden = pools.split_off(POOLS.min(pools.len())).len();
+    let has_peak = pools.iter().any(|pool| has_own_peak(&pool.stages));
+    let has_capacities = pools.iter().all(|pool| pool.stages.peak.utilization.is_some());
+    let heading = if has_capacities { "  utilization" } else { "  load per server" };
+    let head = [heading, "servers up", "before", "peak", "during", "overloaded", ""];
+    let mut table = if pools.is_empty() { Table::text(&[""]) } else { Table::new(&head) };
+    for PoolRedistribution { pool, unit, stages, .. } in &pools {
+        let figure = |point: LoadPoint| match point.utilization {
+            _ if point.servers_up == 0 => none_up(stages).into(),
+            Some(share) => Cell::new(percent(share), utilization_ink(share)),
+            None => amount(point.load_per_server, unit).into(),
+        };
+        table.row(vec![
+            format!("  {pool}").into(),
+            servers_up(stages, &[stages.before, stages.during]).into(),
+            figure(stages.before),
+            if has_peak { figure(stages.peak) } else { Cell::default() },
+            figure(stages.during),
+            time_over_capacity(stages),
+            brief_peak(stages, has_peak),
+        ]);
+    }
+    table.more(hidden, "see --timeline");
+    add_offered(&mut table, report, load);
+    for moved in moves {
+        // The summary has just said how long users are down.
+        let (text, _) = move_and_delay(report, &load.when, moved);
+        table.row(vec![format!("  {text}.").into()]);
+    }
+    for text in guest_moves(load).into_iter().take(MOVES) {
+        table.row(vec![format!("  {text}.").into()]);
+    }
+    (!pools.is_empty() || !load.moves.is_empty()).then_some(table)
+}
+
+/// Whether a pool is overloaded, or rises until it is nearly full.
+fn lacks_headroom(stages: &LoadStages) -> bool {
+    let peak = if stages.peak_is_brief { stages.during } else { stages.peak };
+    let is_nearly_full = peak.utilization.is_some_and(|share| share >= NEARLY_FULL);
+    stages.time_over_capacity > 0.0 || is_nearly_full && peak.pressure() > VISIBLE * stages.before.pressure()
+}
+
+/// `web` for the pool `web@east`, and for the instances `web/1-2`.
+fn service(name: &str) -> &str {
+    name.split_once(['@', '/']).map_or(name, |(service, _)| service)
+}
+
+/// `when` is the failure.
+pub(crate) fn sentence(report: &Report, when: &str, moved: &LoadMove) -> String {
+    let (text, delay) = move_and_delay(report, when, moved);
+    text + &delay
+}
+
+fn move_and_delay(report: &Report, when: &str, moved: &LoadMove) -> (String, String) {
+    let LoadMove { from, to, at, within, .. } = moved;
+    let amount = amount(moved.amount, &moved.unit);
+    if ends_after_maintenance(report, when, moved) {
+        return (format!("{amount} moved off {from} during maintenance"), String::new());
+    }
+    // `at` is a step of an incident. The load may start to move much later, so only its arrival is known.
+    let delay = match (*at > 0.0, *within > 0.0) {
+        (false, false) => " immediately".into(),
+        (false, true) => format!(", the last after {}", time(*within)),
+        (true, false) => format!(" at {}", time(*at)),
+        (true, true) => format!(", the last {} after the event at {}", time(*within), time(*at)),
+    };
+    (format!("{amount} moved from {from} to {to}"), delay)
+}
+
+/// A move is a net change. If a server returns from maintenance meanwhile, the move has that as its target and takes
+/// until then, although the load went to all servers at once.
+fn ends_after_maintenance(report: &Report, when: &str, moved: &LoadMove) -> bool {
+    /// In seconds, for the rounding of event times.
+    const MARGIN: f64 = 1e-3;
+    let Some((pool, _instances)) = moved.to.split_once('/') else { return false };
+    let Some(timeline) = report.timelines.iter().find(|timeline| timeline.when == when) else { return false };
+    let during_move = moved.at + MARGIN..=moved.at + moved.within + MARGIN;
+    let mut ends = report.maintenance_ends(timeline).into_iter();
+    ends.any(|(at, instance)| during_move.contains(&at) && instance.split('/').next() == Some(pool))
+}
+
+fn empty() -> Table {
+    Table::new(&["  load per server", "servers up", "before", "peak", "during", "after", "overloaded", ""])
+}
+
+fn cells(name: String, pool: &PoolRedistribution, stages: &LoadStages, with_peak: bool) -> Vec<Cell> {
+    let points: Vec<LoadPoint> = [stages.before, stages.during].into_iter().chain(stages.after).collect();
+    let mut cells = vec![name.into(), servers_up(stages, &points).into()];
+    for point in [Some(stages.before), with_peak.then_some(stages.peak), Some(stages.during), stages.after] {
+        cells.push(point.map(|point| cell(point, pool, none_up(stages))).unwrap_or_default());
+    }
+    cells.extend([time_over_capacity(stages), brief_peak(stages, with_peak)]);
+    cells
+}
+
+/// `8 → 0 → 8`.
+fn servers_up(stages: &LoadStages, points: &[LoadPoint]) -> String {
+    let mut servers: Vec<String> = points.iter().map(|point| count(point.servers_up.into())).collect();
+    if stages.fewest_up < stages.before.servers_up.min(stages.during.servers_up) {
+        servers.insert(1, count(stages.fewest_up.into()));
+        servers.dedup();
+    }
+    if servers.iter().all(|up| *up == servers[0]) {
+        servers.truncate(1);
+    }
+    servers.join(" → ")
+}
+
+/// Instances that autoscaling adds have not failed before.
+fn none_up(stages: &LoadStages) -> &'static str {
+    if stages.before.servers_up == 0 { "off" } else { "down" }
+}
+
+fn time_over_capacity(stages: &LoadStages) -> Cell {
+    if stages.time_over_capacity > 0.0 { Cell::new(time(stages.time_over_capacity), Ink::Bad) } else { Cell::default() }
+}
+
+fn brief_peak(stages: &LoadStages, with_peak: bool) -> Cell {
+    if with_peak && stages.peak_is_brief { Cell::new("brief peak", Ink::Faint) } else { Cell::default() }
+}
+
+fn utilization_ink(share: f64) -> Ink {
+    if share > FULL { Ink::Bad } else { Ink::Plain }
+}
+
+fn cell(point: LoadPoint, pool: &PoolRedistribution, none_up: &str) -> Cell {
+    let load = count(point.load_per_server);
+    match point.utilization {
+        _ if point.servers_up == 0 => none_up.into(),
+        Some(share) if pool.has_mixed_units => Cell::new(percent(share), utilization_ink(share)),
+        Some(share) => Cell::new(format!("{load} ({})", percent(share)), utilization_ink(share)),
+        None if pool.has_mixed_units => if point.load > 0.0 { "in use" } else { "idle" }.into(),
+        None => load.into(),
+    }
+}

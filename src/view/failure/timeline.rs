@@ -1,0 +1,126 @@
+//! The timeline of one failure.
+
+use super::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
+use super::load;
+use super::which::which;
+use crate::format::style::TextStyle;
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms::failure_with_time;
+use hadr_results::Report;
+use hadr_results::figure::amount::{data, lasting, time};
+
+/// A long timeline shows only its first `HEAD_ROWS` and last `TAIL_ROWS` events.
+const HEAD_ROWS: usize = 30;
+const TAIL_ROWS: usize = 9;
+
+impl TextStyle {
+    /// The error is a message for the user.
+    pub fn timeline(self, report: &Report, when: Option<&str>, full: bool) -> Result<String, String> {
+        let name = which(report, when)?;
+        let table = events(report, name, full).ok_or_else(|| format!("the result has no timeline of `{name}`"))?;
+        let mut text = self.title(report);
+        if let Some(summary) = summarize_failures(report).into_iter().find(|summary| summary.failure.name == name) {
+            text += &self.paragraph(Ink::Plain, &impact_sentence(report, &summary), 0);
+        }
+        if let Some(moment) = super::deciding::moment(report, name) {
+            text += &self.paragraph(Ink::Plain, &format!("At {}, {}.", clock(moment.at, 0), moment.text), 0);
+        }
+        text.extend(load::find(report, name).map(|redistribution| load::print(report, redistribution, self)));
+        text.extend(super::backlog::of_failure(report, name).map(|backlogs| format!("\n{}", self.table(&backlogs))));
+        text += &format!("\n{}", self.table(&table));
+        if let Some(first) = report.occurrence(name).first_event_at {
+            let note = format!(
+                "Times count from the first event, which is at {}. With `at: 0 s` on it, they are those of the file.",
+                time(first)
+            );
+            text += &self.paragraph(Ink::Faint, &note, 2);
+        }
+        Ok(text)
+    }
+}
+
+/// The table of a failure's events; none if the report has no timeline for it.
+pub fn events(report: &Report, name: &str, full: bool) -> Option<Table> {
+    let timeline = report.timelines.iter().find(|timeline| timeline.when == name)?;
+    let mut table = Table::new(&["TIME", "event"]);
+    let moments = report.folded_moments(timeline);
+    let mut stamps = Stamps::new(moments.iter().map(|(at, _)| *at).collect());
+    let hidden = moments.len().saturating_sub(HEAD_ROWS + TAIL_ROWS);
+    let hidden = if full || hidden == 1 { 0 } else { hidden };
+    for (index, (at, event)) in moments.iter().enumerate() {
+        if index == HEAD_ROWS && hidden > 0 {
+            table.row(vec!["".into(), Cell::new(format!("… {hidden} more in between: see --full"), Ink::Faint)]);
+        }
+        if (HEAD_ROWS..HEAD_ROWS + hidden).contains(&index) {
+            continue;
+        }
+        table.row(vec![format!("  {}", stamps.next(*at)).into(), event.into()]);
+    }
+    Some(table)
+}
+
+/// The times of the events of one timeline, all with the same digits.
+struct Stamps {
+    decimals: u32,
+    previous: String,
+}
+
+impl Stamps {
+    const MAX_DECIMALS: u32 = 3;
+    /// In seconds. Whole seconds would misstate a shorter pause by more than 5%.
+    const SHORT: f64 = 10.0;
+
+    /// `times` are in seconds, in ascending order.
+    fn new(mut times: Vec<f64>) -> Self {
+        times.dedup_by(|later, earlier| clock(*later, Self::MAX_DECIMALS) == clock(*earlier, Self::MAX_DECIMALS));
+        let pauses = || times.windows(2).map(|pair| pair[1] - pair[0]);
+        let has_fraction = pauses().any(|pause| pause < Self::SHORT && (pause - pause.round()).abs() >= 0.05);
+        let are_distinct =
+            |decimals: &u32| times.windows(2).all(|pair| clock(pair[0], *decimals) != clock(pair[1], *decimals));
+        let decimals = (u32::from(has_fraction)..Self::MAX_DECIMALS).find(are_distinct).unwrap_or(Self::MAX_DECIMALS);
+        Self { decimals, previous: String::new() }
+    }
+
+    /// Empty for an event at the time of the one before.
+    fn next(&mut self, at: f64) -> String {
+        let stamp = clock(at, self.decimals);
+        if std::mem::replace(&mut self.previous, stamp.clone()) == stamp { String::new() } else { stamp }
+    }
+}
+
+/// Seconds as h:mm:ss with so many decimals, such as `1:05:00`.
+pub(crate) fn clock(seconds: f64, decimals: u32) -> String {
+    if seconds.is_infinite() {
+        return "never".into();
+    }
+    let per_second = 10_u64.pow(decimals);
+    let ticks = (seconds * per_second as f64).round() as u64;
+    let whole = ticks / per_second;
+    let fraction = if decimals > 0 { format!(".{:01$}", ticks % per_second, decimals as usize) } else { String::new() };
+    format!("{}:{:02}:{:02}{fraction}", whole / 3_600, whole / 60 % 60, whole % 60)
+}
+
+/// The impact of a failure in a sentence.
+pub fn impact_sentence(report: &Report, summary: &FailureSummary) -> String {
+    let failure = summary.failure;
+    let label = failure_with_time(report, &failure.name);
+    let subject = if failure.lasts > 0.0 && !failure.is_sequence() {
+        let comma = if failure.names_component() { "" } else { "," };
+        let start = label.strip_prefix(&failure.label()).unwrap_or_default();
+        format!("{}{start}{comma} {}", failure.sentence(), lasting(failure.lasts))
+    } else {
+        label
+    };
+    let reason = match summary.reason.as_deref() {
+        Some(missing) if summary.recovery_time.is_infinite() => format!("; cause: {missing}"),
+        Some(wait) if summary.recovery_time > 0.0 => format!("; longest wait: {wait}"),
+        None | Some(DEGRADED) => String::new(),
+        Some(feature) => format!(" ({feature})"),
+    };
+    let mut data_loss = String::new();
+    if summary.loses_data() {
+        data_loss = format!("; data loss: {}", data(summary.data_loss));
+        data_loss.extend(summary.services_losing_most(report).map(|services| format!(" ({services})")));
+    }
+    format!("{subject}: {}{reason}{data_loss}", summary.describe())
+}

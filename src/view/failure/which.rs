@@ -1,0 +1,143 @@
+//! Resolves a failure name that the user typed.
+
+use super::deciding;
+use super::failure_summary::summarize_failures;
+use hadr_core::phrase::{instead, one_line, quote};
+use hadr_core::spelling::{folded, same_name};
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::label::worst_case;
+use hadr_results::failure::stress::Step;
+use hadr_results::{Kind, Loss, Report};
+
+/// The stored name of a failure; without `when`, of the one that decides the verdict, which all views show by default.
+///
+/// `when` is the stored or the displayed name, any instance that the failure represents, or parts of its words.
+pub fn which<'a>(report: &'a Report, when: Option<&str>) -> Result<&'a str, String> {
+    let Some(when) = when else {
+        return deciding::failure(report, &summarize_failures(report))
+            .ok_or_else(|| "this run simulated no failures".into());
+    };
+    let (problem, choices) = match matches(report, when)[..] {
+        [only] => return Ok(&only.name),
+        [] if folded(when).contains(" then ") => {
+            return Err(format!("this result has no trial of {}: name the scenario instead", quote(when)));
+        }
+        [] => match whole_pool(report, when) {
+            Some(pool) => {
+                let incident = one_line(&format!("`incidents: {{all: {{crash: {pool}}}}}`"));
+                return Err(format!("{} fails one instance at a time: to fail all, add {incident}", quote(pool)));
+            }
+            None => ("no failure is named", report.losses.iter().map(Loss::label).collect::<Vec<_>>()),
+        },
+        ref several => ("several failures match", several.iter().map(|failure| failure.label()).collect()),
+    };
+    Err(format!("{problem} {}: {}", quote(when), instead(when, choices.iter().map(String::as_str))))
+}
+
+/// [`which`] for a chart: without `when`, the failure that decides among those that it `can_draw`, if there are any.
+#[cfg(feature = "charts")]
+pub(crate) fn which_drawn<'a>(
+    report: &'a Report,
+    when: Option<&str>,
+    can_draw: impl Fn(&str) -> bool,
+) -> Result<&'a str, String> {
+    let name = which(report, when)?;
+    if when.is_some() || can_draw(name) {
+        return Ok(name);
+    }
+    let mut summaries = summarize_failures(report);
+    summaries.retain(|summary| can_draw(&summary.failure.name));
+    Ok(deciding::failure(report, &summaries).unwrap_or(name))
+}
+
+/// The failures that match by the strictest rule that any does.
+fn matches<'a>(report: &'a Report, when: &str) -> Vec<&'a Loss> {
+    let typed = folded(when);
+    let matching = |rule: &dyn Fn(&Loss) -> bool| report.losses.iter().filter(|failure| rule(failure)).collect();
+    let by_precedence: [Vec<&Loss>; 9] = [
+        matching(&|failure| failure.name == when),
+        matching(&|failure| same_name(&failure.name, when) || same_name(&failure.label(), when)),
+        matching(&|failure| folded_names(failure).contains(&typed)),
+        matching(&|failure| is_named_with_time(report, failure, &typed)),
+        matching(&|failure| is_of_component(failure, &typed)),
+        Vec::from_iter(representative(report, &typed)),
+        usual_first(matching(&|failure| !failure.is_sequence() && has_words(failure, &typed))),
+        matching(&|failure| failure.is_sequence() && has_steps(failure, &typed)),
+        usual_first(matching(&|failure| is_named_as_in_after(failure, &typed))),
+    ];
+    by_precedence.into_iter().find(|found| !found.is_empty()).unwrap_or_default()
+}
+
+/// The pool in `service NAME`, which is the name of a failure only for a managed service.
+fn whole_pool<'a>(report: &'a Report, when: &str) -> Option<&'a str> {
+    let pools = report.losses.iter().filter(|failure| matches!(failure.kind, Kind::Instance | Kind::Leader));
+    pools.map(|failure| &*failure.of).find(|pool| folded(when) == folded(&format!("service {pool}")))
+}
+
+/// Leaves out the failures that repeat another of these at another time.
+fn usual_first(mut found: Vec<&Loss>) -> Vec<&Loss> {
+    let names: Vec<&str> = found.iter().map(|failure| &*failure.name).collect();
+    found.retain(|failure| {
+        let name = FailureName(&failure.name);
+        !name.is_variation() || !names.contains(&name.usual())
+    });
+    found
+}
+
+/// The stored and the displayed name.
+fn folded_names(failure: &Loss) -> [String; 2] {
+    [folded(&failure.name), folded(&failure.label())]
+}
+
+/// Whether a verdict shows it as `typed`, with its usual time.
+fn is_named_with_time(report: &Report, failure: &Loss, typed: &str) -> bool {
+    let verdicts = report.objectives.iter().filter(|verdict| verdict.when.as_ref() == Some(&failure.name));
+    verdicts.filter_map(|verdict| worst_case(report, verdict)).any(|name| folded(&name) == typed)
+}
+
+/// Whether `typed` is its name without the kind: `dc1` for `site dc1`.
+fn is_of_component(failure: &Loss, typed: &str) -> bool {
+    let Some(component) = FailureName(&failure.name).component() else { return false };
+    failure.names_component() && folded(component) == typed
+}
+
+/// Whether `typed` is a kind and a name, as in the `after` of an objective: `incident flood`, `service wiki`.
+fn is_named_as_in_after(failure: &Loss, typed: &str) -> bool {
+    let is_named = |kind: &Kind| folded(&format!("{kind} {}", failure.of)) == typed;
+    // The classes of an incident are those of the components in it, which have other names.
+    let has_class = failure.kind != Kind::Incident && failure.classes.iter().any(is_named);
+    !failure.is_sequence() && (is_named(&failure.kind) || has_class)
+}
+
+fn has_words(failure: &Loss, typed: &str) -> bool {
+    folded_names(failure).iter().any(|name| typed.split_whitespace().all(|word| name.contains(word)))
+}
+
+/// The time and the numbers of instances may be left out, but another order is another sequence.
+fn has_steps(failure: &Loss, typed: &str) -> bool {
+    let parts: Vec<&str> = typed.split(", then ").collect();
+    let is_named = |(step, part): (&Step, &str)| folded(&step.name) == part || folded(&step.class) == part;
+    parts.len() == failure.sequence.len() && failure.sequence.iter().zip(parts).all(is_named)
+}
+
+/// The failure that stands for an instance without a trial of its own. There is none unless the others of its service,
+/// apart from the primary, all share one row.
+fn representative<'a>(report: &'a Report, typed: &str) -> Option<&'a Loss> {
+    let (service, number) = typed.rsplit_once('/')?;
+    let number: u32 = number.parse().ok()?;
+    let is_service =
+        |name: &str| ["", "instance ", "replica "].iter().any(|role| service.strip_prefix(role) == Some(name));
+    let mut rows: Vec<&Loss> = report.losses.iter().filter(|failure| is_service(&folded(&failure.of))).collect();
+    let number_of = |failure: &Loss| FailureName(&failure.name).instance_number();
+    rows.retain(|failure| {
+        matches!(failure.kind, Kind::Instance | Kind::Leader) && failure.any_of > 0 && number_of(failure).is_some()
+    });
+    if let Some(exact) = rows.iter().find(|failure| number_of(failure) == Some(number)) {
+        return Some(exact);
+    }
+
+    let instances: u32 = rows.iter().map(|failure| failure.any_of).sum();
+    rows.retain(|failure| failure.any_of > 1);
+    let [only] = rows[..] else { return None };
+    (1..=instances).contains(&number).then_some(only)
+}

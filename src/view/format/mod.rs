@@ -1,0 +1,11 @@
+//! Tables, blocks, wrapping, escaping and terms, from which all views are built.
+//!
+//! May use nothing else of this crate.
+
+pub(crate) mod block;
+pub(crate) mod markup;
+pub(crate) mod style;
+pub(crate) mod table;
+pub(crate) mod terminal;
+pub mod terms;
+pub(crate) mod wrap;

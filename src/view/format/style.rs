@@ -1,0 +1,54 @@
+//! The width and the colors of text.
+
+use super::table::{Ink, Table};
+use super::wrap::{command, wrap};
+
+/// In columns: the width of redirected output, and of the narrowest terminal that text is fitted to.
+pub(crate) const WIDTH: usize = 80;
+
+/// How text is written. Each view of a report that is text is a method of this.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct TextStyle {
+    pub(crate) width: usize,
+    pub(crate) color: bool,
+}
+
+impl TextStyle {
+    /// For a file or a pipe.
+    pub fn new(color: bool) -> Self {
+        Self { width: WIDTH, color }
+    }
+
+    /// For a terminal with so many columns.
+    pub fn with_width(self, columns: usize) -> Self {
+        Self { width: columns.max(WIDTH), ..self }
+    }
+
+    /// Its further lines are indented by `hang`.
+    pub(crate) fn paragraph(self, ink: Ink, text: &str, hang: usize) -> String {
+        wrap(text, self.width, hang).iter().map(|line| ink.paint(line, self.color) + "\n").collect()
+    }
+
+    /// A message that is fitted to the width. Each of its lines is a paragraph, and keeps its indentation.
+    pub fn message(self, text: &str) -> String {
+        let mut table = Table::text(&[""]);
+        for line in text.lines() {
+            table.row(vec![line.into()]);
+        }
+        self.table(&table)
+    }
+
+    /// A command line that can be copied, after the words `lead`. Its further lines are indented by `hang`.
+    pub(crate) fn command(self, ink: Ink, lead: &str, line: &str, hang: usize) -> String {
+        command(lead, line, self.width, hang).iter().map(|line| ink.paint(line, self.color) + "\n").collect()
+    }
+
+    pub(crate) fn warning(self, text: &str) -> String {
+        self.paragraph(Ink::Doubtful, &format!("! {text}"), 2)
+    }
+
+    pub(crate) fn table(self, table: &Table) -> String {
+        table.print(self.width, self.color)
+    }
+}

@@ -1,0 +1,73 @@
+//! A table in the HTML report.
+
+use super::{Cell, Ink, Table};
+use crate::format::markup::Backticks;
+use hadr_core::phrase::one_line;
+use maud::{Markup, html};
+
+impl Ink {
+    /// The CSS class of this ink.
+    pub fn class(self) -> &'static str {
+        match self {
+            Self::Plain => "plain",
+            Self::Heading => "heading",
+            Self::Good => "good",
+            Self::Doubtful => "doubtful",
+            Self::Bad => "bad",
+            Self::Faint => "faint",
+        }
+    }
+}
+
+impl Backticks {
+    /// A text on one line, with code in place of backticks.
+    pub fn html(self, text: &str) -> Markup {
+        let line = one_line(text);
+        html! { @for (part, is_code) in self.split(&line) { @if is_code { code { (part) } } @else { (part) } } }
+    }
+
+    /// Statements in one paragraph, each with a full stop. Their first letters stay, since they can be those of names.
+    pub fn sentences(self, statements: Vec<String>) -> Markup {
+        let ended: Vec<String> = statements.iter().map(|text| format!("{}.", text.trim_end_matches('.'))).collect();
+        self.html(&ended.join(" "))
+    }
+}
+
+impl Table {
+    pub fn html(&self, backticks: Backticks) -> Markup {
+        let shown = self.shown_columns();
+        let row = |cells: &[Cell]| match cells {
+            [only] if only.text.is_empty() => html! {},
+            [only] => html! { tr { (only.html(false, Some(shown.len()), backticks)) } },
+            _ => {
+                html! { tr { @for &at in &shown { (cells.get(at).unwrap_or(&Cell::default()).html(!self.is_text(at), None, backticks)) } } }
+            }
+        };
+        html! {
+            div.table {
+                table {
+                    thead {
+                        @if let Some((columns, heading)) = &self.group {
+                            tr {
+                                th colspan=(shown.iter().filter(|at| *at < columns.start()).count()) {}
+                                th colspan=(shown.iter().filter(|at| columns.contains(at)).count()) style="text-align:center" { (heading) }
+                            }
+                        }
+                        tr { @for &at in &shown { th.figure[!self.is_text(at)] { (self.head[at].text.trim()) } } }
+                    }
+                    tbody { @for cells in &self.rows { (row(cells)) "\n" } }
+                }
+            }
+        }
+    }
+}
+
+impl Cell {
+    fn html(&self, is_figure: bool, columns: Option<usize>, backticks: Backticks) -> Markup {
+        let (text, indent) = self.indented();
+        let classes = [(self.ink != Ink::Plain).then(|| self.ink.class()), is_figure.then_some("figure")];
+        let class = classes.into_iter().flatten().map(String::from).reduce(|all, next| all + " " + &next);
+        let style = (indent > 0).then(|| format!("padding-left:{}em", indent + 1));
+        html! { td class=[class] colspan=[columns] style=[style] { (backticks.html(text)) } }
+    }
+}

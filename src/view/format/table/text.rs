@@ -1,0 +1,213 @@
+//! A table as text of a given width. Nothing is cut off: prose wraps, and columns that still do not fit continue in
+//! another band below, beside a copy of the first column. Figures and the names of rows stay on one line.
+
+use super::{Cell, Ink, Table};
+use crate::format::wrap::{longest_word, wrap};
+use hadr_core::phrase::length;
+
+/// The spaces between two columns.
+const GAP: usize = 2;
+/// The indentation of the further lines of a text.
+const HANG: usize = 2;
+/// A cell that wraps keeps at most so many of its leading spaces.
+const MARGIN: usize = 16;
+/// No heading is wrapped to fewer columns.
+const HEADING: usize = 12;
+/// A longer cell in a column of figures is prose.
+const LONGEST_FIGURE: usize = 26;
+
+/// The widths down to which cells may wrap.
+#[derive(Clone, Copy)]
+struct Floor {
+    text: usize,
+    figure: usize,
+    /// Longer words are split.
+    word: usize,
+    /// A name of a row that is no longer than this does not wrap.
+    name: usize,
+}
+
+const ONLY_HEADINGS: Floor = Floor { text: usize::MAX, figure: usize::MAX, word: usize::MAX, name: 0 };
+const ROOMY: Floor = Floor { text: 24, figure: 18, word: 40, name: 46 };
+const TIGHT: Floor = Floor { text: 16, figure: 12, word: 20, name: 46 };
+/// Only for a table whose rows could not be told apart in a second band, and for a band of two columns.
+const CRAMPED: Floor = Floor { name: 0, ..TIGHT };
+
+/// The index and the width of each column of a band.
+type Band = Vec<(usize, usize)>;
+
+impl Table {
+    /// Renders the table in lines of at most `width` columns.
+    pub fn print(&self, width: usize, color: bool) -> String {
+        let bands = self.bands(width);
+        let mut text = String::new();
+        for (number, band) in (1..).zip(&bands) {
+            let mut lines = Vec::from_iter(self.group_line(band, color));
+            if self.head.iter().any(|cell| !cell.text.is_empty()) {
+                lines.extend(self.lines(&self.head, &self.heading_band(band), color));
+            }
+            for row in &self.rows {
+                match &row[..] {
+                    [cell] if cell.ink == Ink::Heading || number == bands.len() => {
+                        lines.extend(cell.wrapped(width, cell.hang()).iter().map(|line| cell.ink.paint(line, color)));
+                    }
+                    [_] => {}
+                    cells => lines.extend(self.lines(cells, band, color)),
+                }
+            }
+            if number > 1 {
+                text.push('\n');
+            }
+            text.extend(lines.iter().map(|line| line.trim_end().to_owned() + "\n"));
+        }
+        text
+    }
+
+    /// Whether it fits if only long cells wrap.
+    pub fn fits(&self, width: usize) -> bool {
+        self.least_width(&self.shown_columns(), ROOMY) <= width
+    }
+
+    /// Empties the `optional` columns in turn, until the others can stand side by side.
+    pub fn narrowed(mut self, width: usize, optional: &[usize]) -> Self {
+        for &column in optional {
+            if self.least_width(&self.shown_columns(), TIGHT) > width {
+                for cell in self.rows.iter_mut().filter_map(|row| row.get_mut(column)) {
+                    *cell = Cell::default();
+                }
+            }
+        }
+        self
+    }
+
+    /// The column with the names of the rows. A first column without a heading has only their verdicts.
+    fn names(&self) -> usize {
+        usize::from(self.head[0].text.is_empty())
+    }
+
+    fn bands(&self, width: usize) -> Vec<Band> {
+        let floor = if self.names() == 0 { TIGHT } else { CRAMPED };
+        if self.least_width(&self.shown_columns(), floor) <= width {
+            return vec![self.band(&self.shown_columns(), width)];
+        }
+        let mut bands = Vec::new();
+        let mut columns = Vec::new();
+        for column in self.shown_columns() {
+            columns.push(column);
+            if columns.len() > 2 && self.least_width(&columns, ROOMY) > width {
+                bands.push(self.band(&columns[..columns.len() - 1], width));
+                columns = vec![0, column];
+            }
+        }
+        bands.push(self.band(&columns, width));
+        bands
+    }
+
+    /// If the first column has no heading, that of the second names the table and begins at the margin.
+    fn heading_band(&self, band: &Band) -> Band {
+        match &band[..] {
+            [(0, first), (1, second), others @ ..] if self.head[0].text.is_empty() => {
+                [&[(1, first + GAP + second)], others].concat()
+            }
+            _ => band.clone(),
+        }
+    }
+
+    /// Narrows the widest column that is above its floor until all fit, and lowers the floors only if it must.
+    fn band(&self, columns: &[usize], width: usize) -> Band {
+        let natural = |at: usize| self.cells_of(at).chain([&self.head[at]]).map(|cell| length(&cell.text)).max();
+        let mut widths: Vec<usize> = columns.iter().map(|&at| natural(at).unwrap_or(0)).collect();
+        for floor in [ONLY_HEADINGS, ROOMY, TIGHT, CRAMPED] {
+            if line_width(widths.iter().copied()) <= width {
+                break;
+            }
+            let least: Vec<usize> = columns.iter().map(|&at| self.narrowest(at, floor)).collect();
+            while line_width(widths.iter().copied()) > width {
+                let yielding = (0..widths.len()).filter(|&at| widths[at] > least[at]);
+                let Some(widest) = yielding.max_by_key(|&at| widths[at]) else { break };
+                widths[widest] -= 1;
+            }
+        }
+        columns.iter().copied().zip(widths).filter(|(_, width)| *width > 0).collect()
+    }
+
+    fn least_width(&self, columns: &[usize], floor: Floor) -> usize {
+        line_width(columns.iter().map(|&at| self.narrowest(at, floor)))
+    }
+
+    fn narrowest(&self, column: usize, floor: Floor) -> usize {
+        let (limit, hang) = if self.is_text(column) { (floor.text, HANG) } else { (floor.figure, 0) };
+        let narrowest = |cell: &Cell, limit: usize| {
+            let word = cell.margin().min(MARGIN) + hang + longest_word(&cell.text).min(floor.word);
+            length(&cell.text).min(limit.max(word))
+        };
+        // The first heading names the table.
+        let heading = narrowest(&self.head[column], if column == 0 { limit } else { HEADING });
+        let unbroken = match column {
+            _ if column == self.names() => floor.name,
+            _ if self.is_text(column) => 0,
+            _ => LONGEST_FIGURE,
+        };
+        let least = |cell: &Cell| narrowest(cell, if length(&cell.text) <= unbroken { unbroken } else { limit });
+        self.cells_of(column).map(least).fold(heading, usize::max)
+    }
+
+    /// The lines of one row.
+    fn lines(&self, cells: &[Cell], band: &Band, color: bool) -> Vec<String> {
+        let mut lines = vec![String::new()];
+        let mut start = 0;
+        for &(at, width) in band {
+            let Some(cell) = cells.get(at) else { break };
+            let texts = cell.wrapped(width, if self.is_text(at) { HANG } else { 0 });
+            for (number, text) in texts.iter().enumerate() {
+                if number == lines.len() {
+                    lines.push(" ".repeat(start));
+                }
+                let space = " ".repeat(width.saturating_sub(length(text)));
+                let text = cell.ink.paint(text, color);
+                lines[number] += &if self.is_text(at) { text + &space } else { space + &text };
+            }
+            for (number, line) in lines.iter_mut().enumerate() {
+                *line += &" ".repeat(if number < texts.len() { GAP } else { width + GAP });
+            }
+            start += width + GAP;
+        }
+        lines
+    }
+
+    /// The heading of the group between rules, ending where its last column does.
+    fn group_line(&self, band: &Band, color: bool) -> Option<String> {
+        let (columns, heading) = self.group.as_ref()?;
+        let last = band.iter().rposition(|(at, _)| columns.contains(at))?;
+        let span = line_width(band.iter().filter(|(at, _)| columns.contains(at)).map(|(_, width)| *width));
+        let text =
+            if span >= heading.len() + 4 { format!("{:─^span$}", format!(" {heading} ")) } else { (*heading).into() };
+        let indent = line_width(band[..=last].iter().map(|(_, width)| *width)).saturating_sub(length(&text));
+        Some(" ".repeat(indent) + &Ink::Faint.paint(&text, color))
+    }
+}
+
+impl Cell {
+    /// The number of its leading spaces.
+    fn margin(&self) -> usize {
+        self.text.len() - self.text.trim_start_matches(' ').len()
+    }
+
+    /// Of a row that spans all columns. One that is indented below another row is a paragraph already.
+    fn hang(&self) -> usize {
+        if self.margin() > HANG { 0 } else { HANG }
+    }
+
+    /// Every line keeps the margin.
+    fn wrapped(&self, width: usize, hang: usize) -> Vec<String> {
+        if length(&self.text) <= width {
+            return vec![self.text.clone()];
+        }
+        let margin = self.margin().min(MARGIN);
+        wrap(&self.text, width.saturating_sub(margin), hang).iter().map(|line| " ".repeat(margin) + line).collect()
+    }
+}
+
+fn line_width(columns: impl Iterator<Item = usize>) -> usize {
+    columns.filter(|width| *width > 0).map(|width| width + GAP).sum::<usize>().saturating_sub(GAP)
+}

@@ -1,0 +1,252 @@
+//! Translates the keys and enumerated values of a result, which stay as released, into the field's standard terms.
+//!
+//! Each function knows which field it reads, so names that users chose pass through unchanged.
+
+use super::table::Ink;
+use hadr_core::variants::unmatched_variant;
+use hadr_results::annual::data_risk::estimate_text;
+use hadr_results::failure::label::BASELINE;
+use hadr_results::figure::amount::{beside, data, percent, time, times_beside, yearly};
+use hadr_results::objective::contract::share_text;
+
+use hadr_results::comparison::series::{Point, Series};
+pub(crate) use hadr_results::failure::label::{failure, failure_with_time, occasion, phase, worst_case};
+use hadr_results::{FULL_SERVICE, Figure, Held, Judged, Metric, OmittedCause, Report, Row};
+
+/// The title of a compared design.
+pub fn design(title: &str) -> &str {
+    if title == BASELINE { "baseline" } else { title }
+}
+
+/// Whether a design is the scenario as it is written.
+pub(crate) fn is_baseline(title: &str) -> bool {
+    design(title) == "baseline"
+}
+
+/// In place of a verdict, for a design that exceeds a capacity which no objective limits. It is no miss.
+pub(crate) const OVERLOAD: (&str, Ink) = ("OVERLOAD", Ink::Doubtful);
+
+/// The word for a verdict, and its color.
+pub(crate) fn verdict(held: Held) -> (&'static str, Ink) {
+    match held {
+        Held::Met => ("PASS", Ink::Good),
+        Held::Missed => ("FAIL", Ink::Bad),
+        Held::Undecided => ("INCONCLUSIVE", Ink::Doubtful),
+        Held::Untested => ("UNTESTED", Ink::Doubtful),
+    }
+}
+
+/// The symbol and color of a change. Lower values are better, so up means worse.
+pub(crate) fn mark(judged: Judged) -> (&'static str, Ink) {
+    match judged {
+        Judged::Same => ("", Ink::Plain),
+        Judged::Better => ("▼", Ink::Good),
+        Judged::Worse => ("▲", Ink::Bad),
+    }
+}
+
+pub(crate) fn metric(metric: Metric) -> String {
+    let name = match metric {
+        Metric::Out => "down",
+        Metric::TimeToRecover => "recovery time",
+        Metric::TimeLimited => "time degraded",
+        Metric::TimeLacking => "time unavailable",
+        Metric::Waiting => "total wait",
+        Metric::PeakLoad => "peak load per server",
+        Metric::Capacity => "capacity per server",
+        Metric::DataMissing => "writes missing at failover",
+        Metric::DataLost => "data loss",
+        Metric::TwoLeaders => "split brain",
+        Metric::Unavailability => "downtime",
+        Metric::Exceedance => "annual downtime",
+        Metric::Breach => "availability below the target",
+        other => return other.to_string().replace('_', " "),
+    };
+    name.into()
+}
+
+/// The `feature` of a row.
+pub(crate) fn feature(name: &str) -> &str {
+    if name == FULL_SERVICE { "down or degraded" } else { name }
+}
+
+/// The user group or service of a row, with its feature: `staff, phone calls`.
+pub(crate) fn subject(row: &Row) -> String {
+    row.feature.as_ref().map_or_else(|| row.of.clone(), |name| format!("{}, {}", row.of, feature(name)))
+}
+
+/// The user group or service of an annual figure, with its feature.
+pub(crate) fn subject_of(id: &hadr_results::FigureId) -> String {
+    let parts: Vec<&str> = id.of.as_deref().into_iter().chain(id.measure.row_feature().map(feature)).collect();
+    parts.join(", ")
+}
+
+/// What a series shows: `presence`, `no service`, the name of an objective, or `recovery time`.
+pub(crate) fn series(series: &Series) -> String {
+    let measure = &series.measure;
+    if let Some((_, target)) = measure.window() {
+        let subject = measure.only.as_deref().or(measure.row_feature().map(feature));
+        let subject = subject.map(|name| format!("{name}: ")).unwrap_or_default();
+        if measure.counts_years() {
+            return format!("{subject}years with a miss");
+        }
+        return format!("{subject}{} < {target}", measure.periods());
+    }
+    match (series.objective(), measure.metric) {
+        (_, Metric::Unavailability) if measure.conditions.is_empty() => {
+            let parts: Vec<&str> =
+                measure.only.as_deref().into_iter().chain(measure.row_feature().map(feature)).collect();
+            if parts.is_empty() { "no service".into() } else { parts.join(", ") }
+        }
+        (Some(objective), _) => objective.name.clone(),
+        (None, Metric::Utilization) => "peak utilization".into(),
+        (None, other) => measure.counted_losses().map_or_else(|| metric(other), |lost| lost.name().into()),
+    }
+}
+
+/// The value of a figure. An unavailability is given as downtime per year, if it is a share of the time.
+pub(crate) fn amount(figure: &Figure) -> String {
+    match figure.id.measure.metric {
+        Metric::Unavailability if figure.id.is_weighted => yearly(figure.value, figure.interval).availability,
+        Metric::Unavailability => {
+            let share = figure.id.measure.counted_share();
+            yearly(share * figure.value, figure.interval.map(|(low, high)| (share * low, share * high))).time
+        }
+        Metric::Utilization => percent(figure.value),
+        Metric::Breach => share_text(figure.value, figure.interval),
+        _ if figure.id.measure.is_frequency() => estimate_text(figure.value, figure.interval),
+        _ if figure.is_unbounded_lag() => "unbounded".into(),
+        Metric::DataLost | Metric::DisasterDataLoss => data(figure.value),
+        _ if figure.value.is_infinite() => "never".into(),
+        _ => time(figure.value),
+    }
+}
+
+/// `amount`, with the digits that tell it from a limit that it exceeds.
+pub(crate) fn amount_beside(figure: &Figure, limit: f64) -> String {
+    if figure.value <= limit { amount(figure) } else { amount_apart_from(figure, limit) }
+}
+
+/// `14.1 h → 14.4 h`, with the digits that show the change.
+pub(crate) fn change(before: &Figure, after: &Figure) -> String {
+    if amount(before) != amount(after) {
+        return format!("{} → {}", amount(before), amount(after));
+    }
+    format!("{} → {}", amount_apart_from(before, after.value), amount_apart_from(after, before.value))
+}
+
+/// `amount`, with the digits that tell it from another value.
+fn amount_apart_from(figure: &Figure, other: f64) -> String {
+    let measure = &figure.id.measure;
+    if measure.is_frequency() || figure.value.is_infinite() {
+        return amount(figure);
+    }
+    match measure.metric {
+        Metric::Unavailability if !figure.id.is_weighted => {
+            times_beside(measure.seconds(figure.value), measure.seconds(other))
+        }
+        Metric::Unavailability | Metric::Utilization | Metric::Breach => {
+            beside(measure.metric, "1", figure.value, other)
+        }
+        Metric::TimeToRecover | Metric::DataLost | Metric::DoneAfter => {
+            beside(measure.metric, "s", figure.value, other)
+        }
+        _ => amount(figure),
+    }
+}
+
+/// The figure of a design, beside its own limit.
+pub(crate) fn point(point: &Point) -> String {
+    amount_beside(&point.figure, point.limit().unwrap_or(f64::INFINITY))
+}
+
+/// What the annual figures leave out; none for a result that does not say.
+#[deny(clippy::wildcard_enum_match_arm)]
+pub(crate) fn omitted_causes(report: &Report) -> Option<String> {
+    let names = report.omitted_causes.iter().map(|cause| match cause {
+        OmittedCause::BadChanges => "bad changes",
+        OmittedCause::SoftwareFaults => "software faults",
+        OmittedCause::Maintenance => "maintenance",
+        OmittedCause::UnlistedDependencies => "unlisted dependencies",
+        _ => unmatched_variant(),
+    });
+    names.map(String::from).reduce(|all, next| all + ", " + &next).map(|names| format!("not modeled: {names}"))
+}
+
+/// The `because` of an `unavailability` row: a cut set, or planned maintenance.
+pub(crate) fn cause(report: &Report, cut_set: &str) -> String {
+    report.cause_label(cut_set)
+}
+
+/// A scenario path in words: `web health check interval` for `services.web.health_check.interval`.
+pub fn parameter(path: &str) -> String {
+    /// The keys whose entries users name.
+    const MAPS: [&str; 16] = [
+        "services",
+        "users",
+        "people",
+        "places",
+        "links",
+        "incidents",
+        "runbooks",
+        "maintenance",
+        "bad_releases",
+        "objectives",
+        "failures",
+        "outages",
+        "corruptions",
+        "in_each",
+        "copies",
+        "backups",
+    ];
+    let mut words = Vec::new();
+    let mut keys = path.split('.');
+    while let Some(key) = keys.next() {
+        words.push(match key {
+            "assume" | "via" => continue,
+            "tolerate" if path.contains(".needs.") => continue,
+            "needs" if path.ends_with(".tolerate") => "running time without".into(),
+            _ if MAPS.contains(&key) => keys.next().unwrap_or(key).into(),
+            "mtbf" | "mttr" | "dns" | "ttl" | "sla" | "rto" | "rpo" => key.to_uppercase(),
+            "notice" | "decide" | "act" => format!("time to {key}"),
+            "detect" => "detection".into(),
+            "for" | "takes" => "duration".into(),
+            "capacity_each" => "capacity per server".into(),
+            "cost_each" => "cost per server".into(),
+            "sign_in_rate_each" => "sign-in rate per server".into(),
+            _ => key.replace('_', " "),
+        });
+    }
+    words.join(" ")
+}
+
+/// A step of a plan as 0.2 worded it, in today's words. Saved drills name their steps by this text.
+pub(crate) fn reword_old_step(released: &str) -> String {
+    /// The words before and after a name, then and now.
+    const PHRASES: [([&str; 2], [&str; 2]); 14] = [
+        ([" notices that ", " is lost"], [" notices that ", " is down"]),
+        ([" notices that ", " has no leader"], [" notices that ", " has no primary"]),
+        ([" that the data of ", " are bad"], [" that the data of ", " is corrupt"]),
+        ([" that two members of ", " have writes of their own"], [" that ", " has diverged writes"]),
+        ([" notices that ", " are sent where they should not be"], [" notices that traffic of ", " is misrouted"]),
+        ([" has ", " taken over"], [" fails over ", ""]),
+        ([" gives ", " back"], [" fails back ", ""]),
+        ([" takes the witness of ", " out"], [" removes the witness of ", ""]),
+        ([" begins to replace the data of ", ""], [" starts restoring ", ""]),
+        ([" keeps only the leader's writes of ", ""], [" discards diverged writes of ", ""]),
+        ([" changes the record of ", ""], [" updates DNS for ", ""]),
+        ([" sends release ", " out"], [" deploys release ", ""]),
+        ([" points those who need ", " at it again"], [" repoints clients back to ", ""]),
+        ([" points those who need ", " at"], [" repoints clients of ", " to"]),
+    ];
+    // The space at the end lets a phrase match whole words only.
+    let reworded = PHRASES.iter().fold(format!("{released} "), |text, ([before, after], [new_before, new_after])| {
+        let mut clauses = text.split(before);
+        let start = clauses.next().unwrap_or_default().to_owned();
+        clauses.fold(start, |text, clause| match clause.split_once(&format!("{after} ")) {
+            Some((name, rest)) => format!("{text}{new_before}{name}{new_after} {rest}"),
+            None => format!("{text}{before}{clause}"),
+        })
+    });
+    reworded.trim_end().into()
+}

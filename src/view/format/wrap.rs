@@ -1,0 +1,118 @@
+//! Breaks text into lines.
+
+use hadr_core::numerals::is_time_unit;
+use hadr_core::phrase::{length, one_line, prefix};
+
+/// Wraps a paragraph to `width` columns, and indents all lines but the first by `indent`.
+pub(crate) fn wrap(text: &str, width: usize, indent: usize) -> Vec<String> {
+    let mut lines = vec![String::new()];
+    for word in words(text, width.saturating_sub(indent)) {
+        for (number, piece) in pieces(&word, width.saturating_sub(indent)).enumerate() {
+            let line = lines.last_mut().expect("there is a first line");
+            if line.is_empty() {
+                line.push_str(piece);
+            } else if number == 0 && length(line) + 1 + length(piece) <= width {
+                line.push(' ');
+                line.push_str(piece);
+            } else {
+                lines.push(" ".repeat(indent) + piece);
+            }
+        }
+    }
+    lines
+}
+
+/// The width below which `wrap` must split a word.
+pub(crate) fn longest_word(text: &str) -> usize {
+    words(text, usize::MAX).iter().map(|word| length(word)).max().unwrap_or(0)
+}
+
+/// Words that belong together are one, as long as they fit `width` columns.
+fn words(text: &str, width: usize) -> Vec<String> {
+    let mut words: Vec<String> = Vec::new();
+    for word in one_line(text).split_whitespace() {
+        match words.last_mut() {
+            Some(last) if belong_together(last, word) && length(last) + length(word) < width => {
+                last.push(' ');
+                last.push_str(word);
+            }
+            _ => words.push(word.into()),
+        }
+    }
+    words
+}
+
+/// A figure and its unit, both sides of an arrow, anything in quotes, and options with their values.
+fn belong_together(before: &str, next: &str) -> bool {
+    let last = before.rsplit(' ').next().unwrap_or(before);
+    let ends_in_digit = last.ends_with(|letter: char| letter.is_ascii_digit());
+    let is_number = ends_in_digit && !last.contains(char::is_alphabetic);
+    let is_time = ends_in_digit && is_time_unit(next.trim_end_matches(|letter: char| letter.is_ascii_punctuation()));
+    let is_line = last.trim_start_matches('(') == "line" && next.starts_with(|letter: char| letter.is_ascii_digit());
+    let count = |mark: char| before.matches(mark).count();
+    let is_quoted = count('“') > count('”') || count('"') % 2 == 1 || count('`') % 2 == 1;
+    let is_option = |word: &str| word == "-P" || word.starts_with("--");
+    let continues_options = is_option(last) || before.starts_with('-') && is_option(next);
+    let ends_clause = last.ends_with([',', '.', ';', ':']);
+    is_number || is_time || is_line || is_quoted || last == "→" || next == "→" || continues_options && !ends_clause
+}
+
+/// A command line after the words `lead`, so that it can still be copied into a shell: it is broken only between its
+/// options, with a backslash. Further lines are indented by `indent`.
+pub(crate) fn command(lead: &str, line: &str, width: usize, indent: usize) -> Vec<String> {
+    const CONTINUES: &str = " \\";
+    let line = one_line(line);
+    let margin = " ".repeat(indent);
+    if length(lead) + length(&line) <= width {
+        return vec![format!("{lead}{line}")];
+    }
+    let mut options = options(&line).into_iter();
+    let mut lines = vec![format!("{lead}{}", options.next().unwrap_or_default())];
+    for option in options {
+        let last = lines.last_mut().expect("there is a first line");
+        if length(last) + 1 + length(option) + CONTINUES.len() <= width {
+            last.push(' ');
+            last.push_str(option);
+        } else {
+            last.push_str(CONTINUES);
+            lines.push(format!("{margin}{option}"));
+        }
+    }
+    lines
+}
+
+/// Splits a command line before each option that is not in quotes.
+fn options(line: &str) -> Vec<&str> {
+    let mut options = Vec::new();
+    let mut start = 0;
+    let mut quote = None;
+    let mut letters = line.char_indices();
+    while let Some((at, letter)) = letters.next() {
+        match (letter, quote) {
+            ('\\', None | Some('"')) => _ = letters.next(),
+            ('"' | '\'', None) => quote = Some(letter),
+            (' ', None) if line[at + 1..].starts_with('-') => {
+                options.push(&line[start..at]);
+                start = at + 1;
+            }
+            _ if quote == Some(letter) => quote = None,
+            _ => {}
+        }
+    }
+    options.push(&line[start..]);
+    options
+}
+
+/// Splits a word that is wider than a line: a scenario path or an address after one of its parts, if possible.
+fn pieces(mut word: &str, width: usize) -> impl Iterator<Item = &str> {
+    std::iter::from_fn(move || {
+        let fitting = prefix(word, width);
+        let end = match fitting.rfind(['.', '/']) {
+            Some(separator) if fitting.len() < word.len() => separator + 1,
+            _ => fitting.len().max(word.chars().next()?.len_utf8()),
+        };
+        let (piece, rest) = word.split_at(end);
+        word = rest;
+        Some(piece)
+    })
+}

@@ -1,0 +1,58 @@
+//! What the objectives of an estate leave out: applications without a target, and dependencies outside its sites.
+
+use hadr_core::phrase::{one_line, some_of};
+use hadr_results::Report;
+use hadr_results::failure::topology::{Caller, DependencyKind, Topology};
+use std::collections::BTreeSet;
+
+/// The most names in a sentence.
+const SHOWN: usize = 4;
+
+/// Sentences to show beside the verdict. There are none unless every objective names its services, and these run on
+/// hosts: an objective of users covers whatever they need.
+pub(crate) fn gaps(report: &Report) -> Vec<String> {
+    let Some(topology) = &report.topology else { return Vec::new() };
+    let guests = guests(topology);
+    let mut judged = BTreeSet::new();
+    for objective in &report.objectives {
+        let figures = report.service_figures(objective);
+        if figures.is_empty() {
+            return Vec::new();
+        }
+        judged.extend(figures.iter().map(|figure| figure.service.as_str()));
+    }
+    if judged.is_empty() || !judged.is_subset(&guests) || report.disasters.is_empty() {
+        return Vec::new();
+    }
+    let mut gaps = Vec::new();
+    if judged.len() < guests.len() {
+        let names = some_of(guests.difference(&judged).map(|name| one_line(name)), SHOWN);
+        gaps.push(format!(
+            "No objective judges {} of {} applications: {names}.",
+            guests.len() - judged.len(),
+            guests.len()
+        ));
+    }
+    let outside = outside(topology);
+    if !outside.is_empty() {
+        gaps.push(format!("Assumed to stay up in a disaster: {}.", some_of(outside.into_iter().map(one_line), SHOWN)));
+    }
+    gaps
+}
+
+fn guests(topology: &Topology) -> BTreeSet<&str> {
+    let mut guests = BTreeSet::new();
+    for dependency in topology.dependencies.iter().filter(|one| one.kind == DependencyKind::Host) {
+        if let Caller::Service(name) = &dependency.from {
+            guests.insert(name.as_str());
+        }
+    }
+    guests
+}
+
+/// The managed services that no disaster reaches.
+fn outside(topology: &Topology) -> Vec<&str> {
+    let is_external = |name: &str| topology.sites.iter().any(|site| site.external && site.name == name);
+    let services = topology.services.iter().filter(|service| service.managed && is_external(&service.site));
+    services.map(|service| service.name.as_str()).collect()
+}

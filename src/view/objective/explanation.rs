@@ -1,0 +1,181 @@
+//! What `hadr explain` prints: all reasons, and then the changes that pass. The text only grows during the
+//! search for these, so it can be printed in parts.
+
+use super::objectives;
+use crate::format::style::TextStyle;
+use crate::format::table::Ink;
+use crate::format::terms;
+use crate::format::wrap::wrap;
+use hadr_core::phrase::{one_line, plural, quote, some_of};
+use hadr_results::figure::amount::{data, percent, time};
+use hadr_results::studies::explanation::{ExplainedFigure, ExplainedObjective, Explanation, Fix, Hunk};
+use hadr_results::{Condition, Held, Kind, Metric, Report, Verdict};
+
+/// The indentation of the further lines of a note.
+const HANG: usize = 6;
+
+impl TextStyle {
+    pub fn explanation(self, explanation: &Explanation) -> String {
+        let mut parts = Vec::new();
+        if let Some(when) = &explanation.when {
+            let heading = format!("Only {}", terms::occasion(&explanation.report, when));
+            parts.push(self.paragraph(Ink::Heading, &heading, 2));
+        }
+        for objective in &explanation.objectives {
+            parts.push(self.explained(&explanation.report, &objective.verdict));
+        }
+        for objective in &explanation.objectives {
+            let subject =
+                (explanation.objectives.len() > 1).then(|| format!("for {}, ", quote(&objective.verdict.name)));
+            let subject = subject.unwrap_or_default();
+            for (number, fix) in objective.fixes.iter().enumerate() {
+                let opening = if number == 0 { format!("help: {subject}") } else { "note: alternatively, ".into() };
+                parts.push(fix_block(explanation, &objective.verdict, fix, &opening, self));
+            }
+            if objective.searched && objective.fixes.is_empty() {
+                parts.push(no_fix(&explanation.report, objective, &subject, self));
+            }
+        }
+        parts.extend(explanation.figures.iter().map(|figure| figure_block(&explanation.measured, figure, self)));
+        parts.extend(unjudged(explanation).map(|text| self.paragraph(Ink::Plain, &text, HANG)));
+        if explanation.report.interrupted {
+            parts.push("note: the run was interrupted, so this is incomplete\n".into());
+        }
+        parts.join("\n")
+    }
+}
+
+/// The same as JSON, with the text under `text`.
+pub fn explanation_json(explained: &Explanation) -> String {
+    let Report { hadr, title, variant, seed, interrupted, .. } = &explained.report;
+    let mut json = serde_json::to_value(explained).expect("an explanation is made of text and numbers");
+    json["hadr"] = hadr.clone().into();
+    json["title"] = title.clone().into();
+    json["variant"] = variant.clone().into();
+    json["seed"] = (*seed).into();
+    json["interrupted"] = (*interrupted).into();
+    json["text"] = TextStyle::new(false).explanation(explained).into();
+    format!("{json:#}\n")
+}
+
+/// The objectives that have no verdict for the one failure that is explained.
+fn unjudged(explanation: &Explanation) -> Option<String> {
+    let mut verdicts: Vec<&Verdict> = explanation.report.objectives.iter().collect();
+    verdicts.retain(|verdict| verdict.verdict == Held::Untested && !verdict.is_annual());
+    if explanation.when.is_none() || verdicts.is_empty() {
+        return None;
+    }
+    let mut text = format!(
+        "note: not judged for this failure: {}",
+        some_of(verdicts.iter().map(|verdict| quote(&verdict.name)), 5)
+    );
+    if verdicts.iter().any(|verdict| verdict.metric == Metric::DataLost) {
+        text += "; with backups at stated times, an RPO needs the time of a disaster too, such as `at Mon 21:00`";
+    }
+    Some(text)
+}
+
+fn figure_block(measured: &Report, figure: &ExplainedFigure, style: TextStyle) -> String {
+    let value = match figure.metric {
+        _ if figure.value == 0.0 => return format!("{}: none\n", figure.name),
+        Metric::Utilization => percent(figure.value),
+        Metric::DataLost => data(figure.value),
+        _ if figure.value.is_infinite() => "no recovery".into(),
+        _ => time(figure.value),
+    };
+    let probe = measured.objectives.iter().find(|probe| probe.name == figure.name);
+    let arithmetic = probe.map(|probe| style.arithmetic(measured, probe)).unwrap_or_default();
+    format!("{}: {value}, with mean times\n{arithmetic}", figure.name)
+}
+
+fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &str, style: TextStyle) -> String {
+    let mut clauses = Vec::from_iter(fix.variant.iter().map(|name| format!("your variant \"{name}\" meets it")));
+    clauses.extend(fix.changes.iter().cloned());
+    if !fix.requirements.is_empty() {
+        let then = if clauses.is_empty() { "" } else { "then " };
+        clauses.push(format!("it {then}passes with {}", fix.requirements.join(", and ")));
+    }
+    let mut text = style.paragraph(Ink::Plain, &format!("{opening}{}", clauses.join("; ")), HANG);
+    text += &diff(explanation.file.as_deref().unwrap_or_default(), &fix.diff, style.color);
+    text += &remark(style, &format!("verified: {}", outcome(&explanation.report, missed, fix)));
+    text += &remark(style, &format!("cost: {}", cost(&explanation.report, fix)));
+    for caveat in &fix.caveats {
+        text += &remark(style, &format!("check: {caveat}"));
+    }
+    text + &style.command(Ink::Plain, "   = try: ", &fix.command, HANG + 4)
+}
+
+fn diff(file: &str, hunks: &[Hunk], color: bool) -> String {
+    let Some(first) = hunks.first() else { return String::new() };
+    let last_line = hunks.iter().map(|hunk| hunk.line + hunk.removed.len().max(hunk.added.len())).max();
+    let width = last_line.unwrap_or_default().to_string().len().max(2);
+    let margin = " ".repeat(width);
+    let mut text = format!("{margin}--> {}:{}\n{margin} |\n", one_line(file), first.line);
+    for hunk in hunks {
+        for (lines, sign, ink) in [(&hunk.removed, '-', Ink::Bad), (&hunk.added, '+', Ink::Good)] {
+            for (number, line) in (hunk.line..).zip(lines) {
+                text += &format!("{number:width$} {}\n", ink.paint(&format!("{sign} {}", one_line(line)), color));
+            }
+        }
+        text += &format!("{margin} |\n");
+    }
+    text
+}
+
+/// The new figure, and what becomes of the other objectives.
+fn outcome(report: &Report, missed: &Verdict, fix: &Fix) -> String {
+    let fixed = fix.objectives.iter().find(|verdict| verdict.name == missed.name);
+    let mut parts = Vec::from_iter(fixed.map(|verdict| objectives::result(report, verdict)));
+    let met = |verdicts: &[Verdict]| verdicts.iter().filter(|verdict| verdict.verdict == Held::Met).count();
+    if fix.objectives.len() > 1 {
+        let total = fix.objectives.len();
+        parts.push(format!("{} of {total} objectives met (was {})", met(&fix.objectives), met(&report.objectives)));
+    }
+    let failing: Vec<_> = fix.objectives.iter().filter(|verdict| verdict.verdict == Held::Missed).collect();
+    if !failing.is_empty() {
+        parts.push(format!("still missed: {}", some_of(failing.iter().map(|verdict| &verdict.name), 3)));
+    }
+    parts.join("; ")
+}
+
+/// An unchanged total does not make a fix free: people and shorter times have no price.
+fn cost(report: &Report, fix: &Fix) -> String {
+    let mut text = match fix.inventory.cost.as_ref().zip(fix.added_cost) {
+        Some((cost, added)) if added.round() != 0.0 => {
+            let direction = if added > 0.0 { "more" } else { "less" };
+            format!("{} a year {direction} at the stated prices", cost.format(added.abs()))
+        }
+        _ => "not stated".into(),
+    };
+    let Some(before) = &report.inventory else { return text };
+    let after = &fix.inventory;
+    for (old, new, noun) in [(before.servers, after.servers, "server"), (before.guests, after.guests, "guest")] {
+        if old != new {
+            text += &format!("; {} (was {old})", plural(new as usize, noun));
+        }
+    }
+    text
+}
+
+fn no_fix(report: &Report, objective: &ExplainedObjective, subject: &str, style: TextStyle) -> String {
+    let note = format!("note: {subject}no fix found among the variants, counts, standard edits and shorter times");
+    let mut text = style.paragraph(Ink::Plain, &note, HANG);
+    let worst = report.losses.iter().find(|failure| objective.verdict.when.as_ref() == Some(&failure.name));
+    let mut conditions = objective.verdict.figure.iter().flat_map(|figure| &figure.measure.conditions);
+    if let Some(incident) = worst.filter(|failure| failure.kind == Kind::Incident && failure.is_standard())
+        && !conditions.any(|condition| matches!(condition, Condition::After(Kind::Incident) | Condition::AfterListed))
+    {
+        let name = quote(&incident.name);
+        text += &remark(
+            style,
+            &format!(
+                "if the objective is not meant to cover the incident {name}, narrow it with `after`, or add `judged: false` to the incident"
+            ),
+        );
+    }
+    text
+}
+
+fn remark(style: TextStyle, text: &str) -> String {
+    format!("   = {}\n", wrap(text, style.width - 5, 0).join("\n     "))
+}

@@ -1,0 +1,12 @@
+//! Describes verdicts, with their reasons, caveats and findings.
+//!
+//! May use `format`, `failure` and `annual`.
+
+mod caveats;
+pub(crate) mod coverage;
+pub(crate) mod explanation;
+pub(crate) mod findings;
+pub(crate) mod objectives;
+pub mod reason;
+pub(crate) mod reason_lines;
+pub(crate) mod verdicts;

@@ -1,0 +1,309 @@
+//! The texts of each verdict, and their complete table.
+
+use super::reason_lines;
+use crate::annual::outages;
+use crate::failure::alike::and_like_it;
+use crate::failure::{how_often, scope};
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms;
+use hadr_core::ordering::CollectTree;
+use hadr_core::phrase::{one_line, plural, shell_option};
+use hadr_core::seconds::YEAR;
+use hadr_core::value::Share;
+use hadr_results::annual::data_risk::estimate_text;
+use hadr_results::failure::overload::{FULL, overloads};
+use hadr_results::figure::amount::{availability, beside, count, figure, percent};
+use hadr_results::objective::contract::{how_many, share_text};
+use hadr_results::objective::note::Note;
+use hadr_results::{Held, LostData, Metric, Report, Scope, Verdict};
+use std::collections::BTreeSet;
+
+pub(crate) fn has_saturated_link(report: &Report, objective: &Verdict) -> bool {
+    report.notes(objective).iter().any(|note| matches!(note, Note::SaturatedLink(_)))
+}
+
+/// For an availability that has no `window`: `missed in 16% of months`, from 1% on.
+pub(crate) fn bad_months(report: &Report, objective: &Verdict) -> Option<String> {
+    if report.contract(objective).is_some() {
+        return None;
+    }
+    let row = report.rows.iter().find(|row| row.scope() == Scope::Month && row.of == objective.name)?;
+    (row.value >= 0.01).then(|| format!("missed in {}", figure(row, row.value)))
+}
+
+/// Says that figures are percentiles, if some differ from the typical ones.
+pub(crate) fn statistic(report: &Report) -> Option<String> {
+    let is_atypical = |objective: &&Verdict| {
+        objective.worst_case().is_some_and(|case| (case.value - case.mean_times).abs() > 0.01 * case.value)
+    };
+    let atypical = report.objectives.iter().filter(is_atypical);
+    let names: BTreeSet<String> = atypical.filter_map(reason_lines::judged_percentile).collect_tree();
+    let names = names.into_iter().reduce(|all, next| all + " or " + &next)?;
+    Some(format!("objectives use the {names} of random trials"))
+}
+
+/// How often the failures occur that miss an objective.
+pub(crate) fn frequencies(report: &Report) -> Option<String> {
+    let missed: Vec<&Verdict> =
+        report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).collect();
+    Some(format!("how often: {}", how_often::of_objectives(report, &missed)?))
+}
+
+/// `1 of 3 met, 1 inconclusive`.
+pub(crate) fn tally(report: &Report) -> String {
+    if report.objectives.is_empty() {
+        return "none defined".into();
+    }
+    let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
+    let open = [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0);
+    let open: String =
+        open.map(|held| format!(", {} {}", count(held), terms::verdict(held).0.to_lowercase())).collect();
+    format!("{} of {} met{open}", count(Held::Met), report.objectives.len())
+}
+
+/// For a banner: its color, and the overload or an empty text.
+pub(crate) fn banner(report: &Report) -> (Ink, String) {
+    let worst = Held::worst(report.objectives.iter().map(|objective| objective.verdict));
+    let ink = worst.map_or(Ink::Plain, |held| terms::verdict(held).1);
+    let overload = overload(report);
+    let ink = if overload.is_some() && ink != Ink::Bad { Ink::Doubtful } else { ink };
+    (ink, overload.unwrap_or_default())
+}
+
+pub(crate) fn overload(report: &Report) -> Option<String> {
+    Some(format!("Overload: {}.", overloaded_pool(report)?))
+}
+
+/// Whether each overload is the result of a missed objective, or below that of the same pool.
+#[cfg(feature = "charts")]
+pub(crate) fn is_overload_a_miss(report: &Report) -> bool {
+    let overloads = overloads(report);
+    let states = |objective: &Verdict, share: f64, pool: &str| {
+        objective.metric == Metric::Utilization
+            && objective.verdict == Held::Missed
+            && objective.value * FULL >= share
+            && objective.figure.as_ref().is_some_and(|id| id.of.as_deref() == Some(pool))
+    };
+    let is_stated = |share: f64, pool: &str| report.objectives.iter().any(|objective| states(objective, share, pool));
+    let offered = report.standing().overload.iter().map(|row| (row.value, row));
+    overloads.into_iter().chain(offered).all(|(share, row)| is_stated(share, &row.of))
+}
+
+/// `web at 150% after site a`.
+pub(crate) fn overloaded_pool(report: &Report) -> Option<String> {
+    let mut overloads = overloads(report);
+    let highest = overloads.first().map_or(0.0, |(utilization, _)| *utilization);
+    // Results saved before 0.6 have the offered load only in their standing.
+    if let Some(offered) = report.standing().overload.as_ref().filter(|row| row.value > highest * FULL) {
+        overloads.insert(0, (offered.value, offered));
+    }
+    let &(utilization, peak) = overloads.first()?;
+    let verb = if utilization > highest || report.offered(&peak.when, &peak.of) == Some(utilization) {
+        "is offered"
+    } else {
+        "at"
+    };
+    let others = overloads.iter().map(|(_, row)| &row.of).collect_tree::<BTreeSet<_>>().len() - 1;
+    let others = if others > 0 { format!(" (and {})", plural(others, "other pool")) } else { String::new() };
+    let pool = &peak.of;
+    let occasion = terms::occasion(report, &peak.when);
+    let utilization = beside(Metric::Utilization, "1", utilization, 1.0);
+    Some(one_line(&format!("{pool} {verb} {utilization} {occasion}{others}")))
+}
+
+/// `recovery time 15.1 min, target 15 min`.
+pub(crate) fn result(report: &Report, objective: &Verdict) -> String {
+    if let Some(lost) = report.limited_losses(objective) {
+        return loss_frequency(report, objective, lost);
+    }
+    if objective.metric == Metric::Breach {
+        return missed_windows(objective);
+    }
+    let target = report.target_of(objective);
+    let metric = match objective.metric {
+        Metric::Unavailability => "availability".into(),
+        Metric::DoneAfter => "longest delay".into(),
+        other => terms::metric(other),
+    };
+    let value = beside(objective.metric, &objective.unit, objective.value, objective.limit);
+    let subject = objective.figure.as_ref().and_then(|id| id.of.as_ref());
+    let bound = objective
+        .interval
+        .filter(|(_, high)| objective.metric == Metric::Unavailability && objective.value == 0.0 && *high > 0.0);
+    let figure = match (objective.stated_figure(), subject, bound) {
+        (Some(figure), ..) => figure.into(),
+        _ if objective.verdict == Held::Untested => return format!("{metric} target {target}"),
+        (_, Some(pool), _) if objective.metric == Metric::Utilization => format!("{pool} at {value}"),
+        (.., Some((_, high))) => format!("no outage observed: over {}", availability(high)),
+        _ if objective.value.is_finite() => format!("{metric} {value}"),
+        _ => endless(report, objective).into(),
+    };
+    match report.contract(objective) {
+        Some(contract) if bound.is_none() => {
+            format!("missed in {}; mean {value}, target {target}", how_many(&contract.missed))
+        }
+        _ => format!("{figure}, target {target}"),
+    }
+}
+
+/// What an infinite figure means.
+pub(crate) fn endless(report: &Report, objective: &Verdict) -> &'static str {
+    let recurs = objective.when.iter().any(|when| report.occurrence(when).recurring_outage.is_some());
+    match objective.metric {
+        _ if has_saturated_link(report, objective) => "replication lag grows without bound",
+        Metric::DataLost => "all data lost",
+        Metric::DoneAfter => "the backlog never drains",
+        _ if recurs => "the outage recurs at each peak",
+        _ => "no recovery",
+    }
+}
+
+/// `17% of months below 99.9%, 5% allowed`.
+fn missed_windows(objective: &Verdict) -> String {
+    let measure = objective.figure.as_ref().map(|id| &id.measure);
+    let Some((measure, (_, target))) = measure.and_then(|measure| Some((measure, measure.window()?))) else {
+        return objective.asks.clone();
+    };
+    let share = match objective.value {
+        0.0 => share_text(0.0, objective.interval),
+        value => beside(objective.metric, &objective.unit, value, objective.limit),
+    };
+    format!("{share} of {} below {target}, {} allowed", measure.periods(), Share(objective.limit))
+}
+
+/// `total loss once in 80 years, target once in 1,000 years`.
+fn loss_frequency(report: &Report, objective: &Verdict, lost: LostData) -> String {
+    let target = report.target_of(objective);
+    if objective.verdict == Held::Untested {
+        return format!("{} target {target}", lost.name());
+    }
+    format!("{} {}, target {target}", lost.name(), estimate_text(objective.value, objective.interval))
+}
+
+/// For a miss that the table of failures does not show: how often it occurs, and how to replay it.
+pub(crate) fn violations(report: &Report, objective: &Verdict) -> Option<[String; 2]> {
+    let worst = objective.worst_case().filter(|case| case.verdict == Held::Missed)?;
+    let measure = &objective.figure.as_ref()?.measure;
+    let trial = worst.worst_trial?;
+    // The table has no features, and other conditions can change the clock.
+    let is_tabulated = objective.metric != Metric::TimeToRecover
+        || report.rows.iter().any(|row| {
+            (row.metric, row.value, &row.feature) == (measure.metric, worst.mean_times, &None) && row.when == worst.when
+        });
+    if worst.mean_times > objective.limit && is_tabulated {
+        return None;
+    }
+    let [violations, trials] = [worst.violations, worst.trials].map(f64::from);
+    let mean_times = beside(objective.metric, &objective.unit, worst.mean_times, objective.limit);
+    let timeline = shell_option("--timeline", &terms::failure(report, &worst.when));
+    // Only `hadr run` has these options.
+    let command = if report.stress.is_some() || report.capacity.is_some() { " to `hadr run`" } else { "" };
+    let how_often = match worst.weighted_share {
+        Some(share) => format!("with a probability of {}", Share(format!("{share:.1e}").parse().unwrap_or(share))),
+        None => format!("in {} of {} trials ({})", count(violations), count(trials), percent(violations / trials)),
+    };
+    // Two failures may overlap only if the first lasts longer than its mean.
+    let mean_times = if worst.mean_times > 0.0 { format!("; the result is {mean_times}") } else { ", but not".into() };
+    Some([
+        format!("missed {how_often}{mean_times} with mean times"),
+        format!("to replay the worst trial, add {timeline} --trial {trial}{command}"),
+    ])
+}
+
+/// The note to show with an objective's result, if any.
+pub(crate) fn note(report: &Report, objective: &Verdict) -> Option<String> {
+    let Some(contract) = report.contract(objective) else {
+        let mut notes = Vec::from_iter(report.explanation(objective).or_else(|| standard_note(objective)));
+        if scope::passes_only_in_hours(objective) {
+            notes.push("failures outside its hours are not covered".into());
+        }
+        return (!notes.is_empty()).then(|| notes.join("; "));
+    };
+    let mut notes = Vec::new();
+    notes.extend(contract.years_with_miss.iter().map(|years| format!("at least one miss in {}", how_many(years))));
+    if objective.metric == Metric::Unavailability {
+        notes.push("the verdict is on the mean".into());
+    }
+    notes.extend(report.explanation_without(objective, |note| matches!(note, Note::WindowsMissed { .. })));
+    notes.extend(standard_note(objective));
+    (!notes.is_empty()).then(|| notes.join("; "))
+}
+
+pub(crate) fn standard_note(objective: &Verdict) -> Option<String> {
+    let standard = match objective.verdict {
+        Held::Untested if objective.is_annual() => Some("no year was simulated"),
+        Held::Untested => Some("it covers none of the simulated failures"),
+        Held::Undecided if objective.is_annual() => Some("the 95% confidence interval includes the target"),
+        _ => None,
+    };
+    standard.map(String::from)
+}
+
+/// The failure, or for an annual figure the user group or service if there are several.
+pub(crate) fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
+    let when = match objective.when.as_deref() {
+        Some(when) if objective.value > 0.0 => when,
+        _ => return None,
+    };
+    if Scope::of(when) != Scope::Year {
+        return terms::worst_case(report, objective);
+    }
+    let id = objective.figure.as_ref().filter(|id| id.measure.only.is_none())?;
+    if objective.is_frequency() {
+        let worst = id.of.as_ref().filter(|&worst| report.data_risks().iter().any(|risk| risk.service != *worst))?;
+        return Some(report.repeated().service_label(worst));
+    }
+    report.rows.iter().filter(|row| row.metric == Metric::Count).nth(1)?;
+    let users = id.of.as_ref()?;
+    Some(and_like_it(users, report.repeated().user_groups(users)))
+}
+
+/// The complete table of objectives; none if there are none.
+pub(crate) fn table(report: &Report) -> Option<Table> {
+    let mut table = Table::text(&["OBJECTIVES", "verdict", "result", "worst case", "missed in", "note"]);
+    for objective in &report.objectives {
+        let (word, ink) = terms::verdict(objective.verdict);
+        // The result and the note of an agreement say how often it is missed.
+        let has_contract = report.contract(objective).is_some();
+        let missed_in = if has_contract { String::new() } else { breaches(report, &objective.name) };
+        // That column has the months and the years.
+        let is_shown = |note: &Note| matches!(note, Note::WindowsMissed { window, .. } if [YEAR / 12.0, YEAR].contains(window) && !missed_in.is_empty());
+        let note = if has_contract {
+            note(report, objective)
+        } else {
+            report.explanation_without(objective, is_shown).or_else(|| standard_note(objective))
+        };
+        let notes = note.into_iter().chain(outages::in_hours(report, objective));
+        let notes = notes.chain(violations(report, objective).map(|[how_often, _]| how_often));
+        table.row(vec![
+            format!("  {}", objective.name).into(),
+            Cell::new(word, ink),
+            result(report, objective).into(),
+            worst_case(report, objective).unwrap_or_default().into(),
+            missed_in.into(),
+            notes.collect::<Vec<_>>().join("; ").into(),
+        ]);
+    }
+    for note in frequencies(report).into_iter().chain(statistic(report)) {
+        table.note(&note);
+    }
+    (!report.objectives.is_empty()).then_some(table)
+}
+
+/// How to see the trials behind the misses of [`table`].
+pub(crate) fn replays(report: &Report) -> Vec<String> {
+    let replay =
+        |objective: &Verdict| violations(report, objective).map(|[_, how]| format!("{}: {how}", objective.name));
+    report.objectives.iter().filter_map(replay).collect()
+}
+
+/// `2% of months, 9% of years`.
+pub(crate) fn breaches(report: &Report, objective: &str) -> String {
+    let rows =
+        report.rows.iter().filter(|row| row.metric == Metric::Breach && row.of == objective && row.because.is_none());
+    let shares = rows.map(|row| match row.interval {
+        Some((_, high)) if row.value <= 0.0 => format!("under {}", figure(row, high)),
+        _ => figure(row, row.value),
+    });
+    shares.collect::<Vec<_>>().join(", ")
+}

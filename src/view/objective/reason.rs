@@ -1,0 +1,255 @@
+//! The arithmetic behind a verdict, in full.
+
+use super::objectives::{note, result, violations, worst_case};
+use super::reason_lines::{annual_amount, budget, chained, percentile, ratio, task_name};
+use crate::format::block::{Block, Detail};
+use crate::format::style::TextStyle;
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms;
+use crate::format::wrap::wrap;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{length, plural, some_of};
+use hadr_core::variants::unmatched_variant;
+use hadr_results::figure::amount::{beside, count, moment, percent};
+use hadr_results::objective::reason::{
+    Arithmetic, Breakdown, CriticalPath, Factor, LoadRatio, Reason, ScenarioKey, Wait,
+};
+use hadr_results::{ALWAYS, Held, Metric, Report, Verdict};
+
+/// A verdict rounds the figure of its trial up by less than this factor.
+const ROUNDED_UP: f64 = 1.006;
+
+/// A verdict, its worst case and its [`arithmetic`].
+pub fn explained(report: &Report, verdict: &Verdict) -> String {
+    TextStyle::new(false).explained(report, verdict)
+}
+
+/// Every term of a verdict's figure with its key and line, and the trial that they are from; or why there are none.
+pub fn arithmetic(report: &Report, verdict: &Verdict) -> String {
+    TextStyle::new(false).arithmetic(report, verdict)
+}
+
+impl TextStyle {
+    pub fn explained(self, report: &Report, verdict: &Verdict) -> String {
+        let (word, _) = terms::verdict(verdict.verdict);
+        let mut lines = vec![format!("{}: {}", verdict.name, result(report, verdict))];
+        lines.extend(worst_case(report, verdict).map(|when| format!("worst case: {when}")));
+        lines.extend(violations(report, verdict).map(|[how_often, _]| how_often));
+        lines.extend(note(report, verdict));
+
+        let indent = length(word) + 2;
+        let mut text = String::new();
+        for line in lines.iter().flat_map(|line| wrap(line, self.width - indent, 2)) {
+            let start = if text.is_empty() { word } else { "" };
+            text += &format!("{start:indent$}{line}\n");
+        }
+        text + "\n" + &self.arithmetic(report, verdict)
+    }
+
+    pub fn arithmetic(self, report: &Report, verdict: &Verdict) -> String {
+        let (table, remark) = match report.reason(&verdict.name) {
+            Some(reason) => (table(verdict, reason).print(self.width, false), source(verdict, reason)),
+            None if report.interrupted => {
+                (String::new(), "The run was interrupted before its reason was found.".into())
+            }
+            None => (String::new(), absence(verdict).into()),
+        };
+        let paragraphs = [Some(remark), missing_failback(report, verdict)];
+        let lines = paragraphs.iter().flatten().flat_map(|text| wrap(text, self.width - 2, 0));
+        table + &lines.map(|line| format!("  {line}\n")).collect::<String>()
+    }
+}
+
+/// The causes of annual downtime cannot show a primary that stays away, since its users then wait for a link or a site.
+fn missing_failback(report: &Report, verdict: &Verdict) -> Option<String> {
+    let missing = report.missing_failback()?;
+    let Arithmetic::Annual(causes) = &report.reason(&verdict.name)?.arithmetic else { return None };
+    let gains = missing.groups.iter().any(|group| group.users == causes.subject && group.saved() > 0.0);
+    let equal_users = &report.repeated().users;
+    (gains && !verdict.is_frequency()).then(|| format!("Behind these causes, {}.", missing.text(equal_users)))
+}
+
+/// The section of a document. The objectives that are met are folded.
+pub(crate) fn blocks(report: &Report, detail: Detail) -> Vec<Block> {
+    let mut verdicts: Vec<&Verdict> = report.objectives.iter().collect();
+    verdicts.shared_sort_by_key(|verdict| verdict.verdict.rank());
+    let mut blocks = Vec::new();
+    let mut met = Vec::new();
+    for verdict in verdicts {
+        let Some(reason) = report.reason(&verdict.name) else { continue };
+        let (word, _) = terms::verdict(verdict.verdict);
+        let when = worst_case(report, verdict).map(|when| format!("Worst case: {when}. ")).unwrap_or_default();
+        let part = vec![
+            Block::Heading(format!("{word} {}: {}", verdict.name, result(report, verdict))),
+            Block::Paragraph(Ink::Faint, when + &source(verdict, reason)),
+            Block::Table(detail.shorten(table(verdict, reason))),
+        ];
+        if verdict.verdict == Held::Met {
+            met.push(part);
+        } else {
+            blocks.extend(part);
+        }
+    }
+    if let Some(list) = Block::list(misses_of_other_designs(report)) {
+        blocks.extend([Block::Heading("Missed by the other designs".into()), list]);
+    }
+    if !met.is_empty() {
+        blocks.push(Block::Folded { title: "Objectives that are met", parts: met });
+    }
+    blocks
+}
+
+fn misses_of_other_designs(report: &Report) -> Vec<String> {
+    let mut items = Vec::new();
+    for design in report.replay().into_iter().flat_map(|replay| &replay.compared) {
+        for objective in &design.captions.objectives {
+            if objective.verdict == Held::Missed && !objective.reason.is_empty() {
+                let title = terms::design(&design.title);
+                items.push(format!(
+                    "{title}, {} ({}): {}",
+                    objective.name,
+                    objective.result,
+                    objective.reason.join(" ")
+                ));
+            }
+        }
+    }
+    items
+}
+
+fn absence(verdict: &Verdict) -> &'static str {
+    if verdict.verdict == Held::Untested {
+        "Nothing was measured, so there is nothing to explain."
+    } else if verdict.value > 0.0 {
+        "This result has no reason for it. Results of an interrupted run, or from before hadr 0.6, have none."
+    } else if verdict.is_annual() {
+        "No failure in the simulated years affects it."
+    } else if verdict.failures.iter().any(|failure| failure.violations > 0) {
+        "No failure affects it at the judged percentile."
+    } else {
+        "No failure that it covers affects it."
+    }
+}
+
+/// Where the terms are from.
+fn source(verdict: &Verdict, reason: &Reason) -> String {
+    if verdict.is_annual() {
+        return format!("This is the mean of the simulated years: {}.", budget(verdict));
+    }
+    let trial = match reason.trial {
+        Some(number) => format!("random trial {number}"),
+        None if verdict.when.as_deref() == Some(ALWAYS) => "normal operation, without a failure".into(),
+        None => "the trial with mean times".into(),
+    };
+    if reason.value.max(verdict.value) > reason.value.min(verdict.value) * ROUNDED_UP {
+        let value = beside(verdict.metric, &verdict.unit, reason.value, verdict.value);
+        return format!("This is {trial}, the nearest to the verdict: {value}.");
+    }
+    match percentile(verdict, reason) {
+        Some(percentile) => format!("This is {trial}, at the {percentile}."),
+        None => format!("This is {trial}."),
+    }
+}
+
+#[deny(clippy::wildcard_enum_match_arm)]
+fn table(verdict: &Verdict, reason: &Reason) -> Table {
+    match &reason.arithmetic {
+        Arithmetic::Recovery(path) => path_table(path, reason.value),
+        Arithmetic::Utilization(load) => load_table(load),
+        Arithmetic::DataLoss(sum) => time_table(sum, "data loss"),
+        Arithmetic::Backlog(sum) => time_table(sum, "longest delay"),
+        Arithmetic::Annual(sum) => annual_table(sum, verdict),
+        _ => unmatched_variant(),
+    }
+}
+
+fn path_table(path: &CriticalPath, total: f64) -> Table {
+    let waits = || path.before.iter().chain(&path.waits);
+    let mut times = waits().map(|wait| wait.from).chain([total]);
+    let has_seconds = total < 60.0 || times.any(|time| time.is_finite() && time.round() % 60.0 != 0.0);
+    let mut table = Table::text(&["  from", "takes", "critical path", "key", "line"]);
+    for wait @ Wait { from, duration, text, key, parts, ties, .. } in waits() {
+        table.row(row(&[&clock(*from, has_seconds), &moment(*duration), text], key.as_ref()));
+        for (position, part) in parts.iter().enumerate() {
+            let branch = if position + 1 < parts.len() { '├' } else { '└' };
+            let mut text = format!("{branch}─{}  {}", moment(part.duration), part.text);
+            if !part.ties.is_empty() {
+                text += &format!(", beside {}", some_of(part.ties.iter().map(|tie| task_name(tie, wait)), 3));
+            }
+            table.row(row(&["", "", &text], part.key.as_ref()));
+        }
+        for tie in ties {
+            table.row(row(&["", "", &format!("tied with: {}", tie.text)], tie.key.as_ref()));
+        }
+    }
+    let end = if total.is_finite() { clock(total, has_seconds) } else { "never".into() };
+    table.row(row(&[&end, "", &format!("recovery of {}", path.subject)], None));
+    for obstacle in &path.obstacles {
+        table.row(row(&["cause", "", &chained(obstacle)], obstacle.key.as_ref()));
+    }
+    table
+}
+
+/// `4:15`, or `1:00:05`.
+fn clock(time: f64, has_seconds: bool) -> String {
+    let sign = if time.round() < 0.0 { "-" } else { "" };
+    let seconds = time.abs().round() as u64;
+    let text = format!("{sign}{}:{:02}", seconds / 3600, seconds / 60 % 60);
+    if has_seconds { format!("{text}:{:02}", seconds % 60) } else { text }
+}
+
+fn load_table(load: &LoadRatio) -> Table {
+    let mut table = Table::text(&["  amount", &format!("utilization of {}", load.pool), "key", "line"]);
+    let instances = plural(load.instances as usize, "instance");
+    table.row(row(&[&count(load.offered), &format!("{} offered", load.unit)], None));
+    table.row(row(&[&count(load.capacity), &format!("capacity of {instances}")], Some(&load.key)));
+    table.row(row(&[&percent(load.offered / load.capacity), &format!("= {}", ratio(load))], None));
+    with_factors(table, &load.factors)
+}
+
+fn time_table(sum: &Breakdown, figure: &str) -> Table {
+    let mut table = Table::text(&["  time", &format!("{figure} of {}", sum.subject), "key", "line"]);
+    for term in &sum.terms {
+        table.row(row(&[&moment(term.value), &term.text], term.key.as_ref()));
+    }
+    with_factors(table, &sum.factors)
+}
+
+fn annual_table(sum: &Breakdown, verdict: &Verdict) -> Table {
+    let figure = match verdict.metric {
+        Metric::Unavailability => "downtime",
+        Metric::Breach => "missed",
+        _ => "losses",
+    };
+    let mut table = Table::text(&["  share", figure, &format!("cause, for {}", sum.subject), "key", "line"]);
+    for term in &sum.terms {
+        let texts = [&*percent(term.value / verdict.value), &annual_amount(term.value, verdict), &term.text];
+        table.row(row(&texts, term.key.as_ref()));
+    }
+    table
+}
+
+fn with_factors(mut table: Table, factors: &[Factor]) -> Table {
+    for alike in factors.chunk_by(|a, b| a.is_remark == b.is_remark) {
+        let heading = if alike[0].is_remark { "also" } else { "why" };
+        for (position, factor) in alike.iter().enumerate() {
+            table.row(row(&[if position == 0 { heading } else { "" }, &factor.text], factor.key.as_ref()));
+        }
+    }
+    table
+}
+
+/// The texts, and then the key and its line.
+fn row(texts: &[&str], key: Option<&ScenarioKey>) -> Vec<Cell> {
+    let mut cells: Vec<Cell> = texts.iter().map(Cell::from).collect();
+    cells[0] = format!("  {}", texts[0]).into();
+    let line = key.map(|key| match (key.line, key.assumed) {
+        (Some(line), false) => line.to_string(),
+        (Some(line), true) => format!("{line}, assumed"),
+        (None, true) => "assumed".into(),
+        (None, false) => "default".into(),
+    });
+    cells.push(key.map_or("", |key| &key.path).into());
+    cells.push(line.unwrap_or_default().into());
+    cells
+}

@@ -1,0 +1,276 @@
+//! The arithmetic behind a verdict, in a few sentences.
+
+use hadr_core::numerals::number;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_core::variants::unmatched_variant;
+use hadr_results::figure::amount::{count, percent, time};
+use hadr_results::figure::frequency::how_often;
+use hadr_results::objective::reason::{
+    Arithmetic, Breakdown, CriticalPath, Factor, FactorKind, LoadRatio, Obstacle, ObstacleKind, Reason, ScenarioKey,
+    Term, TermKind, Wait, WaitKind,
+};
+use hadr_results::{Report, Statistic, Verdict};
+
+/// The most terms and tasks that a sentence names.
+const NAMED: usize = 3;
+/// The most factors that a sentence names.
+const FACTORS: usize = 2;
+/// The second longest wait is named from this share of the recovery time on.
+const NOTABLE_WAIT: f64 = 0.2;
+/// A cause of an annual figure is named from this share on.
+const NOTABLE_CAUSE: f64 = 0.05;
+
+/// What makes up the figure, and then what causes that. Empty if the result has no reason.
+pub(crate) fn lines(report: &Report, verdict: &Verdict) -> Vec<String> {
+    report.reason(&verdict.name).map(|reason| sentences(reason, verdict)).unwrap_or_default()
+}
+
+/// `lines` as one text, for a reader who does not have the scenario.
+#[cfg(feature = "charts")]
+pub(crate) fn for_slide(report: &Report, verdict: &Verdict) -> String {
+    let Some(mut reason) = report.reason(&verdict.name).cloned() else { return String::new() };
+    for key in reason.keys_mut() {
+        key.line = None;
+    }
+    sentences(&reason, verdict).join(" ")
+}
+
+#[deny(clippy::wildcard_enum_match_arm)]
+fn sentences(reason: &Reason, verdict: &Verdict) -> Vec<String> {
+    let sentences = match &reason.arithmetic {
+        Arithmetic::Recovery(path) if awaits_absent_operator(path) => [circumstances(path), longest_waits(path)],
+        Arithmetic::Recovery(path) => [longest_waits(path), circumstances(path)],
+        Arithmetic::Utilization(load) => [Some(demand(load)), None],
+        Arithmetic::DataLoss(parts) => [Some(loss(parts)), None],
+        Arithmetic::Backlog(parts) => delay(parts),
+        Arithmetic::Annual(causes) => [shares(causes, verdict), None],
+        _ => unmatched_variant(),
+    };
+    sentences.iter().flatten().map(|sentence| one_line(sentence)).collect()
+}
+
+/// Whether a repair has ended the outage while the operator who would have ended it was still away. Only then does an
+/// obstacle have the key of a person's hours or call-in.
+fn awaits_absent_operator(path: &CriticalPath) -> bool {
+    let key = path.obstacles.first().and_then(|obstacle| obstacle.key.as_ref());
+    let of_person = key.and_then(|key| key.path.strip_prefix("people."));
+    of_person.is_some_and(|rest| rest.ends_with(".hours") || rest.ends_with(".call_in"))
+}
+
+/// `The longest of 4 waits takes 45 min: dba is called in (line 21). Another takes 15 min: dba decides.`
+fn longest_waits(path: &CriticalPath) -> Option<String> {
+    let mut waits: Vec<&Wait> = path.waits.iter().collect();
+    waits.shared_sort_by(|a, b| b.duration.total_cmp(&a.duration));
+    let total: f64 = waits.iter().map(|wait| wait.duration).sum();
+    let longest = waits.first()?;
+    let which = if waits.len() == 1 { "The only wait".into() } else { format!("The longest of {} waits", waits.len()) };
+    // The text of a wait for a team has a colon of its own.
+    let link = if longest.kind == WaitKind::BusyTeam { ", in which" } else { ":" };
+    let mut text =
+        format!("{which} takes {}{link} {}.", time(longest.duration), located(&longest.text, longest.key.as_ref()));
+    if let Some(next) = waits.get(1).filter(|next| next.duration >= NOTABLE_WAIT * total) {
+        text += &format!(" Another takes {}: {}.", time(next.duration), next.text);
+    }
+    // A parallel path can join this one at any later wait.
+    let mut ties = path.waits.iter().filter(|wait| wait.from >= longest.from).flat_map(|wait| &wait.ties);
+    if let Some(tie) = ties.find(|tie| tie.from < longest.from + longest.duration) {
+        text += &format!(" A parallel wait is tied with it: {}.", tie.text);
+    }
+    Some(text)
+}
+
+/// What precedes the interruption, and what is missing during its longest wait.
+fn circumstances(path: &CriticalPath) -> Option<String> {
+    let mut sentences = Vec::new();
+    let longest = path.waits.iter().max_by(|a, b| a.duration.total_cmp(&b.duration));
+    if let Some(queue) = longest.filter(|wait| !wait.parts.is_empty()) {
+        let tasks = queue.parts.iter().flat_map(|part| [part].into_iter().chain(&part.ties));
+        let mut names: Vec<&str> = tasks.map(|task| task_name(task, queue)).collect();
+        names.dedup();
+        sentences.push(format!("The work ahead of it is {}.", some_of(names, NAMED)));
+    } else if let Some(obstacle) = path.obstacles.first()
+        // A wait for a restore already says that the data is missing.
+        && !(obstacle.kind == ObstacleKind::Data && longest.is_some_and(|wait| wait.kind == WaitKind::Restore))
+    {
+        let start = match longest {
+            Some(_) if awaits_absent_operator(path) => "Recovery waits for a repair, because",
+            Some(_) => "Meanwhile,",
+            None => "There is no lasting recovery, because",
+        };
+        sentences.push(format!("{start} {}.", located(&obstacle.text, obstacle.key.as_ref())));
+    }
+    if let Some(wait) = path.before.iter().rfind(|wait| wait.kind == WaitKind::Tolerance) {
+        let text = located(&wait.text, wait.key.as_ref());
+        sentences.push(format!("The outage begins after {} in which {text}.", time(wait.duration)));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+/// `A load of 5,000 users goes to 2 instances of web, which have room for 4,000, because 2 of 4 are down.`
+fn demand(load: &LoadRatio) -> String {
+    // The first factor is the cause. The time of the demand, which has no key, is not one.
+    let others = load.factors.iter().skip(1).filter(|factor| factor.kind != FactorKind::Demand || factor.key.is_some());
+    let causes = clauses(load.factors.first().into_iter().chain(others));
+    let verb = if load.instances == 1 { "has" } else { "have" };
+    let has_others = load.factors.iter().any(|factor| factor.kind == FactorKind::Imbalance);
+    let instances = match load.instances {
+        1 if has_others => "the busiest instance".into(),
+        several if has_others => format!("the {several} busiest instances"),
+        all => plural(all as usize, "instance"),
+    };
+    format!(
+        "A load of {} {} goes to {} of {}, which {verb} room for {}{}.",
+        number(load.offered, 3),
+        load.unit,
+        instances,
+        load.pool,
+        number(load.capacity, 3),
+        causes.map(|causes| format!(", because {causes}")).unwrap_or_default()
+    )
+}
+
+/// `Service db loses 24 h (age of backup nightly) and 2 h (until the corruption is noticed), because it is corrupt.`
+fn loss(parts: &Breakdown) -> String {
+    let amounts = sum(&parts.terms, |term| {
+        let origin = origin(term.key.as_ref()).map(|origin| format!(", {origin}")).unwrap_or_default();
+        format!("{} ({}{origin})", time(term.value), term.text)
+    });
+    let causes = clauses(&parts.factors).map(|causes| format!(", because {causes}")).unwrap_or_default();
+    match amounts {
+        Some(amounts) => format!("Service {} loses {amounts}{causes}.", parts.subject),
+        None => format!("Service {} loses its data{causes}.", parts.subject),
+    }
+}
+
+/// `The backlog waits 65 min while clearing cannot do the work.`, and the circumstances. A delay without end has only causes.
+fn delay(parts: &Breakdown) -> [Option<String>; 2] {
+    let waits = sum(&parts.terms, |term| {
+        let link = if term.kind == TermKind::Stall { " while" } else { "" };
+        format!("{}{link} {}", time(term.value), located(&term.text, term.key.as_ref()))
+    });
+    let start = if waits.is_some() { "Meanwhile," } else { "It keeps growing, because" };
+    [
+        waits.map(|waits| format!("The backlog waits {waits}.")),
+        clauses(&parts.factors).map(|facts| format!("{start} {facts}.")),
+    ]
+}
+
+/// The largest terms, and the total of the others. None without terms.
+fn sum(terms: &[Term], text: impl Fn(&Term) -> String) -> Option<String> {
+    let mut terms: Vec<&Term> = terms.iter().collect();
+    terms.shared_sort_by(|a, b| b.value.total_cmp(&a.value));
+    let rest = terms.split_off(NAMED.min(terms.len()));
+    let mut texts: Vec<String> = terms.into_iter().map(text).collect();
+    if !rest.is_empty() {
+        texts.push(format!("{} more", time(rest.iter().map(|term| term.value).sum())));
+    }
+    listed(&texts)
+}
+
+/// `a, b and c`. None without items.
+pub(crate) fn listed(items: &[String]) -> Option<String> {
+    let (last, others) = items.split_last()?;
+    Some(if others.is_empty() { last.clone() } else { format!("{} and {last}", others.join(", ")) })
+}
+
+/// What a busy team works on. The subject of a runbook's step is the team itself.
+pub(crate) fn task_name<'a>(task: &'a Wait, queue: &Wait) -> &'a str {
+    if task.subject == queue.subject { &task.text } else { &task.subject }
+}
+
+/// `fans → web → db: db has no primary`.
+pub(crate) fn chained(obstacle: &Obstacle) -> String {
+    if obstacle.chain.len() < 2 {
+        return obstacle.text.clone();
+    }
+    format!("{}: {}", obstacle.chain.join(" → "), obstacle.text)
+}
+
+/// The first causes among the factors, as one clause. None without causes.
+fn clauses<'a>(factors: impl IntoIterator<Item = &'a Factor>) -> Option<String> {
+    let causes = factors.into_iter().filter(|factor| !factor.is_remark);
+    let clauses = causes.take(FACTORS).map(|factor| located(&factor.text, factor.key.as_ref()));
+    clauses.reduce(|all, next| all + ", and " + &next)
+}
+
+fn located(text: &str, key: Option<&ScenarioKey>) -> String {
+    origin(key).map_or_else(|| text.into(), |origin| format!("{text} ({origin})"))
+}
+
+fn origin(key: Option<&ScenarioKey>) -> Option<String> {
+    let key = key?;
+    if key.assumed { Some("assumed".into()) } else { key.line.map(|line| format!("line {line}")) }
+}
+
+/// `5,000 users / (2 × 2,000)`.
+pub(crate) fn ratio(load: &LoadRatio) -> String {
+    let capacity = match load.capacity_each {
+        Some(each) => format!("{} × {}", count(load.instances.into()), number(each, 3)),
+        None => format!("{} on {} instances", number(load.capacity, 3), load.instances),
+    };
+    format!("{} {} / ({capacity})", number(load.offered, 3), load.unit)
+}
+
+/// `Of the downtime, 51% is due to the site, 45% to server.`
+fn shares(causes: &Breakdown, verdict: &Verdict) -> Option<String> {
+    let whole = match &verdict.figure {
+        _ if verdict.is_frequency() => format!("the losses of {}", causes.subject),
+        Some(id) if id.measure.counts_misses() => "the misses".into(),
+        _ => "the downtime".into(),
+    };
+    let mut shares = Vec::new();
+    for term in causes.terms.iter().filter(|term| term.kind == TermKind::CutSet).take(NAMED) {
+        let share = term.value / verdict.value;
+        if shares.is_empty() {
+            shares.push(format!("{} is due to {}", percent(share), term.text));
+        } else if share >= NOTABLE_CAUSE {
+            shares.push(format!("{} to {}", percent(share), term.text));
+        }
+    }
+    // A cut set has an "and" of its own.
+    (!shares.is_empty()).then(|| format!("Of {whole}, {}.", shares.join(", ")))
+}
+
+/// `38 min a year, 26 min allowed`.
+pub(crate) fn budget(verdict: &Verdict) -> String {
+    let period = match &verdict.figure {
+        Some(id) if id.measure.counts_misses() => format!(" of {}", id.measure.periods()),
+        Some(id) if id.is_weighted => " of demand fails".into(),
+        _ if verdict.is_frequency() => String::new(),
+        _ => " a year".into(),
+    };
+    format!("{}{period}, {} allowed", annual_amount(verdict.value, verdict), annual_amount(verdict.limit, verdict))
+}
+
+/// A frequency, a share of windows, or the downtime in the hours that the objective counts.
+pub(crate) fn annual_amount(value: f64, verdict: &Verdict) -> String {
+    match &verdict.figure {
+        Some(id) if id.measure.counts_misses() || id.is_weighted => percent(value),
+        Some(id) if !verdict.is_frequency() => time(id.measure.seconds(value)),
+        _ => how_often(value, 2),
+    }
+}
+
+/// `95th percentile`, if random trials decide the verdict.
+pub(crate) fn percentile(verdict: &Verdict, reason: &Reason) -> Option<String> {
+    reason.trial.and(judged_percentile(verdict))
+}
+
+/// The percentile of the random trials that an objective limits.
+pub(crate) fn judged_percentile(verdict: &Verdict) -> Option<String> {
+    percentile_of(verdict.figure.as_ref()?.measure.statistic)
+}
+
+pub(crate) fn percentile_of(statistic: Statistic) -> Option<String> {
+    let Statistic::Quantile(share) = statistic else { return None };
+    let rank = number(100.0 * share, 6);
+    let suffix = match rank.as_bytes() {
+        [.., b'1', _] => "th",
+        [.., b'1'] => "st",
+        [.., b'2'] => "nd",
+        [.., b'3'] => "rd",
+        _ => "th",
+    };
+    Some(format!("{rank}{suffix} percentile"))
+}

@@ -1,0 +1,248 @@
+//! The verdict on a screen: each objective as a bar against its limit, with the reason for a miss and every caveat.
+
+use super::caveats::{clauses, shortened};
+use super::objectives::{self, endless, has_saturated_link, violations, worst_case};
+use super::{coverage, reason_lines};
+use crate::format::style::TextStyle;
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms;
+use hadr_core::numerals::number;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{length, plural};
+use hadr_results::annual::data_risk::estimate_text;
+use hadr_results::failure::overload::{FULL, overloads};
+use hadr_results::figure::amount::{availability, beside, time, times_beside};
+use hadr_results::objective::contract::share_text;
+use hadr_results::{Held, Kind, Loss, Metric, Report, Scope, Verdict};
+
+/// The length of a bar that reaches the limit.
+const BAR: usize = 10;
+const BAR_COLUMN: usize = 5;
+
+impl TextStyle {
+    /// The objectives for a screen that has no failure of its own, with how often those occur that miss one.
+    pub fn verdict(self, report: &Report) -> String {
+        let notes: Vec<String> =
+            objectives::frequencies(report).into_iter().chain(objectives::statistic(report)).collect();
+        self.objectives(report, &notes)
+    }
+
+    /// The verdict, the table with `notes` below it, any overload, and what no objective covers.
+    pub(crate) fn objectives(self, report: &Report, notes: &[String]) -> String {
+        let (ink, headline) = headline(report);
+        let mut text = self.paragraph(ink, &headline, 2);
+        if !report.objectives.is_empty() {
+            let mut table = table(report, self.width);
+            for note in notes {
+                table.note(&sentence(note));
+            }
+            text += &self.table(&table.narrowed(self.width, &[BAR_COLUMN]));
+        }
+        if !is_overload_a_miss(report) {
+            text.extend(objectives::overload(report).map(|overload| self.warning(&overload)));
+        }
+        text.extend(coverage::gaps(report).iter().map(|gap| self.warning(gap)));
+        text
+    }
+}
+
+/// `FAIL: 1 of 3 objectives missed, 1 untested`.
+fn headline(report: &Report) -> (Ink, String) {
+    let Some(worst) = Held::worst(report.objectives.iter().map(|objective| objective.verdict)) else {
+        return (Ink::Plain, "No objectives are defined.".into());
+    };
+    let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
+    let (word, ink) = terms::verdict(worst);
+    let (counted, outcome) = if worst == Held::Missed { (Held::Missed, "missed") } else { (Held::Met, "met") };
+    let mut text = format!("{word}: {} of {} {outcome}", count(counted), plural(report.objectives.len(), "objective"));
+    for open in [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0) {
+        text += &format!(", {} {}", count(open), terms::verdict(open).0.to_lowercase());
+    }
+    (ink, text)
+}
+
+/// Whether the misses already state every overload.
+fn is_overload_a_miss(report: &Report) -> bool {
+    let is_stated = |utilization: f64, pool: &String| {
+        report.objectives.iter().any(|objective| {
+            (objective.verdict, objective.metric) == (Held::Missed, Metric::Utilization)
+                && objective.figure.as_ref().is_some_and(|id| id.of.as_ref() == Some(pool))
+                && utilization <= FULL * objective.value
+        })
+    };
+    let offered = report.standing().overload.iter().map(|row| (row.value, row));
+    overloads(report).into_iter().chain(offered).all(|(utilization, row)| is_stated(utilization, &row.of))
+}
+
+/// Misses come first, and then the objectives that are nearest to their limits. A caveat that several passes share
+/// follows the last row, with their names.
+fn table(report: &Report, width: usize) -> Table {
+    let mut all: Vec<&Verdict> = report.objectives.iter().collect();
+    all.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(used(b).total_cmp(&used(a))));
+    let longest_word = all.iter().map(|objective| length(terms::verdict(objective.verdict).0)).max().unwrap_or(0);
+    let below_name = " ".repeat(longest_word + 2);
+    // A note has an indent of two, and ends with a period.
+    let room = width.saturating_sub(below_name.len() + 3);
+    let shared = shared_caveats(report, &all);
+
+    let mut table = Table::text(&["", "OBJECTIVES", "measure", "result", "limit", ""]).with_figures(3..5);
+    for objective in all {
+        let (word, ink) = terms::verdict(objective.verdict);
+        let [measure, mut result, limit] = figures(report, objective);
+        if objective.verdict == Held::Untested {
+            result.clear();
+        }
+        table.row(vec![
+            Cell::new(format!("  {word}"), ink),
+            objective.name.as_str().into(),
+            measure.into(),
+            result.into(),
+            limit.into(),
+            Cell::new(bar(objective), ink),
+        ]);
+        let reason = reason(report, objective);
+        if !reason.is_empty() {
+            table.row(vec![format!("  {below_name}{}", reason.join(" ")).into()]);
+        }
+        let mut caveats = Vec::new();
+        for clause in clauses(report, objective) {
+            if objective.verdict != Held::Met || shared.iter().all(|one| one.clause != clause) {
+                caveats.push(sentence(&shortened(report, objective, &clause, room)));
+            }
+        }
+        if !caveats.is_empty() {
+            table.note(&format!("{below_name}{}", caveats.join(" ")));
+        }
+        if let Some([_, replay]) = violations(report, objective) {
+            table.note(&format!("{below_name}{}", capitalized(&replay)));
+        }
+    }
+    for SharedCaveat { clause, passes } in &shared {
+        let names: Vec<String> = passes.iter().map(|pass| format!("“{}”", pass.name)).collect();
+        let names = reason_lines::listed(&names).unwrap_or_default();
+        table.note(&format!("For {names}: {}", sentence(&shortened(report, passes[0], clause, room))));
+    }
+    table
+}
+
+/// A caveat that several objectives have, all of which are met.
+struct SharedCaveat<'a> {
+    clause: String,
+    passes: Vec<&'a Verdict>,
+}
+
+fn shared_caveats<'a>(report: &Report, objectives: &[&'a Verdict]) -> Vec<SharedCaveat<'a>> {
+    let mut all: Vec<SharedCaveat> = Vec::new();
+    for &pass in objectives.iter().filter(|objective| objective.verdict == Held::Met) {
+        for clause in clauses(report, pass) {
+            match all.iter().position(|known| known.clause == clause) {
+                Some(known) => all[known].passes.push(pass),
+                None => all.push(SharedCaveat { clause, passes: vec![pass] }),
+            }
+        }
+    }
+    all.retain(|caveat| caveat.passes.len() > 1);
+    all
+}
+
+/// The share of its limit that a figure takes.
+fn used(objective: &Verdict) -> f64 {
+    if objective.value > 0.0 { objective.value / objective.limit } else { 0.0 }
+}
+
+/// `█████░░░░░`, or for a miss `██████████ 1.6×`.
+fn bar(objective: &Verdict) -> String {
+    if objective.verdict == Held::Untested {
+        return String::new();
+    }
+    let used = used(objective);
+    let filled = (used.min(1.0) * BAR as f64).round() as usize;
+    let mut text = "█".repeat(filled) + &"░".repeat(BAR - filled);
+    let factor = number(used, 2);
+    if objective.verdict == Held::Missed && used > 1.0 && used < 1_000.0 && factor != "1" {
+        text += &format!(" {factor}×");
+    }
+    text
+}
+
+/// What is measured, its value, and the limit in the same unit.
+fn figures(report: &Report, objective: &Verdict) -> [String; 3] {
+    let &Verdict { metric, value, limit, interval, .. } = objective;
+    let target = report.target_of(objective);
+    if let Some(lost) = report.limited_losses(objective) {
+        return [lost.name().into(), estimate_text(value, interval), target];
+    }
+    let id = objective.figure.as_ref();
+    let result = beside(metric, &objective.unit, value, limit);
+    // An estimate of zero is only a bound.
+    let bound = interval.map(|(_, high)| high).filter(|high| value == 0.0 && *high > 0.0);
+    match (metric, id) {
+        (Metric::Unavailability, Some(id)) if !id.is_weighted => {
+            let seconds = |share: f64| id.measure.seconds(share);
+            let [value, limit] = [value, limit].map(seconds);
+            let result = bound.map_or(times_beside(value, limit), |high| format!("under {}", time(seconds(high))));
+            ["downtime/year".into(), result, times_beside(limit, value)]
+        }
+        (Metric::Unavailability, _) => {
+            ["availability".into(), bound.map_or(result, |high| format!("over {}", availability(high))), target]
+        }
+        (Metric::Breach, _) => {
+            let window = id.and_then(|id| Some((id.measure.periods(), id.measure.window()?.1)));
+            let measure = window.map_or("periods missed".into(), |(periods, level)| format!("{periods} < {level}"));
+            [measure, if bound.is_some() { share_text(value, interval) } else { result }, target]
+        }
+        (Metric::TimeToRecover, _) => ["recovery".into(), result, target],
+        (Metric::DoneAfter, _) => ["delay".into(), result, target],
+        _ => [terms::metric(metric), result, target],
+    }
+}
+
+/// Sentences on an objective that is missed, or may be.
+pub(crate) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
+    if !matches!(objective.verdict, Held::Missed | Held::Undecided) {
+        return Vec::new();
+    }
+    let mut sentences = Vec::new();
+    if let Some(name) = worst_case(report, objective) {
+        // An annual figure names a user group or a service, and not a failure.
+        let is_annual = objective.when.as_deref().map(Scope::of) == Some(Scope::Year);
+        let start = if is_annual { "It is worst for" } else { "The worst case is" };
+        // The name of an incident can be a sentence of its own.
+        let is_scripted = |failure: &Loss| failure.kind == Kind::Incident && failure.is_standard();
+        let mut failures = report.losses.iter().filter(|failure| objective.when.as_ref() == Some(&failure.name));
+        let name = if failures.any(is_scripted) { format!("“{name}”") } else { name };
+        sentences.push(format!("{start} {name}."));
+    }
+    // "Never" and "all data" need no sentence.
+    let has_saturated_link = has_saturated_link(report, objective);
+    let recurs = objective.when.iter().any(|when| report.occurrence(when).recurring_outage.is_some());
+    if objective.value.is_infinite() && (has_saturated_link || recurs || objective.metric == Metric::DoneAfter) {
+        sentences.push(sentence(endless(report, objective)));
+    }
+    // A saturated link is a note already.
+    if objective.verdict == Held::Missed && !has_saturated_link {
+        sentences.extend(reason_lines::lines(report, objective));
+    }
+    let has_reason = objective.verdict == Held::Missed && report.reason(&objective.name).is_some();
+    if objective.metric == Metric::Utilization && !has_reason {
+        let pool = objective.figure.as_ref().and_then(|id| id.of.as_ref());
+        sentences.extend(pool.map(|pool| format!("The busiest pool is {pool}.")));
+    }
+    sentences
+}
+
+/// Sentences on what limits a verdict.
+#[cfg(feature = "charts")]
+pub(crate) fn caveats(report: &Report, objective: &Verdict) -> Vec<String> {
+    clauses(report, objective).iter().map(|clause| sentence(clause)).collect()
+}
+
+/// For a text that begins with a word of ours, and not with a name.
+pub(crate) fn sentence(text: &str) -> String {
+    capitalized(text) + "."
+}
+
+pub(crate) fn capitalized(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
+}

@@ -1,0 +1,86 @@
+//! The terminal output of each study: its own section of the outline, or with `--full` the whole outline.
+
+use super::Outline;
+use crate::annual::sampling::warnings;
+use crate::format::block::{Block, Detail};
+use crate::format::style::TextStyle;
+use crate::format::terminal::Terminal;
+use hadr_results::Report;
+use hadr_results::studies::sensitivity::Sensitivity;
+
+impl TextStyle {
+    pub fn full(self, report: &Report) -> String {
+        let outline = Outline::new(report, Detail::FULL);
+        let mut terminal = Terminal::after(self.title_line(report), self);
+        terminal.blocks(&outline.opening);
+        terminal.blocks(&outline.summary);
+        for section in &outline.sections {
+            terminal.section(section.heading);
+            terminal.blocks(&section.blocks);
+        }
+        format!("{}\n{}\n", terminal.finish(), outline.footer)
+    }
+
+    pub fn designs(self, report: &Report) -> String {
+        let blocks =
+            report.comparison.as_ref().map(|all| crate::designs::comparison::blocks(all, "DESIGNS", self.detail()));
+        self.screen(report, &blocks.unwrap_or_default())
+    }
+
+    pub fn sweep(self, report: &Report) -> String {
+        let Some(comparison) = &report.comparison else { return self.title(report) };
+        self.screen(report, &crate::designs::sweep::blocks(comparison, self.detail()))
+    }
+
+    pub fn sensitivity(self, report: &Report) -> String {
+        let Some(study) = report.comparison.as_ref().and_then(Sensitivity::new) else { return self.title(report) };
+        self.screen(report, &crate::studies::sensitivity::blocks(report, &study, self.detail()))
+    }
+
+    pub fn optimization(self, report: &Report) -> String {
+        let Some(search) = &report.optimization else { return self.title(report) };
+        self.screen(report, &crate::designs::optimization::blocks(report, search, self.detail()))
+    }
+
+    pub fn stress(self, report: &Report) -> String {
+        let verdict = self.title(report) + "\n" + &self.stress_verdict(report);
+        let Some(search) = &report.stress else { return verdict };
+        self.write(verdict, &crate::studies::stress::evidence(report, search, self.detail()))
+    }
+
+    pub fn stress_verdict(self, report: &Report) -> String {
+        let sentences =
+            crate::studies::stress::conclusion(report).into_iter().map(|(ink, text)| self.paragraph(ink, &text, 2));
+        let objectives = (!report.objectives.is_empty()).then(|| format!("\n{}", self.verdict(report)));
+        sentences.chain(objectives).collect()
+    }
+
+    pub fn capacity(self, report: &Report) -> String {
+        let Some(result) = &report.capacity else { return self.title(report) };
+        let mut text = self.write(self.title(report), &crate::studies::capacity::blocks(report, result, self.detail()));
+        if !result.settings.is_empty() {
+            text += &format!("\n{}", self.verdict(report));
+        }
+        text + &warnings(report, self)
+    }
+
+    pub fn calibration(self, report: &Report) -> String {
+        let Some(fit) = &report.calibration else { return self.title(report) };
+        self.write(self.title(report), &crate::studies::calibration::blocks(fit, self.detail()))
+    }
+
+    /// The title, the blocks, and the caveats of the annual estimate.
+    fn screen(self, report: &Report, blocks: &[Block]) -> String {
+        self.write(self.title(report), blocks) + &warnings(report, self)
+    }
+
+    fn detail(self) -> Detail {
+        Detail::Screen { width: self.width }
+    }
+
+    fn write(self, start: String, blocks: &[Block]) -> String {
+        let mut terminal = Terminal::after(start, self);
+        terminal.blocks(blocks);
+        terminal.finish()
+    }
+}

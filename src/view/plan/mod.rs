@@ -1,0 +1,400 @@
+//! The recovery plan for a failure: objectives, steps, user impact and data loss.
+//!
+//! May use `format`, `failure`, `objective`, `summary` and `csv`.
+
+pub(crate) mod drilled;
+pub(crate) mod measured;
+pub(crate) mod schedule;
+
+use super::csv;
+use crate::failure::failure_summary::{FailureSummary, summarize_failures};
+use crate::failure::load;
+use crate::failure::timeline::{self, events, impact_sentence};
+use crate::failure::which::which;
+use crate::format::markup::Backticks;
+use crate::format::style::TextStyle;
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms;
+use crate::objective::objectives;
+use crate::summary::title::reliability_warnings;
+use hadr_core::event::EventKind;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{instead, one_line};
+use hadr_core::spelling::folded;
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::overload::FULL;
+use hadr_results::failure::stages::stages;
+use hadr_results::figure::amount::{count, figure, lasting, percent, time};
+use hadr_results::{Curve, Held, Metric, Report, Row, Scope, Verdict};
+use measured::Measured;
+
+/// In seconds. Drill times are read to the minute, so a smaller deviation is neither late nor early.
+const TOLERANCE: f64 = 60.0;
+/// In seconds. Times that differ by less than this differ only by rounding.
+const SAME_TIME: f64 = 1e-6;
+
+/// The recovery plan for the failure `when`, or for the deciding one, in Markdown. It compares the times in `drill` with
+/// the expected ones, or leaves blanks for them if `drill` is empty.
+pub fn plan(report: &Report, when: Option<&str>, drill: &[Measured]) -> Result<String, String> {
+    write(report, when, drill, Writer::Markdown(Backticks::of(report)))
+}
+
+impl TextStyle {
+    /// [`plan`] for a terminal, since the tables of Markdown cannot be wrapped.
+    pub fn plan(self, report: &Report, when: Option<&str>, drill: &[Measured]) -> Result<String, String> {
+        write(report, when, drill, Writer::Text(self))
+    }
+}
+
+/// Each method returns whole lines.
+#[derive(Clone, Copy)]
+enum Writer {
+    Markdown(Backticks),
+    Text(TextStyle),
+}
+
+impl Writer {
+    /// Stands out in a terminal, and is between `marks` in Markdown.
+    fn marked(self, text: &str, [open, close]: [&str; 2]) -> String {
+        match self {
+            Self::Markdown(backticks) => format!("{open}{}{close}\n", backticks.paragraph(text)),
+            Self::Text(style) => style.paragraph(Ink::Heading, text, 0),
+        }
+    }
+
+    fn paragraph(self, text: &str) -> String {
+        match self {
+            Self::Markdown(backticks) => backticks.paragraph(text) + "\n",
+            Self::Text(style) => style.paragraph(Ink::Plain, text, 0),
+        }
+    }
+
+    fn item(self, text: &str) -> String {
+        match self {
+            Self::Markdown(_) => format!("- {}", self.paragraph(text)),
+            Self::Text(style) => style.paragraph(Ink::Plain, &format!("- {text}"), 2),
+        }
+    }
+
+    fn table(self, table: &Table) -> String {
+        match self {
+            Self::Markdown(backticks) => table.markdown(backticks),
+            Self::Text(style) => style.table(table),
+        }
+    }
+}
+
+fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer) -> Result<String, String> {
+    let name = which(report, when)?;
+    let summary = summarize_failures(report)
+        .into_iter()
+        .find(|summary| summary.failure.name == name)
+        .ok_or("this run simulated no failures")?;
+    let title = if report.title.is_empty() { String::new() } else { format!("{}. ", report.title) };
+    let mut parts = vec![
+        writer.marked(&format!("Recovery plan: {}", summary.failure.label()), ["# ", ""]),
+        writer.paragraph(&format!("{title}Times count from the failure (h:mm:ss), until the end of each step.")),
+    ];
+    parts.extend(reliability_warnings(report).map(|(_, text)| writer.paragraph(&text)));
+    parts.push(writer.marked(&impact_sentence(report, &summary), ["**"; 2]));
+    let steps = match (&steps(report, name, drill)[..], drill) {
+        ([], []) if summary.recovery_time.is_infinite() => {
+            writer.paragraph("No runbook applies, and service is not restored: add a runbook.")
+        }
+        ([], []) => writer.paragraph("No manual steps: recovery is automatic, or waits for the repair."),
+        (steps, []) => writer.table(&blank_sheet(steps)),
+        (steps, drill) => compare_with_drill(steps, drill, writer)?,
+    };
+    let rows = || report.rows.iter().filter(|row| row.when == name);
+    let load = load::find(report, name).filter(|redistribution| load::is_telling(redistribution));
+    let table = |table: Table| writer.table(&table);
+    let sections = [
+        ("Objectives", Some(targets(report, &summary, writer))),
+        ("Required and achieved", schedule::by_service(report).map(table)),
+        ("Schedule", report.schedule(name).and_then(schedule::by_person).map(table)),
+        ("Steps", Some(steps)),
+        ("User impact", (!summary.affected.is_empty()).then(|| table(user_impact(report, name, rows())))),
+        ("Load", load.map(|redistribution| table(load::table(report, redistribution)))),
+        ("Data loss", Some(data(report, rows(), writer))),
+        ("Expected timeline", events(report, name, true).map(table)),
+    ];
+    for (heading, body) in sections {
+        if let Some(body) = body {
+            parts.extend([writer.marked(heading, ["## ", ""]), body]);
+        }
+    }
+    Ok(parts.join("\n"))
+}
+
+/// The RTOs, RPOs and utilization limits, and the pools that exceed their capacity.
+fn targets(report: &Report, summary: &FailureSummary, writer: Writer) -> String {
+    // An objective that does not cover this failure can still pass in normal operation.
+    let applies = |objective: &Verdict| {
+        let is_exceeded = summary.failure.is_sequence() || summary.utilization > objective.value * FULL;
+        let is_unrelated =
+            |when: &str| Scope::of(when) == Scope::Normal && objective.verdict == Held::Met && is_exceeded;
+        objective.when.as_deref().is_some_and(|when| !is_unrelated(when))
+    };
+    let mut lines = Vec::new();
+    for (label, metric) in
+        [("RTO", Metric::TimeToRecover), ("RPO", Metric::DataLost), ("Utilization", Metric::Utilization)]
+    {
+        let covering: Vec<&Verdict> = report
+            .objectives
+            .iter()
+            .filter(|objective| objective.metric == metric && !objective.is_annual() && applies(objective))
+            .collect();
+        if covering.is_empty() && metric != Metric::Utilization {
+            lines.push(format!("{label}: no objective covers this failure"));
+        }
+        lines.extend(covering.into_iter().map(|objective| {
+            let other = objective
+                .when
+                .as_deref()
+                .filter(|when| *when != summary.failure.name && objective.verdict != Held::Untested);
+            let worst = other.and(terms::worst_case(report, objective)).map(|name| format!("worst case: {name}"));
+            let facts = [Some(objectives::result(report, objective)), worst, objectives::note(report, objective)];
+            let facts: Vec<String> = facts.into_iter().flatten().collect();
+            format!("{label} “{}”: {}, {}", objective.name, terms::verdict(objective.verdict).0, facts.join("; "))
+        }));
+    }
+    for pool in load::find(report, &summary.failure.name).iter().flat_map(|redistribution| &redistribution.pools) {
+        let peak = pool.stages.peak.pressure();
+        let seconds = pool.stages.time_over_capacity;
+        if seconds > 0.0 && !pool.stages.peak_is_brief {
+            lines.push(format!(
+                "Overload: {} peaks at {} and is over capacity {}",
+                pool.pool,
+                percent(peak),
+                lasting(seconds)
+            ));
+        }
+    }
+    lines.iter().map(|line| writer.item(line)).collect()
+}
+
+/// The steps as CSV, with a blank column for the times of the next drill.
+pub fn drill(report: &Report, when: Option<&str>) -> Result<String, String> {
+    let steps = steps(report, which(report, when)?, &[]);
+    let records = steps.iter().map(|step| vec![step.of.clone(), clock(step.value), String::new()]);
+    Ok(csv::write("what,expected,measured", records))
+}
+
+/// The runbook steps of a failure, by completion time. One that takes no time is left out, unless a `drill` measured it.
+pub(super) fn steps(report: &Report, when: &str, drill: &[Measured]) -> Vec<Row> {
+    let step_rows =
+        report.rows.iter().filter(|row| row.when == when && row.metric == Metric::DoneAfter && row.value > 0.0);
+    let mut steps: Vec<Row> = step_rows.cloned().chain(pauses(report, when)).collect();
+    if let Some(schedule) = report.schedule(when) {
+        let is_measured = |step: &str| drill.iter().any(|(written, time)| time.is_some() && is_step(written, step));
+        steps.retain(|step| !schedule.empty_steps.contains(&step.of) || is_measured(&step.of));
+    }
+    steps.shared_sort_by(|a, b| a.value.total_cmp(&b.value));
+    // One decision can begin the runbooks of several services.
+    let mut distinct: Vec<Row> = Vec::new();
+    for step in steps {
+        let mut simultaneous = distinct.iter_mut().rev().take_while(|earlier| step.value - earlier.value < SAME_TIME);
+        if let Some(earlier) = simultaneous.find(|earlier| earlier.of == step.of) {
+            earlier.drawn = earlier.drawn.or(step.drawn);
+            continue;
+        }
+        distinct.push(step);
+    }
+    distinct
+}
+
+/// The steps in which a transfer is paused or throttled for a more urgent one, or resumed.
+fn pauses(report: &Report, when: &str) -> Vec<Row> {
+    let timelines = report.timelines.iter().filter(|timeline| timeline.when == when);
+    let mut steps = Vec::new();
+    for entry in timelines.flat_map(|timeline| report.events(timeline)) {
+        if entry.event.kind.holds_transfer() || entry.event.kind == EventKind::TransferResumed {
+            steps.push(Row::new(when, &entry.text, Metric::DoneAfter, entry.at, "s"));
+        }
+    }
+    steps
+}
+
+fn blank_sheet(steps: &[Row]) -> Table {
+    let mut table = Table::new(&["step", "expected", "90% of trials", "measured"]);
+    for (number, step) in (1..).zip(steps) {
+        // Space to write the measured time on a printout.
+        table.row(expected(number, step).into_iter().chain([" ".repeat(8)]).map(Cell::from).collect());
+    }
+    table
+}
+
+/// The table of measured and expected times, followed by the step with the largest delay.
+fn compare_with_drill(steps: &[Row], drill: &[Measured], writer: Writer) -> Result<String, String> {
+    let names = || steps.iter().map(|step| &*step.of);
+    if let Some((unknown, _)) =
+        drill.iter().find(|(written, measured)| measured.is_some() && !names().any(|name| is_step(written, name)))
+    {
+        return Err(format!("the plan has no step `{}`: {}", one_line(unknown), instead(unknown, names())));
+    }
+    let mut table = Table::new(&["step", "expected", "90% of trials", "measured", "result"]);
+    let mut last = (0.0, 0.0);
+    let mut largest_delay = (0.0, "");
+    for (number, step) in (1..).zip(steps) {
+        let before = steps[..number - 1].iter().filter(|other| other.of == step.of).count();
+        let measured = drill
+            .iter()
+            .filter(|(written, _)| is_step(written, &step.of))
+            .nth(before)
+            .and_then(|(_, measured)| *measured);
+        let [low, high] = range(step);
+        let (result, ink) = match measured {
+            None => ("not measured".into(), Ink::Plain),
+            Some(measured) if measured >= high.max(step.value) + TOLERANCE => {
+                (format!("{} late", time(measured - step.value)), Ink::Bad)
+            }
+            Some(measured) if measured <= low.min(step.value) - TOLERANCE => {
+                (format!("{} early", time(step.value - measured)), Ink::Good)
+            }
+            Some(_) => ("as expected".into(), Ink::Plain),
+        };
+        if let Some(measured) = measured {
+            // Compare the step's own duration, so that it is not charged with earlier delays.
+            let delay = (measured - last.0) - (step.value - last.1);
+            largest_delay = if delay > largest_delay.0 { (delay, &step.of) } else { largest_delay };
+            last = (measured, step.value);
+        }
+        let cells = expected(number, step).into_iter().chain([measured.map(clock).unwrap_or_default()]);
+        table.row(cells.map(Cell::from).chain([Cell::new(result, ink)]).collect());
+    }
+    let mut text = writer.table(&table);
+    if let (delay @ TOLERANCE.., step) = largest_delay {
+        text += "\n";
+        text += &writer.paragraph(&format!("Largest delay: “{step}” took {} longer than expected.", time(delay)));
+    }
+    Ok(text)
+}
+
+/// Whether a row of a drill names a step, in today's words or in those of an earlier release.
+pub(super) fn is_step(written: &str, step: &str) -> bool {
+    // Until 0.7, a restore never named its source.
+    let same = |text: &str| folded(text) == folded(step) || step.starts_with(&format!("{} from ", text.trim()));
+    // Until 0.3, destroyed data was called corrupt too.
+    let as_destroyed = |text: &str| Some(format!("{} is destroyed", text.trim_end().strip_suffix(" is corrupt")?));
+    // Until 0.4, a restore was named after its start.
+    let wordings = [written.to_owned(), terms::reword_old_step(written)];
+    let wordings = wordings.into_iter().flat_map(|text| [text.replace(" starts restoring ", " restores "), text]);
+    // Until 0.4, the step that finds it was named after the loss.
+    let as_restorable = |text: &str| {
+        let (person, service) =
+            text.trim_end().strip_suffix(" is destroyed")?.split_once(" notices that the data of ")?;
+        Some(format!("{person} notices that the destroyed data of {service} can be restored"))
+    };
+    let mut wordings = wordings.flat_map(|text| as_destroyed(&text).into_iter().chain([text]));
+    wordings.any(|text| same(&text) || as_restorable(&text).is_some_and(|text| same(&text)))
+}
+
+/// The cells of a step: its name, its expected completion time, and the range from p5 to p95 unless that is a single
+/// value.
+fn expected(number: usize, step: &Row) -> [String; 3] {
+    let [low, high] = range(step);
+    let between = if low == high { String::new() } else { format!("{} to {}", clock(low), clock(high)) };
+    [format!("{number}. {}", step.of), clock(step.value), between]
+}
+
+/// [p5, p95] of a step's completion time. Histogram bins are 0.5 % wide, so a quantile that close to the expected time
+/// is replaced by it.
+fn range(step: &Row) -> [f64; 2] {
+    let near = |time: f64| if (time / step.value - 1.0).abs() < 0.006 { step.value } else { time };
+    step.drawn.map_or([step.value; 2], |drawn| [near(drawn.p5), near(drawn.p95)])
+}
+
+/// The table of users who are down, degraded or without a feature, with start times and durations.
+fn user_impact<'a>(report: &Report, when: &str, rows: impl Iterator<Item = &'a Row>) -> Table {
+    let mut all: Vec<(f64, Vec<Cell>)> = Vec::new();
+    for curve in report.courses.iter().filter(|course| course.when == when).flat_map(|course| &course.users) {
+        for (column, state) in [(1, "down"), (2, "degraded")] {
+            for Phase { from, to, users } in phases(curve, column) {
+                let users = format!("{} of {} {}", count(users), count(curve.all), curve.unit);
+                let cells = [curve.of.clone(), users, clock(from), time(to - from), state.into()];
+                all.push((from, cells.into_iter().map(Cell::from).collect()));
+            }
+        }
+    }
+    all.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
+    let mut table = Table::new(&["user group", "affected", "from", "duration", "state"]);
+    for (_, cells) in all {
+        table.row(cells);
+    }
+    for row in rows.filter(|row| row.metric == Metric::TimeLacking) {
+        let state = format!("degraded: no {}", row.feature.as_deref().unwrap_or_default());
+        table.row(vec![(&row.of).into(), "".into(), "".into(), time(row.value).into(), state.into()]);
+    }
+    table
+}
+
+/// A time in which so many users are affected. Times are in seconds since the failure.
+struct Phase {
+    from: f64,
+    to: f64,
+    users: f64,
+}
+
+/// Each stage of each outage. `column` is 1 for users down and 2 for users degraded.
+fn phases(curve: &Curve, column: usize) -> Vec<Phase> {
+    let mut phases = Vec::new();
+    for outage in curve.points.chunk_by(|a, b| a[column] + b[column] > 0.0) {
+        let points: Vec<(f64, f64)> = outage.iter().map(|point| (point[0], point[column])).collect();
+        if points.len() > 1 {
+            phases.extend(phases_of_outage(&points, curve.all));
+        }
+    }
+    phases
+}
+
+/// `points` are times and affected users, of `all`.
+fn phases_of_outage(points: &[(f64, f64)], all: f64) -> Vec<Phase> {
+    assert!(points.len() > 1);
+    let (start, _) = points[0];
+    let (last_time, last_users) = points[points.len() - 1];
+    // Users who are down at the end never recover.
+    let end = if last_users > 0.0 { f64::INFINITY } else { last_time };
+    let peak = points.iter().map(|(_, users)| *users).fold(0.0, f64::max);
+    let as_down = points.iter().map(|&(at, users)| [at, users, 0.0]).collect();
+    let curve = Curve { points: as_down, of: String::new(), unit: String::new(), all };
+    let mut phases = Vec::new();
+    let mut current = Phase { from: start, to: end, users: peak };
+    for (users, _) in stages(&[&curve]) {
+        // A partial recovery starts when the number falls to its stage for the last time.
+        let Some(last_above) = points.iter().rposition(|(_, affected)| *affected > users * FULL) else { continue };
+        let Some(&(from, _)) = points.get(last_above + 1) else { continue };
+        phases.push(Phase { to: from, ..current });
+        current = Phase { from, to: end, users };
+    }
+    phases.push(current);
+    phases.retain(|phase| phase.from < phase.to);
+    phases
+}
+
+fn data<'a>(report: &Report, rows: impl Iterator<Item = &'a Row> + Clone, writer: Writer) -> String {
+    let all = rows.clone();
+    let is_lost = |missing: &Row| {
+        all.clone().any(|row| row.metric == Metric::DataLost && row.of == missing.of && row.value == missing.value)
+    };
+    let rows = rows.filter(|row| row.metric != Metric::DataMissing || !is_lost(row));
+    let mut lines = String::new();
+    for row in rows {
+        if !matches!(row.metric, Metric::DataLost | Metric::DataMissing | Metric::TwoLeaders) {
+            continue;
+        }
+        let is_at_any_time = |other: &&Row| {
+            other.metric == row.metric && other.of == row.of && FailureName(&other.when).usual() == row.when
+        };
+        let highest = report.rows.iter().filter(is_at_any_time).map(|other| other.value).fold(row.value, f64::max);
+        let worst = row
+            .drawn
+            .map(|drawn| format!(" (worst trial: {})", figure(row, drawn.worst.max(highest))))
+            .unwrap_or_default();
+        lines += &writer.item(&format!("{}, {}: {}{worst}", row.of, terms::metric(row.metric), figure(row, row.value)));
+    }
+    if lines.is_empty() { "None.\n".into() } else { lines }
+}
+
+fn clock(seconds: f64) -> String {
+    timeline::clock(seconds, 0)
+}

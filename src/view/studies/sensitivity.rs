@@ -1,0 +1,159 @@
+//! The result of a sensitivity study.
+
+use crate::format::block::{Block, Detail, Picture, REST};
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms;
+use crate::objective::objectives::result;
+use hadr_core::phrase::{plural, some_of};
+use hadr_results::comparison::series::{Point, Series};
+use hadr_results::figure::amount::{time, time_in};
+use hadr_results::studies::sensitivity::{Sensitivity, Swing};
+use hadr_results::{Judged, Measure, Metric, Report};
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+/// The inputs without an effect that a screen names.
+const WEAK_INPUTS: usize = 5;
+const TIMES: [Metric; 3] = [Metric::TimeToRecover, Metric::DataLost, Metric::DisasterDataLoss];
+
+/// A ranked table for each figure that an objective judges or an input changes, and then the inputs without an effect.
+pub(crate) fn blocks(report: &Report, study: &Sensitivity, detail: Detail) -> Vec<Block> {
+    let mut rankings = Vec::new();
+    let mut strong = BTreeSet::new();
+    for series in &study.series {
+        let Some(baseline) = series.known().next() else { continue };
+        let swings = study.swings(series);
+        strong.extend(swings.iter().map(|swing| swing.input.path));
+        rankings.push(Block::Heading(match &baseline.objective {
+            Some(objective) => format!(
+                "OBJECTIVE {}: {}, {}",
+                objective.name,
+                terms::verdict(objective.verdict).0,
+                result(report, objective)
+            ),
+            None if swings.is_empty() || study.repeats_objective(series) => continue,
+            None if is_plain_downtime(series) => "WITHOUT AN OBJECTIVE: downtime".into(),
+            None => format!("WITHOUT AN OBJECTIVE: {}", terms::series(series)),
+        }));
+        rankings.push(if swings.is_empty() {
+            Block::List(vec!["none of the inputs tried changes it significantly".into()])
+        } else {
+            Block::Table(detail.shorten(ranking(report, series, baseline, &swings)))
+        });
+    }
+    let mut blocks = vec![Block::Chart(Picture::Sensitivity, rankings)];
+    if strong.iter().any(|path| is_complement(path)) {
+        let note = "An `sla` or `success` is varied by its complement: halved, 99.9% becomes 99.95%.";
+        blocks.push(Block::Paragraph(Ink::Plain, note.into()));
+    }
+    let small = format!("Less than {} and 10%, or within noise", time(study.matters));
+    let conclusions = [
+        ([true, true], format!("{small}, if halved or doubled")),
+        ([true, false], format!("{small}, if halved; not tried doubled")),
+        ([false, true], format!("{small}, if doubled; not tried halved")),
+    ];
+    for (tried, conclusion) in conclusions {
+        let weak = study.inputs.iter().filter(|input| !strong.contains(input.path) && study.tried(input) == tried);
+        let weak: Vec<&str> = weak.map(|input| input.path).collect();
+        if !weak.is_empty() {
+            let named = detail.rows(WEAK_INPUTS);
+            let rest = if weak.len() > named { format!(": {REST}") } else { String::new() };
+            blocks.push(Block::Paragraph(Ink::Plain, format!("{conclusion}: {}{rest}", some_of(weak, named))));
+        }
+    }
+    let screened = report.sampling.iter().filter(|summary| summary.screened_after.is_some()).count();
+    if screened > 0 {
+        let changes = plural(screened, "change");
+        let note = format!("{changes} moved no annual figure in the first trials, and kept those of the baseline.");
+        blocks.push(Block::Paragraph(Ink::Plain, note));
+    }
+    blocks
+}
+
+/// Whether it is the annual downtime without a feature, a user group or a condition to name.
+fn is_plain_downtime(Series { measure, .. }: &Series) -> bool {
+    measure.is_annual() && measure.conditions.is_empty() && measure.only.is_none() && measure.row_feature().is_none()
+}
+
+fn ranking(report: &Report, series: &Series, baseline: &Point, swings: &[Swing]) -> Table {
+    let quantity = if series.is_weighted() { "availability" } else { "downtime/year" };
+    let what = if is_plain_downtime(series) {
+        format!("  {quantity}")
+    } else if series.measure.is_annual() {
+        format!("  {quantity}: {}", terms::series(series))
+    } else {
+        "  input".into()
+    };
+    let mut table = Table::new(&[&what, "halved", "baseline", "doubled", "source"]);
+    let amounts = Amounts::new(baseline, swings);
+    for swing in swings {
+        let [halved, doubled] = swing.ends.map(|end| end_cell(end, baseline, amounts));
+        let input = format!("  {}: {}", swing.input.path, swing.input.value);
+        let unchanged = amounts.text(baseline);
+        table.row(vec![input.into(), halved, unchanged.into(), doubled, source(report, swing).into()]);
+    }
+    table
+}
+
+/// Words the figures of one ranking with the digits that show each change: `10.2 days` beside `10.4 days`.
+#[derive(Clone, Copy)]
+pub(crate) struct Amounts {
+    digits: i32,
+}
+
+impl Amounts {
+    const DIGITS: RangeInclusive<i32> = 2..=5;
+
+    pub fn new(baseline: &Point, swings: &[Swing]) -> Self {
+        let ends = swings.iter().flat_map(|swing| swing.ends).flatten();
+        let changed: Vec<&Point> = ends.filter(|(_, change)| *change != Judged::Same).map(|(point, _)| point).collect();
+        let shows_all =
+            |precision: &Self| changed.iter().all(|point| precision.text(point) != precision.text(baseline));
+        let mut all = Self::DIGITS.map(|digits| Self { digits });
+        all.find(shows_all).unwrap_or(Self { digits: *Self::DIGITS.end() })
+    }
+
+    /// An annual figure has the digits that its interval supports.
+    pub fn text(self, point: &Point) -> String {
+        let Point { figure, objective, .. } = point;
+        let is_time = match objective {
+            Some(objective) => objective.unit == "s",
+            None => {
+                figure.id.measure == Measure::new(figure.id.measure.metric) && TIMES.contains(&figure.id.measure.metric)
+            }
+        };
+        if !is_time || figure.value.is_infinite() {
+            return terms::point(point);
+        }
+        let text = time_in(figure.value, self.digits);
+        let hides_miss = point.limit().is_some_and(|limit| figure.value > limit && text == time_in(limit, self.digits));
+        if hides_miss { terms::point(point) } else { text }
+    }
+}
+
+/// The figure with an input halved or doubled, after its verdict if that is not the baseline's.
+fn end_cell(end: Option<(&Point, Judged)>, baseline: &Point, amounts: Amounts) -> Cell {
+    let Some((point, change)) = end else { return Cell::default() };
+    let amount = amounts.text(point);
+    let text = match (&point.objective, &baseline.objective) {
+        (Some(after), Some(before)) if after.verdict != before.verdict => {
+            format!("{} {amount}", terms::verdict(after.verdict).0)
+        }
+        _ => amount,
+    };
+    Cell::new(text, terms::mark(change).1)
+}
+
+/// Where the value of an input comes from.
+pub(crate) fn source(report: &Report, swing: &Swing) -> &'static str {
+    match report.assumed.iter().find(|default| default.path == swing.input.path) {
+        Some(default) if default.assumed => "assumed",
+        Some(_) => "default",
+        None => "scenario",
+    }
+}
+
+/// Whether the share of failures is halved and doubled, rather than the value itself.
+pub(crate) fn is_complement(path: &str) -> bool {
+    matches!(path.rsplit('.').next(), Some("sla" | "success"))
+}

@@ -1,0 +1,303 @@
+//! The result of `hadr stress`.
+
+use crate::failure::alike::{and_like_it, together};
+use crate::format::block::{Block, Detail};
+use crate::format::table::{Cell, Ink, Table};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{design_options, length, one_line, plural, shell_option, some_of};
+use hadr_core::seconds::YEAR;
+use hadr_core::variants::unmatched_variant;
+use hadr_results::failure::stress::{Effect, EffectFields, Equivalent, Phase, Shortfall, Stress, Tolerance, timing};
+use hadr_results::figure::amount::{beside, count, lasting, percent, time};
+use hadr_results::{Metric, Report};
+use hadr_scenario::without_place;
+
+/// The rows of each table on a screen.
+const ROWS: usize = 16;
+/// Further single points of failure are only counted.
+const SINGLE_POINTS: usize = 10;
+
+/// The conclusion and its [`evidence`].
+pub(crate) fn blocks(report: &Report, stress: &Stress, detail: Detail) -> Vec<Block> {
+    let mut blocks: Vec<Block> =
+        conclusion(report).into_iter().map(|(ink, text)| Block::Paragraph(ink, text)).collect();
+    blocks.extend(evidence(report, stress, detail));
+    blocks
+}
+
+/// The pairs that are worse than their parts, each service's tolerance, and how to read them.
+pub(crate) fn evidence(report: &Report, stress: &Stress, detail: Detail) -> Vec<Block> {
+    let rows = detail.rows(ROWS);
+    let mut blocks = Vec::new();
+    blocks.extend(pairs(report, stress, detail).map(Block::Table));
+    blocks.extend(tolerance(stress, rows).map(Block::Table));
+    blocks.extend(notes(stress).into_iter().map(|note| Block::Paragraph(Ink::Faint, note)));
+    blocks.extend(replay(report, stress).map(|line| Block::Command { purpose: Some("to replay one"), line }));
+    blocks
+}
+
+/// The command that shows the greatest risk.
+fn replay(report: &Report, stress: &Stress) -> Option<String> {
+    let pair = *stress.merged().first()?.pairs.first()?;
+    let effect = pair.effects.first()?;
+    let is_worst = pair.effects.iter().all(|other| other.harm <= effect.harm);
+    let name = if is_worst { pair.label() } else { format!("{} {}", pair.name(), timing(effect.delay)) };
+    let mut options = design_options(report.variant.as_deref(), &stress.settings);
+    options.push(shell_option("--timeline", &name));
+    Some(format!("hadr run FILE {}", options.join(" ")))
+}
+
+/// How many pairs are worse than their parts, and what the search has left out.
+pub(crate) fn conclusion(report: &Report) -> Vec<(Ink, String)> {
+    let Some(stress) = &report.stress else { return Vec::new() };
+    let is_complete = stress.incomplete.is_empty() && !report.interrupted;
+    let all = count((stress.tried + stress.independent) as f64);
+    let tried = if is_complete { "" } else { " tried so far" };
+    let found = match stress.pairs.len() {
+        0 if is_complete && stress.tried + stress.independent == 0 => {
+            "There are no two components that can fail.".into()
+        }
+        0 => format!("None of {all} ordered pairs of failures{tried} is worse than its parts."),
+        1 => format!("1 of {all} ordered pairs of failures{tried} is worse than its parts."),
+        worse => {
+            format!("{} of {all} ordered pairs of failures{tried} are worse than their parts.", count(worse as f64))
+        }
+    };
+    let mut lines = vec![(Ink::Heading, found)];
+    if !report.interrupted
+        && let Some(first) = stress.incomplete.first()
+    {
+        let others = stress.incomplete.len() - 1;
+        let others = if others > 0 { format!(" and {}", plural(others, "other failure")) } else { String::new() };
+        let text = format!(
+            "The search was cut short after {}{others}: raise `study.max_pair_trials`, unless servers crash in a loop.",
+            one_line(first)
+        );
+        lines.push((Ink::Doubtful, text));
+    }
+    // A pair is not listed merely because it includes a single point of failure, so those are named here.
+    let points = report.topology.iter().flat_map(|topology| &topology.single_points);
+    let points = report.repeated().counterparts().fold(points, |point| &point.of, |one, other| one.kind == other.kind);
+    let points: Vec<String> = points.into_iter().map(|(point, sites)| and_like_it(&point.of, sites)).collect();
+    if !points.is_empty() {
+        let names = one_line(&some_of(points, SINGLE_POINTS));
+        lines.push((Ink::Doubtful, format!("Single points of failure, which need no second: {names}.")));
+    }
+    lines
+}
+
+fn notes(stress: &Stress) -> Vec<String> {
+    let method = "Each figure is typical for the worst timing of its pair. Corruption is not combined.";
+    let is_partial = |effect: &Effect| {
+        effect.share < 0.9
+            && effect.feature.is_none()
+            && matches!(effect.metric, Metric::TimeToRecover | Metric::TimeLimited)
+    };
+    let shares = stress
+        .pairs
+        .iter()
+        .flat_map(|pair| &pair.effects)
+        .any(is_partial)
+        .then_some("A share of users is the mean over that time.");
+    let merged = stress.merged().iter().any(|group| group.pairs.len() > 1);
+    let merged = merged.then_some("\"once in\" counts all pairs of a row, which --full lists.");
+    let levels = (!stress.tolerance.is_empty()).then_some("N+k includes copies, and a manual failover of any length.");
+    merged.into_iter().chain(shares).chain(levels).chain([method]).map(Into::into).collect()
+}
+
+/// One row for each set of equivalent pairs. On a screen, long names and further effects get rows of their own.
+fn pairs(report: &Report, stress: &Stress, detail: Detail) -> Option<Table> {
+    let rows = detail.rows(ROWS);
+    let mut table = Table::text(&["DOUBLE FAILURES", "effect", "once in"]);
+    let merged = stress.merged();
+    let lines: Vec<_> =
+        merged.iter().take(rows).map(|group| (group, sentences(report, &group.pairs[0].effects))).collect();
+    let rest = |(group, effects): &(&Equivalent, Vec<(String, &Effect)>)| {
+        length(&effects[0].0) + length(&once_in(group.per_year))
+    };
+    let room = detail.width().saturating_sub(lines.iter().map(rest).max().unwrap_or(0) + 8);
+    for (group, effects) in &lines {
+        let others =
+            if group.pairs.len() > 1 { format!(" (and {} more)", group.pairs.len() - 1) } else { String::new() };
+        let mut phases: Vec<Phase> =
+            group.pairs.iter().flat_map(|pair| pair.effects[0].phases.iter().copied()).collect();
+        phases.shared_sort();
+        phases.dedup();
+        let mut name = format!("  {}{}{others}", group.pairs[0].label(), restriction(&phases));
+        let further = |(text, effect): &(String, &Effect)| {
+            let when = restriction(&effect.phases);
+            if when.is_empty() { text.clone() } else { format!("{text} ({})", when.trim_start()) }
+        };
+        let further = effects[1..].iter().map(further).collect::<Vec<_>>().join("; ");
+        let mut main = effects[0].0.clone();
+        let mut also = (!further.is_empty()).then(|| format!("also {further}"));
+        if !detail.is_screen() {
+            main.extend(also.take().map(|text| format!("; {text}")));
+        } else if length(&name) > room {
+            table.row(vec![std::mem::take(&mut name).into()]);
+        }
+        table.row(vec![name.into(), main.into(), once_in(group.per_year).into()]);
+        if let Some(text) = also {
+            table.note(&format!("    {text}"));
+        }
+    }
+    table.more(merged.len().saturating_sub(rows), "see --full");
+    (!merged.is_empty()).then_some(table)
+}
+
+/// The text of each effect. Features that are down for the same time share one, and smaller repeats get none.
+fn sentences<'a>(report: &Report, effects: &'a [Effect]) -> Vec<(String, &'a Effect)> {
+    let key = |effect: &Effect| effect.feature.as_ref().map(|_| (time(effect.value), effect.phases.clone()));
+    let sentence = |group: Vec<&'a Effect>| {
+        let features: Vec<&str> = group.iter().filter_map(|effect| effect.feature.as_deref()).collect();
+        let feature = match features[..] {
+            [] => None,
+            [first, _, _, ..] => Some(format!("{first} and {}", plural(features.len() - 1, "feature"))),
+            _ => Some(features.join(", ")),
+        };
+        (effect(report, &EffectFields { feature, ..group[0].clone().into() }.build()), group[0])
+    };
+    let is_lesser = |(index, effect): &(usize, &Effect)| {
+        effects[..*index].iter().any(|earlier| earlier.is_same_kind(effect) && earlier.harm > effect.harm)
+    };
+    let effects = effects.iter().enumerate().filter(|indexed| !is_lesser(indexed)).map(|(_, effect)| effect);
+    together(effects, |a, b| key(a).is_some() && key(a) == key(b)).into_iter().map(sentence).collect()
+}
+
+/// Every effect of every ordered pair.
+pub(crate) fn details(report: &Report, stress: &Stress) -> Option<Table> {
+    let mut table = Table::text(&["DOUBLE FAILURES", "effect", "alone", "once in", "worst", "phases"]);
+    for pair in &stress.pairs {
+        let mut name = format!("  {}", pair.name());
+        for outcome in &pair.effects {
+            let phases = outcome.phases.iter().copied().map(phase).collect::<Vec<_>>().join(", ");
+            let alone = if outcome.alone > 0.0 { figure(outcome, outcome.alone) } else { String::new() };
+            let cells = [
+                std::mem::take(&mut name),
+                effect(report, outcome),
+                alone,
+                once_in(outcome.per_year),
+                timing(outcome.delay),
+                phases,
+            ];
+            table.row(cells.map(Into::into).into());
+        }
+    }
+    (!stress.pairs.is_empty()).then_some(table)
+}
+
+/// Services that are alike in all their places share a row.
+fn tolerance(stress: &Stress, rows: usize) -> Option<Table> {
+    let mut table = Table::text(&["FAILURES TOLERATED", "instances", "level", "one more failure of its instances"]);
+    let key = |tolerance: &Tolerance| {
+        (tolerance.failures, without_place(&tolerance.service).to_owned(), tolerance.instances, limit(tolerance, true))
+    };
+    let mut all: Vec<&Tolerance> = stress.tolerance.iter().collect();
+    all.shared_sort_by_key(|tolerance| key(tolerance));
+    let groups: Vec<_> = all.chunk_by(|a, b| key(a) == key(b)).collect();
+    for group in groups.iter().take(rows) {
+        let tolerance = group[0];
+        let is_merged = group.len() > 1;
+        let places =
+            stress.tolerance.iter().filter(|other| without_place(&other.service) == without_place(&tolerance.service));
+        let name = match () {
+            () if !is_merged => tolerance.service.clone(),
+            () if group.len() == places.count() => without_place(&tolerance.service).into(),
+            () => format!("{} and {} more", tolerance.service, group.len() - 1),
+        };
+        let instances = format!("{}{}", count(tolerance.instances.into()), if is_merged { " each" } else { "" });
+        let level =
+            Cell::new(format!("N+{}", tolerance.failures), if tolerance.failures == 0 { Ink::Bad } else { Ink::Plain });
+        table.row(vec![format!("  {name}").into(), instances.into(), level, limit(tolerance, is_merged).into()]);
+    }
+    table.more(groups.len().saturating_sub(rows), "see --full");
+    (!groups.is_empty()).then_some(table)
+}
+
+#[deny(clippy::wildcard_enum_match_arm)]
+fn limit(tolerance: &Tolerance, omits_places: bool) -> String {
+    let Some(shortfall) = &tolerance.limit else { return "not tried: at least two are tolerated".into() };
+    match shortfall {
+        Shortfall::Down => "takes it down".into(),
+        Shortfall::Users(_) if omits_places => "leaves users without full service".into(),
+        Shortfall::Users(group) => format!("leaves {group} without full service"),
+        Shortfall::Overload { pool, utilization } => {
+            let pool = if omits_places { without_place(pool) } else { pool };
+            format!("loads {pool} to {}", beside(Metric::Utilization, "1", *utilization, 1.0))
+        }
+        _ => unmatched_variant(),
+    }
+}
+
+#[deny(clippy::wildcard_enum_match_arm)]
+fn phase(phase: Phase) -> &'static str {
+    match phase {
+        Phase::Simultaneous => "at once",
+        Phase::Detection => "detection",
+        Phase::Failover => "failover",
+        Phase::FailedOver => "failed over",
+        Phase::CatchUp => "catch-up",
+        Phase::Failback => "failback",
+        Phase::Maintenance => "maintenance",
+        _ => unmatched_variant(),
+    }
+}
+
+/// When an effect occurs, if it does not for most of the first failure.
+fn restriction(phases: &[Phase]) -> String {
+    match phases {
+        _ if phases.contains(&Phase::FailedOver) || phases.contains(&Phase::Maintenance) => String::new(),
+        [Phase::Simultaneous] => " at once".into(),
+        _ => {
+            let phases = phases.iter().filter(|phase| **phase != Phase::Simultaneous);
+            format!(" during {}", phases.copied().map(phase).collect::<Vec<_>>().join(" or "))
+        }
+    }
+}
+
+/// A value of an effect's metric.
+pub(crate) fn figure(effect: &Effect, value: f64) -> String {
+    match effect.metric {
+        Metric::Utilization => beside(Metric::Utilization, "1", value, 1.0),
+        Metric::DataLost if value.is_infinite() => "all".into(),
+        _ => time(value),
+    }
+}
+
+/// `web@porto at 150%`, or `search down for 8 h`.
+pub(crate) fn effect(report: &Report, effect: &Effect) -> String {
+    let Effect { metric, of, feature, value, share, other_groups, .. } = effect;
+    let groups = report.rows.iter().filter(|row| row.metric == Metric::Count).count();
+    let users = match *other_groups as usize + 1 {
+        all if all == groups => "users".into(),
+        1 => of.clone(),
+        some => format!("{some} user groups"),
+    };
+    let part = if *share < 0.9 { format!("{} of ", percent(*share)) } else { String::new() };
+    match (metric, feature) {
+        (Metric::Utilization, _) => format!("{of} at {}", figure(effect, *value)),
+        (Metric::DataLost, _) if value.is_infinite() => format!("{of} loses all data"),
+        (Metric::DataLost, _) => format!("data loss {} in {of}", time(*value)),
+        (Metric::TimeLimited, _) => format!("{part}{users} degraded {}", lasting(*value)),
+        (_, Some(feature)) => format!("{feature} down {}", lasting(*value)),
+        (_, None) => format!("{part}{users} down {}", lasting(*value)),
+    }
+}
+
+/// The mean time between occurrences, to two digits.
+pub(crate) fn once_in(per_year: f64) -> String {
+    once_in_units(per_year, " million", "years")
+}
+
+pub(crate) fn once_in_units(per_year: f64, million: &str, unit: &str) -> String {
+    let years: f64 = format!("{:.1e}", per_year.recip()).parse().unwrap_or(f64::INFINITY);
+    match years {
+        f64::INFINITY => "no rate".into(),
+        1e9.. => format!("{years:.0e} {unit}"),
+        1e6.. => format!("{}{million} {unit}", count(years / 1e6)),
+        1.05.. => format!("{} {unit}", count(years)),
+        0.95.. => "1 year".into(),
+        0.16.. => format!("{} months", count(12.0 / per_year)),
+        _ => time(YEAR / per_year),
+    }
+}

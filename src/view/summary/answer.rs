@@ -1,0 +1,84 @@
+//! The summary of a run. It answers four questions: does the design pass, why not, what happens in the deciding failure,
+//! and how much downtime is there in a year. Everything else is left to `--full`, but no miss and no caveat is.
+
+use super::{consequences, impact};
+use crate::annual::{data_risk, sampling, year};
+use crate::designs::{comparison, variants};
+use crate::failure::deciding;
+use crate::failure::failure_summary::summarize_failures;
+use crate::format::style::TextStyle;
+use crate::format::table::Ink;
+use crate::format::terms;
+use crate::objective::findings::{Doubted, doubts};
+use crate::objective::{objectives, verdicts};
+use hadr_core::phrase::{length, shell_option};
+use hadr_results::{Held, Report};
+
+impl TextStyle {
+    pub fn answer(self, report: &Report) -> String {
+        let summaries = summarize_failures(report);
+        let deciding = deciding::failure(report, &summaries);
+        let mut sections =
+            vec![self.title(report) + &self.objectives(report, &[]) + &self.doubts(report, Doubted::All)];
+        if report.objectives.is_empty() {
+            sections.extend(impact::worst_failures(&summaries, self.width).map(|table| self.table(&table)));
+        }
+        if let Some(summary) = summaries.iter().find(|summary| Some(&*summary.failure.name) == deciding) {
+            sections.push(consequences::print(report, summary, self));
+        }
+        sections.push(self.annual_figures(report));
+        if let Some(comparison) = &report.comparison {
+            let table = variants::table(comparison).unwrap_or_else(|| comparison::summary(comparison, self.width));
+            sections.push(self.table(&table));
+        }
+        sections.push(self.scope(report) + &self.hints(report, deciding));
+        sections.retain(|section| !section.is_empty());
+        sections.join("\n")
+    }
+
+    fn doubts(self, report: &Report, figures: Doubted) -> String {
+        doubts(report, figures).iter().map(|doubt| self.warning(doubt)).collect()
+    }
+
+    fn annual_figures(self, report: &Report) -> String {
+        let mut text = year::summary(report).map(|table| self.table(&table)).unwrap_or_default();
+        text.extend(data_risk::sentence(report).map(|sentence| self.paragraph(Ink::Plain, &(sentence + "."), 2)));
+        text += &self.doubts(report, Doubted::AnnualDowntime);
+        let caveats = sampling::statements(report);
+        // More trials are worth a line only if they may decide a verdict.
+        if report.objectives.iter().any(|objective| objective.is_annual() && objective.verdict == Held::Undecided) {
+            text += &sampling::warnings(report, self);
+        } else if !caveats.is_empty() {
+            text += &self.warning(&caveats.join(" "));
+        }
+        text
+    }
+
+    /// What kind of figures these are, and what they leave out.
+    fn scope(self, report: &Report) -> String {
+        let mut texts = Vec::from_iter(objectives::statistic(report));
+        if !report.downtime().is_empty() {
+            texts.extend(terms::omitted_causes(report));
+        }
+        let sentences: Vec<String> = texts.iter().map(|text| verdicts::sentence(text)).collect();
+        if sentences.is_empty() { String::new() } else { self.paragraph(Ink::Faint, &sentences.join(" "), 0) }
+    }
+
+    /// Where to find more.
+    fn hints(self, report: &Report, deciding: Option<&str>) -> String {
+        let mut designs = report.comparison.iter().flat_map(|comparison| &comparison.designs);
+        let has_miss = report.objectives.iter().any(|objective| objective.verdict == Held::Missed);
+        let explain = if has_miss {
+            ", hadr explain FILE"
+        } else if designs.any(|design| design.missed > 0) {
+            ", hadr explain FILE --variant NAME"
+        } else {
+            ""
+        };
+        let hints = |timeline: &str| format!("More: --full, {timeline}, --assumed{explain}");
+        // `--timeline` alone shows the same failure, so a long name can be left out.
+        let named = deciding.map(|when| hints(&shell_option("--timeline", &terms::failure(report, when))));
+        let line = named.filter(|line| length(line) <= self.width).unwrap_or_else(|| hints("--timeline"));
+        Ink::Faint.paint(&line, self.color) + "\n"
+    }
+}
