@@ -1,4 +1,4 @@
-"""Puts the native program into the wheel: the one that `HADR_PROGRAM` names, or else a new optimized build."""
+"""Puts the native program into the wheel: the one that `HADR_PROGRAM` names, or else a new release build."""
 
 import json
 import os
@@ -31,8 +31,7 @@ class ProgramHook(BuildHookInterface[Any]):
 def _compile() -> Path:
     if shutil.which("cargo") is None:
         raise SystemExit("building hadr needs Rust (https://rustup.rs): install that, or a wheel of hadr")
-    command = ["cargo", "build", "--profile=optimized", "--locked", "--bin=hadr"]
-    command.append("--message-format=json-render-diagnostics")
+    command = ["cargo", "build", "--release", "--locked", "--bin=hadr", "--message-format=json-render-diagnostics"]
     messages = subprocess.run(command, cwd=_CRATE, stdout=subprocess.PIPE, check=True).stdout
     # Only cargo knows the target directory, which its configuration can move.
     executables = (json.loads(line).get("executable") for line in messages.splitlines())
