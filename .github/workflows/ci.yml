@@ -56,7 +56,7 @@ jobs:
   integration:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    # This stage installs Debian's Chromium and Slurm, as root.
+    # These stages install Debian's Chromium and Slurm, as root. They share one build.
     container:
       image: rust:1-bookworm
       options: --init
@@ -75,7 +75,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
-      - run: .ci/run integration
+      - run: .ci/run integration slurm
 
   minimum-rust:
     if: github.event_name == 'push' || github.event_name == 'pull_request'

@@ -6,20 +6,32 @@ use crate::support::read_text;
 fn the_workflow_runs_every_stage() {
     let workflow = read_text(".github/workflows/ci.yml");
     let mut jobs: Vec<&str> = between(&workflow, "stage: [", "]").split(", ").collect();
-    jobs.extend(workflow.lines().filter_map(|line| line.trim().strip_prefix("- run: .ci/run ")));
+    let arguments = workflow.lines().filter_map(|line| line.trim().strip_prefix("- run: .ci/run "));
+    jobs.extend(arguments.flat_map(str::split_whitespace));
     jobs.retain(|stage| *stage != "\"$STAGE\"");
-    assert_eq!(jobs, stages());
+    assert_eq!(jobs, stages("all_stages"));
 }
 
 #[test]
 fn the_guide_describes_every_stage() {
     let guide = read_text("CONTRIBUTING.md");
     let rows = between(&guide, "| stage |", "\n\n").lines();
-    assert_eq!(rows.filter_map(|row| row.strip_prefix("| `")?.split('`').next()).collect::<Vec<_>>(), stages());
+    assert_eq!(
+        rows.filter_map(|row| row.strip_prefix("| `")?.split('`').next()).collect::<Vec<_>>(),
+        stages("all_stages")
+    );
 }
 
-fn stages() -> Vec<String> {
-    between(&read_text(".ci/run"), "all_stages=(", ")").split(' ').map(str::to_owned).collect()
+#[test]
+fn a_plain_run_leaves_out_only_two_stages() {
+    let mut expected = stages("all_stages");
+    expected.retain(|stage| stage != "sampled" && stage != "slurm");
+    assert_eq!(stages("default_stages"), expected);
+}
+
+/// The elements of an array in the script.
+fn stages(array: &str) -> Vec<String> {
+    between(&read_text(".ci/run"), &format!("{array}=("), ")").split(' ').map(str::to_owned).collect()
 }
 
 fn between<'t>(text: &'t str, start: &str, end: &str) -> &'t str {
