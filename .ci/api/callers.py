@@ -1,18 +1,18 @@
 """Type-checks the tests, examples and benchmarks of a release, unchanged, against the present library.
 
-They come from an archive, since a shallow clone or a package lacks the release's commit.
+They come from the git history.
 """
 
 import io
 import subprocess
 import tarfile
 import tempfile
+from collections.abc import Iterable
 from pathlib import Path
 
 from toolchain import type_errors
 from workspace import Workspace
 
-FOLDERS = ("tests", "examples", "benches")
 PROGRAMS = ("tests/main.rs", "tests/*/main.rs", "examples/*.rs", "benches/*.rs")
 
 
@@ -20,12 +20,6 @@ def files_of(archive: bytes) -> dict[str, bytes]:
     with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
         streams = ((member.name, tar.extractfile(member)) for member in tar if member.isfile())
         return {name: stream.read() for name, stream in streams if stream}
-
-
-def commit_of(archive: bytes) -> str:
-    """`git archive` records it in the header."""
-    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-        return tar.pax_headers["comment"]
 
 
 def files_in_history(root: Path, commit: str) -> dict[str, bytes] | None:
@@ -36,10 +30,21 @@ def files_in_history(root: Path, commit: str) -> dict[str, bytes] | None:
         return None
 
 
-def differences(archived: dict[str, bytes], committed: dict[str, bytes]) -> list[str]:
-    """The archived files that are not those of the commit, and the Rust sources that the archive lacks."""
-    sources = {name for name in committed if name.endswith(".rs") and name.split("/")[0] in FOLDERS}
-    return sorted(name for name in sources | archived.keys() if archived.get(name) != committed.get(name))
+def without(files: dict[str, bytes], parts: Iterable[str]) -> dict[str, bytes]:
+    """Blanks each part: a whole `FILE`, or the lines `FILE:FIRST-LAST`. Any code after a space replaces them.
+
+    Ignoring their errors instead would hide others, since a failed import can stop the compiler before it checks types.
+    """
+    kept = dict(files)
+    for part in parts:
+        place, _, replacement = part.partition(" ")
+        name, _, span = place.partition(":")
+        lines = kept[name].split(b"\n")
+        first, last = map(int, span.split("-")) if span else (1, len(lines))
+        # The other lines keep their numbers.
+        lines[first - 1 : last] = [replacement.encode()] + [b""] * (last - first)
+        kept[name] = b"\n".join(lines)
+    return kept
 
 
 def check_programs(files: dict[str, bytes], workspace: Workspace) -> dict[Path, str]:

@@ -1,6 +1,7 @@
 """The checks of the API, each of which prints its findings and says whether it passed."""
 
 import difflib
+from collections.abc import Iterable
 from pathlib import Path
 
 import callers
@@ -14,6 +15,9 @@ from workspace import Workspace
 
 COMPAT = Path("tests/compat")
 LISTING = "api.txt"
+COMMIT = "commit.txt"
+# Lists the tests of a release that use a member crate, and so are not callers of the API.
+INTERNAL = "internal.txt"
 
 
 def released_api(root: Path) -> Listing:
@@ -59,24 +63,25 @@ def check_listing(workspace: Workspace, renew: bool) -> bool:
 
 
 def check_callers(workspace: Workspace) -> bool:
-    archives = sorted((workspace.root / COMPAT).glob("v*/callers.tar.xz"))
-    if not archives:
-        raise FileNotFoundError(f"no release in {COMPAT} has a callers.tar.xz")
-    results = [check_archive(workspace, archive.read_bytes()) for archive in archives]
+    files = sorted((workspace.root / COMPAT).glob(f"v*/{COMMIT}"))
+    if not files:
+        raise FileNotFoundError(f"no release in {COMPAT} has a {COMMIT}")
+    results = []
+    for file in files:
+        listed = file.with_name(INTERNAL)
+        internal = listed.read_text(encoding="utf-8").splitlines() if listed.exists() else []
+        results.append(check_release(workspace, file.read_text(encoding="utf-8").strip(), internal))
     return all(results)
 
 
-def check_archive(workspace: Workspace, archive: bytes) -> bool:
-    commit = callers.commit_of(archive)[:8]
-    files = callers.files_of(archive)
-    committed = callers.files_in_history(workspace.root, callers.commit_of(archive))
-    if committed is None:
-        print(f"The history lacks {commit}, so its archive is not compared with it.")
-    elif different := callers.differences(files, committed):
-        print(f"error: the archive of {commit} differs from that commit in {', '.join(different)}")
+def check_release(workspace: Workspace, commit: str, internal: Iterable[str] = ()) -> bool:
+    files = callers.files_in_history(workspace.root, commit)
+    if files is None:
+        print(f"error: the git history lacks {commit}, which has the callers of a release")
+        print("help: run `git fetch --unshallow` in a shallow clone, or else check a full `git clone`")
         return False
 
-    errors = callers.check_programs(files, workspace)
+    errors = callers.check_programs(callers.without(files, internal), workspace)
     for program, messages in errors.items():
-        print(f"{messages}{program} of {commit} {'no longer compiles' if messages else 'compiles'}")
+        print(f"{messages}{program} of {commit[:8]} {'no longer compiles' if messages else 'compiles'}")
     return bool(errors) and not any(errors.values())

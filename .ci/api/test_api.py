@@ -3,7 +3,7 @@
 import subprocess
 from dataclasses import replace
 
-from commands import COMPAT, LISTING, check_archive, check_listing
+from commands import COMPAT, LISTING, check_listing, check_release
 from crate import Crate
 from items import kind_of
 from listing import Entry, Listing, from_text, to_text
@@ -182,27 +182,41 @@ class Callers(InScratchFolder):
         write(self.root / "tests/main.rs", "#[test] fn builds() { let _ = hadr::A { x: 1 }; }")
         write(self.root / "examples/empty.rs", "fn main() {}")
         self.git("init", "--quiet")
-        self.archive = self.release()
+        self.commit = self.release()
 
-    def release(self) -> bytes:
+    def release(self) -> str:
         self.git("add", "tests", "examples")
         self.git("-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--quiet", "--message=Release")
-        return self.git("archive", "HEAD")
+        return self.git("rev-parse", "HEAD").decode().strip()
 
     def git(self, *arguments: str) -> bytes:
         return subprocess.run(["git", *arguments], cwd=self.root, check=True, stdout=subprocess.PIPE).stdout
 
-    def test_a_new_field_breaks_a_released_test_with_or_without_the_history(self) -> None:
+    def test_a_new_field_breaks_a_released_test(self) -> None:
         for source in (POINT, WIDER):
             workspace = self.workspace("pub use hadr_core::A;", core=source)
-            self.assertEqual(check_archive(workspace, self.archive), source == POINT)
-            self.assertEqual(check_archive(replace(workspace, root=self.scratch), self.archive), source == POINT)
+            self.assertEqual(check_release(workspace, self.commit), source == POINT)
         self.assertIn("missing field `y`", self.printed.getvalue())
 
-    def test_an_edited_or_incomplete_archive_is_refused(self) -> None:
-        workspace = self.workspace(POINT)
-        self.assertFalse(check_archive(workspace, self.archive.replace(b"x: 1", b"x: 2")))
-        self.assertFalse(check_archive(workspace, self.git("archive", "HEAD", "examples")))
+    def test_a_shallow_clone_fails_until_its_history_is_fetched(self) -> None:
+        write(self.root / "tests/main.rs", "")
+        self.release()
+        clone = self.scratch / "shallow"
+        self.git("clone", "--quiet", "--depth=1", self.root.as_uri(), str(clone))
+        workspace = replace(self.workspace(POINT), root=clone)
+        self.assertFalse(check_release(workspace, self.commit))
+        self.assertIn("`git fetch --unshallow`", self.printed.getvalue())
+        self.git("-C", str(clone), "fetch", "--quiet", "--unshallow")
+        self.assertTrue(check_release(workspace, self.commit))
+
+    def test_internal_tests_are_left_out_and_hide_no_error(self) -> None:
+        write(self.root / "tests/inner.rs", "use hadr_core::gone::*;")
+        write(self.root / "tests/main.rs", "mod inner;\nfn f() { let _ = hadr::A { x:\nhadr_core::ONE\n}; }")
+        commit = self.release()
+        internal = ["tests/inner.rs", "tests/main.rs:3-3 1"]
+        self.assertFalse(check_release(self.workspace(POINT), commit))
+        self.assertTrue(check_release(self.workspace(POINT), commit, internal), self.printed.getvalue())
+        self.assertFalse(check_release(self.workspace(WIDER), commit, internal))
 
     def test_a_released_test_finds_the_dependencies_of_members_and_of_tests(self) -> None:
         for name in ("rand", "csv", "tempfile"):
@@ -212,8 +226,8 @@ class Callers(InScratchFolder):
         self.extend_manifest("src/core", "rand.path = '../../../rand'\n[dev-dependencies]\ncsv.path = '../../../csv'")
         self.extend_manifest(".", "[dev-dependencies]\ntempfile.path = '../tempfile'")
         write(self.root / "tests/main.rs", "use {csv::Thing, tempfile::Thing as _}; fn f() { hadr::f(rand::Thing) }")
-        archive = self.release()
+        commit = self.release()
         write(self.root / "tests/main.rs", "")
         workspace = self.checked(with_tests=True)
-        self.assertTrue(check_archive(workspace, archive), self.printed.getvalue())
+        self.assertTrue(check_release(workspace, commit), self.printed.getvalue())
         self.assertNotIn("hadr_core", workspace.crates_for_callers())

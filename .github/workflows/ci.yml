@@ -38,7 +38,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # `api` compares the archived callers of each release with its commit.
+          # `api` takes the callers of each release from its commit.
           fetch-depth: 0
           persist-credentials: false
       - name: Install Rust

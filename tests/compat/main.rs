@@ -7,8 +7,8 @@
 //! list of applications. `schema.json` is the output of `schema`, reduced to keys and enumerated values, without the
 //! copies for variants. `flags.txt` lists the flags in the `--help` of each command.
 //!
-//! `.ci/api` reads `api.txt`, the listing of the Rust API, and `callers.tar.xz`, a `git archive` of the release's
-//! tests, examples and benchmarks with the files that they include. Hidden items are promised only up to 0.4, so later
+//! `.ci/api` reads `api.txt`, the listing of the Rust API, and `commit.txt`, by which it takes the release's tests,
+//! examples and benchmarks from the git history. Hidden items are promised only up to 0.4, so later
 //! listings leave them out. `python/tests/test_compat.py` reads `python.json`.
 
 // Callers of a release use the names that have been deprecated since.
