@@ -71,11 +71,11 @@ def copy_with_hidden_marks(tree: Path, copy: Path, source_folders: set[str]) -> 
             (copy / folder.name).symlink_to(folder)
 
 
-def type_errors(tree: Path, program: Path, workspace: Workspace, ignored: set[str]) -> str:
-    """The compiler's errors for a program that uses the facade, except those in the `ignored` files."""
+def type_errors(tree: Path, program: Path, workspace: Workspace) -> str:
+    """The compiler's errors for a program that uses the facade; empty if it compiles."""
     kind = "--test" if program.parts[0] == "tests" else "--crate-type=bin"
     with tempfile.TemporaryDirectory() as out:
-        command = ["rustc", str(program), kind, "--emit=metadata", "--error-format=json", f"--out-dir={out}"]
+        command = ["rustc", str(program), kind, "--emit=metadata", f"--out-dir={out}"]
         result = subprocess.run(
             [*command, *flags(workspace.facade, workspace.crates_for_callers())],
             cwd=tree,
@@ -86,17 +86,4 @@ def type_errors(tree: Path, program: Path, workspace: Workspace, ignored: set[st
         )
     if result.returncode == 0:
         return ""
-    diagnostics = [json.loads(line) for line in result.stderr.splitlines() if line.startswith("{")]
-    errors = [each for each in diagnostics if each["level"] == "error" and each["spans"]]
-    # Any other exit code is a crash.
-    if result.returncode != 1 or not errors:
-        return f"{result.stderr}rustc ended with {result.returncode}\n"
-    return "".join(error["rendered"] for error in errors if file_of(error) not in ignored)
-
-
-def file_of(error: Json) -> str:
-    """For an error in a macro, the file that calls it."""
-    span = next(span for span in error["spans"] if span["is_primary"])
-    while span["expansion"]:
-        span = span["expansion"]["span"]
-    return os.path.normpath(str(span["file_name"]))
+    return result.stderr or f"rustc ended with {result.returncode}"

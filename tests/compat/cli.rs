@@ -1,6 +1,6 @@
 //! Released commands, flags and exit codes.
 
-use crate::{V0_2, V0_3, V0_4, V0_5, V0_6, scratch, stdout};
+use crate::{V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, scratch, stdout};
 use std::collections::BTreeSet;
 
 const STUDIES: [&str; 4] = [
@@ -112,7 +112,7 @@ fn an_interrupt_exits_with_130() {
 
 #[test]
 fn every_released_command_lists_its_flags() {
-    let released = [V0_3, V0_4, V0_5, V0_6].map(|release| release.fixture("flags.txt")).concat();
+    let released = [V0_3, V0_4, V0_5, V0_6, V0_7].map(|release| release.fixture("flags.txt")).concat();
     let distinct: BTreeSet<&str> = released.lines().collect();
     for (command, flags) in distinct.iter().map(|line| line.split_once(':').unwrap()) {
         if !cfg!(feature = "charts") && ["chart", "report", "serve"].contains(&command) {
@@ -213,4 +213,15 @@ fn commands_of_0_6_take_their_values() {
     assert!(stdout(&mut V0_6.hadr("explain estate.json --format text"), 0).contains("people.admin.count"));
 
     assert!(V0_6.written("import apps.csv --column rto=Deadline -o", "new.yaml").contains("rto: 2 h"));
+}
+
+#[test]
+fn commands_of_0_7_take_their_values() {
+    for book in ["plan.xlsx", "plan.xls", "plan.ods", "plan.md"] {
+        let mut import = V0_7.hadr(&format!("import {book} --sheet Applications --sheet Dependencies -o -"));
+        let scenario = stdout(import.args(["--bandwidth", "3 Gbit/s"]), 0);
+        assert!(scenario.contains("bandwidth: 3 Gbit/s") && scenario.contains("DNS"), "{book}: {scenario}");
+        let fitted = V0_7.written(&format!("fit pool.yaml {book} --sheet Outages -o"), "new.yaml");
+        assert!(fitted.contains("3 outages"), "{book}: {fitted}");
+    }
 }

@@ -1,6 +1,6 @@
 //! Saved results, JSON keys, CSV columns and the scenario schema.
 
-use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, stdout};
+use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, stdout};
 use hadr::results::stress::{Phase, Shortfall};
 use hadr::results::topology::{DependencyKind, Role, Status, Usage};
 use hadr::results::{CaveatKind, Condition, Evaluation, Held, Judged, Kind, Metric, OmittedCause, Report, Statistic};
@@ -11,11 +11,14 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// As `results`, for the JSON that is not a report.
-const OTHER_JSON: [(Release, &str, &str, i32); 4] = [
+const OTHER_JSON: [(Release, &str, &str, i32); 7] = [
     (V0_2, "check.json", "check invalid.yaml", 3),
     (V0_6, "explain-fixes.json", "explain agreement.yaml", 0),
     (V0_6, "explain-when.json", "explain single.yaml --when web/1", 0),
     (V0_6, "explain-saved.json", "explain estate.json", 0),
+    (V0_7, "explain-fixes.json", "explain agreement.yaml", 0),
+    (V0_7, "explain-when.json", "explain single.yaml --when web/1", 0),
+    (V0_7, "explain-saved.json", "explain estate.json", 0),
 ];
 
 /// Each saved result: its release, its name, the command that wrote it, and its exit code.
@@ -37,15 +40,15 @@ fn every_saved_value_survives_a_round_trip() {
 ///
 /// `exceeded.json` is from `run runaway.yaml`, which takes too long to repeat. `kinds.json` is a result with invented
 /// entries, which 0.5 wrote back unchanged: one for each kind of event, finding, note, target, cause, exceeded limit
-/// and omission of a design, and for each of their enumerated values. That of 0.6 has only what 0.6 added, which
-/// includes every kind of entry in a reason.
+/// and omission of a design, and for each of their enumerated values. Those of later releases have only what they
+/// added, which in 0.6 includes every kind of entry in a reason.
 #[test]
 fn results_since_0_5_are_written_back_equal() {
     let names = |release: Release| {
         let saved = release.results.iter().map(|(name, ..)| *name);
         saved.chain(["exceeded.json", "kinds.json"]).map(move |name| (release, name))
     };
-    for (release, name) in [V0_5, V0_6].into_iter().flat_map(names) {
+    for (release, name) in [V0_5, V0_6, V0_7].into_iter().flat_map(names) {
         let text = release.fixture(name);
         let name = &format!("{}/{name}", release.folder);
         let report = hadr::read_report(name, text.as_bytes()).unwrap_or_else(|error| panic!("{name}: {error}"));
@@ -72,7 +75,7 @@ fn saved_results_render_as_charts() {
             ("v0.2", "run.json") | (_, "orders.json" | "branches.json") => &[],
             (_, "run.json") => &["load"],
             (_, "estate.json") => &["objectives", "recovery"],
-            (_, "agreement.json") => &["objectives", "designs"],
+            (_, "agreement.json" | "passive.json") => &["objectives", "designs"],
             (_, "sweep.json") => &["designs", "sweep"],
             (_, "sensitivity.json") => &["designs", "tornado"],
             (_, "optimize.json") => &["cost"],
@@ -98,6 +101,23 @@ fn a_saved_drill_is_compared_with_the_plan() {
     assert_eq!(measured.iter().filter_map(|step| step.1).collect::<Vec<_>>(), [360.0, 1260.0, 2580.0]);
     let plan = |args: &[&str]| stdout(V0_2.hadr("plan pair.yaml --when").arg("leader db").args(args), 0);
     assert_ne!(plan(&["--measured", "drill.csv"]), plan(&[]));
+}
+
+#[test]
+fn each_time_in_a_drill_of_0_7_is_shown_with_its_step() {
+    for (line, name, steps) in
+        [("plan estate.yaml", "drill.csv", 8), ("plan passive.yaml --when ransomware", "drill-restore.csv", 3)]
+    {
+        let plan = stdout(V0_7.hadr(line).args(["--measured", name]), 0);
+        let sheet = csv::Reader::from_path(V0_7.path(name)).expect("the fixture exists");
+        let rows: Vec<_> = sheet.into_records().map(|record| record.expect("a record")).collect();
+        assert_eq!(rows.len(), steps);
+        for row in rows {
+            // The expected times are sums of fixed durations.
+            let cells = format!("| {} | {} |", &row[1], &row[2]);
+            assert!(plan.contains(&cells), "{name}: `{cells}` is not in\n{plan}");
+        }
+    }
 }
 
 #[test]
@@ -171,6 +191,7 @@ fn released_tagged_values_are_kept() {
     round_trip::<Condition>(json!([{"until": 0.9}, {"service_hours": 0.5}]));
     round_trip::<Condition>(json!(["backlog_delay", "total_loss", {"write_loss": null}, {"write_loss": 3600.0}]));
     round_trip::<Condition>(json!([{"window": {"length": 86400.0, "at_least": 0.999}}, "any_in_year"]));
+    round_trip::<Condition>(json!(["after_listed"]));
     round_trip::<Shortfall>(json!(["down", {"users": "staff"}, {"overload": {"pool": "web", "utilization": 1.25}}]));
 }
 
@@ -193,22 +214,25 @@ fn released_csv_columns_come_first() {
         let [released, current] = [released, current].map(|csv| format!("{},", csv.lines().next().expect("a header")));
         assert!(current.starts_with(&released), "`{current}` does not start with `{released}`");
     };
-    // The commands of 0.6 include every study of the earlier releases. `fit` writes no CSV.
-    for (_, line, code) in V0_6.results.iter().filter(|(name, ..)| *name != "fit.json") {
-        let current = stdout(V0_6.hadr(line).args(["--format", "csv"]), *code);
+    // The commands of 0.7 include every study of the earlier releases. `fit` writes no CSV.
+    for (_, line, code) in V0_7.results.iter().filter(|(name, ..)| *name != "fit.json") {
+        let current = stdout(V0_7.hadr(line).args(["--format", "csv"]), *code);
         for release in RELEASES {
             assert_prefix(release.fixture("columns.csv"), current.clone());
         }
     }
     assert_prefix(V0_2.fixture("drill.csv"), V0_2.written("plan pair.yaml --when leader -o", "drill.csv"));
+    assert_prefix(V0_7.fixture("drill.csv"), V0_7.written("plan estate.yaml -o", "drill.csv"));
     for table in ["schedule", "targets"] {
         let name = format!("{table}.csv");
-        assert_prefix(V0_6.fixture(&name), V0_6.written(&format!("plan estate.yaml --{table}"), &name));
+        for release in [V0_6, V0_7] {
+            assert_prefix(release.fixture(&name), release.written(&format!("plan estate.yaml --{table}"), &name));
+        }
     }
 }
 
-/// These studies write labels and metrics that the JSON does not have. `capacity.csv` of 0.6 is reduced to the records
-/// of the plan.
+/// These studies write labels and metrics that the JSON does not have. Since 0.6, `capacity.csv` is reduced to the
+/// records of the plan.
 #[test]
 fn released_csv_records_are_still_written() {
     let labels = |text: String| -> BTreeSet<String> {
@@ -220,6 +244,7 @@ fn released_csv_records_are_still_written() {
         (V0_4, "stress.csv", "stress pool.yaml"),
         (V0_4, "capacity.csv", "capacity pool.yaml --growth 20% --years 2"),
         (V0_6, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
+        (V0_7, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
     ] {
         assert_subset(&labels(release.fixture(name)), &labels(stdout(release.hadr(line).args(["--format", "csv"]), 0)));
     }
@@ -232,7 +257,13 @@ fn csv_metrics_since_0_5_are_still_written() {
         let records = csv::Reader::from_reader(text.as_bytes()).into_records().map(|record| record.expect("a record"));
         records.map(|record| [&record[1], &record[5], &record[7]].join(",")).collect()
     };
-    for (release, name, code) in [(V0_5, "orders", 4), (V0_5, "branches", 0), (V0_6, "agreement", 4)] {
+    for (release, name, code) in [
+        (V0_5, "orders", 4),
+        (V0_5, "branches", 0),
+        (V0_6, "agreement", 4),
+        (V0_7, "agreement", 4),
+        (V0_7, "passive", 4),
+    ] {
         let current = stdout(&mut release.hadr(&format!("run {name}.yaml --format csv")), code);
         assert_subset(&metrics(release.fixture(&format!("{name}.csv"))), &metrics(current));
     }
@@ -282,7 +313,8 @@ fn json_keys(value: &Value, path: &str) -> BTreeSet<String> {
     let mut keys = BTreeSet::from([path.to_owned()]);
     for (key, value) in value.as_object().into_iter().flatten() {
         // `changes` lists only significant differences, which depend on the estimator. It has the type of `rows`.
-        if key == "changes" {
+        // `warnings` has only sentences, and whether a fit has any depends on its random trials.
+        if key == "changes" || key == "warnings" {
             keys.insert(format!("{path}.{key}"));
         } else {
             keys.extend(json_keys(value, &format!("{path}.{key}")));

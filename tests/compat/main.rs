@@ -1,15 +1,15 @@
-//! Compatibility with releases 0.2.0 (commit 737e60c), 0.3.0 (55dd39e), 0.4.0 (3d0f92cb), 0.5.0 (0908b621) and
-//! 0.6.0 (89c26f45). Additions pass; removals and renames fail. Simulated figures and prose are not pinned.
+//! Compatibility with releases 0.2.0 (commit 737e60c), 0.3.0 (55dd39e), and those since, which have a `commit.txt`.
+//! Additions pass; removals and renames fail. Simulated figures and prose are not pinned.
 //!
 //! Each `v0.N/` holds the inputs and outputs of a release. Never regenerate them with a later build. The results come
-//! from the commands in `Release::results` and `formats::OTHER_JSON`, with whitespace removed. `drill.csv` is a `plan`
-//! sheet with invented measurements, `incidents.csv` and `states.json` are invented logs, and `apps.csv` is an invented
-//! list of applications. `schema.json` is the output of `schema`, reduced to keys and enumerated values, without the
-//! copies for variants. `flags.txt` lists the flags in the `--help` of each command.
+//! from the commands in `Release::results` and `formats::OTHER_JSON`, with whitespace removed. `drill*.csv` are `plan`
+//! sheets with invented measurements, `incidents.csv` and `states.json` are invented logs, and `apps.csv` is an invented
+//! list of applications; `plan.*` of 0.7 have a list and a log. `schema.json` is the output of `schema`, reduced to keys
+//! and enumerated values, without the copies for variants. `flags.txt` lists the flags in the `--help` of each command.
 //!
 //! `.ci/api` reads `api.txt`, the listing of the Rust API, and `commit.txt`, by which it takes the release's tests,
-//! examples and benchmarks from the git history. Hidden items are promised only up to 0.4, so later
-//! listings leave them out. `python/tests/test_compat.py` reads `python.json`.
+//! examples and benchmarks from the git history, except those in `internal.txt`. Hidden items are promised only up to
+//! 0.4, so later listings leave them out. `python/tests/test_compat.py` reads `python.json`.
 
 // Callers of a release use the names that have been deprecated since.
 #![allow(deprecated)]
@@ -20,6 +20,7 @@ mod facade;
 mod facade_0_4;
 mod facade_0_5;
 mod facade_0_6;
+mod facade_0_7;
 mod formats;
 mod paths;
 #[cfg(feature = "charts")]
@@ -117,7 +118,29 @@ const V0_6: Release = Release {
     ],
 };
 
-const RELEASES: [Release; 5] = [V0_2, V0_3, V0_4, V0_5, V0_6];
+const V0_7: Release = Release {
+    folder: "v0.7",
+    results: &[
+        ("run.json", "run shop.yaml", 4),
+        ("variants.json", "run standing.yaml", 0),
+        ("against.json", "run pool.yaml --against single.yaml", 0),
+        ("compare.json", "compare single.yaml pool.yaml", 0),
+        ("sweep.json", "sweep pool.yaml -P services.web.instances=2,3", 0),
+        ("sensitivity.json", "sensitivity single.yaml", 0),
+        ("optimize.json", "optimize pool.yaml -P services.web.instances=2,3", 0),
+        ("stress.json", "stress pool.yaml", 0),
+        ("capacity.json", "capacity mirror.yaml --growth 20% --years 2", 0),
+        ("fit.json", "fit pool.yaml incidents.csv --map Store=web", 0),
+        ("orders.json", "run orders.yaml", 4),
+        ("branches.json", "run branches.yaml", 0),
+        ("estate.json", "run estate.yaml", 4),
+        ("agreement.json", "run agreement.yaml", 4),
+        ("passive.json", "run passive.yaml", 4),
+        ("failback.json", "run failback.yaml", 0),
+    ],
+};
+
+const RELEASES: [Release; 6] = [V0_2, V0_3, V0_4, V0_5, V0_6, V0_7];
 
 impl Release {
     fn path(self, name: &str) -> PathBuf {

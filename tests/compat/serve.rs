@@ -2,7 +2,7 @@
 //! responses for `pool.yaml`, which is the same in each.
 
 use crate::formats::{assert_keys_and_types_kept, parse};
-use crate::{V0_5, V0_6};
+use crate::{V0_5, V0_6, V0_7};
 use serde_json::Value;
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::TcpStream;
@@ -22,7 +22,7 @@ fn released_json_keys_are_still_served_with_their_types() {
         ("controls", parse(&server.get("controls", 200))),
         ("events", server.first_event()),
     ] {
-        for release in [V0_5, V0_6] {
+        for release in [V0_5, V0_6, V0_7] {
             let released = parse(&release.fixture(&format!("serve/{route}.json")));
             assert_keys_and_types_kept(&released, &current, &format!("{}/{route}", release.folder));
         }
