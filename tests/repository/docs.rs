@@ -123,10 +123,7 @@ fn follow(page: &str) {
     let text = read_text(page);
     assert!(text.contains("```console\n"), "{page} shows no output");
     let actual: Vec<String> = text.split(FENCE).map(|block| execute(directory.path(), block)).collect();
-    support::renew(Path::new(page), &actual.join(FENCE));
-    for (shown, actual) in read_text(page).split(FENCE).zip(actual) {
-        assert!(shown == actual, "{page} shows\n{shown}\nbut hadr prints\n{actual}");
-    }
+    support::assert_snapshot(Path::new(page), &actual.join(FENCE));
 }
 
 /// Returns the block as it should read.

@@ -1,4 +1,4 @@
-//! Fixtures, snapshots and temporary directories. Relative paths start at the package's root directory.
+//! Fixtures and temporary directories. Relative paths start at the package's root directory.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -27,18 +27,4 @@ pub fn read_text(path: impl AsRef<Path>) -> String {
 /// An empty directory, which is removed when the value is dropped.
 pub fn temp_dir() -> TempDir {
     tempfile::tempdir().expect("a temporary directory")
-}
-
-/// With `HADR_RENEW` set, writes `text` to the file. An equal file is left alone, since other tests may be reading it.
-pub fn renew(path: &Path, text: &str) {
-    if std::env::var_os("HADR_RENEW").is_some() && fs::read_to_string(path).ok().as_deref() != Some(text) {
-        fs::write(path, text).expect("the file is writable");
-    }
-}
-
-/// Asserts that the file holds `text`. `HADR_RENEW=1` rewrites the file instead, for review in the diff.
-#[track_caller]
-pub fn assert_snapshot(path: &Path, text: &str) {
-    renew(path, text);
-    assert!(read_text(path) == text, "{} differs:\n{text}", path.display());
 }

@@ -10,6 +10,7 @@ mod replace;
 mod scenarios;
 mod shipped;
 mod size;
+mod snapshot;
 mod statistics;
 #[cfg(feature = "charts")]
 pub mod svg;
@@ -24,6 +25,7 @@ pub use replace::MustReplace;
 pub use scenarios::*;
 pub use shipped::*;
 pub use size::{is_full_size, sample_size};
+pub use snapshot::assert_snapshot;
 pub use statistics::*;
 pub use terms::check_terms;
 

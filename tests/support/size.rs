@@ -9,12 +9,16 @@ pub fn is_full_size() -> bool {
     let thread = std::thread::current();
     let test = thread.name().expect("the size is chosen on the test's thread");
     assert!(test.ends_with(SUFFIX), "`{test}` has two sizes, so its name must end with `{SUFFIX}`");
-    env_number("HADR_FULL").is_some_and(|value| value != 0)
+    env_flag("HADR_FULL")
 }
 
 #[track_caller]
 pub fn sample_size<T>(small: T, full: T) -> T {
     if is_full_size() { full } else { small }
+}
+
+pub fn env_flag(variable: &str) -> bool {
+    env_number(variable).is_some_and(|value| value != 0)
 }
 
 /// The value of an environment variable, which must be a whole number if it is set.
