@@ -1,6 +1,6 @@
 //! Reading scenario files: valid ones give no message, equivalent ones the same design, invalid ones a located error.
 
-use crate::support::{self, assert_snapshot, baseline};
+use crate::support::{self, assert_snapshot, baseline, check_files};
 use hadr::scenario::{self, Problems};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -21,35 +21,31 @@ fn diagnostics(file: &Path) -> Problems {
 
 #[test]
 fn shipped_scenarios_have_no_warnings() {
-    for file in files("scenarios") {
-        assert_eq!(diagnostics(&file).render(false), "", "{}", file.display());
-    }
+    check_files(&files("scenarios"), &|file| assert_eq!(diagnostics(file).render(false), ""));
 }
 
 /// The files in each directory of `tests/fixtures/same` differ only in spelling, structure or encoding.
 #[test]
 fn equivalent_files_give_the_same_last_design() {
     for folder in ["encodings", "layers", "spellings", "values"] {
-        let read = |file: &PathBuf| {
+        let read = |file: &Path| {
             let document = scenario::read("it", &fs::read(file).expect("it can be read"));
             let document = document.unwrap_or_else(|problems| panic!("{}: {}", file.display(), problems.render(false)));
             serde_json::to_string_pretty(&document.designs.last().map(|design| &design.scenario)).unwrap()
         };
         let files = files(&format!("tests/fixtures/same/{folder}"));
-        for file in &files[1..] {
-            assert_eq!(read(file), read(&files[0]), "{}", file.display());
-        }
+        check_files(&files[1..], &|file| assert_eq!(read(file), read(&files[0])));
     }
 }
 
 /// `HADR_RENEW=1 cargo test --test main language::` rewrites the expected messages, for review.
 #[test]
 fn each_invalid_file_gives_its_expected_messages() {
-    for file in files("tests/fixtures/bad") {
-        let messages = diagnostics(&file).render(false);
-        assert!(!messages.is_empty(), "{} has no error or warning", file.display());
+    check_files(&files("tests/fixtures/bad"), &|file| {
+        let messages = diagnostics(file).render(false);
+        assert!(!messages.is_empty(), "it has no error or warning");
         assert_snapshot(&file.with_extension("txt"), &messages);
-    }
+    });
 }
 
 #[test]

@@ -32,7 +32,7 @@
 //!
 //! `HADR_ONLY=kafka,galera cargo test --test main answers::` selects the tables whose names contain one of these words.
 
-use crate::support::{self, files, is_full_size, read_text, sample_size, widened};
+use crate::support::{self, catch_panic, files, is_full_size, read_text, sample_size, widened};
 use hadr::results::amount::YEAR;
 use hadr::results::{FULL_SERVICE, Metric, Report, Row};
 use hadr::scenario::{self, Design};
@@ -43,28 +43,47 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
+const ANSWERS: &str = "tests/fixtures/answers";
+const MEASURED: &str = "tests/fixtures/measured";
+
 /// The lines of all tables that expect an estimate. One test compares them all.
 static ESTIMATES: LazyLock<usize> = LazyLock::new(|| {
-    let text: String = files("tests/fixtures/answers", ".txt").iter().map(read_text).collect();
+    let text: String = files(ANSWERS, ".txt").iter().map(read_text).collect();
     let is_estimate = |metric: &str| ["without", "planned", "broken"].iter().any(|word| metric.starts_with(word));
     text.lines().filter_map(columns).filter(|[_, _, metric, _, _]| is_estimate(metric)).count()
 });
 
 #[test]
 fn answers_with_mean_times_match() {
-    assert_no_mismatch(tables("tests/fixtures/answers").iter().flat_map(|table| mismatches(table, false)).collect());
+    check_answers(false);
 }
 
 #[test]
 fn answers_match_sampled() {
-    assert_no_mismatch(tables("tests/fixtures/answers").iter().flat_map(|table| mismatches(table, true)).collect());
+    check_answers(true);
 }
 
 #[test]
 fn real_failovers_are_predicted_sampled() {
-    let tables = tables("tests/fixtures/measured");
-    let measured: Vec<Sample> = tables.iter().flat_map(|table| samples(table)).collect();
-    assert_no_mismatch(measured.iter().filter_map(|sample| sample.discrepancy(measured.len())).collect());
+    let mut measured = Vec::new();
+    let mut mismatched = Vec::new();
+    for table in tables(MEASURED) {
+        match catch_panic(|| samples(&table)) {
+            Ok(samples) => measured.extend(samples),
+            Err(message) => mismatched.push(format!("{}: {message}", table.display())),
+        }
+    }
+    mismatched.extend(measured.iter().filter_map(|sample| sample.discrepancy(measured.len())));
+    assert_no_mismatch(mismatched);
+}
+
+#[test]
+fn every_word_of_a_selection_must_name_a_table() {
+    assert!(select(ANSWERS, "kafka,tolerate").contains(&Path::new(ANSWERS).join("tolerate.txt")));
+    assert!(select(MEASURED, "tolerate").is_empty());
+    for words in ["kafak", "kafka,tolerat3", "kafka,", ""] {
+        assert!(catch_panic(|| select(ANSWERS, words)).is_err(), "`{words}` is accepted");
+    }
 }
 
 #[test]
@@ -88,16 +107,41 @@ fn during_sql_outage(subject: &str, metric: &str) -> Found {
     find(&report, &system, "sql is lost for an hour", subject, metric)
 }
 
+fn check_answers(sampled: bool) {
+    let mut mismatched = Vec::new();
+    for table in tables(ANSWERS) {
+        match catch_panic(|| mismatches(&table, sampled)) {
+            Ok(lines) => mismatched.extend(lines),
+            Err(message) => mismatched.push(format!("{}: {message}", table.display())),
+        }
+    }
+    assert_no_mismatch(mismatched);
+}
+
 fn assert_no_mismatch(mismatched: Vec<String>) {
     assert!(mismatched.is_empty(), "{} answers are wrong:\n{}", mismatched.len(), mismatched.join("\n"));
 }
 
 /// The tables of a directory that `HADR_ONLY` selects.
 fn tables(directory: &str) -> Vec<PathBuf> {
-    let mut tables = files(directory, ".txt");
-    if let Ok(only) = std::env::var("HADR_ONLY") {
-        tables.retain(|table| only.split(',').any(|part| table.file_name().unwrap().to_string_lossy().contains(part)));
+    match std::env::var_os("HADR_ONLY") {
+        Some(words) => select(directory, &words.to_string_lossy()),
+        None => files(directory, ".txt"),
     }
+}
+
+/// The tests of both directories share the words, so each word needs a table in only one of them.
+fn select(directory: &str, words: &str) -> Vec<PathBuf> {
+    let has_word = |table: &Path, word: &str| table.file_name().expect("a name").to_string_lossy().contains(word);
+    let mut tables = [files(ANSWERS, ".txt"), files(MEASURED, ".txt")].concat();
+    for word in words.split(',') {
+        assert!(!word.is_empty(), "HADR_ONLY has an empty word");
+        assert!(
+            tables.iter().any(|table| has_word(table, word)),
+            "HADR_ONLY: no table in {ANSWERS} or {MEASURED} has `{word}` in its name"
+        );
+    }
+    tables.retain(|table| table.starts_with(directory) && words.split(',').any(|word| has_word(table, word)));
     tables
 }
 
@@ -108,7 +152,9 @@ fn read(table: &Path) -> (Vec<Design>, String) {
     let scenario = if adjacent.exists() { adjacent } else { format!("scenarios/{name}.yaml").into() };
     let text = fs::read(&scenario).expect("a scenario has the name of its table");
     let read = scenario::read(&name, &text).unwrap_or_else(|problems| panic!("{}", problems.render(false)));
-    (read.designs, read_text(table))
+    let table = read_text(table);
+    assert!(table.lines().count() > 1, "the table has no line below its heading");
+    (read.designs, table)
 }
 
 /// The lines of a table that do not match, each with the simulated value. `sampled` selects the lines that need
@@ -142,13 +188,15 @@ fn mismatches(path: &Path, sampled: bool) -> Vec<String> {
     let mut reports: BTreeMap<&str, (Report, System)> = BTreeMap::new();
     let mut mismatched = Vec::new();
     for line in table.lines().skip(1).filter(|line| is_sampled(line) == sampled) {
-        let [case, subject, metric, expected, _] =
-            columns(line).unwrap_or_else(|| panic!("{name}: five columns in `{line}`"));
-        let (case, variant) = case.split_once(" / ").unwrap_or((case, ""));
-        let (report, system) = reports.entry(variant).or_insert_with(|| simulate(&designs, variant, &options));
-        let found = find(report, system, case, subject, metric);
-        if !found.matches(expected) {
-            mismatched.push(format!("{name}: {found:?} in: {line}"));
+        let mismatch = catch_panic(|| {
+            let [case, subject, metric, expected, _] = columns(line).expect("five columns");
+            let (case, variant) = case.split_once(" / ").unwrap_or((case, ""));
+            let (report, system) = reports.entry(variant).or_insert_with(|| simulate(&designs, variant, &options));
+            let found = find(report, system, case, subject, metric);
+            (!found.matches(expected)).then(|| format!("{found:?}"))
+        });
+        if let Ok(Some(problem)) | Err(problem) = mismatch {
+            mismatched.push(format!("{name}: {problem} in: {line}"));
         }
     }
     mismatched

@@ -20,7 +20,9 @@ impl Cases {
     /// The seeds from 0 to below `count`, unless the environment asks for others.
     pub fn new(count: u64) -> Self {
         let first = env_number("HADR_SEED").unwrap_or(0);
-        Self { seeds: first..first + env_number("HADR_CASES").unwrap_or(count) }
+        let count = env_number("HADR_CASES").unwrap_or(count);
+        assert!(count > 0, "no case would run: HADR_CASES and the size of a sample must be at least 1");
+        Self { seeds: first..first.checked_add(count).expect("HADR_SEED leaves room for the cases") }
     }
 
     pub fn count(&self) -> u64 {

@@ -1,23 +1,17 @@
 //! Generated cases that have found a fault. They are files, since a seed means another case once its generator changes.
 
-use super::cases::catch_panic;
-use super::files::{files, read_text};
+use super::files::{check_files, files, read_text};
 
 const SEED_COMMENT: &str = "# Seed of the check: ";
 
 /// Calls `check` with the text of each file in a folder of `tests/fixtures/regressions`.
 pub fn check_regressions(folder: &str, check: &dyn Fn(&str)) {
     let paths = files(&format!("tests/fixtures/regressions/{folder}"), ".yaml");
-    assert!(!paths.is_empty(), "`{folder}` has no regressions");
-    let mut failures = Vec::new();
-    for path in paths {
-        let text = read_text(&path);
-        assert!(text.starts_with("# "), "{} must begin with a comment on its fault", path.display());
-        if let Err(message) = catch_panic(|| check(&text)) {
-            failures.push(format!("{}: {message}", path.display()));
-        }
-    }
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    check_files(&paths, &|path| {
+        let text = read_text(path);
+        assert!(text.starts_with("# "), "it must begin with a comment on its fault");
+        check(&text);
+    });
 }
 
 /// The line that states the seed of a check's own choices, such as its random trials. It does not affect the design.
