@@ -1,8 +1,10 @@
 //! How imported AWS resources keep their data, where they run, and how they heal.
 
 use super::support::{assert_entry, assert_warns, from_json, from_resources, recovery, resource, state, study, warns};
+use crate::support::figure;
 use hadr::Report;
 use hadr::import::{Imported, import};
+use hadr::results::Metric;
 use serde_json::{Value, json};
 
 const ZONE_REPAIR: f64 = 4.0 * 3600.0;
@@ -29,7 +31,7 @@ fn servers(name: &str, count: usize, subnets: &[&str], group: &str) -> Value {
 }
 
 fn data_loss(report: &Report, incident: &str) -> f64 {
-    report.failure(incident).unwrap().data_loss("sales-db").unwrap_or(0.0)
+    figure(report, incident, "sales-db", Metric::DataLost)
 }
 
 fn aurora(name: &str) -> [Value; 2] {
@@ -292,8 +294,8 @@ fn a_subnet_without_an_association_uses_the_main_table_of_its_vpc() {
         (vec![default(json!("net")), closed, association], false),
     ] {
         let report = study(&behind_nat(&routing), "");
-        let outage = report.failure("zone eu-north-1a").unwrap().recovery_time("web-users");
-        assert_eq!(outage, needs_nat.then_some(ZONE_REPAIR), "{routing:?}");
+        let outage = figure(&report, "zone eu-north-1a", "web-users", Metric::TimeToRecover);
+        assert_eq!(outage, if needs_nat { ZONE_REPAIR } else { 0.0 }, "{routing:?}");
     }
 }
 

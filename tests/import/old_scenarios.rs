@@ -1,7 +1,8 @@
 //! Converting the scenarios of hadr 0.1.
 
 use super::support::{assert_entry, assert_warns, imported, model, path, recovery, text};
-use crate::support::{MustReplace, files, study_mean_times};
+use crate::support::{MustReplace, figure, files, study_mean_times};
+use hadr::results::Metric;
 use hadr::{Model, Study};
 use std::collections::BTreeMap;
 
@@ -100,5 +101,5 @@ fn cycles_and_users_of_a_pairing_still_run() {
     assert_warns(&converted, "needs.pair` was not converted: it closes a dependency cycle");
     let model = model(&converted);
     assert!(model.design().scenario.users.contains_key("on-the-road"));
-    assert_eq!(study_mean_times(&model).failure("wan-cut").unwrap().recovery_time("on-the-road"), None);
+    assert_eq!(figure(&study_mean_times(&model), "wan-cut", "on-the-road", Metric::TimeToRecover), 0.0);
 }

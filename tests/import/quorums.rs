@@ -2,7 +2,9 @@
 
 use super::scheduling::{ZONE_REPAIR, cluster, nodes, outage};
 use super::support::{assert_entry, assert_warns, calling, model, service, study, warns, workload};
+use crate::support::figure;
 use hadr::import::Imported;
+use hadr::results::Metric;
 use serde_json::{Value, json};
 
 pub fn set(name: &str, replicas: usize, image: &str, variables: &[(&str, &str)]) -> Value {
@@ -14,8 +16,8 @@ pub fn set(name: &str, replicas: usize, image: &str, variables: &[(&str, &str)])
 pub fn worst_outage(imported: &Imported) -> f64 {
     let report = study(imported, "");
     let failures = report.losses.iter().filter(|failure| failure.name.starts_with("instance node/"));
-    let outages = failures.filter_map(|failure| report.failure(&failure.name).unwrap().recovery_time("app-users"));
-    outages.fold(0.0, f64::max)
+    let outages = failures.map(|failure| figure(&report, &failure.name, "app-users", Metric::TimeToRecover));
+    outages.reduce(f64::max).expect("a node fails")
 }
 
 #[test]
@@ -115,7 +117,7 @@ fn majority_writes_need_both_members_beside_an_arbiter() {
     ] {
         let imported = with(uri);
         let report = study(&imported, "incidents: {crash: {crash: docs/2, for: 1 h}}");
-        let outage = report.failure("crash").unwrap().recovery_time("app-users").unwrap_or(0.0);
+        let outage = figure(&report, "crash", "app-users", Metric::TimeToRecover);
         // The secondary restarts after 10 s, and takes 20 s to start.
         assert_eq!(outage, if blocks { 10.0 + 20.0 } else { 0.0 }, "{uri}");
         assert_eq!(warns(&imported, "write concern"), !is_modeled, "{uri}");

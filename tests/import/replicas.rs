@@ -4,13 +4,15 @@ use super::scheduling::{cluster, nodes};
 use super::support::{
     assert_entry, assert_warns, calling, from_resources, list, object, resource, study, warns, workload,
 };
+use crate::support::figure;
 use hadr::import::{Imported, Options, import_with};
+use hadr::results::Metric;
 use serde_json::{Value, json};
 
 /// The most requests per second that fail, of 100, when this instance fails.
 fn failing(imported: &Imported, instance: &str, users: &str) -> f64 {
     let report = study(imported, &format!("incidents: {{crash: {{crash: {instance}, for: 1 h}}}}"));
-    report.failure("crash").unwrap().affected(users).unwrap_or(0.0).round()
+    figure(&report, "crash", users, Metric::Out).round()
 }
 
 fn aws(host: &str) -> Imported {

@@ -1,8 +1,9 @@
 //! Headers and cells as planners write them: what has one meaning is read, and any doubt is stated.
 
 use super::support::{assert_entry, assert_warns, body, model, recovery, sheet, study, try_import, warns};
-use crate::support::{assert_says, study_mean_times};
+use crate::support::{assert_says, figure, study_mean_times};
 use hadr::import::{Options, import_with};
+use hadr::results::Metric;
 
 const HOUR: f64 = 3600.0;
 
@@ -211,7 +212,7 @@ fn a_stateless_application_loses_no_data_but_takes_its_time() {
         assert_warns(&imported, "hold no data");
         assert!(!body(&imported).contains("rpo"), "{cells}");
         let report = study(&imported, "");
-        assert_eq!(report.failure("disaster prod").unwrap().data_loss("web"), None, "{cells}");
+        assert_eq!(figure(&report, "disaster prod", "web", Metric::DataLost), 0.0, "{cells}");
         assert_eq!(recovery(&report, "disaster prod", "web users"), 2.5 * HOUR);
     }
     for cell in ["0 (no data loss)", "0 (not stateless)", "1 h (mostly stateless)"] {

@@ -2,9 +2,9 @@
 //!
 //! `browser/` tests what the page makes of it.
 
-use crate::support::{SHIPPED_BASELINES, model, read_text, study_mean_times};
-use hadr::results::Redistribution;
+use crate::support::{SHIPPED_BASELINES, figure, model, read_text, study_mean_times};
 use hadr::results::topology::State;
+use hadr::results::{Metric, Redistribution};
 use hadr::{Model, Report, Study, view};
 use serde_json::{Value, json};
 
@@ -307,12 +307,7 @@ fn a_back_end_has_no_more_users_than_its_only_caller() {
     for seconds in [90, 150, 240, 330] {
         let design = design.set("study.incidents.horizon", format!("{seconds} s")).unwrap();
         let report = only(&design, "site lisbon");
-        let peak = |pool: &str| {
-            let is_wanted = |row: &&hadr::results::Row| {
-                row.when == "site lisbon" && row.of == pool && row.metric == hadr::results::Metric::PeakLoad
-            };
-            report.rows.iter().find(is_wanted).map_or(0.0, |row| row.value)
-        };
+        let peak = |pool: &str| figure(&report, "site lisbon", pool, Metric::PeakLoad);
         assert!(peak("sql@porto") <= 8.0 * peak("front-end@porto") + 1.0, "{seconds} s: {}", peak("sql@porto"));
         assert!(seconds < 330 || peak("sql@porto") > 25_000.0);
     }

@@ -1,6 +1,8 @@
 //! Backlogs against arithmetic, and against a queue that is stepped second by second.
 
-use crate::support::{MustReplace, assert_says, model, read, run_mean_times, study_mean_times, try_read};
+use crate::support::{
+    MustReplace, assert_applies, assert_says, figure, model, read, run_mean_times, study_mean_times, try_read,
+};
 use hadr::results::{Held, Metric, Report};
 use hadr::sim::engine::mix;
 use hadr::{Study, read_report, view};
@@ -40,6 +42,7 @@ fn with_entry(section: &str, entry: &str) -> String {
 
 /// The peak, the longest delay, the time to drain and the rejected work.
 fn figures(report: &Report, when: &str, of: &str) -> [f64; 4] {
+    assert_applies(report, when, of, Metric::Out);
     let found = report.backlogs().iter().find(|backlog| backlog.when == when && backlog.of == of);
     found.map_or([0.0; 4], |backlog| {
         [backlog.peak_backlog, backlog.longest_delay, backlog.time_to_drain, backlog.rejected]
@@ -59,14 +62,10 @@ fn assert_outage(settings: &[&str], right: [f64; 4]) -> Report {
     report
 }
 
-fn row(report: &Report, when: &str, of: &str, metric: Metric) -> f64 {
-    report.rows.iter().find(|row| row.when == when && row.of == of && row.metric == metric).map_or(0.0, |row| row.value)
-}
-
 #[test]
 fn work_waits_while_its_consumer_is_down_and_drains_with_the_spare_capacity() {
     let report = assert_outage(&[], [10_000.0, 200.0, 10_000.0 / 150.0, 0.0]);
-    assert_eq!(row(&report, "outage", "orders", Metric::Out), 0.0, "work that waits is no downtime");
+    assert_eq!(figure(&report, "outage", "orders", Metric::Out), 0.0, "work that waits is no downtime");
     let verdict = &report.objectives[0];
     assert_eq!((verdict.verdict, verdict.when.as_deref()), (Held::Missed, Some("outage")));
     assert_close([verdict.value], [200.0]);
@@ -94,12 +93,15 @@ fn draining_is_load_on_the_consumer_and_on_what_it_needs() {
     let report = run(&["objectives={headroom: {utilization: 90%}}"]);
     let pools = &report.redistribution.iter().find(|load| load.when == "outage").unwrap().pools;
     let peak = |name: &str| pools.iter().find(|pool| pool.pool == name).unwrap().stages.peak.load;
-    assert_close([peak("worker"), peak("db"), row(&report, "outage", "db", Metric::PeakLoad)], [200.0, 400.0, 400.0]);
+    assert_close(
+        [peak("worker"), peak("db"), figure(&report, "outage", "db", Metric::PeakLoad)],
+        [200.0, 400.0, 400.0],
+    );
     // No size would keep a draining consumer below 100%, so it is judged by what arrives.
     assert_close([report.objectives[0].value], [0.4]);
 
     let report = assert_outage(&["users.orders.backlog.drain=100 messages/s"], [10_000.0, 200.0, 200.0, 0.0]);
-    assert_close([row(&report, "outage", "db", Metric::PeakLoad)], [200.0]);
+    assert_close([figure(&report, "outage", "db", Metric::PeakLoad)], [200.0]);
     // The database lets 150 messages/s through.
     let refusing = ["services.db.capacity_each=300 requests/s", "services.db.overload=refuse"];
     assert_outage(&refusing, [10_000.0, 200.0, 100.0, 0.0]);
@@ -128,7 +130,7 @@ fn a_slow_drain_is_followed_beyond_the_horizon() {
 fn a_full_backlog_rejects_work() {
     let report = assert_outage(&["users.orders.backlog=6000 messages"], [6000.0, 200.0, 40.0, 4000.0]);
     assert_close(
-        [Metric::Out, Metric::TimeToRecover].map(|metric| row(&report, "outage", "orders", metric)),
+        [Metric::Out, Metric::TimeToRecover].map(|metric| figure(&report, "outage", "orders", metric)),
         [50.0, 80.0],
     );
 
@@ -136,7 +138,7 @@ fn a_full_backlog_rejects_work() {
     let halved = ["services.worker.instances=2", "services.worker.capacity_each=30 messages/s"];
     let limited = [halved[0], halved[1], "users.orders.backlog=1000", "incidents.outage.crash=worker/1"];
     let report = assert_outage(&limited, [1000.0, 1000.0 / 30.0, 100.0, 3000.0]);
-    assert_close([row(&report, "outage", "orders", Metric::Out)], [20.0]);
+    assert_close([figure(&report, "outage", "orders", Metric::Out)], [20.0]);
 }
 
 #[test]
@@ -148,8 +150,8 @@ fn a_consumer_stops_with_its_dependency_and_work_with_its_producer() {
     let text = with_entry("services", "broker: {capacity_each: 60 messages/s}");
     let report = run_text(&text, &["users.orders.needs=broker", incident]);
     assert_close(figures(&report, "outage", "orders"), [5000.0, 200.0, 5000.0 / 150.0, 0.0]);
-    assert_close([row(&report, "outage", "orders", Metric::TimeToRecover)], [100.0]);
-    assert_close([row(&report, "outage", "broker", Metric::PeakLoad)], [50.0]);
+    assert_close([figure(&report, "outage", "orders", Metric::TimeToRecover)], [100.0]);
+    assert_close([figure(&report, "outage", "broker", Metric::PeakLoad)], [50.0]);
 }
 
 #[test]
@@ -536,7 +538,7 @@ fn assert_shards(settings: &[&str], right: [f64; 4]) -> Report {
 #[test]
 fn the_work_of_a_shard_waits_for_it_and_drains_on_its_server() {
     let report = assert_shards(&[], [25_000.0, 1000.0, 50.0, 0.0]);
-    assert_close([row(&report, "outage", "db", Metric::PeakLoad)], [525.0]);
+    assert_close([figure(&report, "outage", "db", Metric::PeakLoad)], [525.0]);
     assert_shards(&["users.orders.backlog.drain=200 jobs/s"], [25_000.0, 1000.0, 250.0, 0.0]);
     for setting in ["users.orders.enter=db", "services.db.overload=refuse"] {
         assert_shards(&[setting], [25_000.0, 1000.0, 500.0, 0.0]);
@@ -552,7 +554,7 @@ fn the_work_of_a_shard_waits_for_it_and_drains_on_its_server() {
 fn a_full_backlog_rejects_only_work_that_would_wait() {
     let report = assert_shards(&["users.orders.backlog=10000"], [10_000.0, 1000.0, 20.0, 15_000.0]);
     assert_close(
-        [Metric::Out, Metric::TimeToRecover].map(|metric| row(&report, "outage", "orders", metric)),
+        [Metric::Out, Metric::TimeToRecover].map(|metric| figure(&report, "outage", "orders", metric)),
         [25.0, 600.0],
     );
 }

@@ -1,6 +1,6 @@
 //! The load that callers put on a dependency, and the demand that an incident raises, against arithmetic.
 
-use crate::support::{assert_says, model, read, run_mean_times, try_read};
+use crate::support::{assert_says, figure, model, read, run_mean_times, try_read};
 use hadr::results::{Held, Metric, Report};
 use hadr::{Study, view};
 
@@ -22,11 +22,6 @@ objectives:
 
 fn run(text: &str, settings: &[&str]) -> Report {
     run_mean_times(read(text, settings).designs.remove(0))
-}
-
-fn figure(report: &Report, when: &str, of: &str, metric: Metric) -> f64 {
-    let mut rows = report.rows.iter().filter(|row| row.feature.is_none());
-    rows.find(|row| row.when == when && row.of == of && row.metric == metric).map_or(0.0, |row| row.value)
 }
 
 #[track_caller]

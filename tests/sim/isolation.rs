@@ -1,6 +1,6 @@
 //! An operator replaces a primary that no user can reach.
 
-use crate::support::{MustReplace, read, run_mean_times};
+use crate::support::{MustReplace, figure, read, run_mean_times};
 use hadr::results::{Held, Metric, Report};
 
 const MINUTE: f64 = 60.0;
@@ -24,11 +24,6 @@ fn report(text: &str, settings: &[&str]) -> Report {
     run_mean_times(read(text, settings).designs.remove(0))
 }
 
-fn figure(report: &Report, of: &str, metric: Metric) -> f64 {
-    let row = report.rows.iter().find(|row| row.when == "cut" && row.of == of && row.metric == metric);
-    row.map_or(0.0, |row| row.value)
-}
-
 /// The seconds in which any of the first users are down, up to so many seconds after the cut.
 fn downtime(report: &Report, until: f64) -> f64 {
     let course = report.courses.iter().find(|course| course.when == "cut").expect("the course");
@@ -46,8 +41,8 @@ fn assert_near(seconds: f64, exact: f64, tolerance: f64) {
 fn a_forced_failover_loses_the_lag_and_leaves_two_primaries() {
     let report = report(OFFICE, &[]);
     assert_near(report.objectives[0].value, 25.0 * MINUTE, 0.01);
-    assert_near(figure(&report, "db", Metric::DataLost), 5.0, 0.01);
-    assert_near(figure(&report, "db", Metric::TwoLeaders), 12.0 * HOUR - 25.0 * MINUTE, 10.0);
+    assert_near(figure(&report, "cut", "db", Metric::DataLost), 5.0, 0.01);
+    assert_near(figure(&report, "cut", "db", Metric::TwoLeaders), 12.0 * HOUR - 25.0 * MINUTE, 10.0);
 }
 
 /// The application beside the old primary has no users, and so writes nothing. Its health check adds under a minute.
@@ -56,12 +51,12 @@ fn users_are_followed_through_their_callers() {
     let web = ["services.web={in: [main, dr], needs: db}", "users.staff.enter=web"];
     let both = report(OFFICE, &web);
     assert_near(both.objectives[0].value, 25.5 * MINUTE, 30.0);
-    assert_near(figure(&both, "db", Metric::DataLost), 5.0, 0.01);
+    assert_near(figure(&both, "cut", "db", Metric::DataLost), 5.0, 0.01);
 
     // A failover would give nobody a way to the database.
     let only_main = report(OFFICE, &[web[0], web[1], "services.web.in=main"]);
     assert_near(only_main.objectives[0].value, 12.0 * HOUR, MINUTE);
-    assert_eq!(figure(&only_main, "db", Metric::DataLost), 0.0);
+    assert_eq!(figure(&only_main, "cut", "db", Metric::DataLost), 0.0);
 }
 
 #[test]
@@ -69,7 +64,7 @@ fn a_primary_that_some_user_reaches_stays() {
     for users in ["users.local={count: 1, enter: db, in: main}", "users.anywhere={count: 1, enter: db}"] {
         let report = report(OFFICE, &[users]);
         assert_near(report.objectives[0].value, 12.0 * HOUR, 0.01);
-        assert_eq!(figure(&report, "db", Metric::TwoLeaders), 0.0);
+        assert_eq!(figure(&report, "cut", "db", Metric::TwoLeaders), 0.0);
     }
 }
 
@@ -77,7 +72,7 @@ fn a_primary_that_some_user_reaches_stays() {
 fn a_cut_that_ends_before_the_decision_changes_nothing() {
     let report = report(OFFICE, &["incidents.cut.1.for=12 min"]);
     assert_near(report.objectives[0].value, 12.0 * MINUTE, 0.01);
-    assert_eq!(figure(&report, "db", Metric::DataLost), 0.0);
+    assert_eq!(figure(&report, "cut", "db", Metric::DataLost), 0.0);
 }
 
 /// The second member is as cut off as the primary, with which it has quorum.
@@ -96,8 +91,8 @@ fn a_switchover_loses_nothing_and_is_not_undone_meanwhile() {
     let runbook = "runbooks.home={when: {back: db}, by: on-call, steps: [{fail_back: db}]}";
     for failback in ["services.db.failover.failback=immediate", runbook] {
         let report = report(OFFICE, &[no_transit[0], no_transit[1], failback]);
-        assert_eq!(figure(&report, "db", Metric::DataLost), 0.0);
-        assert_eq!(figure(&report, "db", Metric::TwoLeaders), 0.0);
+        assert_eq!(figure(&report, "cut", "db", Metric::DataLost), 0.0);
+        assert_eq!(figure(&report, "cut", "db", Metric::TwoLeaders), 0.0);
         assert_near(downtime(&report, f64::INFINITY), (25.0 + 10.0) * MINUTE, 1.0);
     }
 }
@@ -126,7 +121,7 @@ fn assert_holds(rules: &str, settings: &[&str]) -> Report {
     // A failback is another promotion.
     let in_all = downtime(&report, f64::INFINITY);
     assert!(in_all < 25.0 * MINUTE, "{rules}: down for {in_all} s");
-    let split_brain = figure(&report, "db", Metric::TwoLeaders);
+    let split_brain = figure(&report, "cut", "db", Metric::TwoLeaders);
     assert!(split_brain < 4.0 * HOUR - 16.0 * MINUTE, "{rules}: two primaries for {split_brain} s");
     report
 }
@@ -152,7 +147,7 @@ fn a_forced_quorum_holds_with_any_voters() {
         "partitions: {count: 5, copies: 3, passive_in: west}",
     ] {
         let report = assert_holds(&format!("replication: asynchronous, {voters}"), &[]);
-        let lost = figure(&report, "db", Metric::DataLost);
+        let lost = figure(&report, "cut", "db", Metric::DataLost);
         assert!((lost - 1.0).abs() < 0.1, "{voters}: {lost} s lost");
     }
 }
@@ -170,8 +165,8 @@ fn a_fenced_member_is_not_forced() {
         let report = report(&PLANT.must_replace("RULES", rules), &[]);
         assert_near(downtime(&report, 4.0 * HOUR), 4.0 * HOUR, 0.01);
         assert_near(report.objectives[0].value, 4.0 * HOUR, 1.0);
-        assert_eq!(figure(&report, "db", Metric::DataLost), 0.0, "{rules}");
-        assert_eq!(figure(&report, "db", Metric::TwoLeaders), 0.0, "{rules}");
+        assert_eq!(figure(&report, "cut", "db", Metric::DataLost), 0.0, "{rules}");
+        assert_eq!(figure(&report, "cut", "db", Metric::TwoLeaders), 0.0, "{rules}");
     }
 }
 
@@ -197,7 +192,7 @@ fn a_forced_quorum_restores_no_partition_without_a_replica() {
         assert!((share - 2.0 / 3.0).abs() < 1e-3, "{share} of the users are down after {time} s");
     }
     assert_near(report.objectives[0].value, 4.0 * HOUR, 1.0);
-    assert_eq!(figure(&report, "db", Metric::DataLost), 0.0);
+    assert_eq!(figure(&report, "cut", "db", Metric::DataLost), 0.0);
 }
 
 /// Absent are the profiles that need no operator here (`active-passive`, `keepalived`), that serve meanwhile
@@ -336,7 +331,7 @@ fn an_idle_caller_writes_nothing_to_an_isolated_primary() {
         "cards: {members: [first, second]}\n  first: {in: branches}\n  second: {in: side, needs: core}",
     ] {
         let report = report(&SIDE_DOOR.must_replace("CARDS", cards), &[]);
-        assert_near(figure(&report, "core", Metric::DataLost), 1.0, 0.1);
+        assert_near(figure(&report, "cut", "core", Metric::DataLost), 1.0, 0.1);
     }
 }
 
@@ -346,5 +341,5 @@ fn a_caller_writes_to_an_isolated_primary_while_it_serves() {
     let cards = "cards: {members: [first, second]}\n  first: {in: branches}\n  second: {in: side, needs: core}";
     let events = "[{at: 1 h, cut: [to hq, metro, side to dr], for: 6 h}, {at: 3 h, crash: first, for: 2 h}]";
     let text = SIDE_DOOR.must_replace("CARDS", cards).must_replace("{cut: [to hq, metro], for: 6 h}", events);
-    assert_near(figure(&report(&text, &[]), "core", Metric::DataLost), 2.0 * HOUR + 1.0, 0.1);
+    assert_near(figure(&report(&text, &[]), "cut", "core", Metric::DataLost), 2.0 * HOUR + 1.0, 0.1);
 }

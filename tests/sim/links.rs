@@ -1,6 +1,6 @@
 //! Replication, catch-up, rebuilds and restores divide the bandwidth of their direction.
 
-use crate::support::{MustReplace, assert_says, hadr_in, read, run_mean_times, temp_dir};
+use crate::support::{MustReplace, assert_says, figure, hadr_in, read, run_mean_times, temp_dir};
 use hadr::Report;
 use hadr::results::{Held, Metric};
 
@@ -41,15 +41,13 @@ fn run(text: &str, settings: &[&str]) -> Report {
     run_mean_times(read(text, settings).designs.remove(0))
 }
 
-fn figure(report: &Report, objective: &str) -> f64 {
+fn judged(report: &Report, objective: &str) -> f64 {
     report.objectives.iter().find(|verdict| verdict.name == objective).unwrap().value
 }
 
 /// What `db` loses in the fire.
 fn loss(settings: &[&str]) -> f64 {
-    let report = run(REPLICATED, settings);
-    let mut rows = report.rows.iter().filter(|row| row.when.ends_with("fire") && row.of == "db");
-    rows.find(|row| row.metric == Metric::DataLost).map_or(0.0, |row| row.value)
+    figure(&run(REPLICATED, settings), "fire", "db", Metric::DataLost)
 }
 
 #[track_caller]
@@ -60,15 +58,15 @@ fn assert_near(seconds: f64, expected: f64) {
 #[test]
 fn restores_together_take_the_time_of_all_their_bytes() {
     let begin = HOUR + OPERATOR;
-    assert_near(figure(&run(RESTORES, &[]), "all"), begin + 30.0 * HOUR);
+    assert_near(judged(&run(RESTORES, &[]), "all"), begin + 30.0 * HOUR);
 
     // A third of the link carries 1.5 TB in 10 h. The others then have half of it each.
     let unequal = run(RESTORES, &["services.mail.data.size=1.5 TB"]);
-    assert_near(figure(&unequal, "mail"), begin + 10.0 * HOUR);
-    assert_near(figure(&unequal, "all"), begin + 10.5e12 / 125e6);
+    assert_near(judged(&unequal, "mail"), begin + 10.0 * HOUR);
+    assert_near(judged(&unequal, "all"), begin + 10.5e12 / 125e6);
 
     // The fixed parts use no bandwidth.
-    assert_near(figure(&run(RESTORES, &["services.files.restore.duration=2 h"]), "all"), begin + 32.0 * HOUR);
+    assert_near(judged(&run(RESTORES, &["services.files.restore.duration=2 h"]), "all"), begin + 32.0 * HOUR);
 }
 
 #[test]
@@ -77,7 +75,7 @@ fn a_restore_gets_what_the_writes_in_its_direction_leave() {
         let failover = "{decided_by: on-call, replication: asynchronous, write_rate: 25 MB/s}";
         let text =
             RESTORES.must_replace("services:", &format!("services:\n  db: {{in: {sites}, failover: {failover}}}"));
-        figure(&run(&text, &["incidents.fire={corrupt: mail}", "services.files.restore.noticed_after=0 s"]), "mail")
+        judged(&run(&text, &["incidents.fire={corrupt: mail}", "services.files.restore.noticed_after=0 s"]), "mail")
     };
     assert_near(with_writes("[dc, cloud]"), OPERATOR + 4.5e12 / 125e6);
     assert_near(with_writes("[cloud, dc]"), OPERATOR + 4.5e12 / 100e6);
@@ -188,7 +186,7 @@ fn max_lag_keeps_a_synchronous_replica_behind_a_full_link_from_taking_over() {
             "services.db.failover={{witness: managed, forced_by: on-call, replication: synchronous, write_rate: 20 MB/s, max_lag: {max_lag}}}"
         );
         let text = REPLICATED.must_replace("decided_by: on-call, ", "");
-        figure(
+        judged(
             &run(&text, &[&failover, "incidents.fire.at=10 h", "objectives={back: {rto: 5 min, after: incident}}"]),
             "back",
         )
@@ -220,7 +218,7 @@ objectives:
 ";
 
 fn on_array(events: &str, objective: &str) -> f64 {
-    figure(&run(ON_ARRAY, &[&format!("incidents={{attack: [{{at: Tue 12:00, corrupt: erp}}, {events}]}}")]), objective)
+    judged(&run(ON_ARRAY, &[&format!("incidents={{attack: [{{at: Tue 12:00, corrupt: erp}}, {events}]}}")]), objective)
 }
 
 /// The restore is replicated from 13:15 to 17:15, and with a lag of 15 min. The backups burn with `prod`.
@@ -249,7 +247,7 @@ fn a_restore_onto_a_synchronous_array_waits_for_its_replica() {
         "services.san.failover.write_rate=600 Mbit/s",
         "incidents={attack: {at: Tue 12:00, corrupt: erp}}",
     ];
-    assert_near(figure(&run(ON_ARRAY, &settings), "back"), OPERATOR + 10.0 * HOUR);
+    assert_near(judged(&run(ON_ARRAY, &settings), "back"), OPERATOR + 10.0 * HOUR);
 }
 
 /// The replica was cut off before the corruption, and is the only server left.
@@ -262,5 +260,5 @@ fn a_server_copies_nothing_from_itself() {
         "incidents.fire=[{at: 11 h, cut: wan, for: 48 h}, {at: 12 h, corrupt: db}, {at: 12 h 55 min, destroy: a}]",
         "objectives={back: {rto: 1 h, after: incident}}",
     ];
-    assert!(figure(&run(REPLICATED, &settings), "back") < 2.0 * OPERATOR);
+    assert!(judged(&run(REPLICATED, &settings), "back") < 2.0 * OPERATOR);
 }

@@ -1,6 +1,6 @@
 //! Load redistribution, overload and outages in stages, as they are reported.
 
-use crate::support::{MustReplace, assert_says, read, read_text, run_failures};
+use crate::support::{MustReplace, assert_says, figure, read, read_text, run_failures};
 use hadr::results::{Comparison, Held, Judged, LoadStages, Metric, Redistribution, Report};
 use hadr::study::Asked;
 use hadr::view;
@@ -142,7 +142,7 @@ fn series_agree_with_the_rows() {
             .iter()
             .flat_map(|load| load.pools.iter().filter(|pool| pool.unit != "instances").map(move |pool| (load, pool)))
         {
-            let peak = value(&load.when, &pool.pool, Metric::PeakLoad).unwrap_or(0.0)
+            let peak = figure(&report, &load.when, &pool.pool, Metric::PeakLoad)
                 / value("always", &pool.pool, Metric::Capacity).unwrap_or(1.0);
             let stage_peak = pool.stages.peak.utilization.unwrap_or(pool.stages.peak.load_per_server);
             let left: f64 = load.moves.iter().filter(|moved| moved.from == pool.pool).map(|moved| moved.amount).sum();

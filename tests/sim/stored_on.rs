@@ -1,8 +1,8 @@
 //! Data on another service: its figures without a trial, its annual risk, and the warning without the key.
 //! `tests/fixtures/answers/stored-on*.txt` have the times and losses of single incidents.
 
-use crate::support::{MustReplace, Random, assert_says, model, read, run_mean_times};
-use hadr::results::{DataRisk, Held, LostData};
+use crate::support::{MustReplace, Random, assert_says, figure, model, read, run_mean_times};
+use hadr::results::{DataRisk, Held, LostData, Metric};
 use hadr::{Report, Study};
 
 const MINUTE: f64 = 60.0;
@@ -193,8 +193,9 @@ incidents:
     for settings in [&[][..], &["services.erp.backups={hourly: {every: 1 h, in: vault}}"]] {
         let report = run(&text, settings);
         for incident in 0..60 {
-            let impact = report.failure(&format!("case {incident}")).expect("it is simulated");
-            let [san, wiki, erp] = ["san", "wiki", "erp"].map(|service| impact.data_loss(service).unwrap_or(0.0));
+            let when = format!("case {incident}");
+            let [san, wiki, erp] =
+                ["san", "wiki", "erp"].map(|service| figure(&report, &when, service, Metric::DataLost));
             assert!(san == wiki || (san - wiki).abs() < 0.01, "case {incident}: {wiki} and {san} s\n{text}");
             assert!(
                 erp <= san + 0.01 && (settings.is_empty() || erp.is_finite()),

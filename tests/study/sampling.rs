@@ -1,6 +1,6 @@
 //! Fewer trials give quantiles that are as good as they are said to be.
 
-use crate::support::{MustReplace, max_misses, model, sample_size};
+use crate::support::{MustReplace, assert_applies, max_misses, model, sample_size};
 use hadr::Study;
 use hadr::results::{Drawn, Metric, Report};
 
@@ -127,7 +127,10 @@ fn failures_that_are_equal_only_with_mean_times_have_their_own_trials() {
     let scenario = scenario.must_replace("tolerate: 1 h", "tolerate: 30 days")
         + "\n      direct-b: {count: 5, enter: line-b}\n      direct-c: {count: 5, enter: line-c}";
     let report = study(&scenario, 1, None);
-    let affects = |when: &str, of: &str| report.rows.iter().any(|row| row.when == when && row.of == of);
+    let affects = |when: &str, of: &str| {
+        assert_applies(&report, when, of, Metric::Out);
+        report.rows.iter().any(|row| row.when == when && row.of == of)
+    };
     assert!(affects("instance line-b/1", "shop-b"));
     assert!(!affects("instance line-c/1", "shop-c"));
 }

@@ -2,6 +2,7 @@
 
 pub mod archive;
 mod cases;
+mod figures;
 mod files;
 mod program;
 mod random;
@@ -17,6 +18,7 @@ pub mod svg;
 mod terms;
 
 pub use cases::*;
+pub use figures::*;
 pub use files::*;
 pub use program::*;
 pub use random::Random;

@@ -2,14 +2,14 @@
 
 use super::cut_sets;
 use super::solved::{model, run, totals};
+use crate::support::planned_unavailability;
 use hadr::results::{Held, Metric, PLANNED, Report};
 use hadr::{Study, view};
 
 const WEEK: f64 = 168.0;
 
 fn planned(report: &Report) -> f64 {
-    let mut rows = report.rows.iter().filter(|row| row.metric == Metric::Unavailability);
-    rows.find(|row| row.because.as_deref() == Some(PLANNED)).map_or(0.0, |row| row.value)
+    planned_unavailability(report, "u")
 }
 
 fn causes(report: &Report) -> Vec<&str> {

@@ -79,7 +79,7 @@ fn the_wait_is_downtime() {
     let next_day = (32.0 * 20.0 + 8.0 * 68.0 + 48.0 * 32.0 + 16.0 * 80.0 + 64.0 * 56.0) / 168.0;
     for (contract, wait) in [("response: 24 h", 24.0), (NEXT_DAY, next_day)] {
         let report = estimate(&office(contract, "study: {year: {trials: 400, sampling: plain}}"));
-        assert_near(downtime(&report, None), (wait + 1.0) / (8_766.0 + wait + 1.0), 0.06);
+        assert_near(downtime(&report), (wait + 1.0) / (8_766.0 + wait + 1.0), 0.06);
     }
 }
 
@@ -88,7 +88,7 @@ fn the_wait_is_downtime() {
 fn forced_failures_overlap_during_the_wait() {
     let scenario = office("response: 24 h", "").must_replace("mtbf:", "instances: 2, mtbf:");
     let scenario = scenario.must_replace("assume: {", "assume: {client: {retry: 0 s, timeout: 0 s}, ");
-    assert_near(downtime(&estimate(&scenario), None), (25.0_f64 / 8_791.0).powi(2), 0.15);
+    assert_near(downtime(&estimate(&scenario)), (25.0_f64 / 8_791.0).powi(2), 0.15);
 }
 
 #[test]

@@ -66,7 +66,7 @@ study: {year: {trials: 60, sampling: plain}}";
         let report = estimate(
             &pair(kind, rest).must_replace("1 year, mttr: 2 h", "2 months, mttr: {uniform: [20 min, 20 min]}"),
         );
-        let total = downtime(&report, None);
+        let total = downtime(&report);
         assert_near(report.objectives[0].value, total / 2.0, 0.15);
         let causes = report.rows.iter().filter(|row| row.metric == Metric::Unavailability);
         let of_db = causes.filter(|row| row.because.as_deref().is_some_and(|cause| cause.starts_with("db")));
@@ -82,7 +82,7 @@ fn a_forced_failure_is_followed_until_its_failback() {
     for kind in [AUTOMATIC, MANUAL, delayed, periodic] {
         let scenario = pair(kind, "study: {year: {horizon: 10 years, trials: 40}}");
         let report = estimate(&scenario.must_replace("1 year, mttr: 2 h", "10000 years, mttr: {uniform: [2 h, 2 h]}"));
-        assert_near(downtime(&report, None), 1_210.0 / (10_000.0 * 8_766.0 * HOUR), 0.1);
+        assert_near(downtime(&report), 1_210.0 / (10_000.0 * 8_766.0 * HOUR), 0.1);
     }
 }
 

@@ -1,9 +1,9 @@
 //! Maintenance in a window.
 
 use super::{HOUR, WEEK, assert_near, downtime, estimate, hours_until, verdict};
-use crate::support::{MustReplace, assert_says, model, read, study_mean_times, try_read};
+use crate::support::{MustReplace, assert_says, model, planned_unavailability, read, study_mean_times, try_read};
 use hadr::Study;
-use hadr::results::{Held, PLANNED, Redistribution};
+use hadr::results::{Held, Redistribution};
 
 /// Users lose no time to detection.
 fn design(web: &str, patching: &str, rest: &str) -> String {
@@ -36,7 +36,7 @@ fn rounds_keep_their_number_and_begin_in_the_window() {
         ("every: 1 day, at: 08:00-12:00", 7.0, 4.0, 3.0 * 5.0 / 7.0),
     ] {
         let report = estimate(&design("failures: {}", &format!("{patching}, duration: {hours} h"), OFFICE_HOURS));
-        assert_near(downtime(&report, Some(PLANNED)), per_week * hours / 168.0, 0.01);
+        assert_near(planned_unavailability(&report, "staff"), per_week * hours / 168.0, 0.01);
         assert_near(report.objectives[0].value, per_week * in_office / 40.0, 0.01);
     }
 }
@@ -51,7 +51,7 @@ fn a_round_that_a_failure_holds_up_is_called_off() {
     let patching = "every: 1 week, at: Sat 22:00, duration: 4 h";
     let report = estimate(&design("mtbf: 10 days, mttr: 3 days", patching, &objective));
     assert_near(report.objectives[0].value, report.objectives[1].value, 1e-9);
-    assert_near(downtime(&report, Some(PLANNED)), (10.0 / 13.0) * 4.0 / 168.0, 0.05);
+    assert_near(planned_unavailability(&report, "staff"), (10.0 / 13.0) * 4.0 / 168.0, 0.05);
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn failures_are_forced_in_the_window() {
     ] {
         let scenario =
             design(web, &format!("{schedule}, duration: 2 h"), "study: {year: {horizon: 1 year, trials: 100}}");
-        assert_near(downtime(&estimate(&scenario), None), per_week * 3.0 * rate / 168.0 + rate * rate, 0.15);
+        assert_near(downtime(&estimate(&scenario)), per_week * 3.0 * rate / 168.0 + rate * rate, 0.15);
     }
 }
 

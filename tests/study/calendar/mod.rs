@@ -6,7 +6,7 @@ mod maintenance;
 mod prices;
 mod service_hours;
 
-use crate::support::{model, study_mean_times};
+use crate::support::{figure, model, study_mean_times};
 use hadr::results::{Metric, Verdict};
 use hadr::{Report, Study};
 
@@ -18,10 +18,8 @@ fn estimate(scenario: &str) -> Report {
     Study::new(&model(scenario)).trials(1).threads(1).run().expect("a report")
 }
 
-/// The unavailability of the first user group that has this cause; 0 if there is none.
-fn downtime(report: &Report, cause: Option<&str>) -> f64 {
-    let mut rows = report.rows.iter().filter(|row| row.metric == Metric::Unavailability);
-    rows.find(|row| row.because.as_deref() == cause).map_or(0.0, |row| row.value)
+fn downtime(report: &Report) -> f64 {
+    figure(report, "year", "staff", Metric::Unavailability)
 }
 
 /// The first verdict, with mean times.

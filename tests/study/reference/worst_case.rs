@@ -7,7 +7,7 @@ use super::names::parts_of_pair;
 use super::product;
 use super::sample::Check;
 use super::tree::Tree;
-use crate::support::Random;
+use crate::support::{Random, figure};
 use hadr::results::{ALWAYS, Held, Metric, Verdict};
 
 /// The paths of the objectives that `design` has.
@@ -169,10 +169,12 @@ fn same_verdicts(design: &Tree, entries: &str) -> Outcome {
 /// The figure of a verdict in the failure of this name.
 fn replayed(design: &Tree, name: &str, verdict: &Verdict) -> Result<f64, Stop> {
     let report = product::ask(design, &[], |study| study.replay(name).run())?;
-    let failure = report.failure(name).expect("the failure that was replayed");
-    let value =
-        if verdict.metric == Metric::DataLost { failure.data_loss("orders") } else { failure.recovery_time("staff") };
-    Ok(value.unwrap_or(0.0))
+    let (of, metric) = if verdict.metric == Metric::DataLost {
+        ("orders", Metric::DataLost)
+    } else {
+        ("staff", Metric::TimeToRecover)
+    };
+    Ok(figure(&report, name, of, metric))
 }
 
 fn claim(verdict: &Verdict) -> String {
