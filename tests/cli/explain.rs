@@ -1,6 +1,7 @@
 //! `hadr explain`, and the settings that its commands rely on.
 
-use crate::support::{MustReplace, Outcome, assert_says, hadr_in, temp_dir};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, Outcome, assert_near, assert_says, hadr_in, temp_dir};
 use serde_json::Value;
 use std::fs;
 
@@ -64,10 +65,10 @@ fn a_failure_is_explained_without_objectives() {
         assert!(figure["reason"].is_object(), "{answer}");
         figure["value"].as_f64().unwrap()
     };
-    assert!((figure("web/2", "recovery time") - 20.0).abs() < 1e-6);
-    assert!((figure("web/2", "peak utilization") - 1.25).abs() < 1e-6);
-    assert!((figure("patch", "peak utilization") - 1.25).abs() < 1e-6);
-    assert!((figure("web/1, then web/2", "peak utilization") - 2.5).abs() < 1e-6);
+    assert_near!(figure("web/2", "recovery time"), 20.0, Absolute(1e-6));
+    assert_near!(figure("web/2", "peak utilization"), 1.25, Absolute(1e-6));
+    assert_near!(figure("patch", "peak utilization"), 1.25, Absolute(1e-6));
+    assert_near!(figure("web/1, then web/2", "peak utilization"), 2.5, Absolute(1e-6));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The fitted figures, against arithmetic and against logs drawn from known rates.
 
 use super::*;
-use crate::support::{assert_says, max_standard_errors};
+use crate::support::{assert_near, assert_says, max_standard_errors};
 use hadr::results::amount::YEAR;
 use rand::SeedableRng;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -40,10 +40,10 @@ fn rates_follow_from_the_count_and_the_exposure() {
     let found = fit(of_web([(100.0, 1.0), (250.0, 2.0), (350.0, 3.0), (500.0, 4.0), (600.0, 20.0)]), TWO_YEARS);
     let rates = found.fits[0].rates.expect("rates");
     let exposure = 730.0 * DAY - 30.0 * HOUR;
-    assert_close(rates.mtbf, exposure / 5.5);
+    assert_near!(rates.mtbf, exposure / 5.5, TOLERANCE);
     // The 95% and 5% points of chi-squared with 11 degrees of freedom.
-    assert_close(rates.mtbf_interval.0, 2.0 * exposure / 19.675);
-    assert_close(rates.mtbf_interval.1, 2.0 * exposure / 4.5748);
+    assert_near!(rates.mtbf_interval.0, 2.0 * exposure / 19.675, TOLERANCE);
+    assert_near!(rates.mtbf_interval.1, 2.0 * exposure / 4.5748, TOLERANCE);
     assert_eq!((rates.median, rates.mean), (3.0 * HOUR, 6.0 * HOUR));
     assert_eq!(found.warnings, [""; 0]);
 }
@@ -87,7 +87,7 @@ fn an_open_outage_adds_its_elapsed_time_to_the_mean() {
     let found = fit(of_web([(100.0, 4.0), (400.0, 8.0), (729.0, f64::INFINITY)]), TWO_YEARS);
     let rates = found.fits[0].rates.expect("rates");
     assert_eq!((found.fits[0].open, rates.mean), (1, (4.0 + 8.0 + 24.0) / 2.0 * HOUR));
-    assert_close(rates.median, 0.66 * rates.mean);
+    assert_near!(rates.median, 0.66 * rates.mean, TOLERANCE);
     assert_says(
         &found.warnings.join(" "),
         &["Too little data: the figures of `web` rest on 2 outages", "1 open outage"],
@@ -99,7 +99,7 @@ fn without_outages_there_is_only_a_bound() {
     let fitted = try_fit(SHOP, of_web([(-50.0, 1.0)]), TWO_YEARS).expect("a fit");
     let found = fitted.report.calibration.expect("a fit");
     assert_eq!((&*fitted.scenario, found.fits[0].rates), (SHOP, None));
-    assert_close(found.fits[0].mtbf_bound, 730.0 * DAY / 1.9207);
+    assert_near!(found.fits[0].mtbf_bound, 730.0 * DAY / 1.9207, TOLERANCE);
     assert_says(&found.warnings[0], &["Too little data: `web` has no outage in the period"]);
 }
 
@@ -108,7 +108,7 @@ fn the_fleet_includes_hosts_that_never_failed() {
     let rows = log((0..6).map(|host| (format!("srv-{host}"), f64::from(100 + host / 2 * 250), 1.0)));
     assert_says(&refusal(&rows, "map srv-*=web/*"), &["6 hosts, but `web` has 2 instances", "`--fleet web=N`"]);
     let found = fit(&rows, &format!("map srv-*=web/*; fleet web=50; {TWO_YEARS}"));
-    assert_close(found.fits[0].rates.expect("rates").mtbf, (50.0 * 730.0 * DAY - 6.0 * HOUR) / 6.5);
+    assert_near!(found.fits[0].rates.expect("rates").mtbf, (50.0 * 730.0 * DAY - 6.0 * HOUR) / 6.5, TOLERANCE);
     assert_says(&found.warnings.join(" "), &["100% of the failures of `web/*` start within 5 min", "too narrow"]);
 }
 
@@ -140,7 +140,7 @@ users: {shop: {count: 1, enter: web}, staff: {count: 1, enter: mail}}";
     let first = simulate(scenario, &log(rows("db")), "affected 50%");
     let users = &first.report.calibration.as_ref().expect("a fit").users;
     assert_eq!((users[0].before, users[1].observed), (Some(0.0), None));
-    assert_close(users[0].observed.expect("observed downtime"), observed / 2.0);
+    assert_near!(users[0].observed.expect("observed downtime"), observed / 2.0, TOLERANCE);
     // 1,460 outages are simulated, so the standard error is 1 / √1,460.
     assert!((users[0].fitted / (observed / 2.0) - 1.0).abs() < max_standard_errors(1) / 1_460_f64.sqrt(), "{users:?}");
 
@@ -148,7 +148,7 @@ users: {shop: {count: 1, enter: web}, staff: {count: 1, enter: mail}}";
     let all = log(rows("db").chain(rows("web")).chain(rows("mail")));
     let second = simulate(&first.scenario, &all, "").report.calibration.expect("a fit");
     assert_eq!(second.users[0].before, Some(0.0));
-    assert_close(second.users[0].observed.expect("observed downtime"), observed);
+    assert_near!(second.users[0].observed.expect("observed downtime"), observed, TOLERANCE);
     let warnings = ["`db` and `web` overlap, but are simulated as independent, which adds 100%", "downtime of `staff`"];
     assert_says(&second.warnings.join(" "), &warnings);
 }

@@ -10,10 +10,12 @@ mod subjects;
 mod suggestions;
 mod writing;
 
-use crate::support::model;
+use crate::support::{Tolerance, model};
 use hadr::results::calibration::Calibration;
 use hadr::{FitOptions, Fitted, Model, Study};
 use std::sync::LazyLock;
+
+const TOLERANCE: Tolerance = Tolerance::Relative(1e-4);
 
 const SHOP: &str =
     "hadr: 1\nservices: {web: {instances: 2, needs: db}, db: {}}\nusers: {all: {count: 10, enter: web}}\n";
@@ -64,9 +66,4 @@ fn fit(log: impl AsRef<[u8]>, flags: &str) -> Calibration {
 #[track_caller]
 fn refusal(log: impl AsRef<[u8]>, flags: &str) -> String {
     try_fit(SHOP, log, flags).expect_err("a refusal")
-}
-
-#[track_caller]
-fn assert_close(found: f64, right: f64) {
-    assert!((found / right - 1.0).abs() < 1e-4, "{found}, not {right}");
 }

@@ -1,7 +1,7 @@
 //! Layouts, spellings and refusals of logs.
 
 use super::*;
-use crate::support::{MustReplace, assert_says, files, read_text};
+use crate::support::{MustReplace, assert_near, assert_says, files, read_text};
 
 /// Each file has 30 min on 2024-01-15 and 90 min on 2024-12-03.
 #[test]
@@ -126,7 +126,7 @@ fn only_a_column_marks_planned_work() {
                Upgrade,maintenance,2024-02-01 10:00,30\nSlow,minor,2024-12-31 10:00,120";
     let found = fit(log, "");
     assert_eq!(found.severities.iter().map(|(name, _)| &**name).collect::<Vec<_>>(), ["minor", "major"]);
-    assert_close(found.severities[1].1, HOUR * 365.25 / 366.0);
+    assert_near!(found.severities[1].1, HOUR * 365.25 / 366.0, TOLERANCE);
     assert_eq!(fit(log, "where impact=MAJOR").fits[0].total_downtime, HOUR);
     assert_eq!(fit(log, "where impact=major,maintenance").fits[0].total_downtime, 1.5 * HOUR);
     let warnings = fit(log, "where impact=major,mnior").warnings.join(" ");

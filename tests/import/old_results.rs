@@ -1,6 +1,8 @@
 //! Reading the saved results of hadr 0.1.
 
 use super::support::{recovery, text};
+use crate::support::Tolerance::Relative;
+use crate::support::assert_near;
 use hadr::results::{Held, Judged, Metric};
 use hadr::{Report, read_report};
 use serde_json::Value;
@@ -25,7 +27,7 @@ fn runs_keep_their_figures() {
     assert_eq!(report.availability("staff"), Some(1.0 - total));
     let rows = report.rows.iter().filter(|row| row.of == "staff" && row.metric == Metric::Unavailability);
     let causes: f64 = rows.filter(|row| row.because.is_some()).map(|row| row.value).sum();
-    assert!((causes / total - 1.0).abs() < 1e-9);
+    assert_near!(causes, total, Relative(1e-9));
 
     assert_eq!(recovery(&open("requests").0, "killed", "writer"), 2.639);
     let (report, saved) = open("replay");

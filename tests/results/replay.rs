@@ -2,11 +2,14 @@
 //!
 //! `browser/` tests what the page makes of it.
 
-use crate::support::{SHIPPED_BASELINES, figure, model, read_text, study_mean_times};
+use crate::support::{SHIPPED_BASELINES, Tolerance, assert_near, figure, model, read_text, study_mean_times};
 use hadr::results::topology::State;
 use hadr::results::{Metric, Redistribution};
 use hadr::{Model, Report, Study, view};
 use serde_json::{Value, json};
+
+/// A replay has seven digits, and a state six decimals.
+const ROUNDING: Tolerance = Tolerance::Mixed(1e-6);
 
 const FLAGSHIP: &str = "scenarios/lync-paired-datacenters.yaml";
 
@@ -77,7 +80,12 @@ fn a_service_behind_a_sign_in_queue_fills_with_its_caller() {
     for seconds in [10.0, 55.0, 99.0] {
         let frame = Frame::new(&replay["recording"], "site east", sign_in.from + seconds);
         for service in ["web@west", "store@west"] {
-            assert_near(frame.value(&frame.part("services", service)["loads"]["west"]), 10.0 * seconds, service);
+            assert_near!(
+                frame.value(&frame.part("services", service)["loads"]["west"]),
+                10.0 * seconds,
+                ROUNDING,
+                "{service}"
+            );
         }
     }
 }
@@ -179,16 +187,6 @@ fn number(value: &Value) -> f64 {
     value.as_f64().expect("a number")
 }
 
-#[track_caller]
-fn assert_near(found: f64, expected: f64, what: &str) {
-    assert!(is_near(found, expected), "{what}: {found} instead of {expected}");
-}
-
-/// A replay has seven digits, and a state six decimals.
-fn is_near(found: f64, expected: f64) -> bool {
-    (found - expected).abs() <= 1e-6 * (1.0 + expected)
-}
-
 /// A recorded failure at one time, read as the manual describes it.
 struct Frame<'a> {
     recording: &'a Value,
@@ -233,7 +231,7 @@ impl<'a> Frame<'a> {
             let instances = items(&self.part("services", &pool.pool)["instances"]).iter();
             let total =
                 instances.map(|group| items(&group["positions"]).len() as f64 * self.value(&group["load"])).sum();
-            assert_near(total, from.load + progress * (to.load - from.load), &format!("{} at {at}", pool.pool));
+            assert_near!(total, from.load + progress * (to.load - from.load), ROUNDING, "{} at {at}", pool.pool);
         }
     }
 
@@ -252,7 +250,7 @@ impl<'a> Frame<'a> {
             let shares = state.users.get(name).map_or([0.0; 2], |impact| [impact.degraded, impact.down]);
             if active > 0.0 {
                 for (found, share) in users[1..].iter().zip(shares) {
-                    assert_near(found / active, share, &format!("{occasion}: {name}"));
+                    assert_near!(found / active, share, ROUNDING, "{occasion}: {name}");
                 }
             }
         }
@@ -276,8 +274,8 @@ impl<'a> Frame<'a> {
                 ["place", "role"].iter().all(|key| condition[key] == group[key])
                     && condition.get("host").is_none_or(|host| *host == group["host"])
                     && condition["status"] == *group.get("status").unwrap_or(&up)
-                    && is_near(self.value(&alike["load"]), number(&group["load"]))
-                    && is_near(self.value(&alike["utilization"]), group["utilization"].as_f64().unwrap_or(0.0))
+                    && ROUNDING.allows(self.value(&alike["load"]), number(&group["load"]))
+                    && ROUNDING.allows(self.value(&alike["utilization"]), group["utilization"].as_f64().unwrap_or(0.0))
             };
             for _ in 0..number(&group["count"]) as usize {
                 let position = unmatched.iter().position(is_same);
@@ -291,10 +289,11 @@ impl<'a> Frame<'a> {
         for flow in flows.iter().chain(items(&service["inbound"])) {
             let recorded = items(&service["inbound"]).iter().find(|inbound| is_same(inbound, flow));
             let shown = flows.iter().find(|shown| is_same(shown, flow)).map_or(0.0, |shown| number(&shown["load"]));
-            assert_near(
+            assert_near!(
                 recorded.map_or(0.0, |inbound| self.value(&inbound["load"])),
                 shown,
-                &format!("{what}, {flow}"),
+                ROUNDING,
+                "{what}, {flow}"
             );
         }
     }

@@ -1,13 +1,16 @@
 //! Backlogs against arithmetic, and against a queue that is stepped second by second.
 
 use crate::support::{
-    MustReplace, assert_applies, assert_says, figure, model, read, run_mean_times, study_mean_times, try_read,
+    MustReplace, Tolerance, assert_applies, assert_near, assert_says, figure, model, read, run_mean_times,
+    study_mean_times, try_read,
 };
 use hadr::results::{Held, Metric, Report};
 use hadr::sim::engine::mix;
 use hadr::{Study, read_report, view};
 use std::collections::VecDeque;
 use std::ops::Range;
+
+const ROUNDING: Tolerance = Tolerance::Mixed(1e-6);
 
 const HOUR: f64 = 3600.0;
 const NEVER: f64 = f64::INFINITY;
@@ -50,15 +53,20 @@ fn figures(report: &Report, when: &str, of: &str) -> [f64; 4] {
 }
 
 #[track_caller]
-fn assert_close<const N: usize>(found: [f64; N], right: [f64; N]) {
-    let is_close = |(a, b): (&f64, &f64)| a == b || b.is_finite() && (a - b).abs() <= 1e-6 * (1.0 + b);
-    assert!(found.iter().zip(&right).all(is_close), "{found:?}, not {right:?}");
+fn assert_figures<const N: usize>(found: [f64; N], right: [f64; N]) {
+    for (value, expected) in found.into_iter().zip(right) {
+        if expected == NEVER {
+            assert_eq!(value, NEVER, "{found:?}, not {right:?}");
+        } else {
+            assert_near!(value, expected, ROUNDING, "{found:?}, not {right:?}");
+        }
+    }
 }
 
 #[track_caller]
 fn assert_outage(settings: &[&str], right: [f64; 4]) -> Report {
     let report = run(settings);
-    assert_close(figures(&report, "outage", "orders"), right);
+    assert_figures(figures(&report, "outage", "orders"), right);
     report
 }
 
@@ -68,7 +76,7 @@ fn work_waits_while_its_consumer_is_down_and_drains_with_the_spare_capacity() {
     assert_eq!(figure(&report, "outage", "orders", Metric::Out), 0.0, "work that waits is no downtime");
     let verdict = &report.objectives[0];
     assert_eq!((verdict.verdict, verdict.when.as_deref()), (Held::Missed, Some("outage")));
-    assert_close([verdict.value], [200.0]);
+    assert_near!(verdict.value, 200.0, ROUNDING);
     assert_eq!(run(&["objectives.prompt.delay.after=site"]).objectives[0].verdict, Held::Untested);
     assert_eq!(run(&["incidents=null"]).objectives[0].verdict, Held::Met);
 
@@ -93,15 +101,15 @@ fn draining_is_load_on_the_consumer_and_on_what_it_needs() {
     let report = run(&["objectives={headroom: {utilization: 90%}}"]);
     let pools = &report.redistribution.iter().find(|load| load.when == "outage").unwrap().pools;
     let peak = |name: &str| pools.iter().find(|pool| pool.pool == name).unwrap().stages.peak.load;
-    assert_close(
+    assert_figures(
         [peak("worker"), peak("db"), figure(&report, "outage", "db", Metric::PeakLoad)],
         [200.0, 400.0, 400.0],
     );
     // No size would keep a draining consumer below 100%, so it is judged by what arrives.
-    assert_close([report.objectives[0].value], [0.4]);
+    assert_near!(report.objectives[0].value, 0.4, ROUNDING);
 
     let report = assert_outage(&["users.orders.backlog.drain=100 messages/s"], [10_000.0, 200.0, 200.0, 0.0]);
-    assert_close([figure(&report, "outage", "db", Metric::PeakLoad)], [200.0]);
+    assert_near!(figure(&report, "outage", "db", Metric::PeakLoad), 200.0, ROUNDING);
     // The database lets 150 messages/s through.
     let refusing = ["services.db.capacity_each=300 requests/s", "services.db.overload=refuse"];
     assert_outage(&refusing, [10_000.0, 200.0, 100.0, 0.0]);
@@ -114,8 +122,8 @@ fn without_spare_capacity_a_backlog_never_drains() {
     assert_eq!(read_report("result.json", view::json(&report).as_bytes()).unwrap().backlogs(), report.backlogs());
 
     let report = run(&["services.worker.capacity_each=40 messages/s", "objectives.headroom={utilization: 100%}"]);
-    assert_close(figures(&report, "always", "orders"), [NEVER, NEVER, NEVER, 0.0]);
-    assert_close([report.objectives[0].value, report.objectives[1].value], [1.25, NEVER]);
+    assert_figures(figures(&report, "always", "orders"), [NEVER, NEVER, NEVER, 0.0]);
+    assert_figures([report.objectives[0].value, report.objectives[1].value], [1.25, NEVER]);
     assert_says(&view::answer(&report, false), &["the backlog of orders never drains in normal operation"]);
 }
 
@@ -129,7 +137,7 @@ fn a_slow_drain_is_followed_beyond_the_horizon() {
 #[test]
 fn a_full_backlog_rejects_work() {
     let report = assert_outage(&["users.orders.backlog=6000 messages"], [6000.0, 200.0, 40.0, 4000.0]);
-    assert_close(
+    assert_figures(
         [Metric::Out, Metric::TimeToRecover].map(|metric| figure(&report, "outage", "orders", metric)),
         [50.0, 80.0],
     );
@@ -138,7 +146,7 @@ fn a_full_backlog_rejects_work() {
     let halved = ["services.worker.instances=2", "services.worker.capacity_each=30 messages/s"];
     let limited = [halved[0], halved[1], "users.orders.backlog=1000", "incidents.outage.crash=worker/1"];
     let report = assert_outage(&limited, [1000.0, 1000.0 / 30.0, 100.0, 3000.0]);
-    assert_close([figure(&report, "outage", "orders", Metric::Out)], [20.0]);
+    assert_near!(figure(&report, "outage", "orders", Metric::Out), 20.0, ROUNDING);
 }
 
 #[test]
@@ -149,15 +157,15 @@ fn a_consumer_stops_with_its_dependency_and_work_with_its_producer() {
     let incident = "incidents.outage=[{crash: worker, for: 200 s}, {at: 160 s, crash: broker, for: 100 s}]";
     let text = with_entry("services", "broker: {capacity_each: 60 messages/s}");
     let report = run_text(&text, &["users.orders.needs=broker", incident]);
-    assert_close(figures(&report, "outage", "orders"), [5000.0, 200.0, 5000.0 / 150.0, 0.0]);
-    assert_close([figure(&report, "outage", "orders", Metric::TimeToRecover)], [100.0]);
-    assert_close([figure(&report, "outage", "broker", Metric::PeakLoad)], [50.0]);
+    assert_figures(figures(&report, "outage", "orders"), [5000.0, 200.0, 5000.0 / 150.0, 0.0]);
+    assert_near!(figure(&report, "outage", "orders", Metric::TimeToRecover), 100.0, ROUNDING);
+    assert_near!(figure(&report, "outage", "broker", Metric::PeakLoad), 50.0, ROUNDING);
 }
 
 #[test]
 fn maintenance_that_only_delays_work_is_reported() {
     let text = format!("{QUEUE}maintenance: {{patch: {{of: worker, every: 1 month, duration: 10 min}}}}");
-    assert_close(figures(&run_text(&text, &[]), "maintenance patch", "orders"), [30_000.0, 600.0, 200.0, 0.0]);
+    assert_figures(figures(&run_text(&text, &[]), "maintenance patch", "orders"), [30_000.0, 600.0, 200.0, 0.0]);
     let report = run_text(&text, &["objectives.prompt.delay=5 min"]);
     assert_says(&view::full(&report, false), &["PASS", "exceeded in maintenance, which it does not cover: patch"]);
 }
@@ -172,7 +180,7 @@ places: [east, west, north]
 links: {trunk: {between: [east, west], transit: false}, spur: {between: [north, west], transit: false}}
 services: {worker: {in: [east, west], instances: 2, mttr: 100 s}}
 users: {orders: {in: north, rate: 50 messages/s, enter: worker, backlog: {drain: 50 messages/s}}}";
-    assert_close(figures(&run_text(text, &[]), "instance worker/2", "orders"), [5000.0, 100.0, NEVER, 0.0]);
+    assert_figures(figures(&run_text(text, &[]), "instance worker/2", "orders"), [5000.0, 100.0, NEVER, 0.0]);
 }
 
 #[test]
@@ -185,11 +193,11 @@ fn the_others_make_up_for_a_consumer_whose_failure_is_undetected() {
 #[test]
 fn backlogs_share_what_other_users_leave() {
     let report = run_text(&with_entry("users", "live: {rate: 100 messages/s, enter: worker}"), &[]);
-    assert_close(figures(&report, "outage", "orders"), [10_000.0, 200.0, 200.0, 0.0]);
+    assert_figures(figures(&report, "outage", "orders"), [10_000.0, 200.0, 200.0, 0.0]);
     // Together, 20,000 messages drain at 200 - 100 a second.
     let report = run_text(&with_entry("users", "mails: {like: orders}"), &[]);
     for group in ["orders", "mails"] {
-        assert_close(figures(&report, "outage", group), [10_000.0, 200.0, 200.0, 0.0]);
+        assert_figures(figures(&report, "outage", group), [10_000.0, 200.0, 200.0, 0.0]);
     }
 }
 
@@ -205,9 +213,9 @@ fn a_daily_peak_drains_when_demand_falls() {
     let daily =
         ["services.worker.capacity_each=40 messages/s", "users.orders.demand={base: 20%, periods: [10:00-12:00]}"];
     let report = run(&[daily[0], daily[1], "incidents.outage.at=Tue 11:00"]);
-    assert_close(figures(&report, "always", "orders"), [72_000.0, 1800.0, 2400.0, 0.0]);
+    assert_figures(figures(&report, "always", "orders"), [72_000.0, 1800.0, 2400.0, 0.0]);
     // The outage finds the backlog of an hour, adds 200 × 40, and is repaired during the peak.
-    assert_close(figures(&report, "outage", "orders"), [80_000.0, 2000.0, 80_000.0 / 30.0, 0.0]);
+    assert_figures(figures(&report, "outage", "orders"), [80_000.0, 2000.0, 80_000.0 / 30.0, 0.0]);
 }
 
 /// While the staff work, 5 of 10 jobs a second are done. The job that is due when they stop has waited half their shift.
@@ -227,7 +235,9 @@ objectives: {prompt: {delay: 6 h}}
 fn assert_delay(settings: &[&str], hours: f64) {
     let verdict = run_text(SHARED, settings).objectives.remove(0);
     let found = verdict.value / HOUR;
-    assert!(found == hours || (found / hours - 1.0).abs() < 1e-3, "{found} h, not {hours} h, with {settings:?}");
+    if found != hours {
+        assert_near!(found, hours, Tolerance::Relative(1e-3), "{settings:?}");
+    }
     assert_eq!(verdict.verdict, if hours > 6.0 { Held::Missed } else { Held::Met });
 }
 
@@ -282,7 +292,7 @@ fn the_lag_of_an_autoscaler_does_not_depend_on_the_day() {
     let monday = run_on("Mon");
     let usual = figures(&monday, "always", "orders");
     assert!(usual[0] >= 40.0 * 1800.0 && usual[2].is_finite(), "{usual:?}");
-    assert_close(figures(&run_on("Wed"), "always", "orders"), usual);
+    assert_figures(figures(&run_on("Wed"), "always", "orders"), usual);
     // A failure of a second finds the pool as small, and its launches as far along, as they usually are.
     for verdict in &monday.objectives {
         assert!((verdict.value - usual[1]).abs() <= 1.0, "{} s, not {} s", verdict.value, usual[1]);
@@ -531,14 +541,14 @@ incidents: {outage: {crash: db/1, for: 1000 s}}
 #[track_caller]
 fn assert_shards(settings: &[&str], right: [f64; 4]) -> Report {
     let report = run_text(SHARDS, settings);
-    assert_close(figures(&report, "outage", "orders"), right);
+    assert_figures(figures(&report, "outage", "orders"), right);
     report
 }
 
 #[test]
 fn the_work_of_a_shard_waits_for_it_and_drains_on_its_server() {
     let report = assert_shards(&[], [25_000.0, 1000.0, 50.0, 0.0]);
-    assert_close([figure(&report, "outage", "db", Metric::PeakLoad)], [525.0]);
+    assert_near!(figure(&report, "outage", "db", Metric::PeakLoad), 525.0, ROUNDING);
     assert_shards(&["users.orders.backlog.drain=200 jobs/s"], [25_000.0, 1000.0, 250.0, 0.0]);
     for setting in ["users.orders.enter=db", "services.db.overload=refuse"] {
         assert_shards(&[setting], [25_000.0, 1000.0, 500.0, 0.0]);
@@ -553,7 +563,7 @@ fn the_work_of_a_shard_waits_for_it_and_drains_on_its_server() {
 #[test]
 fn a_full_backlog_rejects_only_work_that_would_wait() {
     let report = assert_shards(&["users.orders.backlog=10000"], [10_000.0, 1000.0, 20.0, 15_000.0]);
-    assert_close(
+    assert_figures(
         [Metric::Out, Metric::TimeToRecover].map(|metric| figure(&report, "outage", "orders", metric)),
         [25.0, 600.0],
     );
@@ -600,7 +610,7 @@ fn writes_keep_their_path_through_two_services() {
     let replicas = "services.db={in: [dc, dr], overload: refuse, failover: {partitions: null, read_from: replicas}}";
     let text = SHARDS.must_replace("capacity_each: 600", "like: db, capacity_each: 200");
     let report = run_text(&text, &["places={dr: {failures: {}}}", replicas, "users.orders.writes=30%"]);
-    assert_close(figures(&report, "outage", "orders"), [100_000.0, 1000.0, 30_000.0 / 45.0, 0.0]);
+    assert_figures(figures(&report, "outage", "orders"), [100_000.0, 1000.0, 30_000.0 / 45.0, 0.0]);
 }
 
 /// Each shard fails every 1,000 h for 1 h, and the queue holds its work of 30 min.
@@ -632,10 +642,10 @@ incidents:
 #[test]
 fn a_backlog_that_was_at_rest_grows_only_from_its_own_failure_on() {
     let report = run_text(TWO_SENDERS, &[]);
-    assert_close(figures(&report, "in turn", "first"), [1000.0, 100.0, 100.0, 0.0]);
-    assert_close(figures(&report, "in turn", "second"), [4000.0, 200.0, 400.0, 0.0]);
-    assert_close(figures(&report, "both", "first"), [1000.0, 100.0, 300.0, 0.0]);
-    assert_close(figures(&report, "both", "second"), [2000.0, 100.0, 300.0, 0.0]);
+    assert_figures(figures(&report, "in turn", "first"), [1000.0, 100.0, 100.0, 0.0]);
+    assert_figures(figures(&report, "in turn", "second"), [4000.0, 200.0, 400.0, 0.0]);
+    assert_figures(figures(&report, "both", "first"), [1000.0, 100.0, 300.0, 0.0]);
+    assert_figures(figures(&report, "both", "second"), [2000.0, 100.0, 300.0, 0.0]);
 }
 
 /// The first server to pass its health check is offered 150% of its capacity, but takes only what it can.
@@ -680,7 +690,7 @@ fn maintenance_has_the_load_of_one_server_during_it_and_the_demand_of_its_end_af
         let report = run_text(OFFICE_HOURS, settings);
         let load = report.redistribution.iter().find(|load| load.when.starts_with("maintenance")).unwrap();
         let stages = &load.pools[0].stages;
-        assert_close([stages.during, stages.after.unwrap()].map(|point| point.utilization.unwrap() * 150.0), right);
+        assert_figures([stages.during, stages.after.unwrap()].map(|point| point.utilization.unwrap() * 150.0), right);
     }
 }
 

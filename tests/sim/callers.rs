@@ -1,6 +1,7 @@
 //! The load that callers put on a dependency, and the demand that an incident raises, against arithmetic.
 
-use crate::support::{assert_says, figure, model, read, run_mean_times, try_read};
+use crate::support::Tolerance::{Absolute, Relative};
+use crate::support::{assert_near, assert_says, figure, model, read, run_mean_times, try_read};
 use hadr::results::{Held, Metric, Report};
 use hadr::{Study, view};
 
@@ -27,7 +28,7 @@ fn run(text: &str, settings: &[&str]) -> Report {
 #[track_caller]
 fn assert_load(report: &Report, when: &str, pool: &str, right: f64) {
     let load = figure(report, when, pool, Metric::PeakLoad);
-    assert!((load - right).abs() < 1e-6 * right, "{pool} has {load} in `{when}`, not {right}");
+    assert_near!(load, right, Relative(1e-6), "{pool} in `{when}`");
 }
 
 #[test]
@@ -184,7 +185,7 @@ fn an_incident_multiplies_demand_for_a_while() {
 
     // 1,000 of 1,600 requests/s are served for an hour.
     let report = run(SHOP, &[incidents, "services.db.overload=refuse"]);
-    assert!((figure(&report, "sale", "customers", Metric::Out) - 12_000.0 * 0.375).abs() < 1e-6);
+    assert_near!(figure(&report, "sale", "customers", Metric::Out), 12_000.0 * 0.375, Absolute(1e-6));
     assert_eq!(figure(&report, "sale", "customers", Metric::TimeToRecover), 3600.0);
 }
 

@@ -1,6 +1,7 @@
 //! What a replica holds in the middle of its catch-up, and which services have data to lose.
 
-use crate::support::{read, run_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{assert_near, read, run_mean_times};
 
 const HOUR: f64 = 3600.0;
 
@@ -31,7 +32,7 @@ objectives: {kept: {rpo: 2 h, after: incident, of: san}}
 fn assert_loses(text: &str, settings: &[&str], hours: f64) {
     let lost = run_mean_times(read(text, settings).designs.remove(0)).objectives[0].value;
     // Writes wait for some seconds until the replica is dropped.
-    assert!((lost - hours * HOUR).abs() < 30.0, "{settings:?}: {} h, not {hours} h", lost / HOUR);
+    assert_near!(lost, hours * HOUR, Absolute(30.0), "{settings:?}");
 }
 
 #[test]

@@ -1,7 +1,10 @@
 //! The size of data: its units, its warnings, the shares of partitions, and the studies that vary it.
 //! `tests/fixtures/answers/data-size.txt` has the times of restores and rebuilds.
 
-use crate::support::{MustReplace, assert_says, baseline, hadr_in, model, read, run_mean_times, temp_dir, try_read};
+use crate::support::Tolerance::Absolute;
+use crate::support::{
+    MustReplace, assert_near, assert_says, baseline, hadr_in, model, read, run_mean_times, temp_dir, try_read,
+};
 use hadr::Study;
 use hadr::results::Metric;
 
@@ -77,13 +80,13 @@ fn a_rebuild_that_is_far_shorter_than_the_restore_gets_a_warning() {
 fn growth_ends_the_headroom_of_an_rto() {
     let headroom = |text: &str, growth: f64| {
         let report = Study::new(&model(text)).trials(0).threads(1).capacity(growth, 3).expect("a report");
-        assert!((report.objectives[0].value - OPERATOR - 4.0 * HOUR * 1.5_f64.powi(3)).abs() < 0.01);
+        assert_near!(report.objectives[0].value, OPERATOR + 4.0 * HOUR * 1.5_f64.powi(3), Absolute(0.01));
         report.capacity.expect("a capacity study").objectives["same day"].clone()
     };
     let own_growth = RESTORED.must_replace("size: 4 TB", "size: 4 TB, growth: 50%");
     for found in [headroom(RESTORED, 0.5), headroom(&own_growth, 0.1), headroom(&own_growth, 0.0)] {
-        assert!((found.margin.expect("a margin") - 1.0).abs() < 1e-3);
-        assert!((found.month.expect("a month") - 12.0 * 2.0_f64.ln() / 1.5_f64.ln()).abs() < 0.02);
+        assert_near!(found.margin.expect("a margin"), 1.0, Absolute(1e-3));
+        assert_near!(found.month.expect("a month"), 12.0 * 2.0_f64.ln() / 1.5_f64.ln(), Absolute(0.02));
         assert_eq!(found.shortfall.map(|shortfall| shortfall.year), Some(2));
     }
 }

@@ -1,6 +1,7 @@
 //! When people begin and resume tasks, and the search for the worst time of that. The audit has the law.
 
-use crate::support::{MustReplace, NEVER, baseline, read, run_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, NEVER, assert_near, baseline, read, run_mean_times};
 use hadr::Report;
 use hadr::results::TrialRecord;
 use hadr::results::reason::{Arithmetic, WaitKind};
@@ -57,7 +58,7 @@ fn run(text: &str, settings: &[&str]) -> Report {
 #[track_caller]
 fn assert_hours(text: &str, settings: &[&str], expected: f64) {
     let found = run(text, settings).objectives[0].value / HOUR;
-    assert!((found - expected).abs() < 1e-3, "{settings:?}: {found} h, not {expected} h");
+    assert_near!(found, expected, Absolute(1e-3), "{settings:?}");
 }
 
 /// The kind and the hours of each wait on the critical path.

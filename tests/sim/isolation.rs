@@ -1,6 +1,7 @@
 //! An operator replaces a primary that no user can reach.
 
-use crate::support::{MustReplace, figure, read, run_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, assert_near, figure, read, run_mean_times};
 use hadr::results::{Held, Metric, Report};
 
 const MINUTE: f64 = 60.0;
@@ -31,18 +32,13 @@ fn downtime(report: &Report, until: f64) -> f64 {
     down.map(|pair| pair[1][0].min(until) - pair[0][0].min(until)).sum()
 }
 
-#[track_caller]
-fn assert_near(seconds: f64, exact: f64, tolerance: f64) {
-    assert!((seconds - exact).abs() <= tolerance, "{seconds} s, exact {exact} s");
-}
-
 /// Nobody can tell the old primary, so there are two until the link is back. It gets no writes, and loses only its lag.
 #[test]
 fn a_forced_failover_loses_the_lag_and_leaves_two_primaries() {
     let report = report(OFFICE, &[]);
-    assert_near(report.objectives[0].value, 25.0 * MINUTE, 0.01);
-    assert_near(figure(&report, "cut", "db", Metric::DataLost), 5.0, 0.01);
-    assert_near(figure(&report, "cut", "db", Metric::TwoLeaders), 12.0 * HOUR - 25.0 * MINUTE, 10.0);
+    assert_near!(report.objectives[0].value, 25.0 * MINUTE, Absolute(0.01));
+    assert_near!(figure(&report, "cut", "db", Metric::DataLost), 5.0, Absolute(0.01));
+    assert_near!(figure(&report, "cut", "db", Metric::TwoLeaders), 12.0 * HOUR - 25.0 * MINUTE, Absolute(10.0));
 }
 
 /// The application beside the old primary has no users, and so writes nothing. Its health check adds under a minute.
@@ -50,12 +46,12 @@ fn a_forced_failover_loses_the_lag_and_leaves_two_primaries() {
 fn users_are_followed_through_their_callers() {
     let web = ["services.web={in: [main, dr], needs: db}", "users.staff.enter=web"];
     let both = report(OFFICE, &web);
-    assert_near(both.objectives[0].value, 25.5 * MINUTE, 30.0);
-    assert_near(figure(&both, "cut", "db", Metric::DataLost), 5.0, 0.01);
+    assert_near!(both.objectives[0].value, 25.5 * MINUTE, Absolute(30.0_f64.next_up()));
+    assert_near!(figure(&both, "cut", "db", Metric::DataLost), 5.0, Absolute(0.01));
 
     // A failover would give nobody a way to the database.
     let only_main = report(OFFICE, &[web[0], web[1], "services.web.in=main"]);
-    assert_near(only_main.objectives[0].value, 12.0 * HOUR, MINUTE);
+    assert_near!(only_main.objectives[0].value, 12.0 * HOUR, Absolute(MINUTE));
     assert_eq!(figure(&only_main, "cut", "db", Metric::DataLost), 0.0);
 }
 
@@ -63,7 +59,7 @@ fn users_are_followed_through_their_callers() {
 fn a_primary_that_some_user_reaches_stays() {
     for users in ["users.local={count: 1, enter: db, in: main}", "users.anywhere={count: 1, enter: db}"] {
         let report = report(OFFICE, &[users]);
-        assert_near(report.objectives[0].value, 12.0 * HOUR, 0.01);
+        assert_near!(report.objectives[0].value, 12.0 * HOUR, Absolute(0.01));
         assert_eq!(figure(&report, "cut", "db", Metric::TwoLeaders), 0.0);
     }
 }
@@ -71,7 +67,7 @@ fn a_primary_that_some_user_reaches_stays() {
 #[test]
 fn a_cut_that_ends_before_the_decision_changes_nothing() {
     let report = report(OFFICE, &["incidents.cut.1.for=12 min"]);
-    assert_near(report.objectives[0].value, 12.0 * MINUTE, 0.01);
+    assert_near!(report.objectives[0].value, 12.0 * MINUTE, Absolute(0.01));
     assert_eq!(figure(&report, "cut", "db", Metric::DataLost), 0.0);
 }
 
@@ -79,9 +75,9 @@ fn a_cut_that_ends_before_the_decision_changes_nothing() {
 #[test]
 fn forced_by_promotes_the_member_that_users_reach() {
     let text = OFFICE.must_replace("in: [main, dr]", "in: [main, main, dr]").must_replace("decided_by", "forced_by");
-    assert_near(report(&text, &[]).objectives[0].value, 25.0 * MINUTE, 0.01);
+    assert_near!(report(&text, &[]).objectives[0].value, 25.0 * MINUTE, Absolute(0.01));
     let sharded = report(&text, &["services.db.failover.partitions=3"]);
-    assert_near(sharded.objectives[0].value, 25.0 * MINUTE, 0.01);
+    assert_near!(sharded.objectives[0].value, 25.0 * MINUTE, Absolute(0.01));
 }
 
 /// The sites still reach each other, so the order is a switchover. The failback waits for the link, and takes 10 min.
@@ -93,7 +89,7 @@ fn a_switchover_loses_nothing_and_is_not_undone_meanwhile() {
         let report = report(OFFICE, &[no_transit[0], no_transit[1], failback]);
         assert_eq!(figure(&report, "cut", "db", Metric::DataLost), 0.0);
         assert_eq!(figure(&report, "cut", "db", Metric::TwoLeaders), 0.0);
-        assert_near(downtime(&report, f64::INFINITY), (25.0 + 10.0) * MINUTE, 1.0);
+        assert_near!(downtime(&report, f64::INFINITY), (25.0 + 10.0) * MINUTE, Absolute(1.0));
     }
 }
 
@@ -163,8 +159,8 @@ fn a_forced_quorum_holds_for_partitions_on_several_members() {
 fn a_fenced_member_is_not_forced() {
     for rules in ["like: pacemaker", "replication: asynchronous, fencing: {duration: 5 s}"] {
         let report = report(&PLANT.must_replace("RULES", rules), &[]);
-        assert_near(downtime(&report, 4.0 * HOUR), 4.0 * HOUR, 0.01);
-        assert_near(report.objectives[0].value, 4.0 * HOUR, 1.0);
+        assert_near!(downtime(&report, 4.0 * HOUR), 4.0 * HOUR, Absolute(0.01));
+        assert_near!(report.objectives[0].value, 4.0 * HOUR, Absolute(1.0));
         assert_eq!(figure(&report, "cut", "db", Metric::DataLost), 0.0, "{rules}");
         assert_eq!(figure(&report, "cut", "db", Metric::TwoLeaders), 0.0, "{rules}");
     }
@@ -175,8 +171,8 @@ fn a_fenced_member_is_not_forced() {
 #[test]
 fn a_forced_primary_still_needs_its_synchronous_standby() {
     let alone = report(&PLANT.must_replace("RULES", "like: pg-auto-failover"), &[]);
-    assert_near(downtime(&alone, 4.0 * HOUR), 4.0 * HOUR, 0.01);
-    assert_near(alone.objectives[0].value, 4.0 * HOUR, 1.0);
+    assert_near!(downtime(&alone, 4.0 * HOUR), 4.0 * HOUR, Absolute(0.01));
+    assert_near!(alone.objectives[0].value, 4.0 * HOUR, Absolute(1.0));
     assert_holds("like: pg-auto-failover", &["services.db.instances={east: 3, west: 2}"]);
 }
 
@@ -191,7 +187,7 @@ fn a_forced_quorum_restores_no_partition_without_a_replica() {
         let share = down_at(time) / down_at(10.0 * MINUTE);
         assert!((share - 2.0 / 3.0).abs() < 1e-3, "{share} of the users are down after {time} s");
     }
-    assert_near(report.objectives[0].value, 4.0 * HOUR, 1.0);
+    assert_near!(report.objectives[0].value, 4.0 * HOUR, Absolute(1.0));
     assert_eq!(figure(&report, "cut", "db", Metric::DataLost), 0.0);
 }
 
@@ -287,7 +283,7 @@ fn no_failback_is_made_for_an_idle_caller() {
     let course = report.courses.iter().find(|course| course.when == "cut").expect("the course");
     let outages = |points: &[[f64; 3]]| points.windows(2).filter(|pair| pair[0][1] == 0.0 && pair[1][1] > 0.0).count();
     assert!(course.users.iter().all(|users| outages(&users.points) <= 2));
-    assert_near(report.objectives[0].value, 35.0 * MINUTE, 1.0);
+    assert_near!(report.objectives[0].value, 35.0 * MINUTE, Absolute(1.0));
 }
 
 #[test]
@@ -331,7 +327,7 @@ fn an_idle_caller_writes_nothing_to_an_isolated_primary() {
         "cards: {members: [first, second]}\n  first: {in: branches}\n  second: {in: side, needs: core}",
     ] {
         let report = report(&SIDE_DOOR.must_replace("CARDS", cards), &[]);
-        assert_near(figure(&report, "cut", "core", Metric::DataLost), 1.0, 0.1);
+        assert_near!(figure(&report, "cut", "core", Metric::DataLost), 1.0, Absolute(0.1));
     }
 }
 
@@ -341,5 +337,5 @@ fn a_caller_writes_to_an_isolated_primary_while_it_serves() {
     let cards = "cards: {members: [first, second]}\n  first: {in: branches}\n  second: {in: side, needs: core}";
     let events = "[{at: 1 h, cut: [to hq, metro, side to dr], for: 6 h}, {at: 3 h, crash: first, for: 2 h}]";
     let text = SIDE_DOOR.must_replace("CARDS", cards).must_replace("{cut: [to hq, metro], for: 6 h}", events);
-    assert_near(figure(&report(&text, &[]), "cut", "core", Metric::DataLost), 2.0 * HOUR + 1.0, 0.1);
+    assert_near!(figure(&report(&text, &[]), "cut", "core", Metric::DataLost), 2.0 * HOUR + 1.0, Absolute(0.1));
 }

@@ -1,8 +1,12 @@
 //! Replication, catch-up, rebuilds and restores divide the bandwidth of their direction.
 
-use crate::support::{MustReplace, assert_says, figure, hadr_in, read, run_mean_times, temp_dir};
+use crate::support::{
+    MustReplace, Tolerance, assert_near, assert_says, figure, hadr_in, read, run_mean_times, temp_dir,
+};
 use hadr::Report;
 use hadr::results::{Held, Metric};
+
+const TOLERANCE: Tolerance = Tolerance::Absolute(0.01);
 
 const HOUR: f64 = 3600.0;
 /// To notice and to decide.
@@ -50,23 +54,22 @@ fn loss(settings: &[&str]) -> f64 {
     figure(&run(REPLICATED, settings), "fire", "db", Metric::DataLost)
 }
 
-#[track_caller]
-fn assert_near(seconds: f64, expected: f64) {
-    assert!((seconds - expected).abs() < 0.01, "{seconds} s for {expected} s");
-}
-
 #[test]
 fn restores_together_take_the_time_of_all_their_bytes() {
     let begin = HOUR + OPERATOR;
-    assert_near(judged(&run(RESTORES, &[]), "all"), begin + 30.0 * HOUR);
+    assert_near!(judged(&run(RESTORES, &[]), "all"), begin + 30.0 * HOUR, TOLERANCE);
 
     // A third of the link carries 1.5 TB in 10 h. The others then have half of it each.
     let unequal = run(RESTORES, &["services.mail.data.size=1.5 TB"]);
-    assert_near(judged(&unequal, "mail"), begin + 10.0 * HOUR);
-    assert_near(judged(&unequal, "all"), begin + 10.5e12 / 125e6);
+    assert_near!(judged(&unequal, "mail"), begin + 10.0 * HOUR, TOLERANCE);
+    assert_near!(judged(&unequal, "all"), begin + 10.5e12 / 125e6, TOLERANCE);
 
     // The fixed parts use no bandwidth.
-    assert_near(judged(&run(RESTORES, &["services.files.restore.duration=2 h"]), "all"), begin + 32.0 * HOUR);
+    assert_near!(
+        judged(&run(RESTORES, &["services.files.restore.duration=2 h"]), "all"),
+        begin + 32.0 * HOUR,
+        TOLERANCE
+    );
 }
 
 #[test]
@@ -77,15 +80,15 @@ fn a_restore_gets_what_the_writes_in_its_direction_leave() {
             RESTORES.must_replace("services:", &format!("services:\n  db: {{in: {sites}, failover: {failover}}}"));
         judged(&run(&text, &["incidents.fire={corrupt: mail}", "services.files.restore.noticed_after=0 s"]), "mail")
     };
-    assert_near(with_writes("[dc, cloud]"), OPERATOR + 4.5e12 / 125e6);
-    assert_near(with_writes("[cloud, dc]"), OPERATOR + 4.5e12 / 100e6);
+    assert_near!(with_writes("[dc, cloud]"), OPERATOR + 4.5e12 / 125e6, TOLERANCE);
+    assert_near!(with_writes("[cloud, dc]"), OPERATOR + 4.5e12 / 100e6, TOLERANCE);
 }
 
 #[test]
 fn writes_beyond_the_bandwidth_become_lag() {
-    assert_near(loss(&[]), 24.0 * HOUR * (1.0 - 100.0 / 160.0) + DEFAULT_LAG);
-    assert_near(loss(&["services.db.failover.replication=synchronous"]), 9.0 * HOUR);
-    assert_near(loss(&["links.wan.bandwidth=160 Mbit/s"]), DEFAULT_LAG);
+    assert_near!(loss(&[]), 24.0 * HOUR * (1.0 - 100.0 / 160.0) + DEFAULT_LAG, TOLERANCE);
+    assert_near!(loss(&["services.db.failover.replication=synchronous"]), 9.0 * HOUR, TOLERANCE);
+    assert_near!(loss(&["links.wan.bandwidth=160 Mbit/s"]), DEFAULT_LAG, TOLERANCE);
 }
 
 #[test]
@@ -133,7 +136,7 @@ fn a_lag_that_a_slow_second_line_leaves_drains_afterwards() {
     let links = "links={wan: {between: [a, b], bandwidth: 100 MB/s}, second: {between: [a, b], bandwidth: 10 MB/s, latency: 1 ms}}";
     for (minutes, hours) in [(0, 2.0), (15, 1.0), (31, 0.0)] {
         let events = format!("incidents.fire=[{{at: 1 h, cut: wan, for: 4 h}}, {{at: 5 h {minutes} min, destroy: a}}]");
-        assert_near(loss(&[links, &events]), hours * HOUR + DEFAULT_LAG);
+        assert_near!(loss(&[links, &events]), hours * HOUR + DEFAULT_LAG, TOLERANCE);
     }
 }
 
@@ -146,7 +149,7 @@ fn a_copy_catches_up_no_faster_than_its_link() {
         "links.wan.bandwidth=100 MB/s",
         "incidents.fire=[{at: 1 h, cut: wan, for: 4 h}, {at: 5 h 15 min, destroy: a}]",
     ];
-    assert_near(loss(&settings), 3.0 * HOUR + 5.0);
+    assert_near!(loss(&settings), 3.0 * HOUR + 5.0, TOLERANCE);
 }
 
 #[test]
@@ -174,8 +177,8 @@ fn capacity_says_when_growth_fills_a_link() {
 
     let json = hadr_in(directory.path(), &format!("{command} --format json")).stdout;
     let link = &serde_json::from_str::<serde_json::Value>(&json).unwrap()["capacity"]["links"][0];
-    assert_near(link["headroom"]["month"].as_f64().unwrap(), 12.0 * 1.25_f64.ln() / 1.2_f64.ln());
-    assert_near(link["needed"].as_f64().unwrap(), 10e6 * 1.2_f64.powi(3));
+    assert_near!(link["headroom"]["month"].as_f64().unwrap(), 12.0 * 1.25_f64.ln() / 1.2_f64.ln(), TOLERANCE);
+    assert_near!(link["needed"].as_f64().unwrap(), 10e6 * 1.2_f64.powi(3), TOLERANCE);
 }
 
 /// Ten hours after Monday 00:00, the replica lacks 3.75 h.
@@ -226,17 +229,21 @@ fn on_array(events: &str, objective: &str) -> f64 {
 fn a_restore_onto_an_array_reaches_its_replica_only_over_the_link() {
     assert_eq!(on_array("{at: Tue 12:40, cut: wan, for: 48 h}, {at: Tue 20:00, destroy: prod}", "kept"), f64::INFINITY);
     assert_eq!(on_array("{at: Tue 17:29, destroy: prod}", "kept"), f64::INFINITY);
-    assert_near(on_array("{at: Tue 17:31, destroy: prod}", "kept"), 12.25 * HOUR);
+    assert_near!(on_array("{at: Tue 17:31, destroy: prod}", "kept"), 12.25 * HOUR, TOLERANCE);
 }
 
 #[test]
 fn a_replica_of_the_array_that_a_corruption_has_missed_undoes_it() {
-    assert_near(on_array("{at: Tue 11:00, cut: wan, for: 48 h}, {at: Tue 12:30, destroy: prod}", "kept"), 1.75 * HOUR);
+    assert_near!(
+        on_array("{at: Tue 11:00, cut: wan, for: 48 h}, {at: Tue 12:30, destroy: prod}", "kept"),
+        1.75 * HOUR,
+        TOLERANCE
+    );
 }
 
 #[test]
 fn a_restore_goes_to_the_site_of_the_array() {
-    assert_near(on_array("{at: Tue 06:00, crash: san/1, for: 24 h}", "back"), OPERATOR + 4.0 * HOUR);
+    assert_near!(on_array("{at: Tue 06:00, crash: san/1, for: 24 h}", "back"), OPERATOR + 4.0 * HOUR, TOLERANCE);
 }
 
 /// The writes of the array leave 400 Mbit/s, at which 1.8 TB take 10 h.
@@ -247,7 +254,7 @@ fn a_restore_onto_a_synchronous_array_waits_for_its_replica() {
         "services.san.failover.write_rate=600 Mbit/s",
         "incidents={attack: {at: Tue 12:00, corrupt: erp}}",
     ];
-    assert_near(judged(&run(ON_ARRAY, &settings), "back"), OPERATOR + 10.0 * HOUR);
+    assert_near!(judged(&run(ON_ARRAY, &settings), "back"), OPERATOR + 10.0 * HOUR, TOLERANCE);
 }
 
 /// The replica was cut off before the corruption, and is the only server left.

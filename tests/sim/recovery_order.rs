@@ -1,6 +1,7 @@
 //! An operator's work on a service begins once the services that it needs are back, however each is recovered.
 
-use crate::support::{MustReplace, NEVER, baseline, run_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, NEVER, assert_near, baseline, run_mean_times};
 use hadr::study::{Asked, Runner};
 
 const MINUTE: f64 = 60.0;
@@ -107,7 +108,7 @@ fn recovery_times(text: &str) -> (f64, f64) {
 #[track_caller]
 fn assert_db_is_back_after(exact: f64, text: &str) {
     let (db, _) = recovery_times(text);
-    assert!((db - exact).abs() < 1.0, "{db} s, exact {exact} s\n{text}");
+    assert_near!(db, exact, Absolute(1.0), "{text}");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Each server signs in only the users who stay on it.
 
-use crate::support::{read, run_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{assert_near, read, run_mean_times};
 use hadr::results::Metric;
 
 const POOL: &str = "
@@ -17,7 +18,7 @@ const EQUAL: &str = "services.web={capacities: null, instances: 3, capacity_each
 fn assert_recovery(settings: &[&str], seconds: f64) {
     let report = run_mean_times(read(POOL, settings).designs.remove(0));
     let row = report.rows.iter().find(|row| row.when == "outage" && row.metric == Metric::TimeToRecover).unwrap();
-    assert!((row.value - seconds).abs() < 0.01, "{} s, not {seconds} s", row.value);
+    assert_near!(row.value, seconds, Absolute(0.01), "{settings:?}");
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Data on another service: its figures without a trial, its annual risk, and the warning without the key.
 //! `tests/fixtures/answers/stored-on*.txt` have the times and losses of single incidents.
 
-use crate::support::{MustReplace, Random, assert_says, figure, model, read, run_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, Random, assert_near, assert_says, figure, model, read, run_mean_times};
 use hadr::results::{DataRisk, Held, LostData, Metric};
 use hadr::{Report, Study};
 
@@ -127,7 +128,7 @@ fn a_service_without_backups_has_the_annual_risk_and_its_own_price() {
     assert_risk(report.data_risk("wiki", LostData::AllData), 0.05);
     assert_eq!([per_year("wiki"), per_year("erp")], [per_year("san"); 2]);
     let cost = report.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref()).expect("it has a price");
-    assert!((cost.data_loss.expect("it has a price") - 1e6 * per_year("wiki")).abs() < 1.0);
+    assert_near!(cost.data_loss.expect("it has a price"), 1e6 * per_year("wiki"), Absolute(1.0));
 }
 
 /// With λ = 1 / 50 years and μ = 1 / 10 days, both sites are gone after (3λ + μ) / 2λ² = 45,731 years.

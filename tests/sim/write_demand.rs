@@ -1,6 +1,7 @@
 //! Writes follow demand. Each figure includes the default lag of 1 s.
 
-use crate::support::{MustReplace, model, read, run_mean_times, study_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, assert_near, model, read, run_mean_times, study_mean_times};
 use hadr::results::Metric;
 use hadr::{Report, Study};
 
@@ -23,7 +24,7 @@ fn run(text: &str, settings: &[&str]) -> Report {
 
 #[track_caller]
 fn assert_lag(seconds: f64, hours: f64) {
-    assert!((seconds - 1.0 - hours * HOUR).abs() < 0.01, "{seconds} s for {hours} h");
+    assert_near!(seconds, 1.0 + hours * HOUR, Absolute(0.01));
 }
 
 #[test]
@@ -125,7 +126,7 @@ objectives: {kept: {rpo: 15 min, of: db, after: incident}}
 #[track_caller]
 fn assert_lag_after_move(settings: &[&str], hours: f64) {
     let seconds = run(PAIRED, settings).objectives[0].value;
-    assert!((seconds - 1.0 - hours * HOUR).abs() < 60.0, "{seconds} s for {hours} h with {settings:?}");
+    assert_near!(seconds, 1.0 + hours * HOUR, Absolute(60.0), "{settings:?}");
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! The loss of a primary together with enough replicas to acknowledge a write: the data loss of a site's destruction,
 //! with and without a trial, and its annual frequency. `tests/fixtures/answers/write-quorum.txt` has other incidents.
 
-use crate::support::{MustReplace, baseline, model, run_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, assert_near, baseline, model, run_mean_times};
 use hadr::Study;
 use hadr::results::{Held, LostData};
 
@@ -79,7 +80,8 @@ fn assert_loses(text: &str, loss: f64) {
     let report = run_mean_times(baseline(text));
     let listed = report.disasters[0].services[0].mean;
     let verdict = &report.objectives[0];
-    assert!((listed - loss).abs() < 1e-6 && (verdict.value - loss).abs() < 1e-6, "{listed}, {verdict:?}: {text}");
+    assert_near!(listed, loss, Absolute(1e-6), "{text}");
+    assert_near!(verdict.value, loss, Absolute(1e-6), "{verdict:?}: {text}");
     assert_eq!(verdict.verdict == Held::Met, loss == 0.0, "{text}");
 }
 

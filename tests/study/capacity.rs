@@ -1,6 +1,9 @@
 //! Growth margins and purchases against closed forms, and the demand settings that they rest on.
 
-use crate::support::{argument, assert_says, hadr, hadr_in, model, read_text, study_mean_times, temp_dir, try_read};
+use crate::support::Tolerance::{Absolute, Relative};
+use crate::support::{
+    argument, assert_near, assert_says, hadr, hadr_in, model, read_text, study_mean_times, temp_dir, try_read,
+};
 use hadr::results::{Capacity, Headroom, Held, Metric, PoolCapacity};
 use hadr::{Model, Report, Study, view};
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
@@ -40,12 +43,12 @@ fn plan(report: &Report, name: &str) -> Vec<u32> {
 #[track_caller]
 fn assert_fits(headroom: &Headroom, factor: f64) {
     let found = 1.0 + headroom.margin.expect("a margin");
-    assert!((found / factor - 1.0).abs() < 2e-4, "{found} instead of {factor}");
+    assert_near!(found, factor, Relative(2e-4));
 }
 
 #[track_caller]
 fn assert_month(headroom: &Headroom, month: f64) {
-    assert!((headroom.month.expect("a month") - month).abs() < 0.02, "{:?} instead of {month}", headroom.month);
+    assert_near!(headroom.month.expect("a month"), month, Absolute(0.02));
 }
 
 /// Runs the printed settings, which must give the same figures.

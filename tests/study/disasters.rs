@@ -1,9 +1,11 @@
 //! What reports say about disasters. `tests/fixtures/answers` has the figures of single destructions.
 
-use crate::support::{MustReplace, designs, run, sample_size, widened};
+use crate::support::{MustReplace, Tolerance, designs, run, sample_size, widened};
 use hadr::results::{Comparison, Held, Judged, Metric, Report, Scorecard};
 use hadr::study::Asked;
 use hadr::view;
+
+const ROUNDING: Tolerance = Tolerance::Absolute(1e-3);
 
 const HOUR: f64 = 3_600.0;
 const YEAR: f64 = 8_760.0 * HOUR;
@@ -37,17 +39,14 @@ fn run_all(text: &str, trials: u32, annual_trials: u32) -> Vec<(String, Report)>
     reports.collect()
 }
 
-fn is_close(a: f64, b: f64) -> bool {
-    a == b || (a - b).abs() < 1e-3
-}
-
 #[test]
 fn removing_protection_is_worse_and_keeps_the_verdict_with_a_note() {
     let reports = run_all(ERP, 0, 0);
     let comparison = Comparison::new(&reports, 60.0);
     for ((name, report), expected) in reports.iter().zip(ERP_DATA_LOSS) {
         let loss = Scorecard::of(report).disaster_data_loss.expect("sql holds data in every design");
-        assert!(is_close(loss.value, expected) && loss.when == "disaster dc1", "{name}: {loss:?}");
+        assert!(loss.value == expected || ROUNDING.allows(loss.value, expected), "{name}: {loss:?}");
+        assert_eq!(loss.when, "disaster dc1", "{name}");
         let verdict = &report.objectives[0];
         assert_eq!(verdict.verdict, if name == "4 single server" { Held::Untested } else { Held::Met });
         assert_eq!(verdict.note.as_ref().is_some_and(|note| note.contains("destroying dc1")), !name.is_empty());
@@ -65,7 +64,7 @@ fn a_simulated_disaster_loses_the_predicted_data() {
         let [rpo, rto] = &report.objectives[..] else { panic!("two objectives") };
         // The objective is judged as the backup of 09:59 is due, and not at the mean age of the backup.
         let expected = if name == "1 remote backup" { 2.0 * expected } else { expected };
-        assert!(is_close(rpo.value, expected), "{name}: {rpo:?}");
+        assert!(rpo.value == expected || ROUNDING.allows(rpo.value, expected), "{name}: {rpo:?}");
         assert_eq!(rpo.verdict == Held::Met, name.is_empty(), "{name}");
         // The site never returns, but the RTO does not cover disasters.
         assert_eq!(rto.verdict, Held::Met, "{name}");

@@ -1,6 +1,7 @@
 //! The search for the cheapest design that meets all objectives, and the cost of a design.
 
-use crate::support::{MustReplace, assert_says, model, sample_size};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, assert_near, assert_says, model, sample_size};
 use hadr::results::{Evaluation, Held, Optimization, Scorecard};
 use hadr::scenario::Setting;
 use hadr::{Analysis, Error, Model, Parameter, Study, view};
@@ -160,7 +161,7 @@ fn downtime_has_a_price() {
     let best = found.chosen().unwrap();
     assert_eq!(best.title, "web=3");
     let hours = best.scorecard.unavailability.as_ref().unwrap().value * 8766.0;
-    assert!((cost(&best.scorecard) - 300.0 - 5.0 * hours).abs() < 1e-6);
+    assert_near!(cost(&best.scorecard), 300.0 + 5.0 * hours, Absolute(1e-6));
 }
 
 #[test]

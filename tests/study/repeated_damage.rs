@@ -1,8 +1,10 @@
 //! Data that is damaged twice meets one backup schedule. Without `at`, the loss is that of the worst `at`.
 
-use crate::support::{MustReplace, model, study_mean_times};
+use crate::support::{MustReplace, Tolerance, assert_near, model, study_mean_times};
 use hadr::Study;
 use hadr::results::{Held, Metric};
+
+const TOLERANCE_HOURS: Tolerance = Tolerance::Absolute(0.001);
 
 const HOUR: f64 = 3600.0;
 const TWICE: &str = "
@@ -20,17 +22,12 @@ fn hours_lost(text: &str) -> f64 {
     study_mean_times(&model(text)).objectives[0].value / HOUR
 }
 
-#[track_caller]
-fn assert_hours(hours: f64, exact: f64) {
-    assert!((hours - exact).abs() < 0.001, "{hours} h, exact {exact} h");
-}
-
 /// The daily backup is just too late for the second destruction, and 18 h old at the first.
 #[test]
 fn two_destructions_30_hours_apart_lose_42() {
-    assert_hours(hours_lost(TWICE), 18.0 + 24.0);
-    assert_hours(hours_lost(&TWICE.must_replace("at: 31 h", "at: 49 h")), 24.0 + 24.0);
-    assert_hours(hours_lost(&TWICE.must_replace("at: 31 h", "at: 45 h")), 24.0 + 20.0);
+    assert_near!(hours_lost(TWICE), 18.0 + 24.0, TOLERANCE_HOURS);
+    assert_near!(hours_lost(&TWICE.must_replace("at: 31 h", "at: 49 h")), 24.0 + 24.0, TOLERANCE_HOURS);
+    assert_near!(hours_lost(&TWICE.must_replace("at: 31 h", "at: 45 h")), 24.0 + 20.0, TOLERANCE_HOURS);
 }
 
 #[test]
@@ -61,7 +58,11 @@ fn the_loss_is_that_of_the_worst_stated_time() {
     ] {
         let at_hour =
             |hour: u32| text.must_replace("every: 1 day", &format!("every: 1 day, at: {} s", hour * 3600 + 1));
-        assert_hours(hours_lost(&text), (0..24).map(|hour| hours_lost(&at_hour(hour))).fold(0.0, f64::max));
+        assert_near!(
+            hours_lost(&text),
+            (0..24).map(|hour| hours_lost(&at_hour(hour))).fold(0.0, f64::max),
+            TOLERANCE_HOURS
+        );
     }
 }
 
@@ -71,8 +72,8 @@ fn the_loss_is_that_of_the_worst_stated_time() {
 fn each_service_has_its_own_worst_schedule() {
     let other = "services:\n  log: {like: db, backups: {daily: {every: 16 h}}}";
     let both = TWICE.must_replace("services:", other).replace("destroy: db/1", "destroy: main");
-    assert_hours(hours_lost(&both), 18.0 + 24.0);
-    assert_hours(hours_lost(&both.must_replace("of: db", "of: log")), 16.0 + 14.0);
+    assert_near!(hours_lost(&both), 18.0 + 24.0, TOLERANCE_HOURS);
+    assert_near!(hours_lost(&both.must_replace("of: db", "of: log")), 16.0 + 14.0, TOLERANCE_HOURS);
 }
 
 /// The second destruction takes the daily backup with it, and the weekly one can be at its oldest then.
@@ -81,7 +82,7 @@ fn each_backup_can_be_oldest_for_another_destruction() {
     let text = TWICE
         .must_replace("in: far}}", "in: main}, weekly: {every: 7 days, duration: 0 s, keep: 30 days, in: far}}")
         .must_replace("destroy: db/1, at: 31 h", "destroy: main, at: 241 h");
-    assert_hours(hours_lost(&text), 24.0 + 168.0);
+    assert_near!(hours_lost(&text), 24.0 + 168.0, TOLERANCE_HOURS);
 }
 
 /// Within a repair of 31 h, the worst delay is a day, at which 3.25 h have passed without writes.
@@ -101,10 +102,10 @@ fn the_worst_pair_is_a_whole_interval_apart() {
         objectives: {kept: {rpo: {at_most: 1 h, failures: 2}}}";
     let report = Study::new(&model(text)).trials(0).without_annual_estimate().stress().expect("a report");
     let judged = report.objectives[0].value / HOUR;
-    assert_hours(judged, 48.0 - 3.25);
+    assert_near!(judged, 48.0 - 3.25, TOLERANCE_HOURS);
     let effects = report.stress.iter().flat_map(|stress| &stress.pairs).flat_map(|pair| &pair.effects);
     let losses = effects.filter(|effect| effect.metric == Metric::DataLost).map(|effect| effect.value / HOUR);
     // A pair that begins with the fire misses no backup, so it never loses more than its parts and is not listed. One
     // that begins with the disk can, and has 10 min less of writes because it waits for the repair.
-    assert_hours(losses.fold(0.0, f64::max), judged - 10.0 / 60.0);
+    assert_near!(losses.fold(0.0, f64::max), judged - 10.0 / 60.0, TOLERANCE_HOURS);
 }

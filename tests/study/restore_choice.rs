@@ -1,9 +1,11 @@
 //! A restore takes the copy whose expected duration plus data loss is least, and every figure follows that choice.
 
-use crate::support::{MustReplace, assert_says, read, run_failures, run_mean_times, try_read};
+use crate::support::{MustReplace, Tolerance, assert_near, assert_says, read, run_failures, run_mean_times, try_read};
 use hadr::results::{Held, Metric, Report};
 use hadr::study::Asked;
 use hadr::view;
+
+const TOLERANCE_HOURS: Tolerance = Tolerance::Absolute(0.002);
 
 const HOUR: f64 = 3600.0;
 
@@ -35,11 +37,6 @@ fn hours(report: &Report, objective: &str) -> f64 {
     report.objectives.iter().find(|verdict| verdict.name == objective).expect("the objective").value / HOUR
 }
 
-#[track_caller]
-fn assert_hours(hours: f64, exact: f64) {
-    assert!((hours - exact).abs() < 0.002, "{hours} h, exact {exact} h");
-}
-
 fn with_fresh_cloud<'a>(settings: &[&'a str]) -> Vec<&'a str> {
     [&FRESH_CLOUD[..], settings].concat()
 }
@@ -47,8 +44,8 @@ fn with_fresh_cloud<'a>(settings: &[&'a str]) -> Vec<&'a str> {
 #[test]
 fn an_hour_of_writes_is_not_worth_39_hours_of_downtime() {
     let report = run_failures(read(DISK_AND_CLOUD, &[]).designs.remove(0), &Asked::default());
-    assert_hours(hours(&report, "back"), 1.25);
-    assert_hours(hours(&report, "kept"), 1.0 + 1.0);
+    assert_near!(hours(&report, "back"), 1.25, TOLERANCE_HOURS);
+    assert_near!(hours(&report, "kept"), 1.0 + 1.0, TOLERANCE_HOURS);
     let note = report.objectives[0].note.as_deref().expect("a note");
     assert_says(note, &["only if db is restored from backup disk", "backup cloud", "39 h longer"]);
     let plan = view::plan(&report, None, &[]).expect("a plan");
@@ -64,7 +61,7 @@ fn the_results_have_the_delay_of_the_newer_backup() {
         let notes = saved["objectives"][0]["notes"].as_array().expect("notes");
         let note = notes.iter().find(|note| note["kind"] == "older_backup").expect("the note");
         assert_eq!([&note["subject"], &note["source"], &note["newer"]], ["db", "backup disk", "backup cloud"]);
-        assert_hours(note["delay"].as_f64().unwrap() / HOUR, exact);
+        assert_near!(note["delay"].as_f64().unwrap() / HOUR, exact, TOLERANCE_HOURS);
     }
 }
 
@@ -76,10 +73,10 @@ fn a_pass_that_holds_with_any_backup_has_no_note() {
 #[test]
 fn the_named_source_is_taken_while_it_has_a_copy() {
     let named = report(DISK_AND_CLOUD, &["services.db.restore.from=cloud"]);
-    assert_hours(hours(&named, "back"), 40.25);
-    assert_hours(hours(&named, "kept"), 24.0 + 1.0);
+    assert_near!(hours(&named, "back"), 40.25, TOLERANCE_HOURS);
+    assert_near!(hours(&named, "kept"), 24.0 + 1.0, TOLERANCE_HOURS);
     let expired = report(DISK_AND_CLOUD, &["services.db.restore.from=disk", "services.db.backups.disk.keep=1 h"]);
-    assert_hours(hours(&expired, "back"), 40.25);
+    assert_near!(hours(&expired, "back"), 40.25, TOLERANCE_HOURS);
 
     let problems = try_read(DISK_AND_CLOUD, &["services.db.restore.from=clod"]).err().expect("an error");
     assert_says(&problems.render(false), &["no backup or copy `clod`", "did you mean `cloud`?"]);
@@ -105,8 +102,8 @@ fn most_is_lost_just_before_the_choice_changes() {
     let [disk, cloud] = ["services.db.backups.disk.at=02:00", "services.db.backups.cloud.at=00:30"];
     for (times, age) in [(vec![], 10.0), (vec![disk], 10.0), (vec![cloud], 10.0), (vec![disk, cloud], 9.5)] {
         let report = report(DISK_AND_CLOUD, &with_fresh_cloud(&times));
-        assert_hours(hours(&report, "back"), 10.25);
-        assert_hours(hours(&report, "kept"), age + 1.0);
+        assert_near!(hours(&report, "back"), 10.25, TOLERANCE_HOURS);
+        assert_near!(hours(&report, "kept"), age + 1.0, TOLERANCE_HOURS);
     }
 }
 
@@ -136,7 +133,11 @@ fn an_rpo_that_only_the_choice_misses_names_the_key() {
 
     let when = missed.objectives[1].when.clone();
     assert_eq!(when.as_deref(), Some("mistake of db just before a slower backup is preferred"));
-    assert_hours(hours(&report(DISK_AND_CLOUD, &with_fresh_cloud(&["services.db.restore.from=cloud"])), "kept"), 2.0);
+    assert_near!(
+        hours(&report(DISK_AND_CLOUD, &with_fresh_cloud(&["services.db.restore.from=cloud"])), "kept"),
+        2.0,
+        TOLERANCE_HOURS
+    );
 }
 
 /// The time of a restore is drawn, but the operator goes by its mean of 4 h, and always takes the copy.
@@ -187,9 +188,9 @@ fn the_table_of_disasters_and_a_restore_that_never_begins_follow_the_choice() {
     ] {
         let report = report(THREE_SITES, &[setting]);
         let loss = &report.disasters.iter().find(|disaster| disaster.site == "main").expect("main").services[0];
-        assert_hours(loss.mean / HOUR, mean);
-        assert_hours(loss.worst / HOUR, worst);
-        assert_hours(hours(&report, "kept"), worst);
+        assert_near!(loss.mean / HOUR, mean, TOLERANCE_HOURS);
+        assert_near!(loss.worst / HOUR, worst, TOLERANCE_HOURS);
+        assert_near!(hours(&report, "kept"), worst, TOLERANCE_HOURS);
     }
 }
 
@@ -201,7 +202,7 @@ fn an_unreachable_source_is_awaited_only_if_it_is_better() {
         let disk = format!("services.db.backups.disk.at={at}");
         let objective = "objectives.back={rto: 4 h, after: incident}";
         let report = report(THREE_SITES, &[events, &disk, "services.db.backups.cloud.at=00:30", objective]);
-        assert_hours(hours(&report, "back"), exact);
+        assert_near!(hours(&report, "back"), exact, TOLERANCE_HOURS);
     }
 }
 
@@ -215,7 +216,7 @@ fn a_slow_restore_starts_over_when_a_faster_source_returns() {
         "services.db.restore.noticed_after=1 h",
         "incidents.attack=[{at: 10 h, corrupt: db}, {at: 10.5 h, outage: shed, for: 1.5 h}]",
     ];
-    assert_hours(hours(&report(&text, &settings), "back"), 1.0 + 1.0);
+    assert_near!(hours(&report(&text, &settings), "back"), 1.0 + 1.0, TOLERANCE_HOURS);
 }
 
 /// The array is back after 1.25 h. The backup of the guest takes 4 h more, after a new decision.
@@ -236,14 +237,18 @@ objectives: {back: {rto: 2 h, after: data}, kept: {rpo: 26 h, of: erp, after: da
 #[test]
 fn a_service_keeps_the_data_of_its_storage_unless_its_backup_is_worth_the_time() {
     let hourly = report(ON_AN_ARRAY, &[]);
-    assert_hours(hours(&hourly, "back"), 1.25);
-    assert_hours(hours(&hourly, "kept"), 1.0 + 1.0);
+    assert_near!(hours(&hourly, "back"), 1.25, TOLERANCE_HOURS);
+    assert_near!(hours(&hourly, "kept"), 1.0 + 1.0, TOLERANCE_HOURS);
     let plan = view::plan(&hourly, None, &[]).expect("a plan");
     assert_says(&plan, &["erp goes on from its storage, unless backup nightly is newer by over 4 h"]);
 
     let weekly = "services.san.backups.snapshot.every=7 days";
-    assert_hours(hours(&report(ON_AN_ARRAY, &[weekly]), "kept"), 24.0 + 4.0 + 1.0);
-    assert_hours(hours(&report(ON_AN_ARRAY, &[weekly, "services.erp.restore.from=nightly"]), "kept"), 24.0 + 1.0);
+    assert_near!(hours(&report(ON_AN_ARRAY, &[weekly]), "kept"), 24.0 + 4.0 + 1.0, TOLERANCE_HOURS);
+    assert_near!(
+        hours(&report(ON_AN_ARRAY, &[weekly, "services.erp.restore.from=nightly"]), "kept"),
+        24.0 + 1.0,
+        TOLERANCE_HOURS
+    );
 }
 
 /// Patching can abort the daily backup, which is then 48 h - 30 min old, and still better than 40 h more.
@@ -256,7 +261,7 @@ fn maintenance_aborts_the_backup_that_would_be_taken() {
     ];
     let alone = report(DISK_AND_CLOUD, &[&settings[..], &["services.db.backups.cloud=null"]].concat());
     assert!(hours(&alone, "kept") > 48.0);
-    assert_hours(hours(&report(DISK_AND_CLOUD, &settings), "kept"), hours(&alone, "kept"));
+    assert_near!(hours(&report(DISK_AND_CLOUD, &settings), "kept"), hours(&alone, "kept"), TOLERANCE_HOURS);
 }
 
 /// A mistake loses over 4 h if the disk is 3 h to 9 h + the age of the cloud old, which is 6.5 h of the 24 on average.

@@ -1,6 +1,7 @@
 //! A team takes into account the work that waits: for a dependency, for a link, or for its users.
 
-use crate::support::{MustReplace, assert_says, read, run_mean_times};
+use crate::support::Tolerance::Absolute;
+use crate::support::{MustReplace, assert_near, assert_says, read, run_mean_times};
 use hadr::results::Report;
 use hadr::view;
 
@@ -72,7 +73,7 @@ fn report(text: &str, settings: &[&str]) -> Report {
 #[track_caller]
 fn assert_hours(report: &Report, objective: &str, exact: f64) {
     let hours = report.objectives.iter().find(|verdict| verdict.name == objective).expect("the objective").value / HOUR;
-    assert!((hours - exact).abs() < 0.002, "{hours} h, exact {exact} h");
+    assert_near!(hours, exact, Absolute(0.002), "{objective}");
 }
 
 #[test]

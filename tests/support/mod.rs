@@ -16,6 +16,7 @@ mod statistics;
 #[cfg(feature = "charts")]
 pub mod svg;
 mod terms;
+mod tolerance;
 
 pub use cases::*;
 pub use figures::*;
@@ -30,6 +31,8 @@ pub use size::{is_full_size, sample_size};
 pub use snapshot::assert_snapshot;
 pub use statistics::*;
 pub use terms::check_terms;
+pub use tolerance::Tolerance;
+pub(crate) use tolerance::assert_near;
 
 /// Asserts that `text` contains each phrase. Any run of whitespace in `text` counts as one space.
 #[track_caller]

@@ -1,7 +1,7 @@
 //! The chart of a capacity study.
 
-use super::svg::{Svg, assert_near};
-use crate::support::model;
+use super::svg::{PIXELS, Svg};
+use crate::support::{assert_near, model};
 use hadr::Study;
 use hadr::view::chart::{Chart, Format};
 
@@ -21,8 +21,8 @@ fn chart(pools: &[(String, u32)], growth: f64) -> Svg {
 fn a_dot_marks_the_month_in_which_a_pool_reaches_its_limit() {
     let svg = chart(&[("web".into(), 400), ("api".into(), 400), ("cache".into(), 1000)], 1.0);
     let [(x, y)] = svg.dots(6.0)[..] else { panic!("equal pools share a curve") };
-    assert_near(x, svg.text("12").x);
-    assert_near(y, svg.limit().1);
+    assert_near!(x, svg.text("12").x, PIXELS);
+    assert_near!(y, svg.limit().1, PIXELS);
     svg.text("web, api 200%: 4 → 7 servers");
     svg.text("cache 80%: keep 4");
 }

@@ -1,9 +1,9 @@
 //! Marks are where their values are on the axes, and extreme results stay readable.
 
 use super::examples::{ERP, compared, mean_times, pool, with_year};
-use super::svg::{Svg, assert_near};
+use super::svg::{PIXELS, Svg};
 use super::{company, report, row, saved};
-use crate::support::MustReplace;
+use crate::support::{MustReplace, assert_near};
 use hadr::results::amount::YEAR;
 use hadr::results::{Held, Metric, Report, Row, Scorecard, Verdict};
 use hadr::view::chart::{self, Format};
@@ -44,11 +44,11 @@ fn designs_are_a_decade_apart_and_one_is_on_the_target() {
     let svg = Svg::new(chart::availability(&report, false, Format::Svg));
     let dots = svg.dots(6.0);
     assert!(dots[0].0 - dots[1].0 > 50.0);
-    assert_near(dots[0].0 - dots[1].0, dots[2].0 - dots[3].0);
-    assert_near(dots[1].0, svg.limit().0);
-    assert_near(dots[1].0, svg.text("Target 99.99%").x);
-    assert_near(dots[2].1, svg.text("web=5").y);
-    assert_near(dots[2].1, svg.text("web 75%").y);
+    assert_near!(dots[0].0 - dots[1].0, dots[2].0 - dots[3].0, PIXELS);
+    assert_near!(dots[1].0, svg.limit().0, PIXELS);
+    assert_near!(dots[1].0, svg.text("Target 99.99%").x, PIXELS);
+    assert_near!(dots[2].1, svg.text("web=5").y, PIXELS);
+    assert_near!(dots[2].1, svg.text("web 75%").y, PIXELS);
     svg.text("Smallest design that meets all objectives: web=5");
 }
 
@@ -58,10 +58,10 @@ fn the_bars_of_designs_are_to_scale() {
     let bars = [svg.shapes("fill=\"#D55E00\""), svg.shapes(PASS)].concat();
     let full = bars[1][2] - bars[1][0];
     for (bar, utilization) in bars.iter().zip([1.5, 1.0, 0.75, 0.5]) {
-        assert_near(bar[2] - bar[0], utilization * full);
+        assert_near!(bar[2] - bar[0], utilization * full, PIXELS);
     }
-    assert_near(svg.limit().0, bars[1][0] + 0.8 * full);
-    assert_near(svg.text("web=5").y, svg.text("web 75%").y);
+    assert_near!(svg.limit().0, bars[1][0] + 0.8 * full, PIXELS);
+    assert_near!(svg.text("web=5").y, svg.text("web 75%").y, PIXELS);
 }
 
 #[test]
@@ -71,10 +71,10 @@ fn a_sweep_is_to_scale_and_marks_the_first_value_that_passes() {
     let zero = svg.text("0%").y;
     let full = zero - dots[1].1;
     assert!(full > 80.0);
-    assert_near(zero - dots[0].1, 1.5 * full);
-    assert_near(zero - svg.limit().1, 0.8 * full);
-    assert_near(dots[3].0 - dots[2].0, dots[2].0 - dots[0].0);
-    assert_near(svg.text("passes at 5 (5 servers)").x, dots[2].0);
+    assert_near!(zero - dots[0].1, 1.5 * full, PIXELS);
+    assert_near!(zero - svg.limit().1, 0.8 * full, PIXELS);
+    assert_near!(dots[3].0 - dots[2].0, dots[2].0 - dots[0].0, PIXELS);
+    assert_near!(svg.text("passes at 5 (5 servers)").x, dots[2].0, PIXELS);
 }
 
 #[test]
@@ -90,9 +90,9 @@ fn two_parameters_make_a_grid_with_the_best_cell_outlined() {
     );
     let svg = Svg::new(chart::sweep(&report, Format::Svg));
     let [left, top, right, bottom] = svg.shapes("stroke-width=\"3\"")[0];
-    assert_near((left + right) / 2.0, svg.text("5").x);
-    assert_near((top + bottom) / 2.0, svg.text("1 h").y);
-    assert_near(svg.text("FAIL: headroom").x, svg.text("4").x);
+    assert_near!((left + right) / 2.0, svg.text("5").x, PIXELS);
+    assert_near!((top + bottom) / 2.0, svg.text("1 h").y, PIXELS);
+    assert_near!(svg.text("FAIL: headroom").x, svg.text("4").x, PIXELS);
     svg.text("Smallest design that meets all objectives: web instances = 5, server MTTR = 1 h");
 }
 
@@ -120,9 +120,9 @@ fn the_best_of_two_thousand_candidates_is_marked() {
     let report = Report { optimization: serde_json::from_value(search).expect("a search"), ..pool(5) };
     let svg = Svg::new(chart::cost(&report, Format::Svg));
     let [(x, y)] = svg.dots(10.0)[..] else { panic!("one design is the best") };
-    assert_near(x, svg.text("$50,000").x);
-    assert_near(y, (svg.text("5.3 min").y + svg.text("99.999%").y) / 2.0);
-    assert_near(svg.limit().1, (svg.text("53 min").y + svg.text("99.99%").y) / 2.0);
+    assert_near!(x, svg.text("$50,000").x, PIXELS);
+    assert_near!(y, (svg.text("5.3 min").y + svg.text("99.999%").y) / 2.0, PIXELS);
+    assert_near!(svg.limit().1, (svg.text("53 min").y + svg.text("99.99%").y) / 2.0, PIXELS);
     svg.text("n=500 ($50,000): 5.3 min");
     svg.text("no estimate: 450 · not simulated: 1,350");
 }
@@ -133,13 +133,13 @@ fn recovery_times_and_the_rto_share_an_axis() {
     let svg = Svg::new(chart::losses(&report, Format::Svg));
     let [second, minute] = ["1 s", "1 min"].map(|tick| svg.text(tick).x);
     let position = |minutes: f64| minute + (minute - second) * minutes.log(60.0);
-    assert_near(svg.limit().0, position(60.0));
-    assert_near(svg.dots(6.0)[0].0, position(905.0 / 60.0));
+    assert_near!(svg.limit().0, position(60.0), PIXELS);
+    assert_near!(svg.dots(6.0)[0].0, position(905.0 / 60.0), PIXELS);
     svg.text("Recovery time (log scale)");
 
     let svg = Svg::new(chart::timeline(&report, Some("dc1"), Format::Svg));
     let tick = |label: &str| svg.texts().into_iter().find(|text| text.content == label).expect("a tick").x;
-    assert_near(svg.limit().0, (tick("30") + 3.0 * tick("70")) / 4.0);
+    assert_near!(svg.limit().0, (tick("30") + 3.0 * tick("70")) / 4.0, PIXELS);
     assert!(svg.text("decision").x < tick("30") && svg.text("dc1: down for 14 h").y < svg.text("capacity").y);
 }
 
@@ -156,8 +156,8 @@ fn small_causes_are_folded_and_bars_are_to_scale() {
     );
     let svg = Svg::new(chart::causes(&report, Format::Svg));
     let [top, _, other] = svg.shapes("fill=\"#56B4E9\"")[..] else { panic!("two causes and the rest") };
-    assert_near(top[2], svg.limit().0);
-    assert_near(other[2] - other[0], (top[2] - top[0]) / 5.0);
+    assert_near!(top[2], svg.limit().0, PIXELS);
+    assert_near!(other[2] - other[0], (top[2] - top[0]) / 5.0, PIXELS);
     assert!(svg.text("maintenance of web").y < svg.text("other").y);
 }
 
@@ -174,8 +174,8 @@ fn the_chance_of_missing_the_target_is_on_its_line() {
     let [_, _, (x, y), _] = svg.dots(6.0)[..] else {
         panic!("the target, and three thresholds that some year exceeds")
     };
-    assert_near(x, svg.limit().0);
-    assert_near(y, svg.text("1%").y);
+    assert_near!(x, svg.limit().0, PIXELS);
+    assert_near!(y, svg.text("1%").y, PIXELS);
     svg.text("Chance of missing 99.99% in a year: 1%");
 }
 
@@ -196,9 +196,9 @@ fn a_tornado_shows_which_end_is_doubled() {
     let halved = svg.shapes(BLUE)[0];
     let doubled = svg.shapes(AMBER)[0];
     for (edge, tick) in [(doubled[0], "20"), (doubled[2], "40"), (halved[0], "40"), (halved[2], "80")] {
-        assert_near(edge, svg.text(tick).x);
+        assert_near!(edge, svg.text(tick).x, PIXELS);
     }
-    assert_near(svg.limit().0, halved[0] + (halved[2] - halved[0]) * (52.6 - 40.0) / 40.0);
+    assert_near!(svg.limit().0, halved[0] + (halved[2] - halved[0]) * (52.6 - 40.0) / 40.0, PIXELS);
     svg.text("Downtime per year is most sensitive to server MTBF");
 }
 
@@ -226,7 +226,7 @@ fn extreme_results_stay_readable() {
     assert!(dots[0].0 < dots[1].0 && dots[1].0 < dots[3].0 && dots[3].0 < dots[2].0);
     assert_eq!(charts[0].texts().iter().filter(|text| text.content.starts_with("a <very>")).count(), 30);
     let losses = Svg::new(chart::losses(&report, Format::Svg));
-    assert_near(losses.dots(6.0).iter().map(|dot| dot.0).fold(0.0, f64::max), losses.text("never").x);
+    assert_near!(losses.dots(6.0).iter().map(|dot| dot.0).fold(0.0, f64::max), losses.text("never").x, PIXELS);
 }
 
 #[test]
@@ -267,8 +267,8 @@ what_if:
     );
     let svg = Svg::new(chart::designs(&report, Format::Svg));
     let first = svg.text("Target 99.99% in service hours");
-    assert_near(first.y, svg.text("RTO 4 min, 95th percentile").y);
-    assert_near(first.x, svg.text("excluding maintenance (19 min)").x);
+    assert_near!(first.y, svg.text("RTO 4 min, 95th percentile").y, PIXELS);
+    assert_near!(first.x, svg.text("excluding maintenance (19 min)").x, PIXELS);
 }
 
 #[test]
@@ -302,5 +302,5 @@ incidents:\n{}",
     );
     let report = crate::support::study_mean_times(&crate::support::model(&text));
     let svg = Svg::new(chart::losses(&report, Format::Svg));
-    assert_near(svg.text("drill1").y, svg.text("PASS").y);
+    assert_near!(svg.text("drill1").y, svg.text("PASS").y, PIXELS);
 }

@@ -1,7 +1,7 @@
 //! On generated designs: every view shows the figure that was judged, and on the side of its limit that the verdict says.
 
-use super::svg::{Svg, assert_near};
-use crate::support::{MustReplace, model, sample_size};
+use super::svg::{PIXELS, Svg};
+use crate::support::{MustReplace, assert_near, model, sample_size};
 use hadr::results::amount::{YEAR, yearly};
 use hadr::results::{Figure, Held, Metric, Report, Row, Verdict};
 use hadr::scenario::Setting;
@@ -215,7 +215,7 @@ fn each_tornado_bar_agrees_with_a_direct_run() {
                 let direct =
                     Study::new(&model.set_all(&[input.scaled(factor).unwrap()]).unwrap()).threads(1).run().unwrap();
                 let end = if (bar[0] - middle).abs() > (bar[2] - middle).abs() { bar[0] } else { bar[2] };
-                assert_near(end, zero + (middle - zero) * value(&direct) / value(&report));
+                assert_near!(end, zero + (middle - zero) * value(&direct) / value(&report), PIXELS);
             }
         }
     }

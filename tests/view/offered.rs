@@ -1,6 +1,7 @@
 //! A pool that refuses users has the utilization that it is offered, in every view.
 
-use crate::support::{assert_says, model};
+use crate::support::Tolerance::Absolute;
+use crate::support::{assert_near, assert_says, model};
 use hadr::results::Metric;
 use hadr::{Study, view};
 
@@ -24,7 +25,7 @@ fn a_refusing_pool_is_shown_above_its_capacity() {
         assert!(baseline.contains("web 150%  OVERLOAD") && !baseline.contains("100%"), "{baseline}");
     }
     let carried = report.rows.iter().filter(|row| row.metric == Metric::PeakLoad).map(|row| row.value);
-    assert!((carried.fold(0.0, f64::max) - 600.0).abs() < 1e-3);
+    assert_near!(carried.fold(0.0, f64::max), 600.0, Absolute(1e-3));
 }
 
 /// Two of the nodes leave a capacity of 800 for 900, until their pods are rescheduled.

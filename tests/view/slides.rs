@@ -1,8 +1,8 @@
 //! A slide says what decides, and how often, without the manual.
 
 use super::examples::mean_times;
-use super::svg::{Svg, assert_near};
-use crate::support::{MustReplace, assert_says, hadr_in, model, read_text, temp_dir};
+use super::svg::{PIXELS, Svg};
+use crate::support::{MustReplace, assert_near, assert_says, hadr_in, model, read_text, temp_dir};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Analysis, Parameter, Report, Study};
 
@@ -61,7 +61,7 @@ fn the_availability_chart_draws_the_months_that_miss() {
     let svg = Svg::new(chart(&report).availability(false));
     svg.text(&format!("{title} FAIL"));
     let [left, _, right, _] = svg.shapes("fill=\"#D55E00\"")[0];
-    assert_near(svg.limit().0 - left, (right - left) * 0.1 / share);
+    assert_near!(svg.limit().0 - left, (right - left) * 0.1 / share, PIXELS);
 
     let on_the_mean = run(&text.must_replace(", missed_at_most: 10%", ""));
     Svg::new(chart(&on_the_mean).availability(false)).text(&title);

@@ -1,6 +1,10 @@
 //! Reads the geometry of a chart back from its SVG.
 
+use crate::support::Tolerance;
 use crate::support::svg::{attribute, coordinates, number, text_width};
+
+/// Rounding to pixels moves a position by up to 2.5, inclusive.
+pub const PIXELS: Tolerance = Tolerance::Absolute(2.5_f64.next_up());
 
 pub struct Svg(pub String);
 
@@ -117,10 +121,4 @@ impl Svg {
         let [x, y, ..] = self.shapes("stroke=\"#222222\" stroke-width=\"2\"")[0];
         (x, y)
     }
-}
-
-/// Equal but for rounding to pixels.
-#[track_caller]
-pub fn assert_near(found: f64, expected: f64) {
-    assert!((found - expected).abs() <= 2.5, "at {found} instead of {expected}");
 }

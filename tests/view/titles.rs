@@ -1,9 +1,9 @@
 //! The title of each kind of chart states what the chart draws, and its ticks are evenly spaced.
 
 use super::examples::{ERP, compared, mean_times, pool, with_year};
-use super::svg::{Svg, assert_near};
+use super::svg::{PIXELS, Svg};
 use super::{row, saved};
-use crate::support::{MustReplace, SHIPPED_BASELINES, assert_says, model};
+use crate::support::{MustReplace, SHIPPED_BASELINES, assert_near, assert_says, model};
 use hadr::Study;
 use hadr::results::{Metric, Report, Row};
 use hadr::view::chart::{Chart, Format};
@@ -83,7 +83,7 @@ fn assert_even_ticks(svg: &Svg) {
             .filter(|tick| (left..=right).contains(&tick[0]) && (tick[1] - y).abs() <= 1.0 && labeled(tick));
         let xs: Vec<f64> = own.map(|tick| tick[0]).collect();
         for three in xs.windows(3) {
-            assert_near(three[2] - three[1], three[1] - three[0]);
+            assert_near!(three[2] - three[1], three[1] - three[0], PIXELS);
             checked += 1;
         }
     }
@@ -104,9 +104,9 @@ fn objectives_are_all_shown_and_a_large_miss_is_longer() {
     // The recovery takes 905 s. Each decade beyond the limit is as long as the limit.
     let limit = svg.limit().0 - misses[0][0];
     for (bar, seconds) in misses.iter().zip([3.0, 300.0, 900.0]) {
-        assert_near(bar[2] - bar[0], limit * (1.0 + (905.0_f64 / seconds).log10()));
+        assert_near!(bar[2] - bar[0], limit * (1.0 + (905.0_f64 / seconds).log10()), PIXELS);
     }
-    assert_near(passes[0][2] - passes[0][0], limit * 905.0 / 1800.0);
+    assert_near!(passes[0][2] - passes[0][0], limit * 905.0 / 1800.0, PIXELS);
     assert_eq!(svg.texts().iter().filter(|text| text.content == "PASS").count(), 4);
 }
 
@@ -242,8 +242,8 @@ fn a_monthly_agreement_has_the_distribution_of_months() {
     assert_draws_its_figures(&svg);
     let [(x, y)] = svg.dots_in(FAIL)[..] else { panic!("one dot is on the target") };
     let [tenth, hundredth] = ["10%", "1%"].map(|tick| svg.text(tick).y);
-    assert_near(x, svg.limit().0);
-    assert_near(y, tenth + (tenth - hundredth) * (contract.missed.value / 0.1).log10());
+    assert_near!(x, svg.limit().0, PIXELS);
+    assert_near!(y, tenth + (tenth - hundredth) * (contract.missed.value / 0.1).log10(), PIXELS);
     assert_even_ticks(&svg);
 
     assert_draws_its_figures(&Svg::new(chart(&report).of("customers").exceedance()));
@@ -305,7 +305,7 @@ fn the_tornado_names_its_first_row() {
     let title = title(&svg);
     let (_, input) = title.split_once("most sensitive to ").expect(&title);
     let first_bar = svg.shapes("fill=\"#0072B2\"")[0];
-    assert_near(svg.text(input).y, first_bar[3]);
+    assert_near!(svg.text(input).y, first_bar[3], PIXELS);
 }
 
 /// 1,000 users on two servers for 600 reach 90% after 8% of growth, which takes 12 × ln 1.08 / ln 1.2 = 5.1 months.

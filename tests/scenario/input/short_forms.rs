@@ -1,10 +1,12 @@
 //! Forms that new users typed on hope. Each means what its long form means.
 
 use super::{assert_matches, design, problems};
-use crate::support::MustReplace;
+use crate::support::{MustReplace, Tolerance, assert_near};
 use hadr::scenario::model::Rates;
 use hadr::scenario::value::{Growth, Law, Price, Span};
 use hadr::scenario::{Design, Scenario};
+
+const TOLERANCE: Tolerance = Tolerance::Relative(1e-6);
 
 const SHOP: &str = "places: [a, b]
 services: {db: {in: [a, b], failover: {replication: async, witness: managed}}, files: {in: a}}
@@ -26,11 +28,6 @@ fn seconds(time: &Option<Law>) -> f64 {
     *seconds
 }
 
-#[track_caller]
-fn assert_near(value: f64, expected: f64) {
-    assert!((value / expected - 1.0).abs() < 1e-6, "{value} instead of {expected}");
-}
-
 /// Availability is MTBF / (MTBF + MTTR), so 99.5% asks for 199 times the mean repair time.
 #[test]
 fn the_sla_of_a_link_gives_the_mtbf_that_just_meets_it() {
@@ -46,7 +43,7 @@ fn the_sla_of_a_link_gives_the_mtbf_that_just_meets_it() {
         ("mttr: 8 h", &["links.wan.mttr=1 h"], 1.0),
     ] {
         let scenario = design(&with_link(&format!("sla: 99.5%, {mttr}")), settings).scenario;
-        assert_near(seconds(&cut(&scenario).mtbf), 199.0 * hours * HOUR);
+        assert_near!(seconds(&cut(&scenario).mtbf), 199.0 * hours * HOUR, TOLERANCE);
     }
 }
 
@@ -55,7 +52,7 @@ fn an_sla_holds_for_each_sample_of_an_uncertain_repair_time() {
     let Design { guesses, .. } = design(&with_link("sla: 99%, mttr: {between: [1 h, 9 h]}"), &[]);
     assert_eq!(guesses.len(), 8);
     for rates in guesses.iter().map(cut) {
-        assert_near(seconds(&rates.mtbf), 99.0 * seconds(&rates.mttr));
+        assert_near!(seconds(&rates.mtbf), 99.0 * seconds(&rates.mttr), TOLERANCE);
     }
 }
 
@@ -63,7 +60,7 @@ fn an_sla_holds_for_each_sample_of_an_uncertain_repair_time() {
 fn a_site_takes_an_sla_too() {
     let scenario = design(SHOP, &["places.a.sla=99.9%"]).scenario;
     let outage = &scenario.places["a"].failures.as_ref().expect("a failure mode")["outage"];
-    assert_near(seconds(&outage.mtbf), 999.0 * 14.0 * HOUR);
+    assert_near!(seconds(&outage.mtbf), 999.0 * 14.0 * HOUR, TOLERANCE);
 }
 
 #[test]
@@ -104,9 +101,9 @@ fn an_option_beside_several_objectives_goes_to_those_that_take_it() {
 fn growth_is_compounded_to_a_year() {
     let growth = |text: &str| text.parse().map(|growth: Growth| growth.0);
     for text in ["5%/month", "5% per month", "5 percent a month", "5% monthly", "5%/mo"] {
-        assert_near(growth(text).unwrap(), 0.795_856_3);
+        assert_near!(growth(text).unwrap(), 0.795_856_3, TOLERANCE);
     }
-    assert_near(growth("-10%/quarter").unwrap(), -0.3439);
+    assert_near!(growth("-10%/quarter").unwrap(), -0.3439, TOLERANCE);
     assert_eq!(growth("20% a year"), Ok(0.2));
     for text in ["5%/m", "30%/month", "-150%/quarter", "5% users/month"] {
         assert!(growth(text).is_err(), "{text}");
@@ -117,7 +114,7 @@ fn growth_is_compounded_to_a_year() {
 fn a_purchase_is_spread_over_its_years() {
     assert_matches(&problems(SHOP, &["services.db.cost_each=$6000"]), "`$6000/5 years` for a purchase");
     for text in ["$6000/5 years", "$3,600 per 36 months"] {
-        assert_near(text.parse::<Price>().unwrap().per_year, 1_200.0);
+        assert_near!(text.parse::<Price>().unwrap().per_year, 1_200.0, TOLERANCE);
     }
     assert!(["$6000/5m", "$6000/0 years"].iter().all(|text| text.parse::<Price>().is_err()));
 }

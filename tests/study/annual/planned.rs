@@ -2,7 +2,8 @@
 
 use super::cut_sets;
 use super::solved::{model, run, totals};
-use crate::support::planned_unavailability;
+use crate::support::Tolerance::Relative;
+use crate::support::{assert_near, planned_unavailability};
 use hadr::results::{Held, Metric, PLANNED, Report};
 use hadr::{Study, view};
 
@@ -30,16 +31,11 @@ study: {{year: {{trials: 12, horizon: 5 years, sampling: plain}}}}"
     run(&text, 1, &[])
 }
 
-#[track_caller]
-fn assert_near(value: f64, exact: f64, share: f64) {
-    assert!((value - exact).abs() <= share * exact, "{value} is not {exact}");
-}
-
 #[test]
 fn maintenance_neither_takes_over_nor_prolongs_a_restore() {
     let report = run(&model("patched-restore"), 1, &[]);
-    assert_near(planned(&report), 0.9879e-3, 0.03);
-    assert_near(report.objectives[0].value, 4.167e-3, 0.05);
+    assert_near!(planned(&report), 0.9879e-3, Relative(0.03));
+    assert_near!(report.objectives[0].value, 4.167e-3, Relative(0.05));
     assert_eq!(report.objectives[0].verdict, Held::Missed);
     assert_eq!(causes(&report), ["db", "planned work on db"]);
 }
@@ -49,7 +45,7 @@ fn the_loss_of_all_data_is_named_as_the_cause_and_in_the_warning() {
     // `run` would never mention a failback.
     let total_loss = crate::support::model(&model("total-loss")).without_variants();
     let report = Study::new(&total_loss).seed(1).trials(1).threads(1).run().expect("a report");
-    assert_near(report.objectives[0].value, 4.983e-3, 0.1);
+    assert_near!(report.objectives[0].value, 4.983e-3, Relative(0.1));
     assert_eq!(causes(&report), ["loss of all data of db", "planned work on db"]);
     let screen = view::answer(&report, false);
     assert!(screen.contains("All data of db can be lost") && !screen.contains("failback"), "{screen}");
@@ -74,7 +70,7 @@ fn maintenance_of_a_caller_does_not_take_over_the_outage_of_its_dependency() {
             format!("web: {{needs: db, instances: {instances}, failures: {{}}}}, db: {{mtbf: 18 h, mttr: 2 h}}");
         let report =
             frequent(&services, "maintenance: {patching: {of: web, every: 1 week, duration: 4 h, drain: 1 min}}");
-        assert_near(planned(&report), exact, 0.02);
+        assert_near!(planned(&report), exact, Relative(0.02));
     }
 }
 
@@ -83,7 +79,7 @@ fn maintenance_of_a_caller_does_not_take_over_the_outage_of_its_dependency() {
 fn only_the_rise_of_a_partial_outage_is_planned() {
     let services = "web: {instances: 4, capacity_each: 20 users, overload: refuse, failures: {}}";
     let report = frequent(services, "maintenance: {patching: {of: web, every: 1 week, duration: 6 h}}");
-    assert_near(planned(&report), 0.2 * 24.0 / WEEK, 0.01);
+    assert_near!(planned(&report), 0.2 * 24.0 / WEEK, Relative(0.01));
 }
 
 /// `c` is in maintenance half of the time, and a failover of an hour never needs it.
@@ -103,7 +99,7 @@ fn maintenance_does_not_take_over_a_later_failback() {
     let services = "web: {needs: db, failures: {}}, a: {mtbf: 10 days, mttr: 2 days}, b: {failures: {}},
         db: {members: [a, b], failover: {voters: managed, failback: immediate, promotion: 1 h}}";
     let report = frequent(services, "maintenance: {patching: {of: web, every: 1 day, duration: 1 min}}");
-    assert_near(planned(&report), 1.0 / 1_440.0, 0.02);
+    assert_near!(planned(&report), 1.0 / 1_440.0, Relative(0.02));
 }
 
 /// The primary switches over for its maintenance, and back after it.
@@ -112,8 +108,8 @@ fn the_failback_after_maintenance_is_planned() {
     let services =
         "web: {instances: 2, failures: {}, failover: {voters: managed, failback: immediate, promotion: 1 min}}";
     let report = frequent(services, "maintenance: {patching: {of: web, every: 1 week, duration: 1 h, drain: 10 min}}");
-    assert_near(planned(&report), totals(&report, Metric::Unavailability)[0].value, 1e-9);
-    assert_near(planned(&report), 2.0 / 60.0 / WEEK, 0.1);
+    assert_near!(planned(&report), totals(&report, Metric::Unavailability)[0].value, Relative(1e-9));
+    assert_near!(planned(&report), 2.0 / 60.0 / WEEK, Relative(0.1));
 }
 
 /// Nothing can fail, and one server alone refuses 1% of the users.
@@ -156,7 +152,7 @@ fn maintenance_waits_only_for_known_failures() {
     };
     // In the 100 h between two rounds, exactly one of the two fails with the probability 2 p (1 - p).
     let fails = 1.0 - (-0.1_f64).exp();
-    assert_near(unavailability("tested: never"), 2.0 * fails * (1.0 - fails) / 100.0, 0.15);
+    assert_near!(unavailability("tested: never"), 2.0 * fails * (1.0 - fails) / 100.0, Relative(0.15));
     // Only a failure during the 2 h of a round, which is 2 of 100 h, can meet it.
     assert!(unavailability("") < 0.03 * 2.0 * fails / 100.0);
 }
@@ -169,13 +165,13 @@ fn the_start_after_maintenance_is_planned() {
     let in_order = "web: {start: 1 h, runs_on: host, needs: {db: {only: start}}}, db: {start: 1 h, runs_on: host}";
     let waiting = frequent(&format!("{in_order}, host: {{failures: {{}}}}"), &patching("host"));
     for report in [alone, hosted, waiting] {
-        assert_near(planned(&report), 3.0 / WEEK, 0.02);
+        assert_near!(planned(&report), 3.0 / WEEK, Relative(0.02));
         assert_eq!(causes(&report).len(), 1, "{:?}", causes(&report));
     }
 
     // The start after a failure is not.
     let failing = frequent("web: {start: 2 h, mtbf: 100 h, mttr: 1 min}", &patching("web"));
-    assert_near(planned(&failing), 3.0 / WEEK, 0.05);
+    assert_near!(planned(&failing), 3.0 / WEEK, Relative(0.05));
 }
 
 /// About six failures meet a round, for a minute each. The database is down for 4% of the time.

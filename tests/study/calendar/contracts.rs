@@ -1,7 +1,8 @@
 //! The `response` of a support contract.
 
-use super::{HOUR, assert_near, downtime, estimate, hours_until, verdict};
-use crate::support::{MustReplace, assert_says, model, read, study_mean_times, try_read};
+use super::{HOUR, downtime, estimate, hours_until, verdict};
+use crate::support::Tolerance::Relative;
+use crate::support::{MustReplace, assert_near, assert_says, model, read, study_mean_times, try_read};
 use hadr::results::Held;
 
 /// One server, whose repair takes exactly an hour.
@@ -56,7 +57,7 @@ fn an_rto_is_judged_on_friday_evening() {
     for (contract, wait) in [(FOUR_HOURS, 68.0), (NEXT_DAY, 88.0)] {
         let verdict = verdict(&office(contract, "objectives: {back: {rto: 2 days}}"));
         assert_eq!((verdict.verdict, verdict.when.as_deref()), (Held::Missed, Some("instance server/1 at Fri 17:00")));
-        assert_near(verdict.value, (wait + 1.0) * HOUR, 1e-4);
+        assert_near!(verdict.value, (wait + 1.0) * HOUR, Relative(1e-4));
     }
 }
 
@@ -79,7 +80,7 @@ fn the_wait_is_downtime() {
     let next_day = (32.0 * 20.0 + 8.0 * 68.0 + 48.0 * 32.0 + 16.0 * 80.0 + 64.0 * 56.0) / 168.0;
     for (contract, wait) in [("response: 24 h", 24.0), (NEXT_DAY, next_day)] {
         let report = estimate(&office(contract, "study: {year: {trials: 400, sampling: plain}}"));
-        assert_near(downtime(&report), (wait + 1.0) / (8_766.0 + wait + 1.0), 0.06);
+        assert_near!(downtime(&report), (wait + 1.0) / (8_766.0 + wait + 1.0), Relative(0.06));
     }
 }
 
@@ -88,7 +89,7 @@ fn the_wait_is_downtime() {
 fn forced_failures_overlap_during_the_wait() {
     let scenario = office("response: 24 h", "").must_replace("mtbf:", "instances: 2, mtbf:");
     let scenario = scenario.must_replace("assume: {", "assume: {client: {retry: 0 s, timeout: 0 s}, ");
-    assert_near(downtime(&estimate(&scenario)), (25.0_f64 / 8_791.0).powi(2), 0.15);
+    assert_near!(downtime(&estimate(&scenario)), (25.0_f64 / 8_791.0).powi(2), Relative(0.15));
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Failbacks that wait for a window.
 
-use super::{HOUR, assert_near, downtime, estimate, hours_until, verdict};
-use crate::support::{MustReplace, assert_says, model, study_mean_times, try_read};
+use super::{HOUR, downtime, estimate, hours_until, verdict};
+use crate::support::Tolerance::Relative;
+use crate::support::{MustReplace, assert_near, assert_says, model, study_mean_times, try_read};
 use hadr::results::Metric;
 
 /// (keys of `failover`, runbooks)
@@ -32,7 +33,7 @@ fn a_failback_waits_for_the_first_window_after_the_repair() {
         let report = study_mean_times(&model(&pair(kind, incidents)));
         for (name, hours) in [("short", 108.0), ("long", 108.0 + 168.0)] {
             assert_eq!(hours_until(&report, name, "waits for its window, at Sat 22:00").len(), 1, "{kind:?}");
-            assert_near(hours_until(&report, name, "db/1 is primary")[0], hours + 1.0 / 6.0, 1e-4);
+            assert_near!(hours_until(&report, name, "db/1 is primary")[0], hours + 1.0 / 6.0, Relative(1e-4));
         }
     }
 }
@@ -44,7 +45,7 @@ fn a_member_that_is_still_behind_waits_for_the_next_window() {
         let scenario = pair(kind, "incidents: {long: {at: Tue 10:00, crash: db/1, for: 4 days}}");
         let scenario = scenario.must_replace("voters:", "replication: asynchronous, resync_per_hour: 30 min, voters:");
         let report = study_mean_times(&model(&scenario));
-        assert_near(hours_until(&report, "long", "db/1 is primary")[0], 108.0 + 168.0 + 1.0 / 6.0, 1e-4);
+        assert_near!(hours_until(&report, "long", "db/1 is primary")[0], 108.0 + 168.0 + 1.0 / 6.0, Relative(1e-4));
     }
 }
 
@@ -67,10 +68,10 @@ study: {year: {trials: 60, sampling: plain}}";
             &pair(kind, rest).must_replace("1 year, mttr: 2 h", "2 months, mttr: {uniform: [20 min, 20 min]}"),
         );
         let total = downtime(&report);
-        assert_near(report.objectives[0].value, total / 2.0, 0.15);
+        assert_near!(report.objectives[0].value, total / 2.0, Relative(0.15));
         let causes = report.rows.iter().filter(|row| row.metric == Metric::Unavailability);
         let of_db = causes.filter(|row| row.because.as_deref().is_some_and(|cause| cause.starts_with("db")));
-        assert_near(of_db.map(|row| row.value).sum(), total, 1e-6);
+        assert_near!(of_db.map(|row| row.value).sum(), total, Relative(1e-6));
     }
 }
 
@@ -82,7 +83,7 @@ fn a_forced_failure_is_followed_until_its_failback() {
     for kind in [AUTOMATIC, MANUAL, delayed, periodic] {
         let scenario = pair(kind, "study: {year: {horizon: 10 years, trials: 40}}");
         let report = estimate(&scenario.must_replace("1 year, mttr: 2 h", "10000 years, mttr: {uniform: [2 h, 2 h]}"));
-        assert_near(downtime(&report), 1_210.0 / (10_000.0 * 8_766.0 * HOUR), 0.1);
+        assert_near!(downtime(&report), 1_210.0 / (10_000.0 * 8_766.0 * HOUR), Relative(0.1));
     }
 }
 
@@ -92,7 +93,7 @@ fn the_worst_failure_just_misses_the_window_of_its_runbook() {
     let nightly = ("decided_by: move", "{move: {when: {lost: db}, at: '02:00', steps: [{fail_over: db}]}}");
     let scenario = pair(nightly, "objectives: {back: {rto: {at_most: 20 h, after: instance}}}");
     let value = verdict(&scenario.must_replace("mttr: 2 h", "mttr: 1 week")).value;
-    assert_near(value, 60.0 * (15.0 + (24.0 * 60.0 - 1.0) + 10.0), 1e-3);
+    assert_near!(value, 60.0 * (15.0 + (24.0 * 60.0 - 1.0) + 10.0), Relative(1e-3));
 }
 
 #[test]

@@ -1,7 +1,10 @@
 //! Maintenance in a window.
 
-use super::{HOUR, WEEK, assert_near, downtime, estimate, hours_until, verdict};
-use crate::support::{MustReplace, assert_says, model, planned_unavailability, read, study_mean_times, try_read};
+use super::{HOUR, WEEK, downtime, estimate, hours_until, verdict};
+use crate::support::Tolerance::Relative;
+use crate::support::{
+    MustReplace, assert_near, assert_says, model, planned_unavailability, read, study_mean_times, try_read,
+};
 use hadr::Study;
 use hadr::results::{Held, Redistribution};
 
@@ -36,8 +39,8 @@ fn rounds_keep_their_number_and_begin_in_the_window() {
         ("every: 1 day, at: 08:00-12:00", 7.0, 4.0, 3.0 * 5.0 / 7.0),
     ] {
         let report = estimate(&design("failures: {}", &format!("{patching}, duration: {hours} h"), OFFICE_HOURS));
-        assert_near(planned_unavailability(&report, "staff"), per_week * hours / 168.0, 0.01);
-        assert_near(report.objectives[0].value, per_week * in_office / 40.0, 0.01);
+        assert_near!(planned_unavailability(&report, "staff"), per_week * hours / 168.0, Relative(0.01));
+        assert_near!(report.objectives[0].value, per_week * in_office / 40.0, Relative(0.01));
     }
 }
 
@@ -50,8 +53,8 @@ fn a_round_that_a_failure_holds_up_is_called_off() {
     );
     let patching = "every: 1 week, at: Sat 22:00, duration: 4 h";
     let report = estimate(&design("mtbf: 10 days, mttr: 3 days", patching, &objective));
-    assert_near(report.objectives[0].value, report.objectives[1].value, 1e-9);
-    assert_near(planned_unavailability(&report, "staff"), (10.0 / 13.0) * 4.0 / 168.0, 0.05);
+    assert_near!(report.objectives[0].value, report.objectives[1].value, Relative(1e-9));
+    assert_near!(planned_unavailability(&report, "staff"), (10.0 / 13.0) * 4.0 / 168.0, Relative(0.05));
 }
 
 #[test]
@@ -85,7 +88,7 @@ fn failures_are_forced_in_the_window() {
     ] {
         let scenario =
             design(web, &format!("{schedule}, duration: 2 h"), "study: {year: {horizon: 1 year, trials: 100}}");
-        assert_near(downtime(&estimate(&scenario)), per_week * 3.0 * rate / 168.0 + rate * rate, 0.15);
+        assert_near!(downtime(&estimate(&scenario)), per_week * 3.0 * rate / 168.0 + rate * rate, Relative(0.15));
     }
 }
 
@@ -119,7 +122,7 @@ objectives: {back: {rto: {at_most: 40 h, of: clerks, during: maintenance}}}";
     let scenario = design("instances: 2", "duration: 1 h, at: Sat 22:00", rest)
         .must_replace("services: {", "services: {z: {mtbf: 1 year, mttr: 1 h, repair: vendor}, ")
         .must_replace("users: {", "users: {clerks: {count: 5, enter: z}, ");
-    assert_near(verdict(&scenario).value, 36.0 * HOUR, 1e-4);
+    assert_near!(verdict(&scenario).value, 36.0 * HOUR, Relative(1e-4));
 }
 
 #[test]
@@ -138,7 +141,7 @@ fn a_round_costs_the_demand_of_its_window() {
         with_weekday_peak(&design("failures: {}", "every: 1 week, duration: 4 h, at: Sat 22:00", OFFICE_HOURS));
     let report = estimate(&scenario.must_replace("count: 2400", "count: 2400, downtime_cost: $100/h"));
     let cost = report.inventory.and_then(|inventory| inventory.cost?.downtime).expect("a cost");
-    assert_near(cost, 8_766.0 * HOUR / WEEK * 4.0 * 25.0, 0.01);
+    assert_near!(cost, 8_766.0 * HOUR / WEEK * 4.0 * 25.0, Relative(0.01));
 }
 
 #[test]
@@ -163,8 +166,8 @@ services:
 users: {staff: {count: 2100, enter: web, demand: {base: 10%, periods: [Tue 07:00-17:00]}}}
 maintenance: {patching: {of: web, duration: 20 min, drain: 5 min, at: Tue 06:00}}
 objectives: {room: {utilization: {at_most: 60%, during: maintenance}}}";
-    assert_near(verdict(scenario).value, 1.05, 1e-6);
-    assert_near(verdict(&scenario.must_replace("Tue 06:00", "Tue 05:00")).value, 0.525, 1e-6);
+    assert_near!(verdict(scenario).value, 1.05, Relative(1e-6));
+    assert_near!(verdict(&scenario.must_replace("Tue 06:00", "Tue 05:00")).value, 0.525, Relative(1e-6));
 }
 
 /// The vendor hears of a failure after 50 min. At worst that is at 17:00 on Friday, 64 h before the repair of 1 h begins.
@@ -179,8 +182,8 @@ objectives: {back: {rto: {at_most: 40 h, of: clerks, during: maintenance}}}";
             .must_replace("services: {", &format!("services: {{z: {hidden}, "))
             .must_replace("users: {", "users: {clerks: {count: 5, enter: z}, ");
         let at_any_time = verdict(&scenario.must_replace(", during: maintenance", "")).value;
-        assert_near(at_any_time, (65.0 + 50.0 / 60.0) * HOUR, 1e-4);
-        assert_near(verdict(&scenario).value, at_any_time, 1e-4);
+        assert_near!(at_any_time, (65.0 + 50.0 / 60.0) * HOUR, Relative(1e-4));
+        assert_near!(verdict(&scenario).value, at_any_time, Relative(1e-4));
     }
 }
 
@@ -205,7 +208,11 @@ fn a_return_from_maintenance_is_no_move() {
     let scenario = with_weekday_peak(&design(web, "duration: 1 h, at: Mon 06:20", ""));
     let load = replay(&scenario, "maintenance patching, then web/1 after 150 min");
     assert!(load.moves.iter().all(|moved| moved.unit == "users"), "{:?}", load.moves);
-    assert_near(load.moves.iter().find(|moved| moved.from == "web/1" && moved.at > 0.0).unwrap().amount, 300.0, 1e-6);
+    assert_near!(
+        load.moves.iter().find(|moved| moved.from == "web/1" && moved.at > 0.0).unwrap().amount,
+        300.0,
+        Relative(1e-6)
+    );
 }
 
 /// web/1 is only drained, so users wait for the health checks, and not for the repair of web/2.

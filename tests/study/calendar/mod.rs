@@ -32,8 +32,3 @@ fn hours_until(report: &Report, when: &str, words: &str) -> Vec<f64> {
     let timeline = report.timelines.iter().find(|timeline| timeline.when == when).expect("a timeline");
     timeline.moments.iter().filter(|(_, text)| text.contains(words)).map(|(at, _)| at / HOUR).collect()
 }
-
-#[track_caller]
-fn assert_near(value: f64, exact: f64, share: f64) {
-    assert!((value - exact).abs() <= share * exact, "{value} is not {exact}");
-}

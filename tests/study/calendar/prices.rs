@@ -1,7 +1,8 @@
 //! Downtime costs in proportion to the demand that it meets.
 
-use super::{assert_near, estimate};
-use crate::support::{MustReplace, max_standard_errors, model};
+use super::estimate;
+use crate::support::Tolerance::Relative;
+use crate::support::{MustReplace, assert_near, max_standard_errors, model};
 use hadr::{Parameter, Study};
 
 /// The server is down for 10 h in each 8,776 h.
@@ -25,9 +26,9 @@ fn an_hour_costs_its_share_of_the_peak() {
         let report = estimate(&OFFICE.must_replace("base: 0%", &format!("base: {base}")));
         let cost = report.inventory.and_then(|inventory| inventory.cost).expect("a cost");
         let exact = 800.0 * hours_down * peak_hours / 168.0;
-        assert_near(cost.downtime.expect("a price"), exact, tolerance);
+        assert_near!(cost.downtime.expect("a price"), exact, Relative(tolerance));
         let (low, high) = cost.downtime_interval.expect("an interval");
-        assert_near(low.midpoint(high), exact, tolerance);
+        assert_near!(low.midpoint(high), exact, Relative(tolerance));
     }
 }
 

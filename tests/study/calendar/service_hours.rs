@@ -1,7 +1,8 @@
 //! The causes and the quantiles of an objective with `hours` count those hours.
 
-use super::{HOUR, assert_near, estimate};
-use crate::support::{MustReplace, assert_says};
+use super::{HOUR, estimate};
+use crate::support::Tolerance::Relative;
+use crate::support::{MustReplace, assert_near, assert_says};
 use hadr::{Report, view};
 use serde_json::Value;
 
@@ -34,12 +35,12 @@ fn only_the_hours_of_an_objective_count() {
         let report = estimate(&OFFICE.must_replace(" DEMAND", demand));
         let causes = rows(&report, "unavailability");
         assert_eq!(causes.iter().map(|(cause, _)| &**cause).collect::<Vec<_>>(), ["", "db"]);
-        assert_near(causes[1].1, 0.01, 0.08);
-        assert_near(rows(&report, "median_downtime")[0].1, 20.4 * HOUR, 0.1);
-        assert_near(rows(&report, "p95_downtime")[0].1, 31.5 * HOUR, 0.15);
+        assert_near!(causes[1].1, 0.01, Relative(0.08));
+        assert_near!(rows(&report, "median_downtime")[0].1, 20.4 * HOUR, Relative(0.1));
+        assert_near!(rows(&report, "p95_downtime")[0].1, 31.5 * HOUR, Relative(0.15));
         let (_, over_a_day) =
             rows(&report, "exceedance").into_iter().find(|(limit, _)| limit == "more than 1 day").unwrap();
-        assert_near(over_a_day, 0.29, 0.4);
+        assert_near!(over_a_day, 0.29, Relative(0.4));
     }
 }
 

@@ -1,6 +1,8 @@
 //! A frequency counts only the delays at which the second failure has the effect.
 
-use super::{HOUR, YEAR, assert_near, effect, pair, scenario, search};
+use super::{HOUR, YEAR, effect, pair, scenario, search};
+use crate::support::Tolerance::Relative;
+use crate::support::assert_near;
 use hadr::results::Metric;
 use hadr::results::stress::Stress;
 
@@ -29,14 +31,14 @@ fn only_an_overlap_that_outlasts_the_tolerance_counts() {
         // The effect is over before the first trial of the window.
         ("tolerate: 359.5 min", "6 h", Metric::TimeToRecover, 29.0),
     ] {
-        assert_near(effect(&tolerant(need, mttr, ""), PAIR, metric).per_year, 2.0 * seconds / YEAR, 0.01);
+        assert_near!(effect(&tolerant(need, mttr, ""), PAIR, metric).per_year, 2.0 * seconds / YEAR, Relative(0.01));
     }
 }
 
 #[test]
 fn a_demand_profile_does_not_shorten_the_harmful_part() {
     let stress = tolerant("tolerate: 2 h", "6 h", "demand: {base: 10%, periods: [{hours: 09:00-10:00}]}");
-    assert_near(effect(&stress, PAIR, Metric::TimeToRecover).per_year, 2.0 * 4.0 * HOUR / YEAR, 0.01);
+    assert_near!(effect(&stress, PAIR, Metric::TimeToRecover).per_year, 2.0 * 4.0 * HOUR / YEAR, Relative(0.01));
 }
 
 /// Two of three servers are overloaded only at the peak, which the second failure can meet at any delay.
@@ -47,7 +49,7 @@ fn every_hour_of_the_week_counts_as_the_worst() {
 users: {staff: {count: 100, enter: web, demand: {base: 10%, periods: [{hours: 09:00-10:00}]}}}",
     ));
     let overload = effect(&stress, "web/1, then web/2", Metric::Utilization);
-    assert_near(overload.per_year, 3.0 * 2.0 * 4.0 * HOUR / YEAR, 0.01);
+    assert_near!(overload.per_year, 3.0 * 2.0 * 4.0 * HOUR / YEAR, Relative(0.01));
 }
 
 /// Every overlap costs a failover of 5 min to `far`. Only one of over 8 h also takes that down.
@@ -65,6 +67,6 @@ users: {staff: {count: 100, enter: web}}",
     let long: f64 = effects.iter().filter(|effect| effect.value > HOUR).map(|effect| effect.per_year).sum();
     let all: f64 = effects.iter().map(|effect| effect.per_year).sum();
     // The long outage exceeds the short one if it lasts over 5 min.
-    assert_near(long, 2.0 * 115.0 * 60.0 / YEAR, 0.02);
-    assert_near(all, 2.0 * 10.0 * HOUR / YEAR, 0.02);
+    assert_near!(long, 2.0 * 115.0 * 60.0 / YEAR, Relative(0.02));
+    assert_near!(all, 2.0 * 10.0 * HOUR / YEAR, Relative(0.02));
 }

@@ -5,7 +5,8 @@ mod extent;
 mod objectives;
 mod replay;
 
-use crate::support::{MustReplace, model};
+use crate::support::Tolerance::{Absolute, Relative};
+use crate::support::{MustReplace, assert_near, model};
 use hadr::results::stress::{DoubleFailure, Effect, Phase, Shortfall, Stress};
 use hadr::results::{Metric, Report};
 use hadr::{Study, view};
@@ -62,17 +63,12 @@ fn effect<'a>(stress: &'a Stress, name: &str, metric: Metric) -> &'a Effect {
     pair(stress, name).effects.iter().find(|effect| effect.metric == metric).expect("the effect")
 }
 
-#[track_caller]
-fn assert_near(value: f64, exact: f64, share: f64) {
-    assert!((value - exact).abs() <= share * exact, "{value} is not {exact}");
-}
-
 #[test]
 fn a_pair_of_servers_fails_at_twice_the_squared_rate_times_the_repair_time() {
     let stress = search(&pool("instances: 2", ""));
     let outage = effect(&stress, "web/1, then web/2", Metric::TimeToRecover);
-    assert_near(outage.per_year, 2.0 * 4.0 * HOUR / YEAR, 0.005);
-    assert_near(outage.value, 4.0 * HOUR, 0.005);
+    assert_near!(outage.per_year, 2.0 * 4.0 * HOUR / YEAR, Relative(0.005));
+    assert_near!(outage.value, 4.0 * HOUR, Relative(0.005));
     assert_eq!(stress.pairs.len(), 1);
 }
 
@@ -80,9 +76,9 @@ fn a_pair_of_servers_fails_at_twice_the_squared_rate_times_the_repair_time() {
 fn an_overload_counts_every_ordered_choice_of_two_servers() {
     let stress = search(&pool("instances: 4, capacity_each: 1200 users", ""));
     let overload = effect(&stress, "web/1, then web/2", Metric::Utilization);
-    assert_near(overload.value, 1.25, 1e-9);
-    assert_near(overload.alone, 1_000.0 / 1_200.0, 1e-9);
-    assert_near(overload.per_year, 4.0 * 3.0 * 4.0 * HOUR / YEAR, 0.005);
+    assert_near!(overload.value, 1.25, Relative(1e-9));
+    assert_near!(overload.alone, 1_000.0 / 1_200.0, Relative(1e-9));
+    assert_near!(overload.per_year, 4.0 * 3.0 * 4.0 * HOUR / YEAR, Relative(0.005));
 }
 
 #[test]
@@ -91,10 +87,10 @@ fn each_order_of_a_site_and_a_server_has_the_duration_of_its_first_failure() {
     let stress = report.stress.as_ref().unwrap();
     let [one, other] = ["site east, then web@west/1", "web@west/1, then site east"];
     let [one, other] = [one, other].map(|name| effect(stress, name, Metric::Utilization));
-    assert_near(one.value, 1.5, 1e-9);
+    assert_near!(one.value, 1.5, Relative(1e-9));
     // Users move back some minutes after the repair.
-    assert_near(one.per_year, 0.1 * 2.0 * 10.0 * HOUR / YEAR, 0.02);
-    assert_near(other.per_year, 0.1 * 2.0 * 4.0 * HOUR / YEAR, 0.02);
+    assert_near!(one.per_year, 0.1 * 2.0 * 10.0 * HOUR / YEAR, Relative(0.02));
+    assert_near!(other.per_year, 0.1 * 2.0 * 4.0 * HOUR / YEAR, Relative(0.02));
     // Both orders in both sites: once in 8766 / (2 * 0.2 * 14) = 1,565 years.
     let text = view::stress(&report, false, false);
     // The effect is in the line below this long name.
@@ -112,14 +108,18 @@ fn frequencies_include_hidden_time_common_causes_and_cold_standbys() {
     };
     let overlap = 4.0 * HOUR / YEAR;
     // The users of the failed server notice, and the repair starts at once unless they are slow to report it.
-    assert_near(per_year("failures: {crash: {tested: 8 h}}"), 2.0 * overlap, 0.01);
-    assert_near(per_year("failures: {crash: {tested: 8 h}}, reported_after: 1 day"), 2.0 * 2.0 * overlap, 0.01);
-    assert_near(per_year("failures: {crash: {beta: 10%}}"), 0.1 + 2.0 * 0.81 * overlap, 0.001);
-    assert_near(per_year("failures: {crash: {}, disk: {mttr: 12 h}}"), 2.0 * 2.0 * 4.0 * overlap, 0.01);
+    assert_near!(per_year("failures: {crash: {tested: 8 h}}"), 2.0 * overlap, Relative(0.01));
+    assert_near!(
+        per_year("failures: {crash: {tested: 8 h}}, reported_after: 1 day"),
+        2.0 * 2.0 * overlap,
+        Relative(0.01)
+    );
+    assert_near!(per_year("failures: {crash: {beta: 10%}}"), 0.1 + 2.0 * 0.81 * overlap, Relative(0.001));
+    assert_near!(per_year("failures: {crash: {}, disk: {mttr: 12 h}}"), 2.0 * 2.0 * 4.0 * overlap, Relative(0.01));
     let replaced = search(&pool("instances: 2, replaced_after: 10 min", ""));
-    assert_near(replaced.pairs[0].effects[0].per_year, 2.0 * 600.0 / YEAR, 0.1);
+    assert_near!(replaced.pairs[0].effects[0].per_year, 2.0 * 600.0 / YEAR, Relative(0.1));
     // Only the primary can fail first, and then the standby that has taken over.
-    assert_near(per_year("failover: {standby: cold, quorum: 1}"), overlap, 0.05);
+    assert_near!(per_year("failover: {standby: cold, quorum: 1}"), overlap, Relative(0.05));
 }
 
 #[test]
@@ -129,7 +129,11 @@ fn roles_are_those_at_the_time_of_the_second_failure() {
     assert!(again.phases.contains(&Phase::FailedOver) && !again.phases.contains(&Phase::Detection), "{again:?}");
     let early = effect(&stress, "primary db/1, then db/2", Metric::TimeToRecover);
     assert!(early.phases.contains(&Phase::Detection) && !early.phases.contains(&Phase::FailedOver), "{early:?}");
-    assert_near(effect(&stress, "witness/1, then primary db/1", Metric::TimeToRecover).value, 4.0 * HOUR, 0.01);
+    assert_near!(
+        effect(&stress, "witness/1, then primary db/1", Metric::TimeToRecover).value,
+        4.0 * HOUR,
+        Relative(0.01)
+    );
 }
 
 #[test]
@@ -159,10 +163,10 @@ fn maintenance_exposes_a_pool_for_its_whole_round() {
     let maintenance = "maintenance: {patching: {of: web, every: 30 days, duration: 1 h, drain: 5 min}}";
     let stress = search(&pool("instances: 40, capacity_each: 78 users", maintenance));
     let overload = &stress.pairs.iter().find(|pair| pair.first.is_maintenance).unwrap().effects[0];
-    assert_near(overload.value, 3_000.0 / 38.0 / 78.0, 1e-9);
+    assert_near!(overload.value, 3_000.0 / 38.0 / 78.0, Relative(1e-9));
     let found = stress.pairs.iter().filter(|pair| pair.first.is_maintenance).map(|pair| pair.effects[0].per_year);
     // For 40 h or a little more in each round, any of 39 servers can fail.
-    assert_near(found.sum(), 365.25 / 30.0 * 39.0 * 40.0 * (65.0 / 60.0) * HOUR / YEAR, 0.1);
+    assert_near!(found.sum(), 365.25 / 30.0 * 39.0 * 40.0 * (65.0 / 60.0) * HOUR / YEAR, Relative(0.1));
     assert!(stress.incomplete.is_empty() && stress.trials < 200, "{}", stress.trials);
 }
 
@@ -247,7 +251,7 @@ fn capacity_finds_the_fewest_servers_for_an_objective_on_pairs() {
     };
     let web = &capacity.pools[0];
     assert_eq!(web.plan.iter().map(|size| size.instances).collect::<Vec<_>>(), [0, 1, 2, 3].map(fewest));
-    assert!((web.headroom.as_ref().unwrap().margin.unwrap() - 0.2).abs() < 1e-4);
+    assert_near!(web.headroom.as_ref().unwrap().margin.unwrap(), 0.2, Absolute(1e-4));
 }
 
 #[test]
@@ -264,6 +268,6 @@ fn an_outage_of_all_active_users_is_total_at_any_demand() {
         pool("instances: 2", "").must_replace("web}}", "web, demand: {base: 10%, periods: [{hours: 09:00-10:00}]}}}");
     let stress = search(&text);
     let outage = effect(&stress, "web/1, then web/2", Metric::TimeToRecover);
-    assert_near(outage.value, 4.0 * HOUR, 0.005);
-    assert_near(outage.share, 1.0, 1e-3);
+    assert_near!(outage.value, 4.0 * HOUR, Relative(0.005));
+    assert_near!(outage.share, 1.0, Relative(1e-3));
 }

@@ -1,5 +1,6 @@
-use super::{HOUR, assert_near, mirror, pool, two_sites};
-use crate::support::{MustReplace, assert_says, model, try_read};
+use super::{HOUR, mirror, pool, two_sites};
+use crate::support::Tolerance::Relative;
+use crate::support::{MustReplace, assert_near, assert_says, model, try_read};
 use hadr::results::{Held, Metric, Row, Verdict};
 use hadr::{Parameter, Study};
 
@@ -47,7 +48,7 @@ fn other_objectives_and_figures_do_not_see_the_pairs() {
 fn an_rto_finds_the_new_primary_and_an_rpo_the_longest_backlog() {
     let rto = verdict(&mirror("objectives: {own: {rto: {at_most: 1 h, after: primary, then: primary}}}"));
     assert_eq!(rto.verdict, Held::Missed);
-    assert_near(rto.value, 4.0 * HOUR, 0.02);
+    assert_near!(rto.value, 4.0 * HOUR, Relative(0.02));
     // The link is down for 6 h, and the site fails just before it is back. A replica that copies blocks gains nothing
     // until it has caught up, after a tenth of that.
     let text = "hadr: 1
@@ -57,8 +58,12 @@ people: {dba: {notice: 1 min, decide: 1 min}}
 services: {db: {in: [east, west], failover: {replication: async, decided_by: dba}}}
 users: {staff: {count: 1, enter: db}}
 objectives: {own: {rpo: {at_most: 1 h, after: link, then: site}}}";
-    assert_near(verdict(text).value, 6.0 * HOUR, 0.01);
-    assert_near(verdict(&text.must_replace("async,", "async, resync_in_order: false,")).value, 6.6 * HOUR, 0.01);
+    assert_near!(verdict(text).value, 6.0 * HOUR, Relative(0.01));
+    assert_near!(
+        verdict(&text.must_replace("async,", "async, resync_in_order: false,")).value,
+        6.6 * HOUR,
+        Relative(0.01)
+    );
     assert_eq!(verdict(&text.must_replace("after: link, then: site", "after: site")).verdict, Held::Met);
 }
 
@@ -151,7 +156,7 @@ objectives: {own: {rto: {at_most: 12 min, failures: 2, of: staff}}}",
     );
     let study = |text: &str| Study::new(&model(text)).trials(0).without_annual_estimate().run().unwrap();
     let single = study(&text.must_replace("failures: 2", "failures: 1")).objectives[0].value;
-    assert_near(study(&text).objectives[0].value, 2.0 * single, 0.01);
+    assert_near!(study(&text).objectives[0].value, 2.0 * single, Relative(0.01));
 }
 
 #[test]
@@ -163,7 +168,7 @@ users: {staff: {count: 1, enter: web}}
 maintenance: {os: {of: web, every: 30 days, duration: 30 min, drain: 1 min}}
 objectives: {own: {rto: {at_most: 5 min, during: maintenance}}}",
     );
-    assert_near(verdict(&text).value, 30.0 * 60.0, 0.05);
+    assert_near!(verdict(&text).value, 30.0 * 60.0, Relative(0.05));
 }
 
 #[test]
@@ -179,9 +184,9 @@ users:
 objectives: {own: {utilization: {at_most: 100%, after: site, then: instance}}}",
     );
     let all = verdict(&text);
-    assert_near(all.value, 1.3, 1e-9);
+    assert_near!(all.value, 1.3, Relative(1e-9));
     let replayed = Study::new(&model(&text)).trials(0).without_annual_estimate().only(&all.when.unwrap()).run();
-    assert_near(replayed.unwrap().objectives[0].value, 1.3, 1e-9);
+    assert_near!(replayed.unwrap().objectives[0].value, 1.3, Relative(1e-9));
 }
 
 #[test]
@@ -198,7 +203,7 @@ runbooks:
   back: {when: {back: a, for: 1 h}, by: dba, steps: [{fail_back: a, duration: 2 h}]}
 objectives: {own: {rto: {at_most: 30 min, of: ub, after: primary, then: primary}}}",
     );
-    assert_near(verdict(&text).value, 2.0 * HOUR, 0.02);
+    assert_near!(verdict(&text).value, 2.0 * HOUR, Relative(0.02));
 }
 
 #[test]
@@ -238,12 +243,12 @@ objectives: {{own: {{rto: {{at_most: 1 h, {objective}}}}}}}"
     let always = run("", pair).objectives.remove(0);
     let off_duty = run(office, pair).objectives.remove(0);
     assert_eq!(off_duty.verdict, Held::Missed);
-    assert_near(off_duty.value - always.value, 2.0 * HOUR, 0.01);
+    assert_near!(off_duty.value - always.value, 2.0 * HOUR, Relative(0.01));
     assert_says(&off_duty.when.unwrap(), &["at Fri 18:00"]);
 
     let single = run(office, "of: audit").objectives.remove(0);
     assert_eq!((single.verdict, single.when.as_deref()), (Held::Missed, Some("leader log/1 at Fri 18:00")));
-    assert_near(single.value, 2.25 * HOUR, 0.01);
+    assert_near!(single.value, 2.25 * HOUR, Relative(0.01));
     for hours in ["", ", hours: 24x7", ", hours: 08:00-18:00, call_in: 10 min"] {
         assert_eq!(run(hours, "of: audit").objectives[0].verdict, Held::Met, "{hours}");
     }

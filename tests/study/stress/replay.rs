@@ -1,5 +1,6 @@
-use super::{HOUR, assert_near, mirror, pool, report, two_sites};
-use crate::support::{assert_says, model};
+use super::{HOUR, mirror, pool, report, two_sites};
+use crate::support::Tolerance::Relative;
+use crate::support::{assert_near, assert_says, model};
 use hadr::results::{Metric, Report};
 use hadr::{Error, Study};
 
@@ -70,7 +71,11 @@ fn every_listed_pair_replays_with_its_figures() {
                     report.rows.iter().find(|row| (&row.when, &row.of, row.metric) == (&name, &effect.of, metric));
                 // Without a time, a replica that has become the primary may be worse.
                 let value = row.unwrap_or_else(|| panic!("{name}")).value / size;
-                assert_near(if name == pair.name() { value.min(effect.value) } else { value }, effect.value, 0.01);
+                assert_near!(
+                    if name == pair.name() { value.min(effect.value) } else { value },
+                    effect.value,
+                    Relative(0.01)
+                );
             }
         }
     }
