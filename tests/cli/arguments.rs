@@ -1,6 +1,8 @@
 //! Arguments, streams and exit codes.
 
-use crate::support::{MustReplace, Outcome, argument, assert_says, hadr, hadr_in, read_text, temp_dir};
+use crate::support::{
+    MustReplace, Outcome, Says, argument, assert_omits, assert_says, hadr, hadr_in, read_text, temp_dir,
+};
 use std::fs;
 #[cfg(unix)]
 use {
@@ -121,7 +123,7 @@ fn a_run_ends_with_the_variants_of_the_file() {
     let (_, designs) = stdout.split_once("\nVARIANTS").expect("the file has a variant");
     assert_says(designs, &["three servers peak utilization 150% → 75% (web)"]);
     assert!(stdout.lines().count() <= 30, "{stdout}");
-    assert!(!hadr(&format!("run {DESIGNS} --variant 'three servers'")).exits(0).stdout.contains("VARIANTS"));
+    assert_omits(&hadr(&format!("run {DESIGNS} --variant 'three servers'")).exits(0).stdout, &["VARIANTS"]);
 }
 
 #[test]
@@ -187,7 +189,7 @@ fn a_change_is_compared_with_the_earlier_file() {
     assert!(worse.contains("| staff | **5.9 h** | 22 min | instance database/1 |"), "{worse}");
     let better = hadr(&format!("run {PAIR} --against {ALONE} --format markdown")).exits(0).stdout;
     assert!(better.contains("| BETTER |"), "{better}");
-    assert!(!better.contains("single points") && !better.contains("| WORSE |"), "{better}");
+    assert!(!better.says("single points") && !better.says("| WORSE |"), "{better}");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! `hadr explain`, and the settings that its commands rely on.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{MustReplace, Outcome, assert_near, assert_says, hadr_in, temp_dir};
+use crate::support::{MustReplace, Outcome, assert_near, assert_omits, assert_says, hadr_in, temp_dir};
 use serde_json::Value;
 use std::fs;
 
@@ -111,7 +111,7 @@ fn null_removes_a_value_that_comes_from_like() {
     fs::write(directory.path().join("shop.yaml"), text.must_replace("enter: web", "enter: api")).unwrap();
     hadr_in(directory.path(), "run shop.yaml").exits(4);
     let unlimited = "-P services.api.capacity_each=null -P objectives.headroom=null";
-    assert!(!hadr_in(directory.path(), &format!("run shop.yaml {unlimited}")).exits(0).stdout.contains("125%"));
+    assert_omits(&hadr_in(directory.path(), &format!("run shop.yaml {unlimited}")).exits(0).stdout, &["125%"]);
 }
 
 /// The database is overloaded while the cache fails over, whatever the number of web servers.

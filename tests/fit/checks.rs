@@ -1,7 +1,7 @@
 //! What could be misread is refused, or shown in the result.
 
 use super::*;
-use crate::support::{MustReplace, assert_says};
+use crate::support::{MustReplace, Says, assert_omits, assert_says};
 
 /// The number of outages, and their downtime in minutes.
 #[track_caller]
@@ -262,7 +262,7 @@ fn a_dated_total_is_left_out_or_doubted() {
     }
     let incidents = with_notes(&[("a", 10), ("b", 20), ("Total outage", 30)]);
     assert_eq!(figures(&incidents, ""), (3, 60.0));
-    assert!(!warnings(&incidents, "").contains("total"));
+    assert_omits(&warnings(&incidents, ""), &["total"]);
 }
 
 #[test]
@@ -279,7 +279,7 @@ fn planned_work_is_recognized_or_reported() {
     for (column, fault, planned) in [("Planned/Unplanned", "Unplanned", "Planned"), ("Unplanned", "Yes", "No")] {
         let log = format!("start,minutes,{column}\n2024-01-15 09:00,45,{fault}\n2024-02-15 09:00,240,{planned}");
         assert_eq!(figures(&log, ""), (1, 45.0));
-        assert!(!warnings(&log, "").contains("planned work"));
+        assert_omits(&warnings(&log, ""), &["planned work"]);
     }
     let faults = "2024-01-15 09:00,5,Disk\n2024-02-15 09:00,5,Power\n".repeat(80);
     let late = format!("start,minutes,Reason\n{faults}2024-03-15 09:00,240,Maintenance");
@@ -303,7 +303,7 @@ fn a_missing_page_is_reported() {
     let whole = page(r#""total": 1, "more": false, "next": null, "summary": {"total": 45}"#);
     let both = page(r#""total": 2, "more": true"#) + &page(r#""total": 2, "more": false"#);
     for log in [whole, both] {
-        assert!(!warnings(&log, "").contains("other pages"), "{log}");
+        assert!(!warnings(&log, "").says("other pages"), "{log}");
     }
 }
 
@@ -314,7 +314,7 @@ fn two_fields_in_a_column_of_minutes_are_reported() {
     assert_says(&warnings(&log, ""), &["is read as m:ss; the first is `25:30`", "hours=Downtime (minutes)"]);
     let clocks = with_cells("Downtime (minutes)", &["25:30"]);
     assert_eq!(figures(&clocks, "column hours=Downtime (minutes)"), (1, 1_530.0));
-    assert!(!warnings(&with_cells("Downtime (mm:ss)", &["25:30"]), "").contains("is read as m:ss"));
+    assert_omits(&warnings(&with_cells("Downtime (mm:ss)", &["25:30"]), ""), &["is read as m:ss"]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The fitted figures, against arithmetic and against logs drawn from known rates.
 
 use super::*;
-use crate::support::{assert_near, assert_says, max_standard_errors};
+use crate::support::{assert_near, assert_omits, assert_says, max_standard_errors};
 use hadr::results::amount::YEAR;
 use rand::SeedableRng;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -169,5 +169,5 @@ fn hosts_that_are_mapped_to_a_whole_service_are_flagged() {
     let rows = log((0..6).map(|host| (format!("srv-{host}"), f64::from(50 + host * 120), 1.0)));
     let warnings = |flags: &str| fit(&rows, &format!("{flags}; {TWO_YEARS}")).warnings.join(" ");
     assert_says(&warnings("map srv-*=web"), &["`srv-*` matches 6 subjects", "srv-*=web/*"]);
-    assert!(!warnings("map srv-*=web/*; fleet web=6").contains("subjects"));
+    assert_omits(&warnings("map srv-*=web/*; fleet web=6"), &["subjects"]);
 }

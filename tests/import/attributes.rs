@@ -4,7 +4,7 @@
 //! would change.
 
 use super::support::{SECRET, assert_warns, from_resources, list, model, state, text};
-use crate::support::{MustReplace, read_text};
+use crate::support::{MustReplace, Says, read_text};
 use hadr::import::{Imported, import};
 use serde_json::{Value, json};
 
@@ -164,7 +164,7 @@ fn the_fixtures_are_valid_and_set_no_attribute_that_is_only_warned_about() {
         let fixture = Fixture::of(attribute, &attribute.types[0]);
         let imported = fixture.import(&fixture.texts);
         model(&imported);
-        assert!(!imported.warnings.concat().contains("not modeled"), "{:#?}", imported.warnings);
+        assert!(!imported.warnings.concat().says("not modeled"), "{:#?}", imported.warnings);
     }
 }
 

@@ -1,7 +1,7 @@
 //! How imported AWS resources keep their data, where they run, and how they heal.
 
 use super::support::{assert_entry, assert_warns, from_json, from_resources, recovery, resource, state, study, warns};
-use crate::support::figure;
+use crate::support::{assert_omits, figure};
 use hadr::Report;
 use hadr::import::{Imported, import};
 use hadr::results::Metric;
@@ -232,7 +232,7 @@ fn only_the_data_sources_of_the_prior_state_are_read() {
     assert_entry(&from_json(&plan), "app", &["in: eu-north-1a"]);
     plan["prior_state"]["values"]["root_module"]["child_modules"] = json!([module]);
     assert_entry(&from_json(&plan), "app", &["in: eu-north-1c"]);
-    assert!(!from_json(&plan).scenario.contains("deleted"));
+    assert_omits(&from_json(&plan).scenario, &["deleted"]);
 }
 
 #[test]
@@ -338,9 +338,9 @@ fn an_alarm_recovers_an_instance_without_automatic_recovery() {
         in_network(&[resource("instance", "web", server), resource("cloudwatch_metric_alarm", "watch", alarm)])
     };
     assert_eq!(recovery(&study(&with("recover", "web", true), ""), "instance web/1", "web-users"), 120.0 + 600.0);
-    assert!(!with("recover", "web", false).scenario.contains("replaced_after"));
+    assert_omits(&with("recover", "web", false).scenario, &["replaced_after"]);
     for imported in [with("reboot", "web", true), with("recover", "another", true)] {
-        assert!(!imported.scenario.contains("replaced_after"));
+        assert_omits(&imported.scenario, &["replaced_after"]);
         assert_eq!(imported.not_understood, ["aws_cloudwatch_metric_alarm.watch"]);
     }
 }

@@ -1,7 +1,7 @@
 //! The commands `init`, `import` and `completions`, and command lines of hadr 0.1.
 
 use super::support::text;
-use crate::support::{MustReplace, argument, hadr_in, study_mean_times};
+use crate::support::{MustReplace, Says, argument, assert_omits, hadr_in, study_mean_times};
 use hadr::legacy::translate_arguments;
 use hadr::results::Held;
 use std::fs;
@@ -138,8 +138,8 @@ fn the_tip_for_a_value_with_a_leading_hyphen_works() {
         ("run s.yaml --timeline -web/1", "--timeline=-web/1"),
     ] {
         let output = hadr(&folder, line, 2);
-        assert!(output.contains(tip) && !output.contains("'-- -"), "{output}");
+        assert!(output.contains(tip) && !output.says("'-- -"), "{output}");
     }
     hadr(&folder, "show s.yaml --variant='-1 server'", 0);
-    assert!(!hadr(&folder, "import --force -x", 2).contains("--force="));
+    assert_omits(&hadr(&folder, "import --force -x", 2), &["--force="]);
 }

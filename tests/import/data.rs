@@ -3,6 +3,7 @@
 use super::quorums::set;
 use super::scheduling::{MOVE, cluster, nodes, outage, stateful};
 use super::support::{assert_warns, calling, from_resources, object, resource, service, study, workload};
+use crate::support::assert_omits;
 use hadr::import::Imported;
 use hadr::results::Held;
 use serde_json::json;
@@ -26,7 +27,7 @@ fn a_pod_with_a_database_or_a_volume_loses_data_with_its_zone() {
     }
     assert!(!loses_data(&cluster(&nodes("xyz"), &[set("app", 3, "etcd", &[])]), "x"));
     for image in ["memcached", "shop"] {
-        assert!(!cluster(&[], &[set("app", 1, image, &[])]).scenario.contains("stateful"));
+        assert_omits(&cluster(&[], &[set("app", 1, image, &[])]).scenario, &["stateful"]);
     }
 }
 

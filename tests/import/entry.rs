@@ -3,7 +3,7 @@
 use super::support::{
     assert_entry, calling, from_objects, list, model, object, resource, service, state, text, workload,
 };
-use crate::support::{hadr_in, temp_dir};
+use crate::support::{assert_omits, hadr_in, temp_dir};
 use hadr::import::{Error, Imported, Options, import, import_with};
 use serde_json::{Value, json};
 
@@ -49,7 +49,7 @@ fn an_entry_is_named_as_in_the_scenario_or_in_the_input() {
     for name in ["api", "front", "default/front", "Deployment api"] {
         let imported = entering(&input, &[name]).unwrap();
         assert_eq!(users(&imported), ["api-users"]);
-        assert!(!imported.scenario.contains("no public entry point"));
+        assert_omits(&imported.scenario, &["no public entry point"]);
     }
     assert_eq!(users(&entering(&input, &["a-runner", "a-sql"]).unwrap()), ["a-runner-users", "a-sql-users"]);
     assert!(entering(&input, &["a-runer"]).unwrap_err().to_string().contains("did you mean `a-runner`?"));

@@ -4,7 +4,7 @@ use super::scheduling::{cluster, nodes};
 use super::support::{
     assert_entry, assert_warns, calling, from_resources, list, object, resource, study, warns, workload,
 };
-use crate::support::figure;
+use crate::support::{assert_omits, figure};
 use hadr::import::{Imported, Options, import_with};
 use hadr::results::Metric;
 use serde_json::{Value, json};
@@ -71,7 +71,7 @@ fn the_client_of_an_rds_read_replica_needs_that_replica() {
         ["reports-replica/1", "sales-db/1"].map(|instance| failing(&imported, instance, "web-users")),
         [100.0, 0.0]
     );
-    assert!(!aws("sales.test").scenario.contains("reports-replica"));
+    assert_omits(&aws("sales.test").scenario, &["reports-replica"]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Importing Terraform states and plans.
 
 use super::support::{assert_entry, assert_warns, imported, model, recovery};
-use crate::support::study_mean_times;
+use crate::support::{assert_omits, study_mean_times};
 
 #[test]
 fn a_state_is_joined_by_identifiers() {
@@ -23,7 +23,7 @@ fn a_state_is_joined_by_identifiers() {
     assert_entry(&state, "ledger-db", &["in: [eu-west-1b, us-east-1b]", "aurora-global", "failback: immediate"]);
     assert_entry(&state, "sessions-cache", &["instances: 2", "failover: elasticache"]);
     assert_entry(&state, "manual-cache", &["decided_by: on-call"]);
-    assert!(!state.scenario.contains("min_available"));
+    assert_omits(&state.scenario, &["min_available"]);
     assert_warns(&state, "no instances: aws_autoscaling_group.idle");
     assert_warns(&state, "backups are turned off: reports-db");
     assert_eq!((state.imported, state.irrelevant), (37, 1));

@@ -2,7 +2,9 @@
 //!
 //! `browser/` tests what the page makes of it.
 
-use crate::support::{SHIPPED_BASELINES, Tolerance, assert_near, figure, model, read_text, study_mean_times};
+use crate::support::{
+    SHIPPED_BASELINES, Tolerance, assert_near, assert_omits, figure, model, read_text, study_mean_times,
+};
 use hadr::results::topology::State;
 use hadr::results::{Metric, Redistribution};
 use hadr::{Model, Report, Study, view};
@@ -144,7 +146,7 @@ fn a_result_without_a_replay_or_with_a_damaged_one_gives_a_page() {
     saved["replay"]["recording"]["tracks"] = json!([]);
     assert!(page_of(&saved).contains("replay-data"));
     saved.as_object_mut().expect("an object").remove("replay");
-    assert!(!page_of(&saved).contains("<script"));
+    assert_omits(&page_of(&saved), &["<script"]);
 }
 
 /// Each server has two tracks, with a step of four numbers for each other one: at least 5 million numbers for 800.

@@ -3,7 +3,8 @@
 
 use crate::support::Tolerance::Absolute;
 use crate::support::{
-    MustReplace, assert_near, assert_says, baseline, hadr_in, model, read, run_mean_times, temp_dir, try_read,
+    MustReplace, assert_near, assert_omits, assert_says, baseline, hadr_in, model, read, run_mean_times, temp_dir,
+    try_read,
 };
 use hadr::Study;
 use hadr::results::Metric;
@@ -72,7 +73,7 @@ fn a_rebuild_that_is_far_shorter_than_the_restore_gets_a_warning() {
     let warnings = problems(text, &[]);
     assert_says(&warnings, &["has all its data again in 1 min, but a restore takes 23 h", "`no size`"]);
     let brief = text.must_replace("restore: 23 h", "restore: 20 min");
-    assert!(!problems(&brief, &[]).contains("empty server"));
+    assert_omits(&problems(&brief, &[]), &["empty server"]);
 }
 
 /// The restore may take 8 h, which is twice today's 4 h. Growth of 50% doubles the size in ln 2 / ln 1.5 years.

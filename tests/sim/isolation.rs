@@ -1,8 +1,9 @@
 //! An operator replaces a primary that no user can reach.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{MustReplace, assert_near, figure, read, run_mean_times};
+use crate::support::{MustReplace, assert_near, assert_no_note, figure, read, run_mean_times};
 use hadr::results::{Held, Metric, Report};
+use hadr_results::objective::note::Note;
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3600.0;
@@ -228,15 +229,15 @@ fn a_forced_quorum_holds_in_each_profile() {
 /// The failover takes 25 min, and the failback 10 min.
 #[test]
 fn a_pass_says_if_its_interruptions_add_up_to_more_than_the_limit() {
-    let note = |limit: &str| {
+    let met = |limit: &str| {
         let text = OFFICE.must_replace("rto: 1 h", limit);
         let report = report(&text, &["services.db.failover.failback=immediate"]);
         assert_eq!(report.objectives[0].verdict, Held::Met);
-        report.objectives[0].note.clone().unwrap_or_default()
+        report
     };
-    let exceeded = note("rto: 30 min");
+    let exceeded = met("rto: 30 min").objectives.remove(0).note.expect("a note");
     assert!(exceeded.contains("2 of them add up to 35 min for staff"), "{exceeded}");
-    assert!(!note("rto: 36 min").contains("add up"));
+    assert_no_note(&met("rto: 36 min"), |note| matches!(note, Note::RepeatedInterruptions { .. }));
 }
 
 /// The cut keeps the branches from `hq`, which `dr` still reaches. The operator needs 30 min, and the promotion 5 min.

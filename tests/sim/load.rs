@@ -1,6 +1,6 @@
 //! Load redistribution, overload and outages in stages, as they are reported.
 
-use crate::support::{MustReplace, assert_says, figure, read, read_text, run_failures};
+use crate::support::{MustReplace, assert_omits, assert_says, figure, read, read_text, run_failures};
 use hadr::results::{Comparison, Held, Judged, LoadStages, Metric, Redistribution, Report};
 use hadr::study::Asked;
 use hadr::view;
@@ -170,8 +170,8 @@ fn an_overload_is_never_a_clean_pass() {
     assert!(report.assumed.iter().any(|assumption| assumption.path == "services.app.overload"
         && assumption.value == "serve"
         && assumption.decides));
-    assert!(!view::assumed(&run(STANDBY, &["services.app.overload=serve"]), false).contains("overload"));
-    assert!(!view::answer(&run(STANDBY, &["services.app.in_each.west.instances=3"]), false).contains("Overload"));
+    assert_omits(&view::assumed(&run(STANDBY, &["services.app.overload=serve"]), false), &["overload"]);
+    assert_omits(&view::answer(&run(STANDBY, &["services.app.in_each.west.instances=3"]), false), &["Overload"]);
 }
 
 #[test]

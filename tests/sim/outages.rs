@@ -1,9 +1,12 @@
 //! Service-wide `outages`, and the outage duration of a service with an `sla`, against closed forms.
 
-use crate::support::{assert_says, baseline, max_half_widths, read, run, run_mean_times, try_read};
+use crate::support::{
+    Says, assert_no_note, assert_says, baseline, max_half_widths, read, run, run_mean_times, try_read,
+};
 use hadr::results::{Metric, Report, Row};
 use hadr::study::Asked;
 use hadr::view;
+use hadr_results::objective::note::Note;
 
 /// Down for 2 h in 200 h.
 const OUTAGES: &str = "outages: {history: {mtbf: 198 h, mttr: 2 h}}";
@@ -80,7 +83,7 @@ fn the_summary_names_the_cause_and_no_longer_asks_for_a_log() {
     assert_says(&summary(""), &["software faults, maintenance, unlisted dependencies; see `hadr fit`"]);
     let fitted = summary(OUTAGES);
     assert_says(&fitted, &["web outage: history (", "not modeled: maintenance, unlisted dependencies"]);
-    assert!(!fitted.contains("hadr fit"), "{fitted}");
+    assert!(!fitted.says("hadr fit"), "{fitted}");
 }
 
 #[test]
@@ -147,12 +150,11 @@ fn outages_that_cannot_apply_are_refused() {
 
 #[test]
 fn a_met_rto_names_the_outages_that_it_does_not_cover() {
-    let note = |web: &str| {
+    let report = |web: &str| {
         let services = scenario(&format!("web: {{in: a{web}}}, db: {{in: a, {OUTAGES}}}"));
-        let report =
-            run_mean_times(baseline(&format!("{services}objectives: {{back: {{rto: 30 days, after: instance}}}}")));
-        report.objectives[0].note.clone().unwrap_or_default()
+        run_mean_times(baseline(&format!("{services}objectives: {{back: {{rto: 30 days, after: instance}}}}")))
     };
-    assert_says(&note(", needs: db"), &["not covered: service-wide outages", "db outage: history"]);
-    assert!(!note("").contains("service-wide"));
+    let note = report(", needs: db").objectives.remove(0).note.expect("a note");
+    assert_says(&note, &["not covered: service-wide outages", "db outage: history"]);
+    assert_no_note(&report(""), |note| matches!(note, Note::OutagesNotCovered { .. }));
 }

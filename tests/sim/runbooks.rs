@@ -1,7 +1,8 @@
 //! How often a runbook runs when several services trigger it, and what is reported of its steps.
 
-use crate::support::{assert_says, read, run_mean_times};
+use crate::support::{assert_no_event, assert_says, read, run_mean_times};
 use hadr::view;
+use hadr_core::event::EventKind;
 
 const PAIRS: &str = "
 hadr: 1
@@ -53,8 +54,13 @@ fn an_aborted_failback_is_a_finding() {
         users: {staff: {count: 10, enter: db}}
         runbooks:
           home: {when: {back: db}, steps: [{fail_back: db}]}";
-    let screen = |settings: &[&str]| view::full(&run_mean_times(read(text, settings).designs.remove(0)), false);
-    assert!(!screen(&[]).contains("aborted"));
-    let aborted = screen(&["runbooks.home.steps=[{fail_back: db, success: 0%}]"]);
+    let report = |settings: &[&str]| run_mean_times(read(text, settings).designs.remove(0));
+    let completed = report(&[]);
+    for failure in &completed.losses {
+        assert_no_event(&completed, &failure.name, |entry| {
+            matches!(entry.event.kind, EventKind::RunbookAborted { .. } | EventKind::FailbackAborted { .. })
+        });
+    }
+    let aborted = view::full(&report(&["runbooks.home.steps=[{fail_back: db, success: 0%}]"]), false);
     assert_says(&aborted, &["`home` is aborted: step 1 fails"]);
 }

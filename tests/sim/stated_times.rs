@@ -1,6 +1,6 @@
 //! The times that a file states hold: the `for` of an event, and `never`.
 
-use crate::support::{read, run_mean_times};
+use crate::support::{Says, read, run_mean_times};
 
 const CACHE: &str = "
 hadr: 1
@@ -43,5 +43,5 @@ fn a_timeline_says_if_it_counts_from_another_time_than_the_file() {
     };
     let [implied, stated] = ["", "at: 0 s, "].map(timeline);
     assert!(implied.contains("0:59:00") && implied.contains("the first event, which is at 1 min"), "{implied}");
-    assert!(stated.contains("1:00:00") && !stated.contains("the first event"), "{stated}");
+    assert!(stated.contains("1:00:00") && !stated.says("the first event"), "{stated}");
 }

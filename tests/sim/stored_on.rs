@@ -2,7 +2,7 @@
 //! `tests/fixtures/answers/stored-on*.txt` have the times and losses of single incidents.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{MustReplace, Random, assert_near, assert_says, figure, model, read, run_mean_times};
+use crate::support::{MustReplace, Random, Says, assert_near, assert_says, figure, model, read, run_mean_times};
 use hadr::results::{DataRisk, Held, LostData, Metric};
 use hadr::{Report, Study};
 
@@ -97,7 +97,7 @@ fn a_guest_with_data_on_hosts_that_need_a_replicated_service_gets_a_warning() {
         &[without_key, "services.esx.needs=null", "services.erp.needs=san"],
         &[without_key, "services.esx.reschedule={like: vmware-ha, needs: san}"],
     ] {
-        assert!(!warnings(settings).contains("counts as local"), "{settings:?}");
+        assert!(!warnings(settings).says("counts as local"), "{settings:?}");
     }
 }
 

@@ -1,7 +1,7 @@
 //! The search for the cheapest design that meets all objectives, and the cost of a design.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{MustReplace, assert_near, assert_says, model, sample_size};
+use crate::support::{MustReplace, Says, assert_near, assert_says, model, sample_size};
 use hadr::results::{Evaluation, Held, Optimization, Scorecard};
 use hadr::scenario::Setting;
 use hadr::{Analysis, Error, Model, Parameter, Study, view};
@@ -255,5 +255,5 @@ fn an_interrupted_search_does_not_claim_that_no_design_passes() {
     let stop = std::sync::atomic::AtomicBool::new(true);
     let report = Study::new(&model).cancel_on(&stop).optimize(&parse(&["services.web.instances=2..5"])).unwrap();
     let text = view::recommendation(&report).join("\n");
-    assert!(text.contains("interrupted") && !text.contains("No design"), "{text}");
+    assert!(text.contains("interrupted") && !text.says("No design"), "{text}");
 }

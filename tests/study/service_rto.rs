@@ -1,9 +1,10 @@
 //! A service is down as far as it fails its requests.
 
-use crate::support::{MustReplace, assert_says, model, study_mean_times};
+use crate::support::{MustReplace, assert_no_note, assert_says, model, study_mean_times};
 use hadr::results::reason::Arithmetic;
 use hadr::results::{Held, Verdict};
 use hadr::{Report, Study};
+use hadr_results::objective::note::Note;
 
 const HOUR: f64 = 3600.0;
 
@@ -31,6 +32,10 @@ objectives: {back: {rto: 1 h, of: erp, after: link}}";
 
 fn verdict(text: &str) -> Verdict {
     study_mean_times(&model(text)).objectives.remove(0)
+}
+
+fn is_about_users(note: &Note) -> bool {
+    matches!(note, Note::UsersDownLonger { .. } | Note::UsersStayDown { .. } | Note::OwnPlace { .. })
 }
 
 /// Rounded down to 0.01 h, which is more than a default health check takes.
@@ -148,10 +153,12 @@ fn requests_that_cannot_reach_a_service_count() {
 #[test]
 fn users_whose_own_site_is_down_send_no_requests() {
     let text = BRANCH.must_replace("[main, branch]\nlinks", "{main: {failures: {}}, branch: {mttr: 9 h}}\nlinks");
-    let verdict = verdict(&text.must_replace("after: link", "after: site"));
+    let report = study_mean_times(&model(&text.must_replace("after: link", "after: site")));
+    let verdict = &report.objectives[0];
     assert_eq!((verdict.verdict, verdict.value), (Held::Met, 0.0));
-    let note = verdict.note.unwrap();
-    assert!(note.starts_with("not covered, and above the limit: ") && !note.contains("users"), "{note}");
+    let note = verdict.note.as_ref().unwrap();
+    assert!(note.starts_with("not covered, and above the limit: "), "{note}");
+    assert_no_note(&report, is_about_users);
 }
 
 /// The release fails requests for 3 h. No user sends any to `erp` or `web` if they enter `other`.
@@ -203,16 +210,17 @@ places: {main: {mttr: 1 h}}
 services: {db: {mttr: 1 h}, web: {needs: db, mttr: 9 h, start: 2 h}}
 users: {staff: {count: 10, enter: web}}
 objectives: {back: {rto: 90 min, of: db, after: instance}}";
-    let note = |text: &str| {
-        let verdict = verdict(text);
-        assert_eq!(verdict.verdict, Held::Met);
-        verdict.note.unwrap_or_default()
+    let met = |text: &str| {
+        let report = study_mean_times(&model(text));
+        assert_eq!(report.objectives[0].verdict, Held::Met);
+        report
     };
-    assert!(!note(text).contains("users"));
+    let note = |text: &str| met(text).objectives.remove(0).note.expect("a note");
+    assert_no_note(&met(text), is_about_users);
     let site = text.must_replace("after: instance", "after: site");
     assert_says(&note(&site), &["users are down for longer", "3 h for staff"]);
     let optional = site.must_replace("needs: db", "needs: {db: {then: limited}}");
-    assert!(!note(&optional).contains("users"));
+    assert_no_note(&met(&optional), is_about_users);
     assert_says(&note(&optional.must_replace("of: db", "of: db, level: full")), &["3 h for staff"]);
 }
 

@@ -1,6 +1,8 @@
 //! Tiers, lists of services and guest sizes, against schedules that are worked out by hand.
 
-use crate::support::{MustReplace, Random, assert_says, model, sample_size, study_mean_times, try_read};
+use crate::support::{
+    MustReplace, Random, Says, assert_omits, assert_says, model, sample_size, study_mean_times, try_read,
+};
 use hadr::results::Held;
 use hadr::view::chart::{Chart, Format};
 use hadr::{Inquiry, Report, Study, view};
@@ -149,14 +151,11 @@ fn the_plan_has_the_tasks_of_each_person_and_the_targets_of_each_service() {
     ];
     assert_says(&view::targets_csv(&report), &targets);
     let plan = view::plan(&report, Some(when), &[]).unwrap();
-    assert!(
-        plan.contains("| team 2 | 0:00:00 | 4:00:00 | restores wiki |") && !plan.contains("team decides"),
-        "{plan}"
-    );
+    assert!(plan.contains("| team 2 | 0:00:00 | 4:00:00 | restores wiki |") && !plan.says("team decides"), "{plan}");
 
     // A sheet of an earlier release has the empty steps too.
     let report = study_mean_times(&crate::support::model(&ESTATE.must_replace("notice: 0 s", "notice: 1 h")));
-    assert!(!view::plan(&report, Some(when), &[]).unwrap().contains("team decides"));
+    assert_omits(&view::plan(&report, Some(when), &[]).unwrap(), &["team decides"]);
     let earlier_sheet = view::measured("what,expected,measured\nteam decides,1:00:00,1:30:00\n").unwrap();
     assert_says(&view::plan(&report, Some(when), &earlier_sheet).unwrap(), &["30 min late"]);
 }

@@ -1,9 +1,10 @@
 //! A team takes into account the work that waits: for a dependency, for a link, or for its users.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{MustReplace, assert_near, assert_says, read, run_mean_times};
+use crate::support::{MustReplace, assert_near, assert_no_event, assert_says, read, run_mean_times};
 use hadr::results::Report;
 use hadr::view;
+use hadr_core::event::EventKind;
 
 const HOUR: f64 = 3600.0;
 
@@ -126,5 +127,5 @@ fn no_restore_begins_while_a_promotion_waits() {
     assert_hours(&report, "db", 50.0 / 60.0);
     let timeline = view::timeline(&report, Some("x"), true, false).expect("a timeline");
     assert_says(&timeline, &["fails over db"]);
-    assert!(!timeline.contains("restore waits for dns"), "{timeline}");
+    assert_no_event(&report, "x", |entry| entry.event.kind == EventKind::RestoreWaiting { needs: "dns".into() });
 }

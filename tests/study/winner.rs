@@ -1,6 +1,6 @@
 //! A design wins only under the baseline's objectives, and only by more than sampling error.
 
-use crate::support::{MustReplace, assert_says, model, temp_dir, widened};
+use crate::support::{MustReplace, Says, assert_omits, assert_says, model, temp_dir, widened};
 use hadr::results::Report;
 use hadr::{Analysis, Model, Parameter, Shard, Study, view};
 use serde_json::Value;
@@ -158,7 +158,7 @@ objectives: {back: {rto: 10 min}}
         }
     }
     let complete = analyze(&with_variant(scenario, "services: {web: {instances: 2}}"), &Analysis::Run);
-    assert!(!recommendation(&complete).contains("leaves out"));
+    assert_omits(&recommendation(&complete), &["leaves out"]);
 }
 
 /// 4,000 users need four servers, and one more for a failure.
@@ -220,7 +220,7 @@ fn costs_that_differ_only_by_noise_are_a_tie() {
             assert_eq!(winner(&report), Some("as it is"), "seed {seed}");
             let text = recommendation(&report);
             assert_says(&text, &["a tie within sampling error: baseline (1 server, $", "twin"]);
-            assert!(!text.contains("worse") && !text.contains("per year less"), "{text}");
+            assert!(!text.contains("worse") && !text.says("per year less"), "{text}");
 
             let json: Value = serde_json::from_str(&view::json(&report)).unwrap();
             let designs = json.pointer(designs).unwrap().as_array().unwrap();

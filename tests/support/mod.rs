@@ -2,6 +2,7 @@
 
 pub mod archive;
 mod cases;
+mod denials;
 mod figures;
 mod files;
 mod program;
@@ -19,6 +20,7 @@ mod terms;
 mod tolerance;
 
 pub use cases::*;
+pub use denials::*;
 pub use figures::*;
 pub use files::*;
 pub use program::*;
@@ -34,12 +36,31 @@ pub use terms::check_terms;
 pub use tolerance::Tolerance;
 pub(crate) use tolerance::assert_near;
 
-/// Asserts that `text` contains each phrase. Any run of whitespace in `text` counts as one space.
+pub trait Says {
+    /// As `contains`, wherever the lines are wrapped: any run of whitespace in the text counts as one space.
+    fn says(&self, phrase: &str) -> bool;
+}
+
+impl Says for str {
+    #[track_caller]
+    fn says(&self, phrase: &str) -> bool {
+        assert!(!phrase.contains(['\n', '\t']) && !phrase.contains("  "), "no text can say {phrase:?}");
+        self.replace(" \\\n", " ").split_whitespace().collect::<Vec<_>>().join(" ").contains(phrase)
+    }
+}
+
 #[track_caller]
 pub fn assert_says(text: &str, phrases: &[&str]) {
-    let words = text.replace(" \\\n", " ").split_whitespace().collect::<Vec<_>>().join(" ");
     for phrase in phrases {
-        assert!(words.contains(phrase), "no `{phrase}` in:\n{text}");
+        assert!(text.says(phrase), "no `{phrase}` in:\n{text}");
+    }
+}
+
+/// A rewording satisfies this too, so prefer to deny the typed note or event where there is one.
+#[track_caller]
+pub fn assert_omits(text: &str, phrases: &[&str]) {
+    for phrase in phrases {
+        assert!(!text.says(phrase), "`{phrase}` in:\n{text}");
     }
 }
 
@@ -49,4 +70,10 @@ pub fn command_after<'a>(text: &'a str, lead: &str) -> &'a str {
     let (_, rest) = text.split_once(lead).unwrap_or_else(|| panic!("no `{lead}` in:\n{text}"));
     let mut ends = rest.match_indices('\n').map(|(at, _)| &rest[..at]);
     ends.find(|command| !command.ends_with(" \\")).unwrap_or(rest)
+}
+
+#[test]
+#[should_panic(expected = "`data is lost` in:")]
+fn a_line_break_does_not_hide_a_phrase() {
+    assert_omits("all data\n    is lost", &["data is lost"]);
 }

@@ -2,7 +2,7 @@
 
 use super::examples::{compared, mean_times};
 use super::line;
-use crate::support::assert_says;
+use crate::support::{Says, assert_says};
 use hadr::results::{Held, Judged, Metric, Report};
 use hadr::view;
 
@@ -41,7 +41,7 @@ fn a_rise_below_the_capacity_is_worse_in_every_output() {
         let largest = "other: peak utilization 54% → 90% (web) after instance web/1 fails";
         for text in [view::full(&report, false), view::designs(&report, false), view::markdown(&report)] {
             assert_says(&text, &[&given_up, largest]);
-            assert!(!text.contains("no change") && !text.contains("no significant"), "{text}");
+            assert!(!text.says("no change") && !text.says("no significant"), "{text}");
         }
         assert_says(&view::designs(&report, false), &["peak utilization 54% 90%▲"]);
         assert!(line(&view::csv(&report), "other,instance web/1,web,,,peak_load,0.9,").ends_with(",0.54,worse"));

@@ -2,10 +2,11 @@
 
 use super::examples::mean_times;
 use super::svg::Svg;
-use crate::support::{MustReplace, assert_says};
+use crate::support::{MustReplace, assert_no_note, assert_says};
 use hadr::results::Held;
 use hadr::view;
 use hadr::view::chart::{Chart, Format};
+use hadr_results::objective::note::Note;
 
 /// Without `prod`, three of seven votes remain, so nobody is served until its repair after 14 h.
 const PASSIVE: &str = "
@@ -67,7 +68,7 @@ fn a_met_utilization_says_that_its_users_are_down() {
     assert_says(&view::answer(&report, false), &[caveat, "DECIDING FAILURE: site prod fails"]);
 
     let uncovered = mean_times(&PASSIVE.must_replace("after: site", "after: site arb"));
-    assert!(!view::answer(&uncovered, false).contains("who are down"));
+    assert_no_note(&uncovered, |note| matches!(note, Note::UsersStayDown { .. }));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use super::examples::{BRANCHES, mean_times};
 use super::svg::Svg;
-use crate::support::{assert_says, read, run_failures, run_mean_times};
+use crate::support::{assert_omits, assert_says, read, run_failures, run_mean_times};
 use hadr::results::Report;
 use hadr::study::Asked;
 use hadr::view::{self, chart, chart::Format};
@@ -107,7 +107,7 @@ fn hosts_do_not_share_an_axis_with_users() {
     let report = run_mean_times(read(text, &[]).designs.remove(0));
     let svg = Svg::new(chart::load(&report, Some("instance metal/1"), Format::Svg));
     svg.text("shop: peak 100 users per server");
-    assert!(!svg.0.contains("metal: peak") && !svg.0.contains("1 instances"));
+    assert_omits(&svg.words(), &["metal: peak", "1 instances"]);
 }
 
 #[test]

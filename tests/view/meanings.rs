@@ -1,6 +1,6 @@
 //! Hours are time that passes, and no harm hides behind a typical trial.
 
-use crate::support::{MustReplace, assert_says, model, read, study_mean_times};
+use crate::support::{MustReplace, Says, assert_says, model, read, study_mean_times};
 use hadr::results::Metric;
 use hadr::view::chart::{Chart, Format};
 use hadr::{Report, Study, view};
@@ -32,7 +32,7 @@ fn patching_takes_twelve_hours_whatever_the_demand() {
         let chart = Chart::new(&report, Format::Svg);
         let charts = [chart.availability(false), chart.causes()].map(|svg| String::from_utf8(svg.unwrap()).unwrap());
         for shown in charts.iter().chain([&text]) {
-            assert!(!shown.contains("2.1 days") && !shown.contains("2.09"), "{shown}");
+            assert!(!shown.says("2.1 days") && !shown.contains("2.09"), "{shown}");
         }
     }
 }

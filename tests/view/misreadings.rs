@@ -2,7 +2,7 @@
 
 use super::examples::mean_times;
 use super::svg::Svg;
-use crate::support::assert_says;
+use crate::support::{Says, assert_says};
 use hadr::view;
 use hadr::view::chart::{Chart, Format};
 
@@ -44,7 +44,7 @@ fn a_chart_that_cannot_draw_the_deciding_failure_shows_the_next_miss() {
 fn the_recovery_chart_has_the_time_that_an_rto_counts_and_names_a_rollback() {
     let svg = Svg::new(Chart::new(&mean_times(HOSPITAL), Format::Svg).recovery(Some("release gpo")));
     assert_says(&svg.words(), &["0:15:00", "rollback or repair"]);
-    assert!(!svg.words().contains("waits for a dependency"), "{}", svg.words());
+    assert!(!svg.words().says("waits for a dependency"), "{}", svg.words());
 }
 
 /// The users stay on `pg/1` after the first step, and move only when it fails.

@@ -2,8 +2,9 @@
 
 use super::examples::{ERP, mean_times, with_year};
 use super::{line, simulate};
-use crate::support::{MustReplace, assert_says, hadr, hadr_in, model, temp_dir};
+use crate::support::{MustReplace, Says, assert_omits, assert_says, hadr, hadr_in, model, temp_dir};
 use hadr::{Study, view};
+use hadr_results::report::weakness::WeaknessKind;
 
 /// A peak while servers return, a miss in random trials only, an incident, and a service that nobody needs.
 const SHOP: &str = "
@@ -30,7 +31,7 @@ fn the_first_page_has_the_worst_incident_and_no_option_or_repeat() {
     let page = first_page(&report);
     assert_says(&page, &["The worst scripted incident is ransomware", "no user reaches unused", "of months"]);
     for absent in [" --t", " --f", " --a", " -P", "`", "periods of 1 month", "no objective counts", "any service"] {
-        assert!(!page.contains(absent), "`{absent}` in\n{page}");
+        assert!(!page.says(absent), "`{absent}` in\n{page}");
     }
     let full = view::full(&report, false);
     assert_says(&full, &["back: to replay the worst trial, add --timeline", "is a `needs` or `fallback` missing?"]);
@@ -80,7 +81,7 @@ fn markdown_has_code_for_the_backticks_of_hadr_but_not_for_those_of_a_name() {
 #[test]
 fn a_load_table_without_a_move_or_a_rise_is_left_out() {
     let text = "{hadr: 1, services: {web: {}}, users: {staff: {count: 25, enter: web}}}";
-    assert!(!view::full(&mean_times(text), false).contains("LOAD"));
+    assert_omits(&view::full(&mean_times(text), false), &["LOAD"]);
     assert!(view::full(&mean_times(&text.must_replace("web: {}", "web: {instances: 2}")), false).contains("LOAD"));
 }
 
@@ -149,14 +150,16 @@ fn the_worst_case_of_a_capacity_study_has_its_time() {
 /// Users wait for 100 min until the operator notices, and for 11 s at most on the heartbeat of `db`.
 #[test]
 fn the_wait_for_an_operator_is_not_blamed_on_a_heartbeat() {
-    let text = view::markdown(&mean_times(
+    let report = mean_times(
         "{hadr: 1, places: [a, b], users: {staff: {count: 9, enter: san}}, people: {ops: {notice: 100 min, decide: 1 min}},
           services: {san: {in: [a, b], failover: {decided_by: ops, promotion: 1 min}},
             db: {in: b, instances: 2, failover: active-passive}},
           objectives: {back: {rto: {at_most: 2 h, after: site}}}}",
-    ));
-    assert_says(&text, &["PASS", "db.failover.detect: heartbeat"]);
-    assert!(!text.contains("the verdict depends on"), "{text}");
+    );
+    assert_says(&view::markdown(&report), &["PASS", "db.failover.detect: heartbeat"]);
+    for (finding, weakness) in report.doubtful_findings() {
+        assert!(!matches!(weakness.expect("a kind").kind, WeaknessKind::DecisiveAssumption { .. }), "{finding:?}");
+    }
 }
 
 /// Each server fails once a year, and is repaired only in office hours.
@@ -191,7 +194,7 @@ fn a_sensitivity_study_ranks_each_figure_once() {
     let report = study(text);
     let screen = view::sensitivity(&report, false);
     assert_says(&screen, &["WITHOUT AN OBJECTIVE: downtime downtime/year halved"]);
-    assert!(!screen.contains("WITHOUT AN OBJECTIVE: recovery time"), "{screen}");
+    assert!(!screen.says("WITHOUT AN OBJECTIVE: recovery time"), "{screen}");
     #[cfg(feature = "charts")]
     super::svg::Svg::new(view::chart::Chart::new(&report, view::chart::Format::Svg).tornado())
         .text("web sign-in rate per server");
@@ -214,7 +217,7 @@ fn a_met_rpo_names_a_larger_loss_outside_its_scope() {
         view::verdict(&mean_times(&text), false)
     };
     assert_says(&verdict("10 s"), &["PASS writes", "It is judged only after an instance failure: site dc1 loses 30 s"]);
-    assert!(!verdict("1 min").contains("It is judged only"));
+    assert_omits(&verdict("1 min"), &["It is judged only"]);
 }
 
 /// Half the users are back after 1,000 + 100 s, and all 9% later. With twice the users, the difference is 17%.

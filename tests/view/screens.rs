@@ -2,7 +2,7 @@
 
 use super::examples::{ERP, compared, mean_times, with_year};
 use super::{company, line, report, saved};
-use crate::support::{MustReplace, assert_says};
+use crate::support::{MustReplace, assert_omits, assert_says};
 use hadr::phrase::length;
 use hadr::results::{Finding, Held, Metric, Report, Verdict};
 use hadr::view;
@@ -99,7 +99,7 @@ fn a_time_has_one_unit_whatever_stands_beside_it() {
         }
     }
     assert_says(&view::full(&report, false), &["1.7 min 2.3 min", "1.7 min 50 s 1.7 min 2.2 min 2.3 min"]);
-    assert!(!view::full(&report, false).contains("103 s"));
+    assert_omits(&view::full(&report, false), &["103 s"]);
 }
 
 #[test]

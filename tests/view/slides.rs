@@ -2,7 +2,7 @@
 
 use super::examples::mean_times;
 use super::svg::{PIXELS, Svg};
-use crate::support::{MustReplace, assert_near, assert_says, hadr_in, model, read_text, temp_dir};
+use crate::support::{MustReplace, Says, assert_near, assert_says, hadr_in, model, read_text, temp_dir};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Analysis, Parameter, Report, Study};
 
@@ -36,7 +36,7 @@ fn the_first_slide_says_whether_why_and_how_often() {
             "objectives: three",
         ],
     );
-    assert!(!slide.contains("(line "), "{slide}");
+    assert!(!slide.says("(line "), "{slide}");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! What the summary of a run must keep, and the width of text.
 
-use crate::support::{SHIPPED_BASELINES, assert_says, model};
+use crate::support::{SHIPPED_BASELINES, Says, assert_says, model};
 use hadr::phrase::length;
 use hadr::results::{Held, Report};
 use hadr::view::TextStyle;
@@ -71,7 +71,7 @@ fn variants_take_a_line_each_and_the_advice_is_in_the_full_report() {
         &["FAIL baseline $200", "PASS three $300 meets “room” (63%)", "FAIL busy $200 misses “room” (150%)"],
     );
     for moved in ["Cheapest design", "SCRIPTED INCIDENTS", "2 servers"] {
-        assert!(!text.contains(moved) && view::full(&report, false).contains(moved), "{moved}\n{text}");
+        assert!(!text.says(moved) && view::full(&report, false).contains(moved), "{moved}\n{text}");
     }
 }
 
@@ -150,7 +150,7 @@ fn a_caveat_of_several_passes_is_said_once_and_a_long_one_is_shortened() {
     let text = view::answer(&report, false);
     assert_eq!(text.matches("Judged only").count(), 1, "{text}");
     assert_says(&text, &["For “quick” and “slow”: Judged only after site amsterdam; not covered: site"]);
-    assert!(!text.contains("site edinburgh"), "{text}");
+    assert!(!text.says("site edinburgh"), "{text}");
     assert_says(&view::full(&report, false), &["edinburgh"]);
 }
 

@@ -3,7 +3,7 @@
 use super::examples::{ERP, compared, mean_times, pool, with_year};
 use super::svg::{PIXELS, Svg};
 use super::{row, saved};
-use crate::support::{MustReplace, SHIPPED_BASELINES, assert_near, assert_says, model};
+use crate::support::{MustReplace, SHIPPED_BASELINES, Says, assert_near, assert_says, model};
 use hadr::Study;
 use hadr::results::{Metric, Report, Row};
 use hadr::view::chart::{Chart, Format};
@@ -152,7 +152,7 @@ users: {staff: {count: 1200, enter: web}, jobs: {rate: 40 messages/s, enter: wor
 ",
     );
     let words = Svg::new(chart(&report).load(Some("instance db/1"))).words();
-    assert!(!words.contains("db: peak") && !words.contains("1,240") && !words.contains("620 users"), "{words}");
+    assert!(!words.says("db: peak") && !words.contains("1,240") && !words.says("620 users"), "{words}");
     let only_db = Svg::new(chart(&report).of("db").load(Some("instance db/1"))).words();
     assert_says(&only_db, &["loads in different units have no sum"]);
     let words = Svg::new(chart(&report).load(Some("instance web/1"))).words();
@@ -295,7 +295,7 @@ what_if: {hourly: {services: {db: {backups: {nightly: {every: 1 h}}}}}}
 ";
     let svg = Svg::new(chart(&mean_times(text)).designs());
     assert_draws(&svg, &["hourly"]);
-    assert!(!svg.words().contains("disaster") && !svg.words().contains("12 h"), "{}", svg.words());
+    assert!(!svg.words().contains("disaster") && !svg.words().says("12 h"), "{}", svg.words());
     assert_even_ticks(&svg);
 }
 

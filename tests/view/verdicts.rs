@@ -1,7 +1,8 @@
 //! A verdict explains itself, a recommendation states its price, and the annual figure states its limits.
 
 use crate::support::{
-    MustReplace, assert_says, hadr_in, is_full_size, model, read, read_text, run_mean_times, sample_size, temp_dir,
+    MustReplace, Says, assert_omits, assert_says, hadr_in, is_full_size, model, read, read_text, run_mean_times,
+    sample_size, temp_dir,
 };
 use hadr::results::{CaveatKind, Held, Metric, Report};
 use hadr::{Parameter, Study, view};
@@ -57,9 +58,9 @@ fn a_note_that_states_the_figure_is_shown_once() {
         let report = run(&scenario);
         let note = report.objectives[0].note.as_deref().expect("a note");
         assert!(note.starts_with(figure) && note.ends_with(target), "{note}");
-        assert!(!view::answer(&report, false).contains(target));
+        assert_omits(&view::answer(&report, false), &[target]);
         for screen in [view::full(&report, false), view::markdown(&report)] {
-            assert!(screen.contains(figure) && !screen.contains(target), "{screen}");
+            assert!(screen.contains(figure) && !screen.says(target), "{screen}");
         }
     }
 }
@@ -301,7 +302,7 @@ fn a_pass_with_hours_says_that_other_times_are_not_covered() {
     let report = mean_times(ON_WEEKDAYS, &[]);
     assert_says(&view::answer(&report, false), &["does not cover failures outside its hours"]);
     let always = ON_WEEKDAYS.must_replace("at_most: 1 h, hours: Mon-Fri 09:00-12:00", "at_most: 1 day");
-    assert!(!view::answer(&mean_times(&always, &[]), false).contains("outside its hours"));
+    assert_omits(&view::answer(&mean_times(&always, &[]), false), &["outside its hours"]);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! `-P` edits the baseline while designs are compared, and the selected design with `--variant`.
 
-use crate::support::{assert_says, hadr_in, model, read_text, temp_dir};
+use crate::support::{Says, assert_says, hadr_in, model, read_text, temp_dir};
 use hadr::results::Scorecard;
 use hadr::{Analysis, Model, Parameter, Report, Study};
 use std::fs;
@@ -137,6 +137,6 @@ fn an_error_in_a_section_that_a_setting_adds_shows_no_line() {
     {
         let error = crate::support::try_read(text, &[setting]).err().expect("an error").render(false);
         assert!(error.contains("--> a setting for test.yaml\n") && error.contains(help), "{error}");
-        assert!(!error.contains("hadr: 1"), "{error}");
+        assert!(!error.says("hadr: 1"), "{error}");
     }
 }

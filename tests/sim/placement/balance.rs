@@ -2,7 +2,7 @@
 //!
 //! With p partitions on m members, some member has at least p / m of them, rounded up.
 
-use crate::support::{assert_says, model};
+use crate::support::{assert_omits, assert_says, model};
 use hadr::results::reason::Arithmetic;
 use hadr::{Report, Study};
 
@@ -89,7 +89,7 @@ fn kafka_keeps_its_replica_order_and_the_reason_shows_the_cost() {
 fn the_reason_shows_what_whole_partitions_cost() {
     let report = simulate(6, 12, LYNC, "10 min", ROUND);
     assert_says(&factors(&report), &["3 of 12 partitions, which cannot be split: 2.4 on each of 5 would give 240%"]);
-    assert!(!factors(&simulate(4, 12, LYNC, "10 min", ROUND)).contains("partition"));
+    assert_omits(&factors(&simulate(4, 12, LYNC, "10 min", ROUND)), &["partition"]);
 }
 
 /// PreferenceMoveFrequency is 1 h, so the second crash meets the initial layout, in which each of 3 takes one more.

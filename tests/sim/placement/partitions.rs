@@ -1,9 +1,10 @@
 //! Where the primaries and the copies of partitions go when members leave.
 
 use super::designs;
-use crate::support::run_failures;
+use crate::support::{assert_no_event, run_failures};
 use hadr::results::{Metric, Report};
 use hadr::study::Asked;
+use hadr_core::event::EventKind;
 
 /// One trial of the incident `it`; with mean times unless it has a number.
 fn incident(keys: &str, trial: Option<u32>) -> Report {
@@ -74,7 +75,9 @@ fn a_drain_avoids_the_members_that_are_drained_with_it() {
         );
         let report = incident(&keys, None);
         let lines = &report.timelines[0].moments;
-        assert!(!lines.iter().any(|(at, line)| *at == 0.0 && line.contains("switches over to db/2")), "{lines:?}");
+        assert_no_event(&report, "it", |entry| {
+            entry.at == 0.0 && matches!(&entry.event.kind, EventKind::SwitchedOver { to } if to.starts_with("db/2"))
+        });
         assert!(report.rows.iter().all(|row| row.metric != Metric::TimeToRecover || row.value == 0.0), "{lines:?}");
     }
 }

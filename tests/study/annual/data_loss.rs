@@ -3,7 +3,7 @@
 //! A frequency is per year in which the service still has its data, so it is the inverse of the mean time to data loss.
 
 use crate::support::{MustReplace, assert_says, hadr_in, model, study_mean_times, temp_dir, try_read, widened};
-use hadr::results::{Cost, DataRisk, Evidence, Held, LostData};
+use hadr::results::{CaveatKind, Cost, DataRisk, Evidence, Held, LostData};
 use hadr::{Report, Study, view};
 
 const HOUR: f64 = 1.0 / 8766.0;
@@ -380,9 +380,10 @@ fn a_risk_that_grows_over_the_years_gets_a_warning() {
           db: {in: a, failures: {}, backups: {nightly: {every: 1 day, in: b}}, restore: {to: b, duration: 4 h}}
         objectives: {durable: {total_loss: once in 10 years}}
         study: {year: {trials: 2000, sampling: plain}}";
-    let warning = "risk of data loss depends on";
-    assert_says(&view::answer(&run(text, &[]), false), &[warning]);
-    assert!(!view::answer(&run(RANSOMWARE, &[]), false).contains(warning));
+    assert_says(&view::answer(&run(text, &[]), false), &["risk of data loss depends on"]);
+    for caveat in &run(RANSOMWARE, &[]).sampling[0].caveats {
+        assert!(caveat.kind != CaveatKind::DependsOnHorizon || caveat.risk.is_none(), "{caveat:?}");
+    }
 }
 
 #[test]

@@ -1,8 +1,9 @@
 //! The outage after a loss of all data: with `restore.start_empty` it ends, and without it the horizon decides.
 
+use super::caveats;
 use crate::support::Tolerance::Absolute;
 use crate::support::{MustReplace, assert_near, assert_says, max_half_widths, model};
-use hadr::results::{Held, LostData};
+use hadr::results::{CaveatKind, Held, LostData};
 use hadr::{Report, Study, view};
 
 /// No backup, so every attack loses all data.
@@ -54,7 +55,7 @@ fn an_empty_start_ends_only_the_annual_downtime() {
             );
             let cost = report.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref()).expect("a cost");
             assert_near!(cost.total(), 1e6 * risk.per_year, Absolute(1.0));
-            assert!(!view::answer(&report, false).contains("study.year.horizon"), "{text}");
+            assert!(!caveats(&report).contains(&CaveatKind::DependsOnHorizon), "{text}");
         }
     }
 }

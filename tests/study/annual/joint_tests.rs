@@ -4,7 +4,7 @@
 //! the mean of its structure function over a test cycle. Unrelated dates would give a quarter less for a pair.
 
 use super::assert_estimates;
-use crate::support::{MustReplace, assert_says, model, study_mean_times};
+use crate::support::{MustReplace, assert_omits, assert_says, model, study_mean_times};
 use hadr::results::{Metric, Scope};
 use hadr::{Study, view};
 
@@ -63,5 +63,5 @@ fn the_schedule_is_among_the_assumptions() {
     let text = scenario(ONE_SITE, &format!("app: {{instances: 2, {HIDDEN}}}"));
     let assumed = |text: &str| view::assumed(&study_mean_times(&model(text)), false);
     assert_says(&assumed(&text), &["services.app.failures.hidden", "together", "pessimistic"]);
-    assert!(!assumed(&text.must_replace("tested: 1 month", "tested: never")).contains("together"));
+    assert_omits(&assumed(&text.must_replace("tested: 1 month", "tested: never")), &["together"]);
 }

@@ -13,7 +13,9 @@ mod planned;
 mod sampler;
 mod solved;
 
-use crate::support::{MustReplace, NEVER, baseline, max_half_widths, max_misses, max_standard_errors, sample_size};
+use crate::support::{
+    MustReplace, NEVER, assert_omits, baseline, max_half_widths, max_misses, max_standard_errors, sample_size,
+};
 use hadr::results::{CaveatKind, Comparison, FailureVerdict, Held, Judged, Metric, Report, Row};
 use hadr::scenario::model::Sampling;
 use hadr::study::{Asked, Phase, Runner};
@@ -193,7 +195,7 @@ fn plain_sampling_warns_of_unobserved_outages() {
     assert!(caveats(&plain("two-of-four", "study.year.trials=200")).contains(&CaveatKind::FewOutages));
     let unseen = plain("two-pools", "study.year.trials=16");
     assert_eq!((caveats(&unseen), unseen.objectives[0].verdict), (vec![CaveatKind::NoOutages], Held::Undecided));
-    assert!(!view::answer(&unseen, false).contains("100 %"));
+    assert_omits(&view::answer(&unseen, false), &["100 %"]);
 }
 
 #[test]

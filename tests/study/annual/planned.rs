@@ -3,7 +3,7 @@
 use super::cut_sets;
 use super::solved::{model, run, totals};
 use crate::support::Tolerance::Relative;
-use crate::support::{assert_near, planned_unavailability};
+use crate::support::{assert_near, assert_says, planned_unavailability};
 use hadr::results::{Held, Metric, PLANNED, Report};
 use hadr::{Study, view};
 
@@ -48,7 +48,8 @@ fn the_loss_of_all_data_is_named_as_the_cause_and_in_the_warning() {
     assert_near!(report.objectives[0].value, 4.983e-3, Relative(0.1));
     assert_eq!(causes(&report), ["loss of all data of db", "planned work on db"]);
     let screen = view::answer(&report, false);
-    assert!(screen.contains("All data of db can be lost") && !screen.contains("failback"), "{screen}");
+    assert_says(&screen, &["All data of db can be lost"]);
+    assert_eq!(report.missing_failback(), None);
 }
 
 /// The data is gone after a day, of five years.

@@ -113,6 +113,7 @@ users: {staff: {count: 10, enter: web}}
 objectives: {back: {rto: 25.9 h}}";
     let report = crate::support::study_mean_times(&crate::support::model(scenario));
     assert_eq!(report.losses.len(), 2);
-    assert!(!report.findings[0].text.contains("other"), "{:?}", report.findings);
+    let finding = &serde_json::to_value(&report).unwrap()["findings"][0];
+    assert!(finding["other_failures"] == 0 && finding["other_groups"] == 0, "{finding}");
     assert_eq!(report.objectives[0].asks, "at most 25 h 54 min");
 }

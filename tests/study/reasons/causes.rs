@@ -1,7 +1,7 @@
 //! A reason names each part of its cause, and promises only what holds in the worst case.
 
 use super::{simulate, summary};
-use crate::support::{MustReplace, assert_says, model, study_mean_times};
+use crate::support::{MustReplace, Says, assert_says, model, study_mean_times};
 use hadr::Study;
 
 /// The local backup is up to 4 h old, and the corruption is noticed after 1 h.
@@ -20,7 +20,7 @@ objectives: {goal: {rpo: 4 h, after: data}}";
     let reason = |text: &str| summary(&simulate(&model(text), "ransomware"));
     let missed_anyway = reason(text);
     assert_says(&missed_anyway, &["`restore.from: local` it loses up to 5 h"]);
-    assert!(!missed_anyway.contains("meets the RPO"), "{missed_anyway}");
+    assert!(!missed_anyway.says("meets the RPO"), "{missed_anyway}");
     assert_says(&reason(&text.must_replace("rpo: 4 h", "rpo: 6 h")), &["which meets the RPO"]);
 }
 

@@ -1,7 +1,7 @@
 //! Designs in which the first thing that meets the eye is not what decides.
 
 use super::{simulate, summary};
-use crate::support::{MustReplace, assert_says, model, read_text, study_mean_times};
+use crate::support::{MustReplace, Says, assert_says, model, read_text, study_mean_times};
 use hadr::results::Held;
 use hadr::results::reason::{Arithmetic, CriticalPath, WaitKind};
 use hadr::{Report, Study, view};
@@ -31,7 +31,7 @@ fn a_delay_names_lost_instances_only_if_the_others_fall_behind() {
     let reason = |text: &str| summary(&simulate(&model(text), "site london at Fri 20:00"));
     let stalled = reason(PAYMENTS);
     assert_says(&stalled, &["ledger needs a manual failover", "45 min: dba is called in"]);
-    assert!(!stalled.contains("1 of 2 instances"), "{stalled}");
+    assert!(!stalled.says("1 of 2 instances"), "{stalled}");
     assert_says(&reason(&PAYMENTS.must_replace("60 messages", "25 messages")), &["clearing has 1 of 2 instances"]);
 }
 
