@@ -195,7 +195,7 @@ fn plain_sampling_warns_of_unobserved_outages() {
     assert!(caveats(&plain("two-of-four", "study.year.trials=200")).contains(&CaveatKind::FewOutages));
     let unseen = plain("two-pools", "study.year.trials=16");
     assert_eq!((caveats(&unseen), unseen.objectives[0].verdict), (vec![CaveatKind::NoOutages], Held::Undecided));
-    assert_omits(&view::answer(&unseen, false), &["100 %"]);
+    assert_omits(&view::answer(&unseen, false), &["100%"]);
 }
 
 #[test]
