@@ -6,7 +6,9 @@
 #[cfg(feature = "charts")]
 pub use hadr_view::page;
 #[doc(hidden)]
-pub use hadr_view::{TextStyle, capacity_summary, design_title, drilled_failure, failures, stress_verdict, title};
+pub use hadr_view::{
+    TextStyle, capacity_summary, design_title, drill_warning, drilled_failure, failures, stress_verdict, title,
+};
 pub use hadr_view::{
     TopologyError, answer, assumed, calibration, capacity, caveats, csv, designs, drill, explanation, explanation_json,
     full, json, markdown, measured, mermaid, mermaid_warning, optimization, plan, recommendation, schedule_csv,

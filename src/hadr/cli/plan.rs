@@ -1,3 +1,4 @@
+use super::console::say;
 use super::csv::CsvEncoding;
 use super::end::{End, Failure};
 use super::input::read;
@@ -14,7 +15,7 @@ use std::path::{Path, PathBuf};
 pub struct Plan {
     /// The scenario, in YAML or JSON; `-` is the standard input
     file: String,
-    /// The failure, incident or sequence ("A, then B"); the deciding one by default
+    /// The failure, incident or sequence ("A, then B"); by default the deciding one, or that of the drill
     #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
     /// The plan as .md, or its steps as .csv with a column to fill in at a drill. May be repeated
@@ -78,7 +79,12 @@ impl Plan {
             report = analyze(for_verdicts(self.sampling.study(&model), &report), &Analysis::Run)?;
         }
         let when = match &sheet {
-            Some(sheet) if asked.is_none() => view::drilled_failure(&report, sheet),
+            Some(sheet) if asked.is_none() => {
+                if let Some(warning) = view::drill_warning(&report, sheet) {
+                    say(&format!("warning: {warning}: choose the failure with `--when`"));
+                }
+                view::drilled_failure(&report, sheet)
+            }
             _ => view::which(&report, asked),
         };
         let when = when.map_err(|error| Failure::usage(error).or_limit(&report, asked))?.to_owned();

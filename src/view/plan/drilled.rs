@@ -1,32 +1,115 @@
 //! Finds the failure that a drill sheet was written for, since the sheet does not name it.
 
-use super::measured::times;
-use super::{is_step, steps};
+use super::matching::{Matching, Sheet};
+use super::measured::{Measured, read_sheet};
+use super::steps::takes_no_time;
 use crate::failure::failure_summary::summarize_failures;
 use crate::failure::which::which;
-use hadr_results::Report;
+use hadr_core::phrase::{nearest, one_line};
+use hadr_results::{Loss, Metric, Report};
+use std::cmp::Reverse;
 
 /// In seconds. A sheet has its expected times to the second.
 const ROUNDING: f64 = 1.0;
 
-/// The deciding failure, unless the sheet fits the one with the most downtime better: that was the default until 0.7.
+/// The failure whose plan fits a drill sheet best.
 pub fn drilled_failure<'a>(report: &'a Report, sheet: &str) -> Result<&'a str, String> {
+    let (drill, expected) = read_sheet(sheet)?;
+    Ok(choose(report, &drill, &expected)?.when)
+}
+
+/// A warning if the sheet also fits another failure than [`drilled_failure`], which expects other times.
+pub fn drill_warning(report: &Report, sheet: &str) -> Option<String> {
+    let (drill, expected) = read_sheet(sheet).ok()?;
+    choose(report, &drill, &expected).ok()?.warning
+}
+
+pub(super) struct Choice<'a> {
+    pub when: &'a str,
+    pub warning: Option<String>,
+}
+
+/// Greater is better, and earlier fields count first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Fit {
+    matched_rows: usize,
+    equal_times: usize,
+    equal_texts: usize,
+    has_every_step: bool,
+    is_deciding: bool,
+}
+
+struct Candidate<'a> {
+    failure: &'a Loss,
+    fit: Fit,
+    /// By row: the time that the plan expects.
+    times: Vec<Option<f64>>,
+}
+
+/// `expected` has the sheet's expected time for each row, or is empty. Of equal fits, the most downtime wins: that
+/// was the default failure until 0.7.
+pub(super) fn choose<'a>(
+    report: &'a Report,
+    drill: &[Measured],
+    expected: &[Option<f64>],
+) -> Result<Choice<'a>, String> {
     let deciding = which(report, None)?;
-    let Some(longest) = summarize_failures(report).first().map(|summary| summary.failure.name.as_str()) else {
-        return Ok(deciding);
+    if drill.is_empty() {
+        return Ok(Choice { when: deciding, warning: None });
+    }
+    let sheet = Sheet::new(drill);
+    let mut candidates = Vec::new();
+    let mut unknown = String::new();
+    for failure in summarize_failures(report).into_iter().map(|summary| summary.failure) {
+        let matching = Matching::new(report, &failure.name, &sheet);
+        let is_deciding = failure.name == deciding;
+        if let Some(row) = matching.unrelated_row() {
+            if is_deciding {
+                unknown = one_line(row);
+            }
+            continue;
+        }
+        let times: Vec<_> =
+            matching.step_of_row.iter().map(|step| step.map(|step| matching.steps[step].value)).collect();
+        let matched_rows = matching.pairs().count();
+        let mut steps = matching.steps.iter().zip(&matching.row_of_step);
+        let fit = Fit {
+            matched_rows,
+            equal_times: count_equal(&times, expected),
+            equal_texts: matching.pairs().filter(|(row, step)| row.reads_like(step)).count(),
+            has_every_step: matched_rows > 0 && steps.all(|(step, row)| row.is_some() || takes_no_time(report, step)),
+            is_deciding,
+        };
+        candidates.push(Candidate { failure, fit, times });
+    }
+    let Some(best) = candidates.iter().min_by_key(|candidate| Reverse(candidate.fit)) else {
+        return Err(no_failure_fits(report, &unknown));
     };
-    let measured = times(sheet, "measured")?;
-    // A sheet that was typed by hand may have no such column.
-    let expected = times(sheet, "expected").unwrap_or_default();
-    // (the rows that are steps of the plan, those that also expect the time of that step)
-    let fit = |when: &str| {
-        let steps = steps(report, when, &measured);
-        let known = measured.iter().filter(|(written, _)| steps.iter().any(|step| is_step(written, &step.of)));
-        let equal = expected.iter().filter(|(written, time)| {
-            let is_expected = |value: f64| time.is_some_and(|time| (time - value).abs() <= ROUNDING);
-            steps.iter().any(|step| is_step(written, &step.of) && is_expected(step.value))
-        });
-        (known.count(), equal.count())
+    Ok(Choice { when: &best.failure.name, warning: ambiguity(best, &candidates) })
+}
+
+fn count_equal(times: &[Option<f64>], others: &[Option<f64>]) -> usize {
+    let pairs = times.iter().zip(others).filter_map(|(time, other)| time.zip(*other));
+    pairs.filter(|(time, other)| time == other || (time - other).abs() <= ROUNDING).count()
+}
+
+fn no_failure_fits(report: &Report, unknown: &str) -> String {
+    let steps = report.rows.iter().filter(|row| row.metric == Metric::DoneAfter).map(|row| row.of.as_str());
+    let help = match nearest(unknown, steps) {
+        Some(step) => format!("did you mean `{}`? If not, use", one_line(step)),
+        None => "use".into(),
     };
-    Ok(if fit(longest) > fit(deciding) { longest } else { deciding })
+    format!(
+        "no failure has the steps of the drill sheet, such as `{unknown}`: {help} the scenario, variant and failure \
+         that it was written for"
+    )
+}
+
+fn ambiguity(best: &Candidate, candidates: &[Candidate]) -> Option<String> {
+    let rival = candidates.iter().find(|other| {
+        let fits_too = other.fit.matched_rows == best.fit.matched_rows && other.fit.equal_times == best.fit.equal_times;
+        fits_too && count_equal(&other.times, &best.times) < best.fit.matched_rows
+    })?;
+    let [taken, other] = [best, rival].map(|candidate| one_line(&candidate.failure.label()));
+    Some(format!("the drill sheet is compared with “{taken}”, but also fits “{other}”, which expects other times"))
 }

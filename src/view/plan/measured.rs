@@ -13,11 +13,11 @@ pub type Measured = (String, Option<f64>);
 ///
 /// The header is the first row with the columns `what` and `measured`. It determines the separator.
 pub fn measured(text: &str) -> Result<Vec<Measured>, String> {
-    times(text, "measured")
+    Ok(read_sheet(text)?.0)
 }
 
-/// The steps of a drill sheet, with the times in one of its columns.
-pub(crate) fn times(text: &str, time_column: &str) -> Result<Vec<Measured>, String> {
+/// The rows of a drill sheet, and the expected time of each. That is only a hint, and may be missing or no time.
+pub(super) fn read_sheet(text: &str) -> Result<(Vec<Measured>, Vec<Option<f64>>), String> {
     if is_binary_document(text) {
         return Err("the file is a workbook, an archive or a PDF: save the drill sheet as CSV".into());
     }
@@ -31,13 +31,22 @@ pub(crate) fn times(text: &str, time_column: &str) -> Result<Vec<Measured>, Stri
         let mut rows = format.from_reader(text.as_bytes()).into_records().flatten();
         while let Some(header) = rows.next() {
             let column = |name: &str| header.iter().position(|cell| cell.eq_ignore_ascii_case(name));
-            match (column("what"), column(time_column)) {
+            match (column("what"), column("measured")) {
                 (Some(what), Some(time)) => {
                     let columns = Columns { what, time, count: header.len() };
-                    let step = |row| columns.step(&row).map_err(|error| format!("line {}: {error}", line(&text, &row)));
-                    return rows.filter(|row| *row != header).map(step).filter_map(Result::transpose).collect();
+                    let mut steps = Vec::new();
+                    let mut expected = Vec::new();
+                    for row in rows.filter(|row| *row != header) {
+                        let step =
+                            columns.step(&row).map_err(|error| format!("line {}: {error}", line(&text, &row)))?;
+                        if let Some(step) = step {
+                            steps.push(step);
+                            expected.push(column("expected").and_then(|column| row.get(column)).and_then(seconds));
+                        }
+                    }
+                    return Ok((steps, expected));
                 }
-                (Some(_), None) => missing = time_column,
+                (Some(_), None) => missing = "measured",
                 (None, _) => {}
             }
         }

@@ -3,8 +3,11 @@
 //! May use `format`, `failure`, `objective`, `summary` and `csv`.
 
 pub(crate) mod drilled;
+mod matching;
 pub(crate) mod measured;
 pub(crate) mod schedule;
+mod steps;
+mod wording;
 
 use super::csv;
 use crate::failure::failure_summary::{FailureSummary, summarize_failures};
@@ -17,24 +20,26 @@ use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use crate::objective::objectives;
 use crate::summary::title::reliability_warnings;
-use hadr_core::event::EventKind;
+use drilled::{Choice, choose};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{instead, one_line};
-use hadr_core::spelling::folded;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stages::stages;
 use hadr_results::figure::amount::{count, figure, lasting, percent, time};
-use hadr_results::{Curve, Held, Metric, Report, Row, Scope, Verdict};
+use hadr_results::{Curve, Held, Loss, Metric, Report, Row, Scope, Verdict};
+use matching::{Matching, Sheet};
 use measured::Measured;
+use steps::{steps, takes_no_time};
 
 /// In seconds. Drill times are read to the minute, so a smaller deviation is neither late nor early.
 const TOLERANCE: f64 = 60.0;
-/// In seconds. Times that differ by less than this differ only by rounding.
-const SAME_TIME: f64 = 1e-6;
 
 /// The recovery plan for the failure `when`, or for the deciding one, in Markdown. It compares the times in `drill` with
 /// the expected ones, or leaves blanks for them if `drill` is empty.
+///
+/// With a `drill` and no `when`, the failure is the one whose steps fit it best. Rows that match no step are listed, and
+/// a drill that shares no step with the plan is an error.
 pub fn plan(report: &Report, when: Option<&str>, drill: &[Measured]) -> Result<String, String> {
     write(report, when, drill, Writer::Markdown(Backticks::of(report)))
 }
@@ -85,7 +90,10 @@ impl Writer {
 }
 
 fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer) -> Result<String, String> {
-    let name = which(report, when)?;
+    let Choice { when: name, warning } = match when {
+        Some(_) => Choice { when: which(report, when)?, warning: None },
+        None => choose(report, drill, &[])?,
+    };
     let summary = summarize_failures(report)
         .into_iter()
         .find(|summary| summary.failure.name == name)
@@ -96,14 +104,15 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
         writer.paragraph(&format!("{title}Times count from the failure (h:mm:ss), until the end of each step.")),
     ];
     parts.extend(reliability_warnings(report).map(|(_, text)| writer.paragraph(&text)));
+    parts.extend(warning.map(|text| writer.paragraph(&format!("Warning: {text}."))));
     parts.push(writer.marked(&impact_sentence(report, &summary), ["**"; 2]));
-    let steps = match (&steps(report, name, drill)[..], drill) {
+    let steps = match (&steps(report, name)[..], drill) {
         ([], []) if summary.recovery_time.is_infinite() => {
             writer.paragraph("No runbook applies, and service is not restored: add a runbook.")
         }
         ([], []) => writer.paragraph("No manual steps: recovery is automatic, or waits for the repair."),
         (steps, []) => writer.table(&blank_sheet(steps)),
-        (steps, drill) => compare_with_drill(steps, drill, writer)?,
+        (_, drill) => compare_with_drill(report, summary.failure, drill, writer)?,
     };
     let rows = || report.rows.iter().filter(|row| row.when == name);
     let load = load::find(report, name).filter(|redistribution| load::is_telling(redistribution));
@@ -175,44 +184,9 @@ fn targets(report: &Report, summary: &FailureSummary, writer: Writer) -> String 
 
 /// The steps as CSV, with a blank column for the times of the next drill.
 pub fn drill(report: &Report, when: Option<&str>) -> Result<String, String> {
-    let steps = steps(report, which(report, when)?, &[]);
+    let steps = steps(report, which(report, when)?);
     let records = steps.iter().map(|step| vec![step.of.clone(), clock(step.value), String::new()]);
     Ok(csv::write("what,expected,measured", records))
-}
-
-/// The runbook steps of a failure, by completion time. One that takes no time is left out, unless a `drill` measured it.
-pub(super) fn steps(report: &Report, when: &str, drill: &[Measured]) -> Vec<Row> {
-    let step_rows =
-        report.rows.iter().filter(|row| row.when == when && row.metric == Metric::DoneAfter && row.value > 0.0);
-    let mut steps: Vec<Row> = step_rows.cloned().chain(pauses(report, when)).collect();
-    if let Some(schedule) = report.schedule(when) {
-        let is_measured = |step: &str| drill.iter().any(|(written, time)| time.is_some() && is_step(written, step));
-        steps.retain(|step| !schedule.empty_steps.contains(&step.of) || is_measured(&step.of));
-    }
-    steps.shared_sort_by(|a, b| a.value.total_cmp(&b.value));
-    // One decision can begin the runbooks of several services.
-    let mut distinct: Vec<Row> = Vec::new();
-    for step in steps {
-        let mut simultaneous = distinct.iter_mut().rev().take_while(|earlier| step.value - earlier.value < SAME_TIME);
-        if let Some(earlier) = simultaneous.find(|earlier| earlier.of == step.of) {
-            earlier.drawn = earlier.drawn.or(step.drawn);
-            continue;
-        }
-        distinct.push(step);
-    }
-    distinct
-}
-
-/// The steps in which a transfer is paused or throttled for a more urgent one, or resumed.
-fn pauses(report: &Report, when: &str) -> Vec<Row> {
-    let timelines = report.timelines.iter().filter(|timeline| timeline.when == when);
-    let mut steps = Vec::new();
-    for entry in timelines.flat_map(|timeline| report.events(timeline)) {
-        if entry.event.kind.holds_transfer() || entry.event.kind == EventKind::TransferResumed {
-            steps.push(Row::new(when, &entry.text, Metric::DoneAfter, entry.at, "s"));
-        }
-    }
-    steps
 }
 
 fn blank_sheet(steps: &[Row]) -> Table {
@@ -224,24 +198,48 @@ fn blank_sheet(steps: &[Row]) -> Table {
     table
 }
 
-/// The table of measured and expected times, followed by the step with the largest delay.
-fn compare_with_drill(steps: &[Row], drill: &[Measured], writer: Writer) -> Result<String, String> {
-    let names = || steps.iter().map(|step| &*step.of);
-    if let Some((unknown, _)) =
-        drill.iter().find(|(written, measured)| measured.is_some() && !names().any(|name| is_step(written, name)))
-    {
-        return Err(format!("the plan has no step `{}`: {}", one_line(unknown), instead(unknown, names())));
+/// Every row of the drill appears: beside its step, or in a table of unmatched rows.
+fn compare_with_drill(report: &Report, failure: &Loss, drill: &[Measured], writer: Writer) -> Result<String, String> {
+    let sheet = Sheet::new(drill);
+    let matching = Matching::new(report, &failure.name, &sheet);
+    if let Some(unknown) = matching.unrelated_row() {
+        let names = matching.steps.iter().map(|step| &*step.of);
+        return Err(format!("the plan has no step `{}`: {}", one_line(unknown), instead(unknown, names)));
     }
+    let mut steps = Vec::new();
+    for (index, step) in matching.steps.iter().enumerate() {
+        let measured = matching.row_of_step[index].and_then(|row| drill[row].1);
+        if measured.is_some() || !takes_no_time(report, step) {
+            steps.push(DrilledStep { step, measured, other_wording: matching.other_wording(index) });
+        }
+    }
+    let matched = matching.pairs().count();
+    let rows = if drill.len() == 1 { "row" } else { "rows" };
+    let fit =
+        format!("The plan for “{}” matches {matched} of {} {rows} in the drill sheet.", failure.label(), drill.len());
+    let mut parts = vec![writer.paragraph(&fit), compare_times(&steps, writer)];
+    if matched < drill.len() {
+        let mut table = Table::new(&["unmatched row", "measured"]);
+        for (text, measured) in matching.unmatched() {
+            table.row(vec![Cell::from(one_line(text)), Cell::from(measured.map(clock).unwrap_or_default())]);
+        }
+        parts.extend([writer.paragraph("These rows match no step, or are ambiguous:"), writer.table(&table)]);
+    }
+    Ok(parts.join("\n"))
+}
+
+struct DrilledStep<'a> {
+    step: &'a Row,
+    measured: Option<f64>,
+    other_wording: Option<&'a str>,
+}
+
+/// The table of measured and expected times, followed by the step with the largest delay.
+fn compare_times(steps: &[DrilledStep], writer: Writer) -> String {
     let mut table = Table::new(&["step", "expected", "90% of trials", "measured", "result"]);
     let mut last = (0.0, 0.0);
     let mut largest_delay = (0.0, "");
-    for (number, step) in (1..).zip(steps) {
-        let before = steps[..number - 1].iter().filter(|other| other.of == step.of).count();
-        let measured = drill
-            .iter()
-            .filter(|(written, _)| is_step(written, &step.of))
-            .nth(before)
-            .and_then(|(_, measured)| *measured);
+    for (number, &DrilledStep { step, measured, other_wording }) in (1..).zip(steps) {
         let [low, high] = range(step);
         let (result, ink) = match measured {
             None => ("not measured".into(), Ink::Plain),
@@ -259,34 +257,19 @@ fn compare_with_drill(steps: &[Row], drill: &[Measured], writer: Writer) -> Resu
             largest_delay = if delay > largest_delay.0 { (delay, &step.of) } else { largest_delay };
             last = (measured, step.value);
         }
-        let cells = expected(number, step).into_iter().chain([measured.map(clock).unwrap_or_default()]);
-        table.row(cells.map(Cell::from).chain([Cell::new(result, ink)]).collect());
+        let [mut name, at, between] = expected(number, step);
+        if let Some(text) = other_wording {
+            name += &format!(" (in the sheet: {})", one_line(text));
+        }
+        let cells = [name, at, between, measured.map(clock).unwrap_or_default()];
+        table.row(cells.into_iter().map(Cell::from).chain([Cell::new(result, ink)]).collect());
     }
     let mut text = writer.table(&table);
     if let (delay @ TOLERANCE.., step) = largest_delay {
         text += "\n";
         text += &writer.paragraph(&format!("Largest delay: “{step}” took {} longer than expected.", time(delay)));
     }
-    Ok(text)
-}
-
-/// Whether a row of a drill names a step, in today's words or in those of an earlier release.
-pub(super) fn is_step(written: &str, step: &str) -> bool {
-    // Until 0.7, a restore never named its source.
-    let same = |text: &str| folded(text) == folded(step) || step.starts_with(&format!("{} from ", text.trim()));
-    // Until 0.3, destroyed data was called corrupt too.
-    let as_destroyed = |text: &str| Some(format!("{} is destroyed", text.trim_end().strip_suffix(" is corrupt")?));
-    // Until 0.4, a restore was named after its start.
-    let wordings = [written.to_owned(), terms::reword_old_step(written)];
-    let wordings = wordings.into_iter().flat_map(|text| [text.replace(" starts restoring ", " restores "), text]);
-    // Until 0.4, the step that finds it was named after the loss.
-    let as_restorable = |text: &str| {
-        let (person, service) =
-            text.trim_end().strip_suffix(" is destroyed")?.split_once(" notices that the data of ")?;
-        Some(format!("{person} notices that the destroyed data of {service} can be restored"))
-    };
-    let mut wordings = wordings.flat_map(|text| as_destroyed(&text).into_iter().chain([text]));
-    wordings.any(|text| same(&text) || as_restorable(&text).is_some_and(|text| same(&text)))
+    text
 }
 
 /// The cells of a step: its name, its expected completion time, and the range from p5 to p95 unless that is a single

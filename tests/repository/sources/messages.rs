@@ -34,7 +34,7 @@ const MAY_READ_WORDS: &[&str] = &[
     "src/study/failures/incident.rs::is_link",
     "src/study/search/pairs/replay.rs",
     "src/view/failure/which.rs",
-    "src/view/plan/mod.rs::is_step",
+    "src/view/plan/wording.rs",
     "src/view/format/terms.rs::reword_old_step",
     // This edits the markup of an SVG.
     "src/view/page/pictures.rs",

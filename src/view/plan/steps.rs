@@ -1,0 +1,48 @@
+//! The steps of a recovery plan.
+
+use hadr_core::event::EventKind;
+use hadr_core::ordering::SharedSort;
+use hadr_results::{Metric, Report, Row};
+
+/// In seconds. Times that differ by less than this differ only by rounding.
+const SAME_TIME: f64 = 1e-6;
+
+/// The steps that a plan lists.
+pub(super) fn steps(report: &Report, when: &str) -> Vec<Row> {
+    all_steps(report, when).into_iter().filter(|step| !takes_no_time(report, step)).collect()
+}
+
+pub(super) fn takes_no_time(report: &Report, step: &Row) -> bool {
+    report.schedule(&step.when).is_some_and(|schedule| schedule.empty_steps.contains(&step.of))
+}
+
+/// The runbook steps of a failure, by completion time.
+pub(super) fn all_steps(report: &Report, when: &str) -> Vec<Row> {
+    let step_rows =
+        report.rows.iter().filter(|row| row.when == when && row.metric == Metric::DoneAfter && row.value > 0.0);
+    let mut steps: Vec<Row> = step_rows.cloned().chain(pauses(report, when)).collect();
+    steps.shared_sort_by(|a, b| a.value.total_cmp(&b.value));
+    // One decision can begin the runbooks of several services.
+    let mut distinct: Vec<Row> = Vec::new();
+    for step in steps {
+        let mut simultaneous = distinct.iter_mut().rev().take_while(|earlier| step.value - earlier.value < SAME_TIME);
+        if let Some(earlier) = simultaneous.find(|earlier| earlier.of == step.of) {
+            earlier.drawn = earlier.drawn.or(step.drawn);
+            continue;
+        }
+        distinct.push(step);
+    }
+    distinct
+}
+
+/// The steps in which a transfer is paused or throttled for a more urgent one, or resumed.
+fn pauses(report: &Report, when: &str) -> Vec<Row> {
+    let timelines = report.timelines.iter().filter(|timeline| timeline.when == when);
+    let mut steps = Vec::new();
+    for entry in timelines.flat_map(|timeline| report.events(timeline)) {
+        if entry.event.kind.holds_transfer() || entry.event.kind == EventKind::TransferResumed {
+            steps.push(Row::new(when, &entry.text, Metric::DoneAfter, entry.at, "s"));
+        }
+    }
+    steps
+}
