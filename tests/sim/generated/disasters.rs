@@ -1,6 +1,6 @@
 //! Generated systems in which places and servers are destroyed.
 
-use crate::support::{MustReplace, baseline, run_failures, sample_size};
+use crate::support::{MustReplace, baseline, figure, run_failures, sample_size};
 use hadr::results::Metric;
 use hadr::study::Asked;
 
@@ -58,8 +58,7 @@ fn a_simulated_disaster_loses_all_data_exactly_if_no_copy_survives_sampled() {
         let report = run_failures(baseline(&text), &options);
         let hill = report.disasters.iter().find(|disaster| disaster.site == "hill").expect("every site is listed");
         for loss in &hill.services {
-            let row = report.rows.iter().find(|row| row.metric == Metric::DataLost && row.of == loss.service);
-            let simulated = row.map_or(0.0, |row| row.value);
+            let simulated = figure(&report, "disaster hill", &loss.service, Metric::DataLost);
             assert_eq!(simulated.is_infinite(), loss.mean.is_infinite(), "system {seed}: {simulated} for {loss:?}");
         }
     });
