@@ -1,9 +1,10 @@
 //! A design wins only under the baseline's objectives, and only by more than sampling error.
 
-use crate::support::{MustReplace, Says, assert_omits, assert_says, model, temp_dir, widened};
+use crate::support::{MustReplace, Says, assert_omits, assert_says, max_misses, model, temp_dir, widened};
 use hadr::results::Report;
 use hadr::{Analysis, Model, Parameter, Shard, Study, view};
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// A zone holds half of the servers, so its failure takes six to 80% and four to 120%.
 const SHOP: &str = "
@@ -210,24 +211,31 @@ what_if:
   worse: {services: {web: {failures: {crash: {mttr: 2 h}}}}}
 ";
 
+/// Equal designs differ significantly for one seed in twenty.
 #[test]
 fn costs_that_differ_only_by_noise_are_a_tie() {
-    for seed in 1..=4 {
+    const SEEDS: u64 = 16;
+    let mut significant = BTreeSet::new();
+    for seed in 1..=SEEDS {
         for (analysis, designs) in
             [(Analysis::Run, "/comparison/designs"), (Analysis::Optimize(Vec::new()), "/optimization/candidates")]
         {
             let report = saved(&Study::new(&model(TWINS)).seed(seed).threads(1).analyze(&analysis).unwrap());
+            let json: Value = serde_json::from_str(&view::json(&report)).unwrap();
+            let designs = json.pointer(designs).unwrap().as_array().unwrap();
+            let tied: Vec<bool> = designs.iter().map(|design| design["scorecard"]["tied"] == true).collect();
+            if tied == [false; 3] {
+                significant.insert(seed);
+                continue;
+            }
+            assert_eq!(tied, [true, true, false], "seed {seed}");
             assert_eq!(winner(&report), Some("as it is"), "seed {seed}");
             let text = recommendation(&report);
             assert_says(&text, &["a tie within sampling error: baseline (1 server, $", "twin"]);
             assert!(!text.contains("worse") && !text.says("per year less"), "{text}");
-
-            let json: Value = serde_json::from_str(&view::json(&report)).unwrap();
-            let designs = json.pointer(designs).unwrap().as_array().unwrap();
-            let tied: Vec<bool> = designs.iter().map(|design| design["scorecard"]["tied"] == true).collect();
-            assert_eq!(tied, [true, true, false], "seed {seed}");
         }
     }
+    assert!(significant.len() as u64 <= max_misses(SEEDS, 0.05, 1), "no tie with the seeds {significant:?}");
 }
 
 /// About 88 outages a year, whose length has a standard deviation equal to its mean: after 16 years, the cost is known

@@ -1,11 +1,13 @@
-//! The event calendar, random numbers and distributions. Nothing here is specific to availability.
+//! The event calendar, random numbers with their streams, and distributions.
 //!
 //! May use nothing else of this crate.
 
 mod calendar;
 mod chance;
 mod distribution;
+mod stream;
 
 pub use calendar::{Calendar, TICK, on_grid};
 pub use chance::{Chance, Draw, Law, mix, owner};
 pub use distribution::Distribution;
+pub use stream::{Purpose, ROOT, named_stream, numbered_stream, stream};

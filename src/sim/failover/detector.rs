@@ -16,7 +16,7 @@ use super::member::Role;
 use super::nodes::NodeState;
 use super::timing::{jitter, next_heartbeat, next_probe, timeout};
 use super::view::PartitionView;
-use crate::engine::on_grid;
+use crate::engine::{Purpose, on_grid, stream};
 use crate::journal::{ClusterWait, Label};
 use crate::memory::refill::clone_in_place;
 use crate::moment::order::{Event, Moment};
@@ -241,7 +241,8 @@ impl Detector {
             return (now, now);
         }
         let is_refused = view.refusing().contains(self.primary);
-        let suspect_after = |delay| (now, on_grid(now + at.sample(delay, spec.key_of(node))));
+        let suspect_after =
+            |delay| (now, on_grid(now + at.sample(delay, stream(spec.key_of(node), Purpose::Detection))));
         match &detect.how {
             How::After(delay) => suspect_after(delay),
             How::Heartbeat { reset: true, .. } if is_refused => (now, now),

@@ -7,7 +7,7 @@ use super::timing::Scheduler;
 use super::view::PartitionView;
 use super::writes::{LEAST_LOGGED_SECONDS, WRITE_TOLERANCE_SECONDS};
 use crate::bandwidth::Unsent;
-use crate::engine::{Chance, TICK};
+use crate::engine::{Chance, Purpose, TICK, stream};
 use crate::journal::ClusterWait;
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
@@ -135,7 +135,7 @@ impl Cluster {
     ) -> f64 {
         let rules = &self.spec.rules;
         let key = self.spec.key_of(node);
-        let lagging = |lag| at.now - at.sample(lag, key) - environment.latency(node, primary);
+        let lagging = |lag| at.now - at.sample(lag, stream(key, Purpose::Lag)) - environment.latency(node, primary);
         if rules.log_only.contains(node) {
             return at.now;
         }
@@ -152,7 +152,9 @@ impl Cluster {
                     // A trial that fixes the phase of schedules takes the worst case, just before the next batch.
                     _ if at.schedule_phase != SchedulePhase::Any => (every - TICK).max(0.0),
                     Chance::Expected => every / 2.0,
-                    Chance::Drawn(_) => (at.now - duration + at.chance.phase(key, 0.0) * every).rem_euclid(*every),
+                    Chance::Drawn(_) => (at.now - duration
+                        + at.chance.phase(stream(key, Purpose::Schedule), 0.0) * every)
+                        .rem_euclid(*every),
                 };
                 at.now - duration - age
             }

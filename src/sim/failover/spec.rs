@@ -106,7 +106,7 @@ impl ClusterSpec {
         let voters: NodeSet = rules.voters.iter().copied().map(NodeId).collect();
         let passive = members.filter(|node| rules.domains.get(node.index()).is_some_and(|domain| domain.is_passive));
         let members_watch = matches!(rules.detect.how, How::Election { .. }) || rules.is_ordered;
-        let layout = |(number, group): (u64, Group)| Layout::new(system.failover_group(group), number << 32);
+        let layout = |(number, group): (u64, Group)| Layout::new(system.failover_group(group), number);
         Some(Self {
             name: spec.name.clone(),
             key: spec.key,
@@ -148,7 +148,7 @@ impl ClusterSpec {
         PartitionId(group - self.first_group)
     }
 
-    /// The random stream of a node.
+    /// The parent of a node's random streams.
     #[inline]
     pub fn key_of(&self, node: NodeId) -> u64 {
         self.rules.nodes[node.index()].key

@@ -1,7 +1,7 @@
 //! Timers, and the clocks of nodes.
 
 use super::spec::{ClusterSpec, Layout};
-use crate::engine::{Chance, on_grid};
+use crate::engine::{Chance, Purpose, numbered_stream, on_grid};
 use crate::journal::{ClusterWait, Label};
 use crate::moment::change::Change;
 use crate::moment::order::{Event, Moment, Order};
@@ -114,7 +114,9 @@ pub(super) fn jitter(
             let position = candidates.iter().position(|&member| member == node).unwrap_or(0);
             (position + 1) as f64 / (candidates.len() + 1) as f64
         }
-        Chance::Drawn(_) => chance.phase(spec.key_of(node) ^ layout.key ^ 1, since),
+        Chance::Drawn(_) => {
+            chance.phase(numbered_stream(spec.key_of(node), Purpose::ElectionTimeout, layout.key), since)
+        }
     };
     let detect = &spec.rules.detect;
     let time = detect.spread * share;

@@ -7,7 +7,6 @@ use crate::system::{Component, Group, Instance, Node, NodeId, NodeSet, Replicati
 use crate::{LinkUse, NormalOperation, Trial, serve, storage};
 use hadr_core::phrase::plural;
 use hadr_scenario::Scenario;
-use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
 /// The surviving copy from which a service goes on.
@@ -69,10 +68,9 @@ impl Survivor {
             all.retain(|survivor| survivor.role != Role::Source);
         }
         let cost = |survivor: &Self, quantile| survivor.loss(quantile) + survivor.duration;
-        let by_name = |a: &Self, b: &Self| if a.is_backup { a.name.cmp(&b.name) } else { Ordering::Equal };
         let best = all.iter().min_by(|a, b| {
             let by_cost = cost(a, 0.5).total_cmp(&cost(b, 0.5)).then(a.loss(0.5).total_cmp(&b.loss(0.5)));
-            by_cost.then(a.is_backup.cmp(&b.is_backup)).then_with(|| by_name(a, b))
+            by_cost.then(a.is_backup.cmp(&b.is_backup))
         });
         let mut best = best.cloned().unwrap_or(Self::NONE);
         all.retain(|survivor| survivor.loss(1.0).is_finite());

@@ -1,12 +1,9 @@
 //! Attempts that succeed only with some probability, and the means to stratify trials by their outcomes.
 
 use super::deviation::AttemptSet;
-use crate::engine::{Chance, mix};
+use crate::engine::{Chance, Purpose, ROOT, numbered_stream, stream};
 use crate::system::{Runbook, Service, System};
 use smallvec::SmallVec;
-
-/// Keys the random number that decides the first failed attempt of a scripted trial.
-const FIRST_FAILURE: u64 = 0x4154_5445_4D50_5453;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Action {
@@ -38,7 +35,7 @@ impl System {
 
 impl AttemptId {
     pub fn hash(self) -> u64 {
-        mix(self.key ^ mix(self.at.to_bits()))
+        numbered_stream(self.key, Purpose::Attempt, self.at.to_bits())
     }
 }
 
@@ -71,7 +68,7 @@ impl Attempts {
     /// A scripted trial has a failed attempt if its attempts together fail with a higher probability than this uniform
     /// random number. Trials can therefore be assigned to strata before they run.
     pub fn threshold(chance: Chance) -> f64 {
-        chance.phase(FIRST_FAILURE, 0.0)
+        chance.phase(stream(ROOT, Purpose::FirstFailedAttempt), 0.0)
     }
 
     pub(crate) fn reset(&mut self, chance: Chance, is_scripted: bool, planned: Option<AttemptSet>) {

@@ -5,7 +5,7 @@ use super::attempts::{Action, Attempts};
 use super::change::Change;
 use super::deviation::{Deviation, SchedulePhase};
 use super::ramps::Ramps;
-use crate::engine::{Calendar, Chance, Law, on_grid};
+use crate::engine::{Calendar, Chance, Law, Purpose, on_grid, stream};
 use crate::journal::{Journal, Label};
 use crate::memory::refill::clone_in_place;
 use crate::system::CheckSpec;
@@ -288,7 +288,7 @@ impl Moment {
     pub(crate) fn timer_phase(&self, key: u64, every: f64) -> f64 {
         match self.chance {
             Chance::Expected if every > 0.0 => (self.script_start / every + 0.5).fract(),
-            chance => chance.phase(key, 0.0),
+            chance => chance.phase(stream(key, Purpose::Clock), 0.0),
         }
     }
 

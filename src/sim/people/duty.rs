@@ -6,7 +6,7 @@
 use super::People;
 use super::staff::absence;
 use super::steps::RunbookContext;
-use crate::engine::on_grid;
+use crate::engine::{Purpose, on_grid, stream};
 use crate::journal::Task;
 use crate::moment::order::Event;
 use crate::system::{Person, PersonSpec};
@@ -109,7 +109,7 @@ impl RunbookContext<'_> {
         if is_same_absence(hours, last_seen, needed) {
             return needed;
         }
-        next_shift.min(needed + self.at.sample(call_in, person.key ^ 3))
+        next_shift.min(needed + self.at.sample(call_in, stream(person.key, Purpose::CallIn)))
     }
 
     /// Sends for the operator, unless they are there now. Returns when they are.

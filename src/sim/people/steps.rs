@@ -1,6 +1,7 @@
 //! Executes the steps of a runbook.
 
 use super::State;
+use crate::engine::{Purpose, numbered_stream, stream};
 use crate::failover::{FailbackState, PartitionView};
 use crate::journal::{Label, Task, TaskWait};
 use crate::moment::attempts::Action;
@@ -149,7 +150,11 @@ impl<'a> RunbookContext<'a> {
         let step = &spec.steps[index];
         let mut duration = self.sample_duration(index);
         let is_first = index == 0 && retries == 0;
-        let act = if is_first { self.at.sample(&self.system.person(spec.by).act, spec.key ^ 2) } else { 0.0 };
+        let act = if is_first {
+            self.at.sample(&self.system.person(spec.by).act, stream(spec.key, Purpose::Act))
+        } else {
+            0.0
+        };
         duration += act;
         if moves_users(step, refused) {
             self.issue_commands(step);
@@ -167,13 +172,13 @@ impl<'a> RunbookContext<'a> {
 
     /// The key of the random stream of a step.
     fn step_key(&self, index: usize) -> u64 {
-        self.spec().key ^ ((index as u64 + 1) << 8)
+        numbered_stream(self.spec().key, Purpose::Step, index as u64)
     }
 
     /// Draws the seconds that a step takes, including those for each user whom it moves.
     fn sample_duration(&mut self, index: usize) -> f64 {
         let step = &self.spec().steps[index];
-        let mut duration = self.at.sample(&step.takes, self.step_key(index));
+        let mut duration = self.at.sample(&step.takes, stream(self.step_key(index), Purpose::Work));
         if step.each_user > 0.0 {
             let mut services: Vec<Service> =
                 self.moving_groups(step).map(|group| self.system.failover_group(group).service).collect();
@@ -267,7 +272,7 @@ impl<'a> RunbookContext<'a> {
         let spec = self.spec();
         let step = &spec.steps[index];
         // Each retry has its own key, because a step without a duration is retried in the same instant.
-        let key = self.step_key(index) ^ (u64::from(retries) << 32) ^ 1;
+        let key = numbered_stream(self.step_key(index), Purpose::Attempt, retries.into());
         if step.limits && !refused {
             self.set_degraded(step, false);
         }

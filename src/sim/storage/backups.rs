@@ -1,6 +1,6 @@
 //! Which backups exist. None is simulated as an event: they follow from the schedule and from when it could not run.
 
-use crate::engine::Chance;
+use crate::engine::{Chance, Purpose, stream};
 use crate::memory::refill::clone_in_place;
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
@@ -199,7 +199,7 @@ impl BackupLog {
         } else if at.schedule_phase == SchedulePhase::Any {
             // With mean times, each damage strikes halfway through an interval. A random trial draws one schedule for all.
             let origin = if at.chance == Chance::Expected { latest } else { at.script_start - lasts };
-            search.newest_usable(origin - at.chance.phase(source.key, 0.0) * every)?
+            search.newest_usable(origin - at.chance.phase(stream(source.key, Purpose::Schedule), 0.0) * every)?
         } else if at.schedule_phase == SchedulePhase::newest(source) {
             // The best case: a backup has begun just in time.
             search.newest_usable(latest - 2.0 * MARGIN_SECONDS)?

@@ -71,7 +71,7 @@ impl Store<'_> {
 }
 
 impl Storage {
-    /// Sorts the copies of a shard, the preferred one first. The order of the file breaks no tie between backups.
+    /// Sorts the copies of a shard, the preferred one first. The order of the file breaks only an exact tie.
     pub(super) fn rank(&self, store: Store, shard: Shard, copies: &mut Vec<Candidate>, at: &Moment) {
         if copies.len() < 2 {
             return;
@@ -84,7 +84,6 @@ impl Storage {
         };
         let kept_loss = copies.iter().filter(is_kept).map(|copy| copy.loss).fold(f64::INFINITY, f64::min);
         let class = |copy: &Candidate| (copy.loss > kept_loss + LOSS_TOLERANCE_SECONDS, !is_named(copy));
-        let name = |copy: &Candidate| copy.origin.source().map(|number| store.spec.sources[number].name.as_str());
 
         let mut costs = Vec::new();
         for &copy in copies.iter() {
@@ -95,7 +94,7 @@ impl Storage {
         costs.shared_sort_by(|(a_cost, a), (b_cost, b)| {
             let by_cost = a_cost.total_cmp(b_cost).then(a.loss.total_cmp(&b.loss));
             let by_age = b.point.total_cmp(&a.point).then(a.expected_end.total_cmp(&b.expected_end));
-            class(a).cmp(&class(b)).then(by_cost).then(by_age).then_with(|| name(a).cmp(&name(b)))
+            class(a).cmp(&class(b)).then(by_cost).then(by_age).then(a.origin.source().cmp(&b.origin.source()))
         });
         *copies = costs.into_iter().map(|(_, copy)| copy).collect();
     }

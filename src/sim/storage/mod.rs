@@ -28,6 +28,7 @@ use super::health::Health;
 use super::system::data::{DataSpec, Holds};
 use super::system::service_map::ServiceMap;
 use super::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service, Site, System, Who};
+use crate::engine::{Purpose, stream};
 use crate::journal::{Label, ServiceWait};
 use crate::memory::refill::clone_in_place;
 use crate::memory::tracked::Tracked;
@@ -422,7 +423,7 @@ impl Storage {
     pub fn corrupt(&mut self, service: Service, at: &mut Moment, system: &System) {
         let spec = system.service(service);
         let Some(stored) = &spec.data else { return };
-        let found = at.now + at.sample(&stored.noticed_after, spec.key);
+        let found = at.now + at.sample(&stored.noticed_after, stream(spec.key, Purpose::Detection));
         self.corrupt_until(service, found, at, system);
     }
 

@@ -10,7 +10,7 @@
 use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin, Tradeoff};
 use super::transfer::{Purpose, Transfer};
 use super::{Shard, Storage, Store};
-use crate::engine::{Chance, mix, on_grid};
+use crate::engine::{self, Chance, numbered_stream, on_grid};
 use crate::moment::attempts::Action;
 use crate::moment::order::{Moment, Order};
 use crate::system::data::Holds;
@@ -301,7 +301,8 @@ impl Storage {
         // With mean times, attempts with equal odds would all have the same outcome. The cumulative probability makes
         // the median attempt succeed instead.
         let odds = if at.chance == Chance::Expected && success > 0.0 { cumulative } else { success };
-        let succeeds = at.attempt(Action::Restore(store.service), odds, mix(source.key ^ copy.point.to_bits()));
+        let key = numbered_stream(source.key, engine::Purpose::Attempt, copy.point.to_bits());
+        let succeeds = at.attempt(Action::Restore(store.service), odds, key);
         if succeeds {
             return true;
         }

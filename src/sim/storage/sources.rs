@@ -3,7 +3,7 @@
 use super::backups::Damage;
 use super::corruption::Spared;
 use super::{Data, Shard, Storage, Store};
-use crate::engine::Law;
+use crate::engine::{Law, Purpose, stream};
 use crate::moment::order::Moment;
 use crate::system::data::SourceSpec;
 use crate::system::graph::Id;
@@ -61,9 +61,10 @@ pub(super) struct Newer {
 }
 
 impl Candidate {
-    /// A copy whose restore can begin at `ready`, and `takes` a time from the random stream `key`.
+    /// A copy whose restore can begin at `ready`, and `takes` a time that is drawn for the source with this `key`.
     pub fn new(origin: Origin, point: f64, loss: f64, ready: f64, (takes, key): (&Law, u64), at: &Moment) -> Self {
-        Self { origin, point, loss, done: ready + at.sample(takes, key), expected_end: ready + takes.mean() }
+        let done = ready + at.sample(takes, stream(key, Purpose::Restore));
+        Self { origin, point, loss, done, expected_end: ready + takes.mean() }
     }
 
     /// What a restore of the storage brings back, which needs no further time.

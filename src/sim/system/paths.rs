@@ -4,7 +4,7 @@
 //! simulation reads only the graph, which has typed indices and numbers the flows in topological order.
 
 use super::{CheckSpec, FlowIndex, Instance, Person, Place, Service, Site, System, UserGroup, View};
-use crate::engine::{mix, owner};
+use crate::engine::{Purpose, ROOT, named_stream};
 use hadr_core::ordering::SharedSort;
 use smallvec::SmallVec;
 use std::collections::{BTreeMap, BTreeSet};
@@ -238,7 +238,7 @@ impl PathBuilder {
             system.views.push(PathView {
                 service,
                 from,
-                key: mix(owner(site)),
+                key: named_stream(ROOT, Purpose::Callers, site),
                 instances,
                 first: instance_rows,
                 first_spot: placement_rows,

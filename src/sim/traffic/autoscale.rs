@@ -4,6 +4,7 @@
 //! number of healthy instances, and enough capacity to stay at or below its target utilization.
 
 use super::{Stages, Traffic};
+use crate::engine::{Purpose, stream};
 use crate::health::Health;
 use crate::journal::{Label, ServiceWait};
 use crate::moment::order::{Event, Moment, Order, Provisioning};
@@ -122,7 +123,7 @@ impl Controller {
         order(launch, Provisioning::Launching, spec, at, system);
         self.launches.retain(|(instance, _)| !launch.contains(instance));
         for &instance in launch {
-            let delay = at.sample(&spec.delay, system.key_of(instance) ^ LAUNCH_STREAM);
+            let delay = at.sample(&spec.delay, stream(system.key_of(instance), Purpose::Launch));
             let due = at.set_timer_in(delay, Event::Autoscale, Label::Service(spec.pool.0, ServiceWait::ScaleOut));
             self.launches.push((instance, due));
         }
@@ -166,9 +167,6 @@ fn scaling(state: Provisioning, instances: usize) -> EventKind {
         Provisioning::Unused => EventKind::ScaledIn { instances },
     }
 }
-
-/// Separates the random launch delay of an instance from its start time.
-const LAUNCH_STREAM: u64 = 3;
 
 /// A desired size that exceeds the actual one by less than this many instances is rounding error.
 const ROUNDING_INSTANCES: f64 = 1e-9;

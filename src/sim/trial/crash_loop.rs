@@ -7,7 +7,7 @@
 //! A loop in which instances stay up for a while is simulated in full, because any of its cycles may be the last.
 
 use super::Trial;
-use crate::engine::{Chance, Distribution, Law, mix, on_grid};
+use crate::engine::{Chance, Distribution, Law, Purpose, on_grid, stream};
 use crate::journal::{Label, ServiceWait};
 use crate::moment::order::{Event, Moment};
 use crate::system::{Instance, Placement, Service, System, View};
@@ -25,8 +25,6 @@ const LAST_CYCLES: f64 = 2.0;
 const TAIL: f64 = 1e-12;
 /// Amounts that differ by less than this fraction are equal.
 const RELATIVE_TOLERANCE: f64 = 1e-9;
-/// Keys the random numbers for the phase at which a loop goes on.
-const PHASE_STREAM: u64 = 0x4C4F_4F50;
 
 #[derive(Clone, Default)]
 pub struct CrashLoops {
@@ -273,7 +271,7 @@ fn plan(
         if !count.is_finite() || count < f64::from(CYCLES) {
             return None;
         }
-        let drift = cycle.drift(count, system.key_of(instance) ^ PHASE_STREAM, at);
+        let drift = cycle.drift(count, stream(system.key_of(instance), Purpose::CrashLoop), at);
         skips.insert(instance, Skip { cycles: count, seconds: count * cycle.mean() + drift });
     }
     Some(skips)
@@ -313,13 +311,13 @@ impl Cycle {
     fn drift(&self, count: f64, key: u64, at: &Moment) -> f64 {
         // If another recovery has come first in any cycle, the phase is uniformly random.
         let never_early = (1.0 - self.early_share).powf(count);
-        let is_ever_early = at.chance.phase(key, at.now) >= never_early;
+        let is_ever_early = at.chance.phase(stream(key, Purpose::EarlyRecovery), at.now) >= never_early;
         if at.chance != Chance::Expected && is_ever_early {
-            return on_grid(at.chance.phase(mix(key), at.now) * self.mean());
+            return on_grid(at.chance.phase(stream(key, Purpose::Schedule), at.now) * self.mean());
         }
         // Samples one cycle's deviation from the mean, and scales it to the variance of a sum of `count` of them.
-        let deviation = |law: &Law, key| at.sample(law, key) - law.mean();
-        let one = deviation(&self.recovery, mix(key ^ 1)) + deviation(&self.start, mix(key ^ 2));
+        let deviation = |law: &Law, purpose| at.sample(law, stream(key, purpose)) - law.mean();
+        let one = deviation(&self.recovery, Purpose::Restart) + deviation(&self.start, Purpose::Start);
         on_grid((count.sqrt() * one) % self.mean())
     }
 }

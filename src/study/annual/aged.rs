@@ -7,7 +7,7 @@ use super::classes::{ClassId, Classes, FailureSet, Process};
 use super::shape::{Failures, Observed, completions, pick, start_at};
 use hadr_core::ordering::SharedSort;
 use hadr_sim::Failure;
-use hadr_sim::engine::{Distribution, Draw, mix};
+use hadr_sim::engine::{Distribution, Draw, Purpose, ROOT, numbered_stream};
 use rand::RngExt;
 use smallvec::SmallVec;
 
@@ -50,7 +50,8 @@ impl Ages {
 
     /// The key of the random stream of episodes with these ages.
     pub fn key(&self) -> u64 {
-        self.by_class.iter().fold(mix(u64::from(self.wait) + 1), |key, (_, age)| mix(key ^ age))
+        let of_wait = numbered_stream(ROOT, Purpose::Wait, self.wait.into());
+        self.by_class.iter().fold(of_wait, |key, &(_, age)| numbered_stream(key, Purpose::Age, age))
     }
 
     /// The shortest repair with which a failure reaches its age.

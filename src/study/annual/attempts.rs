@@ -4,7 +4,7 @@
 
 use super::plan::Plan;
 use hadr_core::seconds::HOUR;
-use hadr_sim::engine::{Draw, mix};
+use hadr_sim::engine::{Draw, Purpose, numbered_stream};
 use hadr_sim::{Action, Attempt, AttemptId};
 use rand::RngExt;
 
@@ -53,7 +53,7 @@ impl Splitter {
         let probability = split_probability(attempt, rank, depth, plan);
         // A copy with a pending failure is still repeating attempts at which its parent could already split.
         let may_split = !attempt.has_failed && self.pending.is_empty();
-        let mut random = Draw(mix(self.seed ^ attempt.id.hash()));
+        let mut random = Draw(numbered_stream(self.seed, Purpose::Splitting, attempt.id.hash()));
         if may_split && random.random::<f64>() < probability {
             self.splits.push(Split { id: attempt.id, action: attempt.action, is_first: depth == 0 });
         }

@@ -11,7 +11,7 @@ use super::shape::{Failures, Observed, completions, pick, start_at};
 use hadr_core::seconds::WEEK;
 use hadr_core::value::Openings;
 use hadr_sim::Failure;
-use hadr_sim::engine::{Chance, Draw, mix};
+use hadr_sim::engine::{Chance, Draw, Purpose, numbered_stream, stream};
 use hadr_sim::system::{MaintenanceSpec, System};
 use rand::RngExt;
 use std::ops::Range;
@@ -75,12 +75,16 @@ impl RoundWindow {
 
     /// The key of the random stream of episodes in this window.
     pub fn key(self) -> u64 {
-        mix(mix(self.schedule ^ self.lead) ^ self.width)
+        numbered_stream(
+            numbered_stream(self.schedule, Purpose::WindowStart, self.lead),
+            Purpose::WindowWidth,
+            self.width,
+        )
     }
 
     /// When the first round is due, at the phase that `Upkeep::start` draws for a trial.
     fn first_due(self, chance: Chance) -> f64 {
-        self.every() * chance.phase(self.schedule, 0.0)
+        self.every() * chance.phase(stream(self.schedule, Purpose::Schedule), 0.0)
     }
 
     /// The seconds from the start of its period to a time. A period starts `lead` before its round is due.

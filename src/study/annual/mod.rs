@@ -42,16 +42,13 @@ use hadr_core::checkpoint::Unit;
 use hadr_core::seconds::YEAR;
 use hadr_results::SamplingSummary;
 use hadr_scenario::model::{Start, Year};
-use hadr_sim::engine::Law;
+use hadr_sim::engine::{Law, Purpose, stream};
 use hadr_sim::system::{Found, System};
 use rounds::Rounds;
 use sampler::Sampler;
 use screening::Screening;
 use std::sync::Arc;
 use strategy::Strategy;
-
-/// Separates these random numbers from those of the single failures.
-const STREAM: u64 = 0x5945_4152;
 
 /// The strategy and trial count of a run, for designs that differ from it only in rates and times. With the same
 /// episodes, their differences are far more precise than their figures.
@@ -126,7 +123,8 @@ pub(super) fn run(
     let counted = Goal::counted(context.goals, system);
     let classes = Classes::new(system, window.to);
     let measures = Measures::new(&counted, system).with_losses(losses);
-    let sampler = Sampler { context, classes: &classes, measures: &measures, window, seed: context.seed ^ STREAM };
+    let seed = stream(context.seed, Purpose::AnnualEstimate);
+    let sampler = Sampler { context, classes: &classes, measures: &measures, window, seed };
     let baseline = baseline.filter(|baseline| baseline.fits(sampler));
     let strategy = strategy(sampler, settings, baseline)?;
     let rounds = Rounds { sampler, strategy: &strategy, settings };

@@ -8,7 +8,7 @@ use super::maintenance::{DrawnAt, RoundWindow};
 use super::shape::{Failures, Observed, Shape};
 use crate::record::annual::MeasureId;
 use hadr_sim::Action;
-use hadr_sim::engine::{Chance, Draw, mix};
+use hadr_sim::engine::{Chance, Draw, Purpose, ROOT, numbered_stream};
 use hadr_sim::system::System;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -101,10 +101,10 @@ impl Proposal {
     /// The key of its random stream among the proposals of its set.
     pub fn key(&self) -> u64 {
         match &self.refinement {
-            None => self.shape as u64,
+            None => numbered_stream(ROOT, Purpose::Shape, self.shape as u64),
             Some(Refinement::Aged(ages)) => ages.key(),
             Some(Refinement::InRound(window)) => window.key(),
-            Some(Refinement::CutOff(seconds)) => mix(!seconds),
+            Some(Refinement::CutOff(seconds)) => numbered_stream(ROOT, Purpose::Cutoff, *seconds),
         }
     }
 

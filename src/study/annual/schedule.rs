@@ -9,7 +9,7 @@ use super::maintenance::DrawnAt;
 use super::plan::{Plan, Proposal};
 use super::shape::Failures;
 use hadr_core::seconds::YEAR;
-use hadr_sim::engine::{Chance, Draw, mix};
+use hadr_sim::engine::{Chance, Draw, Purpose, numbered_stream, stream};
 use rand::RngExt;
 use smallvec::SmallVec;
 use std::ops::Range;
@@ -139,7 +139,7 @@ impl<'a> Schedule<'a> {
     ) {
         let (first, _) = &proposals[0];
         let key = self.key(&first.set, number);
-        let mut carried: f64 = Draw(mix(!key)).random();
+        let mut carried: f64 = Draw(stream(key, Purpose::Rounding)).random();
         for (proposal, rate) in proposals {
             if self.is_nested && proposal.lasts().is_some() {
                 continue;
@@ -150,16 +150,16 @@ impl<'a> Schedule<'a> {
             };
             let due = carried + rate * (times.end - times.start);
             carried = due.fract();
-            let random = Draw(mix(key ^ proposal.key()));
+            let random = Draw(numbered_stream(key, Purpose::Proposal, proposal.key()));
             spread(proposal, due as usize, times, random, starts);
         }
     }
 
     /// Seeds the episodes of a set in one slice.
     fn key(&self, set: &FailureSet, slice: u32) -> u64 {
-        let mut key = self.stream ^ u64::from(slice);
+        let mut key = numbered_stream(self.stream, Purpose::Slice, slice.into());
         for class in set.members() {
-            key = mix(key ^ self.classes[class].key);
+            key = numbered_stream(key, Purpose::FailureClass, self.classes[class].key);
         }
         key
     }

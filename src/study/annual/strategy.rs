@@ -9,7 +9,7 @@ use super::sampler::{Sample, Sampler};
 use super::survey::{Budget, Survey};
 use crate::record::annual::Window;
 use hadr_scenario::model::Sampling;
-use hadr_sim::engine::mix;
+use hadr_sim::engine::{Purpose, stream};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -48,7 +48,7 @@ impl Strategy {
 
     pub fn new(sampler: Sampler, sampling: Sampling) -> Self {
         // Planning has its own random numbers, so the plan is independent of the counted trials.
-        let sampler = Sampler { seed: mix(!sampler.seed), ..sampler };
+        let sampler = Sampler { seed: stream(sampler.seed, Purpose::Pilot), ..sampler };
         let length = sampler.window.to.min(CALIBRATION_FAILURES / sampler.classes.rate().max(f64::MIN_POSITIVE));
         let calibration = Sampler { window: Window { from: 0.0, to: length }, ..sampler };
         let sample = calibration.trial(&Plan::default(), 0, |_| {});

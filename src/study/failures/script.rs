@@ -1,15 +1,13 @@
 //! The scripted actions that end a failure, destroy a component or keep demand moving.
 
 use hadr_scenario::Scenario;
-use hadr_sim::engine::{Chance, Law};
+use hadr_sim::engine::{Chance, Law, Purpose, stream};
 use hadr_sim::system::{Command, Component, FailureMode, Instance, System};
 use hadr_sim::{Injection, Timing};
 use std::ops::Range;
 
 /// Seconds to recreate a guest. It has no hardware to repair, but must be down for an instant to lose its role.
 const RECREATION: f64 = 1e-3;
-/// Separates a scripted repair time from that of a replacement, which is drawn in the same instant.
-const REPAIR_STREAM: u64 = 5;
 
 /// An action of a script, whose time may differ between trials.
 #[derive(Clone, Copy)]
@@ -18,7 +16,7 @@ pub(crate) struct Action {
     /// The action comes `delay` after this time, in seconds on the trial's clock.
     at: f64,
     delay: Law,
-    /// The random stream of the delay.
+    /// That of the failure mode or the instance whose repair the delay is.
     key: u64,
 }
 
@@ -29,12 +27,13 @@ impl Action {
 
     /// Ends the failure at `at` after a time with this distribution.
     fn repair(component: Component, at: f64, delay: Law, key: u64) -> Self {
-        Self { action: Injection::Repair(component), at, delay, key: key ^ REPAIR_STREAM }
+        Self { action: Injection::Repair(component), at, delay, key }
     }
 
     /// (time, action) in one trial. See `Deviation::quantile`.
     pub fn resolve(&self, chance: Chance, quantile: Option<f64>) -> (f64, Injection) {
-        (self.at + chance.span_at(quantile, &self.delay, self.key, self.at), self.action)
+        let key = stream(self.key, Purpose::ScriptedRepair);
+        (self.at + chance.span_at(quantile, &self.delay, key, self.at), self.action)
     }
 
     /// The same action in a script that starts at `to` instead of `from`.
@@ -70,7 +69,7 @@ impl Action {
     pub fn failure_mode(&self, system: &System) -> Option<FailureMode> {
         match self.action {
             Injection::Repair(component) => {
-                system.modes_of(component).find(|&mode| system.failure_mode(mode).key ^ REPAIR_STREAM == self.key)
+                system.modes_of(component).find(|&mode| system.failure_mode(mode).key == self.key)
             }
             Injection::Command(Command::Fail(mode)) => Some(mode),
             _ => None,

@@ -8,7 +8,8 @@ use hadr::scenario::{Design, Scenario, Setting};
 use hadr::study::Asked;
 use std::collections::BTreeSet;
 
-const STUDY: &str = "study: {incidents: {trials: 2}, year: {trials: 2, horizon: 10 years, sampling: plain}}";
+/// A site fails once in 43 years, so 400 years have no such failure with a probability of 0.01%.
+const STUDY: &str = "study: {incidents: {trials: 2}, year: {trials: 8, horizon: 50 years, sampling: plain}}";
 
 /// Each has the service `web` and the user group `staff`.
 const DESIGNS: [&str; 11] = [

@@ -6,6 +6,7 @@ mod callers;
 mod cycles;
 mod dependencies;
 mod disasters;
+mod equal_names;
 mod features;
 mod load;
 mod pairs;

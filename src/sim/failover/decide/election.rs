@@ -1,6 +1,7 @@
 //! Automatic failover: by the agreement of the voters, or by election.
 
 use super::Decider;
+use crate::engine::{Purpose, stream};
 use crate::failover::eligibility::By;
 use crate::failover::member::{Cause, Role};
 use crate::failover::timing::{jitter, timeout};
@@ -155,7 +156,8 @@ impl Decider<'_> {
         if due < self.now {
             // The node's election rounds went on meanwhile, so a random share of the current one remains.
             let round_seconds = due - since;
-            return self.now + round_seconds * chance.phase(view.spec.key_of(node), self.now);
+            return self.now
+                + round_seconds * chance.phase(stream(view.spec.key_of(node), Purpose::ElectionRetry), self.now);
         }
         due
     }

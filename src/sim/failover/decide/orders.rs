@@ -1,6 +1,7 @@
 //! Switchovers and forced failovers. While a primary is running and reachable, no order loses its writes.
 
 use super::Decider;
+use crate::engine::{Purpose, stream};
 use crate::failover::eligibility::{By, FailbackState};
 use crate::failover::member::Cause;
 use crate::failover::spec::Environment;
@@ -205,7 +206,7 @@ impl Decider<'_> {
         match (rules.failback_window, rules.failback_check) {
             (Some(window), _) if !window.is_open(now) => FailbackTime::Window(window.openings().next(now)),
             (None, Some(every)) if view.state.failback_check < now => {
-                let phase = self.scheduler.at.chance.phase(view.spec.key, 0.0);
+                let phase = self.scheduler.at.chance.phase(stream(view.spec.key, Purpose::Schedule), 0.0);
                 FailbackTime::Check(((now / every - phase).ceil() + phase) * every)
             }
             _ => FailbackTime::Now,

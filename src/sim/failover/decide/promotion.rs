@@ -5,7 +5,7 @@
 //! handles them, and at the last one issues `Change::Promote` or `Change::AbortPromotion`.
 
 use super::Decider;
-use crate::engine::Law;
+use crate::engine::{Law, Purpose, stream};
 use crate::failover::member::{Cause, Promotion, Role, Startup};
 use crate::failover::timing::Timer;
 use crate::failover::view::PartitionView;
@@ -33,7 +33,8 @@ impl Decider<'_> {
             if succeeds { view.promotion_time(node) } else { (&view.spec.rules.by_hand, ClusterWait::ManualPromotion) };
         let startup_seconds =
             if startup == Startup::Running { self.environment.start_time(node, self.scheduler.at) } else { 0.0 };
-        let mut duration = self.scheduler.at.sample(distribution, view.spec.key_of(node)) + startup_seconds;
+        let key = stream(view.spec.key_of(node), Purpose::Promotion);
+        let mut duration = self.scheduler.at.sample(distribution, key) + startup_seconds;
 
         // Fencing comes before the other steps, and delays them.
         let mut fenced_at = now;
@@ -64,7 +65,8 @@ impl Decider<'_> {
     /// Samples whether a node takes the role without help.
     fn attempt_promotion(&mut self, node: NodeId) -> bool {
         let spec = self.cluster.spec();
-        self.scheduler.at.attempt(Action::Promotion(spec.rules.service), spec.rules.success, spec.key_of(node) ^ 2)
+        let key = stream(spec.key_of(node), Purpose::Attempt);
+        self.scheduler.at.attempt(Action::Promotion(spec.rules.service), spec.rules.success, key)
     }
 
     /// A cold standby that has returned in this instant has started.

@@ -1,6 +1,7 @@
 //! A primary fences unreachable members, keeps its in-sync set, and replaces lost replicas.
 
 use super::Decider;
+use crate::engine::{Purpose, stream};
 use crate::failover::member::{Replica, Role};
 use crate::failover::nodes::NodeState;
 use crate::failover::view::PartitionView;
@@ -55,7 +56,7 @@ impl Decider<'_> {
         }
         // Only the first member fences without delay, so that it wins if two fence each other.
         let delay = if by == NodeId(0) { 0.0 } else { *delay };
-        Some(self.scheduler.at.sample(duration, view.spec.key_of(by) ^ 4) + delay)
+        Some(self.scheduler.at.sample(duration, stream(view.spec.key_of(by), Purpose::Fencing)) + delay)
     }
 
     fn review_fencing(&mut self, primary: NodeId) {
@@ -140,7 +141,7 @@ impl Decider<'_> {
         let timeout = if has_enough || is_known_down {
             0.0
         } else if is_lagging && let Some(delay) = &rules.drop_lagging_after {
-            self.scheduler.at.sample(delay, view.spec.key_of(primary) ^ 5)
+            self.scheduler.at.sample(delay, stream(view.spec.key_of(primary), Purpose::ReplicaTimeout))
         } else {
             drop_after
         };

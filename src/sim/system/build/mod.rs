@@ -4,6 +4,7 @@ mod dependencies;
 mod failures;
 mod groups;
 mod hosts;
+mod keys;
 mod operations;
 mod places;
 mod recovery;
@@ -74,6 +75,7 @@ impl System {
         for place in system.places.iter().filter(|place| system.unused_sites.contains(&place.site)) {
             debug_assert!(place.spots.is_empty() && !place.keeps, "{} is in use", place.name);
         }
+        debug_assert!(system.has_distinct_keys(), "independent components have their own random streams");
         system.tiers = tiers::Tiers::new(scenario, system);
         system.purposes = super::purposes::Purposes::new(&system.runbooks);
         system.failback_delay = system.longest_failback_delay();

@@ -6,7 +6,7 @@ mod size;
 mod stored_on;
 
 use super::{Component, Group, Instance, Law, NeedSpec, Node, NodeId, Place, Placement, Service, System, Who};
-use crate::engine::owner;
+use crate::engine::{Purpose, named_stream};
 pub use compat::*;
 use hadr_core::ordering::SharedSort;
 use hadr_scenario::model::{self, Scenario};
@@ -97,7 +97,7 @@ impl DataSpec {
                 keep: backup.keep.0,
             },
             takes: duration,
-            key: spec.key ^ owner(name),
+            key: named_stream(spec.key, Purpose::Backup, name),
         }));
         let mut recovery_placements = Vec::new();
         if let Some(name) = service.recovery_place() {

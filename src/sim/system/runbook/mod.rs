@@ -9,7 +9,7 @@ use super::graph::{Id, Table, UserGroupId};
 use super::{
     FailureMode, Group, Instance, Law, Level, Person, Runbook, SentBy, Service, ServiceSpec, System, UserGroup,
 };
-use crate::engine::{on_grid, owner};
+use crate::engine::{Purpose, ROOT, named_stream, on_grid, stream};
 pub use compat::*;
 use hadr_core::event::{Action, Subject, SubjectKind};
 use hadr_core::ordering::SharedSort;
@@ -452,7 +452,8 @@ fn stated_runbooks(scenario: &Scenario, system: &System) -> Vec<(RunbookSpec, Or
             let id = resolver.service(&ServiceName(caller.to_owned()));
             let (Some(id), Some(by)) = (id, person(scenario, &runbook.by)) else { continue };
             let steps = runbook.steps.iter().map(|step| resolver.step(step)).collect();
-            let key = owner(name) ^ system.service(id).key;
+            let purpose = if is_recovery { Purpose::RecoveryRunbook } else { Purpose::OutageRunbook };
+            let key = named_stream(system.service(id).key, purpose, name);
             let place = caller.split_once('@').map(|(_, place)| place.to_owned());
             let subject = Subject { place, ..Subject::new(SubjectKind::Runbook, name) };
             let home = home(scenario, caller).map(String::from);
@@ -489,7 +490,7 @@ fn implicit_runbooks(scenario: &Scenario, system: &System) -> Vec<RunbookSpec> {
         };
         if let Some(by) = restorer {
             let restore = StepSpec::instant(vec![Command::Restore(id)]);
-            runbooks.push(RunbookSpec::implicit(When::Bad(id), by, restore, spec.key));
+            runbooks.push(RunbookSpec::implicit(When::Bad(id), by, restore, stream(spec.key, Purpose::ManualRestore)));
         }
     }
     runbooks
@@ -514,16 +515,31 @@ fn failover_runbooks(spec: &ServiceSpec, failover: &model::Failover, scenario: &
 
     let mut runbooks = Vec::new();
     if let Some(by) = decider {
-        runbooks.push(RunbookSpec::implicit(When::Leaderless(group, false), by, fail_over(), spec.key));
+        runbooks.push(RunbookSpec::implicit(
+            When::Leaderless(group, false),
+            by,
+            fail_over(),
+            stream(spec.key, Purpose::ManualFailover),
+        ));
     }
     if let Some(by) = copy_promoter {
-        runbooks.push(RunbookSpec::implicit(When::Leaderless(group, true), by, fail_over(), spec.key));
+        runbooks.push(RunbookSpec::implicit(
+            When::Leaderless(group, true),
+            by,
+            fail_over(),
+            stream(spec.key, Purpose::CopyFailover),
+        ));
     }
     if failover.diverged == Diverged::Manual
         && let Some(by) = decider.or(on_call)
     {
         let reconcile = StepSpec::instant(spec.partitions.clone().map(Command::Reconcile).collect());
-        runbooks.push(RunbookSpec::implicit(When::Apart(group), by, reconcile, spec.key));
+        runbooks.push(RunbookSpec::implicit(
+            When::Apart(group),
+            by,
+            reconcile,
+            stream(spec.key, Purpose::Reconciliation),
+        ));
     }
     runbooks
 }
@@ -541,7 +557,8 @@ pub(super) fn add_redirects(user_groups: impl IntoIterator<Item = UserGroup>, sy
         let spec = system.user_group(user_group);
         let SentBy::Person(by) = spec.sent_by else { continue };
         let redirect = StepSpec::instant(vec![Command::Redirect(user_group)]);
-        let runbook = RunbookSpec::implicit(When::Misled(user_group), by, redirect, spec.key);
+        let runbook =
+            RunbookSpec::implicit(When::Misled(user_group), by, redirect, stream(spec.key, Purpose::DnsUpdate));
         let entries = &system.graph.entries[system.graph.groups[UserGroupId(user_group)].entries];
         for pool in entries.iter().flat_map(|entry| system.graph.destinations(entry.edge)) {
             system.services[pool.index()].runbooks.push(system.runbooks.len() as u32);
@@ -580,7 +597,7 @@ impl PersonSpec {
             call_in,
             response,
             mean_response,
-            key: owner(name),
+            key: named_stream(ROOT, Purpose::Person, name),
         }
     }
 
