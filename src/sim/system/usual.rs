@@ -6,10 +6,13 @@ use super::writes::{WriteDemand, Writers};
 use super::{Service, System};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
+use std::thread::{self, ThreadId};
 
 /// A part that trials determine is unset during them, and they run as if it were empty.
 #[derive(Default)]
 pub(crate) struct Usual {
+    /// The thread that runs those trials. It runs no others until all parts are set.
+    pub preparer: OnceLock<ThreadId>,
     /// By service whose writes come from users, and may cross a link with a bandwidth.
     pub writes: OnceLock<BTreeMap<Service, Writers>>,
     /// By service whose backups periodic maintenance can abort.
@@ -18,16 +21,28 @@ pub(crate) struct Usual {
     pub dependencies: OnceLock<Vec<[Vec<Service>; 2]>>,
 }
 
+impl Usual {
+    /// None only in the trials that determine the parts.
+    fn read<'a, T>(&self, part: &'a OnceLock<T>) -> Option<&'a T> {
+        let value = part.get();
+        debug_assert!(
+            value.is_some() || self.preparer.get() == Some(&thread::current().id()),
+            "normal operation is read before `NormalOperation::of` has determined it"
+        );
+        value
+    }
+}
+
 impl System {
     /// None if the service writes at its `write_rate` as long as no users are moved onto it.
     pub(crate) fn write_demand(&self, service: Service) -> Option<&WriteDemand> {
-        let writers = self.usual.writes.get()?.get(&service)?;
+        let writers = self.usual.read(&self.usual.writes)?.get(&service)?;
         writers.varies.then_some(&writers.usual)
     }
 
     /// Each service whose writes come from users.
     pub(crate) fn usual_writers(&self) -> impl Iterator<Item = (&Service, &Writers)> {
-        self.usual.writes.get().into_iter().flatten()
+        self.usual.read(&self.usual.writes).into_iter().flatten()
     }
 
     /// Whether the work of some backlog causes writes that a service replicates.
@@ -46,6 +61,6 @@ impl System {
 
     /// None unless periodic maintenance can abort a backup of the service.
     pub(crate) fn usual_backups(&self, service: Service) -> Option<&UsualBackups> {
-        self.usual.backups.get()?.get(&service)
+        self.usual.read(&self.usual.backups)?.get(&service)
     }
 }

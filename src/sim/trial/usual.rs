@@ -24,8 +24,13 @@ pub struct NormalOperation<'s> {
 impl<'s> NormalOperation<'s> {
     /// The first call for a system runs the trials. The writes come first, since a round waits for replicas to catch up.
     pub fn of(system: &'s System) -> Self {
-        let writes = system.usual.writes.get_or_init(|| usual_writers(system));
-        let backups = system.usual.backups.get_or_init(|| usual_backups(system));
+        let usual = &system.usual;
+        let backups = usual.backups.get_or_init(|| {
+            usual.preparer.get_or_init(|| std::thread::current().id());
+            usual.writes.get_or_init(|| usual_writers(system));
+            usual_backups(system)
+        });
+        let writes = usual.writes.get().expect("the writes are determined before the backups");
         Self { system, writes, backups }
     }
 
