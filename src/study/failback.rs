@@ -106,7 +106,7 @@ impl Runner<'_> {
         year.trials = year.trials.filter(|&trials| trials <= FEWEST_TRIALS);
         year.precision.0 = year.precision.0.max(PRECISION);
 
-        let system = System::new(&changed);
+        let system = self.shortcuts.compile(&changed);
         let goals = Goal::all(&changed, &system);
         let baseline = Some(First { annual: Some(annual.for_failback()), failures: None });
         let runner = Runner { checkpoint: None, baseline, ..self.quiet() };

@@ -35,6 +35,7 @@ use hadr_results::objective::exceeded::ExceededKind;
 use hadr_results::{Held, OmittedCause, Report, ReportBuilder, Verdict};
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::System;
+use hadr_sim::system::shortcuts::Shortcuts;
 use record::Goal;
 use record::annual::{Estimates, LossMeasures};
 use search::pairs::Focus;
@@ -69,6 +70,11 @@ pub fn run(design: &Design, asked: &Asked, stop: &AtomicBool) -> Report {
     Runner::new(stop).run(design, asked)
 }
 
+/// A runner whose own systems take only these shortcuts.
+pub fn runner_with<'a>(shortcuts: &'a Shortcuts, stop: &'a AtomicBool) -> Runner<'a> {
+    Runner { shortcuts, ..Runner::new(stop) }
+}
+
 /// Simulates designs one after another, with progress reports.
 #[non_exhaustive]
 #[doc(hidden)]
@@ -89,6 +95,7 @@ pub struct Runner<'a> {
     /// Whether the next design of a sensitivity study changes a limit, so that it can reuse no trial.
     pub changes_limit: bool,
     pub request: Request,
+    shortcuts: &'a Shortcuts,
 }
 
 /// What the first design leaves for those that differ from it only in rates and times.
@@ -137,6 +144,7 @@ impl<'a> Runner<'a> {
             skips_year: false,
             changes_limit: false,
             request: Request::default(),
+            shortcuts: Shortcuts::ALL,
         }
     }
 
@@ -222,7 +230,7 @@ impl<'a> Runner<'a> {
         if self.screens_inputs.is_none() || self.checkpoint.is_some_and(|checkpoint| checkpoint.role == Role::Merge) {
             return None;
         }
-        let system = System::new(scenario);
+        let system = self.shortcuts.compile(scenario);
         let goals = Goal::all(scenario, &system);
         let mut reference = Reference::recording();
         let context =
@@ -262,7 +270,7 @@ impl<'a> Runner<'a> {
 
     /// Checks a name that may be a sequence of failures. The error says how to correct it.
     pub fn check_name(&self, scenario: &Scenario, name: &str) -> Result<(), String> {
-        let system = System::new(scenario);
+        let system = self.shortcuts.compile(scenario);
         let context = &self.context(scenario, &system, &[], &Asked::default());
         let study = FailureStudy { context, cases: &[], scenario, unlimited: None, baseline: None };
         let cases: Vec<_> = search::coverage::Listing::new(&study, Some(name)).listed;
@@ -301,7 +309,7 @@ impl<'a> Runner<'a> {
         count: TrialCount,
         memo: Option<&Memo>,
     ) -> (ReportBuilder, Option<Baseline>) {
-        let system = System::new(scenario);
+        let system = self.shortcuts.compile(scenario);
         let mut goals = Goal::all(scenario, &system);
         for goal in &mut goals {
             goal.covers_all = self.request.covers_all;
@@ -343,7 +351,7 @@ impl<'a> Runner<'a> {
         let Some(sample) = context.system.repeats.sites.sample(scenario) else {
             return self.simulate_years(context, scenario, report);
         };
-        let system = System::new(&sample);
+        let system = self.shortcuts.compile(&sample);
         let goals = Goal::all(&sample, &system);
         context.with_part(&system, &goals, |context| self.simulate_years(context, &sample, report))
     }

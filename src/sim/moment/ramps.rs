@@ -3,7 +3,9 @@
 //! A ramp keeps the steps of its `Schedule`. While nothing else is due, it skips from one of them to a later one.
 //! Observers draw a straight line from the state after the first to that before the second, which has the same area.
 
+use crate::system::System;
 use crate::system::graph::{FlowId, Graph, Schedule, UserGroupId};
+use crate::system::shortcuts::Shortcut;
 use smallvec::SmallVec;
 
 /// Whose cohorts move: all entries of a user group, or the clients who retry in one flow.
@@ -58,12 +60,16 @@ impl Ramps {
 
     /// Takes charge of a ramp's next step. Returns false if that needs an event.
     #[inline]
-    pub(crate) fn adopt(&mut self, ramp: Ramp, graph: &Graph) -> bool {
+    pub(crate) fn adopt(&mut self, ramp: Ramp, system: &System) -> bool {
+        let graph = &system.graph;
         let schedule = ramp.schedule(graph);
         let may_skip_steps = self.is_enabled && graph.groups[ramp.group].allows_ramps && schedule.is_uniform;
         // The line that observers draw begins at the first step, so that step keeps its event.
         let is_past_first_step = || ramp.start + schedule.steps[0].delay < ramp.next_step;
-        let is_adopted = may_skip_steps && is_past_first_step() && ramp.next_step < f64::INFINITY;
+        let is_adopted = may_skip_steps
+            && is_past_first_step()
+            && ramp.next_step < f64::INFINITY
+            && system.shortcuts.take(Shortcut::Ramps);
         if is_adopted {
             self.active.push(ramp);
             self.has_stepped = true;

@@ -5,6 +5,7 @@
 use super::Serve;
 use crate::health::Health;
 use crate::system::graph::IdSet;
+use crate::system::shortcuts::Shortcut;
 use crate::system::{Service, System};
 
 /// The services whose last evaluation was in this instant and changed nothing. `Serve::touch` takes a service out, and
@@ -60,7 +61,7 @@ impl Serve {
             cluster.is_outdated(cluster.spec().partition(group))
                 || (!self.partly_reached.is_empty() && self.has_outdated_clients(group, system, health))
         };
-        !is_coupled && !spec.partitions.clone().any(is_outdated)
+        !is_coupled && !spec.partitions.clone().any(is_outdated) && system.shortcuts.take(Shortcut::SettledServices)
     }
 
     /// `notify` for a service that is settled, and so has nothing new for those that it queues.

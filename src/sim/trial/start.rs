@@ -11,6 +11,7 @@ use crate::lead::Lead;
 use crate::moment::order::{Event, Provisioning};
 use crate::people::People;
 use crate::serve::Serve;
+use crate::system::shortcuts::Shortcut;
 use crate::traffic::{Stages, Traffic, Window};
 use crate::watch::Watch;
 use std::sync::Arc;
@@ -70,10 +71,13 @@ impl Trial<'_> {
     pub(super) fn reset_to(&mut self, options: &TrialSetup, window: Window, past: Option<&Past>) -> bool {
         self.reset_clock(options, past.map_or(options.start, |past| past.first_instant(options.start)));
         let may_be_quiet = self.may_start_quietly(options);
-        let should_save = may_be_quiet && self.has_started;
+        let should_save = may_be_quiet && self.has_started && self.quiet_start.is_none();
         let system = self.system;
         self.health.start(&mut self.at, system, options.failures);
-        if may_be_quiet && let Some(saved) = self.quiet_start.clone() {
+        if may_be_quiet
+            && let Some(saved) = self.quiet_start.clone()
+            && system.shortcuts.take(Shortcut::QuietStart)
+        {
             self.copy_start(&saved, window);
             self.schedule_script(options);
             return true;
@@ -156,15 +160,19 @@ impl Trial<'_> {
             _ => window,
         };
         let demand = if system.graph.profiled.is_empty() { None } else { Some((opening, now)) };
-        if let Some(settled) = self.settled.as_deref().filter(|settled| settled.demand == demand) {
+        let saved = self.settled.as_deref().filter(|settled| settled.demand == demand);
+        // A value that runs only one trial is spared the copy.
+        let should_save = self.has_started && saved.is_none();
+        if let Some(settled) = saved
+            && system.shortcuts.take(Shortcut::RoutedStart)
+        {
             self.traffic.clone_from(&settled.traffic);
             return self.traffic.resize_window(window, now, &system.graph);
         }
         self.traffic.set_window(window);
         self.route_and_scale(past);
 
-        // A value that runs only one trial is spared the copy.
-        if self.has_started && self.is_start_repeatable() {
+        if should_save && self.is_start_repeatable() {
             self.settled = Some(Arc::new(Settled { demand, traffic: self.traffic.clone() }));
         }
         self.has_started = true;

@@ -29,6 +29,7 @@ use hadr_scenario::Scenario;
 use hadr_sim::LinkUse;
 use hadr_sim::system::System;
 use hadr_sim::system::repeats::Standing;
+use hadr_sim::system::shortcuts::Shortcuts;
 use outcomes::Results;
 use std::collections::BTreeSet;
 
@@ -77,7 +78,7 @@ fn has_replay(task: Task) -> bool {
 fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder {
     let Task { asked, request, count, on_preview } = task;
     let system = context.system;
-    let unlimited = offered::unlimited_system(scenario);
+    let unlimited = offered::unlimited_system(scenario, Shortcuts::of(system));
     let baseline = control::baseline(context);
     let study =
         FailureStudy { context, cases: &[], scenario, unlimited: unlimited.as_ref(), baseline: baseline.as_ref() };

@@ -8,6 +8,7 @@ use crate::failures::calendar::{Calendar, within_week};
 use crate::failures::case::Case;
 use crate::record::TrialRecord;
 use crate::trial::failure_study::FailureStudy;
+use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use hadr_sim::{Deviation, Injection};
 
 /// The times of the week with the lowest and the highest demand, in seconds.
@@ -30,6 +31,11 @@ impl Ceiling {
         }
         let [trough, peak] = calendar.extremes_of_demand()?;
         Some(Self { trough, peak })
+    }
+
+    /// The last condition for ending a search: see `Shortcuts::take`.
+    pub fn take(study: &FailureStudy) -> bool {
+        Shortcuts::of(study.context.system).take(Shortcut::Ceiling)
     }
 
     pub fn at_peak(self, case: &Case) -> Case {

@@ -5,17 +5,18 @@ use hadr_results::ReportBuilder;
 use hadr_results::failure::overload::FULL;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Overload;
+use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::system::{ServiceSpec, System};
 
 /// The system with pools that serve all users, so that each gets the load that it would if the others were large enough.
 /// None if it would be the same.
-pub(crate) fn unlimited_system(scenario: &Scenario) -> Option<System> {
+pub(crate) fn unlimited_system(scenario: &Scenario, shortcuts: &Shortcuts) -> Option<System> {
     if !scenario.has_overload_limits() {
         return None;
     }
     let mut unlimited = scenario.clone();
     unlimited.serve_all_users();
-    Some(System::new(&unlimited))
+    Some(shortcuts.compile(&unlimited))
 }
 
 /// By service: the load per instance above which it refuses users or crashes; infinite if it serves any load.

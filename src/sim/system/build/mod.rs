@@ -12,6 +12,7 @@ mod services;
 mod users;
 
 use super::graph::Table;
+use super::shortcuts::{Shortcut, Shortcuts};
 use super::*;
 use hadr_core::ordering::CollectTree;
 use hadr_scenario::RepeatedSites;
@@ -23,11 +24,15 @@ impl System {
     /// and shared failures, runbooks, the order of evaluation, failover groups, users with their paths, and the traffic
     /// graph. The runbooks for DNS updates need that graph, and the summaries at the end need everything.
     pub fn new(scenario: &Scenario) -> Self {
+        Self::with_shortcuts(scenario, Shortcuts::default())
+    }
+
+    pub(super) fn with_shortcuts(scenario: &Scenario, shortcuts: Shortcuts) -> Self {
         let assume = &scenario.assume;
         let client = (assume.client.timeout.0, Law::new(&assume.client.retry));
         let mut builder = Builder {
             scenario,
-            system: System { graph: Graph::new(&client.1), client, ..System::default() },
+            system: System { graph: Graph::new(&client.1), client, shortcuts, ..System::default() },
             places: BTreeMap::new(),
             hosting: Hosting::new(scenario),
             stacks: Table::default(),
@@ -79,7 +84,7 @@ impl System {
         system.tiers = tiers::Tiers::new(scenario, system);
         system.purposes = super::purposes::Purposes::new(&system.runbooks);
         system.failback_delay = system.longest_failback_delay();
-        system.is_plain = system.allows_fast_path();
+        system.is_plain = system.allows_fast_path() && system.shortcuts.take(Shortcut::FastPath);
         builder.system
     }
 

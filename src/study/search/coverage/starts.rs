@@ -263,7 +263,7 @@ impl<'a, 's> Starts<'a, 's> {
         for at in ceiling.starts(case) {
             let Some(point) = line.between(&[at], &|at, _| Some(case.shifted(at)), self.trial).pop() else { continue };
             if highest.iter().zip(&point.values).all(|(&high, &value)| Ceiling::is_reached(high, value)) {
-                return Some(point);
+                return Ceiling::take(self.study).then_some(point);
             }
         }
         None

@@ -269,7 +269,7 @@ impl TimingSearch<'_> {
         if let Some(ceiling) = Ceiling::of(first, self.calendar, self.study) {
             let at_peak = &ceiling.at_peak(first);
             let record = self.study.mean_times(trial, at_peak);
-            if Ceiling::holds(at_peak, &record, false) {
+            if Ceiling::holds(at_peak, &record, false) && Ceiling::take(self.study) {
                 let longest = self.delay_before_recovery(at_peak, &record)?;
                 let varies = delay_of(&ceiling.at_trough(first), trial) != Some(longest);
                 return if varies { self.over_starts(first, longest, &delay_of, trial) } else { None };
@@ -376,7 +376,7 @@ impl TimingSearch<'_> {
             }
             let Some(timed) = self.timed(first, delay, trial) else { continue };
             if Ceiling::is_reached(highest, Some(timed.value)) {
-                return Some(timed);
+                return Ceiling::take(self.study).then_some(timed);
             }
         }
         None

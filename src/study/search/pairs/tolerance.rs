@@ -10,6 +10,7 @@ use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stress::{Shortfall, Tolerance, ToleranceFields};
 use hadr_scenario::Scenario;
 use hadr_sim::system::graph::PoolId;
+use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::system::{Component, Instance, Level, Service, System};
 use hadr_sim::{Injection, Trial, TrialSetup};
 use std::collections::BTreeSet;
@@ -38,7 +39,7 @@ pub(super) fn all(scenario: &Scenario, context: &Context) -> Vec<Tolerance> {
     }
     // A pool that refuses users or crashes is judged by the load that it is offered.
     scenario.serve_all_users();
-    let system = &System::new(&scenario);
+    let system = &Shortcuts::of(context.system).compile(&scenario);
     let symmetry = Symmetry::new(system);
     let peaks = Peaks::new(system);
     let without_failures = Tester { context, symmetry: &symmetry, at: peaks.of_service(0), normal: None };

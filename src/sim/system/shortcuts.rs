@@ -1,0 +1,79 @@
+//! The shortcuts that are valid only without certain features, and the value with which tests turn each off.
+//!
+//! The condition of a shortcut lists the features that forbid it, so it admits a new feature unless someone adds that.
+//! `tests/study/shortcuts` finds such an omission: generated designs must give the same results without the shortcut.
+
+use super::System;
+use hadr_scenario::Scenario;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shortcut {
+    /// A pass ends after `traffic`. Its condition is `System::allows_fast_path`.
+    FastPath,
+    /// A scripted trial copies the stages from an earlier start: `Trial::may_start_quietly`.
+    QuietStart,
+    /// A trial copies the routed traffic from an earlier start: `Trial::is_start_repeatable`.
+    RoutedStart,
+    /// A service is not evaluated again in the same instant: `Serve::is_settled`.
+    SettledServices,
+    /// Uniform migrations and retries skip steps: `allows_ramps` in `graph::build`.
+    Ramps,
+    /// The probes of the annual estimate move users in one cohort: `is_linear` in `study::annual::probe`.
+    MergedCohorts,
+    /// A search ends at a start that is as bad as constant peak demand: `Ceiling::of` in `study::search`.
+    Ceiling,
+}
+
+impl Shortcut {
+    fn bit(self) -> u32 {
+        1 << self as u32
+    }
+}
+
+/// The shortcuts that the trials and studies of a system may take. The default allows all, and records nothing.
+#[derive(Clone, Default)]
+pub struct Shortcuts(Option<Arc<Selection>>);
+
+/// Sets of `Shortcut::bit`.
+struct Selection {
+    off: u32,
+    taken: AtomicU32,
+}
+
+impl Shortcuts {
+    /// The default.
+    pub const ALL: &Self = &Self(None);
+
+    /// Turns these off, and records which of the others this value and its clones take.
+    pub fn without(off: &[Shortcut]) -> Self {
+        let off = off.iter().fold(0, |bits, shortcut| bits | shortcut.bit());
+        Self(Some(Arc::new(Selection { off, taken: AtomicU32::new(0) })))
+    }
+
+    pub fn of(system: &System) -> &Self {
+        &system.shortcuts
+    }
+
+    /// `System::new` with these shortcuts.
+    pub fn compile(&self, scenario: &Scenario) -> System {
+        System::with_shortcuts(scenario, self.clone())
+    }
+
+    /// Whether a shortcut is on. It then counts as taken, so ask after all its other conditions.
+    #[inline]
+    pub fn take(&self, shortcut: Shortcut) -> bool {
+        let Some(selection) = &self.0 else { return true };
+        let is_on = selection.off & shortcut.bit() == 0;
+        if is_on {
+            selection.taken.fetch_or(shortcut.bit(), Relaxed);
+        }
+        is_on
+    }
+
+    pub fn has_taken(&self, shortcut: Shortcut) -> bool {
+        let selection = self.0.as_ref().expect("only a value from `without` is asked for its record");
+        selection.taken.load(Relaxed) & shortcut.bit() != 0
+    }
+}
