@@ -45,11 +45,11 @@ impl Serve {
     /// Queues a service for evaluation, along with the failover groups in which it takes part.
     #[inline]
     fn queue_with_clusters(&mut self, service: Service, system: &System) {
-        self.queue(service, system);
+        self.touch(service, system);
         // A single instance may be a voter, so these groups can change even if the level of the service does not.
         let groups = &system.service(service).groups;
         for &group in groups {
-            self.queue(system.failover_group(group).service, system);
+            self.touch(system.failover_group(group).service, system);
         }
     }
 
@@ -71,7 +71,6 @@ impl Serve {
     #[cold]
     fn evaluate_all(&mut self, at: &mut Moment, system: &System, health: &Health) {
         self.apply_deferred(at, system, health);
-        self.settled.follow(health);
 
         // `evaluate` sees only the level for a client that reaches every site. During a network split, the level for
         // one site can change without it, so even a service that seems unchanged must notify its dependents.
@@ -84,20 +83,8 @@ impl Serve {
 
         while let Some(service) = self.take_touched(system) {
             self.evaluations[service] = self.evaluations[service].wrapping_add(1);
-            let is_settled = self.is_settled(service, system, health);
-            let mut has_changed = false;
-            if is_settled {
-                debug_assert!(
-                    self.level[service] == self.level_from(service, system.anywhere(), system, health),
-                    "the level of a settled service has changed"
-                );
-            } else {
-                // This comes first, because the evaluation may touch the service itself.
-                self.settled.insert(service);
-                has_changed = self.evaluate(service, at, system, health);
-            }
+            let has_changed = self.evaluate(service, at, system, health);
             if has_changed {
-                self.settled.remove(service);
                 notified_since_change.clear();
                 change_count += 1;
                 if change_count > MAX_CHANGES_PER_SERVICE * system.services.len() {
@@ -114,8 +101,6 @@ impl Serve {
                 notified_since_change.insert(service);
                 if may_agree && self.passes_on_only_its_level(service, system) {
                     self.record_change(service, system);
-                } else if is_settled {
-                    self.notify_again(service, system);
                 } else {
                     self.notify(service, system);
                 }

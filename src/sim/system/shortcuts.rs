@@ -16,8 +16,6 @@ pub enum Shortcut {
     QuietStart,
     /// A trial copies the routed traffic from an earlier start: `Trial::is_start_repeatable`.
     RoutedStart,
-    /// A service is not evaluated again in the same instant: `Serve::is_settled`.
-    SettledServices,
     /// Uniform migrations and retries skip steps: `allows_ramps` in `graph::build`.
     Ramps,
     /// The probes of the annual estimate move users in one cohort: `is_linear` in `study::annual::probe`.
