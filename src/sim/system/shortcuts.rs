@@ -12,10 +12,8 @@ use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 pub enum Shortcut {
     /// A pass ends after `traffic`. Its condition is `System::allows_fast_path`.
     FastPath,
-    /// A scripted trial copies the stages from an earlier start: `Trial::may_start_quietly`.
+    /// A scripted trial copies the stages from an earlier start: `Trial::may_start_quietly` and `save_start_if_quiet`.
     QuietStart,
-    /// A trial copies the routed traffic from an earlier start: `Trial::is_start_repeatable`.
-    RoutedStart,
     /// Uniform migrations and retries skip steps: `allows_ramps` in `graph::build`.
     Ramps,
     /// The probes of the annual estimate move users in one cohort: `is_linear` in `study::annual::probe`.

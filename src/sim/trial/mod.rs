@@ -40,7 +40,7 @@ use crash_loop::CrashLoops;
 use limits::{EventCount, add_simulated_instants};
 pub use setup::Injection;
 pub use setup::TrialSetup;
-use start::{QuietStart, Settled};
+use start::QuietStart;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 pub use usual::NormalOperation;
@@ -96,8 +96,7 @@ pub struct Trial<'s> {
     pub events: EventCount,
     #[doc(hidden)]
     pub crash_loops: CrashLoops,
-    /// The start of the last trial, if the next one may begin from it.
-    settled: Option<Arc<Settled>>,
+    /// The start of an earlier trial, if the next one may begin from it.
     quiet_start: Option<Arc<QuietStart>>,
     has_started: bool,
     /// What backlogs begin with, once a trial has needed it.
@@ -122,7 +121,6 @@ impl<'s> Trial<'s> {
             skips_loads: false,
             events: EventCount::default(),
             crash_loops: CrashLoops::default(),
-            settled: None,
             quiet_start: None,
             has_started: false,
             usual_week: None,
@@ -147,7 +145,6 @@ impl<'s> Trial<'s> {
             skips_loads,
             events,
             crash_loops,
-            settled: _,
             quiet_start: _,
             has_started: _,
             usual_week: _,

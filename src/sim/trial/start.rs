@@ -16,13 +16,6 @@ use crate::traffic::{Stages, Traffic, Window};
 use crate::watch::Watch;
 use std::sync::Arc;
 
-/// The routed traffic at the start of a trial.
-pub(super) struct Settled {
-    /// The opening of the demand window, and the start time; none if demand is constant.
-    demand: Option<(Window, f64)>,
-    traffic: Traffic,
-}
-
 /// The stages after a start at the time 0 that has issued no order, set no timer and made no attempt. Nothing in them
 /// depends on the random source or the script. A copy skips the clusters and the data that are unchanged.
 pub(super) struct QuietStart {
@@ -71,6 +64,7 @@ impl Trial<'_> {
     pub(super) fn reset_to(&mut self, options: &TrialSetup, window: Window, past: Option<&Past>) -> bool {
         self.reset_clock(options, past.map_or(options.start, |past| past.first_instant(options.start)));
         let may_be_quiet = self.may_start_quietly(options);
+        // A value that runs only one trial is spared the copy.
         let should_save = may_be_quiet && self.has_started && self.quiet_start.is_none();
         let system = self.system;
         self.health.start(&mut self.at, system, options.failures);
@@ -93,7 +87,9 @@ impl Trial<'_> {
             self.autoscaling.inherit(&past.scaling, at, system, &mut self.health);
             self.watch.start(system, &self.health, &self.serve);
         }
-        self.start_traffic(window, past);
+        self.traffic.set_window(window);
+        self.route_and_scale(past);
+        self.has_started = true;
         self.people.start(options.failures, &mut self.at, system);
         self.schedule_script(options);
         if should_save && self.at.orders.is_empty() && self.run_passes(1) {
@@ -145,37 +141,6 @@ impl Trial<'_> {
         if !self.system.is_plain {
             self.update_standby_aging();
         }
-    }
-
-    /// Routes all users. That takes longer than most failures do, so a value that runs many trials keeps the result.
-    ///
-    /// Its first trial only routes. The second routes and, if the start is repeatable, saves the traffic in `settled`.
-    /// Later trials copy that, if they start with the same demand.
-    fn start_traffic(&mut self, window: Window, past: Option<&Past>) {
-        let now = self.at.now;
-        let system = self.system;
-        // Until a window opens, its end makes no difference. Trials that differ only in that end share a start.
-        let opening = match window {
-            Window::Between(start, _) if now <= start => Window::Between(start, start),
-            _ => window,
-        };
-        let demand = if system.graph.profiled.is_empty() { None } else { Some((opening, now)) };
-        let saved = self.settled.as_deref().filter(|settled| settled.demand == demand);
-        // A value that runs only one trial is spared the copy.
-        let should_save = self.has_started && saved.is_none();
-        if let Some(settled) = saved
-            && system.shortcuts.take(Shortcut::RoutedStart)
-        {
-            self.traffic.clone_from(&settled.traffic);
-            return self.traffic.resize_window(window, now, &system.graph);
-        }
-        self.traffic.set_window(window);
-        self.route_and_scale(past);
-
-        if should_save && self.is_start_repeatable() {
-            self.settled = Some(Arc::new(Settled { demand, traffic: self.traffic.clone() }));
-        }
-        self.has_started = true;
     }
 
     /// A start is not repeatable if it changes other stages, depends on random numbers, or schedules events.
