@@ -96,7 +96,10 @@ impl System {
         let has_only_hot_standbys = self.groups.iter().all(|group| group.standby_ages == 1.0);
         let moves_or_restarts = !self.placement_rules.rules.is_empty() || !self.placement_rules.recovery.is_empty();
         let has_startup_needs = self.placements().iter().any(|placement| !placement.to_start.is_empty());
+        // The cause of a lockout can change in an instant that changes no traffic.
+        let has_sign_in_needs = !self.graph.gated.is_empty();
         has_only_hot_standbys
+            && !has_sign_in_needs
             && !(needs_people || has_shared_failures || reacts_to_load || moves_or_restarts || has_startup_needs)
     }
 }
