@@ -156,11 +156,6 @@ impl Storage {
         )
     }
 
-    /// Whether a restore has been ordered, and has not ended.
-    pub fn is_restoring(&self, service: Service) -> bool {
-        self.data.get(&service).is_some_and(|data| matches!(data.restore, Restore::Ordered | Restore::Running(_)))
-    }
-
     /// Whether a restore ends or a corruption begins now. The clusters must then record their writes before `advance`.
     pub fn needs_writes(&self, service: Service, now: f64) -> bool {
         self.data.get(&service).is_some_and(|data| {
