@@ -2,7 +2,7 @@
 
 mod admission;
 mod answers;
-mod audit;
+pub mod audit;
 mod autoscaling;
 mod backlog;
 mod callers;
@@ -13,7 +13,7 @@ mod data_size;
 mod dependencies;
 mod disks;
 mod duty;
-mod generated;
+pub mod generated;
 mod isolation;
 mod limits;
 mod links;

@@ -82,6 +82,13 @@ fn rare_trials_obey_the_laws() {
     });
 }
 
+/// The design with this number, with its scripts as incidents.
+pub fn scenario(number: u64) -> String {
+    let seeds: Vec<u64> = (number * TRIALS_PER_DESIGN..(number + 1) * TRIALS_PER_DESIGN).collect();
+    let (design, scripts) = draw(&seeds);
+    yaml::scenario(&design, &scripts)
+}
+
 /// The design that some consecutive seeds share, and the script of each.
 fn draw(seeds: &[u64]) -> (Design, Vec<Script>) {
     // The complement keeps the random numbers of designs apart from those of scripts.

@@ -9,7 +9,7 @@ fn sign_in_dependencies_and_repoints_keep_the_invariants_sampled() {
     check_all(sample_size(4, 50), system, &check_system);
 }
 
-fn system(seed: u64) -> String {
+pub fn system(seed: u64) -> String {
     let mut generator = Generator(mix(!seed));
     let director = generator.pick(&["in: north", "in: [east, west], failover: {witness: managed}"]);
     let needs = generator.pick(&["", "cache@east: {}, ", "cache@any: {}, ", "cache@north: {only: sign_in}, "]);

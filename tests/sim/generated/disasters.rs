@@ -23,7 +23,7 @@ pub fn scenario(seed: u64) -> String {
 }
 
 /// Adds data that takes hours to copy, corruption at random times, and links that state an SLA to `scenario`.
-fn with_data(seed: u64) -> String {
+pub fn with_data(seed: u64) -> String {
     let data = "data: {size: 2 TB, throughput: 1 TB/h, rebuild_throughput: 100 MB/s}";
     let corruptions = "corruptions: {attack: {mtbf: 20 days, noticed_after: {exponential: 6 h}}}";
     scenario(seed)

@@ -26,6 +26,20 @@ use hadr::study::cases::{incidents, single_failures};
 use std::fmt::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+/// Each gives the scenario of a seed. `study::shortcuts` runs them all. It gets its backlogs from the audit and the
+/// judge, since one design of `load::with_backlogs` can take minutes.
+pub const GENERATORS: [fn(u64) -> String; 9] = [
+    system,
+    load_system,
+    |seed| load::with_factors(&mut Generator(mix(seed))),
+    |seed| load::with_repeated_place(&mut Generator(mix(seed))),
+    dependencies::system,
+    disasters::with_data,
+    features::scenario,
+    ramps::scenario,
+    ramps::with_writes,
+];
+
 #[test]
 fn small_systems_keep_the_invariants_and_recover_sampled() {
     check_all(sample_size(20, 400), system, &check_system);

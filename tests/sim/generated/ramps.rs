@@ -6,7 +6,7 @@ use hadr::results::{Metric, Report, Row};
 use hadr::sim::engine::mix;
 use hadr::study::Asked;
 
-fn scenario(seed: u64) -> String {
+pub fn scenario(seed: u64) -> String {
     let random = &mut Generator(mix(seed));
     let retry = random.pick(&["{uniform: [5 s, 60 s]}", "{uniform: [0 s, 10 min]}", "10 s"]);
     let check = random.pick(&["none", "none", "kubernetes"]);
@@ -29,6 +29,28 @@ users:
 incidents:
   site and server: [{{outage: east, for: {lasts}}}, {{at: {delay}, crash: web@west/1, for: 1 h}}]
   two servers: [{{crash: web@east/1, for: 1 h}}, {{at: {delay}, crash: edge@east/1, for: 1 h}}]"
+    )
+}
+
+/// Users who move bring their writes onto a link that cannot carry them all.
+pub fn with_writes(seed: u64) -> String {
+    let random = &mut Generator(mix(seed));
+    let ttl = random.pick(&["5 min", "1 h"]);
+    let bandwidth = random.pick(&["70 Mbit/s", "100 Mbit/s"]);
+    let delay = random.pick(&["10 min", "1 h", "3 h"]);
+    format!(
+        "hadr: 1
+places: [main, dr, west]
+links: {{wan: {{between: [main, dr], bandwidth: {bandwidth}}}}}
+services:
+  db: {{in: [main, dr], failover: {{decided_by: on-call, replication: asynchronous, write_rate: 60 Mbit/s}}}}
+  web: {{in: main, needs: db}}
+  other: {{in: west}}
+users:
+  shop: {{rate: 100 requests/s, enter: web}}
+  guests: {{rate: 100 requests/s, enter: other, fallback: web, via: {{dns: {{ttl: {ttl}}}}}}}
+incidents:
+  both: [{{outage: west, for: 2 h}}, {{at: {delay}, destroy: main}}]"
     )
 }
 

@@ -4,8 +4,8 @@
 //! shrunk, and saved as a scenario. A case is one design.
 
 // The designs
-mod designs;
-mod generator;
+pub mod designs;
+pub mod generator;
 mod keys;
 mod tree;
 

@@ -1,6 +1,13 @@
 //! Each way in which a study skips work, against the study that skips none.
+//!
+//! The submodules turn off each `Shortcut` in the designs of the other generated suites. A case is one design.
 
-use crate::support::{MustReplace, assert_says, model, read_text, sample_size, study_mean_times};
+mod probes;
+mod sample;
+mod studies;
+mod trials;
+
+use crate::support::{MustReplace, assert_says, model, read_text, sample_size};
 use hadr::results::{Evaluation, Held, Summary};
 use hadr::{Model, Parameter, Report, Study, view};
 
@@ -141,7 +148,7 @@ fn optimize_until_decided_chooses_the_same_design() {
     assert_eq!(report.objectives.iter().find(|verdict| verdict.name == "n2").unwrap().verdict, Held::Untested);
 }
 
-/// A pool that could refuse users gets the whole search, even if it is too large ever to do so.
+/// Sign-ins that outlast a short peak, in single failures and in pairs.
 #[test]
 fn the_ceiling_of_peak_demand_changes_no_figure_sampled() {
     let mut random = crate::support::Random::new(68);
@@ -152,7 +159,7 @@ hadr: 1
 places: {{main: {{zones: 3}}}}
 services:
   web: {{instances: {}, capacity_each: 9000 users, sign_in_rate_each: {} users/s, mttr: {} min, needs: db}}
-  db: {{instances: 3, capacity_each: 90000 users, overload: serve}}
+  db: {{instances: 3, capacity_each: 90000 users}}
 users: {{staff: {{count: 6000, enter: web, demand: {{base: 10%, periods: [{{hours: 08:00-10:00, level: {}%}}, 10:00-{}]}}}}}}
 objectives:
   back: {{rto: 2 days, after: zone}}
@@ -167,17 +174,7 @@ objectives:
             random.pick(&["10:05", "11:00", "18:00"]),
             random.pick(&[80, 99]),
         );
-        let [bounded, whole] = [&text, &text.must_replace("overload: serve", "overload: refuse")]
-            .map(|text| study_mean_times(&model(text)));
-        for (bounded, whole) in bounded.objectives.iter().zip(&whole.objectives) {
-            assert!(
-                bounded.value >= whole.value * (1.0 - 1e-5),
-                "{}: {} < {} in {text}",
-                whole.name,
-                bounded.value,
-                whole.value
-            );
-        }
+        studies::compare_searches(1, &text);
     }
 }
 

@@ -1,0 +1,83 @@
+//! Whole studies, with and without a shortcut. Unlike single trials, they search, deviate and force failures.
+
+use super::sample::{EXACT, assert_same, check, is_within};
+use crate::study::reference::designs::{Options, draw};
+use crate::support::{NEVER, baseline, check_regressions, sample_size, stated_seed};
+use hadr::Report;
+use hadr::scenario::Design;
+use hadr::study::Asked;
+use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
+
+/// The largest `Judge::size` of a design.
+const MAX_SIZE: usize = 100;
+
+fn run(design: &Design, seed: u64, trials: u32, shortcuts: &Shortcuts) -> Report {
+    let asked = Asked { seed: Some(seed), trials: Some(trials), threads: 1, ..Asked::default() };
+    hadr_study::runner_with(shortcuts, &NEVER).run(design, &asked)
+}
+
+#[test]
+fn a_report_is_the_same_without_each_exact_shortcut_sampled() {
+    let design = |seed| {
+        let design = draw(seed, Options::Any, &["objectives"], MAX_SIZE);
+        design.with("study.year: {trials: 2, horizon: 1 year}").file()
+    };
+    check(sample_size(3, 30), &EXACT, design, compare_reports);
+}
+
+#[test]
+fn rare_reports_are_the_same_without_each_exact_shortcut() {
+    check_regressions("shortcuts/reports", &|text| drop(compare_reports(stated_seed(text), text)));
+}
+
+fn compare_reports(seed: u64, text: &str) -> Shortcuts {
+    let design = baseline(text);
+    let json = |shortcuts: &Shortcuts| hadr_results::to_json(&run(&design, seed, 3, shortcuts));
+    let all = Shortcuts::without(&[]);
+    let with = json(&all);
+    for shortcut in EXACT.into_iter().filter(|&shortcut| all.has_taken(shortcut)) {
+        assert_same(&with, &json(&Shortcuts::without(&[shortcut])), &format!("{shortcut:?} changes the report"));
+    }
+    all
+}
+
+/// A design whose demand varies. Its limits are wide, since the search for a missed objective has no ceiling.
+fn with_profile(seed: u64) -> String {
+    let peak = ["Wed 09:00-10:00", "Mon-Tue 09:00-17:00", "Fri 06:00-06:05"][seed as usize % 3];
+    let scope = if seed % 16 == 15 { ", after: instance, then: instance" } else { "" };
+    let entries = format!(
+        "users.staff.demand: {{base: 20%, periods: [{peak}]}}, \
+         objectives: {{back: {{rto: {{at_most: 30 days{scope}}}}}, kept: {{rpo: {{at_most: 30 days}}}}, \
+         load: {{utilization: {{at_most: 100%{scope}}}}}}}"
+    );
+    draw(seed, Options::Any, &[], MAX_SIZE).with(&entries).file()
+}
+
+#[test]
+fn the_whole_search_finds_nothing_above_the_ceiling_sampled() {
+    check(sample_size(6, 120), &[Shortcut::Ceiling], with_profile, compare_searches);
+}
+
+/// Several starts can be equally bad, so the two searches need not name the same one.
+pub fn compare_searches(seed: u64, text: &str) -> Shortcuts {
+    let mut design = baseline(text);
+    design.guesses.clear();
+    design.scenario.study.year.trials = Some(0);
+    let all = Shortcuts::without(&[]);
+    let bounded = run(&design, seed, 0, &all);
+    if all.has_taken(Shortcut::Ceiling) {
+        let whole = run(&design, seed, 0, &Shortcuts::without(&[Shortcut::Ceiling]));
+        for (bounded, whole) in bounded.objectives.iter().zip(&whole.objectives) {
+            assert!(
+                bounded.verdict == whole.verdict && is_within(1e-6, bounded.value, whole.value),
+                "`{}` is {} after {:?}, not {} after {:?}",
+                whole.name,
+                bounded.value,
+                bounded.when,
+                whole.value,
+                whole.when
+            );
+        }
+    }
+    all
+}

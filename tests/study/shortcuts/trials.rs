@@ -1,0 +1,116 @@
+//! Single trials, with and without each shortcut of the simulator.
+
+use super::sample::{EXACT, any_design, assert_same, check, is_within, with_uniform_retries};
+use crate::support::{NEVER, Random, check_regressions, sample_size, stated_seed};
+use hadr::results::TrialRecord;
+use hadr::scenario::Scenario;
+use hadr::sim::engine::{Chance, Law};
+use hadr::sim::system::System;
+use hadr::sim::{Trial, TrialOptions};
+use hadr::study::cases::{incidents, single_failures};
+use hadr_core::seconds::DAY;
+use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
+
+/// So many incidents of a design are drawn, and so many single failures.
+const SCRIPTS: usize = 4;
+/// The trial with random failures has about so many in so many seconds.
+const FAILURES: f64 = 12.0;
+const HORIZON: f64 = 10.0 * DAY;
+/// The errors of ramps that `docs/methods/engine.md` states.
+const TIME_AND_LOAD_ERROR: f64 = 0.001;
+const WAIT_ERROR: f64 = 0.02;
+
+#[test]
+fn trials_agree_without_each_shortcut_sampled() {
+    check(sample_size(24, 500), &[&EXACT[..], &[Shortcut::Ramps]].concat(), any_design, compare);
+}
+
+#[test]
+fn rare_trials_agree_without_each_shortcut() {
+    check_regressions("shortcuts/trials", &|text| drop(compare(stated_seed(text), text)));
+}
+
+fn compare(seed: u64, text: &str) -> Shortcuts {
+    let scenario = with_uniform_retries(text, seed);
+    let all = Shortcuts::without(&[]);
+    let records = run_trials(&scenario, seed, &all);
+    let texts: Vec<String> = records.iter().map(|(_, record)| format!("{record:?}")).collect();
+    for shortcut in EXACT.into_iter().filter(|&shortcut| all.has_taken(shortcut)) {
+        for (with, (label, without)) in texts.iter().zip(run_trials(&scenario, seed, &Shortcuts::without(&[shortcut])))
+        {
+            assert_same(with, &format!("{without:?}"), &format!("{shortcut:?} changes {label}"));
+        }
+    }
+    if all.has_taken(Shortcut::Ramps) {
+        let stepwise = run_trials(&scenario, seed, &Shortcuts::without(&[Shortcut::Ramps]));
+        for ((label, ramps), (_, steps)) in records.iter().zip(&stepwise) {
+            for ((figure, error, found), (_, _, exact)) in figures(ramps).into_iter().zip(figures(steps)) {
+                assert!(is_within(error, found, exact), "Ramps change {label}: {figure} is {found}, not {exact}");
+            }
+        }
+    }
+    all
+}
+
+/// Labelled records of scripted and of random failures. One value runs all trials, so that it can copy their starts.
+fn run_trials(scenario: &Scenario, seed: u64, shortcuts: &Shortcuts) -> Vec<(String, TrialRecord)> {
+    let mut system = shortcuts.compile(scenario);
+    make_failures_frequent(&mut system);
+    let mut trial = Trial::new(&system);
+    let mut records = Vec::new();
+    let mut run = |name: &str, options: &TrialOptions, until: f64| {
+        let label = format!("`{name}` with {:?}", options.chance);
+        let mut record = TrialRecord::new(&system, &[]);
+        trial.at.ramps.is_enabled = !options.story;
+        assert_eq!(trial.simulate(options, until, &mut record), Ok(()), "{label}");
+        if options.failures {
+            // Such a trial does not show every load to its observer.
+            record.peaks.fill(0.0);
+        }
+        records.push((label, record.finish(&mut trial)));
+    };
+
+    let usual =
+        TrialOptions { chance: Chance::Expected, start: 0.0, failures: false, script: &[], story: false, stop: &NEVER };
+    let mut random = Random::new(seed);
+    for mut cases in [single_failures(&system), incidents(scenario, &system)] {
+        for number in 0..SCRIPTS.min(cases.len()) as u32 {
+            let case = cases.swap_remove(random.below(cases.len()));
+            let script = &case.script;
+            let until = script.last().map_or(0.0, |&(time, _)| time) + 2.0 * DAY;
+            run(&case.loss.name, &TrialOptions { script, story: number % 2 == 1, ..usual }, until);
+            run(&case.loss.name, &TrialOptions { script, chance: Chance::trial(seed, number), ..usual }, until);
+        }
+    }
+    run("random failures", &TrialOptions { chance: Chance::trial(seed, 0), failures: true, ..usual }, HORIZON);
+    records
+}
+
+/// Gives all failure modes one rate, so that a short trial has the rare ones too.
+fn make_failures_frequent(system: &mut System) {
+    let mtbf = HORIZON * system.parts.len() as f64 / FAILURES;
+    for mode in system.modes.iter_mut().filter(|mode| mode.fails.mean().is_finite()) {
+        mode.fails = Law::Exponential(mtbf);
+    }
+}
+
+/// Each figure of a trial: its name, the relative error that ramps may cause, and its value.
+fn figures(record: &TrialRecord) -> Vec<(String, f64, f64)> {
+    let mut all = Vec::new();
+    for (number, group) in record.kinds.iter().enumerate() {
+        for full in [false, true] {
+            let longest = group.interruptions(0.0, full).iter().map(|(start, end)| end - start).fold(0.0, f64::max);
+            all.push((
+                format!("the recovery time of user group {number} (full: {full})"),
+                TIME_AND_LOAD_ERROR,
+                longest,
+            ));
+        }
+        all.push((format!("the wait of user group {number}"), WAIT_ERROR, group.waits.values().sum()));
+    }
+    for (number, (&peak, &(_, lost, _))) in record.peaks.iter().zip(&record.data).enumerate() {
+        all.push((format!("the peak load of service {number}"), TIME_AND_LOAD_ERROR, peak));
+        all.push((format!("the data loss of service {number}"), TIME_AND_LOAD_ERROR, lost));
+    }
+    all
+}
