@@ -403,6 +403,7 @@ fn judge_annual_objectives(
         notes.extend(goal.judge_losses(verdict, &estimates.losses, losses, system));
         if verdict.verdict == Held::Met {
             notes.extend(goal.site_never_destroyed(&losses.sets, scenario, system));
+            notes.extend(goal.on_call_in_year(scenario, system));
         }
         if !notes.is_empty() {
             report.set_notes(number, notes);

@@ -260,7 +260,7 @@ objectives: {back: {rto: 45 min, of: tellers, after: incident}}
 ";
 
 const IDLE_CALLERS: [&str; 5] = [
-    "cards: {in: hq, needs: core, failover: {}, copies: dr}",
+    "cards: {in: hq, needs: core, failover: {}, copies: {dr: {promoted_by: nobody}}}",
     "cards: {instances: {hq: 2, dr: 1}, needs: core, failover: {}}",
     "cards: {instances: {hq: 2, dr: 1}, needs: core, failover: {partitions: {count: 4, copies: 3, passive_in: dr}}}",
     "cards: {members: [first, spare]}\n  first: {in: hq, needs: core}\n  spare: {in: dr, needs: core, start: 9 min}",
@@ -291,6 +291,7 @@ fn no_failback_is_made_for_an_idle_caller() {
 fn a_caller_that_serves_or_takes_over_keeps_the_primary() {
     for cards in [
         "cards: {in: [hq, dr], needs: core}",
+        "cards: {in: hq, needs: core, failover: {}, copies: dr}",
         "cards: {in: [hq, dr], needs: core, failover: {decided_by: ops, promotion: 20 min}}",
         "cards: {members: [first, second]}\n  first: {in: hq, needs: core}\n  second: {in: dr, needs: core}",
     ] {
@@ -324,7 +325,7 @@ incidents: {cut: {cut: [to hq, metro], for: 6 h}}
 #[test]
 fn an_idle_caller_writes_nothing_to_an_isolated_primary() {
     for cards in [
-        "cards: {in: dr, needs: core, failover: {}, copies: side}",
+        "cards: {in: dr, needs: core, failover: {}, copies: {side: {promoted_by: nobody}}}",
         "cards: {members: [first, second]}\n  first: {in: branches}\n  second: {in: side, needs: core}",
     ] {
         let report = report(&SIDE_DOOR.must_replace("CARDS", cards), &[]);

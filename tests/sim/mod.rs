@@ -22,6 +22,7 @@ mod outages;
 mod phases;
 mod placement;
 mod products;
+mod promotions;
 mod recovery_order;
 mod restores;
 mod routing;

@@ -133,6 +133,10 @@ pub enum EventKind {
         diverged: f64,
         fate: Fate,
     },
+    /// An ordered failover waits, because each candidate lacks a dependency.
+    FailoverWaiting,
+    /// A failover that has waited is no longer needed.
+    FailoverCanceled,
     SwitchoverWaiting,
     SwitchedOver {
         to: String,

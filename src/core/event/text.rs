@@ -82,6 +82,8 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         Rejoined { primary, diverged, fate } => {
             format!("{it} rejoins as replica of {primary}: {} of its writes are {fate}", writes(*diverged))
         }
+        FailoverWaiting => format!("the failover of {it} waits for its storage or another dependency"),
+        FailoverCanceled => format!("the failover of {it} is canceled: it has a primary"),
         SwitchoverWaiting => format!("the switchover waits for {it} to catch up"),
         SwitchedOver { to } => format!("{it} switches over to {to}"),
         SwitchoverAborted { is_down: true } => format!("the switchover to {it} is aborted: it is down"),

@@ -3,8 +3,9 @@
 use super::clues::Clues;
 use super::remedy::{Edit, Remedy, key, new_name};
 use super::requirements::{LEAST_CONFIGURED, shorter};
-use super::work::{ON_CALL, Work, of_new_copy, operator};
+use super::work::{Work, of_new_copy, operator};
 use hadr_results::objective::reason::{ObstacleKind, WaitKind};
+use hadr_scenario::model::ON_CALL;
 use hadr_scenario::model::{Replication, Service};
 use hadr_scenario::query::find;
 use hadr_scenario::syntax::draft::scalar;

@@ -4,8 +4,7 @@
 use super::clues::Clues;
 use super::remedy::Edit;
 use hadr_scenario::Setting;
-
-pub(super) const ON_CALL: &str = "on-call";
+use hadr_scenario::model::ON_CALL;
 
 /// A time that the file states for the recovery of a service.
 pub(super) struct Work<'c> {

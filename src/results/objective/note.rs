@@ -113,6 +113,11 @@ pub enum Note {
         #[serde(deserialize_with = "endless")]
         duration: f64,
     },
+    /// The file declares people, but not the `on-call` who recovers these services. `key` names someone else for the first.
+    BuiltInOperator {
+        services: Vec<String>,
+        key: String,
+    },
     /// Why the lag of a replica grows without bound.
     SaturatedLink(Saturation),
     /// The services of a list that miss the objective, `of` so many.
@@ -318,6 +323,11 @@ impl Note {
                 let paused = some_of(services, NAMED);
                 format!("only if less urgent transfers are paused ({paused}); otherwise {lasts} ({when})")
             }
+            Self::BuiltInOperator { services, key } => format!(
+                "the built-in `on-call`, who is always available, recovers {}; name one of your people in `{key}`, or \
+                 describe `people.on-call`",
+                some_of(services, NAMED)
+            ),
             Self::SaturatedLink(saturation) => saturation.to_string(),
             Self::MissedBy { services, of } => {
                 format!("missed by {} of {of}: {}", services.len(), some_of(services, NAMED_SERVICES))

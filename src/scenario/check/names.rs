@@ -41,12 +41,14 @@ pub fn others<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
             }
             "FeatureName" => checker.known(path, name, "feature", &scenario.features),
             "PersonName" => checker.known(path, name, "person", &scenario.people),
-            "PromoterName" if name != "nobody" => checker.known(path, name, "person", &scenario.people),
+            "PromoterName" if name == "nobody" => {}
             "MaintenanceName" => checker.known(path, name, "maintenance", &scenario.maintenance),
             "ReleaseName" => checker.known(path, name, "release", &scenario.bad_releases),
             "SparesName" => checker.known(path, name, "spare", &scenario.spares),
             "RunbookName" => checker.known(path, name, "runbook", &scenario.runbooks),
-            "DeciderName" if !scenario.people.contains_key(name) && !scenario.runbooks.contains_key(name) => {
+            "DeciderName" | "PromoterName"
+                if !scenario.people.contains_key(name) && !scenario.runbooks.contains_key(name) =>
+            {
                 checker.unknown(path, name, "person", scenario.people.keys().chain(scenario.runbooks.keys()));
             }
             // These edges are kept apart from ordinary dependencies, because they may form cycles with them.

@@ -4,6 +4,7 @@ use super::names::Use;
 use super::{Checker, events};
 use crate::model::{Repoint, Scenario, ServiceName};
 use crate::query::find::{callers, every, home, there};
+use crate::query::promotion::is_promotable;
 use crate::without_place;
 use hadr_core::phrase::quote;
 use std::collections::{BTreeMap, BTreeSet};
@@ -84,23 +85,37 @@ pub fn check(checker: &mut Checker<'_>) {
         }
     }
     for (name, service) in &scenario.services {
-        let decides = service.failover.as_ref().and_then(|failover| failover.decided_by.as_ref());
-        let Some((by, runbook)) = decides.and_then(|by| scenario.runbooks.get_key_value(&**by)) else { continue };
-        let has =
-            |names: &[ServiceName], wanted: &str| names.iter().any(|name| without_place(name) == without_place(wanted));
-        let path = format!("services.{name}.failover.decided_by");
-        let never_fails = service.failures.as_ref().is_some_and(|failures| failures.is_empty());
-        let triggers = &runbook.when.lost;
-        if checker.is_broken(&format!("runbooks.{by}")) {
-            continue;
+        if let Some(by) = service.failover.as_ref().and_then(|failover| failover.decided_by.as_deref()) {
+            deciding_runbook(checker, name, "failover.decided_by", by);
         }
-        if !runbook.steps.iter().any(|step| has(&step.orders.fail_over, name)) {
-            let message = format!("no step of {} fails over {}", quote(by), quote(without_place(name)));
-            checker.error(&path, message, format!("add the step `{{fail_over: {}}}`", without_place(name)));
-        } else if !never_fails && !has(triggers, name) && !service.members.iter().any(|member| has(triggers, member)) {
-            let message = format!("{} is not triggered when only {} fails", quote(by), quote(without_place(name)));
-            checker.warn(&path, message, format!("add it to `lost` of {}", quote(by)));
+        for (copy, spec) in &service.copies {
+            // A name that is both means the person.
+            if is_promotable(spec) && !scenario.people.contains_key(&*spec.promoted_by) {
+                deciding_runbook(checker, name, &format!("copies.{copy}.promoted_by"), &spec.promoted_by);
+            }
         }
+    }
+}
+
+/// If the `key` of a service names a runbook, that must fail the service over.
+fn deciding_runbook(checker: &mut Checker<'_>, name: &str, key: &str, by: &str) {
+    let scenario = checker.scenario;
+    let Some(runbook) = scenario.runbooks.get(by) else { return };
+    if checker.is_broken(&format!("runbooks.{by}")) {
+        return;
+    }
+    let service = &scenario.services[name];
+    let has =
+        |names: &[ServiceName], wanted: &str| names.iter().any(|name| without_place(name) == without_place(wanted));
+    let path = format!("services.{name}.{key}");
+    let never_fails = service.failures.as_ref().is_some_and(|failures| failures.is_empty());
+    let triggers = &runbook.when.lost;
+    if !runbook.steps.iter().any(|step| has(&step.orders.fail_over, name)) {
+        let message = format!("no step of {} fails over {}", quote(by), quote(without_place(name)));
+        checker.error(&path, message, format!("add the step `{{fail_over: {}}}`", without_place(name)));
+    } else if !never_fails && !has(triggers, name) && !service.members.iter().any(|member| has(triggers, member)) {
+        let message = format!("{} is not triggered when only {} fails", quote(by), quote(without_place(name)));
+        checker.warn(&path, message, format!("add it to `lost` of {}", quote(by)));
     }
 }
 

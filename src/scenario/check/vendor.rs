@@ -3,6 +3,7 @@
 use super::Checker;
 use crate::expand::data;
 use crate::query::find::{place_of, site};
+use crate::query::promotion::{inherited_lag, inherits_promotion, is_promotable};
 use hadr_core::phrase::quote;
 
 /// A value that may have been left to its default.
@@ -25,7 +26,9 @@ pub(super) fn check(checker: &mut Checker<'_>) {
         let Some(documented) = data::profile(product).map(|profile| &profile.documented) else { continue };
         for (copy_name, copy) in service.copies.iter().filter(|(_, copy)| !copy.log_only) {
             let owner = &format!("services.{name}.copies.{copy_name}");
-            if let Some(text) = &documented.copy_lag {
+            if let Some(text) = &documented.copy_lag
+                && inherited_lag(service, copy_name).is_none()
+            {
                 let path = &format!("{owner}.lag");
                 let lag = Value { path, owner, what: "the lag of this copy", help: "state its `lag`" };
                 warn_if_default(checker, &lag, product, text);
@@ -33,7 +36,8 @@ pub(super) fn check(checker: &mut Checker<'_>) {
             let own_site = site(scenario, place_of(scenario, copy_name, copy));
             let is_remote = checker.locations[name.as_str()].iter().all(|spot| site(scenario, spot) != own_site);
             if let Some(text) = &documented.copy_promotion
-                && *copy.promoted_by != *"nobody"
+                && is_promotable(copy)
+                && !inherits_promotion(scenario, service)
                 && !(is_remote && failover.promotion.cross_site.is_some())
             {
                 let help = if is_remote {

@@ -23,7 +23,7 @@ use crate::grammar::shape;
 use crate::model::order::NameOrder;
 use crate::query::guest_size;
 use crate::query::placement::Volume;
-use crate::query::{find, stored_on};
+use crate::query::{find, promotion, stored_on};
 use crate::syntax::limits::{Budget, Total};
 use crate::syntax::problem::{Lines, Place, Problems};
 use crate::syntax::tree::Node;
@@ -109,6 +109,7 @@ impl Design {
                 let Some(before) = baseline.scenario.services.get(name) else { continue };
                 service.health_check_is_stated = before.health_check_is_stated;
                 service.replacement_is_implied = before.replacement_is_implied;
+                service.recovery_keys.clone_from(&before.recovery_keys);
             }
         }
     }
@@ -210,6 +211,7 @@ impl<'t> Draft<'t> {
                     restore.duration = Law::Fixed(Span(0.0));
                 }
             }
+            promotion::mark_stated(&mut scenario, &|path| notes.positions.contains_key(path));
             stored_on::mark_storage(&mut scenario);
             guest_size::mark_pools(&mut scenario);
             Some(scenario)

@@ -126,6 +126,10 @@ pub fn resolve_likes<'t>(section: &mut Node<'t>, budget: &mut Budget, problems: 
 /// Adds implied entries: a site if there is none, a `restore` for services with backups or corruptions, the health
 /// check of `assume` for services without their own, the dependency on a storage, and a `failback` where it has a window.
 pub fn add_implied(design: &mut Node<'_>) {
+    // An empty map would clear the defaults below it, but `on-call` always exists.
+    if design.get("people").is_some_and(|people| matches!(&people.kind, Kind::Map(entries) if entries.is_empty())) {
+        design.take("people");
+    }
     if design.get("places").is_none_or(|places| places.entries().is_empty()) {
         let site = Entry::new("site", Place::IMPLIED, Node::empty(Place::IMPLIED));
         let places = Node::new(Place::IMPLIED, Kind::Map(vec![site]));

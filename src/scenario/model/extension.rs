@@ -45,6 +45,10 @@ pub(crate) struct ScenarioExtension {
     #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(skip)]
     pub covers_only_site: bool,
+    /// Whether the file declares people, but not `on-call`.
+    #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
+    pub omits_on_call: bool,
 }
 
 impl ScenarioExtension {
@@ -260,6 +264,10 @@ impl FileOrder {
 
     pub(crate) fn cover_only_site(&mut self) {
         self.extension.covers_only_site = true;
+    }
+
+    pub(crate) fn omit_on_call(&mut self) {
+        self.extension.omits_on_call = true;
     }
 
     /// Takes the newer keys of another scenario's objectives in place of its own.

@@ -25,6 +25,7 @@ mod recovery;
 pub mod serialize;
 mod service;
 pub(crate) mod size;
+pub(crate) mod stated;
 mod study;
 mod users;
 
@@ -46,6 +47,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 pub use service::*;
 pub use size::Data;
+pub use stated::ON_CALL;
 use std::collections::BTreeSet;
 pub use study::*;
 pub use users::*;

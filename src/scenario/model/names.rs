@@ -92,7 +92,7 @@ names! {
     RunbookName
     /// The name of the person or runbook that orders a failover.
     DeciderName
-    /// The name of a person, or `nobody`.
+    /// The name of a person or a runbook, or `nobody`.
     PromoterName
     /// The name of a maintenance plan.
     MaintenanceName

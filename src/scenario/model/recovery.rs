@@ -12,13 +12,14 @@ pub struct Copy {
     /// Its place; by default, the place of the same name or the only site.
     #[serde(rename = "in")]
     pub place: Option<PlaceName>,
-    /// The replication lag.
+    /// The replication lag; by default, at least what `failover.replication` states.
     pub lag: Law,
     /// A delayed replica applies changes this much later, so that corruption can be undone.
     pub delay: Span,
-    /// The person who promotes it when all instances are down, or `nobody`.
+    /// The person or runbook that promotes it, or `nobody`; by default, the `decided_by` or `forced_by` of `failover`.
     pub promoted_by: PromoterName,
-    /// The time to restore from this replica; by default, the service's `restore.duration`.
+    /// The time to restore from this replica; by default, the service's `restore.duration`. With a `delay`, also the
+    /// time to replay its log before a promotion.
     pub restore: Option<Law>,
     /// It receives the log synchronously, and has no database. A replica fetches what it lacks from it when promoted.
     #[serde(default)]

@@ -8,6 +8,7 @@ use super::names::{Map, PlaceName, ServiceName};
 use super::placement::Placement;
 use super::recovery::{Backup, Copy, Restore};
 use super::size::Data;
+use super::stated::RecoveryKeys;
 use hadr_core::value::{Amount, Law, Load, Price, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -93,6 +94,9 @@ pub struct Service {
     #[schemars(skip)]
     #[doc(hidden)]
     pub replacement_is_implied: bool,
+    #[serde(skip_deserializing, skip_serializing_if = "RecoveryKeys::is_empty")]
+    #[schemars(skip)]
+    pub(crate) recovery_keys: RecoveryKeys,
     /// One instance is the primary, and another takes over when it fails.
     pub failover: Option<Failover>,
     /// Replicas that are never promoted automatically.

@@ -10,6 +10,7 @@ pub mod guest_size;
 pub mod hosts;
 mod load;
 pub(crate) mod placement;
+pub mod promotion;
 pub mod selector;
 pub(crate) mod stored_on;
 mod writes;

@@ -2,6 +2,7 @@
 
 use super::{REMOVE, Unused};
 use crate::model::{Map, Rates, Scenario, Service, Via};
+use crate::query::promotion::inherits_promotion;
 
 /// A time that a failure mode takes from `assume` unless it states its own.
 #[derive(Clone, Copy)]
@@ -67,6 +68,9 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
     let needs_restores = scenario.needs_restores();
     let promotes = |service: &Service| !service.copies.is_empty() || needs_restores;
     let promotes_copies = services().any(|service| service.failover.is_some() && promotes(service));
+    let mut with_copies = services().filter(|service| !service.copies.is_empty());
+    let is_outlasted =
+        promotes_copies && !needs_restores && with_copies.all(|service| inherits_promotion(scenario, service));
     let clients_fail_over = services().any(|service| service.health_check.is_none())
         || scenario.users.values().any(|users| matches!(users.via, Via::Client));
     unused.apply(
@@ -78,6 +82,12 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
                 &["promotion"],
                 "it applies to `copies`, and there are none",
                 "for the members of a service, set its `failover.promotion`",
+            ),
+            (
+                is_outlasted,
+                &["promotion"],
+                "a copy takes at least the `failover.promotion` that its service states",
+                "for a shorter time in another site, set `failover.promotion.cross_site`",
             ),
             (
                 !clients_fail_over,

@@ -5,6 +5,7 @@ use crate::model::{
     Automatic, Detect, Enough, Failback, Failover, Membership, Replication, Scenario, Service, StandbyServes, by_size,
 };
 use crate::query::cluster::ClusterShape;
+use crate::query::promotion::{inherited_lag, replay};
 
 pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
     let mut is_throttled = scenario.sized_data().next().is_some();
@@ -22,6 +23,9 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         locality(unused, &owner, service, failover, shape, scenario);
         data(unused, &owner, service, failover, shape, scenario.write_rate_of(name));
         detection(unused, &format!("{owner}.detect"), &failover.detect);
+        for copy in service.copies.keys().filter(|copy| inherited_lag(service, copy).is_some()) {
+            unused.add(&format!("services.{name}.copies.{copy}"), &["lag"], "it has the lag of the members", REMOVE);
+        }
         if !stops_processes && failover.restart_first.0 > 0.0 {
             let help = "remove it, or add an incident with `kill`";
             unused.add(&owner, &["restart_first"], "only whole servers fail, never just a process", help);
@@ -140,12 +144,14 @@ fn data(
     const REPLICATE: &str = "remove it, or add `replication`";
     let replication = failover.replication.as_ref();
     let is_synchronous = matches!(replication, Some(Replication::Synchronous(_)));
+    let replays_log = service.copies.values().any(|copy| copy.restore.is_none() && replay(service, copy).is_some());
     let waits_for_majority =
         matches!(replication, Some(Replication::Synchronous(how)) if how.wait_for == Enough::Majority);
     unused.apply(
         owner,
         &[
-            (replication.is_none(), &["shared_storage", "resync_per_hour"], NO_DATA, REPLICATE),
+            (replication.is_none(), &["shared_storage"], NO_DATA, REPLICATE),
+            (replication.is_none() && !replays_log, &["resync_per_hour"], NO_DATA, REPLICATE),
             (replication.is_none() && service.copies.is_empty(), &["diverged", "resync_in_order"], NO_DATA, REPLICATE),
             (replication.is_none(), &["in_sync_only", "continues_alone"], NO_DATA, REPLICATE),
             (is_synchronous, &["in_sync_only"], "synchronous replication implies it", REMOVE),

@@ -1,11 +1,10 @@
 //! People, spare parts and repair settings that nothing calls for.
 
 use super::{REMOVE, Unused};
-use crate::model::{Automatic, Bootstrap, Diverged, Map, Rates, Repair, Scenario, Service, Via};
+use crate::model::{Diverged, Map, ON_CALL, Rates, Repair, Scenario, Via};
+use crate::query::promotion::{decider, is_promotable, promoter};
 use hadr_core::phrase::quote;
 use std::collections::{BTreeMap, BTreeSet};
-
-const ON_CALL: &str = "on-call";
 
 /// A `repair`, and the path of the object that has it.
 type Setting<'s> = (String, &'s Repair);
@@ -54,9 +53,8 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         unused.add("spares", &[name], "no repair uses this part", help);
     }
     for (name, service) in &scenario.services {
-        let mut promoters = promoters(scenario, name, service);
-        let Some((_, first)) = promoters.next() else { continue };
-        for (copy, _) in promoters.filter(|(_, person)| *person != first) {
+        let Some(first) = promoter(scenario, name).map(|operator| operator.name) else { continue };
+        for (copy, _) in service.copies.iter().filter(|(_, copy)| is_promotable(copy) && *copy.promoted_by != *first) {
             let reason = format!("{}, who promotes the first copy, promotes all of them", quote(first));
             unused.add(&format!("services.{name}.copies.{copy}"), &["promoted_by"], &reason, "name the same person");
         }
@@ -74,13 +72,11 @@ pub(super) fn operators(scenario: &Scenario) -> BTreeSet<&str> {
             None if has_destruction => people.push(ON_CALL),
             _ => {}
         }
-        people.extend(promoters(scenario, name, service).next().map(|(_, person)| person));
+        people.extend(promoter(scenario, name).map(|operator| operator.name));
         let Some(failover) = &service.failover else { continue };
-        let decider = failover.decided_by.as_deref().or(failover.forced_by.as_deref());
-        let person = decider.filter(|name| scenario.people.contains_key(*name));
-        let needs_order = failover.automatic != Automatic::Anywhere || failover.bootstrap == Bootstrap::Manual;
+        let person = decider(service).map(|operator| operator.name).filter(|name| scenario.people.contains_key(*name));
         people.extend(person);
-        if decider.is_none() && needs_order || person.is_none() && failover.diverged == Diverged::Manual {
+        if person.is_none() && failover.diverged == Diverged::Manual {
             people.push(ON_CALL);
         }
     }
@@ -90,13 +86,6 @@ pub(super) fn operators(scenario: &Scenario) -> BTreeSet<&str> {
         }
     }
     people.into_iter().collect()
-}
-
-/// The copies of a service that can be promoted, each with the person that it names.
-fn promoters<'s>(scenario: &'s Scenario, name: &str, service: &Service) -> impl Iterator<Item = (&'s str, &'s str)> {
-    let copies = scenario.copies(name).filter(|(_, copy)| !copy.log_only && *copy.promoted_by != *"nobody");
-    let copies = service.failover.is_some().then_some(copies).into_iter().flatten();
-    copies.map(|(name, copy)| (name.as_str(), &*copy.promoted_by))
 }
 
 /// Finds the repair settings that no failure mode takes. Returns what the others name.

@@ -5,6 +5,7 @@
 use super::{REMOVE, Unused};
 use crate::model::{HealthCheck, Map, Need, Overload, Rates, ReadFrom, Scenario, Service, Standby, Writers};
 use crate::query::find::callers;
+use crate::query::promotion::replay;
 use crate::without_place;
 use hadr_core::phrase::quote;
 use hadr_core::value::Law;
@@ -131,7 +132,7 @@ fn restores(unused: &mut Unused, owner: &str, service: &Service) {
         reason,
         help,
     );
-    for copy in service.copies.keys() {
+    for (copy, _) in service.copies.iter().filter(|(_, copy)| replay(service, copy).is_none()) {
         unused.add(&format!("{owner}.copies.{copy}"), &["delay", "restore"], reason, help);
     }
     for backup in service.backups.keys() {

@@ -95,6 +95,9 @@ pub enum Purpose {
     WindowStart,
     WindowWidth,
     Splitting,
+
+    /// A delayed copy applies its log.
+    Replay,
 }
 
 /// The key for one of several things with the same parent and purpose. `number` may be the key of another component.

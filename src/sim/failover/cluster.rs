@@ -206,6 +206,7 @@ impl Cluster {
         let keeps_running = || {
             // The cluster agent outlives the process that it restarts.
             self.nodes.in_state(NodeState::Restarting).intersects(spec.members)
+                || !self.nodes.paused().is_empty()
                 || self.views().any(|view| view.primaries().intersects(spec.members))
         };
         quorum.track_stop(keeps_running, &self.nodes, spec);

@@ -164,21 +164,28 @@ impl PartitionView<'_> {
         (self.missed(node, last, backlog) - unreported).max(0.0)
     }
 
-    pub(crate) fn may_be_forced(self, node: NodeId, environment: &dyn Environment) -> Result<(), Blocker> {
+    /// The members and copies that an operator may promote, once they run and have data.
+    pub(crate) fn promotable(self) -> NodeSet {
         let last = self.last_primary();
         // While a promoted copy still has its data, only the members that have followed it may take over, since any
         // other would lose its writes. Its in-sync set lists those members.
-        let usable = if self.is_detached() && self.has_data(last) { self.in_sync(last).0 } else { self.spec.members };
+        let members = if self.is_detached() && self.has_data(last) { self.in_sync(last).0 } else { self.spec.members };
+        members | self.spec.promotable
+    }
+
+    /// A member goes before a copy, unless the last primary's data is gone and no member is fresh.
+    pub(crate) fn may_be_forced(self, node: NodeId, environment: &dyn Environment) -> Result<(), Blocker> {
         if self.spec.members.contains(node) {
-            return require(usable.contains(node), Blocker::NotFollowed);
+            return require(self.promotable().contains(node), Blocker::NotFollowed);
         }
-        require(self.spec.promotable.contains(node), Blocker::NotPromotable)?;
-        let is_member_running = (self.up() & usable).iter().any(|member| self.has_data(member));
-        if !is_member_running {
+        require(self.promotable().contains(node), Blocker::NotPromotable)?;
+        // An order is to replace a working primary, so that one is no rival.
+        let working = self.writers().filter(|primary| self.has_authority(primary));
+        let rivals = (self.up() & self.promotable() & self.spec.members) - working;
+        if !rivals.iter().any(|member| self.has_data(member)) {
             return Ok(());
         }
-        // A copy goes before a running member only if the last primary's data is gone, and no member is fresh.
-        require(!self.has_data(last) && !self.has_fresh_member(environment), Blocker::MemberRunning)
+        require(!self.has_data(self.last_primary()) && !self.has_fresh_member(environment), Blocker::MemberRunning)
     }
 
     fn has_fresh_member(self, environment: &dyn Environment) -> bool {
@@ -210,14 +217,25 @@ impl PartitionView<'_> {
 
     /// The candidates for which an operator is called when there is no primary.
     pub fn called_candidates(self, environment: &dyn Environment) -> NodeSet {
-        let is_always_called = self.has_operator() || self.is_detached();
-        let is_called = |node: NodeId| {
-            is_always_called
-                || self.spec.copies.contains(node)
-                || self.quorum.awaits_bootstrap(self.reach(node), self.spec)
-        };
-        let running = self.stores() & self.up();
-        running.filter(|node| is_called(node) && self.eligible(node, By::Operator, environment).is_ok())
+        let running = (self.stores() & self.up()).filter(|node| self.calls_operator(node));
+        running.filter(|node| self.eligible(node, By::Operator, environment).is_ok())
+    }
+
+    /// Whether an operator is called if this node is the one to take over.
+    pub(crate) fn calls_operator(self, node: NodeId) -> bool {
+        self.has_operator()
+            || self.is_detached()
+            || self.spec.copies.contains(node)
+            || self.quorum.awaits_bootstrap(self.reach(node), self.spec)
+    }
+
+    /// The nodes by which a person or a runbook would replace a primary that no user reaches.
+    pub(crate) fn manual_targets(self) -> NodeSet {
+        if self.has_operator() || self.spec.has_runbook || self.is_detached() {
+            self.promotable()
+        } else {
+            self.spec.promotable
+        }
     }
 
     /// A running primary that could write if an operator accepted fewer replicas, or moved them.
@@ -237,15 +255,14 @@ impl PartitionView<'_> {
     }
 
     /// Whether a person decides on its failovers, or forces those that do not happen by themselves.
-    pub fn has_operator(self) -> bool {
+    fn has_operator(self) -> bool {
         self.spec.rules.is_ordered || self.spec.rules.is_forced
     }
 
     /// Whether its operator holds a failback back, because no user would reach the first member.
     pub fn is_failback_held(self, environment: &dyn Environment) -> bool {
         let home = self.layout.home();
-        self.has_operator()
-            && self.primary().is_some_and(|primary| primary != home && environment.would_strand_users(primary, home))
+        self.primary().is_some_and(|primary| primary != home && environment.would_strand_users(primary, home))
     }
 
     /// Whether a switchover to a node would lose no write.

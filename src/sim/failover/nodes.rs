@@ -12,15 +12,23 @@ pub struct Facts {
     pub running: NodeSet,
     /// Running nodes whose dependencies are available.
     pub ready: NodeSet,
-    /// Running nodes that lack their storage, or another dependency of their host, and cold standbys that lack a
-    /// startup dependency.
+    /// Running nodes that lack their storage, or another dependency of their host.
     pub without_storage: NodeSet,
+    /// Cold standbys that lack a startup dependency.
+    pub unable_to_start: NodeSet,
     /// Nodes whose process is dead on a running server, which resets connections.
     pub refusing: NodeSet,
     /// Nodes that are down for maintenance.
     pub shut_down: NodeSet,
     /// By node: the running or refusing nodes that it reaches directly, including itself. Empty for other nodes.
     pub links: SmallVec<[NodeSet; 8]>,
+}
+
+impl Facts {
+    /// The running nodes whose promotion cannot begin.
+    pub fn blocked(&self) -> NodeSet {
+        self.without_storage | self.unable_to_start
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,6 +89,11 @@ pub struct Nodes {
     ready: NodeSet,
     without_storage: NodeSet,
     refusing: NodeSet,
+    /// The members that count as failed only because a copy has a dependency that they all lack. Their cluster knows
+    /// nothing of that copy, so it does not stop, and its primary keeps the role unless the copy is promoted.
+    paused: NodeSet,
+    /// Those that were `paused` until the last `observe`.
+    resumed: NodeSet,
     /// Whether no server, dependency or link has failed, so that no repair is to come.
     is_intact: bool,
     /// Whether a node has been fenced since the last `observe`.
@@ -97,6 +110,8 @@ clone_in_place!(Nodes {
     ready,
     without_storage,
     refusing,
+    paused,
+    resumed,
     is_intact,
     has_new_fence
 });
@@ -136,6 +151,14 @@ impl Nodes {
     #[inline]
     pub fn refusing(&self) -> NodeSet {
         self.refusing
+    }
+
+    pub fn paused(&self) -> NodeSet {
+        self.paused
+    }
+
+    pub fn resumed(&self) -> NodeSet {
+        self.resumed
     }
 
     pub fn is_intact(&self) -> bool {
@@ -186,8 +209,13 @@ impl Nodes {
     pub fn observe(&mut self, facts: &Facts, spec: &ClusterSpec, now: f64) -> bool {
         let joined = facts.running - self.in_state(NodeState::Blank);
         let ready = joined & facts.ready;
-        // A member with a failed dependency is down, unless all have one: then a failover would not help.
-        let alive = if ready.intersects(spec.members) { ready } else { joined };
+        // A node with a failed dependency is down, unless all that could be primary have one: no failover helps then.
+        // Even so, one that lacks its storage is down if another has its own.
+        let mut by_health = [ready, joined - facts.without_storage].into_iter();
+        let alive = by_health.find(|nodes| nodes.intersects(spec.members | spec.promotable)).unwrap_or(joined);
+        let stopped = (self.up | self.paused) & spec.members & (joined - alive);
+        self.resumed = self.paused & alive;
+        self.paused = if alive.intersects(spec.members) { NodeSet::EMPTY } else { stopped };
         self.states = self.states.next(alive, facts, spec);
         let up = self.states.up;
         let present = up | self.states.restarting;
@@ -200,13 +228,13 @@ impl Nodes {
         let has_changed = self.has_new_fence
             || up != self.up
             || ready != self.ready
-            || facts.without_storage != self.without_storage
+            || facts.blocked() != self.without_storage
             || have_links_changed;
         self.has_new_fence = false;
         self.up = up;
         self.present = present;
         self.ready = ready;
-        self.without_storage = facts.without_storage;
+        self.without_storage = facts.blocked();
         self.refusing = facts.refusing;
         self.is_intact = facts.ready == spec.all && facts.links.iter().all(|&links| links == spec.all);
         has_changed

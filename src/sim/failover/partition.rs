@@ -209,7 +209,8 @@ impl Partition {
         let affected = toggled | (self.claimants - nodes.up());
         for node in affected & self.members.stored() {
             let state = nodes.state(node);
-            if matches!(self.members[node].role, Role::Restarting { .. }) {
+            let resumes = nodes.resumed().contains(node) && self.primaries().contains(node);
+            if resumes || matches!(self.members[node].role, Role::Restarting { .. }) {
                 self.track_restart(node, state);
             } else if toggled.contains(node) {
                 self.track_failure_or_return(node, state, spec, scheduler);

@@ -140,7 +140,8 @@ impl Cluster {
             return at.now;
         }
         // A promoted copy replicates to the members as they did to it.
-        if let Some(copy) = [node, primary].into_iter().find(|&end| self.spec.copies.contains(end)) {
+        let with_own_lag = self.spec.copies - rules.inheriting_copies;
+        if let Some(copy) = [node, primary].into_iter().find(|&end| with_own_lag.contains(end)) {
             return lagging(&rules.nodes[copy.index()].lag);
         }
         match &rules.replication {

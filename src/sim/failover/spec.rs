@@ -3,7 +3,7 @@
 use crate::moment::order::Moment;
 use crate::system::data::SizeSpec;
 use crate::system::graph::{Id, Table};
-use crate::system::{Group, GroupSpec, How, Node, NodeId, NodeSet, Service, System, Who};
+use crate::system::{Group, GroupSpec, How, Node, NodeId, NodeSet, Purpose, Service, System, When, Who};
 use hadr_core::event::Subject;
 use hadr_scenario::model::Balance;
 use smallvec::SmallVec;
@@ -46,6 +46,8 @@ pub struct ClusterSpec {
     pub copies: NodeSet,
     /// The copies that an operator may promote.
     pub promotable: NodeSet,
+    /// Whether a stated runbook fails it over after an outage.
+    pub has_runbook: bool,
     pub voters: NodeSet,
     /// The nodes that monitor the primary: the voters, and the members if they hold elections or wait for an operator.
     pub watchers: NodeSet,
@@ -107,6 +109,8 @@ impl ClusterSpec {
         let passive = members.filter(|node| rules.domains.get(node.index()).is_some_and(|domain| domain.is_passive));
         let members_watch = matches!(rules.detect.how, How::Election { .. }) || rules.is_ordered;
         let layout = |(number, group): (u64, Group)| Layout::new(system.failover_group(group), number);
+        let mut failovers = system.purposes.steps(Purpose::FailOver(first_group)).iter();
+        let has_runbook = failovers.any(|&(runbook, _)| matches!(system.runbook(runbook).when, When::Lost(_)));
         Some(Self {
             name: spec.name.clone(),
             key: spec.key,
@@ -116,6 +120,7 @@ impl ClusterSpec {
             active: if passive.is_empty() { all } else { members - passive },
             copies: NodeSet::range(rules.members..rules.members + rules.copies),
             promotable: NodeSet(rules.promoted),
+            has_runbook,
             voters,
             watchers: if members_watch { voters | members } else { voters },
             partitions: (0..).zip(spec.partitions.clone()).map(layout).collect(),

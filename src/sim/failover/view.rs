@@ -7,6 +7,7 @@ use super::quorum::Quorum;
 use super::spec::{ClusterSpec, Layout};
 use super::writes::WriteLog;
 use crate::bandwidth::Unsent;
+use crate::engine::Law;
 use crate::moment::order::Moment;
 use crate::system::{NodeId, NodeSet, Replication};
 use hadr_core::event::Subject;
@@ -141,6 +142,11 @@ impl<'a> PartitionView<'a> {
     #[inline]
     pub fn is_detached(self) -> bool {
         self.spec.copies.contains(self.state.last_primary)
+    }
+
+    /// The time in which a node applies the log that it has held back. A delayed copy holds none back once promoted.
+    pub(super) fn replay(self, node: NodeId) -> Law {
+        if node == self.last_primary() { Law::ZERO } else { self.spec.rules.replay(node) }
     }
 
     /// Whether only an operator can choose another primary.

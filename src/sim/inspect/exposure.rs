@@ -229,6 +229,7 @@ impl<'s> Exposure<'s> {
                 replica.excess.mean += peak_lag.mean;
                 replica.excess.worst += peak_lag.worst;
             }
+            replica.duration = spec.replay(NodeId(node)).mean();
             if let Some(number) = self.unpromoted_copy(group, node) {
                 replica = self.as_source(replica, spec.service, number, destroyed);
             }
@@ -239,7 +240,8 @@ impl<'s> Exposure<'s> {
                 newest.name = replica.name;
             }
         }
-        newest
+        // A replay counts only against other replicas, since none is given up for an older backup.
+        if newest.role == Role::InPlace { newest.in_place() } else { newest }
     }
 
     /// The nodes other than the primary that have a database: the members that hold the partition, and the copies.
@@ -296,7 +298,7 @@ impl<'s> Exposure<'s> {
             return Delay::DISCONNECTED;
         }
         let is_copy = node >= spec.members;
-        if is_copy {
+        if is_copy && !spec.inheriting_copies.contains(NodeId(node)) {
             return Delay::constant(replica.lag.mean() + self.latency(group, node));
         }
         match &spec.replication {

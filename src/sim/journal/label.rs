@@ -107,6 +107,8 @@ pub enum ClusterWait {
     Promotion,
     CrossSitePromotion,
     CopyPromotion,
+    /// The delayed copy at this position among the `copies` applies its log.
+    Replay(u8),
     /// The automatic promotion has failed.
     ManualPromotion,
     RestartFirst,

@@ -17,7 +17,7 @@ impl People {
     }
 
     /// None unless the runbook is triggered or running.
-    fn step_and_phase(&self, runbook: Runbook, now: f64) -> Option<(usize, WaitReason)> {
+    pub(super) fn step_and_phase(&self, runbook: Runbook, now: f64) -> Option<(usize, WaitReason)> {
         let progress = &self.runbook_states[runbook];
         match progress.state {
             State::Idle => None,

@@ -25,8 +25,8 @@ pub(super) struct RunbookContext<'a> {
 
 /// What has come of the commands of a step so far.
 pub(super) enum StepOutcome {
-    /// A switchover waits for its target to catch up.
-    CatchingUp,
+    /// A switchover waits for its target to catch up, or a failover for a dependency.
+    Waiting,
     /// A promotion or a restore is running.
     InProgress,
     RestorePaused,
@@ -65,13 +65,8 @@ impl<'a> RunbookContext<'a> {
         Sites::new(group, self.system, self.stages.health)
     }
 
-    /// Whether a partition has a primary, other than one that waits for an operator: to force writes with fewer
-    /// replicas, or to replace it because no user reaches it.
-    pub fn has_primary(&self, group: Group) -> bool {
-        let partition = self.partition(group);
-        !partition.primaries().is_empty()
-            && !partition.awaits_forced_writes()
-            && !self.stages.serve.is_isolated(group, self.system, self.stages.health)
+    pub fn needs_primary(&self, group: Group) -> bool {
+        self.stages.serve.needs_primary(group, self.system, self.stages.health)
     }
 
     pub fn is_failing_over(&self, group: Group) -> bool {
@@ -111,7 +106,7 @@ impl<'a> RunbookContext<'a> {
         match *condition {
             Condition::Serves(service, level) => self.level(service) >= level,
             Condition::NothingNeeds(service) => !self.stages.serve.is_needed(service, self.system),
-            Condition::Led(group) => self.has_primary(group),
+            Condition::Led(group) => !self.needs_primary(group),
         }
     }
 
@@ -120,14 +115,23 @@ impl<'a> RunbookContext<'a> {
         !step.unless.is_empty() && step.unless.iter().all(|condition| self.holds(condition))
     }
 
+    /// The first step from `first` on that cannot be skipped.
+    pub fn next_step(&self, first: usize) -> Option<usize> {
+        let steps = &self.spec().steps;
+        (first..steps.len()).find(|&index| !self.can_skip(&steps[index]))
+    }
+
     /// Begins the first step from `first` on that cannot be skipped. Returns `State::Idle` if none is left.
     pub fn begin_step(&mut self, first: usize, retries: u32) -> State {
-        let spec = self.spec();
-        let needed = spec.steps.iter().enumerate().skip(first).find(|(_, step)| !self.can_skip(step));
-        let Some((index, step)) = needed else { return State::Idle };
+        let Some(index) = self.next_step(first) else { return State::Idle };
+        let step = &self.spec().steps[index];
         if !step.commands.is_empty() && step.commands.iter().all(|&command| self.is_failed_back(command)) {
             self.log(Some(NoEffect::Needless), || EventKind::StepSkipped { step: index + 1 });
             return self.begin_step(index + 1, 0);
+        }
+        if self.step_awaits_dependency(index) {
+            self.log_failovers(step, &EventKind::FailoverWaiting);
+            return State::AwaitingDependency { step: index, retries };
         }
         // A step whose `requires` do not hold still takes its time, and then fails without issuing its commands.
         let refused = !step.requires.iter().all(|condition| self.holds(condition));
@@ -221,6 +225,16 @@ impl<'a> RunbookContext<'a> {
         }
     }
 
+    /// Logs an event of each service that a step fails over.
+    fn log_failovers(&mut self, step: &StepSpec, kind: &EventKind) {
+        for group in step.failovers() {
+            let partition = self.partition(group);
+            if group == partition.spec.first_group {
+                self.at.log_event(|| kind.clone().of(partition.service()));
+            }
+        }
+    }
+
     /// Keeps the journal's record of the operator's time, when the runbook changes its state.
     pub fn log_assignment(&mut self, before: State, next: State) {
         let task = Task::Runbook(self.runbook);
@@ -254,7 +268,7 @@ impl<'a> RunbookContext<'a> {
     fn is_needed(&self, command: Command, step: &StepSpec) -> bool {
         if let Some(group) = command.group() {
             let names_group = |condition: &Condition| matches!(condition, Condition::Led(other) if *other == group);
-            if step.unless.iter().any(names_group) && self.has_primary(group) {
+            if step.unless.iter().any(names_group) && !self.needs_primary(group) {
                 return false;
             }
         }
@@ -318,7 +332,7 @@ impl<'a> RunbookContext<'a> {
         })
     }
 
-    pub fn has_paused_restore(&self, step: &'a StepSpec) -> bool {
+    fn has_paused_restore(&self, step: &'a StepSpec) -> bool {
         self.paused_restores(step).next().is_some()
     }
 
@@ -329,9 +343,22 @@ impl<'a> RunbookContext<'a> {
         self.paused_restores(step).any(is_blocked)
     }
 
-    /// The operator returns to a restore, without a new decision. It may have been canceled meanwhile.
-    pub fn resume_restore(&mut self, index: usize, retries: u32) -> State {
-        for service in self.paused_restores(&self.spec().steps[index]) {
+    /// Whether a step that has waited for a dependency still has anything to do.
+    pub fn has_work_left(&self, step: &'a StepSpec) -> bool {
+        self.has_paused_restore(step) || step.failovers().any(|group| self.needs_primary(group))
+    }
+
+    /// The operator returns to a step that has waited for a dependency, without a new decision.
+    pub fn resume_step(&mut self, index: usize, retries: u32) -> State {
+        let step = &self.spec().steps[index];
+        if step.failovers().next().is_some() {
+            if self.has_work_left(step) {
+                return self.begin_step(index, retries);
+            }
+            self.log_failovers(step, &EventKind::FailoverCanceled);
+            return self.begin_step(index + 1, 0);
+        }
+        for service in self.paused_restores(step) {
             self.at.orders.push(Order::Command(Command::Restore(service)));
         }
         State::AwaitingEffect { step: index, retries }
@@ -340,9 +367,11 @@ impl<'a> RunbookContext<'a> {
     pub fn outcome(&self, index: usize) -> StepOutcome {
         let step = &self.spec().steps[index];
         if self.awaits_catch_up(step) {
-            StepOutcome::CatchingUp
-        } else if self.is_in_progress(step) {
+            StepOutcome::Waiting
+        } else if self.is_in_progress(step) || self.completes_earlier_order(index) {
             StepOutcome::InProgress
+        } else if self.awaits_pending_order(index) {
+            StepOutcome::Waiting
         } else if self.has_paused_restore(step) {
             StepOutcome::RestorePaused
         } else if step.commands.iter().all(|&command| self.has_succeeded(command)) {
@@ -362,7 +391,7 @@ impl<'a> RunbookContext<'a> {
         match command {
             Command::Restore(service) => self.stages.serve.data_stage(service) == DataStage::Good,
             Command::FailBack(_) => self.is_failed_back(command),
-            _ => command.group().is_none_or(|group| self.has_primary(group)),
+            _ => command.group().is_none_or(|group| !self.needs_primary(group) || self.stages.lead.is_pending(group)),
         }
     }
 

@@ -96,6 +96,10 @@ impl People {
         let was_active = is_active(before, conditions);
         if was_active && next == State::Idle {
             self.end_execution(runbook, context.at.now);
+            self.disarm_defaults(runbook, context.system);
+        }
+        if next == State::Idle {
+            self.due.extend(self.suspended.drain(..));
         }
         self.update_assignment(before, next, conditions.interrupts, context);
 
@@ -111,9 +115,23 @@ impl People {
         self.wake_waiting();
     }
 
-    fn is_triggered(&self, context: &RunbookContext) -> bool {
+    /// Has a runbook advanced again at the next change of any service, or when another runbook ends.
+    fn suspend(&mut self, runbook: Runbook) {
+        if !self.suspended.contains(&runbook) {
+            self.suspended.push(runbook);
+        }
+    }
+
+    fn is_triggered(&mut self, context: &RunbookContext) -> bool {
         let is_failback_due = self.failbacks.is_due(context.runbook);
-        context.trigger_holds(&self.runbook_states[context.runbook], is_failback_due) && !self.awaits_failback(context)
+        if !context.trigger_holds(&self.runbook_states[context.runbook], is_failback_due) {
+            return false;
+        }
+        if self.is_superseded(context) {
+            self.suspend(context.runbook);
+            return false;
+        }
+        !self.awaits_failback(context)
     }
 
     fn conditions(&mut self, state: State, is_triggered: bool, source: Source, context: &RunbookContext) -> Conditions {
@@ -169,6 +187,10 @@ impl People {
                 self.runbook_states[context.runbook].is_held = true;
                 None
             }
+            State::AwaitingDependency { step, .. } if context.step_awaits_dependency(step) => {
+                self.hold(context.runbook);
+                None
+            }
             // The operator may have taken another task during the wait.
             State::AwaitingSwitchover { .. } | State::AwaitingReplica { .. } | State::AwaitingDependency { .. }
                 if !conditions.has_operator =>
@@ -176,20 +198,24 @@ impl People {
                 self.wait_in_line(conditions.has_operator, context);
                 None
             }
-            // A switchover is not a pause: its step is running. A restore that has been canceled needs no more work.
-            State::AwaitingDependency { step, .. }
-                if context.has_paused_restore(&steps[step]) && !self.attend(context) =>
-            {
+            // A switchover is not a pause: its step is running. A step that has become needless takes no more work.
+            State::AwaitingDependency { step, .. } if context.has_work_left(&steps[step]) && !self.attend(context) => {
                 None
             }
             State::AwaitingReplica { .. } if !self.attend(context) => None,
-            State::AwaitingDependency { step, retries } => Some(context.resume_restore(step, retries)),
+            State::AwaitingDependency { step, retries } => Some(context.resume_step(step, retries)),
             State::AwaitingReplica { step, retries, has_run: false } => Some(context.begin_step(step, retries)),
             State::AwaitingReplica { step, retries, has_run: true } => Some(context.take_effect(step, retries)),
             State::AwaitingEffect { step, retries } | State::AwaitingSwitchover { step, retries } => {
                 Some(self.record_outcome(step, retries, context))
             }
         }
+    }
+
+    /// Lets a step wait for a dependency, without its operator.
+    fn hold(&mut self, runbook: Runbook) {
+        self.runbook_states[runbook].is_held = true;
+        self.suspend(runbook);
     }
 
     /// Determines when the operator notices a new trigger, and schedules their decision.
@@ -231,6 +257,11 @@ impl People {
             };
             self.runbook_states[runbook].is_held = true;
             self.blocked.insert(runbook, (service, context.stages.serve.revision(service, context.system)));
+            return None;
+        }
+
+        if context.next_step(0).is_some_and(|first| context.step_awaits_dependency(first)) {
+            self.hold(runbook);
             return None;
         }
 
@@ -310,7 +341,10 @@ impl People {
         let progress = &mut self.runbook_states[context.runbook];
         progress.acted = None;
         match context.outcome(step) {
-            StepOutcome::CatchingUp => State::AwaitingSwitchover { step, retries },
+            StepOutcome::Waiting => {
+                self.suspend(context.runbook);
+                State::AwaitingSwitchover { step, retries }
+            }
             StepOutcome::InProgress => State::AwaitingEffect { step, retries },
             StepOutcome::RestorePaused => State::AwaitingDependency { step, retries },
             StepOutcome::Failed => context.retry_or_abort(step, retries, StepFault::NoEffect),

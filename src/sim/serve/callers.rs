@@ -8,7 +8,7 @@ use super::connectivity::Sites;
 use crate::failover::PartitionView;
 use crate::health::Health;
 use crate::system::graph::{BranchSpec, FlowId, IdSet, PoolId, PoolKind, RouteSpec, ViewId};
-use crate::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service, Site, System, When, Who};
+use crate::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service, Site, System, Who};
 use hadr_scenario::model::Writers;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -188,18 +188,29 @@ impl<'a> UserPaths<'a> {
         let sites = Sites::new(group, system, health);
         let standbys = serve.running_standbys(partition, sites);
         let Some(primary) = partition.primary().filter(|&primary| partition.has_authority(primary)) else {
-            return standbys;
+            return self.members_first(standbys, partition, sites);
         };
-        // A runbook in `decided_by` replaces no running primary.
-        let mut runbooks = system.service(partition.spec.rules.service).runbooks.iter();
-        let is_watched = runbooks.any(|&runbook| matches!(system.runbook(runbook).when, When::Leaderless(_, false)));
-        if !standbys.is_empty() && partition.has_operator() && is_watched && !self.has_user_of_primary(group) {
-            return standbys;
+        let targets = standbys & partition.manual_targets();
+        if !targets.is_empty() && !self.has_user_of_primary(group) {
+            return self.members_first(targets, partition, sites);
         }
         // A primary that continues without quorum does not keep the other side from electing another.
         let may_be_outvoted =
             !partition.is_manual() && (!partition.has_quorum(primary) || partition.votes_needed() <= 1);
-        standbys.filter(|node| may_be_outvoted && !health.can_reach(sites.site(node), sites.site(primary)))
+        let members = standbys & partition.spec.members;
+        members.filter(|node| may_be_outvoted && !health.can_reach(sites.site(node), sites.site(primary)))
+    }
+
+    /// Leaves out the copies that stay idle, because users reach a member among these standbys.
+    fn members_first(&self, standbys: NodeSet, partition: PartitionView, sites: Sites) -> NodeSet {
+        let spec = partition.spec;
+        let first = standbys.filter(|node| partition.may_be_forced(node, &sites).is_ok());
+        let reaches_first = |from| first.iter().any(|node| self.serve.answers(spec, node, from, sites));
+        if first == standbys || self.has_user(spec.rules.service, Callers::Possible, reaches_first) {
+            first
+        } else {
+            standbys
+        }
     }
 }
 

@@ -1,36 +1,88 @@
-//! Which of the nodes that an operator could promote have their dependencies. Members and copies are alike in this.
+//! Whether a partition needs a new primary, and which nodes can take over.
+//!
+//! People, runbooks and scripted orders all use these rules, for members and copies alike.
 
 use super::Serve;
+use super::callers::{Callers, UserPaths};
 use super::connectivity::Sites;
-use crate::failover::By;
+use crate::failover::{By, PartitionView};
 use crate::health::Health;
 use crate::storage::DataStage;
 use crate::system::{Group, NodeSet, Placement, Service, System, Who};
 
 impl Serve {
-    /// Whether an operator has nodes to promote in a partition, but each of them lacks a dependency.
-    pub(crate) fn awaits_dependency(&self, group: Group, now: f64, system: &System, health: &Health) -> bool {
-        if self.awaits_replacement(group, system, health) {
-            return true;
-        }
+    /// Whether a partition has no primary, or one that only an operator can help: by accepting fewer replicas, or by
+    /// replacing it because no user reaches it.
+    pub(crate) fn needs_primary(&self, group: Group, system: &System, health: &Health) -> bool {
         let partition = self.partition(group);
-        let candidates = if partition.primaries().is_empty() {
-            partition.called_candidates(&Sites::new(group, system, health))
-        } else {
-            partition.up() & partition.spec.members
-        };
-        !candidates.is_empty() && self.lacking_dependency(candidates, group, now, system, health) == candidates
+        partition.primaries().is_empty() || partition.awaits_forced_writes() || self.is_isolated(group, system, health)
     }
 
-    /// If a partition has no primary, and only some of its candidates lack a dependency: the others. Otherwise empty.
-    pub(crate) fn preferred_candidates(&self, group: Group, now: f64, system: &System, health: &Health) -> NodeSet {
+    /// Whether no user reaches the running primary of a partition, and some user reaches a replacement.
+    pub(crate) fn is_isolated(&self, group: Group, system: &System, health: &Health) -> bool {
+        !self.partition(group).primaries().is_empty() && !self.replacements(group, system, health).is_empty()
+    }
+
+    /// The nodes among which an order chooses, even if they still lack a dependency. Empty while a user reaches the
+    /// primary, or it is about to step down.
+    pub(crate) fn replacements(&self, group: Group, system: &System, health: &Health) -> NodeSet {
         let partition = self.partition(group);
-        if !partition.primaries().is_empty() {
+        let sites = Sites::new(group, system, health);
+        let may_be_cut_off = match partition.primary() {
+            Some(primary) => health.has_network_split() && partition.has_authority(primary),
+            None => health.may_separate_running_sites(),
+        };
+        let reached = if may_be_cut_off { self.reached_standbys(group, system, health) } else { NodeSet::EMPTY };
+        if !reached.is_empty() {
+            let ready = prefer(reached, partition.ready());
+            return prefer(ready, ready.filter(|node| partition.may_be_forced(node, &sites).is_ok()));
+        }
+        if partition.primaries().is_empty() { partition.candidates(By::Operator, &sites) } else { NodeSet::EMPTY }
+    }
+
+    /// The standbys that some user reaches. Empty if one reaches a primary, or nobody would order a failover.
+    fn reached_standbys(&self, group: Group, system: &System, health: &Health) -> NodeSet {
+        let partition = self.partition(group);
+        if partition.manual_targets().is_empty() {
             return NodeSet::EMPTY;
         }
-        let candidates = partition.candidates(By::Operator, &Sites::new(group, system, health));
-        let lacking = self.lacking_dependency(candidates, group, now, system, health);
-        if lacking.is_empty() { NodeSet::EMPTY } else { candidates - lacking }
+        let sites = Sites::new(group, system, health);
+        // A node that has its dependencies and is not up has been fenced.
+        let mut standbys = self.running_standbys(partition, sites) - (partition.ready() - partition.up());
+        let paths = UserPaths::new(self, system, health);
+        if !partition.primaries().is_empty() {
+            standbys &= partition.manual_targets();
+            if standbys.is_empty() || paths.has_user_of_primary(group) {
+                return NodeSet::EMPTY;
+            }
+        }
+        let spec = partition.spec;
+        standbys.filter(|node| {
+            paths.has_user(spec.rules.service, Callers::Present, |from| self.answers(spec, node, from, sites))
+        })
+    }
+
+    /// The members and copies that an operator could promote if they had their dependencies.
+    pub(super) fn running_standbys(&self, partition: PartitionView, sites: Sites) -> NodeSet {
+        let standbys = (partition.stores() & partition.promotable()) - partition.primaries();
+        standbys.filter(|node| partition.has_data(node) && self.is_running(partition.spec, node, sites))
+    }
+
+    /// The `replacements` that can be promoted now.
+    pub(crate) fn ready_replacements(&self, group: Group, now: f64, system: &System, health: &Health) -> NodeSet {
+        let all = self.replacements(group, system, health);
+        all - self.lacking_dependency(all, group, now, system, health)
+    }
+
+    /// Whether an order has nodes to promote in a partition, but each of them lacks a dependency.
+    pub(crate) fn awaits_dependency(&self, group: Group, now: f64, system: &System, health: &Health) -> bool {
+        let partition = self.partition(group);
+        let mut candidates = self.replacements(group, system, health);
+        if candidates.is_empty() && !partition.primaries().is_empty() {
+            // The order is a switchover, or lets the primary write with fewer replicas.
+            candidates = partition.up() & partition.promotable();
+        }
+        !candidates.is_empty() && self.lacking_dependency(candidates, group, now, system, health) == candidates
     }
 
     /// Those of `nodes` that lack something which they need to run, or, if they are cold, to start.
@@ -38,6 +90,9 @@ impl Serve {
         let partition = self.partition(group);
         let rules = &partition.spec.rules;
         nodes.filter(|node| {
+            if !partition.up().contains(node) {
+                return true;
+            }
             let who = system.node(group, node);
             let must_start = rules.standby_is_cold && node != partition.last_primary();
             if must_start && self.blocked_start(who, system, health).is_some() {
@@ -84,4 +139,9 @@ impl Serve {
             Who::Managed => None,
         }
     }
+}
+
+/// Those of `nodes` that are `preferred`, or all if none is.
+fn prefer(nodes: NodeSet, preferred: NodeSet) -> NodeSet {
+    if nodes.intersects(preferred) { nodes & preferred } else { nodes }
 }

@@ -47,7 +47,7 @@ impl Serve {
         let facts = self.facts(cluster.spec(), cluster.up(), Sites::new(first, system, health));
         // A startup dependency changes what a cold standby may do, but no level.
         let have_starts_changed =
-            cluster.spec().rules.standby_is_cold && facts.without_storage != self.partition(first).without_storage();
+            cluster.spec().rules.standby_is_cold && facts.blocked() != self.partition(first).without_storage();
         let is_service_changed = is_service_changed || have_starts_changed;
         let observed = self.clusters.of_mut(first).0.observe(&facts, at.now);
         let is_first_changed = self.refresh(first, at, system, health) || have_starts_changed;

@@ -377,6 +377,7 @@ fn judge(
             notes = vec![Note::Interrupted];
         }
         notes.extend(goal.repeated_interruptions(number, &verdict, outcomes, system));
+        notes.extend(goal.on_call_in_failures(number, outcomes, study.scenario, system));
         notes.extend(goal.users_down_longer(number, &verdict, outcomes, system));
         notes.extend(goal.incidents_outside_hours(outcomes));
         notes.extend(goal.exceeded_in_maintenance(&verdict, outcomes, system));

@@ -2,6 +2,7 @@
 
 use hadr_results::objective::reason::{Term, TermFields, TermKind};
 use hadr_scenario::Scenario;
+use hadr_scenario::query::promotion::inherited_lag;
 use hadr_sim::system::{Group, Link, NodeId, Replication, Service, Site, System, Who};
 use hadr_sim::{Observer, Trial};
 use std::collections::BTreeMap;
@@ -211,7 +212,8 @@ fn path(group: Group, key: &str, system: &System) -> Option<String> {
 fn lag_key(group: Group, node: NodeId, scenario: &Scenario, system: &System) -> Option<String> {
     let service = system.service(system.failover_group(group).service);
     for (copy, (name, _)) in service.copies.clone().zip(scenario.copies(&service.name)) {
-        if system.node(group, node) == Who::Instance(copy) {
+        let has_own_lag = inherited_lag(&scenario.services[&service.name], name).is_none();
+        if has_own_lag && system.node(group, node) == Who::Instance(copy) {
             return Some(format!("copies.{name}.lag"));
         }
     }

@@ -9,6 +9,7 @@ mod disasters;
 mod equal_names;
 mod features;
 mod load;
+mod manual_recovery;
 mod pairs;
 mod ramps;
 mod renaming;

@@ -18,7 +18,7 @@ use hadr_scenario::model::Balance;
 pub enum OperatorOrder {
     /// Makes another node the primary, with or without quorum.
     FailOver,
-    /// Makes one of these nodes the primary: no user reaches the present one, or the others lack a dependency.
+    /// Makes one of these nodes the primary, because there is none or no user reaches it.
     Replace(NodeSet),
     /// Makes the first member the primary.
     FailBack,
@@ -119,11 +119,13 @@ impl Decider<'_> {
         }
     }
 
-    /// The candidate in a preferred site, then the one that lacks the fewest writes, then the first.
+    /// The candidate in a preferred site, then the one that lacks the fewest writes, then the first. As in a restore, the
+    /// time to replay a log counts like as many seconds of lost writes.
     fn best(&self, candidates: NodeSet) -> Option<NodeId> {
         let view = self.view();
         let by_site = |a, b| view.preference(b).cmp(&view.preference(a));
-        let by_writes = |a, b| view.log().lacks_most(a).total_cmp(&view.log().lacks_most(b));
+        let cost = |node| view.log().lacks_most(node) + view.replay(node).mean();
+        let by_writes = |a, b| cost(a).total_cmp(&cost(b));
         view.layout.ordered(candidates).into_iter().min_by(|&a, &b| by_site(a, b).then_with(|| by_writes(a, b)))
     }
 

@@ -34,7 +34,10 @@ impl Decider<'_> {
         let startup_seconds =
             if startup == Startup::Running { self.environment.start_time(node, self.scheduler.at) } else { 0.0 };
         let key = stream(view.spec.key_of(node), Purpose::Promotion);
-        let mut duration = self.scheduler.at.sample(distribution, key) + startup_seconds;
+        let replay_key = stream(view.spec.key_of(node), Purpose::Replay);
+        let replay_seconds = self.scheduler.at.sample(&view.replay(node), replay_key);
+        let replay = ClusterWait::Replay(node.0.saturating_sub(view.spec.rules.members));
+        let mut duration = self.scheduler.at.sample(distribution, key) + startup_seconds + replay_seconds;
 
         // Fencing comes before the other steps, and delays them.
         let mut fenced_at = now;
@@ -53,6 +56,7 @@ impl Decider<'_> {
             promotion.due = self.scheduler.wake_after([
                 (fenced_at, ClusterWait::Fencing),
                 (fenced_at + startup_seconds, ClusterWait::ColdStart),
+                (fenced_at + startup_seconds + replay_seconds, replay),
                 (now + duration, wait),
             ]);
         } else {
@@ -163,7 +167,9 @@ impl<'a> PartitionView<'a> {
         let rules = &self.spec.rules;
         match &rules.cross_site_promotion {
             Some(remote) if !self.is_local(node) => (remote, ClusterWait::CrossSitePromotion),
-            _ if self.spec.members.contains(node) => (&rules.promotion, ClusterWait::Promotion),
+            _ if self.spec.members.contains(node) || rules.copies_inherit_promotion => {
+                (&rules.promotion, ClusterWait::Promotion)
+            }
             _ => (&rules.copy_promotion, ClusterWait::CopyPromotion),
         }
     }

@@ -10,6 +10,7 @@ use crate::engine::{Purpose, named_stream};
 pub use compat::*;
 use hadr_core::ordering::SharedSort;
 use hadr_scenario::model::{self, Scenario};
+use hadr_scenario::query::promotion::inherited_lag;
 pub(crate) use rounds::{MARGIN_SECONDS, abortable, worst_times};
 pub use rounds::{Recurring, UsualBackups, UsualRound, common_cycle};
 pub(crate) use size::SizeSpec;
@@ -154,11 +155,12 @@ fn copies(id: Service, duration: Law, scenario: &Scenario, system: &System) -> V
         if copy.log_only {
             continue;
         }
+        let lag = inherited_lag(&scenario.services[&spec.name], name).unwrap_or(Law::new(&copy.lag).mean());
         sources.push(SourceSpec {
             name: format!("replica {name}"),
             copy: Some(instance),
             place: system.placement(system.initial_placement(instance)).place,
-            holds: Holds::Delayed(copy.delay.0 + Law::new(&copy.lag).mean()),
+            holds: Holds::Delayed(copy.delay.0 + lag),
             takes: copy.restore.as_ref().map_or(duration, Law::new),
             key: system.key_of(instance),
         });

@@ -4,24 +4,17 @@
 //! forced failover, a restore or a DNS update, becomes an implicit runbook with one step. Times are in seconds.
 
 mod compat;
+mod implicit;
 
 use super::graph::{Id, Table, UserGroupId};
-use super::{
-    FailureMode, Group, Instance, Law, Level, Person, Runbook, SentBy, Service, ServiceSpec, System, UserGroup,
-};
+use super::{FailureMode, Group, Instance, Law, Level, Person, Runbook, SentBy, Service, System, UserGroup};
 use crate::engine::{Purpose, ROOT, named_stream, on_grid, stream};
 pub use compat::*;
 use hadr_core::event::{Action, Subject, SubjectKind};
-use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::WEEK;
 use hadr_core::value::{Hours, WorkWindow};
-use hadr_scenario::model::{
-    self, Automatic, Bootstrap, Conditions, Diverged, Orders, Response, Scenario, ServiceName, Step,
-};
+use hadr_scenario::model::{self, Conditions, Orders, Response, Scenario, ServiceName, Step};
 use hadr_scenario::query::find::{callers, find, home, there};
-
-/// The operator who takes the manual actions for which the scenario names nobody.
-const ON_CALL: &str = "on-call";
 
 /// An operator or a team.
 #[doc(alias = "operator")]
@@ -131,13 +124,13 @@ impl System {
 #[doc(alias = "Trigger")]
 #[derive(Clone, Copy, Debug)]
 pub enum When {
-    /// The service is down.
+    /// The service is down, or no user reaches it and a failover would help.
     #[doc(alias = "Down")]
     Lost(Service),
     /// The service has fully recovered from an outage.
     #[doc(alias = "Recovered")]
     Back(Service),
-    /// A partition has no primary, and a member can be promoted. With `true`: no member is left, but a copy can be.
+    /// A partition needs a new primary, and a member can be promoted. With `true`: no member can, but a copy.
     #[doc(alias = "NoPrimary")]
     Leaderless(Group, bool),
     /// Corrupt or destroyed data has been detected, and a source for a restore is available.
@@ -228,6 +221,14 @@ impl StepSpec {
     /// A step that has no duration of its own, and always succeeds.
     fn instant(commands: Vec<Command>) -> Self {
         Self { commands, success: 1.0, ..Self::default() }
+    }
+
+    /// The groups that the step fails over.
+    pub(crate) fn failovers(&self) -> impl Iterator<Item = Group> {
+        self.commands.iter().filter_map(|command| match *command {
+            Command::FailOver(group) => Some(group),
+            _ => None,
+        })
     }
 
     /// The groups that the step fails over or back.
@@ -386,7 +387,12 @@ pub fn write(scenario: &Scenario, system: &mut System) {
     system.people = people.map(|(name, person)| PersonSpec::new(name, person, scenario.response(name))).collect();
     let (mut runbooks, origins): (Vec<_>, Vec<_>) = stated_runbooks(scenario, system).into_iter().unzip();
     system.runbook_origins = origins;
-    runbooks.extend(implicit_runbooks(scenario, system));
+    for (runbook, operator) in implicit::runbooks(scenario, system) {
+        if operator.is_default {
+            system.default_runbooks.insert(runbooks.len() as Runbook);
+        }
+        runbooks.push(runbook);
+    }
     subscribe_to_services(&runbooks, system);
     system.runbooks = runbooks;
     system.graph.repoints.moves = repoint_moves(scenario, system);
@@ -469,77 +475,6 @@ fn stated_runbooks(scenario: &Scenario, system: &System) -> Vec<(RunbookSpec, Or
             let window = scenario.runbook_window(name);
             runbooks.push((spec, Origin { runbook: position, home, subject, window }));
         }
-    }
-    runbooks
-}
-
-/// The one-step runbooks for a manual failover, the promotion of a copy, discarding diverged writes, and a restore.
-fn implicit_runbooks(scenario: &Scenario, system: &System) -> Vec<RunbookSpec> {
-    let mut services: Vec<(Service, &model::Service)> = (0..).zip(scenario.services.values()).collect();
-    services.shared_sort_by_key(|&(id, _)| scenario.order.service(&system.service(id).name));
-    let mut runbooks = Vec::new();
-    for (id, service) in services {
-        let spec = system.service(id);
-        if let Some(failover) = &service.failover {
-            runbooks.extend(failover_runbooks(spec, failover, scenario));
-        }
-        let restorer = match &service.restore {
-            Some(restore) => person(scenario, &restore.decided_by),
-            None if spec.data.is_some() => person(scenario, ON_CALL),
-            None => None,
-        };
-        if let Some(by) = restorer {
-            let restore = StepSpec::instant(vec![Command::Restore(id)]);
-            runbooks.push(RunbookSpec::implicit(When::Bad(id), by, restore, stream(spec.key, Purpose::ManualRestore)));
-        }
-    }
-    runbooks
-}
-
-/// The implicit runbooks of a failover group: promoting a member, promoting a copy, and discarding diverged writes.
-fn failover_runbooks(spec: &ServiceSpec, failover: &model::Failover, scenario: &Scenario) -> Vec<RunbookSpec> {
-    let Some(group) = spec.group() else { return Vec::new() };
-    let on_call = person(scenario, ON_CALL);
-    let needs_operator = failover.automatic != Automatic::Anywhere || failover.bootstrap == Bootstrap::Manual;
-    let decider = match failover.decided_by.as_deref().or(failover.forced_by.as_deref()) {
-        Some(name) => person(scenario, name),
-        None if needs_operator => on_call,
-        None => None,
-    };
-    let mut promotable = scenario.copies(&spec.name).filter(|(_, copy)| !copy.log_only);
-    let copy_promoter = promotable.find_map(|(_, copy)| person(scenario, &copy.promoted_by));
-    let fail_over = || StepSpec {
-        unless: spec.partitions.clone().map(Condition::Led).collect(),
-        ..StepSpec::instant(spec.partitions.clone().map(Command::FailOver).collect())
-    };
-
-    let mut runbooks = Vec::new();
-    if let Some(by) = decider {
-        runbooks.push(RunbookSpec::implicit(
-            When::Leaderless(group, false),
-            by,
-            fail_over(),
-            stream(spec.key, Purpose::ManualFailover),
-        ));
-    }
-    if let Some(by) = copy_promoter {
-        runbooks.push(RunbookSpec::implicit(
-            When::Leaderless(group, true),
-            by,
-            fail_over(),
-            stream(spec.key, Purpose::CopyFailover),
-        ));
-    }
-    if failover.diverged == Diverged::Manual
-        && let Some(by) = decider.or(on_call)
-    {
-        let reconcile = StepSpec::instant(spec.partitions.clone().map(Command::Reconcile).collect());
-        runbooks.push(RunbookSpec::implicit(
-            When::Apart(group),
-            by,
-            reconcile,
-            stream(spec.key, Purpose::Reconciliation),
-        ));
     }
     runbooks
 }

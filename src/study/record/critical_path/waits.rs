@@ -251,6 +251,15 @@ impl Setting<'_> {
                 (Promotion, format!("{it} is promoted in another site"), key("promotion.cross_site"))
             }
             ClusterWait::CopyPromotion => (Promotion, format!("a copy of {it} is promoted"), "assume.promotion".into()),
+            ClusterWait::Replay(position) => {
+                let key = match self.scenario.copies(it).nth(position.into()) {
+                    Some((name, copy)) if copy.restore.is_some() => {
+                        self.service_key(rules.service, &format!("copies.{name}.restore"))
+                    }
+                    _ => key("resync_per_hour"),
+                };
+                (CatchUp, format!("the delayed copy of {it} replays its log"), key)
+            }
             ClusterWait::ManualPromotion => {
                 (Promotion, format!("the promotion of {it} fails, and is done by hand"), key("promotion.else"))
             }

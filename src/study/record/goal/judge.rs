@@ -134,8 +134,8 @@ impl Goal<'_> {
     /// Why no failure could have violated the objective, if none could.
     fn nothing_to_measure(&self, verdict: &Verdict, record: &TrialRecord, system: &System) -> Option<Note> {
         let has_no_data = |service: Service| {
-            let spec = system.service(system.data_stand_in(service));
-            spec.data.is_none() && spec.group().is_none_or(|group| system.failover_group(group).replication.is_none())
+            let holder = system.data_stand_in(service);
+            system.service(holder).data.is_none() && !system.replicates(holder)
         };
         match verdict.metric {
             Metric::Utilization if self.busiest(record, system).is_none() => Some(Note::NoCapacity),

@@ -9,6 +9,7 @@ mod frequency;
 mod hazard;
 mod judge;
 mod narrowing;
+mod on_call;
 mod rto;
 mod selection;
 mod services;

@@ -1,0 +1,119 @@
+//! Who promotes a member or a copy, and what a copy takes over from the settings of the members.
+//!
+//! A copy's own keys come first. Without them, it is no quicker and no more current than the file says a member is.
+
+use crate::model::stated::RecoveryKeys;
+use crate::model::{Automatic, Bootstrap, Copy, ON_CALL, Replication, Scenario, Service};
+use hadr_core::seconds::HOUR;
+use hadr_core::value::{Law, Span};
+
+/// The person or the runbook that gives an order.
+#[derive(Clone, Copy)]
+pub struct Operator<'s> {
+    pub name: &'s str,
+    /// The file names nobody for this job, so a runbook that does it takes precedence.
+    pub is_default: bool,
+}
+
+impl<'s> Operator<'s> {
+    /// A caller of the library can name another person after the file has been read.
+    fn new(name: &'s str, is_unstated: bool) -> Self {
+        Self { name, is_default: is_unstated && name == ON_CALL }
+    }
+}
+
+/// Who orders the promotion of a member; none if only the group itself promotes one.
+pub fn decider(service: &Service) -> Option<Operator<'_>> {
+    let failover = service.failover.as_ref()?;
+    let needs_order = failover.automatic != Automatic::Anywhere || failover.bootstrap == Bootstrap::Manual;
+    let named = failover.decided_by.as_deref().or(failover.forced_by.as_deref());
+    Some(Operator::new(named.or(needs_order.then_some(ON_CALL))?, service.recovery_keys.has_default_operator))
+}
+
+/// Who promotes all copies of a service: the first that one of them names, or else the `decider`, or else `on-call`.
+pub fn promoter<'s>(scenario: &'s Scenario, name: &str) -> Option<Operator<'s>> {
+    let service = &scenario.services[name];
+    service.failover.as_ref()?;
+    let mut default = None;
+    for (copy_name, copy) in scenario.copies(name).filter(|(_, copy)| is_promotable(copy)) {
+        let is_unstated = service.recovery_keys.copies_without_promoter.contains(copy_name);
+        let operator = Operator::new(&copy.promoted_by, is_unstated);
+        if !operator.is_default {
+            return Some(operator);
+        }
+        default = Some(operator);
+    }
+    Some(decider(service).unwrap_or(default?))
+}
+
+pub fn restorer(service: &Service) -> Operator<'_> {
+    let name = service.restore.as_ref().map_or(ON_CALL, |restore| &restore.decided_by);
+    Operator::new(name, service.recovery_keys.has_default_restorer)
+}
+
+/// Whether the file declares people, but not `on-call`.
+pub fn omits_on_call(scenario: &Scenario) -> bool {
+    scenario.extension().omits_on_call
+}
+
+pub fn is_promotable(copy: &Copy) -> bool {
+    !copy.log_only && *copy.promoted_by != *"nobody"
+}
+
+/// Whether the copies of a service take the promotion time of its members instead of `assume.promotion`.
+pub fn inherits_promotion(scenario: &Scenario, service: &Service) -> bool {
+    let Some(failover) = &service.failover else { return false };
+    service.recovery_keys.states_promotion && failover.promotion.duration.mean() >= scenario.assume.promotion.mean()
+}
+
+/// The mean lag in seconds of a copy that is fed like the members; none if its own `lag` applies.
+pub fn inherited_lag(service: &Service, copy: &str) -> Option<f64> {
+    let keys = &service.recovery_keys;
+    if !keys.states_lag || !keys.copies_without_lag.contains(copy) {
+        return None;
+    }
+    let of_members = match service.failover.as_ref()?.replication.as_ref()? {
+        Replication::Synchronous(_) => return None,
+        Replication::Asynchronous(stated) => stated.lag.mean(),
+        Replication::Batches(batches) => batches.duration.0 + batches.every.0 / 2.0,
+    };
+    (of_members >= service.copies[copy].lag.mean()).then_some(of_members)
+}
+
+/// The time in which a delayed copy applies the log that it has held back; none for any other copy.
+pub fn replay(service: &Service, copy: &Copy) -> Option<Law> {
+    if copy.delay.0 == 0.0 || !is_promotable(copy) {
+        return None;
+    }
+    let catch_up = copy.delay.0 / HOUR * service.failover.as_ref()?.resync_per_hour.0;
+    Some(copy.restore.clone().unwrap_or(Law::Fixed(Span(catch_up))))
+}
+
+/// Records what a complete scenario no longer shows. `is_stated` takes the path of a key.
+pub(crate) fn mark_stated(scenario: &mut Scenario, is_stated: &dyn Fn(&str) -> bool) {
+    if scenario.people.len() > 1 && !is_stated(&format!("people.{ON_CALL}")) {
+        scenario.order.omit_on_call();
+    }
+    for (name, service) in scenario.services.iter_mut().filter(|(_, service)| service.failover.is_some()) {
+        let states = |key: &str| is_stated(&format!("services.{name}.{key}"));
+        let mut keys = RecoveryKeys {
+            has_default_operator: !states("failover.decided_by") && !states("failover.forced_by"),
+            has_default_restorer: !states("restore.decided_by"),
+            ..RecoveryKeys::default()
+        };
+        if !service.copies.is_empty() {
+            keys.states_promotion = states("failover.promotion.duration");
+            let lags = ["asynchronous.lag", "batches.every", "batches.duration"];
+            keys.states_lag = lags.iter().any(|key| states(&format!("failover.replication.{key}")));
+        }
+        for (copy, _) in service.copies.iter().filter(|(_, copy)| !copy.log_only) {
+            if !states(&format!("copies.{copy}.lag")) {
+                keys.copies_without_lag.insert(copy.clone());
+            }
+            if !states(&format!("copies.{copy}.promoted_by")) {
+                keys.copies_without_promoter.insert(copy.clone());
+            }
+        }
+        service.recovery_keys = keys;
+    }
+}

@@ -1,0 +1,54 @@
+//! Failover steps whose candidates lack a dependency.
+//!
+//! Such a step waits, as a person does. If the runbook itself has yet to supply the dependency, the step runs instead,
+//! its order stays pending, and the step that supplies the dependency ends only with that promotion.
+
+use super::steps::RunbookContext;
+use crate::system::{Command, Group, StepSpec};
+
+impl RunbookContext<'_> {
+    /// Whether a step has only failovers that must wait for something outside its runbook.
+    pub(super) fn step_awaits_dependency(&self, index: usize) -> bool {
+        let steps = &self.spec().steps;
+        let waits = |command: &Command| match *command {
+            Command::FailOver(group) => {
+                self.stages.serve.awaits_dependency(group, self.at.now, self.system, self.stages.health)
+                    && !self.is_supplied_by(&steps[index + 1..], group)
+            }
+            _ => false,
+        };
+        !steps[index].commands.is_empty() && steps[index].commands.iter().all(waits)
+    }
+
+    /// Whether an order of a step is pending, and no later step can help it.
+    pub(super) fn awaits_pending_order(&self, index: usize) -> bool {
+        let steps = &self.spec().steps;
+        let mut pending = steps[index].failovers().filter(|&group| self.stages.lead.is_pending(group));
+        pending.any(|group| !self.is_supplied_by(&steps[index + 1..], group))
+    }
+
+    /// Whether the promotion of an earlier step is running, now that this one has supplied its dependency.
+    pub(super) fn completes_earlier_order(&self, index: usize) -> bool {
+        let steps = &self.spec().steps;
+        steps[..index].iter().flat_map(StepSpec::failovers).any(|group| {
+            !self.partition(group).promoting().is_empty() && self.is_supplied_by(&steps[index..=index], group)
+        })
+    }
+
+    /// Whether any of these steps recovers or replaces a service on which a group relies.
+    fn is_supplied_by(&self, steps: &[StepSpec], group: Group) -> bool {
+        let system = self.system;
+        let service = system.failover_group(group).service;
+        steps.iter().flat_map(|step| &step.commands).any(|command| {
+            let supplied = match *command {
+                Command::FailOver(other) | Command::FailBack(other) | Command::RemoveWitness(other) => {
+                    system.failover_group(other).service
+                }
+                Command::Repoint(replaced, _) | Command::Restore(replaced) => replaced,
+                Command::Start(instance) => system.service_of(instance),
+                Command::Reconcile(_) | Command::Redirect(_) | Command::Maintain(_) | Command::Fail(_) => return false,
+            };
+            supplied != service && system.relies_on(service, supplied)
+        })
+    }
+}
