@@ -194,3 +194,53 @@ objectives: {kept: {rpo: 1 min, after: instance}}
     assert_recovery(text, &["incidents.it=[{cut: to-prod, for: 12 h}]"], ON_CALL + PROMOTION, 0.0);
     assert_no_note(&report(text, &[]), |note| matches!(note, Note::NoDataProtection));
 }
+
+const TIERS: &str = "
+hadr: 1
+places: [prod, dr, office]
+links:
+  to-prod: {between: [office, prod], transit: false}
+  to-dr: {between: [office, dr], transit: false}
+  between: {between: [prod, dr], transit: false}
+services:
+  db: {in: prod, copies: dr, failover: {decided_by: move}}
+  app: {in: [prod, dr], needs: db, failover: {decided_by: move}}
+runbooks:
+  move:
+    when: {lost: [db, app]}
+    steps: [{fail_over: db, duration: 6 min, unless: {up: db}}, {fail_over: app, duration: 4 min, unless: {up: app}}]
+users: {staff: {count: 800, in: office, enter: app}}
+incidents: {it: {cut: to-prod, for: 12 h}}
+";
+
+#[test]
+fn a_service_that_no_user_reaches_is_not_up() {
+    assert_recovery(TIERS, &[], ON_CALL + 4.0 * MINUTE + PROMOTION, 0.0);
+    let whole_site = "incidents.it=[{cut: [to-prod, between], for: 12 h}]";
+    assert_recovery(TIERS, &[whole_site], ON_CALL + 10.0 * MINUTE + 2.0 * PROMOTION, 1.0);
+}
+
+#[test]
+fn the_first_step_that_runs_takes_the_act_time() {
+    assert_recovery(TIERS, &["people.on-call={act: 30 min}"], ON_CALL + 34.0 * MINUTE + PROMOTION, 0.0);
+}
+
+/// The database fails 17 min after the application, whose step is running. A second run fails the database over.
+#[test]
+fn a_runbook_does_not_wait_for_its_own_next_run() {
+    let both = "incidents.it=[{at: 1 min, crash: app/1, for: 10 h}, {at: 18 min, crash: db/1, for: 10 h}]";
+    assert_recovery(TIERS, &[both], 17.0 * MINUTE + ON_CALL + 6.0 * MINUTE + 2.0 * PROMOTION, 1.0);
+}
+
+#[test]
+fn a_failback_runbook_waits_until_users_reach_all_its_services() {
+    let settings = [
+        "runbooks.move.steps=[{fail_over: db}, {fail_over: app}]",
+        "runbooks.home={when: {back: db, for: 1 h}, steps: [{fail_back: db}, {fail_back: app}]}",
+    ];
+    let report = report(TIERS, &settings);
+    let timeline = report.timelines.iter().find(|timeline| timeline.when == "it").expect("the timeline");
+    let starts: Vec<f64> =
+        timeline.moments.iter().filter(|(_, text)| text == "on-call begins home").map(|(at, _)| *at).collect();
+    assert_eq!(starts, [13.0 * HOUR + ON_CALL]);
+}

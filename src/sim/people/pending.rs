@@ -13,18 +13,18 @@ impl RunbookContext<'_> {
         let waits = |command: &Command| match *command {
             Command::FailOver(group) => {
                 self.stages.serve.awaits_dependency(group, self.at.now, self.system, self.stages.health)
-                    && !self.is_supplied_by(&steps[index + 1..], group)
+                    && !self.must_go_on(index, group)
             }
             _ => false,
         };
         !steps[index].commands.is_empty() && steps[index].commands.iter().all(waits)
     }
 
-    /// Whether an order of a step is pending, and no later step can help it.
+    /// Whether an order of a step is pending, and its runbook can do nothing for it.
     pub(super) fn awaits_pending_order(&self, index: usize) -> bool {
         let steps = &self.spec().steps;
         let mut pending = steps[index].failovers().filter(|&group| self.stages.lead.is_pending(group));
-        pending.any(|group| !self.is_supplied_by(&steps[index + 1..], group))
+        pending.any(|group| !self.must_go_on(index, group))
     }
 
     /// Whether the promotion of an earlier step is running, now that this one has supplied its dependency.
@@ -33,6 +33,18 @@ impl RunbookContext<'_> {
         steps[..index].iter().flat_map(StepSpec::failovers).any(|group| {
             !self.partition(group).promoting().is_empty() && self.is_supplied_by(&steps[index..=index], group)
         })
+    }
+
+    /// Whether a group gets its dependency only if the runbook passes this step: from a later step, or from its next
+    /// run, because a service that it has dealt with has failed since.
+    fn must_go_on(&self, index: usize, group: Group) -> bool {
+        let steps = &self.spec().steps;
+        let has_failed_since =
+            |other| self.needs_primary(other) && !self.is_failing_over(other) && !self.stages.lead.is_pending(other);
+        let needs_rerun = |earlier: usize| {
+            steps[earlier].failovers().any(has_failed_since) && self.is_supplied_by(&steps[earlier..=earlier], group)
+        };
+        self.is_supplied_by(&steps[index + 1..], group) || (0..index).any(needs_rerun)
     }
 
     /// Whether any of these steps recovers or replaces a service on which a group relies.

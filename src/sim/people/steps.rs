@@ -104,7 +104,7 @@ impl<'a> RunbookContext<'a> {
 
     fn holds(&self, condition: &Condition) -> bool {
         match *condition {
-            Condition::Serves(service, level) => self.level(service) >= level,
+            Condition::Serves(service, level) => self.level(service) >= level && !self.is_lost(service),
             Condition::NothingNeeds(service) => !self.stages.serve.is_needed(service, self.system),
             Condition::Led(group) => !self.needs_primary(group),
         }
@@ -122,12 +122,14 @@ impl<'a> RunbookContext<'a> {
     }
 
     /// Begins the first step from `first` on that cannot be skipped. Returns `State::Idle` if none is left.
-    pub fn begin_step(&mut self, first: usize, retries: u32) -> State {
+    ///
+    /// `is_first` says that no step has run yet, so that this one also takes the operator's `act` time.
+    pub fn begin_step(&mut self, first: usize, retries: u32, is_first: bool) -> State {
         let Some(index) = self.next_step(first) else { return State::Idle };
         let step = &self.spec().steps[index];
         if !step.commands.is_empty() && step.commands.iter().all(|&command| self.is_failed_back(command)) {
             self.log(Some(NoEffect::Needless), || EventKind::StepSkipped { step: index + 1 });
-            return self.begin_step(index + 1, 0);
+            return self.begin_step(index + 1, 0, is_first);
         }
         if self.step_awaits_dependency(index) {
             self.log_failovers(step, &EventKind::FailoverWaiting);
@@ -145,15 +147,14 @@ impl<'a> RunbookContext<'a> {
                 return self.abort(index, StepFault::NoEffect);
             }
         }
-        self.run_step(index, retries, refused)
+        self.run_step(index, retries, refused, is_first)
     }
 
     /// Sets the timer of a step that nothing holds up. If it moves users, it also issues its commands.
-    fn run_step(&mut self, index: usize, retries: u32, refused: bool) -> State {
+    fn run_step(&mut self, index: usize, retries: u32, refused: bool, is_first: bool) -> State {
         let spec = self.spec();
         let step = &spec.steps[index];
         let mut duration = self.sample_duration(index);
-        let is_first = index == 0 && retries == 0;
         let act = if is_first {
             self.at.sample(&self.system.person(spec.by).act, stream(spec.key, Purpose::Act))
         } else {
@@ -349,14 +350,14 @@ impl<'a> RunbookContext<'a> {
     }
 
     /// The operator returns to a step that has waited for a dependency, without a new decision.
-    pub fn resume_step(&mut self, index: usize, retries: u32) -> State {
+    pub fn resume_step(&mut self, index: usize, retries: u32, is_first: bool) -> State {
         let step = &self.spec().steps[index];
         if step.failovers().next().is_some() {
             if self.has_work_left(step) {
-                return self.begin_step(index, retries);
+                return self.begin_step(index, retries, is_first);
             }
             self.log_failovers(step, &EventKind::FailoverCanceled);
-            return self.begin_step(index + 1, 0);
+            return self.begin_step(index + 1, 0, is_first);
         }
         for service in self.paused_restores(step) {
             self.at.orders.push(Order::Command(Command::Restore(service)));
@@ -399,7 +400,7 @@ impl<'a> RunbookContext<'a> {
     pub fn retry_or_abort(&mut self, index: usize, retries: u32, fault: StepFault) -> State {
         if retries < self.spec().steps[index].retries {
             self.log(None, || EventKind::StepRetried { step: index + 1, attempt: retries + 1, fault });
-            self.begin_step(index, retries + 1)
+            self.begin_step(index, retries + 1, false)
         } else {
             self.abort(index, fault)
         }

@@ -203,13 +203,21 @@ impl People {
                 None
             }
             State::AwaitingReplica { .. } if !self.attend(context) => None,
-            State::AwaitingDependency { step, retries } => Some(context.resume_step(step, retries)),
-            State::AwaitingReplica { step, retries, has_run: false } => Some(context.begin_step(step, retries)),
+            State::AwaitingDependency { step, retries } => {
+                Some(context.resume_step(step, retries, self.has_run_no_step(context.runbook, retries)))
+            }
+            State::AwaitingReplica { step, retries, has_run: false } => {
+                Some(context.begin_step(step, retries, self.has_run_no_step(context.runbook, retries)))
+            }
             State::AwaitingReplica { step, retries, has_run: true } => Some(context.take_effect(step, retries)),
             State::AwaitingEffect { step, retries } | State::AwaitingSwitchover { step, retries } => {
                 Some(self.record_outcome(step, retries, context))
             }
         }
+    }
+
+    fn has_run_no_step(&self, runbook: Runbook, retries: u32) -> bool {
+        retries == 0 && self.works[self.runbook_states[runbook].work].done.is_empty()
     }
 
     /// Lets a step wait for a dependency, without its operator.
@@ -332,7 +340,7 @@ impl People {
         let person = context.system.person(spec.by);
         context.log_off_duty(person, progress.off_duty);
         context.log(None, || EventKind::RunbookBegun { by: person.name.clone() });
-        context.begin_step(0, 0)
+        context.begin_step(0, 0, true)
     }
 
     /// Checks whether the commands of a step have succeeded, records it if so, and goes on accordingly.
@@ -351,7 +359,7 @@ impl People {
             StepOutcome::Succeeded => {
                 self.works[progress.work].done.push((step, now));
                 progress.acted = Some(now);
-                context.begin_step(step + 1, 0)
+                context.begin_step(step + 1, 0, false)
             }
         }
     }

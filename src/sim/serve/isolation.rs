@@ -8,14 +8,21 @@ use crate::system::graph::{IdSet, PoolId, UserGroupId};
 use crate::system::{Group, Level, NodeId, NodeSet, Service, Site, System};
 
 impl Serve {
-    /// Whether a service works for none of its users. For one that they do not call, such as a pool of hosts, it is
-    /// whether it works at none of their sites.
+    /// Whether a service works for none of its users, neither directly nor through its callers. All users count for one
+    /// that they do not call, such as a pool of hosts.
     pub(crate) fn is_out_of_reach(&self, service: Service, system: &System, health: &Health) -> bool {
+        let graph = &system.graph;
         let works = |from| self.level(service, from, system, health) > Level::Nothing;
-        if system.graph.pools[PoolId(service)].flows.is_empty() {
+        let flows = graph.pools[PoolId(service)].flows;
+        if flows.is_empty() {
             return !system.user_groups().iter().any(|users| works(users.site));
         }
-        !UserPaths::new(self, system, health).has_user(service, Callers::Possible, works)
+        if UserPaths::new(self, system, health).has_user(service, Callers::Possible, works) {
+            return false;
+        }
+        // An idle fallback has no user either, but is within their reach.
+        system.partitions_of(service).any(|group| self.is_isolated(group, system, health))
+            || !flows.iter().any(|flow| works(system.user_group(graph.flows[flow].group.0).site))
     }
 
     /// The services that users may reach by other callers since this instant: all those of any user group that calls a
