@@ -16,7 +16,7 @@ services:
     instances: 2
     failover: {failback_at: Sun 03:00}
     data: {size: 2 TB, throughput: 100 MB/s}
-    backups: {nightly: {every: 1 day, success: 90%}}
+    backups: {nightly: {every: 1 day, logs_every: 5 min, success: 90%}}
 users: {orders: {rate: 50 jobs/s, enter: web, backlog: 5000 jobs}}
 people: {vendor: {response: next_business_day, hours: Mon-Fri 08:00-17:00}}
 maintenance: {patching: {of: web, every: 7 days, duration: 1 h, at: Sat 22:00}}
@@ -38,6 +38,7 @@ fn getters_return_what_the_file_states() {
     assert_eq!(scenario.services["db"].data.as_ref().unwrap().size.0, 2e12);
     assert_eq!(["wiki", "db"].map(|name| scenario.services[name].stored_on()), [Some("db"), None]);
     assert_eq!(scenario.backup_success("db", "nightly"), 0.9);
+    assert_eq!(scenario.log_interval("db", "nightly").unwrap().0, 300.0);
     assert_eq!(scenario.backlog_of("orders").unwrap().limit.as_ref().unwrap().most, Some(5000.0));
     assert_eq!(scenario.response("vendor"), Some(Response::NextBusinessDay));
     assert_eq!(scenario.maintenance_window("patching"), Some("Sat 22:00".parse().unwrap()));

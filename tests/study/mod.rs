@@ -1,6 +1,7 @@
 //! Which trials a study runs, and the estimates, verdicts and choices that it derives from them.
 
 mod annual;
+mod avoidable_maintenance;
 mod baseline;
 mod calendar;
 mod capacity;
@@ -14,6 +15,7 @@ mod exemptions;
 mod failback;
 mod fewer_instants;
 mod fixes;
+mod log_backups;
 mod named_failures;
 mod never_fails;
 mod optimize;

@@ -3,7 +3,7 @@
 use super::remedy::{distinct, key};
 use hadr_core::ordering::SharedSort;
 use hadr_results::figure::cut_set::CutSet;
-use hadr_results::objective::reason::{Arithmetic, LoadRatio, Obstacle, ObstacleKind, Reason, Wait, WaitKind};
+use hadr_results::objective::reason::{Arithmetic, Factor, LoadRatio, Obstacle, ObstacleKind, Reason, Wait, WaitKind};
 use hadr_results::{Held, Metric, Report, Verdict};
 use hadr_scenario::model::{Service, site_number};
 use hadr_scenario::query::find;
@@ -45,6 +45,8 @@ pub(crate) struct Clues<'a> {
     pub(super) obstacles: &'a [Obstacle],
     /// The reason of a utilization.
     pub(super) load: Option<&'a LoadRatio>,
+    /// The causes in the reason of an RPO.
+    pub(super) loss_factors: &'a [Factor],
     /// The services, places, links and releases that fail in the missed cases or major cut sets, the worst first.
     pub(super) failed: Vec<String>,
 }
@@ -84,6 +86,10 @@ impl<'a> Clues<'a> {
             load: match reason {
                 Some(Reason { arithmetic: Arithmetic::Utilization(load), .. }) => Some(load),
                 _ => None,
+            },
+            loss_factors: match reason {
+                Some(Reason { arithmetic: Arithmetic::DataLoss(loss), .. }) => &loss.factors,
+                _ => &[],
             },
             failed: distinct(failed),
         }

@@ -3,6 +3,7 @@
 //! No edit changes demand, failure rates, repair times, incidents or objectives, which would "fix" almost anything.
 
 mod assumptions;
+mod backup_times;
 mod clues;
 mod clusters;
 mod counts;
@@ -33,7 +34,7 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
 /// From the smallest kind of change to the largest, each with what it usually takes.
-const RULES: [(Means, Rule); 29] = [
+const RULES: [(Means, Rule); 30] = [
     (Means::Setting, failover::failbacks),
     (Means::Setting, operations::tiers),
     (Means::Setting, failover::forced_failovers),
@@ -42,6 +43,7 @@ const RULES: [(Means, Rule); 29] = [
     (Means::Setting, operations::rollouts),
     (Means::Setting, operations::fallbacks),
     (Means::Setting, protection::restore_sources),
+    (Means::Setting, backup_times::starts),
     (Means::Setting, requirements::configured_times),
     (Means::Setting, protection::synchronous_replication),
     (Means::Addition, counts::people),

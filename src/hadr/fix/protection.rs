@@ -77,12 +77,13 @@ pub(super) fn backups(clues: &Clues) -> Vec<Remedy> {
 /// backup moves in with its service.
 fn nearer_backups(clues: &Clues, name: &str, service: &Service) -> Vec<Remedy> {
     let mut all = Vec::new();
-    for rarer in service.backups.values() {
+    let interval = |backup: &str| clues.scenario.log_interval(name, backup).unwrap_or(service.backups[backup].every);
+    for (rarer_name, rarer) in &service.backups {
         let Some(place) = rarer.place.as_deref().filter(|place| clues.share_in(service, place) == 0.0) else {
             continue;
         };
         for (backup, spec) in &service.backups {
-            if spec.every.0 < rarer.every.0 && spec.place.as_deref() != Some(place) {
+            if interval(backup) < interval(rarer_name) && spec.place.as_deref() != Some(place) {
                 all.push(moved_backup(clues, name, backup, place));
             }
         }

@@ -12,14 +12,17 @@ use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::{Setting, without_place};
 
 /// The keys of times that are a matter of configuration, and can be cut to this share.
-const CONFIGURED: [&str; 7] = ["every", "ttl", "evict_after", "restart_first", "interval", "lag", "tested"];
+const CONFIGURED: [&str; 8] =
+    ["every", "logs_every", "ttl", "evict_after", "restart_first", "interval", "lag", "tested"];
 pub(super) const LEAST_CONFIGURED: f64 = 0.005;
 /// The same share for the time that work takes.
 const LEAST_WORK: f64 = 0.2;
 /// The keys of times that need only be set, and are tried before anything is added.
-const SETTINGS: [&str; 3] = ["every", "ttl", "evict_after"];
+const SETTINGS: [&str; 4] = ["every", "logs_every", "ttl", "evict_after"];
 /// Backups that are more frequent than this are an engineering task, in seconds.
 const USUAL_BACKUP_INTERVAL: f64 = HOUR;
+/// The same for log backups.
+const USUAL_LOG_INTERVAL: f64 = 60.0;
 /// Keys on a path that make its value a premise, or that gain nothing by being shorter.
 const FIXED: [&str; 9] = ["failures", "outages", "mtbf", "mttr", "afr", "tolerate", "keep", "turnaround", "repair"];
 const CAPACITY_FACTORS: [f64; 7] = [1.25, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0];
@@ -30,7 +33,11 @@ pub(super) fn configured_times(clues: &Clues) -> Vec<Remedy> {
         return Vec::new();
     }
     shorter_times(clues, &|path| {
-        let least = if path.contains(".backups.") { USUAL_BACKUP_INTERVAL } else { 0.0 };
+        let least = match last_key(path) {
+            "logs_every" => USUAL_LOG_INTERVAL,
+            _ if path.contains(".backups.") => USUAL_BACKUP_INTERVAL,
+            _ => 0.0,
+        };
         SETTINGS.contains(&last_key(path)).then_some(least)
     })
 }
@@ -63,11 +70,15 @@ fn last_key(path: &str) -> &str {
     path.rsplit('.').next().unwrap_or(path)
 }
 
-/// The least seconds that make sense for a time: periodic work must pause for as long as it runs.
+/// The least seconds that make sense for a time: periodic work must pause for as long as it runs, and a base
+/// backup is rarer than its logs.
 fn floor(input: &Setting, inputs: &[Setting]) -> f64 {
     let Some(owner) = input.path.strip_suffix(".every") else { return 0.0 };
-    let duration = inputs.iter().find(|other| other.path == format!("{owner}.duration"));
-    duration.and_then(|duration| duration.value.parse().ok()).map_or(0.0, |Span(seconds)| 2.0 * seconds)
+    let twice = |key: &str| {
+        let other = inputs.iter().find(|other| other.path == format!("{owner}.{key}"));
+        other.and_then(|other| other.value.parse().ok()).map_or(0.0, |Span(seconds)| 2.0 * seconds)
+    };
+    twice("duration").max(twice("logs_every"))
 }
 
 /// The keys whose times make up the figure, or the objects that hold them.
@@ -84,6 +95,7 @@ fn timed_paths(clues: &Clues) -> Vec<String> {
             let judged =
                 sharers.filter(|(name, _)| subjects.len() != 1 && (subjects.is_empty() || subjects.contains(name)));
             paths.extend(judged.map(|(_, path)| path));
+            paths.extend(base_intervals(clues));
             return paths;
         }
         Metric::Utilization => &[],
@@ -97,6 +109,21 @@ fn timed_paths(clues: &Clues) -> Vec<String> {
     };
     for (name, _) in clues.services() {
         paths.extend(keys.iter().map(|key| clues.stated_path(name, key)));
+    }
+    paths
+}
+
+/// The intervals of the base backups whose logs a restore has to copy.
+fn base_intervals(clues: &Clues) -> Vec<String> {
+    let scenario = clues.scenario;
+    let mut paths = Vec::new();
+    for (name, service) in clues.services() {
+        if !clues.may_wait_for(&[WaitKind::Restore]) || scenario.logged_writers_of(name).is_empty() {
+            continue;
+        }
+        for backup in service.backups.keys().filter(|backup| scenario.log_interval(name, backup).is_some()) {
+            paths.push(clues.stated_path(name, &format!("backups.{}.every", key(backup))));
+        }
     }
     paths
 }

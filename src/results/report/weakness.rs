@@ -103,6 +103,12 @@ pub enum WeaknessKind {
         full_copy: f64,
         other_backups: usize,
     },
+    /// The subject is restored from `backup` without the much rarer `base`, whose logs that may stand for.
+    LostBase {
+        when: String,
+        backup: String,
+        base: String,
+    },
     UndrainedMaintenance {
         when: String,
         #[serde(deserialize_with = "endless")]
@@ -241,6 +247,7 @@ impl WeaknessKind {
             | OutageWithoutFailure { .. }
             | SaturatedLink { .. }
             | PartialBackup { .. }
+            | LostBase { .. }
             | NoEffect { .. }
             | FailedStep { .. }
             | AssumedRepair { .. }
@@ -279,6 +286,7 @@ impl Weakness {
             EndlessBacklog { .. } => "; add capacity, or raise `drain`".into(),
             SaturatedLink { .. } => "; raise `bandwidth`".into(),
             PartialBackup { .. } => "; if it is a full backup, raise its `duration`".into(),
+            LostBase { base, .. } => format!("; if it holds only logs, replace it with `logs_every` on {base}"),
             UndrainedMaintenance { .. } => "; set `drain` to move them before each shutdown".into(),
             AssumedRepair { .. } => "; state `for` or `restart`".into(),
             StretchedCluster { .. } => "; if they cannot, set `placement.within: site`".into(),
@@ -369,6 +377,9 @@ impl Weakness {
                 time(*full_copy),
                 time(*duration)
             ),
+            LostBase { when, backup, base } => {
+                format!("{}: {it} is restored from {backup} alone, after the loss of {base}", failure(when))
+            }
             UndrainedMaintenance { when, downtime } => {
                 format!("{when}: users are down for {} in each round", time(*downtime))
             }

@@ -154,7 +154,8 @@ fn bandwidth(checker: &mut Checker<'_>, path: &str, name: &str, base: &str, fail
     let is_missing = checker.is_broken("links") && !scenario.links.keys().any(is_unread);
     let is_saturated = |link: &Link| is_direct(link) && link.bandwidth.is_some_and(|most| most.0 <= least_mean);
     if links.clone().all(|(_, link)| link.bandwidth.is_none()) {
-        if failover.write_rate.is_some() && !is_missing && !links.any(|(link, _)| is_unread(link)) {
+        let is_logged = super::stored_on::chain(scenario, name).any(|layer| scenario.copies_logs(layer));
+        if failover.write_rate.is_some() && !is_logged && !is_missing && !links.any(|(link, _)| is_unread(link)) {
             checker.without_effect(
                 path,
                 "write_rate",

@@ -1,4 +1,4 @@
-//! Checks erasure coding, the keys for the risk of data loss, and copies that cannot be promoted.
+//! Checks erasure coding, the keys for the risk of data loss, log backups, and copies that cannot be promoted.
 
 use super::Checker;
 use crate::model::Service;
@@ -12,6 +12,7 @@ pub(super) fn check(checker: &mut Checker<'_>) {
         }
         data_loss(checker, name, service);
         restore_source(checker, name, service);
+        log_backups(checker, name, service);
         for (copy, spec) in &service.copies {
             if !service.members.is_empty() && !spec.log_only && *spec.promoted_by != *"nobody" {
                 let message = "a copy of a service with `members` serves no clients, so it is never promoted";
@@ -40,6 +41,18 @@ fn restore_source(checker: &mut Checker<'_>, name: &str, service: &Service) {
         if sources.is_empty() { "add it under `backups`".into() } else { instead(from, sources.iter().copied()) };
     let message = format!("{} has no backup or copy {} to restore from", quote(without_place(name)), quote(from));
     checker.error(&format!("services.{name}.restore.from"), message, help);
+}
+
+fn log_backups(checker: &mut Checker<'_>, name: &str, service: &Service) {
+    for (backup, spec) in &service.backups {
+        let path = format!("services.{name}.backups.{backup}");
+        let Some(interval) = checker.scenario.log_interval(name, backup) else { continue };
+        if interval >= spec.every && !checker.is_broken(&path) {
+            let message = format!("`logs_every` must be shorter than `every`, which is {}", spec.every);
+            let help = "`every` is the interval of the base backup, as in `{every: 1 day, logs_every: 15 min}`";
+            checker.error(&format!("{path}.logs_every"), message, help);
+        }
+    }
 }
 
 fn data_loss(checker: &mut Checker<'_>, name: &str, service: &Service) {

@@ -27,7 +27,7 @@ impl Setting {
         let value = match key {
             "sla" | "success" => probability(&self.value, |up| 1.0 - factor * (1.0 - up)),
             "beta" | "fails" | "fails_to_start" => probability(&self.value, |share| factor * share),
-            "size" | "throughput" | "rebuild_throughput" if is_data => with_unit(&self.value, factor),
+            "size" | "throughput" | "rebuild_throughput" | "write_rate" if is_data => with_unit(&self.value, factor),
             "capacity_each" => amount(&self.value, |capacity| Some(capacity * factor)),
             "count" if is_demand => amount(&self.value, |count| rounded(count, factor)),
             "count" if self.path.starts_with("people.") || self.path.starts_with("spares.") => {

@@ -28,6 +28,7 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("service", &RESTORE_TIME, "restore"),
     ("service", &["corruption"], "corruptions"),
     ("copy", &RESTORE_TIME, "restore"),
+    ("backup", &["logs", "log", "log_interval", "log_backups", "wal", "archive_timeout"], "logs_every"),
     ("restore", &["time", "takes"], "duration"),
     ("restore", &["source", "backup"], "from"),
     ("autoscale", &["takes", "duration", "warmup"], "delay"),

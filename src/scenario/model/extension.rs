@@ -12,7 +12,7 @@ use super::failover::Balance;
 use super::names::{AnyName, PlaceName};
 use super::operations::Response;
 use super::order::NameOrder;
-use hadr_core::value::{Factor, Hours, Law, LoadRatio, Share, WorkWindow};
+use hadr_core::value::{Factor, Hours, Law, LoadRatio, Share, Span, WorkWindow};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -179,7 +179,11 @@ pub(crate) struct MaintenanceExtension {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-positive" = ["logs_every"]))]
 pub(crate) struct BackupExtension {
+    /// The time between two log backups, which are stored with this backup and roll it forward; by default, none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logs_every: Option<Span>,
     /// The probability that one backup can be restored; by default, 100%. After a failure, the next older one is tried.
     pub success: Option<Share>,
 }

@@ -6,7 +6,7 @@ use super::names::PlaceName;
 use super::{
     AnyName, Backlog, BacklogDelay, Balance, Coverage, Kind, Objective, Response, Scenario, TotalLoss, WriteLoss,
 };
-use hadr_core::value::{Factor, Hours, Law, LoadRatio, WorkWindow};
+use hadr_core::value::{Factor, Hours, Law, LoadRatio, Span, WorkWindow};
 
 impl Scenario {
     /// The `hours` of the objective with this name.
@@ -105,6 +105,11 @@ impl Scenario {
     pub fn backup_success(&self, service: &str, backup: &str) -> f64 {
         let stated = self.extension().services.get(service).and_then(|service| service.backups.get(backup)?.success);
         stated.map_or(1.0, |success| success.0)
+    }
+
+    /// The `logs_every` of a backup.
+    pub fn log_interval(&self, service: &str, backup: &str) -> Option<Span> {
+        self.extension().services.get(service)?.backups.get(backup)?.logs_every
     }
 
     /// The `response` time of a person under `people`.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// The size of the data, from which the time of a restore and of a rebuild follows.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("x-bare" = "size", "x-positive" = ["size", "throughput", "rebuild_throughput"]))]
+#[schemars(extend("x-bare" = "size", "x-positive" = ["size", "throughput", "rebuild_throughput", "write_rate"]))]
 #[non_exhaustive]
 pub struct Data {
     /// The size of one complete copy.
@@ -17,6 +17,9 @@ pub struct Data {
     pub rebuild_throughput: Option<DataRate>,
     /// The growth of the size per year; by default, that of the study, or else of the fastest user group.
     pub growth: Option<Growth>,
+    /// The write volume at the usual peak, for log backups and replication. It needs no `failover`, unlike the key there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub write_rate: Option<DataRate>,
 }
 
 impl Data {

@@ -31,8 +31,12 @@ impl Scenario {
     /// Multiplies each `write_rate`.
     #[doc(hidden)]
     pub fn scale_writes(&mut self, factor: f64) {
-        for rate in self.services.values_mut().filter_map(|service| service.failover.as_mut()?.write_rate.as_mut()) {
-            rate.0 *= factor;
+        for service in self.services.values_mut() {
+            let of_failover = service.failover.as_mut().and_then(|failover| failover.write_rate.as_mut());
+            let of_data = service.data.as_mut().and_then(|data| data.write_rate.as_mut());
+            for rate in of_failover.into_iter().chain(of_data) {
+                rate.0 *= factor;
+            }
         }
     }
 

@@ -1,6 +1,17 @@
-//! Whose `write_rate` a service sends to its replicas.
+//! Whose `write_rate` a service sends to its replicas and its log backups.
 
-use crate::model::Scenario;
+use crate::model::{Scenario, Service};
+
+impl Service {
+    /// The key that states its own writes, and their bytes per second.
+    #[doc(hidden)]
+    pub fn write_rate(&self) -> Option<(&'static str, f64)> {
+        if let Some(rate) = self.failover.as_ref().and_then(|failover| failover.write_rate) {
+            return Some(("failover.write_rate", rate.0));
+        }
+        Some(("data.write_rate", self.data.as_ref()?.write_rate?.0))
+    }
+}
 
 impl Scenario {
     /// The services whose writes make up those of a service, each with its bytes per second at its usual peak.
@@ -18,21 +29,33 @@ impl Scenario {
         self.writers_of(name).into_iter().map(|(_, rate)| rate).reduce(|sum, rate| sum + rate)
     }
 
-    /// Each service has one storage, so the way up from one that has none has no cycle.
+    /// Like `writers_of`, for the logs that a restore of the service copies. The scenario must be valid.
+    #[doc(hidden)]
+    pub fn logged_writers_of<'s>(&'s self, name: &'s str) -> Vec<(&'s str, f64)> {
+        if self.copies_logs(name) { self.writers_at_or_above(name) } else { Vec::new() }
+    }
+
+    /// Whether a service has log backups, and a throughput at which they are restored.
+    pub(crate) fn copies_logs(&self, name: &str) -> bool {
+        let service = &self.services[name];
+        service.data.is_some() && service.backups.keys().any(|backup| self.log_interval(name, backup).is_some())
+    }
+
+    /// Each service has one storage, so the way up has no cycle unless the way down has one.
     fn writers_at_or_above<'s>(&'s self, name: &'s str) -> Vec<(&'s str, f64)> {
         let service = &self.services[name];
         let mut above = Vec::new();
         if service.is_storage {
             for (other, stored) in &self.services {
-                let may_write = stored.is_storage || stored.failover.as_ref().is_some_and(|it| it.write_rate.is_some());
+                let may_write = stored.is_storage || stored.write_rate().is_some();
                 if may_write && self.storage_of(other) == Some(name) {
                     above.extend(self.writers_at_or_above(other));
                 }
             }
         }
         let sum: f64 = above.iter().map(|(_, rate)| rate).sum();
-        match service.failover.as_ref().and_then(|failover| failover.write_rate) {
-            Some(own) if own.0 >= sum => vec![(name, own.0)],
+        match service.write_rate() {
+            Some((_, own)) if own >= sum => vec![(name, own)],
             _ => above,
         }
     }

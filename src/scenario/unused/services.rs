@@ -40,6 +40,7 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
     let mut inherits_check = false;
     for (name, service) in &scenario.services {
         let owner = format!("services.{name}");
+        write_rate(unused, &owner, name, scenario);
         let name = without_place(name);
         traffic(unused, &owner, name, service, &roles, scenario);
         recovery(unused, &owner, name, service, &roles, scenario);
@@ -168,6 +169,34 @@ fn sized_data(unused: &mut Unused, owner: &str, name: &str, service: &Service, r
             ),
         ],
     );
+}
+
+/// A `write_rate` that neither a restore of logs nor replication reads. `name` includes the place of an `in_each`.
+fn write_rate(unused: &mut Unused, owner: &str, name: &str, scenario: &Scenario) {
+    let service = &scenario.services[name];
+    if service.write_rate().is_none() {
+        return;
+    }
+    let data = format!("{owner}.data");
+    let has_bandwidth = scenario.links.values().any(|link| link.bandwidth.is_some());
+    let reads_rate = |layer: &str| {
+        let is_replicated = has_bandwidth && scenario.services[layer].failover.is_some();
+        is_replicated || (scenario.copies_logs(layer) && scenario.needs_restores())
+    };
+    let layers = std::iter::successors(Some(name), |layer| scenario.storage_of(layer));
+    if !layers.take(scenario.services.len()).any(reads_rate) {
+        let reason = "no log backup is restored, and no writes are replicated over a link with a `bandwidth`";
+        for section in [data, format!("{owner}.failover")] {
+            unused.add(
+                &section,
+                &["write_rate"],
+                reason,
+                "remove it, or add `logs_every` to a backup that is restored",
+            );
+        }
+    } else if service.failover.as_ref().is_some_and(|failover| failover.write_rate.is_some()) {
+        unused.add(&data, &["write_rate"], "`failover.write_rate` replaces it", REMOVE);
+    }
 }
 
 /// The keys of a health check that its `noticed_after` replaces.

@@ -14,7 +14,7 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         failover.read_from != ReadFrom::Primary || failover.standby_serves == StandbyServes::Reads
     };
     let separates_reads = groups(scenario).any(serves_reads);
-    let has_write_rate = groups(scenario).any(|failover| failover.write_rate.is_some());
+    let has_write_rate = scenario.services.values().any(|service| service.write_rate().is_some());
     for (name, users) in &scenario.users {
         let owner = format!("users.{name}");
         // A `write_rate` is divided among the groups by their writes, and follows no group without any.

@@ -96,6 +96,8 @@ pub enum Purpose {
     WindowWidth,
     Splitting,
 
+    // Logs.
+    LogBackup,
     /// A delayed copy applies its log.
     Replay,
 }

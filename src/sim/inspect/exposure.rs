@@ -331,7 +331,8 @@ impl<'s> Exposure<'s> {
             let is_reliable = success > 0.0 && keep >= every + lasts;
             if is_made && is_reliable && !self.system.contains(destroyed, source.place) {
                 let name = Some(format!("{} in {}", source.name, place.name));
-                let backup = Survivor { lag: lasts, interval: every, excess, is_backup: true, name, ..Survivor::NONE };
+                let (lag, interval) = source.logs.map_or((lasts, every), |logs| (logs.lasts, logs.every));
+                let backup = Survivor { lag, interval, excess, is_backup: true, name, ..Survivor::NONE };
                 backups.push(self.as_source(backup, service, number, destroyed));
             }
         }
@@ -366,7 +367,8 @@ impl<'s> Exposure<'s> {
                 system.service(system.bottom_storage(service)).placements().map(|id| system.placement(id));
             let intact = placements.clone().find(|placement| !system.contains(destroyed, placement.place));
             let to = intact.or(placements.next()).map_or(from, |placement| placement.site);
-            duration += size.bytes / size.restore_rate.min(self.trial.health.bandwidth(system, from, to));
+            let bytes = size.bytes + system.mean_log_bytes(service, source);
+            duration += bytes / size.restore_rate.min(self.trial.health.bandwidth(system, from, to));
         }
         Survivor { role: Role::Source, duration, ..survivor }
     }

@@ -10,7 +10,8 @@ pub enum SchedulePhase {
     Any,
     /// Each is as old as its schedule allows.
     Oldest,
-    /// The backups with the name that has this hash are new, and all else is as with `Oldest`.
+    /// The backups with the name that has this hash are new, or only their logs if they have any, and all else
+    /// is as with `Oldest`.
     Newest(u64),
     /// As `Oldest`, but a backup that would lose to a slower copy is only just new enough to be preferred. If that has
     /// several ages, as for the services on one storage, the number selects one, from 0.

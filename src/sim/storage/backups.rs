@@ -4,7 +4,8 @@ use crate::engine::{Chance, Purpose, stream};
 use crate::memory::refill::clone_in_place;
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
-use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing, abortable};
+use crate::system::data::{Clash, Holds, MARGIN_SECONDS, SourceSpec, Timetable, Timing, abortable, free_start};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// In seconds. `to` is infinite while the period is open.
@@ -84,18 +85,50 @@ pub(super) struct Schedule {
     /// When no backup could be made.
     pub missed: Periods,
     /// The same for the rounds of maintenance that the trial does not simulate.
-    pub aborted: Periods,
+    pub aborted: Vec<Aborts>,
+    /// Only in the annual estimate: the starts at which maintenance would abort every backup, though it need not.
+    pub clashes: Vec<Clash>,
     /// All backups that began before this time are destroyed.
     pub destroyed_at: f64,
     /// A backup that began in one of these periods has failed to restore.
     unreadable: Periods,
 }
 
-clone_in_place!(Schedule { missed, aborted, destroyed_at, unreadable });
+clone_in_place!(Schedule { missed, aborted, clashes, destroyed_at, unreadable });
+
+/// When the rounds of one maintenance abort the backups of one timetable.
+#[derive(Clone)]
+pub(super) struct Aborts {
+    pub maintenance: u32,
+    pub timetable: Timetable,
+    pub periods: Periods,
+    /// Once a period has aborted a backup, those that began over so many seconds earlier abort none. That leaves one
+    /// round if the two schedules could avoid each other, and is infinite otherwise.
+    pub reach: f64,
+}
+
+/// What a source offers to a restore. Times are in seconds.
+#[derive(Clone, Copy)]
+pub(super) struct Restorable {
+    /// The recovery point.
+    pub point: f64,
+    /// When the backup began from which logs lead to `point`. Without logs, the two are equal.
+    pub base: f64,
+    /// The seconds of writes in the logs that are copied.
+    pub logged: f64,
+    /// When a restore can begin.
+    pub ready: f64,
+}
+
+impl Restorable {
+    pub fn without_logs(point: f64, ready: f64) -> Self {
+        Self { point, base: point, logged: 0.0, ready }
+    }
+}
 
 /// A period in which the backups of one schedule failed. Times are in seconds.
 pub struct BackupGap {
-    /// `SourceSpec::key` of the schedule.
+    /// `Timetable::key` of the schedule.
     pub key: u64,
     /// A backup that begins in this range is missed. It has no end while its cause lasts.
     pub starts: Range<f64>,
@@ -109,12 +142,14 @@ pub struct BackupGap {
 
 impl Schedule {
     pub fn gaps(&self, source: &SourceSpec) -> Vec<BackupGap> {
-        let Holds::Backups { every, at, lasts, keep } = source.holds else { return Vec::new() };
         let newest = SchedulePhase::newest(source);
-        let key = source.key;
-        let gap =
-            |missed: &Period| BackupGap { key, starts: missed.from - lasts..missed.to, every, at, lasts, keep, newest };
-        self.missed.0.iter().map(gap).collect()
+        let mut gaps = Vec::new();
+        for Timetable { key, every, at, lasts, keep } in Timetable::all(source) {
+            for missed in &self.missed.0 {
+                gaps.push(BackupGap { key, starts: missed.from - lasts..missed.to, every, at, lasts, keep, newest });
+            }
+        }
+        gaps
     }
 
     /// Marks the backup that began at `point` as unreadable. The period is one interval long, so that it holds one backup
@@ -171,114 +206,195 @@ impl BackupLog {
     pub fn new(sources: usize) -> Self {
         let schedule = Schedule {
             missed: Periods::default(),
-            aborted: Periods::default(),
+            aborted: Vec::new(),
+            clashes: Vec::new(),
             destroyed_at: f64::NEG_INFINITY,
             unreadable: Periods::default(),
         };
         Self { schedules: vec![schedule; sources], ..Self::default() }
     }
 
-    /// The latest recovery point that a source offers, and when it is ready for a restore. None if nothing usable from
-    /// before the damage is left.
-    pub fn newest(&self, number: usize, source: &SourceSpec, damage: Damage, at: &Moment) -> Option<(f64, f64)> {
+    /// The latest state that a source offers. None if nothing usable from before the damage is left.
+    pub fn newest(&self, number: usize, source: &SourceSpec, damage: Damage, at: &Moment) -> Option<Restorable> {
         let since = damage.since;
-        let schedule = &self.schedules[number];
-        let (every, stated, lasts, keep) = match source.holds {
+        if let Holds::Delayed(delay) = source.holds {
             // A delayed replica can roll forward to just before the corruption.
-            Holds::Delayed(delay) => return (at.now < since + delay).then_some((since, at.now)),
-            Holds::Backups { every, at, lasts, keep } => (every, at, lasts, keep),
-        };
-        let search = BackupSearch { schedule, corrupt: &self.corrupt, damage, every, lasts, keep };
+            return (at.now < since + delay).then_some(Restorable::without_logs(since, at.now));
+        }
+        let timetable = Timetable::of_base(source)?;
+        let base = self.newest_start(number, source, timetable, damage, at)?;
+        let ready = at.now.max(base + timetable.lasts);
+        let Some(logs) = source.logs else { return Some(Restorable::without_logs(base, ready)) };
+
+        // Logs that hold a corruption are replayed until just before it.
+        let last_log = self.newest_start(number, source, logs, damage, at).unwrap_or(base);
+        let point = self.corrupt.overlapping(last_log, last_log).unwrap_or(last_log).min(since).max(base);
+        // The interval in progress is counted too, so that one timing is the worst for both loss and duration.
+        let logged = self.idle.outside(base, since.min(point + logs.every));
+        Some(Restorable { point, base, logged, ready })
+    }
+
+    /// When the newest usable backup in one timetable of a source began.
+    pub fn newest_start(
+        &self,
+        number: usize,
+        source: &SourceSpec,
+        timetable: Timetable,
+        damage: Damage,
+        at: &Moment,
+    ) -> Option<f64> {
+        let Timetable { key, every, lasts, .. } = timetable;
+        let search = self.search(number, source, timetable, damage);
         // A backup must begin before the damage, and end before a destruction.
-        let latest = damage.destroyed_at.map_or(since, |destroyed| since.min(destroyed - lasts));
-        let began = if let Some(time) = stated
+        let latest = damage.destroyed_at.map_or(search.until, |destroyed| search.until.min(destroyed - lasts));
+        if let Some(time) = timetable.at
             && self.timing == Timing::Exact
         {
             // The real timetable applies.
-            search.newest_usable(time)?
-        } else if at.schedule_phase == SchedulePhase::Any {
+            return search.newest_usable(search.without_clash(time));
+        }
+        if at.schedule_phase == SchedulePhase::Any {
             // With mean times, each damage strikes halfway through an interval. A random trial draws one schedule for all.
             let origin = if at.chance == Chance::Expected { latest } else { at.script_start - lasts };
-            search.newest_usable(origin - at.chance.phase(stream(source.key, Purpose::Schedule), 0.0) * every)?
-        } else if at.schedule_phase == SchedulePhase::newest(source) {
-            // The best case: a backup has begun just in time.
-            search.newest_usable(latest - 2.0 * MARGIN_SECONDS)?
-        } else if let Some(anchor) = at.backup_anchors.get(&source.key) {
-            search.newest_usable(anchor + MARGIN_SECONDS)?
-        } else {
-            search.worst_case(latest)?
-        };
-        Some((began, at.now.max(began + lasts)))
+            let drawn = origin - at.chance.phase(stream(key, Purpose::Schedule), 0.0) * every;
+            return search.newest_usable(search.without_clash(drawn));
+        }
+        if at.schedule_phase == SchedulePhase::newest(source) {
+            // The best case: a backup has begun just in time. If that is a log, an old base gives the longest restore.
+            let old_base = if search.is_base && source.logs.is_some() { search.worst_case(latest) } else { None };
+            return old_base.or_else(|| search.newest_usable(latest - 2.0 * MARGIN_SECONDS));
+        }
+        match at.backup_anchors.get(&key) {
+            Some(anchor) => search.newest_usable(anchor + MARGIN_SECONDS),
+            None => search.worst_case(latest),
+        }
     }
 
-    /// For a schedule without `at`: the first time from `earliest` on at which its newest usable backup can have begun.
-    pub fn first_possible(&self, number: usize, source: &SourceSpec, damage: Damage, earliest: f64) -> Option<f64> {
-        let Holds::Backups { every, at: None, lasts, keep } = source.holds else { return None };
-        let schedule = &self.schedules[number];
-        let search = BackupSearch { schedule, corrupt: &self.corrupt, damage, every, lasts, keep };
-        let gaps = schedule.missed.0.iter().chain(&schedule.aborted.0).chain(&self.corrupt.0).map(|gap| gap.to);
+    /// For recovery points without `at`: their `Timetable::key`, and the first time from `earliest` on that can be the
+    /// newest of them.
+    pub fn first_possible(
+        &self,
+        number: usize,
+        source: &SourceSpec,
+        damage: Damage,
+        earliest: f64,
+    ) -> Option<(u64, f64)> {
+        let timetable = Timetable::of_recovery_points(source).filter(|timetable| timetable.at.is_none())?;
+        let Timetable { key, every, keep, .. } = timetable;
+        let search = self.search(number, source, timetable, damage);
+        let gaps = search.outages().chain(&self.corrupt.0).map(|gap| gap.to);
         let starts =
             gaps.chain([earliest, damage.known_at - keep]).filter(|start| (earliest..damage.since).contains(start));
         let is_newest = |start: &f64| {
             search.newest_usable(start + MARGIN_SECONDS).is_some_and(|began| (began - start).abs() < every / 2.0)
         };
-        starts.filter(is_newest).reduce(f64::min)
+        let first = starts.filter(is_newest).reduce(f64::min)?;
+        Some((key, first))
+    }
+
+    fn search(&self, number: usize, source: &SourceSpec, timetable: Timetable, damage: Damage) -> BackupSearch<'_> {
+        let is_base = timetable.key == source.key;
+        BackupSearch {
+            schedule: &self.schedules[number],
+            corrupt: &self.corrupt,
+            timetable,
+            is_base,
+            until: if is_base { damage.since } else { damage.known_at },
+            known_at: damage.known_at,
+        }
     }
 }
 
-/// A search among the backups of one schedule. Times are in seconds.
+/// A search among the backups of one timetable. Times are in seconds.
 struct BackupSearch<'a> {
     schedule: &'a Schedule,
     corrupt: &'a Periods,
-    damage: Damage,
-    every: f64,
-    lasts: f64,
-    keep: f64,
+    timetable: Timetable,
+    /// False for log backups, which neither a corruption nor a failed restore makes unusable.
+    is_base: bool,
+    /// A usable backup has begun by then.
+    until: f64,
+    /// See `Damage`.
+    known_at: f64,
 }
+
+/// By maintenance that has aborted a backup in one search: the time before which it aborts no other.
+type AbortLimits = BTreeMap<u32, f64>;
 
 impl BackupSearch<'_> {
     /// The start of the newest usable backup before the damage, if one of the backups is scheduled at `anchor`.
     fn newest_usable(&self, anchor: f64) -> Option<f64> {
-        let mut limit = self.damage.since;
+        let mut limit = self.until;
+        let mut abort_limits = AbortLimits::new();
         loop {
-            let began = limit - (limit - anchor).rem_euclid(self.every);
-            let has_expired = began + self.keep < self.damage.known_at;
+            let began = limit - (limit - anchor).rem_euclid(self.timetable.every);
+            let has_expired = began + self.timetable.keep < self.known_at;
             if has_expired || began <= self.schedule.destroyed_at {
                 return None;
             }
-            let Some(unusable_since) = self.unusable_since(began) else { return Some(began) };
+            let Some(unusable_since) = self.unusable_since(began, &mut abort_limits) else { return Some(began) };
             // All backups since then are unusable too, so the search goes on just before that time.
             limit = unusable_since.min(began) - MARGIN_SECONDS;
         }
     }
 
     /// If the backup that began at a time is corrupt, was missed or is unreadable: since when backups have been so.
-    fn unusable_since(&self, began: f64) -> Option<f64> {
-        if let Some(from) = self.corrupt.overlapping(began, began)
+    fn unusable_since(&self, began: f64, abort_limits: &mut AbortLimits) -> Option<f64> {
+        if self.is_base
+            && let Some(from) = self.corrupt.overlapping(began, began)
             && from < began
         {
             return Some(from);
         }
-        let running = abortable(began..began + self.lasts);
-        for outages in [&self.schedule.missed, &self.schedule.aborted] {
-            if let Some(from) = outages.overlapping(running.start, running.end) {
-                // A backup that ends just as the outage begins is complete, so the search must not step past it.
-                return Some(from - self.lasts + 2.0 * MARGIN_SECONDS);
+        let lasts = self.timetable.lasts;
+        if let Some(from) = self.interruption(abortable(began..began + lasts), abort_limits) {
+            // A backup that ends just as the outage begins is complete, so the search must not step past it.
+            return Some(from - lasts + 2.0 * MARGIN_SECONDS);
+        }
+        if self.is_base { self.schedule.unreadable.overlapping(began, began) } else { None }
+    }
+
+    /// The start of an outage or a round that aborts a `running` backup.
+    fn interruption(&self, running: Range<f64>, abort_limits: &mut AbortLimits) -> Option<f64> {
+        if let Some(from) = self.schedule.missed.overlapping(running.start, running.end) {
+            return Some(from);
+        }
+        for aborts in self.aborts() {
+            let Some(from) = aborts.periods.overlapping(running.start, running.end) else { continue };
+            let limit = *abort_limits.entry(aborts.maintenance).or_insert(from - aborts.reach);
+            if from >= limit {
+                return Some(from);
             }
         }
-        self.schedule.unreadable.overlapping(began, began)
+        None
     }
 
     /// `newest_usable` for the worst schedule, which begins a backup just too late: after the `latest` possible start,
     /// or so that an outage interrupts it.
     fn worst_case(&self, latest: f64) -> Option<f64> {
         let mut oldest = self.newest_usable(latest + MARGIN_SECONDS)?;
-        for outage in self.schedule.missed.0.iter().chain(&self.schedule.aborted.0) {
-            let last_start = outage.from - self.lasts;
+        for outage in self.outages() {
+            let last_start = outage.from - self.timetable.lasts;
             if last_start < latest {
                 oldest = oldest.min(self.newest_usable(last_start + MARGIN_SECONDS)?);
             }
         }
         Some(oldest)
+    }
+
+    /// Moves a start that is among `Schedule::clashes`. For a stated one, that stands for moving the maintenance.
+    fn without_clash(&self, start: f64) -> f64 {
+        if !self.is_base {
+            return start;
+        }
+        free_start(&self.schedule.clashes, start, self.timetable.every).unwrap_or(start)
+    }
+
+    fn aborts(&self) -> impl Iterator<Item = &Aborts> {
+        self.schedule.aborted.iter().filter(|aborts| aborts.timetable.key == self.timetable.key)
+    }
+
+    fn outages(&self) -> impl Iterator<Item = &Period> {
+        self.schedule.missed.0.iter().chain(self.aborts().flat_map(|aborts| &aborts.periods.0))
     }
 }

@@ -6,6 +6,7 @@
 //! All times are in seconds.
 
 use super::backups::Damage;
+use super::lost_base::LostBase;
 use super::restore::{Plan, Restore};
 use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Newer, Origin, Tradeoff};
 use super::{Shard, Storage, Store, World};
@@ -24,7 +25,8 @@ const NOTABLE_SECONDS: f64 = 1.0;
 #[derive(Clone, Debug, Default)]
 pub struct RestoreChoices {
     pub older: Vec<OlderRestore>,
-    /// By `SourceSpec::key`, and only at `SchedulePhase::Oldest`: the *tipping points* of a schedule that has lost to a
+    pub lost_bases: Vec<LostBase>,
+    /// By `Timetable::key`, and only at `SchedulePhase::Oldest`: the *tipping points* of a schedule that has lost to a
     /// slower copy. A backup that began at such a time would only just be preferred, and so lose the most.
     pub tipping_points: BTreeMap<u64, Vec<f64>>,
 }
@@ -109,7 +111,8 @@ impl Storage {
     pub(super) fn source_duration(&self, store: Store, shard: Shard, number: usize, at: &Moment) -> f64 {
         let now = at.now;
         let end = now + store.spec.sources[number].takes.mean();
-        let copy = Candidate { origin: Origin::Source(number), point: now, loss: 0.0, done: end, expected_end: end };
+        let origin = Origin::Source(number);
+        let copy = Candidate { origin, point: now, base: now, logged: 0.0, loss: 0.0, done: end, expected_end: end };
         self.expected_duration(store, shard, copy, at)
     }
 
@@ -148,7 +151,8 @@ impl Storage {
             delay: duration(newest) - duration(chosen),
         });
         let tipping_point = damage.and_then(|damage| self.tipping_point(store, shard, chosen, damage, at));
-        Tradeoff { chosen: chosen.origin, newer, tipping_point }
+        let lost_base = damage.and_then(|damage| self.lost_base(store, chosen.origin, damage, at));
+        Tradeoff { chosen: chosen.origin, newer, tipping_point, lost_base }
     }
 
     /// That of the fastest schedule which could be preferred to the `chosen` copy.
@@ -179,8 +183,8 @@ impl Storage {
                 continue;
             }
             let earliest = data.backups.idle.rewind(point, gain - TIPPING_MARGIN_SECONDS);
-            if let Some(start) = data.backups.first_possible(number, source, damage, earliest) {
-                fastest = Some((source.key, start));
+            if let Some(first) = data.backups.first_possible(number, source, damage, earliest) {
+                fastest = Some(first);
                 highest_gain = gain;
             }
         }
@@ -189,7 +193,8 @@ impl Storage {
 
     /// Keeps what a choice has passed over. The annual estimate, whose trials have many, needs none of it.
     pub(super) fn note_tradeoff(&mut self, store: Store, tradeoff: Tradeoff, at: &Moment) {
-        if !at.has_random_failures && (tradeoff.newer.is_some() || tradeoff.tipping_point.is_some()) {
+        let is_notable = tradeoff.newer.is_some() || tradeoff.tipping_point.is_some() || tradeoff.lost_base.is_some();
+        if !at.has_random_failures && is_notable {
             self.data_mut(store).tradeoffs.push(tradeoff);
         }
     }
@@ -229,7 +234,12 @@ impl Storage {
 
 impl RestoreChoices {
     /// Leaves out what another partition or service has added already.
-    fn add(&mut self, store: Store, Tradeoff { chosen, newer, tipping_point }: Tradeoff) {
+    fn add(&mut self, store: Store, Tradeoff { chosen, newer, tipping_point, lost_base }: Tradeoff) {
+        if let Some((source, base)) = chosen.source().zip(lost_base)
+            && self.lost_bases.iter().all(|known| known.service != store.service)
+        {
+            self.lost_bases.push(LostBase { service: store.service, source, base });
+        }
         if let Some((key, time)) = tipping_point {
             let times = self.tipping_points.entry(key).or_default();
             if times.iter().all(|known| (known - time).abs() >= NOTABLE_SECONDS) {

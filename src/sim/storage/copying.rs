@@ -50,6 +50,8 @@ struct Batch {
     /// From and to.
     path: [Site; 2],
     partitions: f64,
+    /// The most seconds of writes that one of them takes from log backups.
+    logged: f64,
     /// The longest fixed part of their restore times, in seconds.
     rest: f64,
 }
@@ -114,9 +116,10 @@ impl Storage {
             match batches.iter_mut().find(|batch| batch.path == [from, to]) {
                 Some(batch) => {
                     batch.partitions += partitions;
+                    batch.logged = batch.logged.max(plan.copy.logged);
                     batch.rest = batch.rest.max(rest);
                 }
-                None => batches.push(Batch { path: [from, to], partitions, rest }),
+                None => batches.push(Batch { path: [from, to], partitions, logged: plan.copy.logged, rest }),
             }
         }
         if let Some(size) = store.size() {
@@ -143,7 +146,9 @@ impl Storage {
         let partitions = store.system.partitions_of(store.service).len();
         let is_partial = partitions > 1 && !data.stranded.is_empty() && !data.is_known_corrupt();
         let share = if is_partial { data.stranded.len() as f64 / partitions as f64 } else { 1.0 };
-        Some(Load { path: [from, to], bytes: share * size.bytes, rate })
+        let source = copy.origin.source().map(|number| &store.spec.sources[number]);
+        let logs = source.map_or(0.0, |source| store.system.mean_log_bytes(store.service, source));
+        Some(Load { path: [from, to], bytes: share * (size.bytes + logs), rate })
     }
 
     /// Whether a server would need the bandwidth of a link to get restored data from another site.
@@ -237,8 +242,8 @@ fn size_to_rebuild<'a>(store: Store<'a>, site: Site, data_site: Site) -> Option<
 fn add_batch_transfers(transfers: &mut Vec<Transfer>, batches: &[Batch], size: &SizeSpec, store: Store) {
     let all_partitions: f64 = store.shards().map(|shard| store.weight(shard)).sum();
     let copied_partitions: f64 = batches.iter().map(|batch| batch.partitions).sum();
-    for &Batch { path, partitions, rest } in batches {
-        let bytes = size.bytes * partitions / all_partitions;
+    for &Batch { path, partitions, logged, rest } in batches {
+        let bytes = (size.bytes + store.system.log_bytes(store.service, logged)) * partitions / all_partitions;
         let throughput = size.restore_rate * partitions / copied_partitions;
         transfers.push(Transfer::new(path, bytes, throughput, rest));
         for replica in store.synchronous_sites() {

@@ -16,6 +16,7 @@ mod history;
 mod link_queue;
 mod loading;
 mod loss;
+mod lost_base;
 mod restore;
 mod rounds;
 mod sources;

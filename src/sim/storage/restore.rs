@@ -65,7 +65,12 @@ pub(super) struct Plan {
 impl Plan {
     /// A plan that has been compared with no other.
     pub fn new(shard: Shard, copy: Candidate, server: Instance) -> Self {
-        Self { shard, copy, server, tradeoff: Tradeoff { chosen: copy.origin, newer: None, tipping_point: None } }
+        Self {
+            shard,
+            copy,
+            server,
+            tradeoff: Tradeoff { chosen: copy.origin, newer: None, tipping_point: None, lost_base: None },
+        }
     }
 
     /// Whether it restarts a partition from one of its own replicas, rather than replace its data.
@@ -296,13 +301,13 @@ impl Storage {
         // With mean times, attempts with equal odds would all have the same outcome. The cumulative probability makes
         // the median attempt succeed instead.
         let odds = if at.chance == Chance::Expected && success > 0.0 { cumulative } else { success };
-        let key = numbered_stream(source.key, engine::Purpose::Attempt, copy.point.to_bits());
+        let key = numbered_stream(source.key, engine::Purpose::Attempt, copy.base.to_bits());
         let succeeds = at.attempt(Action::Restore(store.service), odds, key);
         if succeeds {
             return true;
         }
         data.success_so_far = cumulative;
-        data.backups.schedules[number].reject(copy.point, every);
+        data.backups.schedules[number].reject(copy.base, every);
         at.log_event(|| EventKind::RestoreFailed { from: source.name.clone() }.of(store.subject()));
         false
     }

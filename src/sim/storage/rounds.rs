@@ -2,12 +2,14 @@
 //!
 //! Such a trial has no rounds but those that it orders. When data is damaged, the earlier rounds are therefore entered
 //! in its `BackupLog`: the certain ones always, and the others as they are worst if its phase is `Oldest`.
+//! A maintenance that a backup could avoid aborts it in only one round, since somebody would then move one of them.
 
-use super::backups::{BackupLog, Damage, Due};
+use super::backups::{Aborts, BackupLog, Damage, Due, Periods, Schedule};
 use super::{Storage, Store};
+use crate::engine::{Purpose, stream};
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
-use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing, UsualRound, common_cycle, worst_times};
+use crate::system::data::{MARGIN_SECONDS, SourceSpec, Timetable, Timing, UsualRound, common_cycle, worst_times};
 use crate::system::excess::Excess;
 use crate::system::{Service, System};
 use hadr_core::seconds::WEEK;
@@ -26,14 +28,13 @@ impl Storage {
         (log.idle.ranges(), log.schedules.iter().map(|schedule| schedule.missed.ranges()).collect())
     }
 
-    /// (`SourceSpec::key`, time): the earliest start of a backup that each of the entered rounds aborts.
-    pub fn aborted_starts(&self, system: &System) -> Vec<(u64, f64)> {
+    /// (`Timetable::key`, time): the earliest start of a backup that each of the entered rounds aborts.
+    pub fn aborted_starts(&self) -> Vec<(u64, f64)> {
         let mut all = Vec::new();
-        for (&service, data) in &self.data {
-            let sources = system.service(service).data.iter().flat_map(|spec| &spec.sources);
-            for (source, schedule) in sources.zip(&data.backups.schedules) {
-                let Holds::Backups { lasts, .. } = source.holds else { continue };
-                all.extend(schedule.aborted.ranges().iter().map(|period| (source.key, period.start - lasts)));
+        for (_, data) in &self.data {
+            for aborts in data.backups.schedules.iter().flat_map(|schedule| &schedule.aborted) {
+                let Timetable { key, lasts, .. } = aborts.timetable;
+                all.extend(aborts.periods.ranges().iter().map(|period| (key, period.start - lasts)));
             }
         }
         all
@@ -54,11 +55,12 @@ impl Storage {
 
     /// Enters the rounds before a new damage of a service or of its storage.
     pub(super) fn enter_rounds(&mut self, store: Store, at: &Moment) {
-        if at.has_random_failures {
-            return;
-        }
         let Some(usual) = store.system.usual_backups(store.service) else { return };
         let Some(damage) = self.topmost_damage(store.service, at.now, store.system) else { return };
+        if at.has_random_failures {
+            self.note_clashes(store, &usual.rounds, at);
+            return;
+        }
         if self.data[&store.service].backups.rounds.until == Some(damage.since) {
             return;
         }
@@ -78,13 +80,56 @@ impl Storage {
         Past { rounds: &usual.rounds, sources, durations: &durations, named: store.named_source(), damage, at }
             .enter(log, &ordered);
         for (source, _) in usual.excess.iter().enumerate().filter(|(_, excess)| excess.mean.is_infinite()) {
-            let holds = store.spec.sources[source].holds;
+            let base = Timetable::of_base(&sources[source]).expect("only backups are aborted");
             let culprits = usual.rounds.iter().filter(|round| round.is_certain());
-            for round in culprits.filter(|round| !round.resumptions(source, holds).is_empty()) {
+            for round in culprits.filter(|round| !round.resumptions(source, base).is_empty()) {
                 log.rounds.aborted.push((source, round.maintenance));
             }
         }
     }
+
+    /// The annual estimate simulates all rounds, at drawn times that must not abort every backup needlessly.
+    fn note_clashes(&mut self, store: Store, rounds: &[UsualRound], at: &Moment) {
+        for (source, spec) in store.spec.sources.iter().enumerate() {
+            let Some(base) = Timetable::of_base(spec) else { continue };
+            let mut clashes = Vec::new();
+            for round in
+                rounds.iter().filter(|round| round.avoided_by.contains(&base.key) && round.keeps_step_with(base))
+            {
+                // `Upkeep::start` draws the same phase.
+                let key = stream(store.system.maintenance_plan(round.maintenance).key, Purpose::Schedule);
+                clashes.extend(round.clashes(source, base, round.every * at.chance.phase(key, 0.0)));
+            }
+            self.data_mut(store).backups.schedules[source].clashes = clashes;
+        }
+    }
+}
+
+impl Schedule {
+    /// When a maintenance aborts the backups in a timetable of this `source`.
+    fn aborted_by(&mut self, round: &UsualRound, source: usize, timetable: Timetable) -> &mut Periods {
+        let maintenance = round.maintenance;
+        let is_same = |aborts: &Aborts| aborts.maintenance == maintenance && aborts.timetable.key == timetable.key;
+        if let Some(position) = self.aborted.iter().position(is_same) {
+            return &mut self.aborted[position].periods;
+        }
+        let mut reach = f64::INFINITY;
+        if round.avoided_by.contains(&timetable.key)
+            && let Some((first, last)) = round.missed[source].first().zip(round.missed[source].last())
+        {
+            reach = last.start - first.start + MARGIN_SECONDS;
+        }
+        self.aborted.push(Aborts { maintenance, timetable, periods: Periods::default(), reach });
+        &mut self.aborted.last_mut().expect("it was just added").periods
+    }
+}
+
+/// Backups whose times on the clock are known or chosen. Any others stand for a backup of a typical age.
+struct Dated {
+    source: usize,
+    timetable: Timetable,
+    /// The time from which rounds are entered.
+    earliest: f64,
 }
 
 /// The time before a damage.
@@ -104,12 +149,15 @@ impl Past<'_> {
     fn enter(&self, log: &mut BackupLog, ordered: &[Due]) {
         let since = self.damage.since;
         log.rounds.until = Some(since);
-        for (source, earliest) in self.dated_sources(log) {
-            let schedule = &mut log.schedules[source];
-            schedule.destroyed_at = schedule.destroyed_at.max(earliest);
+        for Dated { source, timetable, earliest } in self.dated(log) {
+            if timetable.key == self.sources[source].key {
+                let schedule = &mut log.schedules[source];
+                schedule.destroyed_at = schedule.destroyed_at.max(earliest);
+            }
         }
 
-        let is_worst = matches!(self.at.schedule_phase, SchedulePhase::Oldest | SchedulePhase::Tipping(_));
+        let is_worst = matches!(self.at.schedule_phase, SchedulePhase::Oldest | SchedulePhase::Tipping(_))
+            || self.with_new_logs().is_some();
         let mut free = Vec::new();
         for round in self.rounds {
             let due_of = |all: &[Due]| Some(all.iter().find(|due| due.maintenance == round.maintenance)?.at);
@@ -136,17 +184,32 @@ impl Past<'_> {
         }
     }
 
-    /// The backups whose times on the clock are known or chosen, each with the time from which its rounds are entered.
-    /// Any other stands for a backup of a typical age.
-    fn dated_sources(&self, log: &BackupLog) -> Vec<(usize, f64)> {
+    /// The source whose logs the phase makes new. Rounds are then timed for its oldest base, which takes longest to
+    /// restore, since one round cannot be the worst for both the base and the logs.
+    fn with_new_logs(&self) -> Option<usize> {
+        self.sources
+            .iter()
+            .position(|spec| spec.logs.is_some() && self.at.schedule_phase == SchedulePhase::newest(spec))
+    }
+
+    fn dated(&self, log: &BackupLog) -> Vec<Dated> {
         let mut dated = Vec::new();
         for (source, spec) in self.sources.iter().enumerate() {
-            let Holds::Backups { every, at, keep, .. } = spec.holds else { continue };
-            let is_dated =
-                if at.is_some() { log.timing == Timing::Exact } else { self.at.schedule_phase != SchedulePhase::Any };
-            if is_dated {
-                let expired = self.damage.since - keep - every;
-                dated.push((source, expired.max(-PAST_INTERVALS * every - 2.0 * WEEK)));
+            for timetable in Timetable::all(spec) {
+                let Timetable { every, at, keep, .. } = timetable;
+                let is_dated = if at.is_some() {
+                    log.timing == Timing::Exact
+                } else {
+                    self.at.schedule_phase != SchedulePhase::Any
+                };
+                if is_dated {
+                    let expired = self.damage.since - keep - every;
+                    dated.push(Dated {
+                        source,
+                        timetable,
+                        earliest: expired.max(-PAST_INTERVALS * every - 2.0 * WEEK),
+                    });
+                }
             }
         }
         dated
@@ -154,12 +217,12 @@ impl Past<'_> {
 
     /// Enters the rounds of a maintenance that start before `until`, if one is due at the time `due`.
     fn add(&self, log: &mut BackupLog, round: &UsualRound, due: f64, until: f64) {
-        for (source, earliest) in self.dated_sources(log) {
+        for Dated { source, timetable, earliest } in self.dated(log) {
             let before = self.recovery_point(log, source);
             // A round that is due this early can start a week later.
             for start in round.starts(due, earliest - WEEK..until) {
                 for period in self.before_damage(start, &round.missed[source]) {
-                    log.schedules[source].aborted.cover(period.start, period.end);
+                    log.schedules[source].aborted_by(round, source, timetable).cover(period.start, period.end);
                 }
                 for period in self.before_damage(start, &round.idle) {
                     log.idle.cover(period.start, period.end);
@@ -200,9 +263,11 @@ impl Past<'_> {
     /// The timings at which a round can abort the newest backup of any source.
     fn due_times(&self, log: &BackupLog, round: &UsualRound) -> Vec<f64> {
         let mut times = Vec::new();
-        for (source, _) in self.dated_sources(log) {
-            let Holds::Backups { every, at, lasts, .. } = self.sources[source].holds else { continue };
-            let Some(began) = self.recovery_point(log, source) else { continue };
+        for Dated { source, timetable, .. } in self.dated(log) {
+            let Timetable { every, at, lasts, .. } = timetable;
+            let Some(began) = log.newest_start(source, &self.sources[source], timetable, self.damage, self.at) else {
+                continue;
+            };
             // A round that is bound to its window cannot move to a backup, but a backup without `at` can move to it.
             let slack = if at.is_none() && round.has_window() { every } else { 0.0 };
             times.extend(round.due_times(source, &(began - slack..began + lasts + slack)));
@@ -211,7 +276,11 @@ impl Past<'_> {
     }
 
     /// The seconds of writes since the backup that a restore would take, plus its duration. Infinite without one.
+    /// For the source `with_new_logs`, those since its base.
     fn least_cost(&self, log: &BackupLog) -> f64 {
+        if let Some(source) = self.with_new_logs() {
+            return log.newest(source, &self.sources[source], self.damage, self.at).map_or(0.0, |found| found.logged);
+        }
         let cost = |source: usize| {
             Some(log.idle.outside(self.recovery_point(log, source)?, self.damage.since) + self.durations[source])
         };
@@ -219,23 +288,26 @@ impl Past<'_> {
         self.named.and_then(cost).unwrap_or_else(least)
     }
 
-    /// When the newest backup of a source began.
+    /// That of the newest backup of a source, with its logs.
     fn recovery_point(&self, log: &BackupLog, source: usize) -> Option<f64> {
         let spec = &self.sources[source];
-        let Holds::Backups { .. } = spec.holds else { return None };
-        log.newest(source, spec, self.damage, self.at).map(|(point, _)| point)
+        if spec.copy.is_some() {
+            return None;
+        }
+        log.newest(source, spec, self.damage, self.at).map(|found| found.point)
     }
 }
 
 /// How much older maintenance makes the newest backup of one of the `sources`, if the data is destroyed.
 pub(crate) fn excess_age(rounds: &[UsualRound], sources: &[SourceSpec], source: usize) -> Excess {
-    let holds = sources[source].holds;
-    let Holds::Backups { every, at, lasts, .. } = holds else { return Excess::NONE };
+    let spec = &sources[source];
+    let Some(base) = Timetable::of_base(spec) else { return Excess::NONE };
+    let Timetable { every, lasts, .. } = spec.logs.unwrap_or(base);
     let mut moment = Moment::new();
     moment.schedule_phase = SchedulePhase::Oldest;
     let durations = vec![0.0; sources.len()];
     let mut worst = 0.0_f64;
-    for time in worst_times(rounds, source, holds) {
+    for time in Timetable::all(spec).flat_map(|timetable| worst_times(rounds, source, timetable)) {
         let mut log = BackupLog::new(sources.len());
         for (_, other) in log.schedules.iter_mut().enumerate().filter(|(other, _)| *other != source) {
             other.destroyed_at = f64::INFINITY;
@@ -246,7 +318,9 @@ pub(crate) fn excess_age(rounds: &[UsualRound], sources: &[SourceSpec], source: 
         past.enter(&mut log, &[]);
         worst = worst.max(past.least_cost(&log) - every - lasts);
     }
-    let mean = at.map_or(0.0, |first| mean_excess_age(rounds, source, first..first + lasts, every));
+    let of_base = base.at.map_or(0.0, |first| mean_excess_age(rounds, source, first..first + base.lasts, base.every));
+    // Logs make up for an aborted base, as long as there is any.
+    let mean = if spec.logs.is_some() && of_base.is_finite() { 0.0 } else { of_base };
     Excess { mean, worst: worst.max(mean) }
 }
 

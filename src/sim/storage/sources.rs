@@ -1,6 +1,6 @@
 //! The backups and replicas that a restore could read, and what each would lose.
 
-use super::backups::Damage;
+use super::backups::{Damage, Restorable};
 use super::corruption::Spared;
 use super::{Data, Shard, Storage, Store};
 use crate::engine::{Law, Purpose, stream};
@@ -35,6 +35,9 @@ pub(super) struct Candidate {
     pub origin: Origin,
     /// The recovery point.
     pub point: f64,
+    /// See `Restorable`, also for `logged`.
+    pub base: f64,
+    pub logged: f64,
     /// The writes that it lacks.
     pub loss: f64,
     /// When a restore that starts now would end.
@@ -48,8 +51,10 @@ pub(super) struct Candidate {
 pub(super) struct Tradeoff {
     pub chosen: Origin,
     pub newer: Option<Newer>,
-    /// (`SourceSpec::key`, time). See `RestoreChoices::tipping_points`.
+    /// (`Timetable::key`, time). See `RestoreChoices::tipping_points`.
     pub tipping_point: Option<(u64, f64)>,
+    /// The index of a source: see `LostBase`.
+    pub lost_base: Option<usize>,
 }
 
 /// See `OlderRestore`.
@@ -64,12 +69,18 @@ impl Candidate {
     /// A copy whose restore can begin at `ready`, and `takes` a time that is drawn for the source with this `key`.
     pub fn new(origin: Origin, point: f64, loss: f64, ready: f64, (takes, key): (&Law, u64), at: &Moment) -> Self {
         let done = ready + at.sample(takes, stream(key, Purpose::Restore));
-        Self { origin, point, loss, done, expected_end: ready + takes.mean() }
+        Self { origin, point, base: point, logged: 0.0, loss, done, expected_end: ready + takes.mean() }
+    }
+
+    /// What the `source` with this `number` offers.
+    pub fn of_source(number: usize, source: &SourceSpec, found: Restorable, loss: f64, at: &Moment) -> Self {
+        let Restorable { point, base, logged, ready } = found;
+        Self { base, logged, ..Self::new(Origin::Source(number), point, loss, ready, (&source.takes, source.key), at) }
     }
 
     /// What a restore of the storage brings back, which needs no further time.
     pub fn volume(point: f64, loss: f64, now: f64) -> Self {
-        Self { origin: Origin::Volume, point, loss, done: now, expected_end: now }
+        Self { origin: Origin::Volume, point, base: point, logged: 0.0, loss, done: now, expected_end: now }
     }
 }
 
@@ -121,7 +132,7 @@ impl Data {
         Some(Damage { since, destroyed_at, known_at })
     }
 
-    /// The latest recovery point that one of `DataSpec::sources` offers, and when it is ready for a restore.
+    /// The latest state that one of `DataSpec::sources` offers.
     fn newest_point(
         &self,
         shard: Shard,
@@ -129,12 +140,12 @@ impl Data {
         source: &SourceSpec,
         damage: Damage,
         at: &Moment,
-    ) -> Option<(f64, f64)> {
+    ) -> Option<Restorable> {
         if let Some(copy) = source.copy {
             // A replica offers an earlier state only if a corruption has spared it.
             let (_, spared) = self.spared(shard).find(|&(replica, _)| replica == copy)?;
             if let Spared::Offline(point) = spared {
-                return Some((point, at.now));
+                return Some(Restorable::without_logs(point, at.now));
             }
         }
         self.backups.newest(number, source, damage, at)
@@ -190,10 +201,9 @@ impl Storage {
         let data = &self.data[&store.service];
         let mut copies = Vec::new();
         for (number, source) in store.spec.sources.iter().enumerate() {
-            let Some((point, ready)) = data.newest_point(shard, number, source, damage, at) else { continue };
-            let origin = Origin::Source(number);
-            let loss = self.restore_loss(store, shard, origin, point, at.now);
-            copies.push(Candidate::new(origin, point, loss, ready, (&source.takes, source.key), at));
+            let Some(found) = data.newest_point(shard, number, source, damage, at) else { continue };
+            let loss = self.restore_loss(store, shard, Origin::Source(number), found.point, at.now);
+            copies.push(Candidate::of_source(number, source, found, loss, at));
         }
         copies
     }

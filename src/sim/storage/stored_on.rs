@@ -229,19 +229,12 @@ impl Storage {
     ) -> Vec<Candidate> {
         let mut copies = Vec::from_iter(volume);
         for (number, source) in store.spec.sources.iter().enumerate() {
-            let Some((point, ready)) = self.data[&store.service].backups.newest(number, source, damage, at) else {
+            let Some(found) = self.data[&store.service].backups.newest(number, source, damage, at) else {
                 continue;
             };
-            let loss = self.loss_above(store, point, at.now);
+            let loss = self.loss_above(store, found.point, at.now);
             if volume.is_none_or(|volume| loss < volume.loss - LOSS_TOLERANCE_SECONDS) {
-                copies.push(Candidate::new(
-                    Origin::Source(number),
-                    point,
-                    loss,
-                    ready,
-                    (&source.takes, source.key),
-                    at,
-                ));
+                copies.push(Candidate::of_source(number, source, found, loss, at));
             }
         }
         self.rank(store, None, &mut copies, at);
@@ -270,8 +263,8 @@ impl Storage {
             let gain = self.expected_duration(store, None, chosen, at) - 2.0 * TIPPING_MARGIN_SECONDS;
             let earliest = self.data[&store.service].backups.idle.rewind(chosen.point, gain);
             let spec = &below.spec.sources[number];
-            if let Some(start) = self.data[&storage].backups.first_possible(number, spec, damage, earliest) {
-                tradeoff.tipping_point = Some((spec.key, start));
+            if let Some(first) = self.data[&storage].backups.first_possible(number, spec, damage, earliest) {
+                tradeoff.tipping_point = Some(first);
             }
         }
         tradeoff

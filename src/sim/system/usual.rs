@@ -15,6 +15,8 @@ pub(crate) struct Usual {
     pub preparer: OnceLock<ThreadId>,
     /// By service whose writes come from users, and may cross a link with a bandwidth.
     pub writes: OnceLock<BTreeMap<Service, Writers>>,
+    /// By service whose log backups grow with a demand profile.
+    pub logs: OnceLock<BTreeMap<Service, WriteDemand>>,
     /// By service whose backups periodic maintenance can abort.
     pub backups: OnceLock<BTreeMap<Service, UsualBackups>>,
     /// By service: `System::dependencies`, without and with optional ones. It needs no trial, but a complete system.
@@ -38,6 +40,11 @@ impl System {
     pub(crate) fn write_demand(&self, service: Service) -> Option<&WriteDemand> {
         let writers = self.usual.read(&self.usual.writes)?.get(&service)?;
         writers.varies.then_some(&writers.usual)
+    }
+
+    /// None if the log backups of a service grow at a constant rate.
+    pub(super) fn log_demand(&self, service: Service) -> Option<&WriteDemand> {
+        self.usual.read(&self.usual.logs)?.get(&service)
     }
 
     /// Each service whose writes come from users.

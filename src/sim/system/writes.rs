@@ -101,6 +101,26 @@ impl WriteDemand {
         self.week.steps().nth(1).is_some()
     }
 
+    /// The most that is written in any so many seconds, in seconds at level 1. That period begins or ends at a step.
+    pub fn busiest(&self, seconds: f64) -> f64 {
+        let rest = seconds % WEEK;
+        let starts = self.week.steps().flat_map(|step| [step, step - rest]);
+        let most = starts.map(|start| self.volume(start..start + rest)).fold(0.0, f64::max);
+        (seconds - rest) * self.mean() + most
+    }
+
+    fn volume(&self, period: Range<f64>) -> f64 {
+        let mut volume = 0.0;
+        // Rounding could move a negative time onto the end of its week.
+        let mut time = period.start + WEEK;
+        while time < period.end + WEEK {
+            let end = self.week.next_step(time).min(period.end + WEEK);
+            volume += self.week.level(time) * (end - time);
+            time = end;
+        }
+        volume
+    }
+
     /// The seconds from a time until so many bytes have passed a link beside the usual writes. Rates are in bytes per
     /// second. Writes that do not fit at a peak take the room that is free afterwards.
     pub fn time_to_send(&self, bytes: f64, bandwidth: f64, write_rate: f64, from: f64) -> f64 {

@@ -3,8 +3,10 @@
 
 use super::{Injection, Trial, TrialSetup, Unobserved};
 use crate::storage::excess_age;
-use crate::system::data::{Holds, Recurring, SourceSpec, UsualBackups, UsualRound, worst_times};
-use crate::system::writes::Writers;
+use crate::system::data::{
+    Holds, Recurring, SourceSpec, Timetable, UsualBackups, UsualRound, mark_avoidable, worst_times,
+};
+use crate::system::writes::{WriteDemand, Writers};
 use crate::system::{Command, Service, System};
 use crate::traffic::Window;
 use hadr_core::ordering::SharedSort;
@@ -28,6 +30,7 @@ impl<'s> NormalOperation<'s> {
         let backups = usual.backups.get_or_init(|| {
             usual.preparer.get_or_init(|| std::thread::current().id());
             usual.writes.get_or_init(|| usual_writers(system));
+            usual.logs.get_or_init(|| usual_logs(system));
             usual_backups(system)
         });
         let writes = usual.writes.get().expect("the writes are determined before the backups");
@@ -52,9 +55,9 @@ impl<'s> NormalOperation<'s> {
             if !usual.rounds.iter().any(UsualRound::has_window) {
                 continue;
             }
-            for (source, spec) in sources(service, self.system).iter().enumerate() {
-                let Holds::Backups { at, lasts, .. } = spec.holds else { continue };
-                for time in worst_times(&usual.rounds, source, spec.holds) {
+            for (source, timetable) in timetables(service, self.system) {
+                let Timetable { at, lasts, .. } = timetable;
+                for time in worst_times(&usual.rounds, source, timetable) {
                     all.push(time);
                     // A corruption is worst before a backup begins. With `at`, the search finds that time by itself.
                     if at.is_none() {
@@ -68,8 +71,27 @@ impl<'s> NormalOperation<'s> {
 }
 
 fn usual_writers(system: &System) -> BTreeMap<Service, Writers> {
+    if system.has_bandwidths { writers_at_peak(&system.writers, system) } else { BTreeMap::new() }
+}
+
+fn usual_logs(system: &System) -> BTreeMap<Service, WriteDemand> {
+    let mut shares = BTreeMap::new();
+    for (&service, size) in system.sizes.iter().filter(|(_, size)| size.log_rate > 0.0) {
+        shares.insert(service, size.log_writers.clone());
+    }
     let mut all = BTreeMap::new();
-    if !system.has_bandwidths || system.writers.is_empty() {
+    for (service, writers) in writers_at_peak(&shares, system) {
+        if writers.usual.has_profile() {
+            all.insert(service, writers.usual);
+        }
+    }
+    all
+}
+
+/// `shares` has the form of `System::writers`.
+fn writers_at_peak(shares: &BTreeMap<Service, Vec<(Service, f64)>>, system: &System) -> BTreeMap<Service, Writers> {
+    let mut all = BTreeMap::new();
+    if shares.is_empty() {
         return all;
     }
     let stop = AtomicBool::new(false);
@@ -77,7 +99,7 @@ fn usual_writers(system: &System) -> BTreeMap<Service, Writers> {
     // The trials of the failures report a system that does not settle.
     _ = trial.reset_to(&TrialSetup::mean_times(&[], &stop), Window::Peak, None);
 
-    for (&service, shares) in &system.writers {
+    for (&service, shares) in shares {
         if let Some(writers) =
             Writers::new(shares, |writer| trial.traffic.writes_by_group(writer, system), &system.graph)
         {
@@ -103,6 +125,9 @@ fn usual_backups(system: &System) -> BTreeMap<Service, UsualBackups> {
     let mut all = BTreeMap::new();
     for (service, mut rounds) in rounds {
         rounds.shared_sort_by_key(|round| round.openings.map_or(usize::MAX, |openings| openings.in_week().count()));
+        for (source, timetable) in timetables(service, system) {
+            mark_avoidable(&mut rounds, source, timetable);
+        }
         let sources = sources(service, system);
         let excess = (0..sources.len()).map(|source| excess_age(&rounds, sources, source)).collect();
         all.insert(service, UsualBackups { rounds, excess });
@@ -134,9 +159,9 @@ fn simulate_round(maintenance: u32, services: &[Service], system: &System) -> Ve
     for &service in services {
         let (idle, missed) = trial.serve.interruptions(service);
         let missed = missed.into_iter().map(since_start).collect();
-        let round = UsualRound { maintenance, every: spec.every, openings, idle: since_start(idle), missed };
-        let mut sources = sources(service, system).iter().enumerate();
-        if sources.any(|(source, spec)| !round.resumptions(source, spec.holds).is_empty()) {
+        let idle = since_start(idle);
+        let round = UsualRound { maintenance, every: spec.every, openings, idle, missed, avoided_by: Vec::new() };
+        if timetables(service, system).any(|(source, timetable)| !round.resumptions(source, timetable).is_empty()) {
             all.push((service, round));
         }
     }
@@ -145,4 +170,10 @@ fn simulate_round(maintenance: u32, services: &[Service], system: &System) -> Ve
 
 fn sources(service: Service, system: &System) -> &[SourceSpec] {
     system.service(service).data.as_ref().map_or(&[], |data| data.sources.as_slice())
+}
+
+/// Each with the index of its source.
+fn timetables(service: Service, system: &System) -> impl Iterator<Item = (usize, Timetable)> {
+    let sources = sources(service, system).iter().enumerate();
+    sources.flat_map(|(source, spec)| Timetable::all(spec).map(move |timetable| (source, timetable)))
 }

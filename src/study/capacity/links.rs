@@ -70,9 +70,13 @@ impl<'s> Route<'s> {
             if !self.senders.contains(sender)
                 && routes.iter().any(|route| route.senders.contains(sender))
                 && let Some(stated) = scenario.services.get_mut(&system.service(service).name)
-                && let Some(failover) = &mut stated.failover
             {
-                failover.write_rate = None;
+                if let Some(failover) = &mut stated.failover {
+                    failover.write_rate = None;
+                }
+                if let Some(data) = &mut stated.data {
+                    data.write_rate = None;
+                }
             }
         }
         design

@@ -18,7 +18,7 @@ const MAX_TRIALS: usize = 1024;
 /// Losses that differ by fewer seconds are equal. A backup misses each damage by a millisecond.
 const TOLERANCE_SECONDS: f64 = 0.01;
 
-/// By `SourceSpec::key`, in seconds on the trial's clock.
+/// By `Timetable::key`, in seconds on the trial's clock.
 pub(super) type Anchors = BTreeMap<u64, f64>;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -159,7 +159,7 @@ fn open_schedules(
 
     let mut gaps: Vec<(u64, f64)> =
         trial.serve.backup_gaps(system).iter().map(|gap| (gap.key, gap.starts.start)).collect();
-    gaps.extend(trial.serve.aborted_starts(system));
+    gaps.extend(trial.serve.aborted_starts());
     let mut schedules = Vec::new();
     for (storage, services) in by_storage {
         for service in services {

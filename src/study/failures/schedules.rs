@@ -5,7 +5,7 @@ use hadr_core::ordering::CollectTree;
 use hadr_results::failure::failure_name::{
     AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup, read_before_slower_backup,
 };
-use hadr_sim::system::data::{Holds, SourceSpec};
+use hadr_sim::system::data::{Holds, SourceSpec, Timetable};
 use hadr_sim::system::{Replication, System};
 use hadr_sim::{Injection, NormalOperation, SchedulePhase, Timing};
 use std::collections::BTreeSet;
@@ -54,7 +54,7 @@ fn sources(system: &System) -> impl Iterator<Item = &SourceSpec> {
 }
 
 fn untimed_backups(system: &System) -> impl Iterator<Item = &SourceSpec> {
-    sources(system).filter(|source| matches!(source.holds, Holds::Backups { at: None, .. }))
+    sources(system).filter(|source| Timetable::all(source).any(|timetable| timetable.at.is_none()))
 }
 
 fn has_untimed_backups(system: &System) -> bool {
@@ -69,10 +69,8 @@ pub(crate) fn has_backup_phases(system: &System) -> bool {
 /// The distinct intervals of the backups without `at`, in seconds.
 pub(crate) fn untimed_intervals(system: &System) -> Vec<f64> {
     let mut intervals = Vec::new();
-    for source in sources(system) {
-        if let Holds::Backups { every, at: None, .. } = source.holds
-            && !intervals.contains(&every)
-        {
+    for Timetable { every, at, .. } in sources(system).flat_map(Timetable::all) {
+        if at.is_none() && !intervals.contains(&every) {
             intervals.push(every);
         }
     }
@@ -134,11 +132,16 @@ pub(crate) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Ca
         SchedulePhase::Oldest => BEFORE_BACKUP.into(),
         SchedulePhase::Tipping(position) => before_slower_backup(position),
         SchedulePhase::Newest(_) => {
-            let source = sources(system).find(|source| SchedulePhase::newest(source) == phase);
-            format!("{AFTER_BACKUP}{}", source.expect("the phase was made from a source").name)
+            let source = untimed_backups(system).find(|source| SchedulePhase::newest(source) == phase);
+            format!("{AFTER_BACKUP}{}", newest_event(source.expect("the phase was made from a source")))
         }
     };
     case.with_phase(phase, words)
+}
+
+/// What has just happened at `SchedulePhase::newest`.
+fn newest_event(source: &SourceSpec) -> String {
+    if source.logs.is_some() { format!("{} saves its logs", source.name) } else { source.name.clone() }
 }
 
 /// The phase that the words at the end of a name state.
@@ -150,7 +153,7 @@ pub(crate) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase>
         return NormalOperation::of(system).has_uncertain_rounds().then_some(SchedulePhase::Oldest);
     }
     match words.strip_prefix(AFTER_BACKUP) {
-        Some(name) => untimed_backups(system).find(|source| source.name == name).map(SchedulePhase::newest),
+        Some(name) => untimed_backups(system).find(|source| newest_event(source) == name).map(SchedulePhase::newest),
         None if !has_batches(system) && !has_backup_phases(system) => None,
         None => [BEFORE_BACKUP, BEFORE_BATCH].contains(&words).then_some(SchedulePhase::Oldest),
     }

@@ -14,10 +14,10 @@ pub(crate) fn assume_peak_writes(scenario: &Scenario, assumed: &mut Vec<Assumpti
     const READING: &str =
         "the rate at the usual peak: writes follow demand, and are constant if none reaches the service";
     for (name, service) in &scenario.services {
-        let Some(rate) = service.failover.as_ref().and_then(|failover| failover.write_rate) else { continue };
-        let path = format!("services.{}.failover.write_rate", without_place(name));
+        let Some((key, rate)) = service.write_rate() else { continue };
+        let path = format!("services.{}.{key}", without_place(name));
         if let Err(position) = assumed.binary_search_by(|known| known.path.cmp(&path)) {
-            let value = data_rate(rate.0);
+            let value = data_rate(rate);
             assumed
                 .insert(position, Assumption { path, value, source: READING.into(), assumed: false, decides: false });
         }

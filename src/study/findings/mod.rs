@@ -6,6 +6,7 @@ pub(super) mod disasters;
 mod guessed;
 mod implied_links;
 pub(super) mod links;
+mod lost_bases;
 pub(super) mod observed;
 pub(super) mod older_backups;
 pub(super) mod tiers;

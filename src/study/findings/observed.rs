@@ -22,6 +22,7 @@ pub(crate) fn collect(
     system: &System,
 ) -> Vec<Weakness> {
     let mut all = crash_loops(normal, outcomes, system);
+    all.extend(super::lost_bases::findings(outcomes, system));
     for Outcome { disruption, history, .. } in outcomes.iter().filter(|outcome| outcome.disruption.is_scripted()) {
         for logged in &history.no_effects {
             let kind = WeaknessKind::NoEffect { when: disruption.name.clone(), event: logged.event.clone() };

@@ -160,7 +160,14 @@ impl EndedTrial<'_> {
         }
         let history = self.history(older.service);
         let used = history.restored.iter().chain(&history.pending).find(|point| point.name == older.source)?;
-        Some(in_this_trial.max(lost - used.before_damage + every + lasts))
+        let oldest = self.oldest_log(older.service, older.newer_source?).unwrap_or(every + lasts);
+        Some(in_this_trial.max(lost - used.before_damage + oldest))
+    }
+
+    /// How long before the damage the logs of a source can end, if none is missed. None if it has no logs.
+    fn oldest_log(&self, service: Service, source: usize) -> Option<f64> {
+        let logs = self.trial.system.service(service).data.as_ref()?.sources[source].logs?;
+        Some((logs.every - self.time_undetected(service).unwrap_or(0.0)).max(0.0))
     }
 
     /// Names the link of a `route` for which the writes of a service have waited, and who else uses it.
@@ -228,6 +235,7 @@ impl EndedTrial<'_> {
     /// The writes that are lost by restoring to a recovery point.
     fn rollback(&self, service: Service, point: &RecoveryPoint) -> Vec<Term> {
         let name = self.name(service);
+        let mut age_text = format!("age of {}", point.name);
         let mut age_path = None;
         // A backup holds the data as of its start, and can be restored only once it is complete.
         let mut making = 0.0;
@@ -236,6 +244,10 @@ impl EndedTrial<'_> {
             let (entry, holds) = self.sources(service).swap_remove(source);
             let path = |key: &str| Some(format!("services.{name}.{entry}.{key}"));
             match holds {
+                Holds::Backups { .. } if self.oldest_log(service, source).is_some() => {
+                    age_text = format!("age of the logs of {}", point.name);
+                    age_path = path("logs_every");
+                }
                 Holds::Backups { every, lasts, .. } => {
                     age_path = path("every");
                     // A faster backup gains nothing unless the next one has begun.
@@ -254,7 +266,7 @@ impl EndedTrial<'_> {
         let earlier = point.loss - point.before_damage - point.after_damage;
         let mut terms = vec![
             Term::new(TermKind::Earlier, earlier, format!("of earlier writes that {} lacks", point.name), None),
-            Term::new(TermKind::CopyAge, point.before_damage - making, format!("age of {}", point.name), age_path),
+            Term::new(TermKind::CopyAge, point.before_damage - making, age_text, age_path),
             Term::new(TermKind::CopyAge, making, format!("to make {}", point.name), making_path),
             Term::new(TermKind::Undetected, point.after_damage, "until the corruption is noticed".into(), notice_path),
         ];
@@ -343,7 +355,8 @@ impl EndedTrial<'_> {
             return factor(FactorKind::Backup, format!("a restore from {name} fails"), ".success");
         }
         // The loss of another backup is a cause only if that would certainly have been newer.
-        let is_as_recent_as_scheduled = restored_age <= every + lasts + TOLERANCE_SECONDS;
+        let scheduled_age = self.oldest_log(service, number).unwrap_or(every + lasts);
+        let is_as_recent_as_scheduled = restored_age <= scheduled_age + TOLERANCE_SECONDS;
         let weighed = |lost: Factor| if is_as_recent_as_scheduled && !is_used { lost.into_remark() } else { lost };
         if !is_used && let Some((place, _)) = destruction {
             let text = format!("{name} is destroyed with {}", system.name_of(*place));
@@ -353,6 +366,14 @@ impl EndedTrial<'_> {
             return None;
         }
         if let Some(&(_, maintenance)) = history.aborted.iter().find(|(source, _)| *source == number) {
+            if is_used && source.logs.is_some() {
+                let plan = &system.maintenance_plan(maintenance).name;
+                return factor(
+                    FactorKind::Backup,
+                    format!("maintenance {plan} interrupts the logs of {name}"),
+                    ".logs_every",
+                );
+            }
             return Some(weighed(self.aborted_backup(service, source, &entry, maintenance)));
         }
         if is_as_recent_as_scheduled {

@@ -142,7 +142,9 @@ impl Account {
             self.slow_route = self.routes.get(&node).cloned().unwrap_or_default();
         }
         let text = format!("of writes that wait for the link to {name}");
-        self.add(Term::new(TermKind::Lag, unsent, text, path("failover.write_rate")));
+        let service = &trial.system.service(trial.system.failover_group(group).service).name;
+        let rate_key = scenario.services[service].write_rate().map_or("failover.write_rate", |(key, _)| key);
+        self.add(Term::new(TermKind::Lag, unsent, text, path(rate_key)));
         let rise = rise - unsent;
         let lag_before_falling_behind = self.behind.get(&node).copied();
         let missed = match (lag_key(group, node, scenario, trial.system), lag_before_falling_behind) {

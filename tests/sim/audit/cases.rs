@@ -3,7 +3,8 @@
 use super::assert_lawful;
 use super::design::*;
 
-const NIGHTLY: Backup = Backup { site: 1, every: DAY, hour: Some(22), duration: HOUR, success_percent: 100 };
+const NIGHTLY: Backup =
+    Backup { site: 1, every: DAY, hour: Some(22), duration: HOUR, success_percent: 100, logs_every: None };
 
 #[test]
 fn one_person_restores_one_service_at_a_time() {

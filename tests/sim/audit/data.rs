@@ -251,6 +251,12 @@ impl<'a> Books<'a> {
         {
             self.backups.get_or_insert_default().receive(input, start);
         }
+        // Logs may be saved at any time, but are of no use without a base.
+        if backup.logs_every.is_some()
+            && let (Some(base), Some((_, input))) = (&mut self.backups, &self.backup_input)
+        {
+            base.receive(input, now.at);
+        }
         if now.destroys(SITES[backup.site]) {
             self.backups = None;
         }

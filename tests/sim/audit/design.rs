@@ -183,6 +183,7 @@ pub struct Backup {
     pub hour: Option<u32>,
     pub duration: f64,
     pub success_percent: u32,
+    pub logs_every: Option<f64>,
 }
 
 /// A user group that reaches every site.

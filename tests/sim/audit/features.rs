@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 type Feature = (&'static str, fn(&Activity) -> bool);
 
 /// Services share teams, links, hosts and dependencies, so any two of these can interact.
-const FEATURES: [Feature; 35] = [
+const FEATURES: [Feature; 36] = [
     ("team of 1", |it| it.has_employed(1)),
     ("team of 2", |it| it.has_employed(2)),
     ("team of 3", |it| it.has_employed(3)),
@@ -25,6 +25,7 @@ const FEATURES: [Feature; 35] = [
     ("restore without a size", |it| !it.has_size() && it.is_restored()),
     ("restore.to", |it| it.is_restored() && it.is_relaunched()),
     ("backup", |it| it.is_restored()),
+    ("logs", |it| it.is_restored() && it.service.store.as_ref().and_then(|store| store.backup?.logs_every).is_some()),
     ("rebuild", |it| it.says("is rebuilt")),
     ("corruption", |it| it.says("corruption detected")),
     ("destruction", |it| it.is_erased()),

@@ -188,6 +188,7 @@ fn store(service: &Service, sites: usize, random: &mut Random) -> Store {
         hour: random.pick(&[None, Some(2), Some(22)]),
         duration: random.pick(&[0.0, HOUR]),
         success_percent: random.pick(&[100, 100, 40, 70]),
+        logs_every: maybe(2, &[5.0 * MINUTE, 2.0 * HOUR], random),
     };
     let copy_site = if service.failover.is_some() { maybe(3, &elsewhere, random) } else { None };
     Store {

@@ -118,11 +118,12 @@ fn store(store: &Store) -> Vec<String> {
     if let Some(DrCopy { site, lag }) = store.copy {
         keys.push(format!("copies: {{dr: {{in: {}, lag: {lag} s, promoted_by: {}}}}}", SITES[site], store.team));
     }
-    if let Some(Backup { site, every, hour, duration, success_percent }) = store.backup {
+    if let Some(Backup { site, every, hour, duration, success_percent, logs_every }) = store.backup {
         let site = SITES[site];
         let mut backup =
             vec![format!("in: {site}, every: {every} s, duration: {duration} s, success: {success_percent}%")];
         backup.extend(hour.map(|hour| format!("at: \"{hour:02}:00\"")));
+        backup.extend(logs_every.map(|every| format!("logs_every: {every} s")));
         keys.push(entry("backups", &[entry(BACKUP, &backup)]));
     }
     let mut restore = vec![format!("decided_by: {}, duration: {}, noticed_after: 50 min", store.team, store.restore)];

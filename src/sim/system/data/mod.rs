@@ -1,12 +1,16 @@
 //! Which services hold data, where their copies are, and what a destruction hits.
 
+mod clashes;
 mod compat;
+mod logs;
 mod rounds;
 mod size;
 mod stored_on;
+mod timetable;
 
 use super::{Component, Group, Instance, Law, NeedSpec, Node, NodeId, Place, Placement, Service, System, Who};
 use crate::engine::{Purpose, named_stream};
+pub(crate) use clashes::{Clash, free_start, mark_avoidable};
 pub use compat::*;
 use hadr_core::ordering::SharedSort;
 use hadr_scenario::model::{self, Scenario};
@@ -15,6 +19,7 @@ pub(crate) use rounds::{MARGIN_SECONDS, abortable, worst_times};
 pub use rounds::{Recurring, UsualBackups, UsualRound, common_cycle};
 pub(crate) use size::SizeSpec;
 pub(super) use stored_on::track_stored_services;
+pub use timetable::Timetable;
 
 use std::collections::BTreeSet;
 
@@ -47,6 +52,8 @@ pub struct SourceSpec {
     pub copy: Option<Instance>,
     pub place: Place,
     pub holds: Holds,
+    /// The log backups that roll these backups forward.
+    pub logs: Option<Timetable>,
     /// The duration of a restore.
     pub takes: Law,
     pub key: u64,
@@ -87,18 +94,23 @@ impl DataSpec {
         let home = spec.placements().next().map_or(0, |placement| system.placement(placement).place);
         let backups = scenario.order.sorted(&["services", &spec.name, "backups"], &service.backups);
         let mut sources = copies(id, duration, scenario, system);
-        sources.extend(backups.into_iter().map(|(name, backup)| SourceSpec {
-            name: format!("backup {name}"),
-            copy: None,
-            place: backup.place.as_ref().map_or(home, |place| places(place)),
-            holds: Holds::Backups {
-                every: backup.every.0,
-                at: backup.at.map(|at| at.0),
-                lasts: backup.duration.0,
-                keep: backup.keep.0,
-            },
-            takes: duration,
-            key: named_stream(spec.key, Purpose::Backup, name),
+        sources.extend(backups.into_iter().map(|(name, backup)| {
+            SourceSpec {
+                name: format!("backup {name}"),
+                copy: None,
+                place: backup.place.as_ref().map_or(home, |place| places(place)),
+                holds: Holds::Backups {
+                    every: backup.every.0,
+                    at: backup.at.map(|at| at.0),
+                    lasts: backup.duration.0,
+                    keep: backup.keep.0,
+                },
+                logs: scenario
+                    .log_interval(&spec.name, name)
+                    .map(|every| Timetable::of_logs(named_stream(spec.key, Purpose::LogBackup, name), every.0)),
+                takes: duration,
+                key: named_stream(spec.key, Purpose::Backup, name),
+            }
         }));
         let mut recovery_placements = Vec::new();
         if let Some(name) = service.recovery_place() {
@@ -161,6 +173,7 @@ fn copies(id: Service, duration: Law, scenario: &Scenario, system: &System) -> V
             copy: Some(instance),
             place: system.placement(system.initial_placement(instance)).place,
             holds: Holds::Delayed(copy.delay.0 + lag),
+            logs: None,
             takes: copy.restore.as_ref().map_or(duration, Law::new),
             key: system.key_of(instance),
         });

@@ -3,7 +3,7 @@
 //! A round is *due* once in every interval, and *starts* when its window next opens. The scenario does not say when the
 //! first one is due, so the starts are *certain* only if every opening has a round.
 
-use super::Holds;
+use super::Timetable;
 use crate::system::excess::Excess;
 use hadr_core::seconds::{DAY, WEEK};
 use hadr_core::value::Openings;
@@ -35,6 +35,8 @@ pub struct UsualRound {
     pub(crate) idle: Vec<Range<f64>>,
     /// By source: when no backup can be made.
     pub(crate) missed: Vec<Vec<Range<f64>>>,
+    /// The `Timetable::key` of the backups that a choice of the unstated times could keep apart from it.
+    pub(crate) avoided_by: Vec<u64>,
 }
 
 /// A time that recurs.
@@ -52,6 +54,15 @@ impl UsualRound {
     pub fn is_certain(&self) -> bool {
         let Some(openings) = self.openings else { return false };
         openings.in_week().all(|opening| self.every <= opening - openings.before(opening))
+    }
+
+    /// The time after which its possible starts repeat.
+    pub(super) fn period(&self) -> f64 {
+        match self.openings {
+            None => self.every,
+            Some(openings) if openings.in_week().count() == 7 => DAY,
+            Some(_) => WEEK,
+        }
     }
 
     /// The starts within a period, if one round is due at the time `due`.
@@ -101,14 +112,14 @@ impl UsualRound {
     /// When the first backup of a source after an aborted one is complete. Just before that, the newest one is oldest.
     /// Empty if no round can abort one. Without a window any backup can be aborted, and without `at` a backup is taken
     /// to end just as a round interrupts it.
-    pub(crate) fn resumptions(&self, source: usize, holds: Holds) -> Vec<Recurring> {
+    pub(crate) fn resumptions(&self, source: usize, timetable: Timetable) -> Vec<Recurring> {
         let mut all = Vec::new();
-        let Holds::Backups { every, at, lasts, .. } = holds else { return all };
+        let Timetable { every, at, lasts, .. } = timetable;
         if self.missed[source].is_empty() {
             return all;
         }
         let Some(openings) = self.openings else { return vec![Recurring { first: at.unwrap_or(0.0) + lasts, every }] };
-        let period = if openings.in_week().count() == 7 { DAY } else { WEEK };
+        let period = self.period();
         let cycle = if at.is_some() { common_cycle(period, every) } else { period };
         for start in openings_within(openings, 0.0..cycle) {
             for missed in &self.missed[source] {
@@ -134,12 +145,11 @@ pub(crate) fn abortable(running: Range<f64>) -> Range<f64> {
 
 /// When the newest backup of a source can be oldest. Each further maintenance can abort one more backup after a
 /// resumption, and the first that is restored can be unreadable.
-pub(crate) fn worst_times(rounds: &[UsualRound], source: usize, holds: Holds) -> Vec<Recurring> {
+pub(crate) fn worst_times(rounds: &[UsualRound], source: usize, timetable: Timetable) -> Vec<Recurring> {
     let mut times = Vec::new();
-    let Holds::Backups { every, .. } = holds else { return times };
-    for resumption in rounds.iter().flat_map(|round| round.resumptions(source, holds)) {
+    for resumption in rounds.iter().flat_map(|round| round.resumptions(source, timetable)) {
         for further in 0..=rounds.len() {
-            times.push(Recurring { first: resumption.first + further as f64 * every, ..resumption });
+            times.push(Recurring { first: resumption.first + further as f64 * timetable.every, ..resumption });
         }
     }
     times

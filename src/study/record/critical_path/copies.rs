@@ -90,6 +90,11 @@ impl Setting<'_> {
     fn data(&self, service: Service, rate: f64, step: &Step) -> String {
         let (size, _) = self.size_and_throughput(service);
         let sent = rate * step.duration() / f64::from(step.count);
+        let has_logs = self.system.sizes.get(&service).is_some_and(|size| size.log_rate > 0.0);
+        if has_logs && sent > size * (1.0 + RELATIVE_TOLERANCE) {
+            let [base, logs] = [size, sent - size].map(|bytes| number(bytes / 1e9, 3));
+            return format!("to copy {base} GB of {} and {logs} GB of logs", self.service_name(service));
+        }
         let is_part = sent < size * (1.0 - RELATIVE_TOLERANCE);
         let part = if is_part { format!("{} of the ", number(sent / 1e9, 3)) } else { String::new() };
         format!("to copy {part}{} GB of {}", number(size / 1e9, 3), self.service_name(service))

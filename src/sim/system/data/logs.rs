@@ -1,0 +1,24 @@
+//! The volume of the logs that a restore copies after its base backup.
+
+use super::{SourceSpec, Timetable};
+use crate::system::writes::WriteDemand;
+use crate::system::{Service, System};
+
+impl System {
+    /// The bytes of so many seconds of writes, at the busiest time of the week. 0 without a `write_rate`.
+    pub(crate) fn log_bytes(&self, service: Service, seconds: f64) -> f64 {
+        self.peak_log_rate(service) * self.log_demand(service).map_or(seconds, |demand| demand.busiest(seconds))
+    }
+
+    /// Their mean over all times of a destruction. The choice of a source counts this, so that it does not depend on the
+    /// age of a base, and the oldest base always gives the longest restore.
+    pub(crate) fn mean_log_bytes(&self, service: Service, source: &SourceSpec) -> f64 {
+        let (Some(base), Some(_)) = (Timetable::of_base(source), source.logs) else { return 0.0 };
+        let mean_level = self.log_demand(service).map_or(1.0, WriteDemand::mean);
+        self.peak_log_rate(service) * mean_level * (base.lasts + base.every / 2.0)
+    }
+
+    fn peak_log_rate(&self, service: Service) -> f64 {
+        self.sizes.get(&service).map_or(0.0, |size| size.log_rate)
+    }
+}
