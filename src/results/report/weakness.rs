@@ -378,7 +378,10 @@ impl Weakness {
                 time(*duration)
             ),
             LostBase { when, backup, base } => {
-                format!("{}: {it} is restored from {backup} alone, after the loss of {base}", failure(when))
+                format!(
+                    "{}: {it} is restored from {backup} although {base} is lost, which assumes a full backup",
+                    failure(when)
+                )
             }
             UndrainedMaintenance { when, downtime } => {
                 format!("{when}: users are down for {} in each round", time(*downtime))

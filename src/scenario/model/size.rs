@@ -17,7 +17,7 @@ pub struct Data {
     pub rebuild_throughput: Option<DataRate>,
     /// The growth of the size per year; by default, that of the study, or else of the fastest user group.
     pub growth: Option<Growth>,
-    /// The write volume at the usual peak, for log backups and replication. It needs no `failover`, unlike the key there.
+    /// The write volume at the usual peak, for log backups and replication, also without a `failover`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_rate: Option<DataRate>,
 }

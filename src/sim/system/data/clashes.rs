@@ -18,7 +18,7 @@ pub(crate) struct Clash {
 }
 
 impl UsualRound {
-    /// Those with a timetable of a source, if a round is due at the time `due`. Any opening of a window can have a round.
+    /// Those with a timetable of a source, if a round is due at the time `due`, or at each opening of its window.
     pub(crate) fn clashes(&self, source: usize, timetable: Timetable, due: f64) -> Vec<Clash> {
         let starts = self.openings.map_or(vec![due], |openings| openings.in_week().collect());
         let every = common_divisor(self.period(), timetable.every);
