@@ -36,6 +36,10 @@ fn nodes(digits: &str) -> NodeSet {
 struct Ideal;
 
 impl Environment for Ideal {
+    fn is_same_site(&self, _: NodeId, _: NodeId) -> bool {
+        true
+    }
+
     fn latency(&self, _: NodeId, _: NodeId) -> f64 {
         0.0
     }

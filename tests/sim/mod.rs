@@ -2,6 +2,7 @@
 
 mod admission;
 mod answers;
+mod arrays;
 pub mod audit;
 mod autoscaling;
 mod backlog;
@@ -33,6 +34,7 @@ mod starts;
 mod stated_times;
 mod stored_on;
 mod traffic;
+mod unreplicated;
 mod user_needs;
 mod write_demand;
 mod write_quorum;

@@ -349,5 +349,6 @@ objectives: {back: {rto: 1 h, after: instance, of: erp}}
     let recovery = |text: &str| study_mean_times(&model(text)).objectives[0].value / HOUR;
     assert!((9.0..9.2).contains(&recovery(text)), "{}", recovery(text));
     assert!(recovery(&text.must_replace("600 GB", "500 GB")) < 0.2);
-    assert!(recovery(&text.must_replace("{like: erp}", "{like: erp, placement: {apart_from: erp}}")) < 0.2);
+    let apart = text.must_replace("{like: erp}", "{like: erp, placement: {apart_from: erp}}");
+    assert_eq!(recovery(&apart), recovery(text));
 }

@@ -8,6 +8,7 @@ use hadr_results::objective::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::model::{Replication, Service};
 use hadr_scenario::query::find;
+use hadr_scenario::query::stored_on::shared_storage;
 use hadr_scenario::syntax::draft::scalar;
 use hadr_scenario::without_place;
 
@@ -20,7 +21,9 @@ pub(super) fn restore_sources(clues: &Clues) -> Vec<Remedy> {
     for (name, service) in clues.services() {
         let copies = service.copies.iter().filter(|(_, copy)| !copy.log_only).map(|(copy, _)| copy);
         let sources: Vec<&String> = service.backups.keys().chain(copies).collect();
-        if service.restore.is_none() || sources.len() + usize::from(service.stored_on().is_some()) < 2 {
+        if service.restore.is_none()
+            || sources.len() + usize::from(shared_storage(clues.scenario, service).is_some()) < 2
+        {
             continue;
         }
         let price = if clues.is_about_data() { "take longer" } else { "lose more data" };
@@ -161,7 +164,8 @@ pub(super) fn synchronous_replication(clues: &Clues) -> Vec<Remedy> {
 fn with_data<'a>(clues: &Clues<'a>) -> Vec<(&'a str, &'a Service)> {
     let mut services = clues.services();
     services.retain(|(name, service)| {
-        (clues.scenario.holds_data(name) || clues.lacks(name, ObstacleKind::Data)) && service.stored_on().is_none()
+        (clues.scenario.holds_data(name) || clues.lacks(name, ObstacleKind::Data))
+            && shared_storage(clues.scenario, service).is_none()
     });
     services
 }

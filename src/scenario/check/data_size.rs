@@ -70,7 +70,7 @@ fn in_minutes(seconds: f64) -> Span {
 /// The shortest time in which a destroyed server gets the data from the others, in seconds. None if none ever does.
 fn rebuild_time(checker: &Checker<'_>, name: &str, service: &Service) -> Option<f64> {
     let is_redundant = service.count(checker.scenario) + service.copies.len() > 1;
-    if !is_redundant || service.stored_on().is_some() {
+    if !is_redundant || checker.scenario.storage_of(name).is_some() {
         return None;
     }
     let downtime = downtimes(checker, name, service).into_iter().reduce(f64::min)?;

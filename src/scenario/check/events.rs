@@ -3,7 +3,7 @@
 use super::{Checker, places};
 use crate::model::extension::EventExtension;
 use crate::model::{Event, InstanceName, Objective, Scenario, Service};
-use crate::query::find::{Unclear, each, find, ground, site};
+use crate::query::find::{Stack, Unclear, each, find, ground, recovery_stacks, site};
 use crate::query::hosts::Hosting;
 use crate::{DEMAND_FACTORS, without_place};
 use hadr_core::ordering::CollectTree;
@@ -72,13 +72,23 @@ fn destruction(checker: &mut Checker<'_>) {
     }
 }
 
-/// Servers in `restore.to` must be the service's own, and find their dependencies from there.
+/// Servers in `restore.to` must find their hosts and their dependencies there.
 fn recovery_place(checker: &mut Checker<'_>, name: &str, service: &Service) {
     let scenario = checker.scenario;
     let Some(place) = service.recovery_place().filter(|place| site(scenario, place).is_some()) else { return };
-    if service.runs_on.is_some() {
-        let help = "a guest is restored wherever it is rescheduled; give it hosts in that place";
+    if service.is_on_each_host() {
+        let help = "with `instances: each`, every host has one instance, which never moves";
         return checker.without_effect(&format!("services.{name}.restore"), "to", help);
+    }
+    let has_servers = |stack: &Stack| stack.hosts.iter().all(|&pool| scenario.services[pool].members.is_empty());
+    let stacks = recovery_stacks(scenario, service);
+    if stacks.is_empty() || !stacks.iter().all(has_servers) {
+        let message = format!("{} has no host in {} to be restored on", quote(name), quote(place));
+        return checker.error(
+            &format!("services.{name}.restore.to"),
+            message,
+            "add one there to the pool in `runs_on`",
+        );
     }
     let is_unclear = |need: &&String| {
         ground(scenario, place).iter().any(|zone| matches!(find(scenario, need, Some(zone)), Err(Unclear::Which(_))))

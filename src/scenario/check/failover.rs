@@ -5,6 +5,7 @@ use crate::expand::data;
 use crate::model::{Demand, Detect, Enough, Failover, Link, OrNever, Replication, Service, Writers, by_size};
 use crate::query::cluster::{self, ClusterShape};
 use crate::query::find::{find, place_of, site};
+use crate::query::stored_on::chain;
 use crate::without_place;
 use hadr_core::phrase::{plural, quote};
 use hadr_core::value::{Law, Span};
@@ -139,7 +140,7 @@ fn bandwidth(checker: &mut Checker<'_>, path: &str, name: &str, base: &str, fail
     }
     // The writes of a service with `stored_on` cross the links of its storage.
     let mut here: BTreeSet<&str> = BTreeSet::new();
-    for layer in super::stored_on::chain(scenario, name) {
+    for layer in chain(scenario, name) {
         here.extend(sites(checker, layer));
         here.extend(scenario.copies(layer).filter_map(|(name, copy)| site(scenario, place_of(scenario, name, copy))));
     }
@@ -154,7 +155,7 @@ fn bandwidth(checker: &mut Checker<'_>, path: &str, name: &str, base: &str, fail
     let is_missing = checker.is_broken("links") && !scenario.links.keys().any(is_unread);
     let is_saturated = |link: &Link| is_direct(link) && link.bandwidth.is_some_and(|most| most.0 <= least_mean);
     if links.clone().all(|(_, link)| link.bandwidth.is_none()) {
-        let is_logged = super::stored_on::chain(scenario, name).any(|layer| scenario.copies_logs(layer));
+        let is_logged = crate::query::stored_on::chain(scenario, name).any(|layer| scenario.copies_logs(layer));
         if failover.write_rate.is_some() && !is_logged && !is_missing && !links.any(|(link, _)| is_unread(link)) {
             checker.without_effect(
                 path,

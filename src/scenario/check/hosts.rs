@@ -71,8 +71,8 @@ fn guest<'s>(checker: &mut Checker<'s>, name: &'s str, service: &Service) -> Vec
         }
         uses.extend(found);
     }
-    for (copy, spec) in &service.copies {
-        let place = Some(place_of(scenario, copy, spec));
+    let of_copies = service.copies.iter().map(|(copy, spec)| place_of(scenario, copy, spec));
+    for place in of_copies.chain(service.recovery_place()).map(Some) {
         let pools = carriers(scenario, service, place).into_iter().filter(|&pool| {
             let is_there = checker.locations[pool].iter().any(|spot| is_within(scenario, spot, place));
             is_there && scenario.services[pool].members.is_empty()

@@ -5,6 +5,7 @@ use super::{Checker, events};
 use crate::model::{Repoint, Scenario, ServiceName};
 use crate::query::find::{callers, every, home, there};
 use crate::query::promotion::is_promotable;
+use crate::query::stored_on::has_own_volumes;
 use crate::without_place;
 use hadr_core::phrase::quote;
 use std::collections::{BTreeMap, BTreeSet};
@@ -136,7 +137,11 @@ pub fn repointed_uses<'s>(checker: &mut Checker<'s>, services: &[Use<'s>]) -> Ve
     let moved: Vec<&Use<'s>> =
         services.iter().filter(is_dependency).filter(|need| moves.contains_key(need.of)).collect();
     for need in moved {
-        if checker.scenario.storage_of(need.by) == Some(need.of) {
+        let scenario = checker.scenario;
+        let service = &scenario.services[need.by];
+        let is_array = has_own_volumes(scenario, service)
+            && service.stored_on().map(without_place) == Some(without_place(need.of));
+        if is_array || scenario.storage_of(need.by) == Some(need.of) {
             let message = format!("{} is repointed, but the data of {} stays there", quote(need.of), quote(need.by));
             let help = "make both `members` of a service with `replication`, store the data on that, and fail it over";
             checker.error(&format!("services.{}.stored_on", need.by), message, help);

@@ -4,9 +4,9 @@
 
 use super::Checker;
 use crate::grammar::hint::code;
-use crate::model::{Scenario, Service};
-use crate::query::find::{callers, find, stacks};
-use crate::query::stored_on::LOCAL;
+use crate::model::{Replication, Scenario, Service};
+use crate::query::find::{callers, find, ground, place_of, stacks};
+use crate::query::stored_on::{LOCAL, array_in, chain, has_own_volumes, possible_storage, shared_storage, sites};
 use crate::without_place;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{all, quote};
@@ -32,8 +32,12 @@ pub(super) fn check(checker: &mut Checker<'_>) {
             Some(LOCAL) => {}
             Some(stated) => {
                 conflicts(checker, name, service, stated, &owners);
-                storage(checker, name, stated);
-                restores(checker, name, service, &owners);
+                if has_own_volumes(scenario, service) && !stated.ends_with("@any") {
+                    arrays(checker, name, service, &owners);
+                } else {
+                    storage(checker, name, stated);
+                    restores(checker, name, service, &owners);
+                }
             }
         }
     }
@@ -44,13 +48,13 @@ pub(super) fn check(checker: &mut Checker<'_>) {
 pub(super) fn explains_restore(scenario: &Scenario, name: &str) -> bool {
     let service = &scenario.services[name];
     let mut with_backups = scenario.services.iter().filter(|(_, other)| !other.backups.is_empty());
-    service.stored_on().is_some()
+    shared_storage(scenario, service).is_some()
         || service.is_storage && with_backups.any(|(other, _)| chain(scenario, other).any(|layer| layer == name))
 }
 
-fn replicating_owners(scenario: &Scenario) -> Owners<'_> {
+pub(super) fn replicating_owners(scenario: &Scenario) -> Owners<'_> {
     let mut owners = Owners::new();
-    for (owner, _) in scenario.services.iter().filter(|(_, service)| replicates(service)) {
+    for (owner, _) in scenario.services.iter().filter(|(_, service)| service.replicates()) {
         let mut pending = vec![owner.as_str()];
         while let Some(name) = pending.pop() {
             let service = &scenario.services[name];
@@ -65,14 +69,10 @@ fn replicating_owners(scenario: &Scenario) -> Owners<'_> {
     owners
 }
 
-fn replicates(service: &Service) -> bool {
-    !service.copies.is_empty() || service.failover.as_ref().is_some_and(|failover| failover.replication.is_some())
-}
-
 /// Without the key, the destruction of a guest's place erases its data, although that of its hosts' array survives.
 fn missing_key(checker: &mut Checker<'_>, name: &str, service: &Service) {
     let scenario = checker.scenario;
-    let has_redundancy = replicates(service) || service.pieces_needed.is_some();
+    let has_redundancy = service.replicates() || service.pieces_needed.is_some();
     if service.runs_on.is_none() || has_redundancy || !scenario.holds_data(name) {
         return;
     }
@@ -87,31 +87,19 @@ fn missing_key(checker: &mut Checker<'_>, name: &str, service: &Service) {
     checker.warn(&format!("services.{name}.runs_on"), message, help);
 }
 
-/// The name as the hosts state it. The control plane of their scheduler stores no guest's data.
+/// The name as the hosts state it.
 fn replicated_dependency_of_hosts<'s>(scenario: &'s Scenario, guest: &Service) -> Option<&'s str> {
     for stack in stacks(scenario, guest) {
-        for host in stack.hosts.iter().map(|&pool| &scenario.services[pool]) {
-            for (name, need) in &host.needs {
-                let mut control_plane = host.reschedule.iter().flat_map(|scheduler| &scheduler.needs);
-                if need.only.is_some() || need.then.is_some() || control_plane.any(|other| **other == **name) {
-                    continue;
-                }
-                let found = find(scenario, name, Some(&stack.place)).unwrap_or_default();
-                if let [only] = found[..]
-                    && scenario.holds_data(only)
-                    && chain(scenario, only).any(|layer| replicates(&scenario.services[layer]))
-                {
-                    return Some(name);
-                }
+        for name in stack.hosts.iter().flat_map(|&pool| possible_storage(&scenario.services[pool])) {
+            if let [only] = find(scenario, name, Some(&stack.place)).unwrap_or_default()[..]
+                && scenario.holds_data(only)
+                && chain(scenario, only).any(|layer| scenario.services[layer].replicates())
+            {
+                return Some(name);
             }
         }
     }
     None
-}
-
-/// A service, its storage, the storage of that, and so on. It ends even in a cycle.
-pub(super) fn chain<'s>(scenario: &'s Scenario, name: &'s str) -> impl Iterator<Item = &'s str> {
-    std::iter::successors(Some(name), |name| scenario.storage_of(name)).take(scenario.services.len())
 }
 
 /// Reports the keys that put the data elsewhere, or let the service run without it.
@@ -121,22 +109,13 @@ fn conflicts(checker: &mut Checker<'_>, name: &str, service: &Service, stated: &
         "if {} makes the copies, remove this key; if each instance keeps one, replace `stored_on` with `needs`",
         quote(stated)
     );
-    let has_replication = service.failover.as_ref().is_some_and(|failover| failover.replication.is_some());
     let need = service.needs.get(stated);
     let of_need = "a service cannot run without its storage: remove one of the keys";
     let conflicts = [
-        (has_replication, "failover.replication".to_owned(), "replication", of_copies.as_str()),
-        (!service.copies.is_empty(), "copies".into(), "copies", &of_copies),
-        (service.pieces_needed.is_some(), "pieces_needed".into(), "pieces_needed", &of_copies),
+        (service.pieces_needed.is_some(), "pieces_needed".to_owned(), "pieces_needed", of_copies.as_str()),
         (service.stateful == Some(false), "stateful".into(), "stateful: false", "for a mere dependency, write `needs`"),
         (need.is_some_and(|need| need.only.is_some()), format!("needs.{stated}.only"), "only", of_need),
         (need.is_some_and(|need| need.then.is_some()), format!("needs.{stated}.then"), "then", of_need),
-        (
-            service.recovery_place().is_some(),
-            "restore.to".into(),
-            "restore.to",
-            "the data is restored onto the storage: remove `to`, and give the service an instance or hosts there",
-        ),
     ];
     for (_, key, shown, help) in conflicts.into_iter().filter(|(applies, ..)| *applies) {
         checker.error(&format!("{path}.{key}"), format!("{} cannot be combined with `stored_on`", quote(shown)), help);
@@ -145,6 +124,63 @@ fn conflicts(checker: &mut Checker<'_>, name: &str, service: &Service, stated: &
         let message = format!("{} keeps a replica of {}, so it has its own data", quote(name), quote(owner));
         checker.error(&format!("{path}.stored_on"), message, "replace `stored_on` with `needs`");
     }
+}
+
+/// A service with its own volumes needs an array in the site of each member. It inherits no earlier state from an array,
+/// so none may have one.
+fn arrays(checker: &mut Checker<'_>, name: &str, service: &Service, owners: &Owners<'_>) {
+    let scenario = checker.scenario;
+    let path = format!("services.{name}.stored_on");
+    let stated = service.stored_on().unwrap_or_default();
+    let mut places = checker.locations[name].clone();
+    let lacks_array =
+        |place: &&String| find(scenario, stated, Some(place)).is_ok() && array_in(scenario, service, place).is_none();
+    if let Some(place) = places.iter().find(lacks_array) {
+        let message =
+            format!("{} keeps its own data in {}, where {} has no instance", quote(name), quote(place), quote(stated));
+        return checker.error(
+            &path,
+            message,
+            "give the storage an `in_each` with that site, or replace `stored_on` with `needs`",
+        );
+    }
+    let of_copies = service.copies.iter().map(|(copy, spec)| place_of(scenario, copy, spec));
+    places.extend(of_copies.chain(service.recovery_place()).flat_map(|place| ground(scenario, place)));
+    for array in places.iter().filter_map(|place| array_in(scenario, service, place)) {
+        if scenario.services[array].stateful == Some(false) {
+            return stores_nothing(checker, &path, array);
+        }
+        if owners.contains_key(array) || !is_plain_array(scenario, array) {
+            let message = format!(
+                "{} replicates or moves its own data, so {} must be a plain array",
+                quote(name),
+                quote(without_place(array))
+            );
+            let help = "such an array is in one site, and has no replicas, backups or corruptions; if the storage protects the data, \
+                        name one storage, and remove `replication`, `copies` and `restore.to` here";
+            return checker.error(&path, message, help);
+        }
+    }
+}
+
+/// Whether a service has its data in one site, and never returns to an earlier state of it.
+fn is_plain_array(scenario: &Scenario, name: &str) -> bool {
+    let array = &scenario.services[name];
+    let replication = array.failover.as_ref().and_then(|failover| failover.replication.as_ref());
+    let mut events = scenario.incidents.values().flatten();
+    matches!(replication, None | Some(Replication::Synchronous(_)))
+        && array.members.is_empty()
+        && array.copies.is_empty()
+        && array.backups.is_empty()
+        && array.corruptions.is_empty()
+        && array.stored_on().is_none()
+        && sites(scenario, name).len() == 1
+        && !events.any(|event| callers(scenario, &event.corrupt).contains(&name))
+}
+
+fn stores_nothing(checker: &mut Checker<'_>, path: &str, storage: &str) {
+    let message = format!("{} has `stateful: false`, so it stores nothing", quote(storage));
+    checker.error(path, message, "remove that key, or replace `stored_on` with `needs`");
 }
 
 /// The data is one data set, so every instance must find the same storage, and that must hold one data set too.
@@ -163,9 +199,8 @@ fn storage(checker: &mut Checker<'_>, name: &str, stated: &str) {
     };
     let spec = &scenario.services[storage];
     if spec.stateful == Some(false) {
-        let message = format!("{} has `stateful: false`, so it stores nothing", quote(storage));
-        checker.error(&path, message, "remove that key, or replace `stored_on` with `needs`");
-    } else if !spec.members.is_empty() && !replicates(spec) {
+        stores_nothing(checker, &path, storage);
+    } else if !spec.members.is_empty() && !spec.replicates() {
         let message = format!("the members of {} do not share their data", quote(storage));
         checker.error(&path, message, "name one of them, or give it a `failover` with `replication`");
     }

@@ -9,7 +9,7 @@ pub(crate) mod variants;
 
 use super::check::{UnknownFailures, check};
 use super::model::without_place;
-use super::model::{Assume, OrNever, Rates, Scenario};
+use super::model::{Assume, Locality, OrNever, Rates, Scenario};
 use super::unused::{Unused, Warnings};
 use crate::expand::complete::{Assumption, Notes, complete};
 use crate::expand::families::Families;
@@ -22,7 +22,7 @@ use crate::grammar::path::without_places;
 use crate::grammar::shape;
 use crate::model::order::NameOrder;
 use crate::query::guest_size;
-use crate::query::placement::Volume;
+use crate::query::placement::{Volume, arrays_of_hosts};
 use crate::query::{find, promotion, stored_on};
 use crate::syntax::limits::{Budget, Total};
 use crate::syntax::problem::{Lines, Place, Problems};
@@ -236,10 +236,11 @@ impl<'t> Draft<'t> {
             assumed.insert(assumption.path.clone(), assumption);
         }
         assume_overload(&scenario, &positions, &unused, &mut assumed);
-        assume_stretched_clusters(&scenario, &mut assumed);
         assume_joint_tests(&scenario, &unused, &mut assumed);
         if problems.errors() == 0 {
+            assume_stretched_clusters(&scenario, &mut assumed);
             assume_volumes(&scenario, &mut assumed);
+            assume_arrays(&scenario, &mut assumed);
         }
         let families = Arc::new(families);
         let mut origins =
@@ -300,6 +301,9 @@ fn assume_overload(
 /// Instances that a file counts per site are easily taken to stay there, so this is always a key assumption.
 fn assume_stretched_clusters(scenario: &Scenario, assumed: &mut BTreeMap<String, Assumption>) {
     for (name, _) in scenario.services.iter().filter(|(_, service)| service.is_stretched(scenario)) {
+        if scenario.volume(name).area() != Locality::Anywhere {
+            continue;
+        }
         let path = format!("services.{name}.placement.within");
         let source = "a stretched cluster, whose guests restart in another site; `site` keeps them in theirs".into();
         assumed.insert(path.clone(), Assumption { path, value: "null".into(), source, assumed: true, decides: true });
@@ -342,11 +346,33 @@ fn assume_volumes(scenario: &Scenario, assumed: &mut BTreeMap<String, Assumption
             Volume::Local => {
                 "local storage, so an instance waits for its failed place; `site` or `anywhere` means shared".into()
             }
-            Volume::Datastore(store) => {
+            Volume::Datastore(store, Locality::Site) => {
+                format!(
+                    "shared storage on {store}, so the data follows an instance within its site; `zone` keeps it in place"
+                )
+            }
+            Volume::Datastore(store, _) => {
                 format!("shared storage on {store}, so the data follows an instance; `zone` keeps it in place")
             }
         };
         let path = format!("services.{name}.placement.within");
         assumed.insert(path.clone(), Assumption { path, value: "null".into(), source, assumed: true, decides: true });
+    }
+}
+
+/// Whether a guest has its disks on a service decides whether the destruction of that service erases its data.
+fn assume_arrays(scenario: &Scenario, assumed: &mut BTreeMap<String, Assumption>) {
+    for (name, _) in scenario.services.iter().filter(|(_, service)| service.runs_on.is_some()) {
+        let mut arrays: Vec<&str> = arrays_of_hosts(scenario, name).into_iter().map(crate::without_place).collect();
+        arrays.dedup();
+        if !arrays.is_empty() {
+            let path = format!("services.{name}.stored_on");
+            let source = format!(
+                "its data is destroyed with {}, which its hosts need; `local` means that it is not",
+                arrays.join(" or ")
+            );
+            assumed
+                .insert(path.clone(), Assumption { path, value: "null".into(), source, assumed: true, decides: true });
+        }
     }
 }

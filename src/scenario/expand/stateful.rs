@@ -17,15 +17,8 @@ impl Scenario {
             matches!(objective, Objective::Rpo(_)) && self.subjects_of(name).into_iter().any(is_meant)
         };
         service.stateful.unwrap_or_else(|| {
-            service.restore.is_some()
+            service.declares_data()
                 || self.unprotected.contains(name)
-                || !service.copies.is_empty()
-                || service.pieces_needed.is_some()
-                || service.data.is_some()
-                || service.stored_on.is_some()
-                || service.is_storage
-                || service.failover.as_ref().is_some_and(|failover| failover.replication.is_some())
-                || service.data_loss_cost.is_some()
                 || self.objectives.iter().any(is_subject)
                 || self.loss_limits().any(|(_, limit)| limit.of.is_some_and(is_meant))
         })

@@ -55,6 +55,6 @@ pub struct Restore {
     pub decided_by: PersonName,
     /// The time to restore the data onto a working server.
     pub duration: Law,
-    /// Where new servers are launched if the place of the old ones is destroyed; by default, nowhere.
+    /// Where it gets new servers or hosts if its place or its array is destroyed; by default, nowhere.
     pub to: Option<PlaceName>,
 }

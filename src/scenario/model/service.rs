@@ -110,10 +110,10 @@ pub struct Service {
     pub data: Option<Data>,
     /// Whether it holds data that a disaster can destroy; by default, if it has replication, backups or an RPO.
     pub stateful: Option<bool>,
-    /// The service that stores its data, such as a disk array, whose copies and losses it shares; or `local`.
+    /// The service that stores its data, such as a disk array, or one in each site; or `local`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stored_on: Option<ServiceName>,
-    /// Whether the `stored_on` of any service names it.
+    /// Whether any service shares its data set through `stored_on`.
     #[serde(skip)]
     #[schemars(skip)]
     pub(crate) is_storage: bool,

@@ -254,6 +254,15 @@ pub fn copy_stacks<'s>(scenario: &'s Scenario, guest: &Service, place: &str) -> 
     stacks_in(scenario, guest, vec![Some(place)], MAX_NESTING)
 }
 
+/// Everywhere that `restore.to` can put an instance.
+pub fn recovery_stacks<'s>(scenario: &'s Scenario, service: &Service) -> Vec<Stack<'s>> {
+    match service.recovery_place() {
+        None => Vec::new(),
+        Some(place) if service.runs_on.is_some() => copy_stacks(scenario, service, place),
+        Some(place) => ground(scenario, place).into_iter().map(|place| Stack { place, hosts: Vec::new() }).collect(),
+    }
+}
+
 fn stacks_within<'s>(scenario: &'s Scenario, service: &Service, layers: usize) -> Vec<Stack<'s>> {
     if service.runs_on.is_none() || layers == 0 {
         return own_places(scenario, service).into_iter().map(|place| Stack { place, hosts: Vec::new() }).collect();
@@ -292,9 +301,10 @@ pub(crate) fn nesting(scenario: &Scenario, service: &Service) -> usize {
     layers.take_while(|layer| !layer.is_empty()).take(MAX_NESTING + 1).count()
 }
 
-/// The services that `runs_on` means from any place of a service.
+/// The services that `runs_on` means from any place of a service, including that of `restore.to`.
 pub fn host_pools<'s>(scenario: &'s Scenario, guest: &Service) -> BTreeSet<&'s str> {
-    said(guest).into_iter().flat_map(|place| carriers(scenario, guest, place)).collect_tree()
+    let places = said(guest).into_iter().chain(guest.recovery_place().map(Some));
+    places.flat_map(|place| carriers(scenario, guest, place)).collect_tree()
 }
 
 /// The first occurrence of each place.

@@ -1,7 +1,10 @@
 //! Values derived from the keys that describe placement and automatic recovery.
 
-use super::find::{host_pools, site, stacks};
-use crate::model::{FailureDomain, Instances, Locality, Reschedule, ReschedulePolicy, Scenario, Service, ServiceName};
+use super::find::{find, host_pools, place_of, site, stacks};
+use super::stored_on::{assumed_arrays, chain, has_own_volumes, sites};
+use crate::model::{
+    FailureDomain, Instances, Locality, Reschedule, ReschedulePolicy, Scenario, Service, ServiceName, Writers,
+};
 use crate::without_place;
 use hadr_core::ordering::CollectTree;
 use hadr_core::value::Law;
@@ -12,8 +15,8 @@ use std::collections::BTreeSet;
 pub enum Volume<'s> {
     /// The file says that the data is available in this area, or there is none to keep the instance.
     Shared(Locality),
-    /// The data is assumed to be on this service, which holds data and which the hosts need.
-    Datastore(&'s str),
+    /// The data is assumed to be on this service, which holds data and which the hosts need. It spans this area.
+    Datastore(&'s str, Locality),
     /// The data is assumed to be in the zone of the instance.
     Local,
 }
@@ -22,8 +25,7 @@ impl Volume<'_> {
     /// The area in which an instance can start with its data.
     pub fn area(self) -> Locality {
         match self {
-            Self::Shared(area) => area,
-            Self::Datastore(_) => Locality::Anywhere,
+            Self::Shared(area) | Self::Datastore(_, area) => area,
             Self::Local => Locality::Zone,
         }
     }
@@ -36,10 +38,18 @@ impl Scenario {
         let service = &self.services[name];
         // A new server of a failover group gets its data from the others.
         let is_rebuilt = service.runs_on.is_none() && service.failover.is_some();
-        if !self.holds_data(name) || is_rebuilt || service.stored_on().is_some() {
+        if !self.holds_data(name) || is_rebuilt {
             return Volume::Shared(Locality::Anywhere);
         }
+        if has_own_volumes(self, service) {
+            return Volume::Shared(Locality::Site);
+        }
         let layers = self.layers(service);
+        if let Some(storage) = self.storage_of(name) {
+            let is_stretched = layers.iter().any(|layer| layer.placement.within == Some(Locality::Anywhere));
+            let stays = !is_stretched && self.is_only_at_home_of(service, storage);
+            return Volume::Shared(if stays { Locality::Site } else { Locality::Anywhere });
+        }
         if let Some(area) = layers.iter().find_map(|layer| layer.placement.within) {
             return Volume::Shared(area);
         }
@@ -51,12 +61,51 @@ impl Scenario {
             return Volume::Local;
         }
         let needs = layers[1..].iter().flat_map(|host| &host.needs);
-        let mut required = needs.filter(|(_, need)| need.only.is_none() && need.then.is_none()).map(|(name, _)| name);
+        let required = needs.filter(|(_, need)| need.only.is_none() && need.then.is_none()).map(|(name, _)| name);
         let holds_data = |needed: &&String| {
             let mut services = self.services.keys();
             services.any(|name| without_place(name) == without_place(needed) && self.holds_data(name))
         };
-        required.find(holds_data).map_or(Volume::Local, |datastore| Volume::Datastore(datastore))
+        let datastores: Vec<&String> = required.filter(holds_data).collect();
+        let Some(first) = datastores.first() else { return Volume::Local };
+        // Any of them can be the one with the data.
+        let mut all = datastores
+            .iter()
+            .map(|name| name.as_str())
+            .chain(arrays_of_hosts(self, name).into_iter().map(without_place));
+        match all.find(|datastore| !self.is_replicated_between_sites(datastore)) {
+            Some(confined) => Volume::Datastore(confined, Locality::Site),
+            None => Volume::Datastore(first, Locality::Anywhere),
+        }
+    }
+
+    /// Whether a storage has its data only in the site in which a service starts.
+    fn is_only_at_home_of(&self, service: &Service, storage: &str) -> bool {
+        let home = stacks(self, service).first().and_then(|stack| site(self, &stack.place));
+        let restored = chain(self, storage).filter_map(|layer| self.services[layer].recovery_place());
+        restored.map(|place| site(self, place)).chain(self.sites_with_data(storage)).all(|site| site == home)
+    }
+
+    /// Whether a name means one data set, which is kept in several sites or outside of all.
+    fn is_replicated_between_sites(&self, name: &str) -> bool {
+        let [storage] = find(self, name, None).unwrap_or_default()[..] else { return false };
+        let mut layers = chain(self, storage).map(|layer| &self.services[layer]);
+        let is_redundant = layers.any(|layer| layer.replicates() || layer.pieces_needed.is_some());
+        let sites = self.sites_with_data(storage);
+        sites.contains(&None) || (is_redundant && sites.len() > 1)
+    }
+
+    /// The sites of the instances, members and copies that hold the data of a valid service.
+    fn sites_with_data(&self, name: &str) -> BTreeSet<Option<&str>> {
+        let name = chain(self, name).last().unwrap_or(name);
+        let service = &self.services[name];
+        let mut all = if service.members.is_empty() { sites(self, name) } else { BTreeSet::new() };
+        let here = service.in_each.keys().next().map(String::as_str);
+        for member in service.members.iter().flat_map(|member| find(self, member, here).unwrap_or_default()) {
+            all.extend(self.sites_with_data(member));
+        }
+        all.extend(service.copies.iter().map(|(name, copy)| site(self, place_of(self, name, copy))));
+        all
     }
 
     /// Whether an instance of a service, or a host below it, can be started in another zone or site after a failure.
@@ -78,6 +127,27 @@ impl Scenario {
         let pools = hosts.filter(|&pool| seen.insert(pool)).map(|pool| &self.services[pool]);
         std::iter::once(service).chain(pools).collect()
     }
+}
+
+/// The `assumed_arrays` of a service in all its places.
+pub(crate) fn arrays_of_hosts<'s>(scenario: &'s Scenario, name: &str) -> BTreeSet<&'s str> {
+    let stacks = stacks(scenario, &scenario.services[name]);
+    stacks.iter().flat_map(|stack| assumed_arrays(scenario, name, &stack.hosts, &stack.place)).collect_tree()
+}
+
+/// Whether a failover group declares data that neither replication nor storage brings to its standbys in other sites.
+pub fn keeps_data_in_one_site(scenario: &Scenario, name: &str) -> bool {
+    let service = &scenario.services[name];
+    let Some(failover) = &service.failover else { return false };
+    let is_stretched = || service.runs_on.is_some() && scenario.volume(name).area() == Locality::Anywhere;
+    failover.replication.is_none()
+        && failover.writers == Writers::One
+        && service.members.is_empty()
+        && service.declares_data()
+        && service.count(scenario) > 1
+        && scenario.storage_of(name).is_none()
+        && sites(scenario, name).len() > 1
+        && !is_stretched()
 }
 
 impl Service {

@@ -1,6 +1,9 @@
 //! Services that keep their data on another service, as a virtual machine does on a storage array.
+//!
+//! Usually all instances share one data set, whose copies and losses are those of its *storage*. A service that takes
+//! its data to other sites by itself has its own volumes instead, each on the *array* in the site of its instance.
 
-use super::find::{find, spots};
+use super::find::{find, said, site, spots};
 use crate::model::{Scenario, Service, without_place};
 use crate::syntax::problem::Place;
 use crate::syntax::tree::{Entry, Kind, Node};
@@ -15,16 +18,106 @@ impl Service {
     pub fn stored_on(&self) -> Option<&str> {
         self.stored_on.as_deref().filter(|&name| name != LOCAL)
     }
+
+    /// Whether its own keys or a `stored_on` give it data. An objective or another variant does not count.
+    pub(crate) fn declares_data(&self) -> bool {
+        self.stateful.unwrap_or(
+            self.restore.is_some()
+                || self.replicates()
+                || self.pieces_needed.is_some()
+                || self.data.is_some()
+                || self.stored_on.is_some()
+                || self.is_storage
+                || self.data_loss_cost.is_some(),
+        )
+    }
+
+    /// Whether it sends its writes to other members or to `copies`.
+    pub(crate) fn replicates(&self) -> bool {
+        !self.copies.is_empty() || self.failover.as_ref().is_some_and(|failover| failover.replication.is_some())
+    }
 }
 
 impl Scenario {
-    /// The service that `stored_on` resolves to. The checks make sure that it is the same from every place.
+    /// The storage whose data set a service shares. The checks make sure that it is the same from every place.
     #[doc(hidden)]
     pub fn storage_of(&self, name: &str) -> Option<&str> {
         let service = &self.services[name];
-        let stated = service.stored_on()?;
+        let stated = shared_storage(self, service)?;
         find(self, stated, spots(self, service).first().map(String::as_str)).ok()?.first().copied()
     }
+}
+
+/// The name in `stored_on`, unless the service has its own volumes.
+pub fn shared_storage<'s>(scenario: &Scenario, service: &'s Service) -> Option<&'s str> {
+    service.stored_on().filter(|_| !has_own_volumes(scenario, service))
+}
+
+/// Whether `stored_on` names only the arrays below a service, which replicates or restores its data by itself.
+pub fn has_own_volumes(scenario: &Scenario, service: &Service) -> bool {
+    let Some(stated) = service.stored_on() else { return false };
+    let used = if service.runs_on.is_some() { usize::MAX } else { service.stated() };
+    let mut arrays = said(service).into_iter().take(used).filter_map(|place| find(scenario, stated, place).ok());
+    let first = arrays.next();
+    service.replicates() || service.recovery_place().is_some() || arrays.any(|other| Some(other) != first)
+}
+
+/// The array of a service with its own volumes in a place. None if that site has no service of the stated name.
+pub fn array_in<'s>(scenario: &'s Scenario, service: &Service, place: &str) -> Option<&'s str> {
+    let stated = service.stored_on()?;
+    let here = site(scenario, place);
+    let names = [stated, without_place(stated)].into_iter();
+    let mut found = names.flat_map(|name| find(scenario, name, Some(place)).unwrap_or_default());
+    found.find(|array| sites(scenario, array).contains(&here))
+}
+
+/// What these hosts need in a place, and the file destroys. It is taken for the array of a guest that names none there.
+pub fn assumed_arrays<'s>(scenario: &'s Scenario, guest: &str, hosts: &[&str], place: &str) -> Vec<&'s str> {
+    let service = &scenario.services[guest];
+    let is_stated = if has_own_volumes(scenario, service) {
+        array_in(scenario, service, place).is_some()
+    } else {
+        service.stored_on.is_some()
+    };
+    let mut arrays = Vec::new();
+    if is_stated {
+        return arrays;
+    }
+    for name in hosts.iter().flat_map(|&pool| possible_storage(&scenario.services[pool])) {
+        if let [array] = find(scenario, name, Some(place)).unwrap_or_default()[..]
+            && scenario.services[array].stateful != Some(false)
+            && is_destroyed_by_name(scenario, array)
+            && scenario.holds_data(guest)
+        {
+            arrays.push(array);
+        }
+    }
+    arrays
+}
+
+/// The dependencies of a host pool that can hold the data of its guests. The control plane of its scheduler holds none.
+pub(crate) fn possible_storage(pool: &Service) -> impl Iterator<Item = &str> {
+    let is_control_plane =
+        |name: &str| pool.reschedule.iter().flat_map(|scheduler| &scheduler.needs).any(|other| **other == *name);
+    let required = pool.needs.iter().filter(|(_, need)| need.only.is_none() && need.then.is_none());
+    required.map(|(name, _)| name.as_str()).filter(move |name| !is_control_plane(name))
+}
+
+/// Whether an incident or one of its own failure modes destroys a service, in any of its places.
+fn is_destroyed_by_name(scenario: &Scenario, name: &str) -> bool {
+    let mut targets = scenario.incidents.values().flatten().flat_map(|event| &event.destroy);
+    targets.any(|target| target.split(['@', '/']).next() == Some(without_place(name)))
+        || scenario.services[name].failures.iter().flatten().any(|(_, mode)| mode.destroys)
+}
+
+/// The sites in which the instances of a service can run. None stands for a managed service outside of all sites.
+pub(crate) fn sites<'s>(scenario: &'s Scenario, name: &str) -> BTreeSet<Option<&'s str>> {
+    spots(scenario, &scenario.services[name]).iter().map(|place| site(scenario, place)).collect_tree()
+}
+
+/// A service, its storage, the storage of that, and so on. It ends even in a cycle.
+pub(crate) fn chain<'s>(scenario: &'s Scenario, name: &'s str) -> impl Iterator<Item = &'s str> {
+    std::iter::successors(Some(name), |name| scenario.storage_of(name)).take(scenario.services.len())
 }
 
 /// A service cannot run without its storage, so that is among its `needs`. Problems with the name point to `stored_on`.
@@ -43,9 +136,9 @@ pub(crate) fn add_dependency(service: &mut Node<'_>) {
     }
 }
 
-/// Marks the services that a `stored_on` names, in all their places.
+/// Marks the services whose data set another one shares, in all their places.
 pub(crate) fn mark_storage(scenario: &mut Scenario) {
-    let stated = scenario.services.values().filter_map(Service::stored_on);
+    let stated = scenario.services.values().filter_map(|service| shared_storage(scenario, service));
     let names: BTreeSet<String> =
         stated.filter_map(|name| name.split(['@', '/']).next()).map(String::from).collect_tree();
     for (name, service) in &mut scenario.services {

@@ -1,5 +1,6 @@
 //! Whose `write_rate` a service sends to its replicas and its log backups.
 
+use super::stored_on::shared_storage;
 use crate::model::{Scenario, Service};
 
 impl Service {
@@ -16,11 +17,11 @@ impl Service {
 impl Scenario {
     /// The services whose writes make up those of a service, each with its bytes per second at its usual peak.
     ///
-    /// A service with `stored_on` has none, since its storage replicates them. The `write_rate` of a storage includes
+    /// A service on a shared storage has none, since that replicates them. The `write_rate` of a storage includes
     /// those of the services on it, so their sum replaces it only if that is higher.
     #[doc(hidden)]
     pub fn writers_of<'s>(&'s self, name: &'s str) -> Vec<(&'s str, f64)> {
-        if self.services[name].stored_on().is_some() { Vec::new() } else { self.writers_at_or_above(name) }
+        if shared_storage(self, &self.services[name]).is_some() { Vec::new() } else { self.writers_at_or_above(name) }
     }
 
     /// The sum of `writers_of`. None if nothing states a rate.

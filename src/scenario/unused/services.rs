@@ -6,6 +6,7 @@ use super::{REMOVE, Unused};
 use crate::model::{HealthCheck, Map, Need, Overload, Rates, ReadFrom, Scenario, Service, Standby, Writers};
 use crate::query::find::callers;
 use crate::query::promotion::replay;
+use crate::query::stored_on::shared_storage;
 use crate::without_place;
 use hadr_core::phrase::quote;
 use hadr_core::value::Law;
@@ -50,8 +51,9 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
             let reason = "each of its `corruptions` has its own `noticed_after`";
             unused.add(&format!("{owner}.restore"), &["noticed_after"], reason, REMOVE);
         }
-        let has_other_copies =
-            service.failover.is_some() || service.pieces_needed.is_some() || service.stored_on().is_some();
+        let has_other_copies = service.failover.is_some()
+            || service.pieces_needed.is_some()
+            || shared_storage(scenario, service).is_some();
         if service.backups.len() == 1 && !has_other_copies {
             unused.add(&format!("{owner}.restore"), &["from"], "there is only one backup to restore from", REMOVE);
         }
@@ -145,7 +147,7 @@ fn restores(unused: &mut Unused, owner: &str, service: &Service) {
 fn sized_data(unused: &mut Unused, owner: &str, name: &str, service: &Service, roles: &Roles<'_>, scenario: &Scenario) {
     let Some(data) = &service.data else { return };
     let moves_copies = service.failover.as_ref().is_some_and(|failover| failover.partitions.replaced_after.is_some());
-    let has_peers = size(service, scenario) > 1 && service.stored_on().is_none();
+    let has_peers = size(service, scenario) > 1 && shared_storage(scenario, service).is_none();
     let is_rebuilt = has_peers && (scenario.needs_restores() || moves_copies);
     let has_source = service.restore.is_some() || service.failover.is_some() || roles.members.contains(name);
     let is_restored = has_source && scenario.needs_restores();

@@ -87,7 +87,7 @@ impl Led {
         Self {
             members: order[..data_nodes.len() as usize].iter().map(member).collect(),
             holders: ranks(view.holders()),
-            behind: ranks(view.behind()),
+            behind: ranks(view.behind() | view.remote()),
             voters: ranks(configured),
             counted: ranks(counted),
             left_out: if view.spec.rules.recounts() { 0 } else { ranks(configured - counted) },

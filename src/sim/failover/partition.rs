@@ -148,7 +148,8 @@ impl Partition {
             term: 1,
             promoted_at: f64::NEG_INFINITY,
         });
-        for node in layout.holders | spec.copies {
+        let has_data = |node: NodeId| !spec.rules.keeps_data_in_one_site || spec.rules.same_site(node.0, home.0);
+        for node in layout.holders.filter(has_data) | spec.copies {
             members[node].replica = Replica::Current(home);
         }
         log.reset(spec.data_nodes().len() as usize);

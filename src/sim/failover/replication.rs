@@ -248,6 +248,14 @@ impl Cluster {
         environment: &dyn Environment,
         scheduler: &mut Scheduler,
     ) -> Replica {
+        if self.spec.rules.keeps_data_in_one_site && self.spec.members.includes(NodeSet::only(node).with(primary)) {
+            if !environment.is_same_site(node, primary) {
+                return Replica::Absent;
+            }
+            if self.view(id).remote().contains(node) {
+                self.partitions[id].members[node].replica = Replica::Empty;
+            }
+        }
         let view = self.view(id);
         let now = scheduler.at.now;
         let replica = view.member(node).replica;
@@ -374,7 +382,7 @@ impl Cluster {
     pub(super) fn lacking(&self, node: NodeId) -> impl Iterator<Item = PartitionId> {
         self.partitions.ids().filter(move |&id| {
             let view = self.view(id);
-            view.stores().contains(node) && !view.has_data(node)
+            (view.stores() - view.remote()).contains(node) && !view.has_data(node)
         })
     }
 

@@ -83,6 +83,8 @@ pub trait Environment {
     fn latency(&self, a: NodeId, b: NodeId) -> f64;
     /// Whether the network joins the sites of two nodes, running or not.
     fn is_connected(&self, a: NodeId, b: NodeId) -> bool;
+    /// Whether two nodes are in one site now.
+    fn is_same_site(&self, a: NodeId, b: NodeId) -> bool;
     /// The least bandwidth on the path between two nodes, in bytes per second. Infinite if no link limits it.
     fn bandwidth(&self, from: NodeId, to: NodeId) -> f64;
     /// Whether a node is about to be shut down for maintenance.

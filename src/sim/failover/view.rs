@@ -224,7 +224,15 @@ impl<'a> PartitionView<'a> {
 
     /// The nodes that were destroyed, and have not got their data or their membership back.
     pub fn empty(self) -> NodeSet {
-        self.stores().filter(|node| !self.has_data(node)) | self.nodes.in_state(NodeState::Blank)
+        (self.stores() - self.remote()).filter(|node| !self.has_data(node)) | self.nodes.in_state(NodeState::Blank)
+    }
+
+    /// The holders that have no data because nothing replicates it to their site. They vote, and can be restored onto.
+    pub(crate) fn remote(self) -> NodeSet {
+        if !self.spec.rules.keeps_data_in_one_site {
+            return NodeSet::EMPTY;
+        }
+        self.holders().filter(|node| self.member(node).replica == Replica::Absent)
     }
 
     /// The holders that are known to be unfit for reads and for a switchover.

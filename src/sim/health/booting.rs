@@ -29,9 +29,9 @@ impl Health {
     }
 
     pub(super) fn has_remote_disks(&self, instance: Instance, system: &System) -> bool {
-        let placement = system.placement(self.placement_of(instance, system));
-        system.storage_of(placement.service).is_some()
-            || placement.hosts.is_some_and(|hosts| !system.placement(hosts).needs.is_empty())
+        let placement = self.placement_of(instance, system);
+        system.storage_at(placement).is_some()
+            || system.placement(placement).hosts.is_some_and(|hosts| !system.placement(hosts).needs.is_empty())
     }
 
     /// Lets the start time of an instance pass, unless it does already, or the instance has failed meanwhile.

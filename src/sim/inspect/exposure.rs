@@ -163,7 +163,7 @@ impl<'s> Exposure<'s> {
         }
         let replica = if let Some(storage) = system.storage_of(service) {
             self.survivor(storage, destroyed).in_place()
-        } else if system.replicates(service) {
+        } else if system.replicates(service) || system.keeps_data_in_one_site(service) {
             Survivor::oldest(system.partitions_of(service).map(|group| self.of_group(group, destroyed)))
         } else if spec.members.is_empty() {
             self.of_pool(service, destroyed)

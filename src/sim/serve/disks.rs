@@ -7,15 +7,15 @@ use crate::moment::order::{Moment, Order};
 use crate::system::{Level, Placement, Service, Site, System};
 
 impl Serve {
-    /// The storage of a service if a site cannot use it, or else a storage below that one which is down.
+    /// A storage if a site cannot use it, or else a storage below that one which is down.
     pub(super) fn unusable_storage(
         &self,
-        service: Service,
+        storage: Option<Service>,
         from: Site,
         system: &System,
         health: &Health,
     ) -> Option<Service> {
-        let storage = system.storage_of(service)?;
+        let storage = storage?;
         if self.level(storage, from, system, health) == Level::Nothing {
             return Some(storage);
         }
@@ -26,7 +26,7 @@ impl Serve {
     /// hosts do not work.
     pub(crate) fn missing_disks(&self, placement: Placement, system: &System, health: &Health) -> Option<Service> {
         let spec = system.placement(placement);
-        if let Some(storage) = self.unusable_storage(spec.service, spec.site, system, health) {
+        if let Some(storage) = self.unusable_storage(system.storage_at(placement), spec.site, system, health) {
             return Some(storage);
         }
         let hosts = spec.hosts.filter(|&hosts| self.fine(hosts) == Level::Nothing)?;

@@ -27,7 +27,7 @@ impl<'a> Store<'a> {
     /// Where a restore that has no server yet will go: the first working placement, or else the first of all.
     fn future_site(self) -> Option<Site> {
         let mut placements = self.system.service(self.service).placements();
-        let working = placements.clone().find(|&placement| self.health.is_placement_up(placement, self.system));
+        let working = placements.clone().find(|&placement| self.can_hold_data(placement));
         Some(self.system.placement(working.or(placements.next())?).site)
     }
 
@@ -194,7 +194,7 @@ impl Storage {
         let mut earlier_rebuilds = std::mem::take(&mut data.rebuilds);
         let mut complete = Vec::new();
         for &instance in &data.empty {
-            if !store.health.up(instance) {
+            if !store.health.up(instance) || store.has_lost_array(instance) {
                 continue;
             }
             let site = store.site_of(instance);

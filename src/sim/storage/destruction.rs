@@ -8,10 +8,15 @@ use crate::system::data::Timing;
 use crate::system::{Component, Instance, Service, System};
 use hadr_core::event::EventKind;
 use hadr_scenario::model::ReschedulePolicy;
+use std::ops::Range;
 
 /// Whether destroying something erases the data of an instance.
 pub(crate) fn erases(destroyed: Component, instance: Instance, system: &System, health: &Health) -> bool {
-    if system.storage_of(system.service_of(instance)).is_some() {
+    let placement = health.placement_of(instance, system);
+    if system.arrays_at(placement).iter().any(|&array| erases_array(destroyed, array, &|_| false, system, health)) {
+        return true;
+    }
+    if system.storage_at(placement).is_some() {
         return false;
     }
     let service = system.service(system.service_of(instance));
@@ -21,11 +26,39 @@ pub(crate) fn erases(destroyed: Component, instance: Instance, system: &System, 
         let site = system.sites.get(health.site_of(instance, system) as usize);
         return site.is_some_and(|&site| destroyed == Component::Place(site));
     }
-    if system.contains(destroyed, system.placement(health.placement_of(instance, system)).place) {
+    if system.contains(destroyed, system.placement(placement).place) {
         return true;
     }
     let mut servers = std::iter::successors(Some(instance), |&guest| host_with_data(guest, system, health));
     servers.any(|server| destroyed == Component::Instance(server))
+}
+
+/// Whether destroying something takes the last copy of an array. A server that `is_empty` has none either.
+fn erases_array(
+    destroyed: Component,
+    array: Service,
+    is_empty: &dyn Fn(Instance) -> bool,
+    system: &System,
+    health: &Health,
+) -> bool {
+    let is_hit = |server| erases(destroyed, server, system, health);
+    servers_of(array, system).any(is_hit)
+        && health.is_array_lost(array, &|server| is_hit(server) || is_empty(server), system)
+}
+
+/// The servers of arrays whose data a destruction erases.
+pub(crate) fn erased_array_servers(destroyed: Component, system: &System, health: &Health) -> Vec<Instance> {
+    let mut arrays: Vec<Service> =
+        system.arrays.keys().flat_map(|&placement| system.arrays_at(placement)).copied().collect();
+    arrays.sort_unstable();
+    arrays.dedup();
+    let servers = arrays.into_iter().flat_map(|array| servers_of(array, system));
+    servers.filter(|&server| erases(destroyed, server, system, health)).collect()
+}
+
+/// The members and the copies.
+fn servers_of(service: Service, system: &System) -> Range<Instance> {
+    system.service(service).instances.start..system.service(service).copies.end
 }
 
 /// The host of a guest, if its disk holds the guest's data. A guest that can be rescheduled uses shared storage.
@@ -46,7 +79,8 @@ impl Data {
         }
         // Each replica is a complete copy, so it survives the loss of the others.
         let is_replicated = shard.is_some_and(|group| store.system.failover_group(group).replication.is_some());
-        if is_replicated {
+        // A cluster that keeps its data in one site knows which members have none.
+        if is_replicated || store.system.keeps_data_in_one_site(store.service) {
             return false;
         }
         // Without replication, the data is in one site, and is lost with the last instance there that holds it.
@@ -73,9 +107,10 @@ impl Storage {
                     schedule.destroyed_at = at.now;
                 }
             }
-            let instances = store.members().start..system.service(store.service).copies.end;
-            let hit: Vec<Instance> =
-                instances.filter(|&instance| erases(destroyed, instance, system, health)).collect();
+            let is_hit = |&instance: &Instance| {
+                erases(destroyed, instance, system, health) || self.ends_rebuild_of_array(destroyed, instance, world)
+            };
+            let hit: Vec<Instance> = servers_of(store.service, system).filter(is_hit).collect();
             if at.story.is_some() {
                 self.data_mut(store).history.destructions.push((destroyed, hit.len()));
             }
@@ -86,6 +121,17 @@ impl Storage {
             }
         }
         stores.into_iter().map(|store| store.service).collect()
+    }
+
+    /// Whether the array of an instance loses its data because the servers that remain are still being rebuilt.
+    fn ends_rebuild_of_array(&self, destroyed: Component, instance: Instance, world: World) -> bool {
+        let World { system, health, .. } = world;
+        let arrays = system.arrays_at(health.placement_of(instance, system));
+        arrays.iter().filter_map(|&array| world.store(array)).any(|array| {
+            let is_empty =
+                |server| array.shards().all(|shard| self.data[&array.service].is_empty(array, shard, server));
+            erases_array(destroyed, array.service, &is_empty, system, health)
+        })
     }
 
     fn erase(&mut self, store: Store, shard: Shard, hit: &[Instance]) {

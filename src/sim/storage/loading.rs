@@ -96,7 +96,7 @@ impl Storage {
     /// Empties the instances that the restored server does not reach. Returns those that had data.
     fn restart_pool(&mut self, store: Store, plan: Plan) -> Vec<Instance> {
         let site = store.site_of(plan.server);
-        let unreachable = store.members().filter(|&server| !store.health.serves(server, site, store.system));
+        let unreachable = store.members().filter(|&server| !store.reaches_volume(server, site));
         let data = self.data_mut(store);
         let missed = unreachable.clone().filter(|server| !data.empty.contains(server)).collect();
         data.empty = unreachable.collect();
@@ -121,8 +121,12 @@ impl Storage {
         // After a restart from a replica, the others are merely behind.
         let missed = if plan.is_restart() { NodeSet::EMPTY } else { unreachable };
         self.changes.push((group, Change::Discard(missed)));
-        self.changes.push((group, Change::Restored(view.empty() & reachable)));
-        let unfilled = self.left_to_rebuild(store, group, plan, reachable);
+        let remote_server = view.remote() & NodeSet::only(store.node_of(plan.server));
+        self.changes.push((group, Change::Restored((view.empty() & reachable) | remote_server)));
+        let mut unfilled = self.left_to_rebuild(store, group, plan, reachable);
+        if view.spec.rules.keeps_data_in_one_site {
+            unfilled |= (reachable & view.holders()).filter(|node| store.node_site(group, node) != site);
+        }
         if !unfilled.is_empty() {
             self.changes.push((group, Change::Discard(unfilled)));
             self.has_destruction = true;

@@ -39,7 +39,7 @@ pub(crate) use backups::BackupGap;
 use backups::BackupLog;
 pub use choice::{OlderRestore, RestoreChoices};
 use corruption::{Corruption, Spared};
-pub(super) use destruction::erases;
+pub(super) use destruction::{erased_array_servers, erases};
 use hadr_core::event::{EventKind, Subject};
 pub use history::DataHistory;
 pub use history::RecoveryPoint;
@@ -248,6 +248,20 @@ impl<'a> Store<'a> {
         self.services.has_storage(self.service, from, self.system, self.health)
     }
 
+    /// Whether the place of a placement is up, and its array is not destroyed.
+    fn can_hold_data(self, placement: Placement) -> bool {
+        self.health.is_placement_up(placement, self.system) && !self.health.has_lost_array(placement, self.system)
+    }
+
+    /// Whether a site can read or write the disks of a server, which can outlive its array.
+    fn reaches_volume(self, server: Instance, from: Site) -> bool {
+        self.health.serves(server, from, self.system) && !self.has_lost_array(server)
+    }
+
+    fn has_lost_array(self, server: Instance) -> bool {
+        self.health.has_lost_array(self.health.placement_of(server, self.system), self.system)
+    }
+
     fn missing_dependency(self, server: Instance, now: f64) -> Option<Service> {
         self.services.missing_dependency(self.health.placement_of(server, self.system), now, self.system, self.health)
     }
@@ -292,7 +306,10 @@ impl Data {
 
     fn is_empty(&self, store: Store, shard: Shard, instance: Instance) -> bool {
         match shard {
-            Some(group) => store.partition(group).empty().contains(store.node_of(instance)),
+            Some(group) => {
+                let view = store.partition(group);
+                (view.empty() | view.remote()).contains(store.node_of(instance))
+            }
             None => self.empty.contains(&instance),
         }
     }

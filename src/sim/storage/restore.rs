@@ -340,7 +340,7 @@ impl Storage {
         (gains || ends_wait).then_some(other)
     }
 
-    /// New servers for the empty instances whose place is down: in `restore.to`, or else back where they began.
+    /// New servers for the empty instances whose place or array is gone: in `restore.to`, or else back where they began.
     fn launches(&self, store: Store, at: &Moment) -> Vec<(Instance, Placement)> {
         let Store { spec, system, health, .. } = store;
         if spec.recovery_placements().is_empty() {
@@ -352,8 +352,7 @@ impl Storage {
         let copies = self.acceptable(store, shard, at);
         let is_usable = |&placement: &Placement| {
             let site = system.placement(placement).site;
-            health.is_placement_up(placement, system)
-                && copies.iter().any(|copy| self.can_read_from(store, copy.origin, site))
+            store.can_hold_data(placement) && copies.iter().any(|copy| self.can_read_from(store, copy.origin, site))
         };
         let mut recovery_placements = spec.recovery_placements().iter().copied().filter(is_usable).cycle();
         let data = &self.data[&store.service];
@@ -361,7 +360,7 @@ impl Storage {
         for instance in store.members() {
             let was_missed = shard.is_some_and(|group| data.missed.contains(&(group, instance)));
             let is_erased = data.is_empty(store, shard, instance) && !was_missed;
-            if !is_erased || health.is_placement_up(health.placement_of(instance, system), system) {
+            if !is_erased || store.can_hold_data(health.placement_of(instance, system)) {
                 continue;
             }
             let home = system.initial_placement(instance);
@@ -461,6 +460,7 @@ impl Storage {
         let site = store.site_of(server);
         let near = || store.members().filter(|&other| store.health.serves(other, site, store.system)).count();
         store.health.up(server)
+            && !store.has_lost_array(server)
             && self.can_read_from(store, origin, site)
             && store.pieces_needed().is_none_or(|needed| near() >= needed)
     }

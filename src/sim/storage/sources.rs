@@ -303,21 +303,25 @@ impl Storage {
         let Store { service, spec, system, health, services } = store;
         match origin {
             Origin::Source(number) => match spec.sources[number].copy {
-                Some(copy) => health.serves(copy, from, system),
+                Some(copy) => store.reaches_volume(copy, from),
                 None => {
                     let place = spec.sources[number].place;
                     health.is_place_up(place) && health.can_reach(from, system.place(place).site)
                 }
             },
             Origin::Node(group, node) => {
-                services.is_readable(group, node, from, system, health) && !self.is_damaged_member(store, group, node)
+                let lacks_volume =
+                    matches!(system.node(group, node), Who::Instance(server) if store.has_lost_array(server));
+                !lacks_volume
+                    && services.is_readable(group, node, from, system, health)
+                    && !self.is_damaged_member(store, group, node)
             }
-            Origin::Spared(member) => health.serves(member, from, system),
+            Origin::Spared(member) => store.reaches_volume(member, from),
             Origin::Volume | Origin::Empty => true,
             Origin::Pieces(point) => {
                 let pieces = self.data[&service].offline(None);
                 let usable =
-                    pieces.filter(|&(piece, piece_point)| piece_point >= point && health.serves(piece, from, system));
+                    pieces.filter(|&(piece, piece_point)| piece_point >= point && store.reaches_volume(piece, from));
                 store.pieces_needed().is_some_and(|needed| usable.count() >= needed)
             }
         }

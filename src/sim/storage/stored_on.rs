@@ -123,7 +123,7 @@ impl Data {
 
 impl Storage {
     /// Adds to the copies of a shard what its volume still holds. If there is none, a storage starts empty for the sake
-    /// of the backups above it.
+    /// of the backups above it, and so does an array.
     pub(super) fn with_volume(
         &self,
         store: Store,
@@ -136,7 +136,12 @@ impl Storage {
             copies.push(Candidate::volume(point, loss, at.now));
         }
         let has_backups = |service| store.world().store(service).is_some_and(|above| !above.spec.sources.is_empty());
-        if copies.is_empty() && !store.starts_afresh(at) && store.system.stored_above(store.service).any(has_backups) {
+        let system = store.system;
+        let is_array = || system.arrays.keys().any(|&placement| system.stated_array(placement) == Some(store.service));
+        if copies.is_empty()
+            && !store.starts_afresh(at)
+            && (system.stored_above(store.service).any(has_backups) || is_array())
+        {
             copies.push(store.empty_copy(at));
         }
         copies

@@ -10,6 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct PlacementRules {
     /// By service, up to the last one whose instances can move.
     pub rules: Vec<Option<Rules>>,
+    /// By guest service with `restore.to`: its placements there.
+    pub restored_guests: BTreeMap<Service, Vec<Placement>>,
+    /// Those of them that `in` does not allow.
+    pub only_for_restores: BTreeSet<Placement>,
     /// By host pool: the distinct `evict_after` of its guests, in seconds.
     pub eviction_timeouts: BTreeMap<Service, Vec<f64>>,
     /// By host pool whose guests have sizes: their unit.

@@ -6,6 +6,7 @@ use crate::failover::OperatorOrder;
 use crate::health::Damage;
 use crate::moment::change::Change;
 use crate::moment::order::{Event, NoEffect, Order};
+use crate::storage::erased_array_servers;
 use crate::system::{Command, Component, Placement};
 use crate::traffic::Stages;
 use hadr_core::event::{EventKind, Futility};
@@ -138,7 +139,8 @@ impl Trial<'_> {
         match order {
             Order::Destroy(component, timing) => {
                 self.serve.destroy(component, timing, at, system, health);
-                health.note_destruction(component, at, system);
+                let erased = erased_array_servers(component, system, health);
+                health.note_destruction(component, erased, at, system);
                 self.watch.hosts.wake();
             }
             Order::Corrupt(mode, found) => {

@@ -12,7 +12,7 @@ use hadr_core::phrase::{plural, some_of};
 use hadr_results::figure::amount::{data_rate, time};
 use hadr_results::objective::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
 use hadr_sim::system::data::{Holds, SourceSpec};
-use hadr_sim::system::{Link, Service, System, Who};
+use hadr_sim::system::{Component, Link, Service, System, Who};
 use hadr_sim::{DataHistory, LinkUse, NormalOperation, OlderRestore, RecoveryPoint, Trial};
 use std::collections::BTreeSet;
 
@@ -423,6 +423,14 @@ impl EndedTrial<'_> {
         let places = some_of(destructions.iter().map(|(component, _)| system.name_of(*component)), 3);
         let text = format!("the loss of {places} destroys {which} of {}", spec.name);
         let mut factors = vec![Factor::new(FactorKind::Destroyed, text, Some(format!("services.{}", spec.name)))];
+        let is_destroyed = |&array: &Service| {
+            let mut servers = system.service(array).instances.clone().map(Component::Instance);
+            servers.any(|server| destructions.iter().any(|(destroyed, _)| *destroyed == server))
+        };
+        if let Some(array) = system.arrays_of(service).find(is_destroyed) {
+            let text = format!("{} is stored on {}", spec.name, self.name(array));
+            factors.push(self.factor(FactorKind::Storage, text, service, "stored_on"));
+        }
         if let Some(needed) = system.pieces_needed.get(&service) {
             factors.push(self.factor(
                 FactorKind::Storage,

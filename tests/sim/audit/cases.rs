@@ -65,6 +65,7 @@ fn design(admins: usize, bandwidth: Option<f64>, services: Vec<Service>) -> Desi
         ..Users::default()
     };
     Design {
+        has_arrays: false,
         sites: 2,
         links: vec![Link { ends: [0, 1], bandwidth }],
         latency: 0.03,

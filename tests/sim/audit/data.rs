@@ -190,10 +190,12 @@ impl<'a> Books<'a> {
     fn replicate(&mut self, servers: &[Server], state: &'a Instant, now: &'a Instant) {
         let replicas = self.replicas(state);
         for to in (0..servers.len()).filter(|&to| replicas[to].is_holder) {
-            if self.disks[to].is_none() && !self.can_be_refilled(to, now) {
-                continue;
-            }
-            for from in (0..servers.len()).filter(|&from| from != to && state.joins(servers[from], servers[to])) {
+            let can_receive = self.disks[to].is_some() || self.can_be_refilled(to, now);
+            for from in (0..servers.len()).filter(|&from| from != to) {
+                let is_sent = can_receive && state.joins(servers[from], servers[to]);
+                if !is_sent && !self.share_data(from, to, servers) {
+                    continue;
+                }
                 let Some(source) = self.disks[from].clone() else { continue };
                 self.was_refilled[to] |= self.disks[to].is_none();
                 let has_lag =
@@ -202,6 +204,13 @@ impl<'a> Books<'a> {
                 self.disks[to].get_or_insert_default().receive(&source, now.at - lag);
             }
         }
+    }
+
+    /// Without replication, the members in one site use the same data.
+    fn share_data(&self, a: usize, b: usize, servers: &[Server]) -> bool {
+        matches!(self.replication(), Some(Replication::None))
+            && a.max(b) < self.service.instances.len()
+            && servers[a].site == servers[b].site
     }
 
     /// Data with a size has arrived only when its transfer ends. The timeline does not say that for each partition.
@@ -269,7 +278,10 @@ impl<'a> Books<'a> {
         let members = 0..self.service.instances.len();
         let Some(primary) = members.clone().find(|&one| replicas[one].is_writer && !after[one].is_up) else { return };
         let follows = |&one: &usize| one != primary && before.joins(servers[one], servers[primary]);
-        let is_lost = |&one: &usize| replicas[one].is_holder && !replicas[one].is_behind && !after[one].is_up;
+        // A replica that lacks a dependency which its primary has counts as failed, and has acknowledged nothing.
+        let took_part = |one: usize| servers[one].has_dependencies || !servers[primary].has_dependencies;
+        let is_lost =
+            |&one: &usize| took_part(one) && replicas[one].is_holder && !replicas[one].is_behind && !after[one].is_up;
         if members.filter(follows).filter(is_lost).count() < wait_for {
             return;
         }

@@ -19,6 +19,8 @@ const DEFAULT_LAG: f64 = 1.0;
 pub const BUSY_HOURS: [f64; 2] = [9.0, 15.0];
 /// The name of the host pool.
 pub const HOSTS: &str = "host";
+/// The name of the disk array that each site may have.
+pub const ARRAY: &str = "san";
 /// The name of every backup schedule.
 pub const BACKUP: &str = "saved";
 
@@ -31,6 +33,9 @@ pub struct Design {
     pub links: Vec<Link>,
     /// Of each link, one way.
     pub latency: f64,
+    /// Whether each site has an `ARRAY`, which its hosts need. The arrays do not replicate.
+    #[serde(default)]
+    pub has_arrays: bool,
     pub teams: Vec<Team>,
     pub services: Vec<Service>,
     pub users: Vec<Users>,
@@ -137,6 +142,7 @@ pub enum Decision {
 #[derive(Clone, Copy, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum Replication {
+    None,
     Synchronous { wait_for: usize },
     Asynchronous { lag: f64 },
     Batches { every: f64, duration: f64 },
@@ -157,6 +163,9 @@ pub struct Store {
     /// Whether `restore.from` names the backup, if there is one.
     #[serde(default)]
     pub names_backup: bool,
+    /// Whether `stored_on` names the `ARRAY`.
+    #[serde(default)]
+    pub names_array: bool,
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -245,6 +254,7 @@ impl Replication {
     /// Of a replica for which no write waits, without the latency.
     pub fn least_lag(self) -> f64 {
         match self {
+            Self::None => 0.0,
             Self::Synchronous { .. } => DEFAULT_LAG,
             Self::Asynchronous { lag } => lag,
             Self::Batches { duration, .. } => duration,

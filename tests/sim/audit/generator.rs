@@ -199,6 +199,7 @@ fn store(service: &Service, sites: usize, random: &mut Random) -> Store {
         restore: time(&[20.0 * MINUTE, 3.0 * HOUR], random),
         restore_to: if service.is_guest { None } else { maybe(2, &elsewhere, random) },
         names_backup: copy_site.is_some() && random.one_in(2),
+        names_array: false,
     }
 }
 

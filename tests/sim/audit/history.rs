@@ -1,6 +1,6 @@
 //! What an observer sees at each instant of a trial: the state of the components, and the simulator's claims about data.
 
-use super::design::{Design, SITES, Site};
+use super::design::{ARRAY, Design, SITES, Site};
 use hadr::sim::Trial;
 use hadr::sim::system::{Component, Level, System, Who};
 
@@ -14,6 +14,7 @@ pub struct Numbers {
 }
 
 pub struct History<'a> {
+    design: &'a Design,
     pub numbers: &'a Numbers,
     pub instants: Vec<Instant>,
     /// Asking for the data loss updates the logs of writes, so a copy of the trial is asked.
@@ -82,12 +83,12 @@ impl Numbers {
 }
 
 impl<'a> History<'a> {
-    pub fn new(numbers: &'a Numbers, system: &'a System) -> Self {
-        Self { numbers, instants: Vec::new(), probe: None, system, lines_read: 0 }
+    pub fn new(design: &'a Design, numbers: &'a Numbers, system: &'a System) -> Self {
+        Self { design, numbers, instants: Vec::new(), probe: None, system, lines_read: 0 }
     }
 
-    pub fn record(&mut self, design: &Design, trial: &Trial) {
-        let Self { numbers, system, .. } = *self;
+    pub fn record(&mut self, trial: &Trial) {
+        let Self { design, numbers, system, .. } = *self;
         let story = trial.at.story.as_deref().unwrap_or_default();
         let lines = story[self.lines_read..].iter().map(|(_, line)| line.clone()).collect();
         self.lines_read = story.len();
@@ -127,7 +128,11 @@ impl<'a> History<'a> {
     pub fn erases(&self, instant: usize, service: usize, server: usize) -> bool {
         let site = self.instants[instant.saturating_sub(1)].services[service].servers[server].site;
         let instant = &self.instants[instant];
-        instant.destroys(SITES[site]) || instant.destroys(&self.numbers.servers[service][server].1)
+        let stated = &self.design.services[service];
+        let names_array = stated.store.as_ref().is_some_and(|store| store.names_array);
+        instant.destroys(SITES[site])
+            || ((names_array || stated.is_guest) && instant.destroys(&format!("{ARRAY}@{}/1", SITES[site])))
+            || (!names_array && instant.destroys(&self.numbers.servers[service][server].1))
     }
 
     /// Each line of the timeline, with the index of its instant.

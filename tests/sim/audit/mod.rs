@@ -3,6 +3,7 @@
 //! Each law keeps its own books, from the generator's description of a design and from what an observer sees.
 //! A case is one trial. With `HADR_CASES=1`, its scenario and timeline are printed.
 
+mod arrays;
 mod cases;
 mod data;
 mod design;
@@ -17,6 +18,7 @@ mod people;
 mod restores;
 mod saved;
 mod servers;
+mod sites;
 mod terms;
 mod traffic;
 mod work;
@@ -51,6 +53,7 @@ fn laws() -> Vec<Box<dyn Law>> {
         Box::<hosts::Hosts>::default(),
         Box::new(links::Links),
         Box::new(data::Data),
+        Box::new(sites::Sites),
         Box::<work::Work>::default(),
         Box::<servers::Servers>::default(),
     ]
@@ -120,7 +123,8 @@ fn audit(design: &Design, scripts: &[Script], first_seed: u64, tally: &Mutex<Tal
         let chance = script.trial.map_or(Chance::Expected, |trial| Chance::trial(1, trial));
         let options =
             TrialOptions { chance, start: 0.0, failures: false, script: &case.script, story: true, stop: &NEVER };
-        let mut auditor = Auditor { design, history: History::new(&numbers, &system), laws: laws(), waits: Vec::new() };
+        let mut auditor =
+            Auditor { design, history: History::new(design, &numbers, &system), laws: laws(), waits: Vec::new() };
         let outcome = catch_unwind(AssertUnwindSafe(|| trial.simulate(&options, HORIZON, &mut auditor)));
         let evidence = Evidence { design, script, history: &auditor.history, trial: &trial };
         if is_single_case() {
@@ -188,7 +192,7 @@ impl Observer for Auditor<'_> {
     }
 
     fn after(&mut self, trial: &Trial) {
-        self.history.record(self.design, trial);
+        self.history.record(trial);
         features::note_waits(&mut self.waits, trial);
         for law in &mut self.laws {
             law.after(self.design, trial);

@@ -15,16 +15,18 @@ pub fn scenario(design: &Design, scripts: &[Script]) -> String {
             maintenance.push(format!("patch-{name}: {{of: {name}, duration: 40 min, drain: {drain} s}}"));
         }
     }
+    let sites = SITES[..design.sites].join(", ");
+    let arrays = design.has_arrays.then(|| format!("{ARRAY}: {{in_each: [{sites}]}}"));
     let sections = [
         ("links", design.links.iter().map(|one| link(one, design.latency)).collect()),
         ("people", design.teams.iter().map(team).collect()),
-        ("services", design.services.iter().map(service).collect()),
+        ("services", design.services.iter().map(service).chain(arrays).collect()),
         ("users", design.users.iter().map(users).collect()),
         ("runbooks", runbooks),
         ("maintenance", maintenance),
         ("incidents", scripts.iter().enumerate().map(incident).collect()),
     ];
-    let mut text = format!("hadr: 1\nplaces: [{}]\n", SITES[..design.sites].join(", "));
+    let mut text = format!("hadr: 1\nplaces: [{sites}]\n");
     for (name, entries) in sections {
         if !entries.is_empty() {
             text += &format!("{name}:\n  {}\n", entries.join("\n  "));
@@ -92,11 +94,14 @@ fn service(service: &Service) -> String {
 
 fn failover(failover: &Failover, service: &str) -> String {
     let replication = match failover.replication {
-        Replication::Synchronous { wait_for } => format!("synchronous: {{wait_for: {wait_for}}}"),
-        Replication::Asynchronous { lag } => format!("asynchronous: {{lag: {lag} s}}"),
-        Replication::Batches { every, duration } => format!("batches: {{every: {every} s, duration: {duration} s}}"),
+        Replication::None => None,
+        Replication::Synchronous { wait_for } => Some(format!("synchronous: {{wait_for: {wait_for}}}")),
+        Replication::Asynchronous { lag } => Some(format!("asynchronous: {{lag: {lag} s}}")),
+        Replication::Batches { every, duration } => {
+            Some(format!("batches: {{every: {every} s, duration: {duration} s}}"))
+        }
     };
-    let mut keys = vec![entry("replication", &[replication])];
+    let mut keys = Vec::from_iter(replication.map(|mode| entry("replication", &[mode])));
     match failover.decision {
         Decision::Vote => {}
         Decision::Team(team) => keys.push(format!("decided_by: {team}")),
@@ -112,6 +117,9 @@ fn failover(failover: &Failover, service: &str) -> String {
 
 fn store(store: &Store) -> Vec<String> {
     let mut keys = Vec::new();
+    if store.names_array {
+        keys.push(format!("stored_on: {ARRAY}"));
+    }
     if let Some(Size { bytes, throughput }) = store.size {
         keys.push(format!("data: {{size: {} GB, throughput: {}}}", bytes / 1e9, data_rate(throughput)));
     }

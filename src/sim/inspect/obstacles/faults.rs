@@ -7,7 +7,6 @@ use crate::system::graph::PoolId;
 use crate::system::{Component, Group, Instance, Level, RescheduleSpec, Service, Site, System, Who};
 use crate::traffic::{InstanceState, PoolLoad};
 use crate::trial::Trial;
-use crate::watch::Hosts;
 use hadr_core::event::Blocker;
 
 /// Lists of components are sorted and without repetitions.
@@ -111,17 +110,26 @@ pub(super) fn of(service: Service, from: Site, required: Level, trial: &Trial) -
         return Some(Fault::AllDataLost);
     }
 
+    let cannot_restore = matches!(serve.data_stage(service), DataStage::Found { able: false, .. });
     let failed_partition = spec.partitions.clone().find(|&group| serve.server(group, from, system, health).is_none());
     // A service with members has no instances, and a failover group has enough while all its partitions serve.
     let may_lack_instances = spec.members.is_empty() && (spec.partitions.is_empty() || failed_partition.is_some());
     if may_lack_instances && let Some(fault) = too_few_instances(service, from, trial) {
-        let cannot_restore = matches!(serve.data_stage(service), DataStage::Found { able: false, .. });
         return match fault {
             Fault::Down { causes, .. } if cannot_restore => Some(Fault::NoServerForRestore(causes)),
             other => Some(other),
         };
     }
     if is_damaged {
+        let mut running = spec.instances.clone().filter(|&instance| health.up(instance)).peekable();
+        let lacks_array = |instance| health.has_lost_array(health.placement_of(instance, system), system);
+        if cannot_restore && running.peek().is_some() && running.all(lacks_array) {
+            if let Some(fault) = spec.instances.clone().find_map(|guest| full_hosts(guest, trial)) {
+                return Some(fault);
+            }
+            let arrays = system.arrays_of(service).flat_map(|array| system.service(array).instances.clone());
+            return Some(Fault::NoServerForRestore(causes(arrays, from, trial)));
+        }
         return Some(Fault::AwaitsRestore);
     }
     if let Some(group) = failed_partition {
@@ -261,6 +269,17 @@ fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
     Some(Fault::NoHost { pool, shortage })
 }
 
+/// None unless a guest that has lost its array could start anew on other hosts, if they had room.
+fn full_hosts(guest: Instance, trial: &Trial) -> Option<Fault> {
+    let Trial { system, health, .. } = trial;
+    let hosts = candidate_hosts(guest, system.service_of(health.host_of(guest)?), system);
+    let is_elsewhere = |host| health.site_of(host, system) != health.site_of(guest, system);
+    let mut allowed = hosts.clone();
+    allowed.retain(|&host| health.up(host) && is_elsewhere(host) && may_move(guest, host, trial));
+    let shortage = lack_of_room(guest, &allowed, &hosts, trial);
+    (shortage != HostShortage::NotAllowed).then(|| Fault::NoHost { pool: system.service_of(allowed[0]), shortage })
+}
+
 /// The hosts of all pools on which a guest can run, whether they are up or not.
 fn candidate_hosts(guest: Instance, own_pool: Service, system: &System) -> Vec<Instance> {
     let mut pools = Vec::new();
@@ -275,9 +294,9 @@ fn candidate_hosts(guest: Instance, own_pool: Service, system: &System) -> Vec<I
 
 /// Whether the placement rules of a guest allow it on a host, regardless of room.
 fn may_move(guest: Instance, host: Instance, trial: &Trial) -> bool {
-    let Trial { system, health, serve, .. } = trial;
+    let Trial { system, health, .. } = trial;
     let Some(placement) = system.placement_on(guest, health.placement_of(host, system)) else { return false };
-    Hosts::may_send(guest, placement, system, health, serve)
+    health.may_move(guest, placement, system)
 }
 
 /// The first service that is down, of those that the scheduler or a running host needs.
@@ -322,7 +341,9 @@ fn lack_of_room(guest: Instance, allowed: &[Instance], hosts: &[Instance], trial
 fn evicted_guests(hosts: &[Instance], target: Instance, trial: &Trial) -> Vec<Instance> {
     let Trial { system, health, watch, .. } = trial;
     let guests = hosts.iter().flat_map(|&host| health.guests_of(host)).copied();
-    let evicted = guests.filter(|&guest| watch.hosts.eviction(guest, system, health).is_some());
+    let evicted = guests.filter(|&guest| {
+        watch.hosts.eviction(guest, system, health).is_some() || health.awaits_new_host(guest, system)
+    });
     evicted.filter(|&guest| may_move(guest, target, trial)).collect()
 }
 

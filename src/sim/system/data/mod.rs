@@ -18,6 +18,7 @@ use hadr_scenario::query::promotion::inherited_lag;
 pub(crate) use rounds::{MARGIN_SECONDS, abortable, worst_times};
 pub use rounds::{Recurring, UsualBackups, UsualRound, common_cycle};
 pub(crate) use size::SizeSpec;
+pub(crate) use stored_on::Arrays;
 pub(super) use stored_on::track_stored_services;
 pub use timetable::Timetable;
 
@@ -113,7 +114,8 @@ impl DataSpec {
             }
         }));
         let mut recovery_placements = Vec::new();
-        if let Some(name) = service.recovery_place() {
+        // A guest needs a host, which `watch` chooses.
+        if let Some(name) = service.recovery_place().filter(|_| service.runs_on.is_none()) {
             let target = Component::Place(places(name));
             let is_inside = |&placement: &Placement| system.contains(target, system.placement(placement).place);
             recovery_placements.extend(spec.placements().filter(is_inside));

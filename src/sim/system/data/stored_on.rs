@@ -1,10 +1,18 @@
 //! Which services keep their data on another one.
 
 use super::track;
-use crate::system::{Service, System};
+use crate::system::{Placement, Service, System};
 use hadr_core::ordering::CollectTree;
 use hadr_scenario::model::Scenario;
 use std::collections::BTreeSet;
+
+/// The services whose destruction erases the volumes of a placement. The data set is not theirs, unlike that of a storage.
+pub(crate) enum Arrays {
+    /// `stored_on` names it, so the servers hold nothing.
+    Stated(Service),
+    /// The hosts need them. They protect against no other destruction.
+    Assumed(Vec<Service>),
+}
 
 /// Tracks the data of the services on a storage only if one of them has a `restore`. Otherwise none can differ from
 /// the storage, whose figures then stand for all.
@@ -22,7 +30,36 @@ pub(in crate::system) fn track_stored_services(scenario: &Scenario, system: &mut
 }
 
 impl System {
-    /// The service that `stored_on` names.
+    pub(crate) fn arrays_at(&self, placement: Placement) -> &[Service] {
+        match self.arrays.get(&placement) {
+            None => &[],
+            Some(Arrays::Stated(array)) => std::slice::from_ref(array),
+            Some(Arrays::Assumed(all)) => all,
+        }
+    }
+
+    pub(crate) fn stated_array(&self, placement: Placement) -> Option<Service> {
+        if let Arrays::Stated(array) = self.arrays.get(&placement)? { Some(*array) } else { None }
+    }
+
+    /// The arrays below all placements of a service, with repetitions.
+    #[doc(hidden)]
+    pub fn arrays_of(&self, service: Service) -> impl Iterator<Item = Service> {
+        self.service(service).placements().flat_map(|placement| self.arrays_at(placement)).copied()
+    }
+
+    /// What `stored_on` means in a placement: the storage of its service, or its array.
+    pub(crate) fn storage_at(&self, placement: Placement) -> Option<Service> {
+        self.storage_of(self.placement(placement).service).or_else(|| self.stated_array(placement))
+    }
+
+    /// Whether the standbys of a failover group have its data only in the site of the primary.
+    #[doc(hidden)]
+    pub fn keeps_data_in_one_site(&self, service: Service) -> bool {
+        self.service(service).group().is_some_and(|group| self.failover_group(group).keeps_data_in_one_site)
+    }
+
+    /// The service whose data set this one shares through `stored_on`.
     pub fn storage_of(&self, service: Service) -> Option<Service> {
         self.stored_on.get(&service).copied()
     }

@@ -48,7 +48,7 @@ impl Setting<'_> {
         let system = self.system;
         let stated = self.stated(service).recovery_place()?;
         let placements = system.service(service).data.as_ref()?.recovery_placements();
-        if placements.iter().any(|&placement| system.placement(placement).site == site) {
+        if placements.is_empty() || placements.iter().any(|&placement| system.placement(placement).site == site) {
             return None;
         }
         let actual = &system.place(system.place_of(site)).name;

@@ -240,7 +240,8 @@ impl Setting<'_> {
             }
             &Fault::AwaitsStart { held, needs, .. } => {
                 let text = format!("{} cannot start without {}", self.service_name(held), self.service_name(needs));
-                let is_storage = self.system.with_storage(held).any(|layer| layer == needs);
+                let arrays = self.system.arrays_of(held).filter(|_| self.stated(held).stored_on().is_some());
+                let is_storage = self.system.with_storage(held).chain(arrays).any(|layer| layer == needs);
                 (Instances, text, self.service_key(held, if is_storage { "stored_on" } else { "needs" }))
             }
             &Fault::NoHost { pool, shortage } => self.missing_host(service, pool, shortage),
@@ -256,6 +257,15 @@ impl Setting<'_> {
             Fault::NoPrimary { blocker: Some(Blocker::NeedsOperator), causes } => {
                 (Primary, format!("{it} needs a manual failover{}", self.because(causes)), failover)
             }
+            Fault::NoPrimary { blocker: Some(Blocker::NoData), causes }
+                if self.system.keeps_data_in_one_site(service) =>
+            {
+                let text = format!(
+                    "{it} has no primary{}, and nothing replicates its data to another site",
+                    self.because(causes)
+                );
+                (Primary, text, key("failover.replication"))
+            }
             Fault::NoPrimary { blocker: Some(blocker), causes } => {
                 (Primary, format!("{it} has no primary{}, and {blocker}", self.because(causes)), failover)
             }
@@ -268,7 +278,9 @@ impl Setting<'_> {
             }
             Fault::AllDataLost => (Data, format!("no copy of the data of {it} survives"), key("backups")),
             Fault::NoServerForRestore(causes) => {
-                let key = key(if stated.host_pools.is_empty() { "restore.to" } else { "runs_on" });
+                let is_array = |cause: &Component| matches!(*cause, Component::Instance(server) if self.system.arrays_of(service).any(|array| array == self.system.service_of(server)));
+                let lacks_hosts = !stated.host_pools.is_empty() && !causes.iter().any(is_array);
+                let key = key(if lacks_hosts { "runs_on" } else { "restore.to" });
                 (Instances, format!("{it} has no server to restore its data to{}", self.because(causes)), key)
             }
             Fault::AwaitsRestore => (Data, format!("the data of {it} is not restored yet"), key("restore")),

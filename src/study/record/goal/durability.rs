@@ -133,7 +133,12 @@ pub(super) fn destructible(after: Option<Kind>, service: Service, system: &Syste
             zones.map(|(zone, _)| Component::Place(zone)).collect()
         }
         Some(Kind::Instance | Kind::Leader) => {
-            system.service(system.bottom_storage(service)).instances.clone().take(1).map(Component::Instance).collect()
+            let bottom = system.bottom_storage(service);
+            let holders = std::iter::once(bottom).chain(system.arrays_of(bottom).take(1));
+            holders
+                .filter_map(|holder| system.service(holder).instances.clone().next())
+                .map(Component::Instance)
+                .collect()
         }
         Some(Kind::Link | Kind::Data | Kind::Release | Kind::Failback | Kind::Disaster) => Vec::new(),
     }

@@ -322,7 +322,7 @@ impl DataSet {
     }
 }
 
-/// The instances of some services and their hosts, the places of those and of their backups, the links between these,
+/// The instances of some services, their hosts and arrays, the places of those and of their backups, the links between these,
 /// and their corruptions. They are sorted.
 fn components(services: &[Service], system: &System) -> Vec<Component> {
     let mut components = Vec::new();
@@ -333,7 +333,7 @@ fn components(services: &[Service], system: &System) -> Vec<Component> {
             places.extend(backup_places(member, system));
             continue;
         }
-        for service in system.pools_below(member).into_iter().chain([member]) {
+        for service in system.pools_below(member).into_iter().chain(system.arrays_of(member)).chain([member]) {
             let spec = system.service(service);
             components.extend((spec.instances.start..spec.copies.end).map(Component::Instance));
             places.extend(spec.placements().map(|placement| system.placement(placement).place));

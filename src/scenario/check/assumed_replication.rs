@@ -1,0 +1,115 @@
+//! Warns where a trial lets users go on in another site, although nothing in the file brings their data there.
+
+use super::Checker;
+use super::names::Use;
+use super::stored_on::replicating_owners;
+use crate::model::{Locality, Scenario, Service, Writers};
+use crate::query::find::{find, home};
+use crate::query::stored_on::{chain, sites};
+use crate::without_place;
+use hadr_core::phrase::quote;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// `uses` are the members and the runtime dependencies of all services.
+pub(super) fn check<'s>(checker: &mut Checker<'s>, uses: &[Use<'s>]) {
+    let scenario = checker.scenario;
+    if checker.problems.errors() > 0 || scenario.places.len() < 2 {
+        return;
+    }
+    let mut data = DataSets { scenario, used: BTreeMap::new(), owners: replicating_owners(scenario) };
+    for edge in uses {
+        data.used.entry(edge.by).or_default().insert(edge.of);
+    }
+    for (name, service) in &scenario.services {
+        let path = format!("services.{name}");
+        if is_unreplicated_pool(scenario, name, service) {
+            let message = format!(
+                "{} serves its data in several sites, so replication without lag is assumed",
+                quote(without_place(name))
+            );
+            let help = "only the first site counts as a copy in a destruction; state a `failover` with `replication` and \
+                        `writers: all`, or `stateful: false`";
+            checker.warn(&path, message, help);
+        }
+        if !service.replicates() {
+            let here = service.in_each.keys().next().map(String::as_str);
+            let members = service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default());
+            let members: Vec<&str> = members.collect();
+            // If every member is needed, none stands in for another.
+            if members.len() > service.min_available as usize {
+                data.warn_of_separate(checker, &format!("{path}.members"), &members);
+            }
+        }
+    }
+    for (name, users) in &scenario.users {
+        let stated = std::iter::once(&users.enter).chain(&users.fallback).map(|entry| &**entry);
+        let names = stated.chain(users.split.keys().map(String::as_str));
+        let entries = names.flat_map(|entry| find(scenario, entry, users.place.as_deref()).unwrap_or_default());
+        data.warn_of_separate(checker, &format!("users.{name}.fallback"), &Vec::from_iter(entries));
+    }
+}
+
+/// Whether all instances serve, in several sites, with nothing that keeps their data equal.
+fn is_unreplicated_pool(scenario: &Scenario, name: &str, service: &Service) -> bool {
+    service.declares_data()
+        && service
+            .failover
+            .as_ref()
+            .is_none_or(|failover| failover.writers != Writers::One && failover.replication.is_none())
+        && service.members.is_empty()
+        && service.pieces_needed.is_none()
+        && service.count(scenario) > 1
+        && scenario.storage_of(name).is_none()
+        && sites(scenario, name).len() > 1
+        && (service.runs_on.is_none() || scenario.volume(name).area() != Locality::Anywhere)
+}
+
+struct DataSets<'s> {
+    scenario: &'s Scenario,
+    /// By service: its members and dependencies.
+    used: BTreeMap<&'s str, BTreeSet<&'s str>>,
+    /// By member: a service that replicates it.
+    owners: BTreeMap<&'s str, &'s str>,
+}
+
+impl<'s> DataSets<'s> {
+    /// Warns if the first of some alternatives and another one each have a data set of their own, in different sites.
+    fn warn_of_separate(&self, checker: &mut Checker<'_>, path: &str, alternatives: &[&'s str]) {
+        if alternatives.len() < 2 {
+            return;
+        }
+        let usual = self.behind(alternatives[0]);
+        for &alternative in &alternatives[1..] {
+            let others = self.behind(alternative);
+            let Some(&left) = usual.difference(&others).next() else { continue };
+            let is_elsewhere = |other: &&&str| home(self.scenario, other) != home(self.scenario, left);
+            if let Some(found) = others.difference(&usual).find(is_elsewhere) {
+                let message = format!(
+                    "users fall back from {} to {}, so replication without lag is assumed",
+                    quote(left),
+                    quote(found)
+                );
+                let help = "make both `members` of a service with `replication`, or write `stateful: false` if users need none of the data";
+                return checker.warn(path, message, help);
+            }
+        }
+    }
+
+    /// The nearest services with data that a request reaches, each as the service that stores or replicates it.
+    fn behind(&self, entry: &'s str) -> BTreeSet<&'s str> {
+        let mut found = BTreeSet::new();
+        let mut seen = BTreeSet::new();
+        let mut pending = vec![entry];
+        while let Some(name) = pending.pop() {
+            let holder = chain(self.scenario, name).last().unwrap_or(name);
+            if let Some(&owner) = self.owners.get(holder) {
+                found.insert(owner);
+            } else if self.scenario.services[holder].declares_data() {
+                found.insert(holder);
+            } else if seen.insert(name) {
+                pending.extend(self.used.get(name).into_iter().flatten());
+            }
+        }
+        found
+    }
+}

@@ -1,0 +1,110 @@
+//! Data stays on its storage: which volumes are destroyed, and where an instance can go with or without its own.
+
+use super::Health;
+use crate::moment::order::Moment;
+use crate::system::placement::Rules;
+use crate::system::{Component, Instance, Place, Placement, Service, System};
+use hadr_scenario::model::Locality;
+
+impl Health {
+    /// Whether `placement.within`, `restore.to` and its data let an instance move to a placement.
+    pub(super) fn is_within_range(&self, instance: Instance, rules: &Rules, to: Placement, system: &System) -> bool {
+        let from = self.placement_of(instance, system);
+        let service = system.service_of(instance);
+        if let Some(targets) = system.placement_rules.restored_guests.get(&service)
+            && system.service(service).instances.contains(&instance)
+        {
+            if self.has_lost_volumes(to, system) {
+                return false;
+            }
+            if self.has_lost_volumes(from, system) {
+                return targets.contains(&to) || system.share(Locality::Site, to, system.initial_placement(instance));
+            }
+            let reserved = &system.placement_rules.only_for_restores;
+            if reserved.contains(&to) && !reserved.contains(&from) {
+                return false;
+            }
+        }
+        rules.within.is_none_or(|locality| system.share(locality, from, to))
+            && self.can_take_data(rules.volume, from, to, system)
+    }
+
+    /// Data leaves the area of its `volume` only for another zone of its site, and while it can be read. If it is
+    /// destroyed, nothing is left to wait for.
+    fn can_take_data(&self, volume: Locality, from: Placement, to: Placement, system: &System) -> bool {
+        if volume == Locality::Anywhere {
+            return true;
+        }
+        if self.has_lost_volumes(from, system) {
+            // The loss of a zone does not free an instance from the shared storage of its site.
+            let site = Component::Place(system.place_of(system.placement(from).site));
+            let has_lost_area = self.locations.destroyed.contains(&site) || self.has_lost_array(from, system);
+            return has_lost_area || volume == Locality::Zone || system.share(volume, from, to);
+        }
+        if self.has_lost_volumes(to, system) || system.stated_array(from) != system.stated_array(to) {
+            return false;
+        }
+        system.share(volume, from, to)
+            || (system.share(Locality::Site, from, to) && self.is_place_up(system.placement(from).place))
+    }
+
+    /// Whether a guest with `restore.to` is still where its volume was destroyed.
+    pub(crate) fn awaits_new_host(&self, guest: Instance, system: &System) -> bool {
+        system.placement_rules.restored_guests.contains_key(&system.service_of(guest))
+            && self.has_lost_volumes(self.placement_of(guest, system), system)
+    }
+
+    /// Whether the place or the array that holds the volumes of a placement is destroyed, and not yet rebuilt.
+    fn has_lost_volumes(&self, placement: Placement, system: &System) -> bool {
+        let place = system.placement(placement).place;
+        let is_place_lost = self.locations.destroyed.iter().any(|&destroyed| system.contains(destroyed, place));
+        (is_place_lost && system.storage_at(placement).is_none()) || self.has_lost_array(placement, system)
+    }
+
+    pub(crate) fn has_lost_array(&self, placement: Placement, system: &System) -> bool {
+        !self.locations.destroyed.is_empty()
+            && system.arrays_at(placement).iter().any(|&array| self.is_array_lost(array, &|_| false, system))
+    }
+
+    /// Whether too few servers of an array are left with its data, if those that are `also_erased` have none either.
+    pub(crate) fn is_array_lost(
+        &self,
+        array: Service,
+        also_erased: &dyn Fn(Instance) -> bool,
+        system: &System,
+    ) -> bool {
+        let spec = system.service(array);
+        let servers = spec.instances.start..spec.copies.end;
+        let is_intact = |&server: &Instance| {
+            !self.locations.destroyed.contains(&Component::Instance(server)) && !also_erased(server)
+        };
+        spec.members.is_empty()
+            && servers.filter(is_intact).count() < system.pieces_needed.get(&array).copied().unwrap_or(1)
+    }
+
+    /// Lets instances leave the volumes that have just been destroyed. `erased` are servers of arrays.
+    pub(crate) fn note_destruction(
+        &mut self,
+        destroyed: Component,
+        erased: Vec<Instance>,
+        at: &mut Moment,
+        system: &System,
+    ) {
+        for server in erased {
+            if !self.up(server) {
+                self.locations.destroyed.push(Component::Instance(server));
+            }
+        }
+        if matches!(destroyed, Component::Place(_)) && !system.placement_rules.rules.is_empty() {
+            self.locations.destroyed.push(destroyed);
+            self.rebalance_zones(at, system);
+        }
+    }
+
+    /// Forgets the destruction of a place once it is up, so that it can hold data again.
+    pub(super) fn note_rebuilt(&mut self, place: Place) {
+        if self.is_place_up(place) {
+            self.locations.destroyed.retain(|&other| other != Component::Place(place));
+        }
+    }
+}
