@@ -241,6 +241,48 @@ fn a_failback_runbook_waits_until_users_reach_all_its_services() {
     let report = report(TIERS, &settings);
     let timeline = report.timelines.iter().find(|timeline| timeline.when == "it").expect("the timeline");
     let starts: Vec<f64> =
-        timeline.moments.iter().filter(|(_, text)| text == "on-call begins home").map(|(at, _)| *at).collect();
+        timeline.moments.iter().filter(|(_, text)| text == "on-call begins `home`").map(|(at, _)| *at).collect();
     assert_eq!(starts, [13.0 * HOUR + ON_CALL]);
+}
+
+#[test]
+fn a_step_waits_for_a_standby_that_is_down() {
+    let both = "incidents.it=[{at: 1 min, outage: prod, for: 2 days}, {at: 2 min, outage: dr, for: 1 h}]";
+    assert_recovery(TIERS, &[both], 61.0 * MINUTE + 10.0 * MINUTE + 2.0 * PROMOTION, 1.0);
+}
+
+#[test]
+fn on_call_acts_on_a_failure_after_the_runbook_has_skipped_its_step() {
+    let both = "incidents.it=[{at: 1 min, crash: app/1, for: 10 h}, {at: 18 min, crash: db/1, for: 10 h}]";
+    let settings = [both, "runbooks.move.when.lost=app", "services.db.failover={decided_by: null, quorum: majority}"];
+    assert_recovery(TIERS, &settings, 17.0 * MINUTE + ON_CALL + 2.0 * PROMOTION, 1.0);
+}
+
+const TWO_RUNBOOKS: &str = "
+hadr: 1
+places: [prod, dr]
+services:
+  db: {in: [prod, dr], failover: {decided_by: first}}
+  wiki: {like: db, needs: ldap}
+  ldap: {in: [prod, dr], failover: {decided_by: second}}
+  shop: {like: ldap, needs: db}
+runbooks:
+  first: {when: {lost: db}, steps: [{fail_over: wiki}, {fail_over: db}]}
+  second: {when: {lost: ldap}, steps: [{fail_over: shop}, {fail_over: ldap}]}
+users: {staff: {count: 800, enter: db}}
+incidents: {it: {outage: prod, for: 2 days}}
+objectives: {back: {rto: 1 h, after: incident}}
+";
+
+#[test]
+fn two_runbooks_do_not_wait_for_each_other() {
+    assert_recovery(TWO_RUNBOOKS, &[], ON_CALL + PROMOTION, 0.0);
+}
+
+#[test]
+fn a_reason_names_the_step_that_holds_up_a_runbook() {
+    let settings = ["runbooks.second=null", "services.shop=null", "services.ldap={in: prod, failover: null}"];
+    assert_recovery(TWO_RUNBOOKS, &settings, 48.0 * HOUR, 0.0);
+    let summary = hadr::view::answer(&report(TWO_RUNBOOKS, &settings), false);
+    assert_says(&summary, &["step 1 of `first` waits for a standby of wiki"]);
 }

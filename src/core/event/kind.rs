@@ -220,6 +220,14 @@ pub enum EventKind {
     StepWaiting {
         step: usize,
     },
+    /// A step cannot begin, because no standby of `service` runs with its dependencies.
+    StepHeld {
+        step: usize,
+        service: String,
+    },
+    StepResumed {
+        step: usize,
+    },
     StepSkipped {
         step: usize,
     },

@@ -121,6 +121,10 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         RunbookBegun { by } => format!("{by} begins {it}"),
         Ordered { by, action } => format!("{by} {}", action.phrase(it)),
         StepWaiting { step } => format!("{it}: step {step} waits for the replica to catch up"),
+        StepHeld { step, service } => {
+            format!("step {step} of {it} waits for a standby of {service} that has its dependencies")
+        }
+        StepResumed { step } => format!("step {step} of {it} waits no longer"),
         StepSkipped { step } => format!("step {step} of {it} is skipped: nothing was failed over"),
         StepBlocked { step, blocker } => format!("step {step} of {it} cannot fail back: {blocker}"),
         StepRetried { step, attempt, fault } => {

@@ -8,6 +8,7 @@ use hadr_results::objective::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::model::{Replication, Service};
 use hadr_scenario::query::find;
+use hadr_scenario::query::promotion::decider;
 use hadr_scenario::query::stored_on::shared_storage;
 use hadr_scenario::syntax::draft::scalar;
 use hadr_scenario::without_place;
@@ -135,16 +136,43 @@ fn new_copy(clues: &Clues, name: &str, service: &Service) -> Option<(Edit, Strin
         return None;
     }
     let copy = key(&new_name(&refuge, |copy| service.copies.contains_key(copy) || service.backups.contains_key(copy)));
-    let person = operator(clues, name);
-    let promoter = if person == ON_CALL { String::new() } else { format!(", promoted_by: {}", scalar(person)) };
+    // A person in `promoted_by` would bypass the steps of a runbook.
+    let runbook = failover_runbook(clues, name);
+    let person = runbook.unwrap_or_else(|| operator(clues, name));
+    let promoter = if person == ON_CALL || runbook.is_some() {
+        String::new()
+    } else {
+        format!(", promoted_by: {}", scalar(person))
+    };
     let mut edit = Edit::new(format!("add a copy of {} in {refuge}, which {person} promotes", without_place(name)))
         .set(clues.path(name, &format!("copies.{copy}")), format!("{{in: {}{promoter}}}", scalar(&refuge)));
     // A copy needs a primary.
     if service.failover.is_none() && service.stated() == 1 {
         edit = edit.set(clues.path(name, "failover.decided_by"), scalar(person));
     }
-    let is_site = clues.scenario.places.contains_key(&refuge);
-    Some((edit, if is_site { clues.path(name, "failover.promotion.cross_site") } else { "assume.promotion".into() }))
+    let promotion = if clues.scenario.places.contains_key(&refuge) {
+        clues.path(name, "failover.promotion.cross_site")
+    } else if clues.design.states(&format!("services.{name}.failover.promotion.duration")) {
+        clues.path(name, "failover.promotion.duration")
+    } else {
+        "assume.promotion".into()
+    };
+    Some((edit, promotion))
+}
+
+/// A runbook that fails a service over after an outage, unless the file gives that job to a person.
+fn failover_runbook<'c>(clues: &'c Clues, name: &str) -> Option<&'c str> {
+    let scenario = clues.scenario;
+    if decider(&scenario.services[name]).is_some_and(|by| !by.is_default && scenario.people.contains_key(by.name)) {
+        return None;
+    }
+    for (title, runbook) in scenario.runbooks.iter().filter(|(_, runbook)| !runbook.when.lost.is_empty()) {
+        let mut targets = runbook.steps.iter().flat_map(|step| &step.orders.fail_over);
+        if targets.any(|target| without_place(target) == without_place(name)) {
+            return Some(title);
+        }
+    }
+    None
 }
 
 pub(super) fn synchronous_replication(clues: &Clues) -> Vec<Remedy> {

@@ -2,7 +2,7 @@
 
 use super::People;
 use super::steps::RunbookContext;
-use crate::system::{Group, Purpose, Runbook, Service, System, When};
+use crate::system::{Group, Purpose, Runbook, Service, StepSpec, System, When};
 
 impl People {
     /// Whether it is a default runbook whose job another one is about to do. Its trigger must hold.
@@ -51,8 +51,8 @@ impl People {
             return;
         }
         let done = &self.works[self.runbook_states[ended].work].done;
-        let undone = spec.steps.iter().enumerate().filter(|(index, _)| done.iter().all(|(step, _)| step != index));
-        for group in undone.flat_map(|(_, step)| step.failovers()) {
+        let first_undone = done.last().map_or(0, |(step, _)| step + 1);
+        for group in spec.steps[first_undone..].iter().flat_map(StepSpec::failovers) {
             for &(other, _) in system.purposes.steps(Purpose::FailOver(group)) {
                 if system.default_runbooks.contains(&other) {
                     self.runbook_states[other].armed = false;

@@ -1,4 +1,4 @@
-//! Failover steps whose candidates lack a dependency.
+//! Failover steps whose candidates are down, or lack a dependency.
 //!
 //! Such a step waits, as a person does. If the runbook itself has yet to supply the dependency, the step runs instead,
 //! its order stays pending, and the step that supplies the dependency ends only with that promotion.
@@ -11,13 +11,25 @@ impl RunbookContext<'_> {
     pub(super) fn step_awaits_dependency(&self, index: usize) -> bool {
         let steps = &self.spec().steps;
         let waits = |command: &Command| match *command {
-            Command::FailOver(group) => {
-                self.stages.serve.awaits_dependency(group, self.at.now, self.system, self.stages.health)
-                    && !self.must_go_on(index, group)
-            }
+            Command::FailOver(group) if self.lacks_dependency(group) => !self.must_go_on(index, group),
+            // A step with `retries` states how long it tries.
+            Command::FailOver(group) => steps[index].retries == 0 && self.awaits_standby(group),
             _ => false,
         };
         !steps[index].commands.is_empty() && steps[index].commands.iter().all(waits)
+    }
+
+    fn lacks_dependency(&self, group: Group) -> bool {
+        self.stages.serve.awaits_dependency(group, self.at.now, self.system, self.stages.health)
+    }
+
+    /// Whether a partition has no primary, and the standbys that have its data and need an order are all down.
+    fn awaits_standby(&self, group: Group) -> bool {
+        let partition = self.partition(group);
+        let standbys = (partition.stores() & partition.promotable()).without(partition.last_primary());
+        partition.primaries().is_empty()
+            && self.stages.serve.replacements(group, self.system, self.stages.health).is_empty()
+            && standbys.iter().any(|node| partition.has_data(node) && partition.calls_operator(node))
     }
 
     /// Whether an order of a step is pending, and its runbook can do nothing for it.
@@ -35,8 +47,8 @@ impl RunbookContext<'_> {
         })
     }
 
-    /// Whether a group gets its dependency only if the runbook passes this step: from a later step, or from its next
-    /// run, because a service that it has dealt with has failed since.
+    /// Whether a group gets its dependency only if the runbook passes this step: from a later step, from its next
+    /// run because a service that it has dealt with has failed since, or from a runbook that in turn waits for this one.
     fn must_go_on(&self, index: usize, group: Group) -> bool {
         let steps = &self.spec().steps;
         let has_failed_since =
@@ -44,7 +56,27 @@ impl RunbookContext<'_> {
         let needs_rerun = |earlier: usize| {
             steps[earlier].failovers().any(has_failed_since) && self.is_supplied_by(&steps[earlier..=earlier], group)
         };
-        self.is_supplied_by(&steps[index + 1..], group) || (0..index).any(needs_rerun)
+        self.is_supplied_by(&steps[index + 1..], group)
+            || (0..index).any(needs_rerun)
+            || self.is_mutual_wait(&steps[index + 1..], group)
+    }
+
+    /// Whether another runbook supplies a group only after a step that needs one of these `later` steps.
+    fn is_mutual_wait(&self, later: &[StepSpec], group: Group) -> bool {
+        if later.is_empty() {
+            return false;
+        }
+        for (_, other) in (0..).zip(&self.system.runbooks).filter(|(runbook, _)| *runbook != self.runbook) {
+            for next in 1..other.steps.len() {
+                let needs_later = |waiting| self.lacks_dependency(waiting) && self.is_supplied_by(later, waiting);
+                if other.steps[next - 1].failovers().any(needs_later)
+                    && self.is_supplied_by(&other.steps[next..], group)
+                {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
     /// Whether any of these steps recovers or replaces a service on which a group relies.

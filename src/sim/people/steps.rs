@@ -9,7 +9,7 @@ use crate::moment::change::Change;
 use crate::moment::order::{Event, Moment, NoEffect, Order};
 use crate::serve::Sites;
 use crate::storage::DataStage;
-use crate::system::{Command, Condition, Group, Level, Runbook, RunbookSpec, Service, StepSpec, System};
+use crate::system::{Command, Condition, Group, Level, Runbook, RunbookSpec, Service, StepSpec, System, When};
 use crate::traffic::{Stages, Traffic};
 use hadr_core::event::{Blocker, EventKind, StepFault};
 use std::ops::Range;
@@ -116,7 +116,7 @@ impl<'a> RunbookContext<'a> {
     }
 
     /// The first step from `first` on that cannot be skipped.
-    pub fn next_step(&self, first: usize) -> Option<usize> {
+    fn next_step(&self, first: usize) -> Option<usize> {
         let steps = &self.spec().steps;
         (first..steps.len()).find(|&index| !self.can_skip(&steps[index]))
     }
@@ -131,8 +131,11 @@ impl<'a> RunbookContext<'a> {
             self.log(Some(NoEffect::Needless), || EventKind::StepSkipped { step: index + 1 });
             return self.begin_step(index + 1, 0, is_first);
         }
-        if self.step_awaits_dependency(index) {
-            self.log_failovers(step, &EventKind::FailoverWaiting);
+        if self.step_awaits_dependency(index)
+            && let Some(group) = step.failovers().next()
+        {
+            let service = &self.partition(group).spec.name;
+            self.log(None, || EventKind::StepHeld { step: index + 1, service: service.clone() });
             return State::AwaitingDependency { step: index, retries };
         }
         // A step whose `requires` do not hold still takes its time, and then fails without issuing its commands.
@@ -226,12 +229,11 @@ impl<'a> RunbookContext<'a> {
         }
     }
 
-    /// Logs an event of each service that a step fails over.
-    fn log_failovers(&mut self, step: &StepSpec, kind: &EventKind) {
+    fn log_canceled_failovers(&mut self, step: &StepSpec) {
         for group in step.failovers() {
             let partition = self.partition(group);
             if group == partition.spec.first_group {
-                self.at.log_event(|| kind.clone().of(partition.service()));
+                self.at.log_event(|| EventKind::FailoverCanceled.of(partition.service()));
             }
         }
     }
@@ -353,10 +355,15 @@ impl<'a> RunbookContext<'a> {
     pub fn resume_step(&mut self, index: usize, retries: u32, is_first: bool) -> State {
         let step = &self.spec().steps[index];
         if step.failovers().next().is_some() {
+            self.log(None, || EventKind::StepResumed { step: index + 1 });
             if self.has_work_left(step) {
                 return self.begin_step(index, retries, is_first);
             }
-            self.log_failovers(step, &EventKind::FailoverCanceled);
+            self.log_canceled_failovers(step);
+            // Like a decision, a runbook that has done nothing yet ends with its trigger.
+            if is_first && matches!(self.spec().when, When::Lost(service) if !self.is_lost(service)) {
+                return State::Idle;
+            }
             return self.begin_step(index + 1, 0, is_first);
         }
         for service in self.paused_restores(step) {

@@ -268,11 +268,6 @@ impl People {
             return None;
         }
 
-        if context.next_step(0).is_some_and(|first| context.step_awaits_dependency(first)) {
-            self.hold(runbook);
-            return None;
-        }
-
         let is_admitted = context.update_admission(&mut self.runbook_states[runbook]);
         if !is_admitted {
             self.runbook_states[runbook].is_held = true;

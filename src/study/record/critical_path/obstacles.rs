@@ -56,7 +56,7 @@ impl<'a> ObstacleProbe<'a> {
         }
         if let (Some(first), Some(obstacle)) = (found.first(), obstacles.first_mut()) {
             setting.blame_voter(first, &self.found[index], obstacle);
-            setting.add_aborted_runbook(&first.chain, trace, record, obstacle);
+            setting.add_stopped_runbook(&first.chain, trace, record, obstacle);
             setting.add_pending_task(&first.chain, trace, record, obstacle);
             setting.add_tied_services(&found, trace, obstacle);
         }
@@ -499,17 +499,27 @@ impl Setting<'_> {
         }
     }
 
-    /// Mentions an aborted runbook. It is not run again, which explains a wait for a repair that it should have
-    /// avoided.
-    fn add_aborted_runbook(&self, chain: &[Service], trace: &Trace, record: &TrialRecord, obstacle: &mut Obstacle) {
+    /// Mentions a runbook that is aborted, or is held up by another service. That explains a wait for a repair which it
+    /// should have avoided.
+    fn add_stopped_runbook(&self, chain: &[Service], trace: &Trace, record: &TrialRecord, obstacle: &mut Obstacle) {
         let runbooks = chain.iter().flat_map(|&service| &self.system.service(service).runbooks);
         let subjects: Vec<_> = runbooks.filter_map(|&runbook| self.system.runbook_subject(runbook)).collect();
+        let is_in_chain = |name: &String| chain.iter().any(|&service| self.system.service(service).name == *name);
+        let mut resumed = Vec::new();
         for logged in record.log.iter().rev().filter(|logged| logged.at <= trace.blocked_at) {
-            if let EventKind::RunbookAborted { step, .. } = logged.event.kind
-                && subjects.contains(&logged.event.subject)
-            {
+            let runbook = &logged.event.subject;
+            let step = match &logged.event.kind {
+                EventKind::RunbookAborted { step, .. } => step,
+                EventKind::StepHeld { step, service } if !resumed.contains(&runbook) && !is_in_chain(service) => step,
+                EventKind::StepResumed { .. } if logged.at < trace.blocked_at => {
+                    resumed.push(runbook);
+                    continue;
+                }
+                _ => continue,
+            };
+            if subjects.contains(runbook) {
                 obstacle.text += &format!("; {}", logged.event);
-                obstacle.key = Some(ScenarioKey::new(format!("runbooks.{}.steps.{step}", logged.event.subject.name)));
+                obstacle.key = Some(ScenarioKey::new(format!("runbooks.{}.steps.{step}", runbook.name)));
                 return;
             }
         }
