@@ -286,3 +286,12 @@ fn a_reason_names_the_step_that_holds_up_a_runbook() {
     let summary = hadr::view::answer(&report(TWO_RUNBOOKS, &settings), false);
     assert_says(&summary, &["step 1 of `first` waits for a standby of wiki"]);
 }
+
+#[test]
+fn a_schedule_names_the_dependency_on_which_an_operator_works() {
+    let settings =
+        ["incidents.it=[{outage: prod, for: 1 day}]", "objectives.back={rto: 1 h, of: [db, app], after: incident}"];
+    let json: serde_json::Value = serde_json::from_str(&hadr::view::json(&report(TIERS, &settings))).expect("JSON");
+    let last = &json["schedules"][0]["services"][1];
+    assert_eq!((last["service"].as_str(), last["waited_for"].as_str()), (Some("app"), Some("db")));
+}

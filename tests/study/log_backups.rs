@@ -1,7 +1,7 @@
 //! Data loss follows the logs of a backup, and a restore copies its base and the logs since.
 
 use crate::support::{Tolerance, assert_near, assert_says, figure, read, run, run_mean_times, try_read};
-use hadr::results::{Metric, Report};
+use hadr::results::{Held, Metric, Report};
 use hadr::study::Asked;
 use hadr::view;
 use hadr_core::seconds::HOUR;
@@ -218,4 +218,26 @@ fn logs_must_be_more_frequent_than_their_base() {
         let setting = format!("services.db.backups.full.logs_every={interval}");
         assert_says(&try_read(NIGHTLY, &[&setting]).err().expect("an error").render(false), &[message]);
     }
+}
+
+/// The logs are written at 80 Mbit/s.
+#[test]
+fn logs_that_do_not_fit_their_link_pass_no_rpo() {
+    let with = |bandwidth| report(NIGHTLY, &["objectives.kept.rpo.at_most=1 h", bandwidth]);
+    assert_eq!(with("links.wan.bandwidth=90 Mbit/s").objectives[1].verdict, Held::Met);
+    let thin = with("links.wan.bandwidth=70 Mbit/s");
+    assert_eq!(thin.objectives[1].verdict, Held::Undecided);
+    assert_says(&view::answer(&thin, false), &["log backups of db fall ever further behind"]);
+}
+
+/// Saturday's backup is aborted, so Sunday's ends 49 h after the start of Friday's. The service is down for 30 min of them.
+#[test]
+fn the_table_of_disasters_counts_the_duration_after_an_aborted_backup() {
+    let mut settings = vec![
+        "services.db.backups.full={at: '22:00', duration: 1 h, logs_every: null}",
+        "maintenance.patch={of: db, every: 1 week, at: Sat 22:15, duration: 30 min}",
+    ];
+    assert_near!(report(NIGHTLY, &settings).disasters[0].services[0].worst, 48.5 * HOUR, SECOND);
+    settings.push("services.db.backups.full.keep=2 days");
+    assert_eq!(report(NIGHTLY, &settings).disasters[0].services[0].worst, f64::INFINITY);
 }

@@ -120,6 +120,12 @@ pub enum Note {
     },
     /// Why the lag of a replica grows without bound.
     SaturatedLink(Saturation),
+    /// An RPO is inconclusive, because a link cannot carry the log backups of the service `subject`.
+    LogsFallBehind {
+        subject: String,
+        #[serde(flatten)]
+        saturation: Saturation,
+    },
     /// The services of a list that miss the objective, `of` so many.
     MissedBy {
         services: Vec<String>,
@@ -328,6 +334,9 @@ impl Note {
                  describe `people.on-call`",
                 some_of(services, NAMED)
             ),
+            Self::LogsFallBehind { subject, saturation } => {
+                format!("the log backups of {subject} fall ever further behind, which is not simulated: {saturation}")
+            }
             Self::SaturatedLink(saturation) => saturation.to_string(),
             Self::MissedBy { services, of } => {
                 format!("missed by {} of {of}: {}", services.len(), some_of(services, NAMED_SERVICES))

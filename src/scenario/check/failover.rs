@@ -155,7 +155,7 @@ fn bandwidth(checker: &mut Checker<'_>, path: &str, name: &str, base: &str, fail
     let is_missing = checker.is_broken("links") && !scenario.links.keys().any(is_unread);
     let is_saturated = |link: &Link| is_direct(link) && link.bandwidth.is_some_and(|most| most.0 <= least_mean);
     if links.clone().all(|(_, link)| link.bandwidth.is_none()) {
-        let is_logged = crate::query::stored_on::chain(scenario, name).any(|layer| scenario.copies_logs(layer));
+        let is_logged = chain(scenario, name).any(|layer| scenario.copies_logs(layer));
         if failover.write_rate.is_some() && !is_logged && !is_missing && !links.any(|(link, _)| is_unread(link)) {
             checker.without_effect(
                 path,
@@ -163,7 +163,9 @@ fn bandwidth(checker: &mut Checker<'_>, path: &str, name: &str, base: &str, fail
                 "give a link between its sites a `bandwidth`, or remove `write_rate`",
             );
         }
-    } else if let Some((link, _)) = links.find(|(_, link)| is_saturated(link) && is_route(checker, link)) {
+    } else if chain(scenario, name).any(|layer| scenario.services[layer].replicates())
+        && let Some((link, _)) = links.find(|(_, link)| is_saturated(link) && is_route(checker, link))
+    {
         let message = format!("the writes of {base} saturate {}, so a replica can never catch up", quote(link));
         checker.warn(&format!("links.{link}.bandwidth"), message, "raise `bandwidth`, or lower `write_rate`");
     }

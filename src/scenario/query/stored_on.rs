@@ -136,12 +136,11 @@ pub(crate) fn add_dependency(service: &mut Node<'_>) {
     }
 }
 
-/// Marks the services whose data set another one shares, in all their places.
+/// Marks the services whose data set another one shares.
 pub(crate) fn mark_storage(scenario: &mut Scenario) {
-    let stated = scenario.services.values().filter_map(|service| shared_storage(scenario, service));
     let names: BTreeSet<String> =
-        stated.filter_map(|name| name.split(['@', '/']).next()).map(String::from).collect_tree();
+        scenario.services.keys().filter_map(|name| scenario.storage_of(name)).map(String::from).collect_tree();
     for (name, service) in &mut scenario.services {
-        service.is_storage = names.contains(without_place(name));
+        service.is_storage = names.contains(name);
     }
 }

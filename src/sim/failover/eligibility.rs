@@ -280,6 +280,9 @@ impl PartitionView<'_> {
         if !self.up().contains(home) {
             return FailbackState::Blocked(Blocker::Down);
         }
+        if self.remote().contains(home) {
+            return FailbackState::Blocked(Blocker::NoData);
+        }
         if primary.is_some_and(|primary| primary != home) {
             return if self.is_synchronized(home) { FailbackState::Ready } else { FailbackState::Waits };
         }

@@ -43,6 +43,8 @@ pub struct LinkUse {
     /// Those that carry writes.
     pub directions: Vec<Direction>,
     pub partial_backups: Vec<PartialBackup>,
+    /// The directions that cannot carry the log backups of their `lagging` services. Trials give those no bandwidth.
+    pub full_of_logs: Vec<Direction>,
     /// The replicas that fall ever further behind.
     pub lagging: Vec<(Group, NodeId)>,
     /// How far the peaks of demand put replicas behind.
@@ -90,8 +92,9 @@ impl LinkUse {
             note_lagging(service, &path, &mut directions);
         }
         let partial_backups = partial_backups(&directions, &trial);
+        let full_of_logs = full_of_logs(&directions, &trial);
         let directions = directions.into_values().filter(|direction| direction.writes > 0.0).collect();
-        let mut link_use = Self { directions, partial_backups, lagging, ..Self::default() };
+        let mut link_use = Self { directions, partial_backups, full_of_logs, lagging, ..Self::default() };
         link_use.add_peak_lags(trial);
         link_use
     }
@@ -148,6 +151,26 @@ fn note_lagging(service: Service, path: &[Channel], directions: &mut BTreeMap<Ch
             direction.lagging.push(service);
         }
     }
+}
+
+fn full_of_logs(replicated: &BTreeMap<Channel, Direction>, trial: &Trial) -> Vec<Direction> {
+    let system = trial.system;
+    let mut directions = BTreeMap::<Channel, Direction>::new();
+    for &service in system.sizes.keys().filter(|&&service| system.mean_log_rate(service) > 0.0) {
+        let from = site_of(Who::Service(service), system, &trial.health);
+        let sources = system.service(service).data.iter().flat_map(|data| &data.sources);
+        for source in sources.filter(|source| source.logs.is_some()) {
+            for channel in channels(from, system.place(source.place).site, system, &trial.health) {
+                let writes = replicated.get(&channel).map_or(0.0, |direction| direction.writes);
+                let direction =
+                    directions.entry(channel).or_insert(Direction { writes, ..Direction::idle(channel, system) });
+                direction.writes += system.mean_log_rate(service);
+                direction.varies |= system.log_demand(service).is_some_and(WriteDemand::has_profile);
+                direction.lagging.push(service);
+            }
+        }
+    }
+    directions.into_values().filter(|direction| direction.writes > direction.bandwidth).collect()
 }
 
 fn partial_backups(directions: &BTreeMap<Channel, Direction>, trial: &Trial) -> Vec<PartialBackup> {

@@ -313,6 +313,8 @@ pub(crate) fn excess_age(rounds: &[UsualRound], sources: &[SourceSpec], source: 
             other.destroyed_at = f64::INFINITY;
         }
         let since = time.first - 2.0 * MARGIN_SECONDS;
+        // The destruction aborts the backup that is running.
+        log.schedules[source].missed.cover(since, f64::INFINITY);
         let damage = Damage { since, destroyed_at: Some(since), known_at: since };
         let past = Past { rounds, sources, durations: &durations, named: None, damage, at: &moment };
         past.enter(&mut log, &[]);

@@ -43,7 +43,7 @@ impl System {
     }
 
     /// None if the log backups of a service grow at a constant rate.
-    pub(super) fn log_demand(&self, service: Service) -> Option<&WriteDemand> {
+    pub(crate) fn log_demand(&self, service: Service) -> Option<&WriteDemand> {
         self.usual.read(&self.usual.logs)?.get(&service)
     }
 

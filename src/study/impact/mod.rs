@@ -363,6 +363,7 @@ fn judge(
         if let Some(note) = goal.judge_lag(&mut verdict, link_use, system) {
             notes = vec![note];
         }
+        notes.extend(goal.judge_logs(&mut verdict, link_use, system));
         if verdict.verdict == Held::Met {
             notes.extend(goal.uncounted_drain(link_use, system));
         }

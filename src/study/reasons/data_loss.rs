@@ -367,6 +367,9 @@ impl EndedTrial<'_> {
         }
         if let Some(&(_, maintenance)) = history.aborted.iter().find(|(source, _)| *source == number) {
             if is_used && source.logs.is_some() {
+                if is_as_recent_as_scheduled {
+                    return None;
+                }
                 let plan = &system.maintenance_plan(maintenance).name;
                 return factor(
                     FactorKind::Backup,

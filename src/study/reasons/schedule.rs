@@ -132,7 +132,13 @@ fn schedule(study: &FailureStudy, trial: &DecidingTrial) -> Schedule {
         let mut stages = stages(&path, &own_releases(service, system), &own_pauses(&path.subject, &holds, start));
         let queues = own_queues(service, interruption, &record, start, system);
         if let Some(&last) = queues.last() {
-            stages = with_queue(&stages, last, queues[0].from);
+            let first_queued = queues[0].from;
+            let mut decisions =
+                record.decisions.iter().filter(|decision| system.service(service).runbooks.contains(&decision.runbook));
+            let queues_once_decided =
+                decisions.any(|decision| (decision.made - start - first_queued).abs() < ROUNDING_SECONDS);
+            let until_queued = if queues_once_decided { Activity::Decision } else { Activity::Dependency };
+            stages = with_queue(&stages, last, first_queued, until_queued);
         }
         let waited_for = if index < recovered_count {
             longest_wait_for_others(&stages).map(String::from)
@@ -189,9 +195,12 @@ fn own_pauses<'a>(service: &str, holds: &[Hold<'a>], start: f64) -> Vec<Stage<'a
 /// One for each wait on a path, but the `pauses` divide a copy of the service's own data.
 fn stages<'a>(path: &'a CriticalPath, own_releases: &[String], pauses: &[Stage<'a>]) -> Vec<Stage<'a>> {
     let mut stages = Vec::new();
-    for (wait, activity) in path.waits.iter().zip(activities(&path.subject, &path.waits, own_releases)) {
+    for (index, activity) in activities(&path.subject, &path.waits, own_releases).into_iter().enumerate() {
+        let wait = &path.waits[index];
+        // The subject of a step is its operator, but what is awaited is the service on which they work.
+        let work = path.waits[index..].iter().find(|next| next.kind != WaitKind::Step).unwrap_or(wait);
         let from = path.clock_start + wait.from;
-        let stage = Stage { from, to: from + wait.duration, activity, subject: &wait.subject };
+        let stage = Stage { from, to: from + wait.duration, activity, subject: &work.subject };
         if activity == Activity::Work && wait.kind == WaitKind::Restore {
             stages.extend(with_pauses(stage, pauses));
         } else {
@@ -266,13 +275,14 @@ fn own_queues<'a>(
 /// Replaces the stages during `queue` by that queue.
 ///
 /// A critical path follows the person who takes a task through their earlier tasks. The service waits for that person
-/// only from the time `first_queued`, and for its dependencies until then. The end of a shift can split that wait.
-fn with_queue<'a>(stages: &[Stage<'a>], queue: Stage<'a>, first_queued: f64) -> Vec<Stage<'a>> {
+/// only from the time `first_queued`, and for its decision or its dependencies until then.
+/// The end of a shift can split that wait.
+fn with_queue<'a>(stages: &[Stage<'a>], queue: Stage<'a>, first_queued: f64, until_queued: Activity) -> Vec<Stage<'a>> {
     let mut all = Vec::new();
     for &stage in stages.iter().filter(|stage| stage.from + ROUNDING_SECONDS < queue.from) {
         let mut earlier = Stage { to: stage.to.min(queue.from), ..stage };
         if stage.activity == Activity::BusyTeam && stage.from + ROUNDING_SECONDS < first_queued {
-            earlier = Stage { activity: Activity::Dependency, subject: "a dependency", ..earlier };
+            earlier = Stage { activity: until_queued, subject: "a dependency", ..earlier };
         }
         all.push(earlier);
     }

@@ -145,8 +145,9 @@ impl<'a> Decider<'a> {
             return;
         }
         for standby in view.layout.ordered(view.spec.members) {
-            let serves =
-                self.detectors[standby].suspects && view.up().contains(standby) && !view.member(standby).role.claims();
+            let serves = self.detectors[standby].suspects
+                && (view.up() - view.remote()).contains(standby)
+                && !view.member(standby).role.claims();
             if serves != view.degraded().contains(standby) {
                 self.scheduler.issue(Change::Degrade { standby, serves });
             }

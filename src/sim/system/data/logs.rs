@@ -14,8 +14,12 @@ impl System {
     /// age of a base, and the oldest base always gives the longest restore.
     pub(crate) fn mean_log_bytes(&self, service: Service, source: &SourceSpec) -> f64 {
         let (Some(base), Some(_)) = (Timetable::of_base(source), source.logs) else { return 0.0 };
-        let mean_level = self.log_demand(service).map_or(1.0, WriteDemand::mean);
-        self.peak_log_rate(service) * mean_level * (base.lasts + base.every / 2.0)
+        self.mean_log_rate(service) * (base.lasts + base.every / 2.0)
+    }
+
+    /// In bytes per second, over a week.
+    pub(crate) fn mean_log_rate(&self, service: Service) -> f64 {
+        self.peak_log_rate(service) * self.log_demand(service).map_or(1.0, WriteDemand::mean)
     }
 
     fn peak_log_rate(&self, service: Service) -> f64 {

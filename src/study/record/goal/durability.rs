@@ -38,6 +38,22 @@ impl Goal<'_> {
         None
     }
 
+    /// Trials take log backups to arrive at once. If their link cannot carry them, an RPO with any loss is not shown to hold.
+    pub(crate) fn judge_logs(&self, verdict: &mut Verdict, links: &LinkUse, system: &System) -> Option<Note> {
+        if !self.limits_data_loss() || verdict.verdict != Held::Met || verdict.value == 0.0 {
+            return None;
+        }
+        for direction in &links.full_of_logs {
+            let covered = [self.data_services(system), self.data_holders(system)].concat();
+            if let Some(&service) = direction.lagging.iter().find(|service| covered.contains(service)) {
+                verdict.verdict = Held::Undecided;
+                let subject = system.service(service).name.clone();
+                return Some(Note::LogsFallBehind { subject, saturation: saturation_of(direction, system) });
+            }
+        }
+        None
+    }
+
     /// For an RPO: a service whose writes share a link's bandwidth, and come from a backlog.
     pub(crate) fn uncounted_drain(&self, links: &LinkUse, system: &System) -> Option<Note> {
         if !self.limits_data_loss() || links.directions.is_empty() {
