@@ -95,6 +95,16 @@ fn a_runbook_replaces_on_call() {
 }
 
 #[test]
+fn a_failure_of_the_standby_does_not_bring_on_call_back() {
+    let steps = "runbooks.move.steps=[{remove_witness: db, duration: 2 h, success: 0%}, {fail_over: db}]";
+    // The runbook aborts after 3 h: while the standby is down, and before it fails.
+    for hours in [2, 5] {
+        let incident = format!("incidents.it=[{{crash: san@prod, for: 9 h}}, {{at: {hours} h, outage: dr, for: 2 h}}]");
+        assert_recovery(CLUSTER, &[RUNBOOK, steps, &incident], 9.0 * HOUR, 0.0);
+    }
+}
+
+#[test]
 fn on_call_acts_if_the_file_names_it_or_the_runbook_does_not_start() {
     assert_recovery(CLUSTER, &[RUNBOOK, "runbooks.move.when.lost=san@dr"], ON_CALL + PROMOTION, 30.0);
     assert_recovery(CLUSTER, &[RUNBOOK, "services.db.copies.dr.promoted_by=on-call"], ON_CALL + PROMOTION, 30.0);

@@ -44,7 +44,7 @@ impl People {
     }
 
     /// After a stated runbook has ended, `on-call` does not make up for the failovers that it has left undone. Such a
-    /// default runbook is armed again once its trigger has ended, or nothing else is left to wait for.
+    /// default runbook is armed again once the service has recovered, or nothing else is left to wait for.
     pub(super) fn disarm_defaults(&mut self, ended: Runbook, system: &System) {
         let spec = system.runbook(ended);
         if !matches!(spec.when, When::Lost(_)) {

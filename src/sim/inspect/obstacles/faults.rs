@@ -269,7 +269,7 @@ fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
     Some(Fault::NoHost { pool, shortage })
 }
 
-/// None unless a guest that has lost its array could start anew on other hosts, if they had room.
+/// None unless a guest that has lost its array could restart on other hosts, if they had room.
 fn full_hosts(guest: Instance, trial: &Trial) -> Option<Fault> {
     let Trial { system, health, .. } = trial;
     let hosts = candidate_hosts(guest, system.service_of(health.host_of(guest)?), system);
