@@ -97,7 +97,9 @@ fn a_managed_service_that_fails_over_becomes_one_group() {
             "places: [a, b]\nusers: {{staff: {{count: 1, enter: sql@any}}}}\nservices:
   sql: {{{keys}, failover: {{like: rds-multi-az, promotion: 40 s}}}}"
         );
-        let [member, _, _, members] = &quoted(&text)[..] else { panic!("{text}") };
+        // Users who fall back between separate databases get a warning of their own.
+        let without_fallback = text.must_replace("enter: sql@any", "in: a, enter: sql");
+        let [member, _, _, members] = &quoted(&without_fallback)[..] else { panic!("{text}") };
         let text = format!("{}\n  {member}", text.must_replace(&keys, members));
         let report = run_mean_times(read(&text, &[]).expect("a valid scenario").designs.remove(0));
         assert_eq!(report.failure("site a").unwrap().recovery_time("staff"), Some(40.0));

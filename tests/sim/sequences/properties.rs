@@ -326,7 +326,7 @@ fn check_convergence(trial: &Trial) -> Result<(), Violation> {
             (state.awake.count_ones() as usize == group.nodes.len(), "a node stays out"),
             (state.leaders().count() == 1, "several primaries"),
             (!is_member || state.counted.count_ones() as usize == expected_votes, "a vote is missing"),
-            (state.behind == 0, "a replica is behind"),
+            (state.behind & !unreplicated(group, primary, trial) == 0, "a replica is behind"),
             (state.holders.count_ones() == group.holders.count_ones(), "a replica is missing"),
             (state.lists[usize::from(primary)].1 == state.holders, "the in-sync set is not the set of replicas"),
             (!group.failback || primary == 0, "no automatic failback"),
@@ -336,6 +336,16 @@ fn check_convergence(trial: &Trial) -> Result<(), Violation> {
         }
     }
     Ok(())
+}
+
+/// A bit for each member that is no replica: without `replication`, data does not leave the site of the primary.
+fn unreplicated(group: &GroupSpec, primary: u8, trial: &Trial) -> u64 {
+    let site = |node: u8| match group.nodes[usize::from(node)].who {
+        Who::Instance(instance) => Some(trial.health.site_of(instance, trial.system)),
+        Who::Service(_) | Who::Managed => None,
+    };
+    let is_remote = |&node: &u8| trial.system.keeps_data_in_one_site(group.service) && site(node) != site(primary);
+    (0..group.members).filter(is_remote).map(|node| 1 << node).sum()
 }
 
 /// The instances that take part in clusters, or else all, and the links and sites.
