@@ -149,14 +149,15 @@ impl Partition {
             promoted_at: f64::NEG_INFINITY,
         });
         let has_data = |node: NodeId| !spec.rules.keeps_data_in_one_site || spec.rules.same_site(node.0, home.0);
-        for node in layout.holders.filter(has_data) | spec.copies {
+        let replicas = layout.holders.filter(has_data);
+        for node in replicas | spec.copies {
             members[node].replica = Replica::Current(home);
         }
         log.reset(spec.data_nodes().len() as usize);
         log.ignore(spec.members - layout.holders);
         *self = Self {
             members,
-            in_sync: Grouped::new(spec.all, InSyncSet { version: (1, 0), members: layout.holders }),
+            in_sync: Grouped::new(spec.all, InSyncSet { version: (1, 0), members: replicas }),
             voted: Grouped::new(spec.all, 1),
             round: Grouped::new(spec.all, f64::NEG_INFINITY),
             holders: layout.holders,

@@ -322,13 +322,15 @@ fn check_convergence(trial: &Trial) -> Result<(), Violation> {
         let primary = state.writers.trailing_zeros() as u8;
         let is_member = primary < group.members;
         let expected_votes = if group.dynamic_quorum { (group.voters.len() - 1) | 1 } else { group.voters.len() };
+        let unreplicated = state.holders & unreplicated(group, primary, trial);
+        let replicas = state.holders & !unreplicated;
         let checks = [
             (state.awake.count_ones() as usize == group.nodes.len(), "a node stays out"),
             (state.leaders().count() == 1, "several primaries"),
             (!is_member || state.counted.count_ones() as usize == expected_votes, "a vote is missing"),
-            (state.behind & !unreplicated(group, primary, trial) == 0, "a replica is behind"),
+            (state.behind == unreplicated, "a replica is behind"),
             (state.holders.count_ones() == group.holders.count_ones(), "a replica is missing"),
-            (state.lists[usize::from(primary)].1 == state.holders, "the in-sync set is not the set of replicas"),
+            (state.lists[usize::from(primary)].1 == replicas, "the in-sync set is not the set of replicas"),
             (!group.failback || primary == 0, "no automatic failback"),
         ];
         if let Some(&(_, what)) = checks.iter().find(|(holds, _)| !holds) {
