@@ -124,7 +124,12 @@ fn each_time_in_a_drill_of_0_7_is_shown_with_its_step() {
 fn released_json_keys_are_still_written_with_their_types() {
     for (release, name, line, code) in results().into_iter().chain(OTHER_JSON) {
         let released = parse(&release.fixture(name));
-        let current = parse(&stdout(release.hadr(line).args(["--format", "json"]), code));
+        let mut command = release.hadr(line);
+        if name == "estate.json" {
+            // Its guests restarted in the other site, without their data. That event takes a second host in their own.
+            command.args(["-P", "services.hosts.instances=2"]);
+        }
+        let current = parse(&stdout(command.args(["--format", "json"]), code));
         assert_keys_and_types_kept(&released, &current, &format!("{}/{name}", release.folder));
     }
 }
