@@ -66,6 +66,26 @@ fn stress_lists_the_loss_after_an_aborted_backup() {
     assert!(near(2.0 * DAY + 10.0 * MINUTE).contains(&worst), "{worst}");
 }
 
+/// The standby fails in the last second of a failover of 70 min, at closing time on Thursday. The vendor then takes 86 h,
+/// the repair 2 h, and the promotion 1 h.
+#[test]
+fn a_whole_failover_can_precede_the_longest_wait() {
+    let scenario = "
+        hadr: 1
+        places: {north: {failures: {fire: {destroys: true}}}, south: {failures: {}}}
+        people: {vendor: {hours: Mon-Fri 08:00-18:00, response: next business day}}
+        services:
+          db:
+            in: [north, south]
+            mttr: 2 h
+            repair: vendor
+            failover: {voters: managed, detect: {noticed_after: 600.5 s}, promotion: 1 h, replication: asynchronous}
+        users: {staff: {count: 900, enter: db}}
+        objectives: {back: {rto: 1 h, failures: 2}}";
+    let worst = with_mean_times(scenario).value;
+    assert!(near(70.0 * MINUTE + 89.0 * HOUR).contains(&worst), "{worst}");
+}
+
 /// The second server fails just before the users of the first are back: twice 26 s.
 #[test]
 fn a_typed_pair_has_its_longest_interruption() {

@@ -275,7 +275,12 @@ impl<'a> Candidates<'a> {
         // A component can fail again at the instant of its repair.
         let time = first.last_failure() + delay;
         let state = first.state_before(if delay > 0.0 { time.next_up() } else { time }, self.system);
-        !state.health.is_lost(second.failure.component) && self.one(second.failure, &state).key() == second.key()
+        if state.health.is_lost(second.failure.component) {
+            return false;
+        }
+        // A failure at the instant of a promotion still meets the standby.
+        let has_role = |state: &Trial| self.one(second.failure, state).key() == second.key();
+        has_role(&state) || has_role(&first.state_before(time, self.system))
     }
 
     /// The same failure of the first instance of its service.

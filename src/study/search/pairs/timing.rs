@@ -197,11 +197,17 @@ impl TimingSearch<'_> {
         let mut found = Vec::new();
         let mut delays = Vec::new();
         for at in start_times::one_for_each_shift(self.calendar.start_times().into_iter(), self.calendar) {
-            if let Some(Timed { first, delay, .. }) = self.over_delays(&first.shifted(at), Delays::Any, trial)
-                && !delays.contains(&delay)
-            {
-                delays.push(delay);
-                found.extend(self.over_starts(&first, delay, &|_, _| Some(delay), trial));
+            let first = &first.shifted(at);
+            let mut points = self.try_delays(first, Delays::Any, trial);
+            let earliest = self.worst_possible(&points, first);
+            // A wait that ends at a fixed time makes delays tie. The longest gains most from an earlier start.
+            points.shared_sort_by(|a, b| b.at.total_cmp(&a.at));
+            let latest = self.worst_possible(&points, first);
+            for Timed { delay, .. } in earliest.into_iter().chain(latest) {
+                if !delays.contains(&delay) {
+                    delays.push(delay);
+                    found.extend(self.over_starts(first, delay, &|_, _| Some(delay), trial));
+                }
             }
         }
         highest(found, |timed| Some(timed.value)).map(|(timed, _)| timed)
@@ -385,15 +391,19 @@ impl TimingSearch<'_> {
     /// Moves the second failure through each window of the first, and returns the worst timing. None if the delay is
     /// fixed, if there are too many windows to search, or if no possible delay has a figure.
     fn over_delays(&self, first: &Case, delays: Delays, trial: &mut Trial) -> Option<Timed> {
+        self.worst_possible(&self.try_delays(first, delays, trial), first)
+    }
+
+    fn try_delays(&self, first: &Case, delays: Delays, trial: &mut Trial) -> Vec<Point> {
         if matches!(delays, Delays::Fixed) {
-            return None;
+            return Vec::new();
         }
         let study = self.study;
         let mut windows = Windows::after(first, self.candidates, study.scenario, study.context, trial);
         let recovery = self.recovery(&study.mean_times(trial, first));
         windows.add_ends(recovery.into_iter().map(|end| end - first.last_failure()));
         if !windows.is_complete {
-            return None;
+            return Vec::new();
         }
 
         let run = |pair: &Case, trial: &mut Trial| self.measured(pair, trial);
@@ -403,8 +413,7 @@ impl TimingSearch<'_> {
         for delays in self.delays_by_window(&windows, first, delays) {
             points.extend(line.between(delays, &pair_at, trial));
         }
-
-        self.worst_possible(points, first)
+        points
     }
 
     /// The delays of each window that `delays` allows, and in whose middle the second failure can occur.
@@ -420,8 +429,9 @@ impl TimingSearch<'_> {
         searched
     }
 
-    /// The worst of the tried delays that is possible: the role of a component can change at the very end of a window.
-    fn worst_possible(&self, mut points: Vec<Point>, first: &Case) -> Option<Timed> {
+    /// The worst of the tried delays that is possible: the first one, if several tie.
+    fn worst_possible(&self, points: &[Point], first: &Case) -> Option<Timed> {
+        let mut points: Vec<&Point> = points.iter().collect();
         let rounded_value = |point: &Point| point.values[0].unwrap_or(0.0) as f32;
         points.shared_sort_by(|a, b| rounded_value(b).total_cmp(&rounded_value(a)));
         let point = points.into_iter().find(|point| self.candidates.can_follow(first, self.second, point.at))?;

@@ -186,7 +186,7 @@ impl Windows {
     }
 
     /// What ends a window is processed together with a failure at that very time. The next window tries that only for
-    /// its own candidates, which lack the server on which maintenance has just begun.
+    /// its own candidates, which lack a server on which maintenance has just begun, or have it in a new role.
     fn needs_exact_end(&self, window: &Window) -> bool {
         let end = window.span.end;
         if window.span.is_empty() || end != end.round() || window.delays.contains(&end) {
@@ -194,7 +194,7 @@ impl Windows {
         }
         let next = self.all.iter().find(|next| next.span.contains(&end));
         let is_tried_next = |candidate: &Candidate| {
-            next.is_some_and(|next| next.candidates.iter().any(|other| other.failure == candidate.failure))
+            next.is_some_and(|next| next.candidates.iter().any(|other| other.key() == candidate.key()))
         };
         !window.candidates.iter().all(is_tried_next)
     }
