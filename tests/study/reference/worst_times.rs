@@ -86,6 +86,22 @@ fn a_whole_failover_can_precede_the_longest_wait() {
     assert!(near(70.0 * MINUTE + 89.0 * HOUR).contains(&worst), "{worst}");
 }
 
+/// Twice: 2 h for the repair, 15 min for the operator, and the copy of 1 TB with a day of logs at 30 MB/s.
+#[test]
+fn an_rpo_does_not_choose_the_phase_of_backups_for_an_rto() {
+    let scenario = "
+        hadr: 1
+        services:
+          db:
+            failures: {crash: {mttr: 2 h, destroys: true}}
+            backups: {disk: {every: 1 day, logs_every: 3 h}}
+            data: {size: 1 TB, throughput: 1 TB/h, write_rate: 30 MB/s}
+        users: {staff: {count: 900, enter: db}}
+        objectives: {back: {rto: 1 h, failures: 2}, kept: {rpo: 1 h, failures: 2}}";
+    let worst = with_mean_times(scenario).value;
+    assert!(near(2.0 * (2.25 + 3.592) * HOUR).contains(&worst), "{worst}");
+}
+
 /// The second server fails just before the users of the first are back: twice 26 s.
 #[test]
 fn a_typed_pair_has_its_longest_interruption() {

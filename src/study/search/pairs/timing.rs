@@ -94,7 +94,9 @@ impl TimingSearch<'_> {
         if varies_start {
             self.raise_by_moving_start(&mut worst, delays, trial);
         }
-        if !matches!(delays, Delays::Fixed) && worst.first.phase == SchedulePhase::Any && pair.damages_data(system) {
+        // The known timing of an RTO can have the phase that was tried for an RPO, which need not be its own worst.
+        let varies_phase = worst.first.phase == SchedulePhase::Any || self.goal().is_some_and(Goal::limits_recovery);
+        if !matches!(delays, Delays::Fixed) && varies_phase && pair.damages_data(system) {
             self.raise_by_phase(&mut worst, delays, trial);
         }
         if self.is_of_data() && pair.damages_data(system) && schedules::has_choice_of_sources(system) {
