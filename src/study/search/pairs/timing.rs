@@ -97,7 +97,12 @@ impl TimingSearch<'_> {
         // The known timing of an RTO can have the phase that was tried for an RPO, which need not be its own worst.
         let varies_phase = worst.first.phase == SchedulePhase::Any || self.goal().is_some_and(Goal::limits_recovery);
         if !matches!(delays, Delays::Fixed) && varies_phase && pair.damages_data(system) {
+            let searched_phase = worst.first.phase;
             self.raise_by_phase(&mut worst, delays, trial);
+            // A restore of another length ends at another time of the week.
+            if varies_start && worst.first.phase != searched_phase {
+                self.raise_by_moving_start(&mut worst, delays, trial);
+            }
         }
         if self.is_of_data() && pair.damages_data(system) && schedules::has_choice_of_sources(system) {
             self.raise_by_tipping_point(&mut worst, delays, trial);
