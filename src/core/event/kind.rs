@@ -18,6 +18,10 @@ pub enum EventKind {
     Deployed {
         instances: usize,
     },
+    /// An overloaded service begins to fail all requests.
+    Collapsed,
+    /// Its load and its retries fit again.
+    CollapseEnded,
     /// `instances` crash from overload. The subject is the service, or the first of at most two, with `other`.
     Crashed {
         instances: usize,

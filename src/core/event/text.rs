@@ -24,6 +24,8 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         Failed => format!("{it} fails"),
         RequestsFail { share } => format!("{} of requests to {it} fail", Share(*share)),
         Deployed { instances } => format!("release {} is deployed to {}", it.name, some(instances)),
+        Collapsed => format!("{it} collapses from overload: all requests time out"),
+        CollapseEnded => format!("{it} is no longer overloaded"),
         Crashed { instances: 1, .. } => format!("{it} crashes from overload"),
         Crashed { other: Some(other), .. } => format!("{it} and {other} crash from overload"),
         Crashed { instances, .. } => format!("{instances} instances of {it} crash from overload"),

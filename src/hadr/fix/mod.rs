@@ -17,6 +17,7 @@ mod protection;
 mod redundancy;
 mod remedy;
 mod requirements;
+mod traffic;
 mod work;
 
 pub(crate) use assumptions::assumed_values;
@@ -34,10 +35,12 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
 /// From the smallest kind of change to the largest, each with what it usually takes.
-const RULES: [(Means, Rule); 30] = [
+const RULES: [(Means, Rule); 32] = [
     (Means::Setting, failover::failbacks),
     (Means::Setting, operations::tiers),
     (Means::Setting, failover::forced_failovers),
+    (Means::Setting, traffic::load_shedding),
+    (Means::Setting, traffic::deep_checks),
     (Means::Setting, counts::scaling_limits),
     (Means::Setting, partitions::balance),
     (Means::Setting, operations::rollouts),

@@ -118,6 +118,20 @@ pub enum Note {
         services: Vec<String>,
         key: String,
     },
+    /// An RTO is inconclusive: after its limit, the pool `subject` is still above a rate for which it states no
+    /// `overload`. With `is_typical`, it is so with mean times.
+    UnstatedOverload {
+        subject: String,
+        when: String,
+        utilization: f64,
+        is_typical: bool,
+        key: String,
+    },
+    /// The recovery that misses an RTO waits for the health checks of these services, which are deep only by default.
+    AssumedDeepCheck {
+        services: Vec<String>,
+        key: String,
+    },
     /// Why the lag of a replica grows without bound.
     SaturatedLink(Saturation),
     /// An RPO is inconclusive, because a link cannot carry the log backups of the service `subject`.
@@ -332,6 +346,17 @@ impl Note {
             Self::BuiltInOperator { services, key } => format!(
                 "the built-in `on-call`, who is always available, recovers {}; name one of your people in `{key}`, or \
                  describe `people.on-call`",
+                some_of(services, NAMED)
+            ),
+            Self::UnstatedOverload { subject, when, utilization, is_typical, key } => format!(
+                "the pool {subject} {} at {} of its capacity after the limit ({when}), which may fail requests; set \
+                 `{key}` to `refuse` or `serve`, or add capacity",
+                if *is_typical { "is" } else { "can still be" },
+                beside(Metric::Utilization, "1", *utilization, 1.0)
+            ),
+            Self::AssumedDeepCheck { services, key } => format!(
+                "the recovery waits for the health check of {}, which is assumed to fail with its dependencies; if it \
+                 does not, set `{key}` to `false`",
                 some_of(services, NAMED)
             ),
             Self::LogsFallBehind { subject, saturation } => {

@@ -75,6 +75,10 @@ pub enum WeaknessKind {
     CrashLoop {
         when: Option<String>,
     },
+    /// The retries of the subject would keep it at this utilization after a collapse, even with all servers up.
+    LastingCollapse {
+        utilization: f64,
+    },
     /// The backlog of the subject remains although nothing is down.
     EndlessBacklog {
         when: String,
@@ -243,6 +247,7 @@ impl WeaknessKind {
             | LatentFailure { .. }
             | DecisiveAssumption { .. } => Rank::BySeverity,
             CrashLoop { .. }
+            | LastingCollapse { .. }
             | EndlessBacklog { .. }
             | OutageWithoutFailure { .. }
             | SaturatedLink { .. }
@@ -283,6 +288,7 @@ impl Weakness {
         use WeaknessKind::*;
         match &self.kind {
             CrashLoop { .. } => "; add capacity, or set `overload: refuse`".into(),
+            LastingCollapse { .. } => "; shed load, retry less, or add capacity".into(),
             EndlessBacklog { .. } => "; add capacity, or raise `drain`".into(),
             SaturatedLink { .. } => "; raise `bandwidth`".into(),
             PartialBackup { .. } => "; if it is a full backup, raise its `duration`".into(),
@@ -341,6 +347,11 @@ impl Weakness {
             CrashLoop { when } => format!(
                 "{}: {it} is in a crash loop, as each instance that returns is overloaded again",
                 when.as_deref().map_or_else(|| "in the annual estimate".into(), failure)
+            ),
+            LastingCollapse { utilization } => format!(
+                "no repair ends a collapse of {it}, since retries keep it at {} with all servers up, and the annual \
+                 figures assume that nobody intervenes",
+                percent(*utilization)
             ),
             EndlessBacklog { when } => {
                 format!(

@@ -10,6 +10,9 @@ use hadr_core::phrase::{all, instead, quote};
 use hadr_core::value::LoadRatio;
 use std::collections::{BTreeMap, BTreeSet};
 
+const PER_INSTANCE: &str = "a load per instance cannot be stated, since all load follows demand: remove this `load` and \
+                            its capacity, and compare their totals by hand";
+
 /// `services` and `users` are the dependencies of each.
 pub fn check(checker: &mut Checker<'_>, services: &[Use<'_>], users: &[Use<'_>]) {
     for (name, service) in &checker.scenario.services {
@@ -119,8 +122,15 @@ fn denominator(checker: &mut Checker<'_>, need: &Use<'_>, arrival: Arrival<'_>) 
             quote(arrival.unit),
             quote(arrival.of_users)
         );
-        checker.warn(&format!("{}.load", need.path), message, format!("write it per {}", quote(arrival.unit)));
+        let help =
+            if is_per_instance(load) { PER_INSTANCE.into() } else { format!("write it per {}", quote(arrival.unit)) };
+        checker.warn(&format!("{}.load", need.path), message, help);
     }
+}
+
+fn is_per_instance(load: &LoadRatio) -> bool {
+    let nouns = ["instance", "server", "node", "host", "pod", "replica", "copy"];
+    !load.per.is_empty() && nouns.iter().any(|noun| load.is_relative_to(noun))
 }
 
 fn capacity(checker: &mut Checker<'_>, name: &str, units: &Units<'_>) {
@@ -130,7 +140,11 @@ fn capacity(checker: &mut Checker<'_>, name: &str, units: &Units<'_>) {
     let load = load.filter(|load| load.each > 0.0).cloned().unwrap_or(LoadRatio::WHOLE);
     let per = if load.per.is_empty() { other } else { &load.per };
     let example = code(&format!("load: {}", load.written_in(&capacity.unit, per)));
-    let help = format!("use the same unit for both, or convert it in the `needs` of the caller: {example}");
+    let help = if is_per_instance(&load) {
+        PER_INSTANCE.into()
+    } else {
+        format!("use the same unit for both, or convert it in the `needs` of the caller: {example}")
+    };
     let message = format!("the capacity is in {}, and the demand in {}", quote(&capacity.unit), all(units.keys()));
     checker.error(&format!("services.{name}.{}", service.capacity_key()), message, help);
 }

@@ -1,7 +1,7 @@
 //! Checks of weights, spill-over, instance sizes, autoscaling, sticky sessions, read replicas and demand profiles.
 
 use super::Checker;
-use crate::model::{Autoscale, Demand, Instances, Map, ReadFrom, Service, SpillOver, StandbyServes, Writers};
+use crate::model::{Autoscale, Demand, Instances, Map, Overload, ReadFrom, Service, SpillOver, StandbyServes, Writers};
 use crate::query::find::{carriers, find, said};
 use hadr_core::phrase::{plural, quote};
 use hadr_core::value::Share;
@@ -25,6 +25,7 @@ pub fn check(checker: &mut Checker<'_>) {
         split(checker, &path, &service.split, "members");
         without_effect(checker, &path, name, service);
         capacities(checker, &path, service);
+        collapses(checker, &path, service);
         read_from(checker, &format!("{path}.failover.read_from"), service);
         standby_reads(checker, &format!("{path}.failover.standby_serves"), service);
         if let Some(rule) = service.spill_over {
@@ -139,6 +140,18 @@ fn capacities(checker: &mut Checker<'_>, path: &str, service: &Service) {
     if service.capacities.len() > count + service.copies.len() {
         let message = format!("{} capacities for {}", service.capacities.len(), plural(count, "instance"));
         checker.error(&format!("{path}.capacities"), message, "shorten the list, or remove `instances`");
+    }
+}
+
+fn collapses(checker: &mut Checker<'_>, path: &str, service: &Service) {
+    if !service.collapses {
+        return;
+    }
+    if service.capacity_each.is_none() {
+        checker.without_effect(path, "collapses", "add a capacity: `capacity_each: 500 requests/s`");
+    } else if service.overload != Overload::Serve {
+        let message = "a pool that refuses the excess or crashes has no queue, and cannot collapse";
+        checker.error(&format!("{path}.collapses"), message, "write `collapses: false`, or `overload: serve`");
     }
 }
 

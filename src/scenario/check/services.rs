@@ -98,7 +98,7 @@ fn check_service(checker: &mut Checker<'_>, name: &str, service: &Service) {
 
 /// Reports keys that have no effect on this kind of service.
 fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
-    const OF_INSTANCES: [&str; 18] = [
+    const OF_INSTANCES: [&str; 19] = [
         "cost_each",
         "instances",
         "in",
@@ -110,6 +110,7 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
         "fails_to_start",
         "sla",
         "retries",
+        "warm_up",
         "needs",
         "backups",
         "restore",

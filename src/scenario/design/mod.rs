@@ -21,6 +21,7 @@ use crate::expand::{deserialize, load_units, merge, profile, shorthands};
 use crate::grammar::path::without_places;
 use crate::grammar::shape;
 use crate::model::order::NameOrder;
+use crate::query::check_depth::CheckDepths;
 use crate::query::guest_size;
 use crate::query::placement::{Volume, arrays_of_hosts};
 use crate::query::{find, promotion, stored_on};
@@ -108,6 +109,7 @@ impl Design {
             for (name, service) in &mut scenario.services {
                 let Some(before) = baseline.scenario.services.get(name) else { continue };
                 service.health_check_is_stated = before.health_check_is_stated;
+                service.omits_overload = before.omits_overload;
                 service.replacement_is_implied = before.replacement_is_implied;
                 service.recovery_keys.clone_from(&before.recovery_keys);
             }
@@ -202,6 +204,8 @@ impl<'t> Draft<'t> {
                 service.replacement_is_implied = service.replaced_after.is_some()
                     && !notes.positions.contains_key(&format!("services.{name}.replaced_after"));
                 service.health_check_is_stated = notes.positions.contains_key(&format!("services.{name}.health_check"));
+                service.omits_overload = service.capacity_each.as_ref().is_some_and(|each| each.unit.ends_with("/s"))
+                    && !notes.positions.contains_key(&format!("services.{name}.overload"));
                 // With a size, the duration is only the fixed part of a restore.
                 let is_default = !notes.positions.contains_key(&format!("services.{name}.restore.duration"));
                 if is_default
@@ -238,6 +242,7 @@ impl<'t> Draft<'t> {
         assume_overload(&scenario, &positions, &unused, &mut assumed);
         assume_joint_tests(&scenario, &unused, &mut assumed);
         if problems.errors() == 0 {
+            assume_check_depths(&scenario, &unused, &mut assumed);
             assume_stretched_clusters(&scenario, &mut assumed);
             assume_volumes(&scenario, &mut assumed);
             assume_arrays(&scenario, &mut assumed);
@@ -287,13 +292,37 @@ fn assume_overload(
     for (name, service) in &scenario.services {
         let is_limited = service.capacity_each.as_ref().is_some_and(|capacity| !capacity.unit.starts_with("instance"));
         let key = format!("services.{name}.overload");
-        if is_limited && !positions.contains_key(&key) && !unused.contains(&key) {
+        if is_limited && !service.collapses && !positions.contains_key(&key) && !unused.contains(&key) {
             let path = format!("services.{}.overload", without_place(name));
-            let source = "servers above their capacity still serve everyone; see `refuse` and `crash`".into();
+            let source =
+                "servers above their capacity still serve everyone; see `refuse`, `crash` and `collapses`".into();
             assumed.insert(
                 path.clone(),
                 Assumption { path, value: "serve".into(), source, assumed: true, decides: false },
             );
+        }
+    }
+}
+
+/// The depth of a health check is an assumption only where it has dependencies to see.
+fn assume_check_depths(scenario: &Scenario, unused: &Unused, assumed: &mut BTreeMap<String, Assumption>) {
+    let depths = CheckDepths::of(scenario);
+    for (name, service) in &scenario.services {
+        let is_open = service.health_check.is_some() && scenario.has_deep_check(name).is_none();
+        let is_deep = depths.is_deep(name);
+        if !is_open || (!is_deep && unused.contains(&format!("services.{name}.health_check.deep"))) {
+            continue;
+        }
+        let source = if is_deep {
+            "a deep check, which sees dependencies, since instances can lose them separately"
+        } else {
+            "a shallow check, which sees no dependencies, since all instances lose them together"
+        };
+        let path = format!("services.{}.health_check.deep", without_place(name));
+        if is_deep || !assumed.contains_key(&path) {
+            let value = is_deep.to_string();
+            assumed
+                .insert(path.clone(), Assumption { path, value, source: source.into(), assumed: true, decides: false });
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Merges trees: a variant over the baseline, an entry over the one that it is `like`, and stated values over a
 //! profile. Also expands `in_each`, and adds implied entries.
 
+use super::health_checks;
 use crate::query::stored_on;
 use crate::syntax::limits::Budget;
 use crate::syntax::problem::{Place, Problems};
@@ -136,13 +137,9 @@ pub fn add_implied(design: &mut Node<'_>) {
         design.put(Entry::new("places", Place::IMPLIED, places));
     }
     add_replaced_keys(design);
-    let default_check = design.get("assume").and_then(|assume| assume.get("health_check")).cloned();
+    health_checks::inherit(design);
     let services = design.get_mut("services").map_or(&mut [][..], |services| services.value.entries_mut());
     for Entry { value: service, .. } in services {
-        if let (Some(default_check), None, None) = (&default_check, service.get("health_check"), service.get("members"))
-        {
-            service.put(Entry::new("health_check", Place::IMPLIED, default_check.clone()));
-        }
         stored_on::add_dependency(service);
         let has_any = |key: &str| service.get(key).is_some_and(|all| !all.entries().is_empty());
         let has_restore = service.get("restore").is_some_and(|restore| restore.kind != Kind::Null);

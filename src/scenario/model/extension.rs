@@ -58,6 +58,7 @@ impl ScenarioExtension {
         for service in self.services.values_mut() {
             service.backups.retain(|_, backup| *backup != BackupExtension::default());
             service.needs.retain(|_, need| !need.is_default());
+            service.health_check.take_if(|check| check.deep.is_none());
             service.restore.take_if(|restore| *restore == RestoreExtension::default());
             service.failover.take_if(|failover| *failover == FailoverExtension::default());
         }
@@ -82,6 +83,8 @@ pub(crate) struct ServiceExtension {
     pub backups: super::Map<BackupExtension>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failover: Option<FailoverExtension>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub health_check: Option<HealthCheckExtension>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub needs: super::Map<NeedExtension>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -97,6 +100,13 @@ pub(crate) struct RestoreExtension {
     /// The backup or copy to restore from; by default, the one whose expected duration plus data loss is least.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct HealthCheckExtension {
+    /// Whether it also fails while a dependency of the instance is down. By default it does, if the instances or their
+    /// alternatives can lose a dependency separately.
+    pub deep: Option<bool>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

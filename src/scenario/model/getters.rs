@@ -76,6 +76,11 @@ impl Scenario {
         self.extension().services.get(service)?.restore.as_ref()?.start_empty.as_ref()
     }
 
+    /// The `health_check.deep` of a service, if it or `assume` states that.
+    pub fn has_deep_check(&self, service: &str) -> Option<bool> {
+        self.extension().services.get(service)?.health_check.as_ref()?.deep
+    }
+
     /// The `restore.from` of a service.
     pub fn restore_source(&self, service: &str) -> Option<&str> {
         self.extension().services.get(service)?.restore.as_ref()?.from.as_deref()

@@ -130,10 +130,10 @@ impl Scenario {
         self.order.extension()
     }
 
-    /// Whether some service refuses users, or crashes, above its capacity.
+    /// Whether some service refuses users, crashes or collapses above its capacity.
     #[doc(hidden)]
     pub fn has_overload_limits(&self) -> bool {
-        self.services.values().any(|service| service.overload != Overload::Serve)
+        self.services.values().any(|service| !service.serves_overload())
     }
 
     /// Makes every service serve all users, even above its capacity.
@@ -141,6 +141,7 @@ impl Scenario {
     pub fn serve_all_users(&mut self) {
         for service in self.services.values_mut() {
             service.overload = Overload::Serve;
+            service.collapses = false;
         }
     }
 

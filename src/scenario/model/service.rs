@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 /// A pool of equivalent instances, or a group of other services.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("x-positive" = ["capacity_each", "sign_in_rate_each"], "x-like" = "services", "x-or-never" = ["replaced_after", "restart"]))]
+#[schemars(extend("x-positive" = ["capacity_each", "sign_in_rate_each", "warm_up"], "x-like" = "services", "x-or-never" = ["replaced_after", "restart"]))]
 pub struct Service {
     /// The sites or zones of its instances, which are assigned round-robin.
     #[serde(rename = "in")]
@@ -79,8 +79,18 @@ pub struct Service {
     pub sign_in_rate_each: Option<Amount>,
     /// What an instance does above its capacity.
     pub overload: Overload,
+    /// Whether its capacity is a rate, and the file does not say what happens above that.
+    #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
+    pub(crate) omits_overload: bool,
+    /// Above its capacity, requests queue beyond their timeout: all fail until the load and its retries fit again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub collapses: bool,
     /// How often a failed request is retried on other instances.
     pub retries: u32,
+    /// For a cache: the time in which an empty instance, or those that take over its keys, become warm.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warm_up: Option<Span>,
     /// The dependencies of each instance.
     pub needs: Map<Need>,
     /// How callers detect a failed instance. With `none`, each client waits for its own timeout.
@@ -243,6 +253,18 @@ pub enum Then {
 }
 
 impl Service {
+    /// Whether it serves all requests above its capacity too.
+    #[doc(hidden)]
+    pub fn serves_overload(&self) -> bool {
+        self.overload == Overload::Serve && !self.collapses
+    }
+
+    /// Whether it serves more than its stated rate only by default.
+    #[doc(hidden)]
+    pub fn assumes_harmless_overload(&self) -> bool {
+        self.omits_overload && self.serves_overload()
+    }
+
     /// The `mttr` that a service with an `sla` states.
     #[doc(hidden)]
     pub fn outage_duration(&self) -> Option<&Law> {

@@ -2,6 +2,7 @@
 //!
 //! May use `syntax`, `model` and `grammar`.
 
+pub mod check_depth;
 pub(crate) mod cluster;
 pub(crate) mod equal_sites;
 pub mod find;

@@ -90,15 +90,26 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
                 "for a shorter time in another site, set `failover.promotion.cross_site`",
             ),
             (
-                !clients_fail_over,
+                !clients_fail_over && !can_lose_sessions_in_cut(scenario),
                 &["client"],
                 "no client fails over by itself",
                 "remove it, or write `health_check: none` on a service or `via: client` on a user group",
             ),
         ],
     );
+    if !clients_fail_over {
+        unused.add("assume.client", &["retry"], "no client fails over by itself", REMOVE);
+    }
     let reason = "only the duration of an outage comes from `assume.sla`";
     unused.add("assume.sla", &["mtbf", "tested", "repair"], reason, REMOVE);
+}
+
+/// Whether it can matter that sessions outlast a network cut, as they do within the timeout of their clients.
+fn can_lose_sessions_in_cut(scenario: &Scenario) -> bool {
+    let mut needs_of_users = scenario.users.values().flat_map(|users| users.needs.values());
+    let has_sessions = needs_of_users.any(|need| need.only.is_some())
+        || scenario.services.values().any(|service| service.sticky || service.sign_in_rate_each.is_some());
+    has_sessions && scenario.places.len() > 1
 }
 
 /// The defaults of one kind of component. `components` has the `failures` that each one states.

@@ -97,6 +97,7 @@ fn unused_default(kind: &str, keys: &[&str], tree: &Node<'_>, scenario: &Scenari
         "sla" if services.values().all(|service| service.sla.is_none() || service.failures.is_some()) => {
             Some("all services with an `sla` have their own: set `services.NAME.mttr`".into())
         }
+        "health_check" if keys == ["deep"] => None,
         "health_check" if tree.get("services")?.children().all(|service| service.get(kind).is_some()) => {
             Some("all services have their own: set `services.NAME.health_check`".into())
         }

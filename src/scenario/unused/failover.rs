@@ -197,7 +197,7 @@ fn detection(unused: &mut Unused, owner: &str, detect: &Detect) {
         }
         Detect::HealthCheck(_) => {
             let reason = "it applies only to the `health_check` of a service";
-            unused.add(&format!("{owner}.health_check"), &["fail_open", "on_host"], reason, REMOVE);
+            unused.add(&format!("{owner}.health_check"), &["deep", "fail_open", "on_host"], reason, REMOVE);
         }
         _ => {}
     }

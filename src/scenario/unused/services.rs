@@ -4,6 +4,7 @@
 
 use super::{REMOVE, Unused};
 use crate::model::{HealthCheck, Map, Need, Overload, Rates, ReadFrom, Scenario, Service, Standby, Writers};
+use crate::query::check_depth::{CheckDepths, has_required_needs};
 use crate::query::find::callers;
 use crate::query::promotion::replay;
 use crate::query::stored_on::shared_storage;
@@ -21,6 +22,9 @@ struct Roles<'s> {
     called: Names<'s>,
     /// The services that the requests of users can reach.
     loaded: Names<'s>,
+    /// The sign-in dependencies of users, and the services that a `load_without` names, both with their members.
+    signing_in: Names<'s>,
+    caches: Names<'s>,
     hosts: Names<'s>,
     /// Host pools with a guest that states no `start`.
     starting_guests: Names<'s>,
@@ -38,12 +42,14 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         || !scenario.spares.is_empty()
         || scenario.links.values().any(|link| link.bandwidth.is_some())
         || scenario.services.values().any(|pool| pool.reschedule.is_some() && pool.capacity_each.is_some());
+    let depths = CheckDepths::of(scenario);
     let mut inherits_check = false;
     for (name, service) in &scenario.services {
         let owner = format!("services.{name}");
         write_rate(unused, &owner, name, scenario);
+        traffic(unused, &owner, without_place(name), service, &roles, scenario);
+        health_check(unused, name, &roles, &depths, scenario);
         let name = without_place(name);
-        traffic(unused, &owner, name, service, &roles, scenario);
         recovery(unused, &owner, name, service, &roles, scenario);
         if !needs_restores {
             restores(unused, &owner, service);
@@ -69,23 +75,8 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
                 "remove it, or give a team a `count`",
             );
         }
-        if ignores_check(service) && !roles.members.contains(name) {
-            let reason = format!("callers of {} follow its failover, without a check", quote(name));
-            unused.add(&owner, &["health_check"], &reason, "remove it; `failover.detect` sets the detection time");
-        }
-        if is_only_target(service, scenario) && !roles.members.contains(name) {
-            let reason = format!("callers have no other instance of {} to turn to", quote(name));
-            unused.add(&owner, &["health_check"], &reason, "remove it, or add instances");
-        }
-        let uses_check = !unused.contains(&format!("{owner}.health_check"));
+        let uses_check = !unused.contains(&format!("{owner}.health_check.noticed_after"));
         inherits_check |= uses_check && !service.health_check_is_stated && service.members.is_empty();
-        if let Some(check) = &service.health_check {
-            let owner = format!("{owner}.health_check");
-            fixed_detection(unused, &owner, check);
-            if service.runs_on.is_none() {
-                unused.add(&owner, &["on_host"], &format!("{} has no hosts", quote(name)), REMOVE);
-            }
-        }
     }
     if !inherits_check {
         unused.add("assume", &["health_check"], "every service that needs one has its own", REMOVE);
@@ -98,6 +89,54 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         let instances: usize = maintained.map(|service| size(service, scenario)).sum();
         if instances == 1 && maintenance.max_unavailable > 1 {
             unused.add(&format!("maintenance.{name}"), &["max_unavailable"], "there is only one instance", REMOVE);
+        }
+    }
+}
+
+/// `name` includes the place of an `in_each`.
+fn health_check(unused: &mut Unused, name: &str, roles: &Roles<'_>, depths: &CheckDepths<'_>, scenario: &Scenario) {
+    const TIMING: [&str; 7] = [
+        "interval",
+        "interval_from",
+        "timeout",
+        "unhealthy_threshold",
+        "healthy_threshold",
+        "noticed_after",
+        "on_host",
+    ];
+    let service = &scenario.services[name];
+    let owner = format!("services.{name}");
+    let path = format!("{owner}.health_check");
+    let quoted = quote(without_place(name));
+    if !has_required_needs(service) {
+        unused.add(&path, &["deep"], &format!("{quoted} requires no other service"), REMOVE);
+    }
+    let unchecked = if roles.members.contains(without_place(name)) {
+        None
+    } else if ignores_check(service) {
+        let help = "remove it; `failover.detect` sets the detection time";
+        Some((format!("callers of {quoted} follow its failover, without a check"), help))
+    } else if is_only_target(service, scenario) {
+        Some((format!("callers have no other instance of {quoted} to turn to"), "remove it, or add instances"))
+    } else {
+        None
+    };
+    if let Some((reason, help)) = unchecked {
+        if scenario.has_deep_check(name).is_none() {
+            unused.add(&owner, &["health_check"], &reason, help);
+        } else {
+            unused.add(&path, &TIMING, &reason, help);
+            unused.add(&path, &["fail_open"], &reason, help);
+            // The checks in front of a service see as deep as its own.
+            if !depths.is_chosen(name) && !depths.may_be_behind_deep_check(name) {
+                unused.add(&path, &["deep"], &reason, help);
+            }
+        }
+    }
+    if let Some(check) = &service.health_check {
+        fixed_detection(unused, &path, check);
+        if service.runs_on.is_none() {
+            unused.add(&path, &["on_host"], &format!("{quoted} has no hosts"), REMOVE);
         }
     }
 }
@@ -217,14 +256,22 @@ fn traffic(unused: &mut Unused, owner: &str, name: &str, service: &Service, role
         let has_one_partition = failover.partitions.count.iter().all(|count| *count == 1);
         has_one_partition && failover.writers == Writers::One && failover.read_from == ReadFrom::Primary
     });
+    let retries_add_load = service.overload == Overload::Refuse || service.collapses;
     let quoted = quote(name);
     let idle = format!("no requests reach {quoted}");
     let call_it = "remove it, or add the service to the `needs` of its callers";
     unused.apply(
         owner,
         &[
-            (is_idle && counts_requests, &["capacity_each", "capacities", "overload"], &idle, call_it),
-            (is_idle, &["sign_in_rate_each", "retries", "sticky", "spill_over"], &idle, call_it),
+            (is_idle && counts_requests, &["capacity_each", "capacities", "overload", "collapses"], &idle, call_it),
+            (is_idle, &["retries", "sticky", "spill_over"], &idle, call_it),
+            (is_idle && !roles.signing_in.contains(name), &["sign_in_rate_each"], &idle, call_it),
+            (
+                !roles.caches.contains(name),
+                &["warm_up"],
+                &format!("no `load_without` names {quoted}"),
+                "remove it, or state the load that its misses cause",
+            ),
             (!roles.called.contains(name), &["health_check"], &format!("nothing calls {quoted}"), call_it),
             (
                 !service.members.is_empty() && service.failover.is_none(),
@@ -233,7 +280,7 @@ fn traffic(unused: &mut Unused, owner: &str, name: &str, service: &Service, role
                 REMOVE,
             ),
             (
-                service.retries > 0 && (has_one_server || has_one_primary),
+                service.retries > 0 && !retries_add_load && (has_one_server || has_one_primary),
                 &["retries"],
                 &format!("a retry goes to another instance, and only one of {quoted} serves requests"),
                 REMOVE,
@@ -309,8 +356,19 @@ impl<'s> Roles<'s> {
         let mut called: Names<'s> = needs.flat_map(Map::keys).map(|need| declared(need)).collect();
         called.extend(members.iter().chain(&entries));
 
+        let of_users = scenario.users.values().flat_map(|users| &users.needs);
+        let signing_in = of_users.filter(|(_, need)| need.only.is_some()).map(|(name, _)| declared(name));
+        let mut caches = Names::new();
+        for (caller, service) in &scenario.services {
+            for need in service.needs.keys() {
+                caches.extend(scenario.loads_without(caller, need).map(|(cache, _)| declared(cache)));
+            }
+        }
+
         let events = scenario.incidents.values().flatten();
         Self {
+            signing_in: with_members(scenario, signing_in.collect()),
+            caches: with_members(scenario, caches),
             called,
             loaded: loaded(scenario, entries),
             hosts: guests(|_| true),
@@ -320,6 +378,20 @@ impl<'s> Roles<'s> {
             reported: reported(scenario),
         }
     }
+}
+
+/// Adds the members of some services, at any depth.
+fn with_members<'s>(scenario: &'s Scenario, mut names: Names<'s>) -> Names<'s> {
+    let mut known = 0;
+    while known < names.len() {
+        known = names.len();
+        for (name, service) in &scenario.services {
+            if names.contains(without_place(name)) {
+                names.extend(service.members.iter().map(|member| declared(member)));
+            }
+        }
+    }
+    names
 }
 
 /// `web` for `web@any` or `web/2`.

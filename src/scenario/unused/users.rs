@@ -78,7 +78,7 @@ fn entry_check(unused: &mut Unused, via: &str, method: &Via) {
         Via::LoadBalancer(balancer) => (format!("{via}.load_balancer.health_check"), &balancer.health_check),
         Via::Client => return,
     };
-    unused.add(&owner, &["fail_open", "on_host"], "it applies only to the `health_check` of a service", REMOVE);
+    unused.add(&owner, &["deep", "fail_open", "on_host"], "it applies only to the `health_check` of a service", REMOVE);
     services::fixed_detection(unused, &owner, check);
 }
 

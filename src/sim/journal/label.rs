@@ -60,6 +60,8 @@ pub enum ServiceWait {
     HealthCheck {
         passes: bool,
     },
+    /// A deep health check passes again, after a dependency has failed it.
+    DeepCheck,
     /// The health check of a member fails, so that a spare is needed.
     SpareDetection,
     SpareStart,
@@ -67,6 +69,8 @@ pub enum ServiceWait {
     ClientTimeout,
     Retry,
     SignIn,
+    /// A cache fills.
+    WarmUp,
     ScaleOut,
     ScaleIn,
     CrashLoop,
@@ -127,6 +131,8 @@ pub enum ClusterWait {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum UsersWait {
     EntryCheck,
+    /// The check of an entry passes again, after the deep check of this service has failed it.
+    DeepEntryCheck(Service),
     Migration,
     Backlog,
 }

@@ -64,8 +64,13 @@ impl<'a> Outages<'a> {
         self.has_own_fault(service, from) || system.partitions_of(service).any(lacks_primary)
     }
 
+    pub fn lacks_data(self, placement: Placement) -> bool {
+        self.serve.fine(placement) == Level::Nothing
+            && self.serve.storage.lacks_data(placement, self.system, self.health)
+    }
+
     /// Whether it has too few instances, no reachable primary, or no data.
-    fn has_own_fault(self, service: Service, from: Site) -> bool {
+    pub fn has_own_fault(self, service: Service, from: Site) -> bool {
         let Self { serve, system, health, .. } = self;
         let spec = system.service(service);
         if spec.placements().any(|placement| serve.storage.lacks_data(placement, system, health)) {

@@ -1,11 +1,11 @@
-//! Load that depends on which requests succeed: cache misses and the pull from a backlog. It is found by iteration,
-//! after demand has been routed.
+//! Load that depends on which requests succeed: cache misses, the pull from a backlog, and the sign-ins that share a
+//! dependency. It is found by iteration, after demand has been routed.
 
 use super::Traffic;
-use super::context::Context;
+use super::context::{Context, Stages};
 use crate::moment::order::Moment;
-use crate::system::Level;
-use crate::system::graph::MissSpec;
+use crate::system::graph::{MissId, MissSpec, Shield};
+use crate::system::{Level, Service, System};
 
 /// More load can fail more requests, which adds more load. This ends such a loop.
 const MAX_ROUNDS: u32 = 64;
@@ -14,15 +14,28 @@ impl Traffic {
     #[inline(never)]
     pub(super) fn settle_feedback(&mut self, at: &mut Moment, cx: &Context) {
         self.advance_backlogs(at.now, cx.graph);
+        self.update_caches(at, cx);
+        self.iterate_feedback(at, cx);
+        if !cx.graph.collapsing.is_empty() {
+            self.settle_collapses(at, cx);
+        }
+        self.finish_backlogs(at, cx);
+    }
+
+    pub(super) fn iterate_feedback(&mut self, at: &mut Moment, cx: &Context) {
         for round in 0..MAX_ROUNDS {
+            // This comes first, because users whose sign-ins have no rate yet would count as refused.
+            let has_new_rates = self.share_sign_in_rates(cx);
+            if has_new_rates {
+                self.propagate(at, cx);
+            }
             let has_missed = self.follow_misses(cx);
             let has_pulled = self.follow_backlogs(at.now, round, cx);
-            if !has_missed && !has_pulled {
+            if !has_new_rates && !has_missed && !has_pulled {
                 break;
             }
             self.propagate(at, cx);
         }
-        self.finish_backlogs(at, cx);
     }
 
     /// Returns whether a factor has changed.
@@ -36,28 +49,40 @@ impl Traffic {
     }
 
     /// The factor by which cache misses multiply the load on an edge.
-    /// A dependency that fails part of the requests has that part of its effect. Of several, the highest factor counts.
+    /// A dependency that misses part of the requests has that part of its effect. Of several, the highest factor counts.
     ///
-    /// While none fails, the usual factor applies.
+    /// While none misses any, the usual factor applies.
     fn factor(&self, spec: &MissSpec, cx: &Context) -> f64 {
-        let impact = self.impact_in(spec.group, *cx);
-        let placement = cx.system.placement(spec.placement);
         let mut highest: Option<f64> = None;
         for shield in &spec.without {
-            let mut options = cx.serve.options(&placement.needs[shield.position]);
-            let is_down = options.all(|option| cx.level(option, placement.site) == Level::Nothing);
-            let factor = if is_down {
-                shield.factor
-            } else {
-                let missed = impact.lasting_error_rate(cx.graph.edges[shield.edge].routes);
-                let has_errors = missed > 0.0;
-                if !has_errors {
-                    continue;
-                }
-                spec.usual + missed * (shield.factor - spec.usual)
-            };
-            highest = Some(highest.map_or(factor, |highest| highest.max(factor)));
+            let missed = self.miss_rate(spec, shield, cx);
+            if missed > 0.0 {
+                let factor = (1.0 - missed) * spec.usual + missed * shield.factor;
+                highest = Some(highest.map_or(factor, |highest| highest.max(factor)));
+            }
         }
         highest.unwrap_or(spec.usual)
+    }
+
+    /// The share of the requests to a cache that fail, or find their key lost.
+    fn miss_rate(&self, spec: &MissSpec, shield: &Shield, cx: &Context) -> f64 {
+        let placement = cx.system.placement(spec.placement);
+        let mut options = cx.serve.options(&placement.needs[shield.position]);
+        if options.all(|option| cx.level(option, placement.site) == Level::Nothing) {
+            return 1.0;
+        }
+        let routes = cx.graph.edges[shield.edge].routes;
+        let failed = self.impact_in(spec.group, *cx).lasting_error_rate(routes);
+        failed + (1.0 - failed) * self.lost_keys(routes, cx)
+    }
+
+    /// The first cache that raises the load on an edge now, and the share of the requests that it misses.
+    #[doc(hidden)]
+    pub fn missing_cache(&self, miss: MissId, system: &System, stages: &Stages) -> Option<(Service, f64)> {
+        let spec = &system.graph.misses[miss];
+        spec.without.iter().find_map(|shield| {
+            let missed = self.miss_rate(spec, shield, &Context::new(system, stages));
+            (missed > 0.0).then(|| (system.placement(spec.placement).needs[shield.position].options[0], missed))
+        })
     }
 }

@@ -5,7 +5,6 @@ use super::demand::Demand;
 use super::pool::Pools;
 use super::view::Views;
 use crate::system::graph::{FlowId, PoolId, SpillOver};
-use hadr_scenario::model::Overload;
 
 /// Whether a pool would behave as it does now even with every user group at its peak.
 pub(super) fn absorbs_peak(id: PoolId, demand: &Demand, pools: &Pools, views: &Views, cx: &Context) -> bool {
@@ -14,7 +13,7 @@ pub(super) fn absorbs_peak(id: PoolId, demand: &Demand, pools: &Pools, views: &V
     let load_at_peak = |flow: FlowId| pools.flows[flow].demand * pools.flows[flow].weight * peak_factor(flow);
     let peak: f64 = pool.flows.iter().map(load_at_peak).sum();
 
-    let has_queue = pools.flows[pool.flows].iter().any(|flow| flow.waiting > 0.0);
+    let has_queue = pools.flows[pool.flows].iter().any(|flow| flow.waiting > 0.0 || flow.is_collapsed);
     let changes = has_queue
         || would_overload(id, peak_factor, pools, views, cx)
         || would_spill(id, peak, views, cx)
@@ -25,7 +24,7 @@ pub(super) fn absorbs_peak(id: PoolId, demand: &Demand, pools: &Pools, views: &V
 /// Whether an instance would exceed a capacity that matters, if each flow grew by its `factor`.
 fn would_overload(id: PoolId, factor: impl Fn(FlowId) -> f64, pools: &Pools, views: &Views, cx: &Context) -> bool {
     let pool = &cx.graph.pools[id];
-    if pool.overload == Overload::Serve && !cx.graph.is_consumer(id) {
+    if pool.serves_overload() && !cx.graph.is_consumer(id) {
         return false;
     }
     pool.classes.iter().enumerate().any(|(class, spec)| {

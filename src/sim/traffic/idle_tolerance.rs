@@ -10,7 +10,6 @@ use crate::moment::order::{Event, Moment};
 use crate::system::graph::{IdSet, PoolId};
 use crate::system::{Placement, Service, System};
 use hadr_core::ordering::SharedSort;
-use hadr_scenario::model::Overload;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -64,7 +63,7 @@ impl IdleTolerances {
 fn may_fail_in_part(system: &System) -> Vec<bool> {
     let mut open = Vec::new();
     for (service, spec) in (0..).zip(&system.services) {
-        if spec.fails_in_part || spec.partitions.len() > 1 || spec.overload != Overload::Serve {
+        if spec.fails_in_part || spec.partitions.len() > 1 || !system.serves_overload(service) {
             open.push(service);
         }
     }

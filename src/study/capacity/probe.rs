@@ -19,7 +19,7 @@ use hadr_results::failure::overload::above_capacity;
 use hadr_results::objective::exceeded::{Exceeded, ExceededKind};
 use hadr_results::objective::note::Note;
 use hadr_results::{Disruption, Held, Loss, Metric, Report, Verdict};
-use hadr_scenario::model::{AnyName, Coverage, Objective, Overload, Utilization};
+use hadr_scenario::model::{AnyName, Coverage, Objective, Utilization};
 use hadr_scenario::{Design, without_place};
 use hadr_sim::system::{Service, System};
 use std::cell::{Cell, RefCell};
@@ -193,7 +193,7 @@ impl<'a> Probe<'a> {
     /// Whether the size of a pool can delay users: by a limit on sign-ins, by refusing, by crashing or by a backlog.
     pub fn can_delay_users(&self, pool: Pool) -> bool {
         let service = self.pools.service(pool);
-        service.sign_in_rate_each.is_some() || service.overload != Overload::Serve || self.consumers.contains(&pool)
+        service.sign_in_rate_each.is_some() || !service.serves_overload() || self.consumers.contains(&pool)
     }
 
     pub fn shape(&self, gauge: Gauge) -> Shape {

@@ -6,6 +6,7 @@ use crate::record::{Outcome, TrialRecord};
 use hadr_core::event::{EventKind, Subject, SubjectKind, TimelineEvent};
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::overload::FULL;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_results::{ALWAYS, Disruption, Kind, Report, ReportBuilder};
 use hadr_scenario::{Design, Scenario};
@@ -50,6 +51,20 @@ fn crash_loops(normal: &TrialRecord, outcomes: &[Outcome], system: &System) -> V
                 seen.insert(service);
                 all.push(crash_loop(service, Some(when.into()), system));
             }
+        }
+    }
+    all
+}
+
+/// The pools whose retries alone exceed their capacity at the peak of `normal` operation.
+pub(crate) fn lasting_collapses(normal: &TrialRecord, system: &System) -> Vec<Weakness> {
+    let mut all = Vec::new();
+    for pool in &system.graph.collapsing {
+        let spec = system.service(pool.0);
+        let utilization = normal.peaks[pool.0 as usize] * f64::from(1 + spec.retries) / spec.capacity;
+        if spec.retries > 0 && utilization > FULL {
+            let key = format!("services.{}.collapses", spec.name);
+            all.push(WeaknessKind::LastingCollapse { utilization }.of(Subject::service(&spec.name), key));
         }
     }
     all

@@ -3,6 +3,7 @@
 mod occurrences;
 mod outages;
 mod outcomes;
+mod overloads;
 mod timeline;
 
 use crate::execution::context::Context;
@@ -156,6 +157,7 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
         reasons::add(&FailureStudy { cases: &results.cases, ..study }, &results.outcomes, asked.trial, &mut report);
     }
     let Results { mut cases, mut outcomes, mut loads, traces, .. } = results;
+    overloads::revise_rtos(&FailureStudy { cases: &cases, ..study }, &outcomes, &mut loads, asked, &mut report);
     omit_rtos_missed_without_failure(&mut loads, &report);
     report.redistribution = loads;
     omit_optional(pairs.optional, &mut cases, &mut outcomes, &mut report);
@@ -255,6 +257,7 @@ fn add_findings(
     weaknesses.extend(links::findings(link_use, system));
     weaknesses.extend(backlogs::findings(normal, outcomes, system));
     weaknesses.extend(observed::collect(without_failures, outcomes, study.scenario, system));
+    weaknesses.extend(observed::lasting_collapses(normal, system));
     weaknesses.extend(Limits { goals, system }.findings(outcomes, normal, trial));
     for weakness in weaknesses {
         report.add_finding(weakness, None);

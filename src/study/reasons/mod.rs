@@ -38,9 +38,13 @@ pub(super) fn add(study: &FailureStudy, outcomes: &[Outcome], asked_trial: Optio
         let reason = if goal.limits_recovery() {
             recovery::reason(study, goal, trial.as_ref())
         } else {
-            other_reason(study, goal, trial.as_ref(), verdict, report)
+            other_reason(study, goal, trial.as_ref(), verdict, report).map(|reason| (reason, None))
         };
-        if let Some(reason) = reason {
+        if let Some((reason, note)) = reason {
+            if let Some(note) = note {
+                let notes = [report.notes(verdict), &[note]].concat();
+                report.set_notes(number, notes);
+            }
             report.set_reason(number, reason);
         }
         services::add(study, outcomes, number, report);

@@ -7,19 +7,40 @@ use crate::record::critical_path::{Interruption, ObstacleProbe, Setting};
 use crate::record::{Goal, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
 use hadr_results::Bottleneck;
+use hadr_results::objective::note::Note;
 use hadr_results::objective::reason::{Arithmetic, CriticalPath, Reason, ReasonFields};
 use hadr_sim::{Trial, TrialSetup, Unobserved};
 
 /// None if nothing that the objective covers is interrupted. `trial` is none if the RTO is missed without a failure.
-pub(super) fn reason(study: &FailureStudy, goal: &Goal, trial: Option<&DecidingTrial>) -> Option<Reason> {
+/// The note is on the deep health checks that make a missed recovery longer, although the file does not state them.
+pub(super) fn reason(
+    study: &FailureStudy,
+    goal: &Goal,
+    trial: Option<&DecidingTrial>,
+) -> Option<(Reason, Option<Note>)> {
     let Some(trial) = trial else {
         let arithmetic = Arithmetic::Recovery(without_failure(study, goal)?);
-        return Some(ReasonFields { trial: None, value: f64::INFINITY, arithmetic }.build());
+        return Some((ReasonFields { trial: None, value: f64::INFINITY, arithmetic }.build(), None));
     };
     let (record, _) = trial.observe(study, &mut Unobserved);
     let interruption = goal.longest_interruption(&record, study.context.system).filter(|one| one.duration() > 0.0)?;
     let arithmetic = Arithmetic::Recovery(path(study, trial, interruption, &record));
-    Some(ReasonFields { trial: trial.number, value: interruption.duration(), arithmetic }.build())
+    let is_missed = interruption.duration() > goal.limit();
+    let note =
+        if is_missed { assumed_deep_checks(&setting(study, Some(trial.case)), interruption, &record) } else { None };
+    Some((ReasonFields { trial: trial.number, value: interruption.duration(), arithmetic }.build(), note))
+}
+
+fn assumed_deep_checks(setting: &Setting, interruption: Interruption, record: &TrialRecord) -> Option<Note> {
+    let mut services: Vec<String> = Vec::new();
+    for service in setting.outline(&[interruption], record)[0].deep_checks() {
+        let spec = setting.system.service(service);
+        if setting.scenario.has_deep_check(&spec.name).is_none() && !services.contains(&spec.base) {
+            services.push(spec.base.clone());
+        }
+    }
+    let key = format!("services.{}.health_check.deep", services.first()?);
+    Some(Note::AssumedDeepCheck { services, key })
 }
 
 /// The critical path of an interruption. It is traced in `record`, which must be from an earlier run of the same trial.

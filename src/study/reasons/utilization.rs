@@ -136,8 +136,12 @@ impl Peak<'_> {
         let Trial { system, traffic, .. } = trial;
         let pool = self.pool;
         let capacity = system.service(pool).capacity;
-        let is_judged =
-            |utilization: f64| (utilization - self.utilization).abs() <= RELATIVE_ROUNDING * self.utilization;
+        let is_judged = |utilization: f64| {
+            let offered = self.study.context.system.with_retries(pool, utilization, 1.0);
+            [offered, utilization]
+                .iter()
+                .any(|one| (one - self.utilization).abs() <= RELATIVE_ROUNDING * self.utilization)
+        };
         if let Some(admitted) = admitted
             && is_judged(admitted.load(pool) / capacity)
         {
@@ -158,17 +162,24 @@ impl Peak<'_> {
         let (busiest, others): (Vec<&ClassLoad>, Vec<&ClassLoad>) =
             load.classes.iter().partition(|class| class.load / class.capacity >= threshold);
         let capacity: f64 = busiest.iter().map(|class| class.capacity * class.instances.len() as f64).sum();
-        let carried = busiest.iter().map(|class| class.load * class.instances.len() as f64).sum();
+        let carried: f64 = busiest.iter().map(|class| class.load * class.instances.len() as f64).sum();
         // A consumer carries what it pulls, and is judged by what arrives.
         let is_consumer = system.graph.is_consumer(PoolId(self.pool));
         let unit = system.unit_of(self.pool);
 
-        let factors = self.factors(load, &others, time, trial);
+        let mut factors = self.factors(load, &others, time, trial);
+        let retries = self.utilization * capacity - carried;
+        let has_retries = !is_consumer && stated.retries > 0 && retries > 2.0 * RELATIVE_ROUNDING * carried;
+        if has_retries {
+            let text = format!("retries add {} {unit}", count(retries));
+            let position = factors.partition_point(|factor| !factor.is_remark);
+            factors.insert(position, Factor::new(FactorKind::Demand, text, Some(self.path("retries"))));
+        }
         let size = busiest.first().map(|class| class.capacity);
         LoadRatioFields {
             pool: name.clone(),
             unit,
-            offered: if is_consumer { self.utilization * capacity } else { carried },
+            offered: if is_consumer || has_retries { self.utilization * capacity } else { carried },
             instances: busiest.iter().map(|class| class.instances.len() as u32).sum(),
             capacity,
             capacity_each: size.filter(|&size| busiest.iter().all(|class| class.capacity == size)),
@@ -210,10 +221,13 @@ impl Peak<'_> {
         if !system.graph.profiled.is_empty() {
             factors.push(Factor::new(FactorKind::Demand, at_time("with the demand", time), None).into_remark());
         }
-        if self.utilization > FULL && stated.overload != Overload::Serve {
-            let text =
-                if stated.overload == Overload::Crash { "it crashes above 100%" } else { "it refuses the excess" };
-            factors.push(Factor::new(FactorKind::Capacity, text.into(), Some(self.path("overload"))).into_remark());
+        if self.utilization > FULL && !stated.serves_overload() {
+            let (text, key) = match stated.overload {
+                Overload::Serve => ("it collapses above 100%", "collapses"),
+                Overload::Refuse => ("it refuses the excess", "overload"),
+                Overload::Crash => ("it crashes above 100%", "overload"),
+            };
+            factors.push(Factor::new(FactorKind::Capacity, text.into(), Some(self.path(key))).into_remark());
         }
         factors.shared_sort_by_key(|factor| factor.is_remark);
         factors
@@ -258,8 +272,9 @@ impl Peak<'_> {
             count(load.load),
             system.unit_of(self.pool)
         );
-        if let Some((cache, path)) = self.failed_cache(trial) {
-            text += &format!(" without {}", system.service(cache).name);
+        if let Some((cache, missed, path)) = self.failed_cache(trial) {
+            let part = if missed < 1.0 { format!("{} of ", percent(missed)) } else { String::new() };
+            text += &format!(" without {part}{}", system.service(cache).name);
             return Some(Factor::new(FactorKind::Demand, text, Some(path)));
         }
 
@@ -271,24 +286,22 @@ impl Peak<'_> {
         Some(Factor::new(FactorKind::Demand, text, None))
     }
 
-    /// A service whose failure sends more load to the pool, such as a cache, and the key that states that load.
-    fn failed_cache(&self, trial: &Trial) -> Option<(Service, String)> {
+    /// A service whose failure sends more load to the pool, such as a cache, the share of it that is lost, and the key
+    /// that states that load.
+    fn failed_cache(&self, trial: &Trial) -> Option<(Service, f64, String)> {
         let system = trial.system;
         let graph = &system.graph;
         let pool_name = without_place(&system.service(self.pool).name);
-        for miss in graph.misses.iter() {
+        for (id, miss) in graph.misses.ids().zip(graph.misses.iter()) {
             if !graph.destinations(miss.edge).any(|pool| pool.0 == self.pool) {
                 continue;
             }
-            let failed =
-                miss.without.iter().find(|shield| trial.serve.lacks(miss.placement, shield.position).is_some());
-            let Some(shield) = failed else { continue };
+            let Some((cache, missed)) = trial.traffic.missing_cache(id, system, &trial.stages()) else { continue };
             let caller = system.placement(miss.placement);
             let caller_name = &system.service(caller.service).name;
             let mut needs = self.study.scenario.services[caller_name].needs.keys();
             if let Some(need) = needs.find(|need| without_place(need) == pool_name) {
-                let cache = caller.needs[shield.position].options[0];
-                return Some((cache, format!("services.{caller_name}.needs.{need}.load_without")));
+                return Some((cache, missed, format!("services.{caller_name}.needs.{need}.load_without")));
             }
         }
         None

@@ -79,6 +79,10 @@ impl Influence {
         for (users, group) in (0..).zip(system.graph.groups.iter()) {
             for service in group.sign_in_needs.iter().flat_map(|need| need.all()) {
                 influence.add(Element::Service(service), Element::Users(users));
+                // Users who sign in leave less of its rate to others.
+                if system.graph.throttled.iter().any(|throttled| throttled.0 == users) {
+                    influence.add(Element::Users(users), Element::Service(service));
+                }
             }
             for &flow in &group.flows {
                 influence.add_flow(users, system.graph.flows[flow].pool, system);

@@ -5,7 +5,6 @@ use crate::failures::script::follow_demand;
 use crate::record::baseline::Baseline;
 use crate::record::{Goal, TrialRecord};
 use hadr_core::seconds::WEEK;
-use hadr_scenario::model::Overload;
 use hadr_sim::system::System;
 use hadr_sim::{Trial, TrialSetup};
 
@@ -19,8 +18,7 @@ pub(crate) fn baseline(context: &Context) -> Option<Baseline> {
     let script = follow_demand(0.0..demand_until);
     let record = run(Trial::new(system), &TrialSetup::mean_times(&script, context.stop), end, context)?;
     // An autoscaler that keeps up with mean times can fall behind with random ones.
-    let can_refuse =
-        !system.graph.backlogs.is_empty() || system.services.iter().any(|spec| spec.overload != Overload::Serve);
+    let can_refuse = !system.graph.backlogs.is_empty() || system.has_overload_limits();
     let may_lag = can_refuse && !system.graph.autoscalers.is_empty() && !system.graph.profiled.is_empty();
     if !may_lag && record.all_outages().all().is_empty() {
         return None;

@@ -168,7 +168,9 @@ impl FailureStudy<'_> {
                 continue;
             }
 
-            if self.is_harmful_later(trial, case, quiet, &run) {
+            // A collapse that has outlasted the repair can end when demand falls.
+            let has_collapse = system.graph.collapsing.iter().any(|pool| trial.traffic.has_collapsed(pool.0, system));
+            if has_collapse || self.is_harmful_later(trial, case, quiet, &run) {
                 trial.at.follows_demand_until = settled + WEEK;
                 return None;
             }
@@ -344,13 +346,18 @@ impl FailureStudy<'_> {
             && self.needs_offered_load(options, case)
             && offered::has_reached_limit(record, system)
         {
-            record.judged_loads.set_offered(repeat(unlimited, record.demand_until).peaks);
+            let mut peaks = repeat(unlimited, record.demand_until).peaks;
+            offered::add_retries(&mut peaks, system);
+            record.judged_loads.set_offered(peaks);
         }
 
         // What a failure leaves behind can last into the hours of an objective, however long ago it was repaired.
         if self.load_hours().next().is_some() {
             for system in std::iter::once(system).chain(self.unlimited) {
                 record.judged_loads.add_within(repeat(system, record.demand_until + WEEK).judged_loads);
+            }
+            for peaks in record.judged_loads.within_mut() {
+                offered::add_retries(peaks, system);
             }
         }
     }

@@ -1,4 +1,4 @@
-//! The demand that is offered to pools which refuse users, or crash, above their capacity.
+//! The demand that is offered to pools which refuse users, crash or collapse above their capacity.
 
 use crate::record::TrialRecord;
 use hadr_results::ReportBuilder;
@@ -28,7 +28,7 @@ pub(crate) fn limits(system: &System) -> Vec<f64> {
 /// Whether a pool may have refused users or crashed. If none has, the trial is the same without those limits.
 pub(crate) fn has_reached_limit(record: &TrialRecord, system: &System) -> bool {
     for (pool, (spec, &peak)) in (0..).zip(system.services.iter().zip(&record.peaks)) {
-        if spec.overload == Overload::Serve {
+        if system.serves_overload(pool) {
             continue;
         }
         let highest_load = peak.max(record.transients.peak(pool));
@@ -37,6 +37,13 @@ pub(crate) fn has_reached_limit(record: &TrialRecord, system: &System) -> bool {
         }
     }
     false
+}
+
+/// Adds to the load per instance of each service the retries that it causes.
+pub(crate) fn add_retries(loads: &mut [f64], system: &System) {
+    for (service, load) in (0..).zip(loads) {
+        *load = system.with_retries(service, *load, system.service(service).capacity);
+    }
 }
 
 /// Adds the utilization of each pool that is offered another load in a trial than its servers carry.

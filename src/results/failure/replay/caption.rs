@@ -167,7 +167,8 @@ impl TimelineEntry {
             TransferResumed => EventClass::Operator,
             Repaired | RolledBack | Back | Restarted | Replaced | ReplacedElsewhere { .. } => EventClass::Recovery,
             Started | StartedOnHost { .. } | Promoted { .. } | DataRestored { .. } => EventClass::Recovery,
-            DataRebuilt => EventClass::Recovery,
+            Collapsed => EventClass::Failure,
+            DataRebuilt | CollapseEnded => EventClass::Recovery,
             MaintenanceEnded | ServiceRestored | FullServiceRestored | NormalLevelRestored { .. } => {
                 EventClass::Recovery
             }

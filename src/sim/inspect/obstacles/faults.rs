@@ -54,6 +54,7 @@ pub enum Fault {
     AwaitsRestore,
     Refuses(Overload),
     Crashes(Overload),
+    Collapsed(Overload),
     Gray(Component),
 }
 
@@ -163,6 +164,9 @@ fn impairment(service: Service, from: Site, required: Level, trial: &Trial) -> O
     }
     if let Some(&(_, mode)) = health.gray(&spec.instances).first() {
         return Some(Fault::Gray(system.failure_mode(mode).component()));
+    }
+    if traffic.has_collapsed(service, system) {
+        return Some(Fault::Collapsed(Overload::of(&traffic.pool_load(service, system, &trial.stages()), trial)));
     }
     if traffic.is_refusing(PoolId(service), system) {
         let load = traffic.pool_load(service, system, &trial.stages());

@@ -81,6 +81,7 @@ impl System {
             debug_assert!(place.spots.is_empty() && !place.keeps, "{} is in use", place.name);
         }
         debug_assert!(system.has_distinct_keys(), "independent components have their own random streams");
+        system.probes = super::probes::Probes::new(scenario, system);
         system.tiers = tiers::Tiers::new(scenario, system);
         system.purposes = super::purposes::Purposes::new(&system.runbooks);
         system.failback_delay = system.longest_failback_delay();

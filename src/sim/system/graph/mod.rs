@@ -6,6 +6,7 @@
 
 mod backlogs;
 mod build;
+mod caches;
 mod id_set;
 mod index;
 mod loads;
@@ -14,6 +15,7 @@ mod pools;
 mod profile;
 mod repoints;
 mod schedule;
+mod sign_in;
 mod sites;
 mod surges;
 mod traversal;
@@ -22,10 +24,11 @@ use super::{Group, Instance, NeedSpec, Place, Placement, Service, Site};
 use crate::engine::Law;
 pub(crate) use backlogs::BacklogSpec;
 pub(super) use build::build;
+pub(crate) use caches::{CacheSpec, Keys};
 use hadr_scenario::model::{Overload, ReadFrom};
 pub use id_set::IdSet;
 pub use index::*;
-pub(crate) use loads::{Basis, Meter, MissSpec, Multiplier, StatedLoad, Term};
+pub(crate) use loads::{Basis, Meter, MissSpec, Multiplier, Shield, StatedLoad, Term};
 pub use profile::Profile;
 use repoints::Repoints;
 pub(crate) use schedule::Schedule;
@@ -48,6 +51,8 @@ pub struct Graph {
     pub routes: Table<RouteId, RouteSpec>,
     pub overlaps: Table<OverlapId, OverlapSpec>,
     pub misses: Table<MissId, MissSpec>,
+    /// Sorted by pool.
+    pub(crate) caches: Vec<CacheSpec>,
     pub surges: Table<SurgeId, SurgeSpec>,
     pub backlogs: Table<BacklogId, BacklogSpec>,
     /// The pools that take work from a backlog, sorted.
@@ -70,6 +75,10 @@ pub struct Graph {
     pub user_places: Vec<Place>,
     /// User groups with sign-in dependencies.
     pub gated: Vec<UserGroupId>,
+    /// Those of `gated` with a sign-in dependency that has a sign-in rate.
+    pub throttled: Vec<UserGroupId>,
+    /// Pools with `collapses`.
+    pub collapsing: Vec<PoolId>,
     pub repoints: Repoints,
     pub by_site: SiteIndex,
 }
@@ -83,10 +92,10 @@ impl Graph {
         Self { retry: Schedule::new(retry, RETRY_COHORTS), ..Self::default() }
     }
 
-    /// Whether some load depends on which requests succeed.
+    /// Whether some load depends on which requests succeed, or on the sign-ins at other pools.
     #[inline]
     pub fn has_feedback(&self) -> bool {
-        !self.misses.is_empty() || !self.backlogs.is_empty()
+        !(self.misses.is_empty() && self.backlogs.is_empty() && self.collapsing.is_empty() && self.throttled.is_empty())
     }
 
     pub fn autoscaler(&self, pool: PoolId) -> Option<&AutoscalerSpec> {
@@ -202,9 +211,11 @@ pub struct PoolSpec {
     pub min_available: u32,
     /// Users per instance of size 1.
     pub capacity: f64,
-    /// Users per second and instance.
+    /// Users per second and instance. If only a sign-in dependency limits it, this is the most that those admit.
     pub sign_in_rate: f64,
     pub overload: Overload,
+    /// Whether it fails all requests while it is overloaded. Its servers still carry them.
+    pub collapses: bool,
     pub sticky: bool,
     /// The weight of each member. Empty if they are in order of priority.
     pub weights: Vec<f64>,
@@ -221,6 +232,12 @@ pub struct PoolSpec {
 }
 
 impl PoolSpec {
+    /// Whether it serves all requests above its capacity too.
+    #[inline]
+    pub fn serves_overload(&self) -> bool {
+        self.overload == Overload::Serve && !self.collapses
+    }
+
     /// Whether flows compete for capacity or for the sign-in rate.
     #[inline]
     pub fn limits_admission(&self) -> bool {
@@ -325,6 +342,9 @@ pub struct FlowSpec {
     pub is_memoized: bool,
     /// Whether its pool has no dependencies, no admission limits and no sticky sessions, and nobody can be locked out.
     pub is_sink: bool,
+    /// Whether its users sign in at a limited rate: that of its pool or, if it `is_throttled`, that of a dependency.
+    pub queues_for_sign_in: bool,
+    pub is_throttled: bool,
     /// Whether it determines where its users are served, and so what their features depend on.
     pub locates_users: bool,
     /// Whether the dependencies of features also vary with the placement of its pool that serves the users.

@@ -92,7 +92,7 @@ impl Impact<'_> {
     #[inline(always)]
     pub fn refuses(&self, id: FlowId) -> bool {
         let flow = &self.pools.flows[id];
-        flow.waiting > 0.0 && flow.sign_in_rate == 0.0 && self.pool_works(id)
+        (flow.is_collapsed || (flow.waiting > 0.0 && flow.sign_in_rate == 0.0)) && self.pool_works(id)
     }
 
     #[inline(never)]

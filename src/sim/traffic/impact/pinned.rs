@@ -29,6 +29,9 @@ impl Impact<'_> {
     /// `success_share` for the work in question.
     #[cold]
     pub(super) fn pinned_success(&self, id: FlowId) -> f64 {
+        if self.pools.flows[id].is_collapsed {
+            return 0.0;
+        }
         let graph = self.cx.graph;
         let spec = &graph.flows[id];
         let has_instances = graph.pools[spec.pool].per_instance;

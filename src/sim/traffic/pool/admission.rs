@@ -30,7 +30,7 @@ impl Pools {
         // The waiting users who need not queue for sign-in.
         let exempt = |id: &FlowId| {
             let flow = &self.flows[*id];
-            if pool.sign_in_rate.is_finite() && flow.weight > 0.0 {
+            if graph.flows[*id].queues_for_sign_in && flow.weight > 0.0 {
                 flow.waiting.min(flow.seamless)
             } else {
                 flow.waiting

@@ -19,6 +19,8 @@ pub(in crate::traffic) struct Flow {
     pub sign_in_rate: f64,
     /// Users who need not sign in. Valid during one update.
     pub seamless: f64,
+    /// Whether its pool has collapsed. The requests of the `served` users then load it, but fail.
+    pub is_collapsed: bool,
     /// Set while its users cannot sign in.
     pub lockout: Option<Box<Lockout>>,
 }
@@ -33,7 +35,8 @@ impl Clone for Flow {
 
     #[inline]
     fn clone_from(&mut self, source: &Self) {
-        let Self { demand, served, waiting, down, distinct, weight, sign_in_rate, seamless, lockout } = source;
+        let Self { demand, served, waiting, down, distinct, weight, sign_in_rate, seamless, is_collapsed, lockout } =
+            source;
         self.demand = *demand;
         self.served = *served;
         self.waiting = *waiting;
@@ -41,6 +44,7 @@ impl Clone for Flow {
         self.weight = *weight;
         self.sign_in_rate = *sign_in_rate;
         self.seamless = *seamless;
+        self.is_collapsed = *is_collapsed;
         if !(self.down.is_empty() && down.is_empty()) {
             self.down.clear();
             self.down.extend_from_slice(down);
@@ -99,13 +103,18 @@ impl Flow {
     /// Whether its outages count. They do not if another flow counts its users, unless its own load is refused.
     #[inline]
     pub fn has_own_users(&self) -> bool {
-        let has_refused_load = self.weight > 0.0 && self.waiting > 0.0;
+        let has_refused_load = self.weight > 0.0 && (self.waiting > 0.0 || self.is_collapsed);
         self.demand > NEGLIGIBLE && (self.distinct > 0.0 || has_refused_load)
     }
 
     #[inline]
     pub fn total_down(&self) -> f64 {
         self.down.iter().fold(0.0, |sum, cohort| sum + cohort.amount)
+    }
+
+    /// The users whose requests fail for lack of capacity, given that its pool is full.
+    pub fn turned_away(&self) -> f64 {
+        if self.is_collapsed { self.served + self.waiting } else { self.waiting }
     }
 
     /// The users who wait for a sign-in dependency.

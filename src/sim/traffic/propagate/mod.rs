@@ -36,6 +36,7 @@ impl Traffic {
         self.views.reset();
         self.routing.reset(&system.graph);
         self.pools.reset();
+        self.reset_caches(&Context::new(system, stages));
         self.invalidate_all(&system.graph);
         self.starting = true;
         if !system.graph.gated.is_empty() {

@@ -128,7 +128,7 @@ impl Traffic {
         let has_full_service = view.serving > 0 && view.level == Level::Full && !has_degraded_primary;
         let has_gray_failure =
             || cx.service(spec.pool).fails_in_part && !cx.health.gray(&cx.graph.pools[spec.pool].instances).is_empty();
-        let is_healthy = flow.is_fully_served() && has_full_service && !has_gray_failure();
+        let is_healthy = flow.is_fully_served() && !flow.is_collapsed && has_full_service && !has_gray_failure();
         let was_affected = self.impairments.affect(id);
         self.impairments.set(id, !is_healthy, cx.graph);
         if (was_affected || !is_healthy) && flow.demand > 0.0 {

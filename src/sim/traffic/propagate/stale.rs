@@ -47,6 +47,7 @@ impl Traffic {
         for &service in &cx.serve.newly_repointed {
             self.invalidate_dependents(service, graph);
         }
+        self.pools.end_lost_sessions(cx);
         if !graph.gated.is_empty() {
             self.update_lockouts(cx);
         }

@@ -1,7 +1,7 @@
 //! Which services and user groups a timer concerns, and how far apart they are in the graph of dependencies.
 
 use crate::record::baseline::Affected;
-use hadr_sim::journal::{Label, Task};
+use hadr_sim::journal::{Label, ServiceWait, Task};
 use hadr_sim::system::dependencies::TriggerSubject;
 use hadr_sim::system::graph::{IdSet, UserGroupId};
 use hadr_sim::system::{Command, Component, Group, NeedSpec, Place, Runbook, Service, System, UserGroup};
@@ -107,6 +107,8 @@ pub(super) fn nodes_of(label: Label, system: &System) -> Vec<Node> {
             of_component(system.failure_mode(mode).component(), system)
         }
         Label::Instance(instance, _) => vec![Node::Service(system.service_of(instance))],
+        // A cache is optional, and harms users through the pools that get its misses.
+        Label::Service(_, ServiceWait::WarmUp) => Vec::new(),
         Label::Service(service, _) => vec![Node::Service(service)],
         Label::Cluster(group, _) => vec![of_group(group, system)],
         Label::Users(group, _) => vec![Node::Users(group)],

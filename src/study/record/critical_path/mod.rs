@@ -16,8 +16,8 @@ use dependencies::Node;
 use hadr_results::objective::reason::{CriticalPath, CriticalPathFields, Obstacle, Wait};
 use hadr_scenario::Scenario;
 use hadr_sim::engine::on_grid;
-use hadr_sim::journal::Label;
-use hadr_sim::system::{FailureMode, System};
+use hadr_sim::journal::{Label, ServiceWait, UsersWait};
+use hadr_sim::system::{FailureMode, Service, System};
 use walk::{Step, Timers, Walk, close_gaps};
 
 /// Times are in seconds on the trial's clock. The end is infinite without a recovery.
@@ -74,6 +74,16 @@ pub(crate) struct Trace {
 }
 
 impl Trace {
+    /// The services whose deep health checks have to pass again on this path, in its order.
+    pub fn deep_checks(&self) -> impl Iterator<Item = Service> {
+        self.steps.iter().filter_map(|step| match step.label {
+            Label::Service(service, ServiceWait::DeepCheck) | Label::Users(_, UsersWait::DeepEntryCheck(service)) => {
+                Some(service)
+            }
+            _ => None,
+        })
+    }
+
     /// Whether its longest wait is a repair, or there is no recovery.
     fn lacks_failover(&self) -> bool {
         longest(&self.steps).is_none_or(|step| matches!(step.label, Label::Repair(..)))

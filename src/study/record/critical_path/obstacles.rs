@@ -56,6 +56,7 @@ impl<'a> ObstacleProbe<'a> {
         }
         if let (Some(first), Some(obstacle)) = (found.first(), obstacles.first_mut()) {
             setting.blame_voter(first, &self.found[index], obstacle);
+            setting.add_shallow_check(first, trace, obstacle);
             setting.add_stopped_runbook(&first.chain, trace, record, obstacle);
             setting.add_pending_task(&first.chain, trace, record, obstacle);
             setting.add_tied_services(&found, trace, obstacle);
@@ -291,6 +292,14 @@ impl Setting<'_> {
             Fault::Crashes(load) => {
                 (Capacity, format!("{it} crashes from overload: {}", excess(load)), capacity_key(load))
             }
+            Fault::Collapsed(load) if stated.retries == 0 => {
+                (Capacity, format!("{it} has collapsed from overload: {}", excess(load)), capacity_key(load))
+            }
+            Fault::Collapsed(load) => {
+                let with_retries = Overload { demand: load.demand * f64::from(1 + stated.retries), ..*load };
+                let text = format!("{it} has collapsed, and retries sustain the outage: {}", excess(&with_retries));
+                (Capacity, text, key("retries"))
+            }
             &Fault::Gray(cause) => {
                 let key = match cause {
                     Component::Release(release) => {
@@ -448,6 +457,19 @@ impl Setting<'_> {
                 obstacle.key = Some(ScenarioKey::new(key));
                 return;
             }
+        }
+    }
+
+    /// Mentions the shallow check that keeps users on a failed path, although another one works.
+    fn add_shallow_check(&self, first: &obstacles::Obstacle, trace: &Trace, obstacle: &mut Obstacle) {
+        let Some((_, callers)) = first.chain.split_last() else { return };
+        let is_shallow = |caller: &&Service| self.scenario.has_deep_check(self.service_name(**caller)) == Some(false);
+        if first.relevance == Relevance::Incidental
+            && trace.lacks_failover()
+            && let Some(&caller) = callers.iter().find(is_shallow)
+        {
+            obstacle.text += &format!("; the shallow health check of {} moves nobody", self.service_name(caller));
+            obstacle.key = Some(ScenarioKey::new(self.service_key(caller, "health_check.deep")));
         }
     }
 

@@ -166,6 +166,8 @@ impl Setting<'_> {
             ServiceWait::HealthCheck { passes: false } => {
                 (Detection, format!("the health check of {it} detects the failure"), check)
             }
+            ServiceWait::DeepCheck => (Detection, format!("{it} passes its deep health check"), check),
+            ServiceWait::WarmUp => (Start, format!("{it} warms up"), key("warm_up")),
             ServiceWait::SpareDetection => {
                 let first = self.system.service(service).members[0];
                 return self.of_service(first, ServiceWait::HealthCheck { passes: false }, step);
@@ -303,11 +305,16 @@ impl Setting<'_> {
             (UsersWait::EntryCheck, Via::Dns(_)) => {
                 (Detection, "the DNS health check reacts".into(), key("via.dns.health_check"))
             }
+            (UsersWait::DeepEntryCheck(service), Via::Dns(_)) => (
+                Detection,
+                format!("{} passes the DNS health check", self.service_name(service)),
+                key("via.dns.health_check"),
+            ),
             (UsersWait::Migration, Via::Dns(_)) => (Rerouting, "the DNS record expires".into(), key("via.dns.ttl")),
             (_, Via::LoadBalancer(_)) => {
                 (Detection, "the load balancer's health check reacts".into(), key("via.load_balancer.health_check"))
             }
-            (UsersWait::EntryCheck, Via::Client) => {
+            (UsersWait::EntryCheck | UsersWait::DeepEntryCheck(_), Via::Client) => {
                 (Detection, "clients give up their entry".into(), "assume.client".into())
             }
             (UsersWait::Migration, Via::Client) => {

@@ -292,7 +292,7 @@ impl<'a> Walk<'a> {
             Label::Tolerance(..) => effect.is_some() && self.timers.ends_tolerance_at(timer.due),
             // An operator does not wait for the failure detector, and a pool that fails open serves before its check.
             Label::Cluster(group, ClusterWait::Detection) if system.failover_group(group).is_ordered => false,
-            Label::Service(service, ServiceWait::HealthCheck { passes: true })
+            Label::Service(service, ServiceWait::HealthCheck { passes: true } | ServiceWait::DeepCheck)
                 if system.service(service).check.as_ref().is_some_and(|check| check.fails_open) =>
             {
                 false
@@ -532,11 +532,14 @@ fn is_sign_in(label: Label) -> bool {
 
 /// Whether it belongs to the routing of requests, which servers and operators do not wait for.
 fn is_of_clients(label: Label) -> bool {
-    use ServiceWait::{ClientTimeout, HealthCheck, PrimaryDiscovery, Retry, ScaleOut, SignIn};
+    use ServiceWait::{ClientTimeout, DeepCheck, HealthCheck, PrimaryDiscovery, Retry, ScaleOut, SignIn};
     matches!(
         label,
         Label::Users(..)
-            | Label::Service(_, HealthCheck { .. } | PrimaryDiscovery | ClientTimeout | Retry | SignIn | ScaleOut)
+            | Label::Service(
+                _,
+                HealthCheck { .. } | DeepCheck | PrimaryDiscovery | ClientTimeout | Retry | SignIn | ScaleOut
+            )
     )
 }
 

@@ -2,13 +2,13 @@
 
 use super::{Aim, Goal, Subject};
 use crate::record::baseline::{Affected, Baseline};
-use crate::record::critical_path::Interruption;
+use crate::record::critical_path::{Dependencies, Interruption};
 use crate::record::scope::UserScope;
 use crate::record::{Key, Outcome, TrialRecord};
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, RtoMark, RtoMarkFields, Verdict};
 use hadr_scenario::model::{Rto, ServedAt, Since};
-use hadr_sim::system::{System, UserGroup};
+use hadr_sim::system::{Service, System, UserGroup};
 
 /// In seconds: an interruption that starts this close to a second failure is caused by it.
 const COINCIDENT_SECONDS: f64 = 1.0;
@@ -67,6 +67,33 @@ impl Goal<'_> {
         let longest = timed.iter().max_by(|a, b| a.duration().total_cmp(&b.duration()));
         let from = longest.map_or(0.0, |longest| (longest.start - start).max(0.0));
         Some(RtoMarkFields { objective: self.name.into(), from, limit, verdict }.build())
+    }
+
+    /// Whether an RTO times something that needs a pool. The pool carries the load of these user groups.
+    pub(crate) fn times_load_on(&self, pool: Service, groups: &[UserGroup], system: &System) -> bool {
+        let Aim::Rto(rto) = self.objective else { return false };
+        let mut is_timed = false;
+        self.visit_subjects(rto, system, |affected, _| {
+            let has_load = match affected {
+                Affected::Users { group, .. } | Affected::Feature { group, .. } => {
+                    groups.contains(&(group as UserGroup))
+                }
+                Affected::Service { .. } => true,
+            };
+            is_timed = is_timed || (has_load && Dependencies::of(affected, system).contain(pool));
+        });
+        is_timed
+    }
+
+    /// When the limit of an RTO has passed, for what fails at this time of a trial.
+    pub(crate) fn deadline(&self, failed_at: f64, record: &TrialRecord, system: &System) -> f64 {
+        let starts_later = matches!(self.objective, Aim::Rto(rto) if rto.since == Since::Decision);
+        let start = match self.longest_interruption(record, system) {
+            Some(interruption) if starts_later || self.is_on_failbacks() => interruption.start.max(failed_at),
+            None if self.is_on_failbacks() => f64::INFINITY,
+            _ => failed_at,
+        };
+        start + self.limit() + ROUNDING_SECONDS
     }
 
     /// When each interruption ends, if it is an RTO.

@@ -50,6 +50,11 @@ impl JudgedLoads {
         }
     }
 
+    /// The peaks within the hours of each objective.
+    pub fn within_mut(&mut self) -> impl Iterator<Item = &mut Vec<f64>> {
+        self.within.iter_mut().map(|(_, peaks)| peaks)
+    }
+
     pub fn set_offered(&mut self, peaks: Vec<f64>) {
         self.offered = peaks;
     }

@@ -363,7 +363,7 @@ impl Impact<'_> {
             let flow = &self.pools.flows[other];
             if graph.flows[other].group == self.group {
                 offered += flow.demand * flow.weight;
-                refused += if self.refuses(other) { flow.waiting * flow.weight } else { 0.0 };
+                refused += if self.refuses(other) { flow.turned_away() * flow.weight } else { 0.0 };
             }
         }
         if refused > 0.0 { 1.0 - refused / offered } else { 1.0 }

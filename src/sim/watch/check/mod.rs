@@ -5,8 +5,10 @@
 //! toggles the belief when that expires, unless they agree again by then. Both report to `traffic` through `news`: for
 //! that instance, or for all if the view has lost its last healthy instance or regained its first.
 
+mod responses;
+
 use super::hosts::{cut_off_detection, probing_host};
-use crate::engine::{Law, Purpose, numbered_stream, on_grid};
+use crate::engine::{Law, Purpose, numbered_stream};
 use crate::health::Health;
 use crate::journal::{InstanceWait, Label, ServiceWait};
 use crate::memory::refill::clone_in_place;
@@ -15,6 +17,7 @@ use crate::moment::order::{Event, Moment};
 use crate::serve::Serve;
 use crate::system::graph::{PoolId, PoolKind, Table, ViewId, ViewSpec};
 use crate::system::{CheckSpec, Instance, Level, Node, NodeId, Placement, Service, System, View};
+use responses::Responses;
 use std::iter::repeat_n;
 
 const NEVER: f64 = f64::INFINITY;
@@ -32,6 +35,8 @@ struct Belief {
     is_healthy: bool,
     /// Whether the instance is up, is reachable, and receives requests from the view.
     open: bool,
+    /// Whether the instance was running when it last failed a deep check.
+    has_lacked_dependency: bool,
 }
 
 impl Belief {
@@ -120,6 +125,7 @@ pub struct Checks {
     /// The view to which each entry of `open` belongs.
     views: Table<Row, View>,
     routes: Table<View, PrimaryRoute>,
+    responses: Responses,
     /// Changes that `traffic` has not yet consumed, oldest first.
     pub news: Vec<InstanceNews>,
     /// Services to reroute in this instant: callers may have discovered a primary, or the last healthy instance has
@@ -127,7 +133,7 @@ pub struct Checks {
     pub finds: Vec<Service>,
 }
 
-clone_in_place!(Checks { beliefs, callers, open, views, routes, news, finds });
+clone_in_place!(Checks { beliefs, callers, open, views, routes, responses, news, finds });
 
 impl Checks {
     pub fn new(system: &System) -> Self {
@@ -141,6 +147,7 @@ impl Checks {
             open: Table::with_len(views.len()),
             views: views.into_iter().collect(),
             routes: repeat_n(PrimaryRoute::INITIAL, system.graph.views.len()).collect(),
+            responses: Responses::new(system),
             news: Vec::new(),
             finds: Vec::new(),
         }
@@ -154,12 +161,19 @@ impl Checks {
         self.end_instant();
         self.news.clear();
         self.beliefs.clear();
+        self.responses.reset();
         self.routes.fill(PrimaryRoute::INITIAL);
         for (callers, view) in self.callers.iter_mut().zip(system.graph.views.iter()) {
             let service = system.service(view.pool.0);
             for instance in view.instances.clone() {
                 let row = placement_row(view, system.initial_placement(instance), system);
-                self.beliefs.push(Belief { due: NEVER, row, is_healthy: true, open: true });
+                self.beliefs.push(Belief {
+                    due: NEVER,
+                    row,
+                    is_healthy: true,
+                    open: true,
+                    has_lacked_dependency: false,
+                });
             }
             let count = view.instances.len() as u32;
             let fail_open = service.check.as_ref().is_none_or(|check| check.fails_open);
@@ -296,6 +310,7 @@ impl Checks {
     #[cold]
     fn update_all(&mut self, view: View, system: &System, health: &Health) {
         let spec = &system.graph.views[ViewId(view)];
+        self.responses.invalidate(spec.pool.0, system);
         if spec.is_option && !self.finds.contains(&spec.pool.0) {
             self.finds.push(spec.pool.0);
         }
@@ -317,15 +332,19 @@ impl Checks {
 
     #[inline]
     pub fn settle(&mut self, at: &mut Moment, system: &System, health: &Health, serve: &Serve) {
+        if system.probes.are_followed {
+            self.responses.collect_changes(system, health, serve);
+            self.update_responses(at, system, health, serve);
+        }
         for &instance in health.changed() {
-            self.check_instance(instance, at, system, health, serve);
+            self.check_instance(instance, at, system, health);
         }
         // `finds` is kept until the instant ends, so every pass revisits these services.
         for index in 0..self.finds.len() {
             self.discover_primary(self.finds[index], at, system, health, serve);
         }
         for &service in serve.changed() {
-            self.on_service_change(service, at, system, health, serve);
+            self.discover_primary(service, at, system, health, serve);
         }
         if health.reach_changed() {
             self.on_reachability_change(at, system, health, serve);
@@ -349,58 +368,28 @@ impl Checks {
             let is_unaffected = are_all_open && system.service(spec.pool.0).placements().all(is_usable);
             if !is_unaffected {
                 for instance in spec.instances.clone() {
-                    self.check_from_view(view.0, instance, at, system, health, serve);
+                    self.check_from_view(view.0, instance, at, system, health);
                 }
-            }
-        }
-    }
-
-    /// Rechecks a service whose level or primary may have changed.
-    #[cold]
-    fn on_service_change(
-        &mut self,
-        service: Service,
-        at: &mut Moment,
-        system: &System,
-        health: &Health,
-        serve: &Serve,
-    ) {
-        let spec = system.service(service);
-        if !spec.partitions.is_empty() {
-            self.discover_primary(service, at, system, health, serve);
-        }
-        if spec.placements().len() > 1 && has_instance_checks(service, system) {
-            // A missing dependency fails a check only if another placement has it: see `lacks_dependency_alone`.
-            for instance in spec.instances.start..spec.copies.end {
-                self.check_instance(instance, at, system, health, serve);
             }
         }
     }
 
     /// Rechecks an instance in every view of its service.
     #[inline(never)]
-    fn check_instance(&mut self, instance: Instance, at: &mut Moment, system: &System, health: &Health, serve: &Serve) {
+    fn check_instance(&mut self, instance: Instance, at: &mut Moment, system: &System, health: &Health) {
         let service = system.service_of(instance);
         if !has_instance_checks(service, system) {
             return;
         }
         for view in system.service(service).views.clone() {
-            self.check_from_view(view, instance, at, system, health, serve);
+            self.check_from_view(view, instance, at, system, health);
         }
     }
 
     /// Schedules a change of the check's result if it differs from the true state, or cancels one if they agree again.
     /// Only for a service that `has_instance_checks`.
     #[inline(always)]
-    fn check_from_view(
-        &mut self,
-        view: View,
-        instance: Instance,
-        at: &mut Moment,
-        system: &System,
-        health: &Health,
-        serve: &Serve,
-    ) {
+    fn check_from_view(&mut self, view: View, instance: Instance, at: &mut Moment, system: &System, health: &Health) {
         let spec = &system.graph.views[ViewId(view)];
         let service = system.service(spec.pool.0);
         let drains = !system.is_plain && health.drains(instance);
@@ -415,8 +404,12 @@ impl Checks {
         let callers = &mut self.callers[view];
         let mut affects_all = false;
         if let Some(check) = &service.check {
-            let lacks_dependency = fails_for_dependency(view, instance, at, system, health, serve);
+            let lacks_dependency = system.probes.are_followed && self.responses.fails(instance, system, health);
             let passes = is_serving & !lacks_dependency & !drains;
+            if !passes {
+                belief.has_lacked_dependency =
+                    is_serving && lacks_dependency && system.probes.services[spec.pool.0].is_deep;
+            }
             let prober = if system.is_plain { None } else { probing_host(instance, system, health) };
             let probe = Probe { view: spec, instance, prober, passes };
             let must_toggle_now = probe.update_timer(belief, index as u32, check, at, system, health);
@@ -493,6 +486,7 @@ impl Checks {
                 route.to = primary;
                 route.due = NEVER;
                 self.finds.push(service);
+                self.responses.invalidate(service, system);
             }
         }
     }
@@ -530,7 +524,10 @@ impl Probe<'_> {
         if is_being_detected {
             return false;
         }
-        let (wait, label) = self.detection_time(check, at, system, health);
+        let (wait, mut label) = self.detection_time(check, at, system, health);
+        if self.passes && belief.has_lacked_dependency {
+            label = Label::Service(self.view.pool.0, ServiceWait::DeepCheck);
+        }
         if wait > 0.0 {
             belief.due = at.schedule_check(wait, self.passes.then_some(check), Event::HealthCheck(index), label);
             return false;
@@ -577,51 +574,4 @@ fn placement_row(view: &ViewSpec, placement: Placement, system: &System) -> Row 
 fn has_instance_checks(service: Service, system: &System) -> bool {
     system.service(service).partitions.is_empty()
         || matches!(system.graph.pools[PoolId(service)].kind, PoolKind::ReadReplicas(..))
-}
-
-/// Whether an instance fails the check of a view because its placement cannot serve, while another one could.
-#[inline(always)]
-fn fails_for_dependency(
-    view: View,
-    instance: Instance,
-    at: &Moment,
-    system: &System,
-    health: &Health,
-    serve: &Serve,
-) -> bool {
-    let placement = health.placement_of(instance, system);
-    serve.fine(placement) == Level::Nothing && lacks_dependency_alone(view, placement, at, system, health, serve)
-}
-
-/// Whether a placement lacks a required dependency that another working, reachable placement has. A dependency that all
-/// placements lack takes none of them out of rotation.
-#[cold]
-fn lacks_dependency_alone(
-    view: View,
-    placement: Placement,
-    at: &Moment,
-    system: &System,
-    health: &Health,
-    serve: &Serve,
-) -> bool {
-    let spec = &system.graph.views[ViewId(view)];
-    let is_missing = |placement: Placement, index: usize| {
-        let Some(need) = system.placement(placement).needs.get(index) else { return false };
-        let is_required = !need.limits;
-        is_required && serve.lacks(placement, index).is_some_and(|since| at.now >= on_grid(since + need.tolerate))
-    };
-    for need in 0..system.placement(placement).needs.len() {
-        if !is_missing(placement, need) {
-            continue;
-        }
-        for other in system.service(spec.pool.0).placements() {
-            let is_alternative = other != placement
-                && health.can_reach(spec.from, system.placement(other).site)
-                && health.up_at(other) > 0;
-            if is_alternative && !is_missing(other, need) {
-                return true;
-            }
-        }
-    }
-    false
 }

@@ -1,0 +1,43 @@
+//! Gives `assume.health_check` to the services.
+//!
+//! `deep` says what a check sees, and the other keys how fast. Each of the two is inherited on its own, so that stating
+//! the depth changes nothing else.
+
+use crate::syntax::problem::Place;
+use crate::syntax::tree::{Entry, Node};
+
+const CHECK: &str = "health_check";
+const DEEP: &str = "deep";
+
+pub(super) fn inherit(design: &mut Node<'_>) {
+    let mut default_depth = None;
+    let mut default_check = None;
+    if let Some(assume) = design.get_mut("assume") {
+        default_depth = take_depth(&mut assume.value);
+        default_check = assume.value.get(CHECK).cloned();
+    }
+    let services = design.get_mut("services").map_or(&mut [][..], |services| services.value.entries_mut());
+    for Entry { value: service, .. } in services {
+        if service.get("members").is_some() {
+            continue;
+        }
+        let depth = take_depth(service).or_else(|| default_depth.clone());
+        if service.get(CHECK).is_none() && (default_check.is_some() || depth.is_some()) {
+            let check = default_check.clone().unwrap_or_else(|| Node::empty(Place::IMPLIED));
+            service.put(Entry::new(CHECK, Place::IMPLIED, check));
+        }
+        if let Some((depth, check)) = depth.zip(service.get_mut(CHECK)) {
+            check.value.put(depth);
+        }
+    }
+}
+
+/// Removes `deep` from the health check of an object, and the check itself if it states nothing else.
+fn take_depth<'t>(owner: &mut Node<'t>) -> Option<Entry<'t>> {
+    let check = &mut owner.get_mut(CHECK)?.value;
+    let depth = check.take(DEEP)?;
+    if check.entries().is_empty() {
+        owner.take(CHECK);
+    }
+    Some(depth)
+}

@@ -1,0 +1,154 @@
+//! Which health checks see the dependencies of their instances.
+//!
+//! A check that states no depth is deep where that can move traffic: where its instances, or the services between which
+//! callers choose, can lose a dependency separately. Elsewhere a deep check could only delay a recovery.
+
+use super::find::{OUTSIDE, find, site, spots};
+use crate::model::{Need, Scenario, Service};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Services with instances, any of which can take the same requests.
+type Alternatives<'s> = BTreeSet<&'s str>;
+
+/// What the instances in one place require: each service, with the site from which they call it. There is no site for an
+/// external service, which all sites reach alike.
+type Requirements<'s> = BTreeSet<(&'s str, Option<&'s str>)>;
+
+pub struct CheckDepths<'s> {
+    scenario: &'s Scenario,
+    deep_by_default: BTreeSet<&'s str>,
+    /// The services whose health as a whole decides where requests go.
+    chosen: BTreeSet<&'s str>,
+}
+
+impl<'s> CheckDepths<'s> {
+    pub fn of(scenario: &'s Scenario) -> Self {
+        let mut depths = Self { scenario, deep_by_default: BTreeSet::new(), chosen: BTreeSet::new() };
+        if !scenario.services.values().any(has_required_needs) {
+            return depths;
+        }
+        let mut known: BTreeMap<&str, BTreeSet<Requirements<'s>>> = BTreeMap::new();
+        let mut seen = BTreeSet::new();
+        let mut open = choices(scenario);
+        while let Some(alternatives) = open.pop() {
+            if !seen.insert(alternatives.clone()) {
+                continue;
+            }
+            if alternatives.len() > 1 {
+                depths.chosen.extend(&alternatives);
+            }
+            let mut all = BTreeSet::new();
+            for &name in &alternatives {
+                all.extend(known.entry(name).or_insert_with(|| requirements(scenario, name)).iter().cloned());
+            }
+            if all.len() > 1 {
+                depths.deep_by_default.extend(alternatives);
+                let below = with_instances(scenario, unshared(&all));
+                if below.len() > 1 {
+                    open.push(below);
+                }
+            }
+        }
+        depths
+    }
+
+    /// Whether the check of a service fails with its dependencies.
+    pub fn is_deep(&self, name: &str) -> bool {
+        let service = &self.scenario.services[name];
+        let is_deep = self.scenario.has_deep_check(name).unwrap_or_else(|| self.deep_by_default.contains(name));
+        is_deep && service.health_check.is_some() && has_required_needs(service)
+    }
+
+    /// Whether a service is one of several between which callers choose.
+    pub(crate) fn is_chosen(&self, name: &str) -> bool {
+        self.chosen.contains(name)
+    }
+
+    /// Whether a deep check can reach a service through the dependencies of another.
+    pub(crate) fn may_be_behind_deep_check(&self, name: &str) -> bool {
+        let is_other_deep = |other: &String| other != name && self.is_deep(other);
+        self.scenario.services.keys().any(is_other_deep)
+    }
+}
+
+/// Whether a service has dependencies that only a deep check sees.
+pub fn has_required_needs(service: &Service) -> bool {
+    required_needs(service).next().is_some()
+}
+
+/// Its storage is a part of an instance, which any check sees.
+fn required_needs(service: &Service) -> impl Iterator<Item = &String> {
+    let is_required = |(name, need): &(&String, &Need)| {
+        need.only.is_none() && need.then.is_none() && service.stored_on() != Some(name.as_str())
+    };
+    service.needs.iter().filter(is_required).map(|(name, _)| name)
+}
+
+/// The entries of each user group, the members of each service, each `@any`, and each load-balanced pool alone.
+fn choices(scenario: &Scenario) -> Vec<Alternatives<'_>> {
+    let mut all = Vec::new();
+    let mut needs: Vec<&String> = scenario.features.values().flat_map(|feature| feature.needs.keys()).collect();
+    for users in scenario.users.values() {
+        needs.extend(users.needs.iter().filter(|(_, need)| need.only.is_none()).map(|(name, _)| name));
+        let listed = users.fallback.iter().chain([&users.enter]).map(|entry| &**entry);
+        let names = listed.chain(users.split.keys().map(String::as_str));
+        let entries: BTreeSet<&str> =
+            names.flat_map(|name| find(scenario, name, users.place.as_deref()).unwrap_or_default()).collect();
+        if entries.len() > 1 {
+            all.push(with_instances(scenario, Vec::from_iter(entries)));
+        }
+    }
+    for (name, service) in &scenario.services {
+        needs.extend(service.needs.iter().filter(|(_, need)| need.only.is_none()).map(|(name, _)| name));
+        let is_pool = has_required_needs(service) && (service.stated() > 1 || service.is_on_each_host());
+        // A failover group has its own failure detector.
+        if service.failover.is_none() && (is_pool || service.members.len() > 1) {
+            all.push(with_instances(scenario, vec![name]));
+        }
+    }
+    for name in needs.into_iter().filter(|name| name.ends_with("@any")).collect::<BTreeSet<_>>() {
+        all.push(with_instances(scenario, find(scenario, name, None).unwrap_or_default()));
+    }
+    all
+}
+
+/// Replaces each service that has members by those, at any depth.
+fn with_instances<'s>(scenario: &'s Scenario, mut open: Vec<&'s str>) -> Alternatives<'s> {
+    let mut all = BTreeSet::new();
+    while let Some(name) = open.pop() {
+        if all.insert(name) {
+            let service = &scenario.services[name];
+            let here = service.in_each.keys().next().map(String::as_str);
+            open.extend(service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()));
+        }
+    }
+    all.retain(|name| scenario.services[*name].members.is_empty());
+    all
+}
+
+/// The distinct requirements of the places of a service.
+fn requirements<'s>(scenario: &'s Scenario, name: &str) -> BTreeSet<Requirements<'s>> {
+    let service = &scenario.services[name];
+    let mut all = BTreeSet::new();
+    for place in spots(scenario, service) {
+        let mut required = Requirements::new();
+        for need in required_needs(service) {
+            for option in find(scenario, need, Some(&place)).unwrap_or_default() {
+                let needed = &scenario.services[option];
+                let is_external = needed.sla.is_some() && spots(scenario, needed) == [OUTSIDE];
+                required.insert((option, if is_external { None } else { site(scenario, &place) }));
+            }
+        }
+        all.insert(required);
+    }
+    all
+}
+
+/// The services that only some of the requirements have. They are alternatives in turn.
+fn unshared<'s>(all: &BTreeSet<Requirements<'s>>) -> Vec<&'s str> {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for &(service, _) in all.iter().flatten() {
+        *counts.entry(service).or_default() += 1;
+    }
+    counts.into_iter().filter(|(_, count)| *count < all.len()).map(|(service, _)| service).collect()
+}

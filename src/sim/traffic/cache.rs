@@ -1,0 +1,184 @@
+//! The keys that a cache has lost with its instances.
+//!
+//! The keys of an instance are missed when it leaves, and again when it returns empty. With a `warm_up`, each such loss
+//! falls linearly to nothing, in steps that keep the value of their beginning.
+
+use super::Traffic;
+use super::context::Context;
+use crate::engine::on_grid;
+use crate::journal::{Label, ServiceWait};
+use crate::moment::order::{Event, Moment};
+use crate::system::graph::{CacheSpec, FlowId, Ids, Keys, PoolKind, RouteId};
+use crate::system::{Instance, Level, Who};
+
+const WARM_UP_STEPS: u32 = 50;
+
+/// The state of a cache with a `warm_up`.
+#[derive(Clone)]
+pub(super) struct Cache {
+    /// The instances that hold keys, sorted.
+    holders: Vec<Instance>,
+    /// At most one for each instance.
+    losses: Vec<Loss>,
+    /// The time of the latest timer, in seconds.
+    scheduled: f64,
+}
+
+/// The keys that were lost when an instance left or returned.
+#[derive(Clone, Copy)]
+struct Loss {
+    instance: Instance,
+    has_returned: bool,
+    /// Of all keys, at the time `since`.
+    share: f64,
+    since: f64,
+    steps_done: u32,
+}
+
+impl Loss {
+    fn remaining(&self) -> f64 {
+        self.share * f64::from(WARM_UP_STEPS - self.steps_done) / f64::from(WARM_UP_STEPS)
+    }
+
+    fn next_step(&self, warm_up: f64) -> f64 {
+        on_grid(self.since + warm_up * f64::from(self.steps_done + 1) / f64::from(WARM_UP_STEPS))
+    }
+}
+
+impl Cache {
+    fn cold_share(&self) -> f64 {
+        self.losses.iter().fold(0.0, |sum, loss| sum + loss.remaining()).min(1.0)
+    }
+
+    fn advance(&mut self, now: f64, warm_up: f64) {
+        for loss in &mut self.losses {
+            while loss.steps_done < WARM_UP_STEPS && loss.next_step(warm_up) <= now {
+                loss.steps_done += 1;
+            }
+        }
+        self.losses.retain(|loss| loss.steps_done < WARM_UP_STEPS);
+    }
+
+    /// Follows the instances that have left, and then those that have returned.
+    fn set_holders(&mut self, holders: Vec<Instance>, spec: &CacheSpec, now: f64, cx: &Context) {
+        let before = std::mem::replace(&mut self.holders, holders.clone());
+        let only_in = |one: &[Instance], other: &[Instance]| -> Vec<Instance> {
+            one.iter().copied().filter(|instance| other.binary_search(instance).is_err()).collect()
+        };
+        let left = only_in(&before, &holders);
+        if left.len() == before.len() {
+            self.losses.clear();
+        } else if spec.keys == Keys::Sharded {
+            // The keys of a failover group go to its next primary instead.
+            self.add_losses(&left, &before, spec, now, cx);
+        }
+        self.add_losses(&only_in(&holders, &before), &holders, spec, now, cx);
+    }
+
+    /// The `changed` instances lose their share among `all`, apart from the keys that are still lost with absent ones.
+    fn add_losses(&mut self, changed: &[Instance], all: &[Instance], spec: &CacheSpec, now: f64, cx: &Context) {
+        let pool = &cx.graph.pools[spec.pool];
+        let total: f64 = all.iter().map(|&instance| pool.size_of(instance)).sum();
+        self.losses.retain(|loss| changed.binary_search(&loss.instance).is_err());
+        let held = 1.0 - self.losses.iter().filter(|loss| !loss.has_returned).map(Loss::remaining).sum::<f64>();
+        let share_of = |instance| held.max(0.0) * pool.size_of(instance) / total;
+        // An instance that is still filling gives up some keys to one that returns.
+        for loss in self.losses.iter_mut().filter(|loss| loss.has_returned) {
+            loss.share = loss.share.min(share_of(loss.instance));
+        }
+        for &instance in changed {
+            let has_returned = self.holders.binary_search(&instance).is_ok();
+            self.losses.push(Loss { instance, has_returned, share: share_of(instance), since: now, steps_done: 0 });
+        }
+    }
+}
+
+impl Traffic {
+    /// Every cache is warm at the start of a trial.
+    pub(super) fn reset_caches(&mut self, cx: &Context) {
+        self.caches.clear();
+        for spec in &cx.graph.caches {
+            self.caches.push(Cache { holders: holders(spec, cx), losses: Vec::new(), scheduled: f64::NEG_INFINITY });
+        }
+    }
+
+    pub(super) fn update_caches(&mut self, at: &mut Moment, cx: &Context) {
+        for (cache, spec) in self.caches.iter_mut().zip(&cx.graph.caches) {
+            let Some(warm_up) = spec.warm_up else { continue };
+            cache.advance(at.now, warm_up);
+            if !cx.health.changed().is_empty() || cx.serve.has_changed(spec.pool.0) {
+                let holders = holders(spec, cx);
+                if holders != cache.holders {
+                    cache.set_holders(holders, spec, at.now, cx);
+                    // A warm-up can be shorter than a step of the clock.
+                    cache.advance(at.now, warm_up);
+                }
+            }
+            let next = cache.losses.iter().min_by(|a, b| a.next_step(warm_up).total_cmp(&b.next_step(warm_up)));
+            if let Some(loss) = next
+                && loss.next_step(warm_up) != cache.scheduled
+            {
+                let parts = [(loss.next_step(warm_up), Label::Service(spec.pool.0, ServiceWait::WarmUp))];
+                cache.scheduled = at.set_timer_since(loss.since, Event::AdmissionTimer(spec.pool.0), &parts);
+            }
+        }
+    }
+
+    /// The share of the requests along some routes to a cache whose keys it has lost.
+    pub(super) fn lost_keys(&self, routes: Ids<RouteId>, cx: &Context) -> f64 {
+        let mut lost = 0.0;
+        for (route, spec) in self.routing.routes[routes].iter().zip(&cx.graph.routes[routes]) {
+            if route.share > 0.0 {
+                lost += route.share * self.lost_keys_at(spec.to, cx);
+            }
+        }
+        lost
+    }
+
+    fn lost_keys_at(&self, flow: FlowId, cx: &Context) -> f64 {
+        let view = &cx.graph.views[cx.graph.flows[flow].view];
+        let pool = &cx.graph.pools[view.pool];
+        if let PoolKind::Members(_) = pool.kind {
+            return self.lost_keys(cx.member_routes(flow), cx);
+        }
+        let position = cx.graph.caches.binary_search_by_key(&view.pool, |spec| spec.pool);
+        let position = position.expect("every pool behind a `load_without` is a cache");
+        let spec = &cx.graph.caches[position];
+        let cold = self.caches[position].cold_share();
+        if spec.keys != Keys::Sharded {
+            return cold;
+        }
+
+        // An instance that is cut off keeps its keys. Without a warm-up, so does one that is down.
+        let mut total = 0.0;
+        let mut absent = 0.0;
+        for instance in pool.instances.clone() {
+            let health = cx.health;
+            if health.up(instance) || (spec.warm_up.is_none() && health.is_missing(instance)) {
+                let works = health.serves(instance, view.from, cx.system)
+                    && cx.serve.fine(health.placement_of(instance, cx.system)) > Level::Nothing;
+                total += pool.size_of(instance);
+                absent += if works { 0.0 } else { pool.size_of(instance) };
+            }
+        }
+        if total > 0.0 { cold + (1.0 - cold) * absent / total } else { 1.0 }
+    }
+}
+
+/// The instances that hold keys now, sorted. The first stands for all replicas.
+fn holders(spec: &CacheSpec, cx: &Context) -> Vec<Instance> {
+    let instances = cx.graph.pools[spec.pool].instances.clone();
+    let mut running = instances.clone().filter(|&instance| cx.health.up(instance));
+    let is_primary = |instance: &Instance| {
+        cx.system.partitions_of(spec.pool.0).any(|group| {
+            let mut primaries = cx.serve.partition(group).primaries().iter();
+            primaries.any(|node| cx.system.node(group, node) == Who::Instance(*instance))
+        })
+    };
+    match spec.keys {
+        Keys::Sharded => running.collect(),
+        Keys::OnPrimaries => running.filter(is_primary).collect(),
+        Keys::Replicated if running.next().is_some() => vec![instances.start],
+        Keys::Replicated => Vec::new(),
+    }
+}

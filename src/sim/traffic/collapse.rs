@@ -1,0 +1,81 @@
+//! Pools that queue requests beyond the timeout of their clients.
+//!
+//! Such a pool fails every request from the moment at which its busiest instance is overloaded. Every request is then
+//! retried, so it recovers only when the load and all retries fit. It sets no timer: only a change of load ends it.
+
+use super::Traffic;
+use super::context::Context;
+use crate::moment::order::Moment;
+use crate::system::graph::{Graph, PoolId};
+use crate::system::{Level, Service, System};
+use hadr_core::event::EventKind;
+
+/// A load that exceeds a capacity by less than this share fits.
+const RELATIVE_ROUNDING: f64 = 1e-9;
+
+impl Traffic {
+    /// Whether a service fails all requests from overload.
+    #[doc(hidden)]
+    pub fn has_collapsed(&self, service: Service, system: &System) -> bool {
+        let flows = system.graph.pools[PoolId(service)].flows;
+        self.pools.flows[flows].first().is_some_and(|flow| flow.is_collapsed)
+    }
+
+    /// A collapse can change the load of other pools, and of its own through a backlog. All recoveries come first, so
+    /// that a pool which would be overloaded again at once stays down.
+    pub(super) fn settle_collapses(&mut self, at: &mut Moment, cx: &Context) {
+        let pools = &cx.graph.collapsing;
+        let before: Vec<bool> = pools.iter().map(|pool| self.has_collapsed(pool.0, cx.system)).collect();
+        for is_collapsed in [false, true] {
+            loop {
+                let changes = |&&pool: &&PoolId| {
+                    if is_collapsed { self.collapses(pool, at, cx) } else { self.recovers(pool, cx) }
+                };
+                let changing: Vec<PoolId> = pools.iter().filter(changes).copied().collect();
+                if changing.is_empty() {
+                    break;
+                }
+                for pool in changing {
+                    self.set_collapsed(pool, is_collapsed, cx.graph);
+                }
+                self.propagate(at, cx);
+                self.iterate_feedback(at, cx);
+            }
+        }
+        for (pool, was_collapsed) in pools.iter().zip(before) {
+            if self.has_collapsed(pool.0, cx.system) != was_collapsed {
+                let kind = if was_collapsed { EventKind::CollapseEnded } else { EventKind::Collapsed };
+                at.log_event(|| kind.of(cx.system.service_subject(pool.0)));
+            }
+        }
+    }
+
+    fn recovers(&self, pool: PoolId, cx: &Context) -> bool {
+        if !self.has_collapsed(pool.0, cx.system) {
+            return false;
+        }
+        let attempts = f64::from(1 + cx.service(pool).retries);
+        attempts * self.pools.peak_load(pool, &self.views, cx)
+            <= cx.graph.pools[pool].capacity * (1.0 + RELATIVE_ROUNDING)
+    }
+
+    fn collapses(&self, pool: PoolId, at: &Moment, cx: &Context) -> bool {
+        if self.has_collapsed(pool.0, cx.system) || self.pools.overloaded(pool, &self.views, at.now, cx).is_empty() {
+            return false;
+        }
+        let spec = &cx.graph.pools[pool];
+        // A pool that is down with a dependency fails its requests without queueing them.
+        let works = self.views.all[spec.views].iter().any(|view| view.level > Level::Nothing);
+        // Servers that return together are admitted within one check interval, which builds no such queue.
+        let is_brief_peak = at.admissions.are_staggered_after(at.now)
+            && spec.instances.clone().any(|instance| cx.watch.checks.is_about_to_admit(instance, cx.system));
+        works && !is_brief_peak
+    }
+
+    fn set_collapsed(&mut self, pool: PoolId, is_collapsed: bool, graph: &Graph) {
+        for flow in graph.pools[pool].flows.iter() {
+            self.pools.flows[flow].is_collapsed = is_collapsed;
+            self.routing.retarget(flow);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! Sessions that outlast a network cut, because it ends before their clients time out.
+
+use super::Pools;
+use super::flow::Cause;
+use crate::engine::on_grid;
+use crate::system::Instance;
+use crate::system::graph::FlowId;
+use crate::traffic::context::{Context, NEGLIGIBLE};
+use crate::traffic::view::{Disconnect, DisconnectKind, Views};
+
+/// The sessions of a flow on an instance that runs, but is cut off. Their users are down meanwhile.
+#[derive(Clone, Copy)]
+pub(super) struct Suspension {
+    flow: FlowId,
+    instance: Instance,
+    sessions: f64,
+    /// When the clients give up, in seconds.
+    until: f64,
+}
+
+impl Suspension {
+    /// None unless a cut between running sites causes the disconnect.
+    #[cold]
+    pub fn of(flow: FlowId, disconnect: &Disconnect, sessions: f64, now: f64, cx: &Context) -> Option<Self> {
+        let view = &cx.graph.views[cx.graph.flows[flow].view];
+        let pool = &cx.graph.pools[view.pool];
+        let instance = match disconnect.kind {
+            DisconnectKind::Undetected(instance) | DisconnectKind::Unanswered(instance) => instance,
+            DisconnectKind::Reset if pool.per_instance => pool.instances.start + disconnect.class as u32,
+            DisconnectKind::Reset | DisconnectKind::Drained => return None,
+        };
+        let suspension = Self { flow, instance, sessions, until: on_grid(now + cx.system.client.0) };
+        (suspension.has_both_ends(cx) && !cx.health.serves(instance, view.from, cx.system)).then_some(suspension)
+    }
+
+    fn has_both_ends(&self, cx: &Context) -> bool {
+        let from = cx.graph.views[cx.graph.flows[self.flow].view].from;
+        cx.health.up(self.instance) && cx.health.can_reach(from, from)
+    }
+}
+
+impl Pools {
+    /// Drops the suspended sessions whose server or client has failed since.
+    #[inline]
+    pub fn end_lost_sessions(&mut self, cx: &Context) {
+        self.suspensions.retain(|suspension| suspension.has_both_ends(cx));
+    }
+
+    /// Lets the users of a flow go on without signing in, where their instance serves them again in time.
+    #[cold]
+    pub(super) fn resume(&mut self, id: FlowId, views: &Views, now: f64, cx: &Context) {
+        let spec = &cx.graph.flows[id];
+        let flow = &mut self.flows[id];
+        self.suspensions.retain(|suspension| now < suspension.until);
+        let is_back =
+            |suspension: &mut Suspension| suspension.flow == id && views.is_serving(spec.view, suspension.instance, cx);
+        for Suspension { instance, sessions, until, .. } in self.suspensions.extract_if(.., is_back) {
+            // Admission would spread sticky sessions over all instances.
+            let is_sticky = cx.graph.pools[spec.pool].sticky;
+            let in_place = if is_sticky { sessions.min(flow.demand - flow.served).max(0.0) } else { 0.0 };
+            self.cells[spec.cells.at(cx.class_of(spec.pool, instance))].sessions += in_place;
+            flow.served += in_place;
+            flow.seamless += sessions - in_place;
+
+            let mut answered = sessions;
+            flow.down.retain_mut(|cohort| {
+                if !matches!(cohort.cause, Cause::Retrying { timeout_at, .. } if timeout_at == until) {
+                    return true;
+                }
+                let released = answered.min(cohort.amount);
+                answered -= released;
+                cohort.amount -= released;
+                cohort.amount > NEGLIGIBLE
+            });
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! Shares the rate of each sign-in dependency among the flows whose users sign in through it.
+//!
+//! A flow gets a part in proportion to the rate at which its own pool could admit it.
+
+use super::Traffic;
+use super::context::Context;
+use crate::system::graph::{PoolId, PoolKind, UserGroupId};
+use crate::system::{Instance, Level, Service, Site, Who};
+use std::collections::BTreeMap;
+
+/// A smaller change of a factor is rounding error.
+const RELATIVE_ROUNDING: f64 = 1e-9;
+
+impl Traffic {
+    /// Returns whether any flow has to follow a new factor.
+    pub(super) fn share_sign_in_rates(&mut self, cx: &Context) -> bool {
+        let graph = cx.graph;
+        let mut wanted: BTreeMap<Service, f64> = BTreeMap::new();
+        let mut limits = Vec::new();
+        for &group in &graph.throttled {
+            let rate: f64 = graph.groups[group].sign_in_flows.iter().map(|&flow| self.pools.wanted_rate(flow)).sum();
+            let of_group = if rate > 0.0 { limits_of(group, cx) } else { Vec::new() };
+            for &(service, _) in &of_group {
+                *wanted.entry(service).or_default() += rate;
+            }
+            limits.push(of_group);
+        }
+
+        let mut has_changed = false;
+        for (&group, limits) in graph.throttled.iter().zip(limits) {
+            let factors = limits.into_iter().map(|(service, rate)| (service, rate / wanted[&service]));
+            let lowest = factors.min_by(|a, b| a.1.total_cmp(&b.1));
+            for &flow in &graph.groups[group].sign_in_flows {
+                let is_waiting = self.pools.wanted_rate(flow) > 0.0;
+                let (limited_by, factor) = match lowest {
+                    _ if !is_waiting => (None, 0.0),
+                    Some((service, factor)) if factor < 1.0 + RELATIVE_ROUNDING => (Some(service), factor),
+                    _ => (None, 1.0),
+                };
+                let throttle = &mut self.pools.throttles[flow];
+                if (throttle.factor - factor).abs() > RELATIVE_ROUNDING * factor {
+                    throttle.factor = factor;
+                    throttle.limited_by = limited_by;
+                    if is_waiting {
+                        self.routing.pending.insert(flow);
+                        has_changed = true;
+                    }
+                }
+            }
+        }
+        has_changed
+    }
+}
+
+/// For each sign-in dependency of a user group: the pool that it uses, and how many users that admits per second.
+fn limits_of(group: UserGroupId, cx: &Context) -> Vec<(Service, f64)> {
+    let from = cx.system.user_group(group.0).site;
+    let needs = cx.graph.groups[group].sign_in_needs.iter();
+    needs.filter_map(|need| cx.serve.options(need).find_map(|option| limit(option, from, cx))).collect()
+}
+
+/// None if the service does not work. Of members that share the traffic, the first stands for all.
+fn limit(service: Service, from: Site, cx: &Context) -> Option<(Service, f64)> {
+    let Context { system, health, serve, .. } = *cx;
+    if cx.level(service, from) == Level::Nothing {
+        return None;
+    }
+    let pool = &cx.graph.pools[PoolId(service)];
+    let instances = match pool.kind {
+        PoolKind::Members(None) => {
+            let mut members = serve.serving(service, system).filter_map(|member| limit(member, from, cx));
+            let (first, rate) = members.next()?;
+            let further: f64 = if pool.balances_members { members.map(|(_, rate)| rate).sum() } else { 0.0 };
+            return Some((first, rate + further));
+        }
+        PoolKind::Members(Some(group)) | PoolKind::Primary(group) | PoolKind::ReadReplicas(group, _) => {
+            let (node, _) = serve.server(group, from, system, health)?;
+            if let Who::Service(member) = system.node(group, node) {
+                return limit(member, from, cx);
+            }
+            serve.serving_with(group, node, from, system, health).len() as usize
+        }
+        PoolKind::Balanced | PoolKind::Partitioned => {
+            let works = |&instance: &Instance| {
+                health.serves(instance, from, system)
+                    && serve.fine(health.placement_of(instance, system)) > Level::Nothing
+            };
+            pool.instances.clone().filter(works).count()
+        }
+    };
+    Some((service, system.service(service).sign_in_rate * instances.max(1) as f64))
+}

@@ -1,0 +1,224 @@
+//! What a running instance responds to a health check.
+//!
+//! A shallow check sees the instance with its storage, its host and what that needs. A deep check also sends a request
+//! to each required dependency, which succeeds only if the checks in between let it through. So responses are updated
+//! with dependencies first, and the checks of a chain recover one after another.
+
+use super::Checks;
+use crate::engine::on_grid;
+use crate::health::Health;
+use crate::memory::refill::clone_in_place;
+use crate::memory::worklist::Worklist;
+use crate::moment::order::Moment;
+use crate::serve::{Outages, Serve};
+use crate::system::graph::{Table, ViewId};
+use crate::system::{Group, Instance, Placement, Service, Site, System, View, Who};
+
+#[derive(Clone, Copy, Default, PartialEq)]
+enum Response {
+    #[default]
+    Healthy,
+    LacksDependency,
+    /// Its storage or a dependency of its host is down.
+    Stalled,
+}
+
+impl Response {
+    fn passes(self, is_deep: bool) -> bool {
+        self == Self::Healthy || (self == Self::LacksDependency && !is_deep)
+    }
+}
+
+/// Who sends a request to a service.
+#[derive(Clone, Copy, PartialEq)]
+enum Sender {
+    /// A check of the service itself.
+    Check,
+    /// The deep check of a service that needs it.
+    Caller,
+}
+
+pub(super) struct Responses {
+    /// Always healthy for a service that is not followed.
+    placements: Table<Placement, Response>,
+    /// Positions in `System::order`.
+    stale: Worklist<u32>,
+    /// The followed services whose answer may have changed in this pass.
+    changed: Vec<Service>,
+}
+
+clone_in_place!(Responses { placements, stale, changed });
+
+impl Responses {
+    pub fn new(system: &System) -> Self {
+        let placements = Table::with_len(system.placements().len());
+        Self { placements, stale: Worklist::new(system.order.len()), changed: Vec::new() }
+    }
+
+    pub fn reset(&mut self) {
+        self.placements.fill(Response::Healthy);
+        self.stale.clear();
+        self.changed.clear();
+    }
+
+    /// Whether a running instance fails its own check.
+    pub fn fails(&self, instance: Instance, system: &System, health: &Health) -> bool {
+        let is_deep = system.probes.services[system.service_of(instance)].is_deep;
+        !self.placements[health.placement_of(instance, system)].passes(is_deep)
+    }
+
+    /// Begins a pass. An instance can fail while its service is down anyway, which `serve` does not report.
+    pub fn collect_changes(&mut self, system: &System, health: &Health, serve: &Serve) {
+        self.changed.clear();
+        for &service in serve.changed().iter().chain(&serve.newly_repointed) {
+            self.invalidate(service, system);
+        }
+        for &instance in health.decisive() {
+            self.invalidate(system.service_of(instance), system);
+        }
+    }
+
+    /// Marks a service whose answer may have changed, and those that ask it.
+    pub fn invalidate(&mut self, service: Service, system: &System) {
+        if system.probes.are_followed {
+            self.mark(service, system);
+            self.mark_callers(service, system);
+        }
+    }
+
+    fn mark_callers(&mut self, service: Service, system: &System) {
+        let spec = system.service(service);
+        for &placement in &spec.callers {
+            self.mark(system.placement(placement).service, system);
+        }
+        for &owner in &spec.owners {
+            self.mark(owner, system);
+        }
+    }
+
+    fn mark(&mut self, service: Service, system: &System) {
+        if system.probes.services[service].is_followed {
+            self.stale.insert(system.service(service).depth);
+        }
+    }
+}
+
+impl Checks {
+    /// Whether a check of a whole service from a site would pass now.
+    pub(crate) fn would_pass(&self, service: Service, from: Site, outages: Outages) -> bool {
+        self.answers(service, from, Sender::Check, outages)
+    }
+
+    /// The services for which `would_pass` may have changed in this pass.
+    pub(in crate::watch) fn changed_answers(&self) -> &[Service] {
+        &self.responses.changed
+    }
+
+    /// Updates the stale responses, and rechecks the instances whose response has changed.
+    pub(in crate::watch) fn update_responses(
+        &mut self,
+        at: &mut Moment,
+        system: &System,
+        health: &Health,
+        serve: &Serve,
+    ) {
+        let outages = Outages { serve, system, health, now: at.now };
+        while let Some(depth) = self.responses.stale.pop() {
+            let service = system.order[depth as usize];
+            let spec = system.service(service);
+            let is_deep = system.probes.services[service].is_deep;
+            let mut has_changed = !spec.members.is_empty();
+            let mut has_new_result = false;
+            for placement in spec.placements() {
+                let response = self.response(placement, outages);
+                let before = std::mem::replace(&mut self.responses.placements[placement], response);
+                has_changed |= before != response;
+                has_new_result |= before.passes(is_deep) != response.passes(is_deep);
+            }
+            self.responses.changed.push(service);
+            if has_changed {
+                self.responses.mark_callers(service, system);
+            }
+            if has_new_result {
+                for instance in spec.instances.start..spec.copies.end {
+                    self.check_instance(instance, at, system, health);
+                }
+                if !spec.partitions.is_empty() && !self.finds.contains(&service) {
+                    self.finds.push(service);
+                }
+            }
+        }
+    }
+
+    fn response(&self, placement: Placement, outages: Outages) -> Response {
+        let Outages { serve, system, now, .. } = outages;
+        let spec = system.placement(placement);
+        let mut response = Response::Healthy;
+        for (index, need) in spec.needs.iter().enumerate().filter(|(_, need)| !need.limits) {
+            let is_missing = serve.lacks(placement, index).is_some_and(|since| now >= on_grid(since + need.tolerate));
+            if system.probes.is_local[placement][index] {
+                if is_missing {
+                    return Response::Stalled;
+                }
+                continue;
+            }
+            let is_tolerated = need.tolerate > 0.0 && !is_missing;
+            if is_tolerated || need.options.is_empty() || response != Response::Healthy {
+                continue;
+            }
+            if !serve.options(need).any(|option| self.answers(option, spec.site, Sender::Caller, outages)) {
+                response = Response::LacksDependency;
+            }
+        }
+        response
+    }
+
+    /// Follows the rules of `Serve::level`, with responses in place of the true state of dependencies.
+    fn answers(&self, service: Service, from: Site, sender: Sender, outages: Outages) -> bool {
+        let Outages { serve, system, health, .. } = outages;
+        let spec = system.service(service);
+        let probe = system.probes.services[service];
+        let is_deep = match sender {
+            Sender::Check => probe.is_deep || spec.check.is_none(),
+            Sender::Caller => !probe.hides_dependencies,
+        };
+        let passes = |placement: Placement| {
+            self.responses.placements[placement].passes(is_deep) && !outages.lacks_data(placement)
+        };
+        let view = if is_deep || sender == Sender::Caller { gating_view(service, from, system) } else { None };
+
+        if !spec.partitions.is_empty() {
+            let has_answer = |group: Group| {
+                let Some((node, _)) = serve.server(group, from, system, health) else { return false };
+                let answers = match system.node(group, node) {
+                    Who::Instance(instance) => passes(health.placement_of(instance, system)),
+                    Who::Service(member) => self.answers(member, from, sender, outages),
+                    Who::Managed => true,
+                };
+                answers && view.is_none_or(|view| self.found(view, node.0, system))
+            };
+            return spec.partitions.clone().any(has_answer);
+        }
+        let mut answering = 0;
+        for member in serve.serving(service, system) {
+            answering += u32::from(self.answers(member, from, sender, outages));
+        }
+        for placement in spec.placements() {
+            if passes(placement) && health.can_reach(from, system.placement(placement).site) {
+                answering += health.up_at(placement);
+            }
+        }
+        answering >= spec.min_available && view.is_none_or(|view| self.any_healthy(view))
+    }
+}
+
+/// The view of the callers at a site, if its check can keep them from a service that works.
+fn gating_view(service: Service, from: Site, system: &System) -> Option<View> {
+    let spec = system.service(service);
+    let fails_closed = !spec.check.as_ref()?.fails_open && spec.members.is_empty();
+    let can_block = if spec.partitions.is_empty() { fails_closed } else { spec.check_finds_leader };
+    if !can_block {
+        return None;
+    }
+    spec.views.clone().find(|&view| system.graph.views[ViewId(view)].from == from)
+}
