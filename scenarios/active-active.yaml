@@ -11,6 +11,7 @@ services:
   web:
     in_each: {east: {instances: 5}, west: {instances: 4}, south: {instances: 2}}
     capacity_each: 200 requests/s
+    overload: serve
 
 what_if:
   equal weights: {users: {customers: {split: {web@east: 1, web@west: 1, web@south: 1}}}}

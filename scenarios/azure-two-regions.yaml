@@ -24,6 +24,7 @@ services:
   app:
     in_each: {west: {instances: 6}, north: {instances: 4}}
     capacity_each: 200 requests/s
+    overload: serve
     health_check: azure-application-gateway
     replaced_after: 10 min
     needs: {sql: {}, redis: {then: limited}}

@@ -15,7 +15,7 @@ users:
 
 services:
   balancer: {in_each: [lisbon, porto], needs: web}
-  web:      {in: [lisbon, porto], instances: 4, capacity_each: 2000 users, sign_in_rate_each: 50 users/s, health_check: haproxy}
+  web:      {in: [lisbon, porto], instances: 4, capacity_each: 2000 users, overload: serve, sign_in_rate_each: 50 users/s, health_check: haproxy}
 
 incidents:
   the way round is cut as well: [{at: 10 min, cut: wan, for: 30 min}, {at: 20 min, cut: north, for: 10 min}]

@@ -15,6 +15,7 @@ services:
     runs_on: node
     in_each: {eu-west-1: {instances: 12}, eu-central-1: {instances: 3}}
     capacity_each: 1500 users
+    overload: serve
     needs: {aurora: {}, cache: {then: limited}}
   node:   {in_each: {eu-west-1: {instances: 6}, eu-central-1: {instances: 3}}, reschedule: kubernetes}
   cache:  {in_each: [eu-west-1, eu-central-1], sla: 99.9 %}

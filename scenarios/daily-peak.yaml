@@ -9,7 +9,7 @@ users:
     enter: web
 
 services:
-  web: {instances: 3, capacity_each: 400 users}
+  web: {instances: 3, capacity_each: 400 users, overload: serve}
 
 incidents:
   at night:         {at: Tue 03:00, crash: web/1, for: 2 h}

@@ -9,7 +9,7 @@ places: [lisbon, porto]
 
 services:
   registrar: {in_each: [lisbon, porto], members: pool@any, failover: {decided_by: fail over, replication: asynchronous, failback: immediate}}
-  pool:      {in_each: [lisbon, porto], instances: 2, capacity_each: 15000 users}
+  pool:      {in_each: [lisbon, porto], instances: 2, capacity_each: 15000 users, overload: serve}
   store:     {in: [lisbon, porto], failover: {decided_by: fail over}}
 
 users:

@@ -6,7 +6,7 @@ sources:
   - "Assumed: the sign-in rate, and the health check"
 
 services:
-  front-end: {instances: 6, capacity_each: 6660 users, sign_in_rate_each: 20 users/s, health_check: {interval: 5 s, timeout: 2 s}}
+  front-end: {instances: 6, capacity_each: 6660 users, overload: serve, sign_in_rate_each: 20 users/s, health_check: {interval: 5 s, timeout: 2 s}}
 
 users:
   staff: {count: 30000, enter: front-end}

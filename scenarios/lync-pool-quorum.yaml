@@ -7,7 +7,7 @@ sources:
   - "Assumed: how long until a lost copy is replaced, and until servers without a quorum stop"
 
 services:
-  front-end: {instances: 8, capacity_each: 6660 users, failover: {like: lync-front-end-pool, witness: back-end}}
+  front-end: {instances: 8, capacity_each: 6660 users, overload: serve, failover: {like: lync-front-end-pool, witness: back-end}}
   back-end:  {}                            # the primary SQL server
 
 users:

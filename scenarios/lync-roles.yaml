@@ -7,10 +7,10 @@ sources:
   - "Assumed: the gateways, and the sign-in rate"
 
 services:
-  front-end: {instances: 12, capacity_each: 6660 users, sign_in_rate_each: 20 users/s}
-  edge:      {instances: 3, capacity_each: 12000 users}
-  director:  {instances: 3, capacity_each: 12000 users, needs: front-end}
-  mediation: {instances: 3, capacity_each: 1500 calls}
+  front-end: {instances: 12, capacity_each: 6660 users, overload: serve, sign_in_rate_each: 20 users/s}
+  edge:      {instances: 3, capacity_each: 12000 users, overload: serve}
+  director:  {instances: 3, capacity_each: 12000 users, overload: serve, needs: front-end}
+  mediation: {instances: 3, capacity_each: 1500 calls, overload: serve}
   gateway:   {instances: 4, capacity_each: 1600 calls, overload: refuse}
 
 users:

@@ -12,6 +12,7 @@ services:
   api:
     instances: 6
     capacity_each: 200 requests/s
+    overload: serve
     health_check: aws-alb
     needs: {database: {}, mail: {then: limited}}
   database: {sla: 99.95 %}

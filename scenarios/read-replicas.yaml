@@ -6,7 +6,7 @@ users:
   clients: {rate: 900 requests/s, writes: 10 %, enter: database}
 
 services:
-  database: {instances: 3, capacity_each: 1000 requests/s, failover: {like: aurora, read_from: replicas}}
+  database: {instances: 3, capacity_each: 1000 requests/s, overload: serve, failover: {like: aurora, read_from: replicas}}
 
 incidents:
   both replicas: {crash: [database/2, database/3], for: 1 h}

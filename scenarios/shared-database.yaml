@@ -12,10 +12,11 @@ services:
     needs: {cache: {then: limited}, db: {load: 10%, load_without: {cache: 40%}}}
   worker:
     capacity_each: 200 messages/s
+    overload: serve
     mttr: 2 min
     needs: {db: {load: 2 requests per message}}
   cache: {mttr: 10 min}
-  db:    {sla: 99.99%, capacity_each: 1500 requests/s}
+  db:    {sla: 99.99%, capacity_each: 1500 requests/s, overload: serve}
 
 incidents:
   sale: {demand: 2x, of: customers, for: 2 h}

@@ -6,7 +6,7 @@ users:
   clients: {count: 1000, enter: gateway}
 
 services:
-  gateway: {instances: 2, capacity_each: 1200 users, sign_in_rate_each: 10 users/s, sticky: true}
+  gateway: {instances: 2, capacity_each: 1200 users, overload: serve, sign_in_rate_each: 10 users/s, sticky: true}
 
 incidents:
   one after the other: [{crash: gateway/1, for: 10 min}, {at: 1 h, crash: gateway/2, for: 10 min}]

@@ -10,7 +10,7 @@ places: [lisbon, porto]
 
 services:
   registrar: {in_each: [lisbon, porto], members: server@any, failover: {like: lync-pool-pairing, decided_by: admin, failback: immediate}}
-  server:    {in_each: [lisbon, porto], capacity_each: 5000 users, sign_in_rate_each: 20 users/s}
+  server:    {in_each: [lisbon, porto], capacity_each: 5000 users, overload: serve, sign_in_rate_each: 20 users/s}
 
 users:
   lisbon: {count: 2500, enter: registrar@lisbon}

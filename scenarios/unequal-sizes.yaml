@@ -7,6 +7,6 @@ users:
   staff:     {count: 2400, enter: desktop}
 
 services:
-  web:     {capacities: [4000 users, 2000 users, 2000 users]}
+  web:     {capacities: [4000 users, 2000 users, 2000 users], overload: serve}
   host:    {capacities: [20 instances, 12 instances, 12 instances], reschedule: vmware-ha}
   desktop: {runs_on: host, instances: 24, capacity_each: 100 users, overload: refuse}

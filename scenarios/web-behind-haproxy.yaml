@@ -6,7 +6,7 @@ sources:
   - "Assumed: the request rate and server capacity"
 
 services:
-  web: {instances: 4, capacity_each: 100 requests/s, health_check: {like: haproxy, interval: 500 ms, timeout: 500 ms}}
+  web: {instances: 4, capacity_each: 100 requests/s, overload: serve, health_check: {like: haproxy, interval: 500 ms, timeout: 500 ms}}
 
 users:
   clients: {rate: 200 requests/s, enter: web}

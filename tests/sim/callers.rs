@@ -63,8 +63,8 @@ fn a_failed_cache_sends_its_load_to_the_database() {
     let report = run(SHOP, &["services.api.needs.db.load=0%"]);
     assert_load(&report, "always", "db", 400.0);
     assert_load(&report, "instance cache/1", "db", 4400.0);
-    // Its partner serves the requests of a failed instance.
-    assert_load(&run(SHOP, &["services.cache.instances=2"]), "instance cache/1", "db", 800.0);
+    // Half of the keys are lost: 4,000 × 55% + 400.
+    assert_load(&run(SHOP, &["services.cache.instances=2"]), "instance cache/1", "db", 2600.0);
 }
 
 /// Half of the requests miss: 4,000 × 55% + 400.

@@ -26,7 +26,14 @@ const BOTH_DOWN: &str = "[{crash: db, for: 1 h}, {crash: cache@east, for: 30 min
 
 #[test]
 fn users_leave_an_entry_that_has_a_fault_of_its_own() {
-    assert_eq!(moves(REGIONS, BOTH_DOWN, &[])[0], (79.0, "api@west".into()));
+    let both = "[{crash: db, for: 1 h}, {crash: api@east, for: 30 min}]";
+    assert_eq!(moves(REGIONS, both, &["services.api.health_check.deep=false"])[0], (79.0, "api@west".into()));
+    assert_eq!(moves(REGIONS, BOTH_DOWN, &["users.customers.via=client"])[0], (30.0, "api@west".into()));
+}
+
+#[test]
+fn deep_checks_that_all_fail_move_nobody() {
+    assert_eq!(moves(REGIONS, BOTH_DOWN, &[]), []);
 }
 
 #[test]
@@ -38,7 +45,7 @@ fn a_dependency_that_does_not_stop_an_entry_moves_nobody() {
 
 #[test]
 fn users_move_once_a_dependency_is_no_longer_tolerated() {
-    let moves = moves(REGIONS, BOTH_DOWN, &["services.api.needs.cache={tolerate: 10 min}"]);
+    let moves = moves(REGIONS, "{crash: cache@east, for: 30 min}", &["services.api.needs.cache={tolerate: 10 min}"]);
     assert_eq!(moves[0], (600.0 + 79.0, "api@west".into()));
 }
 
@@ -64,15 +71,14 @@ users: {customers: {count: 100, enter: front, fallback: spare, via: dns}}
 
 /// The first entry fails for a lack of the database, an hour before the second.
 #[test]
-fn users_keep_their_route_while_all_entries_are_down() {
+fn deep_checks_send_users_to_the_first_entry_while_all_are_down() {
     let scenario = "
 hadr: 1
 services: {strict: {needs: db}, patient: {needs: {db: {tolerate: 1 h}}}, db: {}}
 users: {customers: {count: 100, enter: strict, fallback: patient, via: dns}}
 ";
     let moves = moves(scenario, "{crash: db, for: 2 h}", &[]);
-    assert_eq!(moves[0], (79.0, "patient".into()));
-    assert!(moves.len() == 2 && moves[1].0 > 7200.0, "{moves:?}");
+    assert_eq!(moves, [(79.0, "patient".into()), (3600.0 + 79.0, "strict".into())]);
 }
 
 #[test]

@@ -30,6 +30,7 @@ mod shortcuts;
 mod since_decision;
 mod stress;
 mod tiers;
+mod unstated_overload;
 mod urgency;
 mod waiting_work;
 mod winner;

@@ -62,3 +62,8 @@ pub fn model(text: &str) -> Model {
 pub fn study_mean_times(model: &Model) -> Report {
     Study::new(model).trials(0).without_annual_estimate().threads(1).run().expect("a report")
 }
+
+/// `run_mean_times` for the baseline of a scenario with some settings.
+pub fn run_with(text: &str, settings: &[&str]) -> Report {
+    run_mean_times(read(text, settings).designs.remove(0))
+}

@@ -10,9 +10,17 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Services with instances, any of which can take the same requests.
 type Alternatives<'s> = BTreeSet<&'s str>;
 
-/// What the instances in one place require: each service, with the site from which they call it. There is no site for an
-/// external service, which all sites reach alike.
-type Requirements<'s> = BTreeSet<(&'s str, Option<&'s str>)>;
+/// What the instances in one place require.
+type Requirements<'s> = BTreeSet<Requirement<'s>>;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Requirement<'s> {
+    service: &'s str,
+    /// The site from which it is called. None for an external service, which all sites reach alike.
+    from: Option<&'s str>,
+    /// The bits of the seconds of `tolerate`.
+    tolerate: u64,
+}
 
 pub struct CheckDepths<'s> {
     scenario: &'s Scenario,
@@ -102,7 +110,7 @@ fn choices(scenario: &Scenario) -> Vec<Alternatives<'_>> {
         needs.extend(service.needs.iter().filter(|(_, need)| need.only.is_none()).map(|(name, _)| name));
         let is_pool = has_required_needs(service) && (service.stated() > 1 || service.is_on_each_host());
         // A failover group has its own failure detector.
-        if service.failover.is_none() && (is_pool || service.members.len() > 1) {
+        if service.failover.is_none() && (is_pool || !service.members.is_empty()) {
             all.push(with_instances(scenario, vec![name]));
         }
     }
@@ -136,7 +144,12 @@ fn requirements<'s>(scenario: &'s Scenario, name: &str) -> BTreeSet<Requirements
             for option in find(scenario, need, Some(&place)).unwrap_or_default() {
                 let needed = &scenario.services[option];
                 let is_external = needed.sla.is_some() && spots(scenario, needed) == [OUTSIDE];
-                required.insert((option, if is_external { None } else { site(scenario, &place) }));
+                let from = if is_external { None } else { site(scenario, &place) };
+                required.insert(Requirement {
+                    service: option,
+                    from,
+                    tolerate: service.needs[need].tolerate.0.to_bits(),
+                });
             }
         }
         all.insert(required);
@@ -147,7 +160,7 @@ fn requirements<'s>(scenario: &'s Scenario, name: &str) -> BTreeSet<Requirements
 /// The services that only some of the requirements have. They are alternatives in turn.
 fn unshared<'s>(all: &BTreeSet<Requirements<'s>>) -> Vec<&'s str> {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for &(service, _) in all.iter().flatten() {
+    for &Requirement { service, .. } in all.iter().flatten() {
         *counts.entry(service).or_default() += 1;
     }
     counts.into_iter().filter(|(_, count)| *count < all.len()).map(|(service, _)| service).collect()

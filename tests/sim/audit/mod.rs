@@ -15,6 +15,7 @@ mod hosts;
 mod law;
 mod links;
 mod people;
+mod recovery_load;
 mod restores;
 mod saved;
 mod servers;

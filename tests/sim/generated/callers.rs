@@ -93,7 +93,7 @@ impl Design {
     fn text(&self) -> String {
         let mut text = String::from(
             "hadr: 1
-assume: {server: {mtbf: 5 days, mttr: 1 day}, health_check: {noticed_after: 0 s}}
+assume: {server: {mtbf: 5 days, mttr: 1 day}, health_check: {noticed_after: 0 s, deep: false}}
 places: {east: {failures: {}}, west: {failures: {}}}
 links: {wan: {between: [east, west], failures: {}}}
 services:
@@ -146,8 +146,12 @@ services:
                 loads[caller] = 0.0;
             }
             for call in &pool.calls {
-                let raised = call.without.filter(|&(other, _)| self.is_down(other, up)).map(|(_, factor)| factor);
-                loads[call.to] += loads[caller] * raised.or(call.factor).unwrap_or(1.0);
+                let mut factor = call.factor.unwrap_or(1.0);
+                if let Some((cache, raised)) = call.without {
+                    let hits = up[cache] as f64 / self.services[cache].instances as f64;
+                    factor += (raised - factor) * if self.is_down(cache, up) { 1.0 } else { 1.0 - hits };
+                }
+                loads[call.to] += loads[caller] * factor;
             }
         }
         loads

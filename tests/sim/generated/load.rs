@@ -21,6 +21,24 @@ pub fn with_factors(generator: &mut Generator) -> String {
     with_needs(generator, &needs).must_replace("i0: [", &format!("i0: [{{at: 90 s, {surge}}}, "))
 }
 
+/// Recovery causes load: pools collapse, caches warm up, and sign-ins share a limit. All checks are of one kind.
+pub fn with_recovery_load(generator: &mut Generator) -> String {
+    let deep = generator.pick(&["true", "false"]);
+    let mut text = with_factors(generator)
+        .must_replace_first("assume: {", &format!("assume: {{health_check: {{deep: {deep}}}, "))
+        .must_replace_first(
+            "  cache: {",
+            "  login: {in: [east, west], sign_in_rate_each: 5 users/s}\n  cache: {warm_up: 5 min, ",
+        )
+        .replace("overload: crash", "collapses: true")
+        .replacen("overload: refuse", "collapses: true", 1);
+    for group in ["a", "z"] {
+        text = text
+            .must_replace(&format!("  {group}: {{"), &format!("  {group}: {{needs: {{login: {{only: sign_in}}}}, "));
+    }
+    text
+}
+
 /// All demand is a rate, and the equal groups have a backlog.
 pub fn with_backlogs(generator: &mut Generator) -> String {
     let backlog = generator.pick(&["unlimited", "20000", "{limit: 20000, drain: 900 users/s}"]);

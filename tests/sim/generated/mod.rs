@@ -29,7 +29,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// Each gives the scenario of a seed. `study::shortcuts` runs them all. It gets its backlogs from the audit and the
 /// judge, since one design of `load::with_backlogs` can take minutes.
-pub const GENERATORS: [fn(u64) -> String; 9] = [
+pub const GENERATORS: [fn(u64) -> String; 10] = [
     system,
     load_system,
     |seed| load::with_factors(&mut Generator(mix(seed))),
@@ -39,6 +39,7 @@ pub const GENERATORS: [fn(u64) -> String; 9] = [
     features::scenario,
     ramps::scenario,
     ramps::with_writes,
+    |seed| load::with_recovery_load(&mut Generator(mix(seed))),
 ];
 
 #[test]
@@ -64,6 +65,11 @@ fn backlogs_keep_the_invariants_in_combination_sampled() {
 #[test]
 fn repeated_places_keep_the_invariants_in_combination_sampled() {
     check_all(sample_size(1, 5), |seed| load::with_repeated_place(&mut Generator(mix(seed))), &check_system);
+}
+
+#[test]
+fn recovery_load_keeps_the_invariants_in_combination_sampled() {
+    check_all(sample_size(2, 12), |seed| load::with_recovery_load(&mut Generator(mix(seed))), &check_system);
 }
 
 fn load_system(seed: u64) -> String {

@@ -9,7 +9,7 @@ use super::product::BEYOND_LIMITS;
 use super::script::{NO_ACTION, Script};
 use super::week::{WEEK, Windows, next_demand_step};
 use crate::support::NEVER;
-use hadr::results::{Goal, Kind};
+use hadr::results::{Goal, Kind, TrialRecord};
 use hadr::scenario::Scenario;
 use hadr::scenario::model::{self, Overload, ServedAt, Since};
 use hadr::sim::engine::{Chance, Law};
@@ -54,8 +54,10 @@ impl Simulation {
         let mut serving = scenario.clone();
         for service in serving.services.values_mut() {
             service.overload = Overload::Serve;
+            service.collapses = false;
         }
-        let differs = scenario.services.values().any(|service| service.overload != Overload::Serve);
+        let differs =
+            scenario.services.values().any(|service| service.overload != Overload::Serve || service.collapses);
         let offered = differs.then(|| System::new(&serving));
         Self {
             scenario: scenario.clone(),
@@ -122,6 +124,7 @@ impl Simulation {
         let may_have_normal_outages = has_autoscaler || normal.values().any(Outages::has_any);
         let is_compared = std::ptr::eq(system, &self.system)
             && (may_have_normal_outages || normal.keys().any(|name| has_own_clock(name)));
+        let ends_collapsed = Cell::new(false);
         let run = |script: &Script| {
             let mut recorder = Recorder::new(&script.actions, &watched, system);
             recorder.has_horizon = self.scenario.study.incidents.horizon.is_some();
@@ -142,6 +145,8 @@ impl Simulation {
             if trial.events.exceeded.is_some() {
                 return Err(Stop::Skip(BEYOND_LIMITS));
             }
+            let mut services = 0..trial.system.services.len() as Service;
+            ends_collapsed.set(services.any(|service| trial.traffic.has_collapsed(service, trial.system)));
             recorder.history.finish(&trial);
             result.map_err(|_| Fault::new(Problem::Unsettled, format!("{case:?} with {chance:?}")))?;
             recorder.record = std::mem::take(&mut recorder.record).finish(&mut trial);
@@ -172,6 +177,12 @@ impl Simulation {
             if has_profile {
                 recorder = run(&script)?;
             }
+        }
+
+        // A collapse that has outlasted the repair can end when demand falls.
+        if has_profile && ends_collapsed.get() {
+            script.actions.push((script.demand_until() + WEEK, NO_ACTION));
+            recorder = run(&script)?;
         }
 
         let mut control = BTreeMap::new();
@@ -207,6 +218,9 @@ impl Simulation {
                         system,
                     )
                 }
+                None if objective.figure == Figure::Utilization => {
+                    goal.measure(&self.with_retries(recorder.record.clone()), system)
+                }
                 None => goal.measure(&recorder.record, system),
                 Some(hours) => {
                     let mut record = recorder.record.clone();
@@ -214,11 +228,24 @@ impl Simulation {
                     // The last loads of a trial hold only as long as its last demand.
                     let known_until = script.demand_until().min(next_demand_step(&self.scenario, horizon));
                     record.peaks = longer.peaks_within(hours, script.start(), known_until);
-                    goal.measure(&record, system)
+                    goal.measure(&self.with_retries(record), system)
                 }
             });
         }
         Ok(Measured { values, over: recorder.over() })
+    }
+
+    /// A pool that refuses users gets the retries of the excess, and one that collapses those of all requests.
+    fn with_retries(&self, mut record: TrialRecord) -> TrialRecord {
+        for ((peak, spec), stated) in
+            record.peaks.iter_mut().zip(&self.system.services).zip(self.scenario.services.values())
+        {
+            if *peak > spec.capacity * 1.000_001 && (stated.collapses || stated.overload == Overload::Refuse) {
+                let served = if stated.collapses { 0.0 } else { spec.capacity };
+                *peak += (*peak - served) * f64::from(stated.retries);
+            }
+        }
+        record
     }
 
     fn rtos(&self) -> BTreeMap<String, Outages> {

@@ -13,7 +13,7 @@ services:
     runs_on: node                 # pods fail with their node
     instances: 9
     capacity_each: 100 requests/s
-    overload: refuse              # users beyond the capacity are down
+    overload: refuse              # requests beyond the capacity fail
     needs: database
   database:
     runs_on: node

@@ -20,7 +20,7 @@ services:
     in_each: [lisbon, porto]
     instances: 4
     capacity_each: 6660 users
-    overload: refuse              # users beyond the capacity are down
+    overload: serve               # above that, users are still served; or `refuse`, `crash`
     needs: {sql: {tolerate: 30 min, then: limited}}   # degraded after 30 min without SQL
   sql: {in_each: [lisbon, porto], instances: 2, failover: {like: sql-mirroring, witness: witness}}
   witness: {in_each: [lisbon, porto]}

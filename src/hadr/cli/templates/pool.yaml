@@ -8,7 +8,7 @@ services:
   web:
     instances: 5                  # try `hadr sweep FILE -P services.web.instances=3..6`
     capacity_each: 2000 users
-    overload: refuse              # users beyond the capacity are down
+    overload: serve               # above that, users are still served; or `refuse`, `crash`
     sign_in_rate_each: 20 users/s # how fast each survivor admits displaced users
     cost_each: $100/month
     health_check: {interval: 5 s, timeout: 2 s, unhealthy_threshold: 3}

@@ -17,7 +17,7 @@ services:
     in_each: [west, east]         # a separate pool in each region
     instances: 6
     capacity_each: 6000 users
-    overload: refuse              # users beyond the capacity are down
+    overload: serve               # above that, users are still served; or `refuse`, `crash`
     needs: orders
   orders:
     in: [west-a, west-b]          # the primary and its standby

@@ -11,7 +11,7 @@ services:
   web:
     instances: 6
     capacity_each: 2000 users
-    overload: refuse              # users beyond the capacity are down
+    overload: serve               # above that, users are still served; or `refuse`, `crash`
     health_check: haproxy         # how the load balancer detects a failed server
     needs: database               # web is down while the database is
   database:

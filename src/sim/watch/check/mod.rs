@@ -8,7 +8,7 @@
 mod responses;
 
 use super::hosts::{cut_off_detection, probing_host};
-use crate::engine::{Law, Purpose, numbered_stream};
+use crate::engine::{Law, Purpose, ROOT, numbered_stream, stream};
 use crate::health::Health;
 use crate::journal::{InstanceWait, Label, ServiceWait};
 use crate::memory::refill::clone_in_place;
@@ -35,7 +35,7 @@ struct Belief {
     is_healthy: bool,
     /// Whether the instance is up, is reachable, and receives requests from the view.
     open: bool,
-    /// Whether the instance was running when it last failed a deep check.
+    /// Whether the instance was running when it last failed the check, and only lacked a dependency.
     has_lacked_dependency: bool,
 }
 
@@ -407,11 +407,11 @@ impl Checks {
             let lacks_dependency = system.probes.are_followed && self.responses.fails(instance, system, health);
             let passes = is_serving & !lacks_dependency & !drains;
             if !passes {
-                belief.has_lacked_dependency =
-                    is_serving && lacks_dependency && system.probes.services[spec.pool.0].is_deep;
+                belief.has_lacked_dependency = is_serving && lacks_dependency;
             }
             let prober = if system.is_plain { None } else { probing_host(instance, system, health) };
-            let probe = Probe { view: spec, instance, prober, passes };
+            let probe =
+                Probe { view: spec, instance, prober, passes, follows_dependency: belief.has_lacked_dependency };
             let must_toggle_now = probe.update_timer(belief, index as u32, check, at, system, health);
             if must_toggle_now {
                 affects_all = belief.toggle(callers);
@@ -499,6 +499,8 @@ struct Probe<'a> {
     /// The host of the instance, if that runs the check.
     prober: Option<Instance>,
     passes: bool,
+    /// Whether a dependency has brought about that result, by failing or by recovering.
+    follows_dependency: bool,
 }
 
 impl Probe<'_> {
@@ -524,10 +526,7 @@ impl Probe<'_> {
         if is_being_detected {
             return false;
         }
-        let (wait, mut label) = self.detection_time(check, at, system, health);
-        if self.passes && belief.has_lacked_dependency {
-            label = Label::Service(self.view.pool.0, ServiceWait::DeepCheck);
-        }
+        let (wait, label) = self.detection_time(check, at, system, health);
         if wait > 0.0 {
             belief.due = at.schedule_check(wait, self.passes.then_some(check), Event::HealthCheck(index), label);
             return false;
@@ -538,7 +537,11 @@ impl Probe<'_> {
     /// The seconds until the callers see the new result, and the label of that wait.
     #[inline(always)]
     fn detection_time(&self, check: &CheckSpec, at: &Moment, system: &System, health: &Health) -> (f64, Label) {
-        let label = Label::Service(self.view.pool.0, ServiceWait::HealthCheck { passes: self.passes });
+        let is_deep_recovery =
+            self.passes && self.follows_dependency && system.probes.services[self.view.pool.0].is_deep;
+        let wait =
+            if is_deep_recovery { ServiceWait::DeepCheck } else { ServiceWait::HealthCheck { passes: self.passes } };
+        let label = Label::Service(self.view.pool.0, wait);
         // Fast path: a constant delay needs no random stream.
         if let Some(Law::Fixed(fixed)) = check.after {
             return (fixed, label);
@@ -548,7 +551,13 @@ impl Probe<'_> {
         {
             return (time, Label::Instance(host, InstanceWait::HostDetection));
         }
-        let key = numbered_stream(system.key_of(self.instance), Purpose::HealthCheck, self.view.key);
+        // Checks that follow a dependency share their phase. Otherwise the last instance to fail would get the load of
+        // all, in a pool of any size.
+        let key = if self.follows_dependency {
+            stream(ROOT, Purpose::HealthCheck)
+        } else {
+            numbered_stream(system.key_of(self.instance), Purpose::HealthCheck, self.view.key)
+        };
         let times_out = !health.refuses(self.instance);
         (at.sample_check(check, self.passes, key, times_out), label)
     }
