@@ -31,8 +31,9 @@ failover:
     restart_first: 5 min
     replication: asynchronous
     max_lag: 10 s
+    status_timeout: 2 s
     promotion: 1 s
-    source: "dynamic configuration: ttl, loop_wait, retry_timeout, primary_start_timeout; maximum_lag_on_failover is 1 MiB"
+    source: "dynamic configuration: ttl, loop_wait, retry_timeout, primary_start_timeout; maximum_lag_on_failover is 1 MiB; ha.py: fetch_node_status"
     assumed: [detect.lease.poll, max_lag, promotion]
     shapes:
       synchronous mode:

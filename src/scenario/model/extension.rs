@@ -146,6 +146,9 @@ pub(crate) struct FailoverExtension {
     /// A primary that has dropped every replica from the in-sync set needs no quorum, since none can replace it.
     #[serde(default)]
     pub continues_alone: bool,
+    /// How long an automatic promotion waits for the status of a former primary that is unresponsive; by default, 0 s.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status_timeout: Option<Span>,
     #[serde(default)]
     pub partitions: PartitionsExtension,
 }

@@ -142,6 +142,11 @@ impl Scenario {
         self.failover_extension(service).is_some_and(|failover| failover.continues_alone)
     }
 
+    /// The `failover.status_timeout` of a service.
+    pub fn status_timeout(&self, service: &str) -> Option<Span> {
+        self.failover_extension(service)?.status_timeout
+    }
+
     /// The `failover.partitions.balance` of a service.
     pub fn partition_balance(&self, service: &str) -> Balance {
         self.failover_extension(service).map(|failover| failover.partitions.balance).unwrap_or_default()

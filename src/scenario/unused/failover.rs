@@ -57,7 +57,7 @@ fn decision(unused: &mut Unused, owner: &str, failover: &Failover) {
             (failover.decided_by.is_some(), &["forced_by"], "`decided_by` names who orders a failover", REMOVE),
             (
                 failover.is_manual(),
-                &["max_failovers", "max_lag", "in_sync_only", "continues_alone", "agree"],
+                &["max_failovers", "max_lag", "in_sync_only", "continues_alone", "agree", "status_timeout"],
                 MANUAL,
                 REMOVE,
             ),

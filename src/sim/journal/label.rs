@@ -102,6 +102,8 @@ pub enum ClusterWait {
     /// A standby keeps its users, although it hears the primary.
     Return,
     Election,
+    /// A candidate has asked the former primary for its status.
+    Status,
     Fencing,
     ColdStart,
     Promotion,

@@ -157,7 +157,15 @@ fn failover(members: usize, random: &mut Random) -> Failover {
         0 => Decision::Team(some_team(random)),
         1 => Decision::Runbook { by: some_team(random), duration: time(&[8.0 * MINUTE, HOUR], random) },
         _ => {
-            keys.push(random.pick(&["detect: heartbeat", "detect: election", "detect: lease, voters: managed"]).into());
+            keys.push(
+                random
+                    .pick(&[
+                        "detect: heartbeat",
+                        "detect: election",
+                        "detect: lease, voters: managed, status_timeout: 2 s",
+                    ])
+                    .into(),
+            );
             keys.extend(maybe(2, &TEAMS, random).map(|team| format!("forced_by: {team}")));
             keys.extend(maybe(4, &["failback: immediate"], random).map(String::from));
             Decision::Vote

@@ -1,8 +1,8 @@
 //! The promotion of a node, from its start to its completion.
 //!
-//! The node fences the former primary if it must, starts up if it is cold, and then takes the role: by itself, or by
-//! hand if that attempt fails. `begin_promotion` samples all of this at once and sets the timers. `advance_promotion`
-//! handles them, and at the last one issues `Change::Promote` or `Change::AbortPromotion`.
+//! The node queries and fences the former primary if it must, starts up if it is cold, and then takes the role: by
+//! itself, or by hand if that attempt fails. `begin_promotion` samples all of this at once and sets the timers.
+//! `advance_promotion` handles them, and at the last one issues `Change::Promote` or `Change::AbortPromotion`.
 
 use super::Decider;
 use crate::engine::{Law, Purpose, stream};
@@ -39,9 +39,11 @@ impl Decider<'_> {
         let replay = ClusterWait::Replay(node.0.saturating_sub(view.spec.rules.members));
         let mut duration = self.scheduler.at.sample(distribution, key) + startup_seconds + replay_seconds;
 
-        // Fencing comes before the other steps, and delays them.
-        let mut fenced_at = now;
+        // The query and fencing come before the other steps, and delay them.
         let former = self.known_primary(node);
+        let status_seconds = if cause == Cause::Vote { self.status_time(node, former) } else { 0.0 };
+        duration += status_seconds;
+        let mut fenced_at = now + status_seconds;
         if let Some(fencing_seconds) = self.fencing_time(node, former) {
             fenced_at += fencing_seconds;
             promotion.fencing.start(former, fenced_at, ClusterWait::Fencing, &mut self.scheduler);
@@ -54,6 +56,7 @@ impl Decider<'_> {
         if duration > 0.0 {
             self.log(|view| EventKind::PromotionBegun { is_manual: !succeeds }.of(view.subject(node)));
             promotion.due = self.scheduler.wake_after([
+                (now + status_seconds, ClusterWait::Status),
                 (fenced_at, ClusterWait::Fencing),
                 (fenced_at + startup_seconds, ClusterWait::ColdStart),
                 (fenced_at + startup_seconds + replay_seconds, replay),
@@ -64,6 +67,14 @@ impl Decider<'_> {
             self.issue(Change::Promote { node, term });
         }
         self.partition().begin_promotion(node, promotion, observers);
+    }
+
+    /// The seconds for which a candidate waits for the status of the former primary. A running server answers at once,
+    /// if only by refusing the connection.
+    fn status_time(&self, node: NodeId, former: NodeId) -> f64 {
+        let view = self.view();
+        let is_refused = view.refusing().contains(former) && self.environment.is_connected(node, former);
+        if is_refused || view.nodes.links(node).contains(former) { 0.0 } else { view.spec.rules.status_timeout }
     }
 
     /// Samples whether a node takes the role without help.

@@ -241,6 +241,7 @@ impl Setting<'_> {
             ClusterWait::Heartbeat => (Detection, format!("the next heartbeat of {it}"), key("detect")),
             ClusterWait::Return => (Failover, format!("the standby of {it} keeps its users"), key("returns_after")),
             ClusterWait::Election => (Failover, format!("{it} elects a primary"), key("detect")),
+            ClusterWait::Status => (Failover, format!("{it} queries its former primary"), key("status_timeout")),
             ClusterWait::Fencing => (Failover, format!("{it} fences a node"), key("fencing")),
             ClusterWait::ColdStart => {
                 let standby = self.system.service(rules.service).members.last().unwrap_or(&rules.service);
