@@ -11,7 +11,7 @@ const GROUPS: [(&str, &[&str]); 4] = [
     ("Editors and shells", &["schema", "completions"]),
 ];
 /// The width of a line, in columns.
-const WIDTH: usize = 100;
+const WIDTH: usize = 80;
 /// The width of the subcommand names with the spaces around them, in columns.
 const NAMES: usize = 15;
 

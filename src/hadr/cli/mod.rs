@@ -56,7 +56,7 @@ The language reference is docs/language.md in the source; `hadr schema` describe
 
 /// Simulate failures and failover in an HA/DR design: downtime, data loss and load redistribution
 #[derive(Parser)]
-#[command(name = "hadr", version, after_help = format!("{START}\n\n{}", end::CODES))]
+#[command(name = "hadr", version, max_term_width = 80, after_help = format!("{START}\n\n{}", end::CODES))]
 struct Args {
     #[command(subcommand)]
     verb: Verb,
