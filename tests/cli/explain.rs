@@ -160,3 +160,19 @@ objectives: {kept: {rpo: 1 h, after: disaster}}";
     let answer = hadr_in(directory.path(), "explain a.yaml --when 'disaster hq'").exits(0).stdout;
     assert_says(&answer, &["FAIL kept: data loss 24 h", "disaster hq at Mon 22:00"]);
 }
+
+#[test]
+fn a_fix_that_meets_several_objectives_is_printed_once() {
+    let scenario = crate::support::model(
+        "{hadr: 1, services: {web: {instances: 2, capacity_each: 100 users}}, users: {staff: {count: 100, enter: web}},
+          objectives: {a: {utilization: 80%}, b: {utilization: 70%}}}",
+    );
+    let mut explanation = hadr::Study::new(&scenario).trials(0).explain(&hadr::Inquiry::default()).unwrap();
+    let text = hadr::view::explanation(&explanation, false);
+    assert_eq!(text.matches("services.web.instances=3").count(), 1, "{text}");
+    assert_says(&text, &["for `b`, the fix for `a` meets it too"]);
+
+    // The search for one objective can miss what that for a later one finds.
+    explanation.objectives[0].fixes.clear();
+    assert_says(&hadr::view::explanation(&explanation, false), &["for `a`, the fix for `b` meets it too"]);
+}

@@ -24,18 +24,7 @@ impl TextStyle {
         for objective in &explanation.objectives {
             parts.push(self.explained(&explanation.report, &objective.verdict));
         }
-        for objective in &explanation.objectives {
-            let subject =
-                (explanation.objectives.len() > 1).then(|| format!("for {}, ", quote(&objective.verdict.name)));
-            let subject = subject.unwrap_or_default();
-            for (number, fix) in objective.fixes.iter().enumerate() {
-                let opening = if number == 0 { format!("help: {subject}") } else { "note: alternatively, ".into() };
-                parts.push(fix_block(explanation, &objective.verdict, fix, &opening, self));
-            }
-            if objective.searched && objective.fixes.is_empty() {
-                parts.push(no_fix(&explanation.report, objective, &subject, self));
-            }
-        }
+        parts.extend(fixes(explanation, self));
         parts.extend(explanation.figures.iter().map(|figure| figure_block(&explanation.measured, figure, self)));
         parts.extend(unjudged(explanation).map(|text| self.paragraph(Ink::Plain, &text, HANG)));
         if explanation.report.interrupted {
@@ -43,6 +32,48 @@ impl TextStyle {
         }
         parts.join("\n")
     }
+}
+
+/// Each fix once, and then the objectives without one of their own. Those wait for the end of the search, because the
+/// fix of a later objective may meet them too.
+fn fixes(explanation: &Explanation, style: TextStyle) -> Vec<String> {
+    let objectives = &explanation.objectives;
+    let subject = |verdict: &Verdict| {
+        if objectives.len() > 1 { format!("for {}, ", quote(&verdict.name)) } else { String::new() }
+    };
+    let reference = |opening: &str, owner: &Verdict, number: usize| {
+        let which = if number == 0 { "fix" } else { "alternative" };
+        style.paragraph(Ink::Plain, &format!("{opening}the {which} for {} meets it too", quote(&owner.name)), HANG)
+    };
+    let mut parts = Vec::new();
+    // Each with its objective, and its position among the fixes of that.
+    let mut shown: Vec<(&Fix, &Verdict, usize)> = Vec::new();
+    for ExplainedObjective { verdict, fixes, .. } in objectives {
+        for (number, fix) in fixes.iter().enumerate() {
+            let opening =
+                if number == 0 { format!("help: {}", subject(verdict)) } else { "note: alternatively, ".into() };
+            match shown.iter().find(|(known, ..)| known.command == fix.command && known.caveats == fix.caveats) {
+                Some(&(_, owner, position)) => parts.push(reference(&opening, owner, position)),
+                None => {
+                    parts.push(fix_block(explanation, verdict, fix, &opening, style));
+                    shown.push((fix, verdict, number));
+                }
+            }
+        }
+    }
+    let is_pending = |objective: &ExplainedObjective| objective.verdict.verdict == Held::Missed && !objective.searched;
+    if objectives.iter().any(is_pending) && !explanation.report.interrupted {
+        return parts;
+    }
+    for objective in objectives.iter().filter(|objective| objective.searched && objective.fixes.is_empty()) {
+        let subject = subject(&objective.verdict);
+        let is_met = |verdict: &Verdict| verdict.name == objective.verdict.name && verdict.verdict == Held::Met;
+        parts.push(match shown.iter().find(|(fix, ..)| fix.objectives.iter().any(is_met)) {
+            Some(&(_, owner, position)) => reference(&format!("help: {subject}"), owner, position),
+            None => no_fix(&explanation.report, objective, &subject, style),
+        });
+    }
+    parts
 }
 
 /// The same as JSON, with the text under `text`.
