@@ -60,7 +60,7 @@ async function onFirstScreen(page, selector) {
 }
 
 pageTest("the first screen has the verdict, its reason, the designs and the load", "payments", {}, async (page) => {
-  assertHas(await onFirstScreen(page, ".conclusion"), "FAIL", "misses 1 of 2 objectives");
+  assertHas(await onFirstScreen(page, ".conclusion"), "FAIL", "1 of 2 objectives missed");
   assertHas(await onFirstScreen(page, "#objectives li:first-child"), "FAIL", "headroom", "150%", "london", "12,000");
   assertHas(await onFirstScreen(page, "#objectives li:last-child"), "PASS", "writes");
   assertHas(await onFirstScreen(page, "#answer li:last-child"), "PASS", "full standby", "at 100%");
@@ -128,7 +128,7 @@ pageTest("the printout begins with the verdict, the topology and the replayed fa
   const order = async (/** @type {string} */ failure) => {
     const text = (await print(page)).join("");
     const start = text.indexOf("Normal operation");
-    assertHas(text.slice(0, start), "meets all 7 objectives", "Top risks");
+    assertHas(text.slice(0, start), "7 of 7 objectives met", "Top risks");
     assertHas(text.slice(start, text.indexOf("Reasons", start)), `State after ${failure} fails`);
     assert.doesNotMatch(text, /^ *(WORSE|BETTER|CAUSES OF DOWNTIME)|Appendix/m);
   };

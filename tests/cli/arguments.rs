@@ -121,7 +121,7 @@ fn a_saved_result_gives_the_same_report_and_charts_as_its_scenario() {
 fn a_run_ends_with_the_variants_of_the_file() {
     let stdout = hadr(&format!("run {DESIGNS}")).exits(0).stdout;
     let (_, designs) = stdout.split_once("\nVARIANTS").expect("the file has a variant");
-    assert_says(designs, &["three servers peak utilization 150% → 75% (web)"]);
+    assert_says(designs, &["three servers better: peak utilization 150% → 75% (web)"]);
     assert!(stdout.lines().count() <= 30, "{stdout}");
     assert_omits(&hadr(&format!("run {DESIGNS} --variant 'three servers'")).exits(0).stdout, &["VARIANTS"]);
 }
@@ -197,7 +197,7 @@ fn the_objectives_of_an_openslo_file_are_evaluated() {
     let Outcome { stdout, stderr, .. } =
         hadr(&format!("run {ALONE} --slo tests/fixtures/cli/slo.yaml --full --trials 1")).exits(4);
     // Each target ends its row.
-    assert_says(&stdout, &["everybody PASS", "target 50% open again", "staff-availability 1 FAIL"]);
+    assert_says(&stdout, &["everybody PASS", "target 50% OBJECTIVES", "staff-availability 1 FAIL"]);
     assert_says(&stdout, &["target 99.995% staff-availability 2 PASS"]);
     assert!(!stdout.contains("latency"), "{stdout}");
     assert!(stderr.contains("`latency` is left out") && stderr.contains("slo.yaml:23:"), "{stderr}");

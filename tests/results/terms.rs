@@ -244,7 +244,10 @@ fn an_overload_names_its_pool_and_the_refused_load() {
         .must_replace("{utilization: {at_most: 10%}}", "{rto: 9 days}")
         .must_replace("users}", "users, overload: refuse}")
         + "what_if: {larger: {services: {web: {instances: 6}}}}";
-    assert_says(&view::full(&study_mean_times(&model(&text)), false), &["OVERLOAD: web 125%", "web is offered 125%"]);
+    assert_says(
+        &view::full(&study_mean_times(&model(&text)), false),
+        &["PASS, but web at 125%", "web is offered 125%"],
+    );
 }
 
 #[test]

@@ -700,7 +700,7 @@ fn an_overload_is_marked_only_where_work_waits_too_long() {
     let model = model(&format!("{OFFICE_HOURS}objectives: {{fresh: {{delay: 70 min}}}}"));
     let sweep = Study::new(&model).trials(0).without_annual_estimate().sweep("services.ledger.instances", [2, 3]);
     let text = view::full(&sweep.unwrap(), false);
-    assert!(text.contains("ledger 133%") && !text.contains("OVERLOAD"), "{text}");
+    assert!(text.contains("ledger 133%") && !text.contains("PASS, but"), "{text}");
     assert_says(
         &view::full(&run_text(OFFICE_HOURS, &[]), false),
         &["Overload: ledger at 133% during \"maintenance patch"],

@@ -162,8 +162,8 @@ fn an_overload_is_never_a_clean_pass() {
     assert_says(
         &view::full(&report, false),
         &[
-            "meets its objective",
-            "Overload: app@west at 150% after site east fails.",
+            "PASS: 1 of 1 objective met",
+            "Overload: app@west at 150% after site east fails; over capacity for 14 h.",
             "services.app.in_each.west.instances",
         ],
     );
@@ -208,7 +208,10 @@ fn each_design_has_its_own_busiest_pool() {
         [(2.0, None), (1.5, Some(Judged::Better))]
     );
     let report = Report { comparison: Some(comparison), ..Report::default() };
-    assert_says(&view::designs(&report, false), &["two 4 26 s web 200% OVERLOAD", "four 6 26 s app 150% OVERLOAD"]);
+    assert_says(
+        &view::designs(&report, false),
+        &["two 4 26 s web 200% web at 200%", "four 6 26 s app 150% app at 150%"],
+    );
 }
 
 #[test]

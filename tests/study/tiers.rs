@@ -55,7 +55,11 @@ fn a_tier_goes_first_with_what_it_needs() {
     assert_eq!(["ad", "crm", "erp", "wiki"].map(|name| hours(&report)[name]), [1.0, 3.0, 5.0, 9.0]);
     assert_says(
         &view::full(&report, false),
-        &["missed by 1 of 2: erp", "crm has an RTO of 4 h, but needs ad, whose RTO is 24 h", "erp has an RTO of 4 h"],
+        &[
+            "missed by 1 of 2 services: erp",
+            "crm has an RTO of 4 h, but needs ad, whose RTO is 24 h",
+            "erp has an RTO of 4 h",
+        ],
     );
     assert_eq!(serde_json::from_value::<Report>(json(&report)).unwrap(), report);
 }
@@ -179,7 +183,8 @@ fn the_recovery_chart_names_who_misses_and_groups_many_by_tier() {
 fn the_most_urgent_guest_gets_the_room_that_is_left() {
     let report = sampled(HOSTS);
     assert_eq!(report.objectives[0].verdict, Held::Missed);
-    let texts = ["missed by 1 of 2: lab", "esx has 1 TB for 1.2 TB of guests", "no room on esx for 1 guest: lab/1"];
+    let texts =
+        ["missed by 1 of 2 services: lab", "esx has 1 TB for 1.2 TB of guests", "no room on esx for 1 guest: lab/1"];
     assert_says(&view::full(&report, false), &texts);
     let reversed = sampled(&HOSTS.must_replace("tier: 2", "tier: 0"));
     assert_says(&view::verdict(&reversed, false), &["It is missed by 1 of 2 services: erp"]);

@@ -181,7 +181,10 @@ fn a_pool_that_no_objective_covers_is_held_to_its_capacity() {
         let pool = model(UNCOVERED).set("services.web.overload", overload).unwrap();
         let search = analyze(&pool, &Analysis::Optimize(sizes.clone()));
         assert_eq!(winner(&search), Some("web=5"), "{overload}");
-        assert_says(&recommendation(&search), &[&format!("OVERLOAD web at {peak}%")]);
+        assert_says(
+            &recommendation(&search),
+            &["all objectives without overload: web=5", &format!("Overload: web at {peak}%")],
+        );
         assert_eq!(winner(&saved(&analyze(&pool, &Analysis::Sweep(sizes.clone())))), Some("5"), "{overload}");
     }
 }

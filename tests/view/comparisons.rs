@@ -124,16 +124,19 @@ fn text_and_charts_draw_the_same_conclusion() {
 #[cfg(feature = "charts")]
 #[test]
 fn an_overload_has_the_color_of_an_inconclusive_verdict_in_tables_and_charts() {
-    let mut inconclusive = pool(2700, 4, HEADROOM);
+    let mut inconclusive = pool(2700, 4, RECOVERY);
     inconclusive.objectives[0].verdict = Held::Undecided;
     let report = against(pool(2700, 3, RECOVERY), inconclusive);
-    assert_says(&view::designs(&report, true), &["\x1b[33mOVERLOAD", "\x1b[33mINCONCLUSIVE"]);
+    assert_says(
+        &view::designs(&report, true),
+        &["\x1b[33mweb 135%", "\x1b[32mPASS, but web at 135%", "\x1b[33mINCONCLUSIVE"],
+    );
     let svg = String::from_utf8(view::chart::designs(&report, view::chart::Format::Svg).unwrap()).unwrap();
     let fill = |word: &str| {
         let before = svg.split(&format!("\n{word}\n")).next().unwrap();
         before.rsplit("fill=\"").next().unwrap().split('"').next().unwrap().to_owned()
     };
-    assert_eq!([fill("OVERLOAD"), fill("INCONCLUSIVE")], ["#966800"; 2]);
+    assert_eq!([fill("web 135%"), fill("INCONCLUSIVE")], ["#966800"; 2]);
 }
 
 #[test]

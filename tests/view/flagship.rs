@@ -33,11 +33,19 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
         "{text}"
     );
     // Without a witness, the worst failure comes off duty: a call-in of 1 h, 5 min to notice and 10 min to decide.
-    assert_says(&text, &["no witness misses “back end within 5 min” (75 min)"]);
+    assert_says(line(&text, "  no witness  "), &["misses “back end within 5 min” (75 min)"]);
+    // Its question: which objectives are missed, and how long are calls and presence down?
+    assert_says(&text, &["VARIANTS calls presence", "misses “calls within 10 min”", "“pool failover in 30 min”"]);
+    for (variant, annual_misses) in [("no mirroring", 1), ("no pairing", 1), ("no pools", 2), ("no witness", 0)] {
+        assert_eq!(line(&text, &format!("  {variant}  ")).matches('*').count(), annual_misses, "{text}");
+    }
+    // 25,000 and then 50,000 users share 8 servers.
+    assert_says(&text, &["front-end@porto 8 3,125 → 6,250 users 47% → 94%"]);
+    assert!(text.lines().count() <= 40, "{text}");
     assert_says(&view::full(&report, false), &["meets all objectives: baseline"]);
 
     let page = view::page(&report);
-    let parts = ["This design meets all 7 objectives", "4 of 5 designs fail", "Deciding failure", "Top risks"];
+    let parts = ["7 of 7 objectives met", "4 of 5 designs fail", "Deciding failure", "Top risks"];
     assert!(parts.map(|part| page.find(part).expect(part)).is_sorted());
     assert!(page.split("Top risks").nth(1).unwrap().split("<td>").nth(1).unwrap().starts_with("files@"));
 }

@@ -121,7 +121,7 @@ services:
 users: {staff: {count: 1, enter: web}}
 objectives: {back: {rto: 1 h, after: instance}}";
     let report = crate::support::study_mean_times(&crate::support::model(scenario));
-    assert_says(&view::verdict(&report, false), &["instance db/1 or one of 3 other failures occurs 3.5 times a year"]);
+    assert_says(&view::verdict(&report, false), &["3.5 times a year in total, for instance db/1 and 3 other failures"]);
 }
 
 #[cfg(feature = "charts")]

@@ -27,6 +27,8 @@ mod misreadings;
 mod moment;
 mod offered;
 #[cfg(feature = "charts")]
+mod one_summary;
+#[cfg(feature = "charts")]
 mod opening;
 #[cfg(feature = "charts")]
 mod outline;
@@ -42,6 +44,7 @@ mod svg;
 mod titles;
 mod topology;
 mod verdicts;
+mod whom;
 mod wording;
 
 use crate::support::{assert_snapshot, designs, read_text, run};
@@ -153,13 +156,13 @@ fn an_overload_in_normal_operation_is_not_attributed_to_a_failure() {
     assert!(line(&text, "no impact").contains("link north to south"), "{text}");
     assert!(text.contains("link north to south: no impact alone, but"), "{text}");
     let timeline = view::timeline(&report, Some("site north"), false, false).expect("it has a timeline");
-    assert!(timeline.contains("4,020 users affected, recovery time 14 h"), "{timeline}");
+    assert!(timeline.replace('\n', " ").contains("20 users down for 26 s and 4,000 users for 14 h"), "{timeline}");
 }
 
 #[test]
 fn an_outage_until_the_repair_is_highlighted() {
     let text = view::full(&company(300), false);
-    assert!(line(&text, "site site-0").starts_with("! "));
+    assert!(line(&text, "site site-0  ").starts_with("! "));
     assert!(view::full(&company(300), true).contains("\x1b[1;31m! site site-0"));
     assert!(!view::failures(&report("web-shop"), false).contains("\n! "));
 }
@@ -270,7 +273,8 @@ fn the_html_report_is_self_contained_and_starts_with_the_summary() {
         }
     }
     let page = view::page(&report("web-shop"));
-    let parts = ["misses 1 of 2", "Deciding failure", "Top risks", "Key assumptions", "<h2>Sources and assumptions"];
+    let parts =
+        ["1 of 2 objectives missed", "Deciding failure", "Top risks", "Key assumptions", "<h2>Sources and assumptions"];
     let places: Vec<_> = parts.iter().map(|part| page.find(part).unwrap_or_else(|| panic!("no `{part}`"))).collect();
     assert!(places.is_sorted(), "{places:?}");
 }

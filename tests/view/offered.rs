@@ -22,7 +22,7 @@ fn a_refusing_pool_is_shown_above_its_capacity() {
         assert_says(&view::failures(report, false), &["web 150%"]);
         let designs = view::full(report, false);
         let baseline = designs.lines().find(|line| line.starts_with("  baseline")).expect("a row");
-        assert!(baseline.contains("web 150%  OVERLOAD") && !baseline.contains("100%"), "{baseline}");
+        assert!(baseline.contains("web 150%  web at 150%") && !baseline.contains("100%"), "{baseline}");
     }
     let carried = report.rows.iter().filter(|row| row.metric == Metric::PeakLoad).map(|row| row.value);
     assert_near!(carried.fold(0.0, f64::max), 600.0, Absolute(1e-3));

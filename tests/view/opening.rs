@@ -28,7 +28,7 @@ fn bar(report: &Report, name: &str) -> f64 {
 #[test]
 fn it_says_whether_the_design_passes_why_not_and_what_the_deciding_failure_does() {
     let text = text(&mean_times(ERP));
-    let parts = ["FAIL This design misses 1 of 3 objectives", "FAIL writes", "3 times the limit", "PASS back"];
+    let parts = ["FAIL 1 of 3 objectives missed", "FAIL writes", "3 times the limit", "PASS back"];
     assert!(parts.map(|part| text.find(part).expect(&text)).is_sorted(), "{text}");
     let (_, failure) = text.split_once("Deciding failure").expect(&text);
     assert_says(failure, &["dc1", "1,200 users", "15 min", "from app@dc1 to app@dc2", "0% → 150%", "75% → down"]);
@@ -61,17 +61,17 @@ fn a_comparison_shows_each_design_against_its_limit() {
 #[test]
 fn without_objectives_the_worst_failures_take_their_place() {
     let text = text(&mean_times("{hadr: 1, services: {web: {mttr: 3 h}}, users: {staff: {count: 25, enter: web}}}"));
-    assert_says(&text, &["no objectives", "Worst failures", "25 users", "3 h", "No load moves"]);
+    assert_says(&text, &["No objectives", "Worst failures", "25 users", "3 h", "No load moves"]);
     assert!(!text.contains("PASS"), "{text}");
 }
 
 /// 1,200 users move to 2 servers for 400 each.
 #[test]
-fn an_overload_that_misses_an_objective_has_no_banner_too() {
+fn an_overload_that_misses_an_objective_keeps_its_line() {
     let judged = ERP.must_replace("objectives:\n", "objectives:\n  room: {utilization: 100%}\n");
     let text = text(&mean_times(&judged));
     assert_says(&text, &["FAIL room app@dc2 at 150%"]);
-    assert!(!text.contains("Overload:"), "{text}");
+    assert_says(&text, &["Overload: app@dc2 at 150% after site dc1 fails; over capacity for 14 h."]);
 }
 
 #[test]

@@ -58,7 +58,7 @@ fn the_places_of_one_service_are_named_once() {
 #[test]
 fn a_report_opens_with_the_objectives_if_its_availability_hides_a_miss() {
     let opening = |scenario: &str| super::opening::text(&with_year(mean_times(scenario), 1e-5));
-    assert_says(&opening(ERP), &["misses 1 of 3 objectives", "FAIL writes", "data loss 30 s"]);
+    assert_says(&opening(ERP), &["1 of 3 objectives missed", "FAIL writes", "data loss 30 s"]);
     assert_says(&opening(&ERP.must_replace("rpo: 10 s", "rpo: 1 min")), &["PASS sla"]);
 }
 
@@ -205,7 +205,7 @@ fn a_sensitivity_study_ranks_each_figure_once() {
 
 #[test]
 fn the_rates_of_two_failures_share_their_caveat() {
-    let rates = "instance db/1 fails once a year; instance web/1 fails once a year; not always at the worst time";
+    let rates = "instance db/1 fails once a year; instance web/1 fails once a year; counting all start times";
     assert_says(&view::verdict(&mean_times(OFFICE), false), &[rates]);
 }
 

@@ -17,7 +17,7 @@ fn each_objective_has_its_own_verdict() {
             "PASS back recovery 15 min 1 h",
             "FAIL writes data loss 30 s 10 s ██████████ 3× The worst case is site dc1.",
             "UNTESTED sla availability 99.99%",
-            "Overload: app@dc2 at 150% after site dc1 fails.",
+            "Overload: app@dc2 at 150% after site dc1 fails; over capacity for 14 h.",
         ],
     );
     for objective in &mut report.objectives {

@@ -30,7 +30,7 @@ fn the_first_slide_says_whether_why_and_how_often() {
     assert_says(
         &slide,
         &[
-            "FAIL: this design misses",
+            "FAIL: 1 of 1 objective missed",
             "900 users goes to 1 instance of web, which has room for 600",
             "once in 5 years",
             "objectives: three",
@@ -42,7 +42,7 @@ fn the_first_slide_says_whether_why_and_how_often() {
 #[test]
 fn slides_show_an_overload_that_no_objective_limits() {
     let report = mean_times(&POOL.must_replace("utilization: 80%", "rto: 1 day"));
-    assert_says(&Svg::new(chart(&report).objectives()).words(), &["OVERLOAD: this design meets", "offered 150%"]);
+    assert_says(&Svg::new(chart(&report).objectives()).words(), &["PASS: 1 of 1 objective met", "offered 150%"]);
     assert_says(&Svg::new(chart(&report).load(None)).words(), &["web is offered 150%", "Load carried"]);
 }
 

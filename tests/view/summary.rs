@@ -56,7 +56,7 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
 }
 
 #[test]
-fn variants_take_a_line_each_and_the_advice_is_in_the_full_report() {
+fn variants_take_a_row_each_and_the_advice_is_in_the_full_report() {
     let report = mean_times(
         "{hadr: 1, services: {web: {instances: 2, capacity_each: 80 users, cost_each: $100/year}},
           users: {staff: {count: 100, enter: web}}, objectives: {room: {utilization: 100%}},
@@ -65,10 +65,14 @@ fn variants_take_a_line_each_and_the_advice_is_in_the_full_report() {
     );
     let text = view::answer(&report, false);
     let variants = text.split("\n\n").find(|section| section.starts_with("VARIANTS")).expect(&text);
-    assert_eq!(variants.lines().count(), 4, "{text}");
+    assert_eq!(variants.matches('$').count(), 3, "{text}");
     assert_says(
         variants,
-        &["FAIL baseline $200", "PASS three $300 meets “room” (63%)", "FAIL busy $200 misses “room” (150%)"],
+        &[
+            "FAIL baseline $200",
+            "PASS three $300 meets “room” (63%)",
+            "FAIL busy $200 still misses “room” (150%); overloads web (150%, over capacity for 5.9 h)",
+        ],
     );
     for moved in ["Cheapest design", "SCRIPTED INCIDENTS", "2 servers"] {
         assert!(!text.says(moved) && view::full(&report, false).contains(moved), "{moved}\n{text}");

@@ -98,7 +98,7 @@ fn objectives_are_all_shown_and_a_large_miss_is_longer() {
     let (design, _) = ERP.split_once("  back:").unwrap();
     let svg =
         Svg::new(chart(&mean_times(&(design.must_replace("400 users", "4000 users") + &objectives))).objectives());
-    assert_says(&title(&svg), &["misses 3 of 7"]);
+    assert_says(&title(&svg), &["3 of 7 objectives missed"]);
     let [misses, passes] = [FAIL, PASS].map(|color| svg.shapes(color));
     assert_eq!([misses.len(), passes.len()], [3, 4]);
     // The recovery takes 905 s. Each decade beyond the limit is as long as the limit.
@@ -170,7 +170,7 @@ objectives: {back: {rto: 1 week}}
 ";
     let is_hedged = |text: &str| {
         let words = Svg::new(chart(&mean_times(text)).objectives()).words();
-        assert_says(&words, &["capacity of web", "125%"]);
+        assert_says(&words, &["overload of web", "125%"]);
         words.contains("lower demand, the load may fit")
     };
     let with_profile = |entry: &str| {

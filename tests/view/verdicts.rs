@@ -264,7 +264,7 @@ fn the_designs_table_says_what_its_columns_are() {
                      back: {rto: {at_most: 1 h, after: instance}}},
         what_if: {more: {services: {web: {instances: 3}}}}}");
     let text = view::markdown(&report);
-    assert_says(&text, &["| office (downtime/year) | no service (downtime/year) | back | typical recovery |"]);
+    assert_says(&text, &["| office (downtime/year) | whole service (downtime/year) | back | typical recovery |"]);
 }
 
 #[test]

@@ -4,6 +4,7 @@ use super::analysis::Entry;
 use super::baseline::Baseline;
 use hadr_core::checkpoint::{Checkpoint, Defect, Role, Shard, Store};
 use hadr_results::Error;
+use hadr_results::failure::overload::PoolOverload;
 use hadr_results::report::standing::Standing;
 use hadr_results::studies::explanation::Explanation;
 use hadr_results::{Report, ReportBuilder};
@@ -161,8 +162,10 @@ impl<'a> Session<'a> {
             let overload = unjudged_overload(&entry.design.scenario, &report);
             let leaves_out = baseline.left_out_of(&entry.design.scenario);
             let missing_hazards = baseline.missing_hazards(&entry.design.scenario);
+            let highest_overload = PoolOverload::all(&report).into_iter().next();
             let standing = report.standing_mut();
-            *standing = Standing { overload, leaves_out, missing_hazards, ..std::mem::take(standing) };
+            *standing =
+                Standing { overload, highest_overload, leaves_out, missing_hazards, ..std::mem::take(standing) };
             report.interrupted |= self.is_stopped();
         }
         report

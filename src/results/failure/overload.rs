@@ -1,8 +1,10 @@
 //! Pools that carry more than their capacity.
 
+use crate::endless;
 use crate::objective::note::Note;
-use crate::{ALWAYS, Metric, Report, Row};
+use crate::{ALWAYS, LoadPoint, Metric, Report, Row};
 use hadr_core::ordering::{CollectTree, SharedSort};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A utilization above this is an overload, and not rounding error.
@@ -65,4 +67,63 @@ pub fn above_capacity(report: &Report) -> Vec<(f64, &Row)> {
     let delay = |row: &Row| delays.get(&*row.when).copied().unwrap_or(0.0) as f32;
     all.shared_sort_by(|a, b| (b.0 as f32).total_cmp(&(a.0 as f32)).then(delay(b.1).total_cmp(&delay(a.1))));
     all
+}
+
+/// One pool above its capacity, in one failure or in normal operation.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PoolOverload {
+    pub pool: String,
+    pub when: String,
+    /// At the peak, refused users included.
+    pub utilization: f64,
+    /// Whether the servers carry less than that.
+    pub is_offered: bool,
+    /// Seconds above capacity or, if `is_offered`, at it. 0 if no load was recorded, as in normal operation.
+    #[serde(deserialize_with = "endless")]
+    pub duration: f64,
+    /// Whether servers crash under it, which is no end of the overload.
+    pub crashes: bool,
+}
+
+impl PoolOverload {
+    /// The `overloads` of a report, the highest first.
+    pub fn all(report: &Report) -> Vec<Self> {
+        let mut all = Vec::new();
+        for (utilization, row) in overloads(report) {
+            let is_offered = report.offered(&row.when, &row.of) == Some(utilization);
+            all.push(Self::new(report, row, utilization, is_offered));
+        }
+        let highest = all.first().map_or(0.0, |overload| overload.utilization);
+        // Results saved before 0.6 have the offered load only in their standing.
+        if let Some(row) = report.standing().overload.as_ref().filter(|row| row.value > highest * FULL) {
+            all.insert(0, Self::new(report, row, row.value, true));
+        }
+        all
+    }
+
+    fn new(report: &Report, row: &Row, utilization: f64, is_offered: bool) -> Self {
+        let loads = report.redistribution.iter().filter(|load| load.when == row.when);
+        let duration = match loads.flat_map(|load| &load.pools).find(|pool| pool.pool == row.of) {
+            Some(pool) if is_offered => time_at_capacity(&pool.series),
+            Some(pool) => pool.stages.time_over_capacity,
+            None => 0.0,
+        };
+        let mut events = report.extension().events.get(&row.when).into_iter().flatten();
+        let crashes = events.any(|entry| entry.is_crash_in(&row.of));
+        Self { pool: row.of.clone(), when: row.when.clone(), utilization, is_offered, duration, crashes }
+    }
+}
+
+/// Whether the busiest server has no room left.
+pub fn is_at_capacity(point: &LoadPoint) -> bool {
+    point.utilization.is_some_and(|share| share * FULL >= 1.0)
+}
+
+/// In seconds; infinite if the series ends at capacity.
+fn time_at_capacity(series: &[LoadPoint]) -> f64 {
+    if series.last().is_some_and(is_at_capacity) {
+        return f64::INFINITY;
+    }
+    let full = series.windows(2).filter(|ends| ends.iter().all(is_at_capacity));
+    full.fold(0.0, |seconds, ends| seconds + ends[1].at - ends[0].at)
 }

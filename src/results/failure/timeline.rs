@@ -59,6 +59,11 @@ impl TimelineEntry {
         matches!(self.event.kind, Failed | Crashed { .. } | DataDestroyed | SteppedDown)
     }
 
+    /// Whether instances of this pool crash from overload.
+    pub(crate) fn is_crash_in(&self, pool: &str) -> bool {
+        matches!(self.event.kind, EventKind::Crashed { .. }) && self.event.subject.name.split('/').next() == Some(pool)
+    }
+
     pub fn ends_maintenance(&self) -> bool {
         matches!(self.event.kind, EventKind::MaintenanceEnded)
     }

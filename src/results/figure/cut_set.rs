@@ -62,6 +62,9 @@ impl CutSet {
 
     /// The text in standard terms.
     pub fn label(&self) -> String {
+        if self.0.is_empty() {
+            return "normal operation".into();
+        }
         self.text(SHOWN_MAINTENANCE)
     }
 

@@ -204,6 +204,18 @@ fn latent_failures(report: &Report) -> Vec<Candidate> {
     for row in report.rows.iter().filter(|row| USER_IMPACT.contains(&row.metric)) {
         harmless.remove(&*row.when);
     }
+    let overloads = overload::above_capacity(report);
+    let normal: BTreeMap<&str, f64> = overloads
+        .iter()
+        .filter(|(_, row)| row.scope() == Scope::Normal)
+        .map(|(share, row)| (&*row.of, *share))
+        .collect_tree();
+    for (share, row) in &overloads {
+        // An overload that the failure does not raise is not its impact.
+        if normal.get(&*row.of).is_none_or(|normal| *share > overload::FULL * normal) {
+            harmless.remove(&*row.when);
+        }
+    }
     let annual = || report.elapsed_rows().filter(|row| row.metric == Metric::Unavailability && row.feature.is_none());
     let totals: BTreeMap<&str, f64> =
         annual().filter(|row| row.because.is_none()).map(|row| (&*row.of, row.value)).collect_tree();

@@ -1,6 +1,7 @@
 //! What a study of several designs knows about one of them, beyond its own verdicts.
 
 use crate::annual::failback::MissingFailback;
+use crate::failure::overload::PoolOverload;
 use crate::{Kind, Row, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,6 +13,9 @@ pub struct Standing {
     /// The highest utilization above capacity of any pool that no objective covers, refused users included.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub overload: Option<Row>,
+    /// The highest overload, whether or not an objective covers its pool. It is only shown, and rules out no design.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub highest_overload: Option<PoolOverload>,
     /// The design's verdicts by the objectives of the baseline. Empty if it has all of those objectives itself.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub baseline_objectives: Vec<Verdict>,

@@ -10,6 +10,7 @@ use super::{
     Assumption, Capacity, Comparison, Course, DataRisk, Disaster, FormatVersion, Inventory, Loss, OmittedCause,
     Optimization, Redistribution, Report, SamplingSummary,
 };
+use crate::annual::mean_downtime::MeanDowntime;
 use crate::failure::backlog::Backlog;
 use crate::failure::occurrence::Occurrence;
 use crate::failure::repeated::Repeated;
@@ -73,6 +74,9 @@ struct Saved<'a> {
     occurrences: Cow<'a, BTreeMap<String, Occurrence>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     elapsed: Vec<SavedRow<'a>>,
+    /// It follows from the rows, so it is only written.
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    mean_downtime: Vec<MeanDowntime>,
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     schedules: Cow<'a, [Schedule]>,
     #[serde(default, skip_serializing_if = "Repeated::is_empty")]
@@ -126,6 +130,7 @@ impl<'a> Saved<'a> {
             offered_utilization: Borrowed(&report.extension().offered),
             occurrences: Borrowed(&report.extension().occurrences),
             elapsed: report.extension().elapsed.iter().map(|row| SavedRow::new(row, report)).collect(),
+            mean_downtime: MeanDowntime::all(report),
             schedules: Borrowed(&report.extension().schedules),
             repeated: Borrowed(report.repeated()),
             assumed: Borrowed(&report.assumed),

@@ -7,6 +7,7 @@ use crate::format::table::{Cell, Table};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, YEAR};
+use hadr_results::annual::mean_downtime::MeanDowntime;
 use hadr_results::comparison::series::Series;
 use hadr_results::failure::repeated::SiteTotal;
 use hadr_results::figure::amount::{Yearly, by_inputs, count, percent, time, yearly, yearly_in_table};
@@ -16,6 +17,8 @@ use std::collections::BTreeMap;
 
 /// The most lines in the summary.
 const SUMMARY_ROWS: usize = 3;
+/// The summary names the worst user group if it has more than so many times the mean downtime.
+const OUTLIER: f64 = 2.0;
 
 /// The downtime of a user group, or of one of its features.
 #[derive(Clone, Debug)]
@@ -104,6 +107,11 @@ pub fn table(report: &Report) -> Option<Table> {
     for line in &lines {
         table.row(line.cells(report));
     }
+    for mean in MeanDowntime::all(report) {
+        let feature = mean.feature.as_deref().map(|name| format!(", {}", terms::feature(name))).unwrap_or_default();
+        let Yearly { time, between, .. } = yearly_in_table(mean.unavailability, mean.interval);
+        table.row([format!("  mean of all users{feature}"), time, between].map(Cell::from).into());
+    }
     for cells in report.repeated().totals.iter().flat_map(total_rows) {
         table.row(cells);
     }
@@ -119,25 +127,50 @@ pub fn table(report: &Report) -> Option<Table> {
 
 /// The lines with the most downtime, in which no feature repeats.
 pub fn summary(report: &Report) -> Option<Table> {
-    let (whose, lines) = match by_feature(report) {
+    let means = MeanDowntime::all(report);
+    let features = by_feature(report);
+    let is_by_feature = features.is_some();
+    let (whose, lines) = match features {
         Some(lines) => ("worst group", with_judged(report, lines)),
         None => ("per user", downtimes(report)),
     };
-    let mut table = Table::new(&["DOWNTIME A YEAR", whose, "input range", "availability", "main cause"]);
+    let mut table = Table::new(&["DOWNTIME A YEAR", "all users", whose, "input range", "availability", "main cause"]);
     for line in &lines {
         let elapsed = report.elapsed(line.row);
         let range = elapsed.inputs.map(|(min, max)| format!("{} to {}", time(min * YEAR), time(max * YEAR)));
         let cause = line.cause.and_then(|cause| cause.because.as_deref()).map(|cause| terms::cause(report, cause));
-        let downtime = yearly(elapsed.value, elapsed.interval).time;
-        let texts = [line.name.clone(), downtime, range.unwrap_or_default(), line.text().availability];
+        let mut downtime = yearly(elapsed.value, elapsed.interval).time;
+        let mean = mean_of(&means, line.row.feature.as_deref()).filter(|_| is_by_feature);
+        if mean.is_some_and(|mean| elapsed.value > OUTLIER * mean.unavailability) {
+            downtime = format!("{}: {downtime}", line.row.of);
+        }
+        let texts = [
+            line.name.clone(),
+            mean.map(mean_time).unwrap_or_default(),
+            downtime,
+            range.unwrap_or_default(),
+            line.text().availability,
+        ];
         table.row(texts.into_iter().chain(cause).map(Cell::from).collect());
     }
     let mut table = table.first(SUMMARY_ROWS, REST);
+    if let Some(mean) = mean_of(&means, None).filter(|_| !is_by_feature) {
+        table.row(vec!["  mean of all users".into(), Cell::default(), mean_time(mean).into()]);
+    }
     for total in &report.repeated().totals {
         table.row(vec![format!("  {}.", total_sentence(total)).into()]);
     }
     add_notes(&mut table, report, &lines[..lines.len().min(SUMMARY_ROWS + 1)]);
     (!lines.is_empty()).then_some(table)
+}
+
+/// `feature` is that of a row.
+pub(crate) fn mean_of<'m>(means: &'m [MeanDowntime], feature: Option<&str>) -> Option<&'m MeanDowntime> {
+    means.iter().find(|mean| mean.feature.as_deref() == feature)
+}
+
+pub(crate) fn mean_time(mean: &MeanDowntime) -> String {
+    yearly(mean.unavailability, mean.interval).time
 }
 
 /// Puts first the user groups that an objective names, if `lines` lack them because another is worse.

@@ -199,7 +199,7 @@ fn scatter(plot: &mut Plot, series: &Series, designs: &[Contender], xs: &[Option
     points.shared_sort_by_key(|(_, result, design)| (design.is_best, result.verdict() != Some(Held::Missed)));
     let is_detailed = |design: &Contender| design.is_best || points.len() <= FEW;
     for &(point, result, design) in &points {
-        let color = palette::of_verdict(result.verdict());
+        let color = palette::of_point(result);
         if !is_detailed(design) {
             plot.chart.draw_series([Circle::new(point, 3, color.mix(0.6).filled())])?;
             continue;

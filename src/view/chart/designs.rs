@@ -7,7 +7,7 @@ use super::rows::{self, Cell, Rows};
 use super::slide::{BODY, Frame, NOTE};
 use super::{palette, panels};
 use crate::designs::recommendation::tradeoff;
-use crate::designs::scorecards::{Column, Layout};
+use crate::designs::scorecards::{Column, Layout, status_text};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::one_line;
 use hadr_results::comparison::series::{Point, Series};
@@ -94,7 +94,9 @@ fn table(designs: &[Contender], columns: &[Column]) -> Rows {
         servers.push(plain(design.card.inventory.as_ref().map(|inventory| inventory.servers.to_string())));
         costs.push(plain(design.cost()));
         let (word, color) = design.status();
-        verdicts.push(Cell { text: word.into(), color, bold: true });
+        let is_unmet = design.verdict.is_some_and(|held| held != Held::Met);
+        let text = if is_unmet { word.into() } else { status_text(word, "", &design.card) };
+        verdicts.push(Cell { text, color, bold: true });
     }
     rows.column("servers", servers).column("cost\nper year", costs).column("verdict", verdicts)
 }
@@ -102,9 +104,7 @@ fn table(designs: &[Contender], columns: &[Column]) -> Rows {
 /// Only a figure that does not pass has a color.
 fn figure(design: &Contender, column: &Column, point: Option<&Point>) -> Cell {
     let text = point.map(|point| column.text(point, Layout::Wide)).unwrap_or_default();
-    let color = match point.and_then(Point::verdict) {
-        None | Some(Held::Met) => INK,
-        verdict => palette::of_verdict(verdict),
-    };
+    let stands_out = |point: &&Point| point.verdict().is_some_and(|held| held != Held::Met);
+    let color = point.filter(stands_out).map_or(INK, palette::of_point);
     Cell { text, color, bold: design.is_cheapest() }
 }

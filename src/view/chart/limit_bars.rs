@@ -25,7 +25,7 @@ const LINEAR: f64 = 3.0;
 /// The most decades beyond the limit.
 const DECADES: f64 = 5.0;
 
-/// An objective, or an overload that none judges.
+/// An objective, or an overload.
 pub(super) struct Entry {
     pub word: &'static str,
     pub color: RGBColor,

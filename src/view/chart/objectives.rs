@@ -5,36 +5,44 @@ use super::palette::{self, OCHER};
 use super::request::Chart;
 use crate::annual::data_risk;
 use crate::designs::recommendation::recommendation;
-use crate::failure::how_often;
-use crate::failure::scope::uncovered_loss;
+use crate::failure::{how_often, overload};
 use crate::format::terms;
-use crate::objective::objectives::{note, overload, overloaded_pool, result, tally, worst_case};
+use crate::objective::objectives::{self, result, worst_case};
 use crate::objective::reason_lines;
+use crate::objective::summary::{Judgment, Summary, used};
 use crate::replay::remark;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
 use hadr_core::value::Share;
-use hadr_results::failure::overload::{FULL, overloads};
-use hadr_results::figure::amount::{availability, beside, percent, time, times_beside};
+use hadr_results::failure::overload::{PoolOverload, overloads};
+use hadr_results::figure::amount::{availability, percent, time, times_beside};
 use hadr_results::figure::frequency;
-use hadr_results::objective::contract::how_many;
 use hadr_results::{Held, Metric, Redistribution, Report, Verdict};
 
 /// The most risks of data loss.
 const RISKS: usize = 2;
+/// Marks the bar of an overload, as it does its line on a screen.
+const NO_VERDICT: &str = "!";
 
 impl Chart<'_> {
     /// Each objective as a bar against its limit. The least margin comes first, and a miss has its reason.
     pub fn objectives(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let title = title(report).ok_or("the scenario has no `objectives`: draw `availability` or `losses` instead")?;
-        let mut entries = self.objective_entries()?;
-        let mut slide = self.slide(title, "Each result against its limit");
+        let summary = Summary::of(report);
+        if summary.objectives.is_empty() {
+            return Err("the scenario has no `objectives`: draw `availability` or `losses` instead".into());
+        }
+        let mut entries = self.objective_entries(&summary)?;
+        let mut slide = self.slide(summary.headline.text(), "Each result against its limit");
         let hidden = entries.split_off(entries.len().min(MOST));
         for same in hidden.chunk_by(|a, b| a.word == b.word) {
-            slide.notes.push(format!("not shown: {} ({})", plural(same.len(), "more objective"), same[0].word));
+            slide.notes.push(match same[0].word {
+                NO_VERDICT => format!("not shown: {}", plural(same.len(), "overload")),
+                word => format!("not shown: {} ({word})", plural(same.len(), "more objective")),
+            });
         }
-        let mut closing = Vec::new();
+        let without_bar = summary.notes.iter().filter(|note| note.overload.is_none());
+        let mut closing: Vec<String> = without_bar.map(|note| note.text.clone()).collect();
         if self.of.is_none() {
             closing.extend(data_risk::sentences(report).take(RISKS));
             closing.extend(recommendation(report).into_iter().take(usize::from(!self.is_in_report)));
@@ -51,46 +59,28 @@ impl Chart<'_> {
     }
 
     /// An overload comes before the objectives that are met.
-    fn objective_entries(&self) -> Result<Vec<Entry>, String> {
+    fn objective_entries(&self, summary: &Summary) -> Result<Vec<Entry>, String> {
         let report = self.report;
-        let mut shown: Vec<&Verdict> = report.objectives.iter().collect();
-        shown.retain(|objective| self.of.is_none() || self.is_of(&objective.name));
+        let mut shown: Vec<&Judgment> = summary.objectives.iter().collect();
+        shown.retain(|judgment| self.of.is_none() || self.is_of(&judgment.objective.name));
         if shown.is_empty() {
             return Err(self.unknown(report.objectives.iter().map(|objective| &*objective.name)));
         }
-        shown.shared_sort_by(|a, b| a.by_margin(b));
         let mut entries = Vec::new();
-        for objective in &shown {
-            let mut entry = Entry::new(report, objective);
+        for judgment in &shown {
+            let mut entry = Entry::new(report, judgment);
             if self.of.is_some() {
-                entry.remarks = all_remarks(report, objective);
+                entry.remarks = all_remarks(report, judgment);
             }
             entries.push(entry);
         }
-        if let Some(overload) = Entry::overload(report, &shown) {
-            entries.insert(shown.partition_point(|objective| objective.verdict != Held::Met), overload);
+        let passes = entries.split_off(shown.partition_point(|judgment| judgment.objective.verdict != Held::Met));
+        for overload in summary.notes.iter().filter_map(|note| note.overload.as_ref()) {
+            entries.push(Entry::overload(report, overload));
         }
+        entries.extend(passes);
         Ok(entries)
     }
-}
-
-/// None without objectives.
-fn title(report: &Report) -> Option<String> {
-    let verdict = Held::worst(report.objectives.iter().map(|objective| objective.verdict))?;
-    let word = terms::verdict(verdict).0;
-    let count = report.objectives.iter().filter(|objective| objective.verdict == verdict).count();
-    let which = match report.objectives.len() {
-        1 => "its objective".into(),
-        all => format!("{count} of {all} objectives"),
-    };
-    Some(match verdict {
-        Held::Met if overload(report).is_some() => {
-            format!("{}: this design meets {which}, but exceeds a capacity", terms::OVERLOAD.0)
-        }
-        Held::Met => format!("{word}: this design meets {which}"),
-        Held::Missed => format!("{word}: this design misses {which}"),
-        Held::Undecided | Held::Untested => format!("{word}: {}", tally(report)),
-    })
 }
 
 /// `after a failure: 95th percentile`.
@@ -102,14 +92,15 @@ fn percentiles(report: &Report) -> Option<String> {
 }
 
 impl Entry {
-    fn new(report: &Report, objective: &Verdict) -> Self {
+    fn new(report: &Report, Judgment { objective, caveats }: &Judgment) -> Self {
         let [result, limit] = amounts(report, objective);
-        let used = if objective.value > 0.0 { objective.value / objective.limit } else { 0.0 };
         let mut remarks = Vec::new();
         if objective.verdict == Held::Missed {
             remarks.extend(reason(report, objective));
         }
-        remarks.extend(caveats(report, objective));
+        if !caveats.is_empty() {
+            remarks.push(caveats.join("; "));
+        }
         if objective.verdict == Held::Missed {
             remarks.extend(how_often::of_objectives(report, &[objective]));
         }
@@ -119,37 +110,28 @@ impl Entry {
             name: one_line(&objective.name),
             result,
             limit,
-            used: (objective.verdict != Held::Untested).then_some(used),
+            used: (objective.verdict != Held::Untested).then_some(used(objective)),
             remarks,
         }
     }
 
-    /// None if there is no overload, or the bar of a missed objective shows it.
-    fn overload(report: &Report, shown: &[&Verdict]) -> Option<Self> {
-        let mut remarks = vec![overloaded_pool(report)?];
-        let all = overloads(report);
-        let offered = report.standing().overload.iter().map(|row| (row.value, row));
-        let (share, peak) = all.first().copied().into_iter().chain(offered).max_by(|a, b| a.0.total_cmp(&b.0))?;
-        let shows_it = |objective: &&Verdict| {
-            objective.metric == Metric::Utilization
-                && objective.verdict == Held::Missed
-                && objective.value * FULL >= share
-        };
-        if shown.iter().any(shows_it) {
-            return None;
-        }
-        let names: Vec<&str> = all.iter().map(|(_, row)| &*row.when).collect();
-        let hedge = if has_demand_profile(report, &peak.unit) { "; at a lower demand, the load may fit" } else { "" };
-        remarks.extend(how_often::of_failures(report, &peak.when, &names).map(|text| text + hedge));
-        Some(Self {
-            word: terms::OVERLOAD.0,
+    fn overload(report: &Report, overload: &PoolOverload) -> Self {
+        let mut peaks = overloads(report);
+        peaks.retain(|(_, row)| row.of == overload.pool);
+        let names: Vec<&str> = peaks.iter().map(|(_, row)| &*row.when).collect();
+        let varies = peaks.first().is_some_and(|(_, row)| has_demand_profile(report, &row.unit));
+        let hedge = if varies { "; at a lower demand, the load may fit" } else { "" };
+        let mut remarks = vec![overload::statement(report, overload)];
+        remarks.extend(how_often::of_failures(report, &overload.when, &names).map(|text| text + hedge));
+        Self {
+            word: NO_VERDICT,
             color: OCHER,
-            name: one_line(&format!("capacity of {}", peak.of)),
-            result: beside(Metric::Utilization, "1", share, 1.0),
+            name: one_line(&format!("overload of {}", overload.pool)),
+            result: overload::height(overload.utilization),
             limit: percent(1.0),
-            used: Some(share),
+            used: Some(overload.utilization),
             remarks,
-        })
+        }
     }
 }
 
@@ -165,7 +147,7 @@ fn has_demand_profile(report: &Report, unit: &str) -> bool {
 fn amounts(report: &Report, objective: &Verdict) -> [String; 2] {
     let Verdict { metric, value, limit, .. } = *objective;
     let id = objective.figure.as_ref();
-    let plain = || beside(metric, &objective.unit, value, limit);
+    let plain = || objectives::value(objective);
     let [mut result, limit] = match id {
         _ if objective.is_frequency() => [frequency::how_often(value, 2), report.target_of(objective)],
         Some(id) if metric == Metric::Breach => {
@@ -194,26 +176,12 @@ fn reason(report: &Report, objective: &Verdict) -> Option<String> {
     when.into_iter().chain(why).reduce(|when, why| format!("{when}. {why}"))
 }
 
-/// What limits the verdict.
-fn caveats(report: &Report, objective: &Verdict) -> Vec<String> {
-    let mut caveats = Vec::from_iter(note(report, objective));
-    if objective.metric != Metric::Breach
-        && let Some(contract) = report.contract(objective)
-    {
-        let missed = format!("missed in {}", how_many(&contract.missed));
-        caveats = vec![[missed].into_iter().chain(caveats).collect::<Vec<_>>().join("; ")];
-    }
-    caveats.extend(uncovered_loss(report, objective));
-    caveats
-}
-
 /// For a slide of one objective, which has room for everything.
-fn all_remarks(report: &Report, objective: &Verdict) -> Vec<String> {
+fn all_remarks(report: &Report, Judgment { objective, caveats }: &Judgment) -> Vec<String> {
     let statistic = if report.contract(objective).is_none() { remark(report, objective) } else { None };
     let mut remarks = vec![result(report, objective) + &statistic.map(|text| format!(" ({text})")).unwrap_or_default()];
     remarks.extend(reason(report, objective));
-    remarks.extend(note(report, objective));
-    remarks.extend(uncovered_loss(report, objective));
+    remarks.extend(caveats.iter().cloned());
     remarks.extend(how_often::of_objectives(report, &[objective]));
     remarks
 }

@@ -3,6 +3,7 @@
 use crate::format::table::Ink;
 use crate::format::terms;
 use hadr_results::Held;
+use hadr_results::comparison::series::Point;
 use plotters::style::RGBColor;
 
 pub(super) const BLUE: RGBColor = RGBColor(0, 114, 178);
@@ -20,6 +21,10 @@ pub(super) const GRID: RGBColor = RGBColor(228, 228, 228);
 
 pub(super) fn of_verdict(verdict: Option<Held>) -> RGBColor {
     verdict.map_or(SLATE, |held| of_ink(terms::verdict(held).1))
+}
+
+pub(super) fn of_point(point: &Point) -> RGBColor {
+    of_ink(terms::status(point).1)
 }
 
 pub(super) fn of_ink(ink: Ink) -> RGBColor {

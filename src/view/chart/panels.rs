@@ -48,8 +48,7 @@ pub(super) fn draw(area: &Area, frame: Frame, designs: &[Contender], all: &[Seri
 
 /// The colors of the verdicts that occur in these series.
 pub(super) fn colors(all: &[Series]) -> Vec<(RGBColor, String)> {
-    let verdicts = all.iter().flat_map(Series::known).map(Point::verdict);
-    legend(verdicts.map(|held| (held.map_or("no objective", |held| terms::verdict(held).0), palette::of_verdict(held))))
+    legend(all.iter().flat_map(Series::known).map(|point| (terms::status(point).0, palette::of_point(point))))
 }
 
 /// The limit that all designs share, in the unit of the panel.
@@ -66,7 +65,7 @@ fn limit_lines(limit: Limit, end: f64, width: f64) -> Vec<String> {
 }
 
 fn is_pass(point: &Point) -> bool {
-    palette::of_verdict(point.verdict()) == PASS
+    palette::of_point(point) == PASS
 }
 
 /// Downtime needs the name of its level only beside that of a feature or a user group.
@@ -129,7 +128,7 @@ impl Panel<'_> {
         }
         for (y, point) in positions(&series.points).filter_map(|(y, point)| Some((y, point.as_ref()?))) {
             let [value, low, high] = point.figure.extent().map(|value| x(value).min(longest));
-            plot.bar([(0.0, y - 0.28), (value, y + 0.28)], palette::of_verdict(point.verdict()))?;
+            plot.bar([(0.0, y - 0.28), (value, y + 0.28)], palette::of_point(point))?;
             if series.measure.is_estimated() && plot.pixel((high, y)).0 - plot.pixel((low, y)).0 > 4 {
                 plot.whisker((low, y), (high, y), NOTE.color)?;
             }

@@ -159,7 +159,7 @@ pub(super) fn dots(plot: &mut Plot, series: &Series, report: &Report) -> Drawn {
         {
             plot.dashed((limit, y - 0.5), (limit, y + 0.5))?;
         }
-        estimate(plot, &point.figure, y, palette::of_verdict(point.verdict()))?;
+        estimate(plot, &point.figure, y, palette::of_point(point))?;
     }
     Ok(())
 }

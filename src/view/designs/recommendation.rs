@@ -164,18 +164,22 @@ pub(crate) fn choice(best: &Scorecard, all: &[&Scorecard], name: &str, tied: &[S
         [] => name.to_owned(),
         left_out => format!("{name}, which leaves out {}", some_of(left_out.iter().map(ToString::to_string), NAMED)),
     };
+    let size = |design: &Scorecard| design.inventory.as_ref().map(Inventory::rank);
+    let is_passed_over = |other: &&Scorecard| {
+        other.verdict() == Some(Held::Met) && other.has_unjudged_overload() && size(other) <= size(best)
+    };
+    let goal = if all.iter().any(is_passed_over) { "all objectives without overload" } else { "all objectives" };
     if !tied.is_empty() {
         let others = some_of(tied, NAMED);
-        return format!("Cheapest designs that meet all objectives, a tie within sampling error: {name} and {others}");
+        return format!("Cheapest designs that meet {goal}, a tie within sampling error: {name} and {others}");
     }
-    let size = |design: &Scorecard| design.inventory.as_ref().map(Inventory::rank);
     let is_tie = all.iter().all(|other| size(other) == size(best));
     let superlative = match (is_tie, is_priced(best)) {
         (true, _) => "First",
         (false, true) => "Cheapest",
         (false, false) => "Smallest",
     };
-    format!("{superlative} design that meets all objectives: {name}")
+    format!("{superlative} design that meets {goal}: {name}")
 }
 
 /// Why none of the designs is recommended.
@@ -275,16 +279,16 @@ fn given_up(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Strin
             all.push(format!("demand {} → {} {unit}", count(before), count(after)));
         }
     }
-    for series in worse_series(baseline, design, matters) {
-        all.push(worsening(&series));
+    for series in changed_series(baseline, design, matters, Judged::Worse) {
+        all.push(change_text(&series));
     }
     all
 }
 
 /// `presence 7 min → 27 min of downtime a year`.
-fn worsening(series: &Series) -> String {
+pub(super) fn change_text(series: &Series) -> String {
     let [Some(before), Some(after)] = &series.points[..] else {
-        unreachable!("only a figure that both designs have can be worse")
+        unreachable!("only a figure that both designs have can change")
     };
     let change = terms::change(&before.figure, &after.figure);
     let measure = &series.measure;
@@ -301,31 +305,31 @@ fn worsening(series: &Series) -> String {
 }
 
 /// Annual figures come first, and then the largest ratio.
-fn worse_series(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Series> {
+pub(super) fn changed_series(baseline: &Scorecard, design: &Scorecard, matters: f64, direction: Judged) -> Vec<Series> {
     /// The position of `design` in each series.
     const DESIGN: usize = 1;
     let pair = [baseline, design];
-    let is_worse = |series: &Series| series.change(DESIGN, matters) == Judged::Worse;
-    let mut worse = Series::all(&pair);
-    worse.retain(is_worse);
-    // A user group can get worse and still not be the worst.
+    let has_changed = |series: &Series| series.change(DESIGN, matters) == direction;
+    let mut changed = Series::all(&pair);
+    changed.retain(has_changed);
+    // A user group can change and still not be the worst.
     let groups: BTreeSet<&str> = design.downtime.iter().filter_map(|figure| figure.id.of.as_deref()).collect_tree();
     let mut of_groups = Vec::new();
     for group in groups {
         for series in Series::downtime(&pair, Some(group)) {
             let is_listed =
-                worse.iter().any(|other| other.measure.covers(&series.measure, series.measure.only.as_deref()));
-            if is_worse(&series) && !is_listed {
+                changed.iter().any(|other| other.measure.covers(&series.measure, series.measure.only.as_deref()));
+            if has_changed(&series) && !is_listed {
                 of_groups.push(series);
             }
         }
     }
-    worse.extend(of_groups);
-    worse.shared_sort_by(|a, b| {
+    changed.extend(of_groups);
+    changed.shared_sort_by(|a, b| {
         let annual_first = b.measure.is_estimated().cmp(&a.measure.is_estimated());
         annual_first.then(b.ratio(DESIGN).total_cmp(&a.ratio(DESIGN)))
     });
-    worse
+    changed
 }
 
 /// The first statement is the outcome.
@@ -387,9 +391,8 @@ fn next_cheaper(report: &Report, search: &Optimization, best: &Scorecard) -> Sta
 fn obstacles(report: &Report, scorecard: &Scorecard) -> Vec<String> {
     let mut obstacles: Vec<String> = scorecard.unmet().map(|objective| obstacle(report, objective)).collect();
     if let Some(peak) = scorecard.unjudged_overload() {
-        let (word, _) = terms::OVERLOAD;
         let when = terms::failure(report, &peak.when);
-        obstacles.push(format!("{word} {} at {}; worst case: {when}", peak.of, percent(peak.value)));
+        obstacles.push(format!("Overload: {} at {}; worst case: {when}", peak.of, percent(peak.value)));
     }
     obstacles
 }

@@ -1,9 +1,10 @@
 //! One line for each design: size, cost, the figures that decide, and the verdict.
 
+use crate::failure::overload::{brief, height};
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::plural;
+use hadr_core::phrase::{plural, some_of};
 use hadr_results::comparison::series::{Point, Series};
 use hadr_results::figure::amount::{beside, count, yearly};
 use hadr_results::{Comparison, Cost, Held, Inventory, Judged, Metric, Scorecard};
@@ -138,7 +139,7 @@ impl Column {
         let text = self.figure(point, layout);
         let ink = match point.verdict() {
             None | Some(Held::Met) => Ink::Plain,
-            Some(held) => terms::verdict(held).1,
+            Some(_) => terms::status(point).1,
         };
         match self.change(design, matters) {
             Judged::Same => Cell::new(text, ink),
@@ -217,11 +218,24 @@ pub(crate) fn table(
             table.row(vec![format!("  {text}").into()]);
         }
     }
+    if let Some(text) = overloads(designs) {
+        table.row(vec![Cell::new(format!("  {text}"), Ink::Doubtful)]);
+    }
     let legend = Column::meanings(&columns, matters);
     if !legend.is_empty() {
         table.row(vec![Cell::new(format!("  {}", legend.join("; ")), Ink::Faint)]);
     }
     table
+}
+
+/// `“web=2” overloads web (150%, over capacity for 14 h).`, for the designs that do not fail anyway.
+fn overloads(designs: &[(&str, &Scorecard)]) -> Option<String> {
+    const NAMED: usize = 3;
+    let mut texts = Vec::new();
+    for (title, scorecard) in designs.iter().filter(|(_, scorecard)| scorecard.verdict() != Some(Held::Missed)) {
+        texts.extend(overload(scorecard).map(|overload| format!("“{}” {overload}", terms::design(title))));
+    }
+    (!texts.is_empty()).then(|| some_of(texts, NAMED) + ".")
 }
 
 /// For a column that does not fit: `“back” is missed by “web=2” (14 h), “web=3” (2 h).`
@@ -282,30 +296,38 @@ pub(crate) fn cost(scorecard: &Scorecard) -> Option<&Cost> {
     scorecard.inventory.as_ref()?.cost.as_ref()
 }
 
-/// The verdict on a design in a word, and its color; none without objectives or overload.
+/// The verdict on a design in a word, and its color; none without objectives.
 pub(crate) fn status(scorecard: &Scorecard) -> Option<(&'static str, Ink)> {
-    match scorecard.verdict() {
-        None | Some(Held::Met) if scorecard.has_unjudged_overload() => Some(terms::OVERLOAD),
-        verdict => verdict.map(terms::verdict),
-    }
+    scorecard.verdict().map(terms::verdict)
 }
 
 fn verdict(scorecard: &Scorecard) -> Cell {
-    let Some((word, ink)) = status(scorecard) else { return Cell::default() };
-    let obstacles = obstacles(scorecard);
-    Cell::new(if obstacles.is_empty() { word.into() } else { format!("{word}: {}", obstacles.join(", ")) }, ink)
+    let (word, ink) = status(scorecard).unwrap_or_default();
+    Cell::new(status_text(word, &obstacles(scorecard).join(", "), scorecard), ink)
 }
 
-/// What gives a design its status: the names of objectives, or an overloaded pool with its offered load.
+/// `FAIL: back`. A design without `obstacles` has the overload that keeps it from being chosen: `PASS, but web at 150%`.
+pub(crate) fn status_text(word: &str, obstacles: &str, scorecard: &Scorecard) -> String {
+    if !obstacles.is_empty() {
+        return format!("{word}: {obstacles}");
+    }
+    let Some(peak) = scorecard.unjudged_overload() else { return word.into() };
+    let link = if word.is_empty() { "" } else { ", but " };
+    format!("{word}{link}{} at {}", peak.of, height(peak.value))
+}
+
+/// The names of the objectives that give a design its verdict, unless that is a pass.
 pub(crate) fn obstacles(scorecard: &Scorecard) -> Vec<String> {
     let worst = scorecard.unmet().filter(|objective| Some(objective.verdict) == scorecard.verdict());
-    let mut obstacles: Vec<String> = worst.map(|objective| objective.name.clone()).collect();
-    if obstacles.is_empty()
-        && let Some(peak) = scorecard.unjudged_overload()
-    {
-        obstacles.push(format!("{} {}", peak.of, beside(Metric::Utilization, "1", peak.value, 1.0)));
+    worst.map(|objective| objective.name.clone()).collect()
+}
+
+/// `overloads web (150%, over capacity for 14 h)`. Results saved before 0.8 have no duration.
+pub(crate) fn overload(scorecard: &Scorecard) -> Option<String> {
+    match &scorecard.standing.highest_overload {
+        Some(highest) => Some(format!("overloads {}", brief(highest))),
+        None => scorecard.unjudged_overload().map(|peak| format!("overloads {} ({})", peak.of, height(peak.value))),
     }
-    obstacles
 }
 
 /// `web=5 (7 servers, $9,600 per year)`.

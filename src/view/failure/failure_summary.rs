@@ -1,5 +1,7 @@
 //! Summarizes the impact of each failure over all user groups.
 
+use super::cohorts::{self, Cohort};
+use super::overload::height;
 use super::phases::slowest;
 use crate::format::terms;
 use hadr_core::numerals::with_unit;
@@ -31,6 +33,9 @@ pub struct FailureSummary<'a> {
     pub affected: BTreeMap<&'a str, f64>,
     /// The stages of a partial recovery, by unit: (users down, seconds). Empty if all recover together.
     pub stages: BTreeMap<&'a str, Vec<(f64, f64)>>,
+    /// Who is down for how long, and who is degraded or lacks a feature.
+    pub(crate) down: Vec<Cohort<'a>>,
+    pub(crate) degraded: Vec<Cohort<'a>>,
     /// In seconds, of the user group that takes longest.
     pub recovery_time: f64,
     /// The longest recovery time in any trial, including the random ones.
@@ -99,13 +104,17 @@ impl<'a> FailureSummary<'a> {
     /// Whether this can represent `other` in a table: it has the same kind and phase, and figures that are at least as
     /// high, but at most `factor` times as high.
     pub fn covers(&self, other: &Self, factor: f64) -> bool {
+        self.failure.kind == other.failure.kind && self.bounds(other, factor)
+    }
+
+    /// `covers`, whatever the kinds of the failures.
+    pub(crate) fn bounds(&self, other: &Self, factor: f64) -> bool {
         let figures = |summary: &Self| {
             [summary.recovery_time, summary.time_degraded, summary.data_loss, summary.utilization, summary.delay]
         };
         let bounds =
             |(bound, value): (f64, f64)| value <= bound * FULL && (factor.is_infinite() || bound <= factor * value);
-        (self.failure.kind, self.failure.any_of == 0, self.is_severe)
-            == (other.failure.kind, other.failure.any_of == 0, other.is_severe)
+        (self.failure.any_of == 0, self.is_severe) == (other.failure.any_of == 0, other.is_severe)
             && figures(self).into_iter().zip(figures(other)).all(bounds)
             && self.reason == other.reason
             && self.affected.keys().eq(other.affected.keys())
@@ -117,13 +126,20 @@ impl<'a> FailureSummary<'a> {
         if self.affected.is_empty() {
             return if self.delays_work() {
                 self.delay_text()
+            } else if self.is_overloaded() {
+                self.overload_text()
             } else {
                 format!("no users affected{}", self.condition())
             };
         }
         let endless = self.occurrence.recurring_outage.map(|outage| outage.text());
-        let degraded = (self.time_degraded > 0.0).then(|| format!("degraded {}", lasting(self.time_degraded)));
-        if self.stages.is_empty() {
+        let degraded = self.degraded_text();
+        let stages = self.stage_texts();
+        if stages.is_empty() && self.has_cohorts() {
+            let parts = [cohorts::text(&self.down, "down"), degraded];
+            return parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        }
+        if stages.is_empty() {
             let recovery = match self.recovery_time {
                 f64::INFINITY => Some(endless.map_or("no recovery".into(), |text| format!("down {text}"))),
                 ..=0.0 => None,
@@ -132,7 +148,56 @@ impl<'a> FailureSummary<'a> {
             let parts = [Some(format!("{} affected", self.affected_text())), recovery, degraded];
             return parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
         }
-        self.stage_texts().into_iter().chain(degraded).collect::<Vec<_>>().join(", ")
+        stages.into_iter().chain(degraded).collect::<Vec<_>>().join(", ")
+    }
+
+    /// For a failure in which the model takes nobody down, because it lets overloaded servers serve.
+    pub(crate) fn overload_text(&self) -> String {
+        format!("requests may be slow or fail, since {} is overloaded ({})", self.pool, height(self.utilization))
+    }
+
+    /// The affected users in a table, if nobody is down or degraded.
+    pub(crate) fn nobody_cell(&self) -> &'static str {
+        if self.is_overloaded() { "unknown" } else { "0" }
+    }
+
+    /// Whether some duration is not that of all affected users. An outage that recurs has no single duration.
+    pub(crate) fn has_cohorts(&self) -> bool {
+        self.occurrence.recurring_outage.is_none()
+            && !(self.is_everyone(&self.down) && self.is_everyone(&self.degraded))
+    }
+
+    /// Whether one duration, if any, holds for all affected users.
+    fn is_everyone(&self, cohorts: &[Cohort]) -> bool {
+        match cohorts {
+            [] => true,
+            [only] => only.who() == self.affected_text(),
+            _ => false,
+        }
+    }
+
+    /// Whether the users who are degraded are just those who have been named as down or affected.
+    pub(crate) fn are_all_degraded(&self) -> bool {
+        self.degraded.is_empty()
+            || self.stages.is_empty() && self.is_everyone(&self.down) && self.is_everyone(&self.degraded)
+    }
+
+    /// `degraded for 12 h`, with the users of each duration unless it is that of all.
+    pub(crate) fn degraded_text(&self) -> Option<String> {
+        if self.are_all_degraded() {
+            return (self.time_degraded > 0.0).then(|| format!("degraded {}", lasting(self.time_degraded)));
+        }
+        cohorts::text(&self.degraded, "degraded")
+    }
+
+    /// The longest time degraded, for a table: `12 h`, or `12 h (400 users)` unless it is that of all affected users.
+    pub(crate) fn degraded_cell(&self) -> String {
+        match self.degraded.last() {
+            Some(longest) if !self.is_everyone(&self.degraded) => {
+                format!("{} ({})", time(self.time_degraded), longest.who())
+            }
+            _ => time(self.time_degraded),
+        }
     }
 
     /// For each stage of a partial recovery: `1,200 users down for 1 min`, and then `400 of them down for 14 h`.
@@ -185,7 +250,12 @@ impl<'a> FailureSummary<'a> {
     }
 
     /// The unit and the number of the users in the last stage of a partial recovery.
-    fn lasting(&self) -> Option<(&str, f64)> {
+    pub(crate) fn lasting(&self) -> Option<(&str, f64)> {
+        if self.stages.is_empty() {
+            let longest = self.down.last()?;
+            let is_part = self.affected.get(longest.unit).is_some_and(|all| count(*all) != count(longest.users));
+            return is_part.then_some((longest.unit, longest.users));
+        }
         let last = self.stages.iter().filter_map(|(unit, stages)| Some((unit, *stages.last()?)));
         last.max_by(|a, b| a.1.1.total_cmp(&b.1.1)).map(|(unit, (users, _))| (*unit, users))
     }
@@ -197,7 +267,14 @@ impl<'a> FailureSummary<'a> {
     }
 
     /// `rows` and `curves` are those of this failure, and `peak` is the highest utilization that it raises.
-    fn new(failure: &'a Loss, rows: &[&'a Row], curves: &[Curve], peak: Peak<'a>, awaits_repair: bool) -> Self {
+    fn new(
+        failure: &'a Loss,
+        rows: &[&'a Row],
+        curves: &[Curve],
+        peak: Peak<'a>,
+        awaits_repair: bool,
+        is_estate: bool,
+    ) -> Self {
         debug_assert!(rows.iter().all(|row| row.when == failure.name));
         let mut recovery_time: f64 = 0.0;
         let mut worst_recovery_time: f64 = 0.0;
@@ -218,8 +295,10 @@ impl<'a> FailureSummary<'a> {
         let reason = main_reason(with_metric(rows, Metric::Waiting))
             .or_else(|| main_reason(with_metric(rows, Metric::TimeLacking)))
             .or_else(|| main_reason(with_metric(rows, Metric::TimeLimited)));
-        let affected = affected_users(rows);
+        let affected = affected_users(rows, is_estate);
+        let counts_groups = affected.contains_key(cohorts::GROUPS);
         let mut stages = partial_recovery(&affected, curves);
+        let outages = with_metric(rows, Metric::TimeToRecover).filter(|row| row.feature.is_none() && row.value > 0.0);
         Self {
             failure,
             count: 1,
@@ -227,6 +306,8 @@ impl<'a> FailureSummary<'a> {
             shrinking: split_shrinking_stages(&mut stages, curves),
             stages,
             affected,
+            down: Cohort::all(rows, Metric::Out, outages, counts_groups),
+            degraded: Cohort::all(rows, Metric::Degraded, degradations(rows), counts_groups),
             recovery_time,
             worst_recovery_time,
             time_degraded,
@@ -273,14 +354,16 @@ fn worst_trial(row: &Row) -> f64 {
     row.drawn.map_or(row.value, |drawn| drawn.worst.max(row.value))
 }
 
+/// The times in which users are degraded, or lack a feature.
+fn degradations<'a>(rows: &[&'a Row]) -> impl Iterator<Item = &'a Row> {
+    rows.iter()
+        .copied()
+        .filter(|row| matches!(row.metric, Metric::TimeLimited | Metric::TimeLacking) && row.value > NEGLIGIBLE_SECONDS)
+}
+
 /// By unit. Degraded users count as affected, unless their group also has users who are down.
-fn affected_users<'a>(rows: &[&'a Row]) -> BTreeMap<&'a str, f64> {
-    let mut degraded_groups = BTreeSet::new();
-    for row in rows {
-        if matches!(row.metric, Metric::TimeLimited | Metric::TimeLacking) && row.value > NEGLIGIBLE_SECONDS {
-            degraded_groups.insert(&*row.of);
-        }
-    }
+fn affected_users<'a>(rows: &[&'a Row], is_estate: bool) -> BTreeMap<&'a str, f64> {
+    let degraded_groups: BTreeSet<&str> = degradations(rows).map(|row| &*row.of).collect_tree();
     let mut by_group: BTreeMap<&str, (&str, f64)> = BTreeMap::new();
     for row in with_metric(rows, Metric::Degraded) {
         if degraded_groups.contains(&*row.of) {
@@ -294,7 +377,9 @@ fn affected_users<'a>(rows: &[&'a Row]) -> BTreeMap<&'a str, f64> {
         }
     }
     let mut by_unit = BTreeMap::new();
-    for (unit, users) in by_group.into_values() {
+    let counts_groups = is_estate && by_group.len() >= cohorts::MANY_GROUPS;
+    for group in by_group.into_values() {
+        let (unit, users) = if counts_groups { (cohorts::GROUPS, 1.0) } else { group };
         *by_unit.entry(unit).or_default() += users;
     }
     by_unit
@@ -407,13 +492,15 @@ pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
         let longest = delays.entry(&backlog.when).or_default();
         *longest = longest.max(backlog.longest_delay);
     }
+    let is_estate = cohorts::is_estate(report);
     let mut summaries = Vec::new();
     for failure in &report.losses {
         let name = &*failure.name;
         let own_rows = rows.get(name).map(Vec::as_slice).unwrap_or_default();
         let own_curves = curves.get(name).copied().unwrap_or_default();
         let peak = peaks.get(name).copied().unwrap_or_default();
-        let summary = FailureSummary::new(failure, own_rows, own_curves, peak, awaiting_repair.contains(name));
+        let summary =
+            FailureSummary::new(failure, own_rows, own_curves, peak, awaiting_repair.contains(name), is_estate);
         let count = report.repeated().failure_count(name);
         // A result without critical paths keeps the phase in which users spend the most time.
         let bottleneck = if summary.recovery_time > NEGLIGIBLE_SECONDS { slowest(report, name) } else { None };

@@ -1,12 +1,38 @@
 //! How often the failures occur that miss an objective, or overload a pool. The worst is often not the most frequent.
 
 use super::alike::components;
-use super::failure_summary::summarize_failures;
+use super::failure_summary::{FailureSummary, summarize_failures};
+use hadr_core::phrase::plural;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label::worst_case;
+use hadr_results::figure::amount::count;
 use hadr_results::figure::frequency::how_often;
-use hadr_results::{Condition, Held, Loss, Metric, Report, Verdict};
+use hadr_results::{Condition, Held, Kind, Loss, Metric, Report, Verdict};
 use std::collections::BTreeMap;
+
+/// `any of 5: 6 times a year`, for a failure together with those of `all` that strike an equal server.
+pub(crate) fn with_equals(summary: &FailureSummary, all: &[FailureSummary]) -> Option<String> {
+    let per_year = summary.occurrence.per_year.filter(|_| !summary.failure.is_sequence())?;
+    let equals = all.iter().filter(|other| strikes_equal_server(summary, other));
+    let servers: f64 = equals.chain([summary]).map(|one| f64::from(components(one))).sum();
+    let any_of = if servers > 1.0 { format!("any of {}: ", count(servers)) } else { String::new() };
+    let any_time = if FailureName(&summary.failure.name).is_variation() { ", at any time" } else { "" };
+    Some(format!("{any_of}{}{any_time}", how_often(servers * per_year, 2)))
+}
+
+/// Whether `other` is the same failure of other servers of the same pool, with the same impact. A study lists those
+/// apart if they differ in their role or their zone.
+fn strikes_equal_server(one: &FailureSummary, other: &FailureSummary) -> bool {
+    /// Figures within this factor are equal.
+    const EQUAL: f64 = 1.01;
+    let [failure, second] = [one.failure, other.failure];
+    [failure, second].iter().all(|failure| matches!(failure.kind, Kind::Instance | Kind::Leader))
+        && failure.name != second.name
+        && (&failure.of, failure.lasts, one.occurrence.per_year)
+            == (&second.of, second.lasts, other.occurrence.per_year)
+        && FailureName(&failure.name).variation() == FailureName(&second.name).variation()
+        && one.bounds(other, EQUAL)
+}
 
 /// The rates of the first two objectives that differ in them.
 pub(crate) fn of_objectives(report: &Report, objectives: &[&Verdict]) -> Option<String> {
@@ -25,7 +51,7 @@ pub(crate) fn of_objectives(report: &Report, objectives: &[&Verdict]) -> Option<
     }
     let separator = if texts.len() > 1 { "; " } else { ", " };
     if is_timed {
-        texts.push("not always at the worst time".into());
+        texts.push("counting all start times".into());
     }
     (!texts.is_empty()).then(|| texts.join(separator))
 }
@@ -58,7 +84,7 @@ fn of_objective(report: &Report, objective: &Verdict) -> Option<String> {
     of_failures(report, objective.when.as_ref()?, &names)
 }
 
-/// `site a or one of 2 other failures occurs 4.6 times a year`. None for a pair, and for a result of an earlier release.
+/// `4.6 times a year in total, for site a and 2 other failures`. None for a pair, and for a result of an earlier release.
 pub(crate) fn of_failures(report: &Report, worst: &str, others: &[&str]) -> Option<String> {
     report.occurrences().first_key_value()?;
     let failure =
@@ -85,7 +111,7 @@ pub(crate) fn of_failures(report: &Report, worst: &str, others: &[&str]) -> Opti
         (false, _) => format!("{name} has no stated rate, but {} occurs {}", other_failure(count), total()),
         (true, 1) if failure.names_component() => format!("{name} fails {}", total()),
         (true, 1) => format!("“{name}” occurs {}", total()),
-        (true, _) => format!("{name} or {} occurs {}", other_failure(count - 1), total()),
+        (true, _) => format!("{} in total, for {name} and {}", total(), plural(count - 1, "other failure")),
     })
 }
 

@@ -17,6 +17,8 @@ const MOVES: usize = 2;
 const VISIBLE: f64 = 1.005;
 /// From this utilization on, a pool has so little headroom that a summary shows its rise.
 const NEARLY_FULL: f64 = 0.8;
+/// The column that a narrow table can do without.
+const SERVERS_UP: usize = 1;
 
 pub(crate) fn find<'a>(report: &'a Report, when: &str) -> Option<&'a Redistribution> {
     report.redistribution.iter().find(|load| load.when == when && !load.pools.is_empty())
@@ -82,16 +84,42 @@ pub(crate) fn heading(report: &Report, load: &Redistribution) -> String {
     format!("LOAD REDISTRIBUTION: {}", one_line(&terms::failure(report, &load.when)))
 }
 
-/// The heading and the complete table, after a blank line.
+/// The heading and the table, after a blank line. Of many pools, those without a capacity are left to `--full`.
+pub(crate) fn print_rated(report: &Report, load: &Redistribution, style: TextStyle) -> String {
+    let mut rated = load.clone();
+    rated.pools.retain(|pool| pool.stages.peak.utilization.is_some());
+    let hidden = load.pools.len() - rated.pools.len();
+    if rated.pools.is_empty() || load.pools.len() <= POOLS || hidden == 0 {
+        return print(report, load, style);
+    }
+    let is_shown = |name: &str| rated.pools.iter().any(|pool| service(&pool.pool) == service(name));
+    rated.moves.retain(|moved| is_shown(&moved.from) || is_shown(&moved.to));
+    let rest = format!("  … {} without a capacity: see --full", plural(hidden, "pool"));
+    print(report, &rated, style) + &Ink::Faint.paint(&rest, style.color) + "\n"
+}
+
+/// The heading and the table of all pools, after a blank line.
 pub(crate) fn print(report: &Report, load: &Redistribution, style: TextStyle) -> String {
-    format!("\n{}{}", style.paragraph(Ink::Heading, &heading(report, load), 2), style.table(&table(report, load)))
+    /// The column `after`, which gives way on a narrow screen if it only repeats `before`.
+    const AFTER: usize = 5;
+    let returns = |stages: &LoadStages| {
+        stages.after.is_none_or(|after| count(after.load_per_server) == count(stages.before.load_per_server))
+    };
+    let optional: &[usize] = if all_stages(load).all(returns) { &[AFTER, SERVERS_UP] } else { &[SERVERS_UP] };
+    let table = table(report, load).narrowed(style.width, optional);
+    format!("\n{}{}", style.paragraph(Ink::Heading, &heading(report, load), 2), style.table(&table))
+}
+
+/// Of each pool, and of each group of its instances.
+fn all_stages(load: &Redistribution) -> impl Iterator<Item = &LoadStages> {
+    let instances = load.pools.iter().flat_map(|pool| &pool.instances).map(|group| &group.stages);
+    load.pools.iter().map(|pool| &pool.stages).chain(instances)
 }
 
 /// All pools, instances and moves.
 pub(crate) fn table(report: &Report, load: &Redistribution) -> Table {
     let mut table = empty();
-    let instances = load.pools.iter().flat_map(|pool| &pool.instances).map(|group| &group.stages);
-    let has_peak = load.pools.iter().map(|pool| &pool.stages).chain(instances).any(has_own_peak);
+    let has_peak = all_stages(load).any(has_own_peak);
     for pool in ordered(load) {
         let unit = if pool.has_mixed_units { "several units" } else { &pool.unit };
         table.row(cells(format!("  {} ({unit})", pool.pool), pool, &pool.stages, has_peak));
@@ -149,7 +177,7 @@ pub(crate) fn brief(report: &Report, load: &Redistribution, pools: usize) -> Tab
 
 /// For the summary: the pools of the first service whose load per server changes, where its load goes, and any other
 /// pool that is overloaded, or becomes nearly full.
-pub(crate) fn summary(report: &Report, load: &Redistribution) -> Option<Table> {
+pub(crate) fn summary(report: &Report, load: &Redistribution, width: usize) -> Option<Table> {
     let changes = |LoadStages { before, peak, during, .. }: &LoadStages| {
         peak.pressure() > VISIBLE * before.pressure() || VISIBLE * during.pressure() < before.pressure()
     };
@@ -164,26 +192,10 @@ pub(crate) fn summary(report: &Report, load: &Redistribution) -> Option<Table> {
         Some(service(pool)) == first || moves.iter().any(|moved| moved.to == *pool) || lacks_headroom(stages)
     });
     let hidden = pools.split_off(POOLS.min(pools.len())).len();
-    let has_peak = pools.iter().any(|pool| has_own_peak(&pool.stages));
-    let has_capacities = pools.iter().all(|pool| pool.stages.peak.utilization.is_some());
-    let heading = if has_capacities { "  utilization" } else { "  load per server" };
-    let head = [heading, "servers up", "before", "peak", "during", "overloaded", ""];
+    let head = ["  pool", "servers up", "load per server", "utilization", "peak", "overloaded", ""];
     let mut table = if pools.is_empty() { Table::text(&[""]) } else { Table::new(&head) };
-    for PoolRedistribution { pool, unit, stages, .. } in &pools {
-        let figure = |point: LoadPoint| match point.utilization {
-            _ if point.servers_up == 0 => none_up(stages).into(),
-            Some(share) => Cell::new(percent(share), utilization_ink(share)),
-            None => amount(point.load_per_server, unit).into(),
-        };
-        table.row(vec![
-            format!("  {pool}").into(),
-            servers_up(stages, &[stages.before, stages.during]).into(),
-            figure(stages.before),
-            if has_peak { figure(stages.peak) } else { Cell::default() },
-            figure(stages.during),
-            time_over_capacity(stages),
-            brief_peak(stages, has_peak),
-        ]);
+    for pool in &pools {
+        table.row(summary_cells(pool));
     }
     table.more(hidden, "see --timeline");
     add_offered(&mut table, report, load);
@@ -195,7 +207,41 @@ pub(crate) fn summary(report: &Report, load: &Redistribution) -> Option<Table> {
     for text in guest_moves(load).into_iter().take(MOVES) {
         table.row(vec![format!("  {text}.").into()]);
     }
-    (!pools.is_empty() || !load.moves.is_empty()).then_some(table)
+    (!pools.is_empty() || !load.moves.is_empty()).then(|| table.narrowed(width, &[SERVERS_UP]))
+}
+
+fn summary_cells(pool: &PoolRedistribution) -> Vec<Cell> {
+    let stages = &pool.stages;
+    let share = |point: LoadPoint| {
+        if point.servers_up == 0 { none_up(stages).into() } else { percent(point.utilization.unwrap_or(0.0)) }
+    };
+    let ink = |point: LoadPoint| point.utilization.map_or(Ink::Plain, utilization_ink);
+    let mut utilization = Cell::default();
+    if stages.peak.utilization.is_some() {
+        utilization = Cell::new(format!("{} → {}", share(stages.before), share(stages.during)), ink(stages.during));
+    }
+    let mut peak = Cell::default();
+    if has_own_peak(stages) {
+        let height = stages.peak.utilization.map_or_else(|| count(stages.peak.load_per_server), percent);
+        peak = Cell::new(if stages.peak_is_brief { format!("brief {height}") } else { height }, ink(stages.peak));
+    }
+    vec![
+        format!("  {}", pool.pool).into(),
+        servers_up(stages, &[stages.before, stages.during]).into(),
+        if pool.has_mixed_units { Cell::default() } else { change_per_server(pool).into() },
+        utilization,
+        peak,
+        time_over_capacity(stages),
+    ]
+}
+
+/// The load of the busiest server before and during a failure: `3,125 → 6,250 users`.
+fn change_per_server(pool: &PoolRedistribution) -> String {
+    let LoadStages { before, during, .. } = pool.stages;
+    if during.servers_up == 0 {
+        return format!("{} → {}", amount(before.load_per_server, &pool.unit), none_up(&pool.stages));
+    }
+    format!("{} → {}", count(before.load_per_server), amount(during.load_per_server, &pool.unit))
 }
 
 /// Whether a pool is overloaded, or rises until it is nearly full.
@@ -245,13 +291,13 @@ fn ends_after_maintenance(report: &Report, when: &str, moved: &LoadMove) -> bool
 }
 
 fn empty() -> Table {
-    Table::new(&["  load per server", "servers up", "before", "peak", "during", "after", "overloaded", ""])
+    Table::new(&["  load per server", "servers up", "before", "during", "peak", "after", "overloaded", ""])
 }
 
 fn cells(name: String, pool: &PoolRedistribution, stages: &LoadStages, with_peak: bool) -> Vec<Cell> {
     let points: Vec<LoadPoint> = [stages.before, stages.during].into_iter().chain(stages.after).collect();
     let mut cells = vec![name.into(), servers_up(stages, &points).into()];
-    for point in [Some(stages.before), with_peak.then_some(stages.peak), Some(stages.during), stages.after] {
+    for point in [Some(stages.before), Some(stages.during), with_peak.then_some(stages.peak), stages.after] {
         cells.push(point.map(|point| cell(point, pool, none_up(stages))).unwrap_or_default());
     }
     cells.extend([time_over_capacity(stages), brief_peak(stages, with_peak)]);

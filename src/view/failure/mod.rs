@@ -4,12 +4,14 @@
 
 pub(crate) mod alike;
 pub(crate) mod backlog;
+pub(crate) mod cohorts;
 pub(crate) mod deciding;
 pub(crate) mod disaster;
 pub(crate) mod failure_summary;
 pub(crate) mod figures;
 pub(crate) mod how_often;
 pub(crate) mod load;
+pub(crate) mod overload;
 pub(crate) mod phases;
 pub(crate) mod scope;
 pub(crate) mod timeline;

@@ -25,7 +25,8 @@ impl TextStyle {
         if let Some(moment) = super::deciding::moment(report, name) {
             text += &self.paragraph(Ink::Plain, &format!("At {}, {}.", clock(moment.at, 0), moment.text), 0);
         }
-        text.extend(load::find(report, name).map(|redistribution| load::print(report, redistribution, self)));
+        let print = if full { load::print } else { load::print_rated };
+        text.extend(load::find(report, name).map(|redistribution| print(report, redistribution, self)));
         text.extend(super::backlog::of_failure(report, name).map(|backlogs| format!("\n{}", self.table(&backlogs))));
         text += &format!("\n{}", self.table(&table));
         if let Some(first) = report.occurrence(name).first_event_at {

@@ -23,9 +23,6 @@ pub(crate) fn is_baseline(title: &str) -> bool {
     design(title) == "baseline"
 }
 
-/// In place of a verdict, for a design that exceeds a capacity which no objective limits. It is no miss.
-pub(crate) const OVERLOAD: (&str, Ink) = ("OVERLOAD", Ink::Doubtful);
-
 /// The word for a verdict, and its color.
 pub(crate) fn verdict(held: Held) -> (&'static str, Ink) {
     match held {
@@ -33,6 +30,15 @@ pub(crate) fn verdict(held: Held) -> (&'static str, Ink) {
         Held::Missed => ("FAIL", Ink::Bad),
         Held::Undecided => ("INCONCLUSIVE", Ink::Doubtful),
         Held::Untested => ("UNTESTED", Ink::Doubtful),
+    }
+}
+
+/// The word and the color for the figure of a design. Exceeding a capacity that no objective limits is no miss.
+pub(crate) fn status(point: &Point) -> (&'static str, Ink) {
+    match point.verdict() {
+        None => ("no objective", Ink::Plain),
+        Some(Held::Missed) if point.objective.is_none() => ("over capacity", Ink::Doubtful),
+        Some(held) => verdict(held),
     }
 }
 
@@ -81,7 +87,7 @@ pub(crate) fn subject_of(id: &hadr_results::FigureId) -> String {
     parts.join(", ")
 }
 
-/// What a series shows: `presence`, `no service`, the name of an objective, or `recovery time`.
+/// What a series shows: `presence`, `whole service`, the name of an objective, or `recovery time`.
 pub(crate) fn series(series: &Series) -> String {
     let measure = &series.measure;
     if let Some((_, target)) = measure.window() {
@@ -96,7 +102,7 @@ pub(crate) fn series(series: &Series) -> String {
         (_, Metric::Unavailability) if measure.conditions.is_empty() => {
             let parts: Vec<&str> =
                 measure.only.as_deref().into_iter().chain(measure.row_feature().map(feature)).collect();
-            if parts.is_empty() { "no service".into() } else { parts.join(", ") }
+            if parts.is_empty() { "whole service".into() } else { parts.join(", ") }
         }
         (Some(objective), _) => objective.name.clone(),
         (None, Metric::Utilization) => "peak utilization".into(),

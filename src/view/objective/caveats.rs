@@ -1,9 +1,10 @@
-//! What limits a verdict, in sentences. A table has the same facts as the phrases of `objectives::note`.
+//! What limits a verdict, in sentences. A plan and a reason have the same facts as the phrases of `objectives::note`.
 
 use super::findings;
-use super::objectives::{bad_months, standard_note, violations};
+use super::objectives::{bad_months, is_rough, standard_note, violations};
 use crate::failure::scope;
 use hadr_core::phrase::{length, some_of};
+use hadr_results::figure::amount::{beside, count};
 use hadr_results::objective::contract::how_many;
 use hadr_results::objective::note::{self, Note};
 use hadr_results::{Held, Metric, Report, Verdict};
@@ -34,7 +35,19 @@ pub(crate) fn clauses(report: &Report, objective: &Verdict) -> Vec<String> {
     texts.extend(scope::uncovered_loss(report, objective).map(|judged| format!("it is {judged}")));
     texts.extend(violations(report, objective).map(|[missed, _]| format!("it is {missed}")));
     texts.extend(findings::decisive_assumptions(report, objective));
+    texts.extend(sampling_error(objective));
     texts
+}
+
+/// `it is estimated from 1,000 trials (95% CI: 19 h to 29 h)`, for a rough percentile.
+fn sampling_error(objective: &Verdict) -> Option<String> {
+    let case = objective.worst_case().filter(|_| is_rough(objective))?;
+    let mut text = format!("it is estimated from {} trials", count(case.trials.into()));
+    if let Some((low, high)) = objective.interval {
+        let [low, high] = [low, high].map(|end| beside(objective.metric, &objective.unit, end, objective.limit));
+        text += &format!(" (95% CI: {low} to {high})");
+    }
+    Some(text)
 }
 
 /// One of the `clauses`, in `room` columns if it is that of a narrowed PASS which omits nothing above its limit. It then

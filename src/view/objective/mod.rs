@@ -9,4 +9,5 @@ pub(crate) mod findings;
 pub(crate) mod objectives;
 pub mod reason;
 pub(crate) mod reason_lines;
+pub(crate) mod summary;
 pub(crate) mod verdicts;

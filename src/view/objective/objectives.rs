@@ -1,17 +1,13 @@
-//! The texts of each verdict, and their complete table.
+//! The texts of each verdict.
 
 use super::reason_lines;
-use crate::annual::outages;
 use crate::failure::alike::and_like_it;
 use crate::failure::{how_often, scope};
-use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
-use hadr_core::phrase::{one_line, plural, shell_option};
-use hadr_core::seconds::YEAR;
+use hadr_core::phrase::shell_option;
 use hadr_core::value::Share;
 use hadr_results::annual::data_risk::estimate_text;
-use hadr_results::failure::overload::{FULL, overloads};
 use hadr_results::figure::amount::{availability, beside, count, figure, percent};
 use hadr_results::objective::contract::{how_many, share_text};
 use hadr_results::objective::note::Note;
@@ -49,66 +45,26 @@ pub(crate) fn frequencies(report: &Report) -> Option<String> {
     Some(format!("how often: {}", how_often::of_objectives(report, &missed)?))
 }
 
-/// `1 of 3 met, 1 inconclusive`.
-pub(crate) fn tally(report: &Report) -> String {
-    if report.objectives.is_empty() {
-        return "none defined".into();
-    }
-    let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
-    let open = [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0);
-    let open: String =
-        open.map(|held| format!(", {} {}", count(held), terms::verdict(held).0.to_lowercase())).collect();
-    format!("{} of {} met{open}", count(Held::Met), report.objectives.len())
+/// Whether the figure is a percentile of random trials that another seed would visibly move.
+pub(crate) fn is_rough(objective: &Verdict) -> bool {
+    /// A confidence interval up to this share of the figure moves little more than its second digit.
+    const NARROW: f64 = 0.1;
+    let Some(case) = objective.worst_case() else { return false };
+    let is_sampled = case.trials > 0 && case.value.is_normal() && case.value != case.mean_times;
+    // Too few trials give no interval. Their distance from the typical figure then shows how much they vary.
+    let width = objective.interval.map_or((case.value - case.mean_times).abs(), |(low, high)| high - low);
+    is_sampled && width > NARROW * case.value
 }
 
-/// For a banner: its color, and the overload or an empty text.
-pub(crate) fn banner(report: &Report) -> (Ink, String) {
-    let worst = Held::worst(report.objectives.iter().map(|objective| objective.verdict));
-    let ink = worst.map_or(Ink::Plain, |held| terms::verdict(held).1);
-    let overload = overload(report);
-    let ink = if overload.is_some() && ink != Ink::Bad { Ink::Doubtful } else { ink };
-    (ink, overload.unwrap_or_default())
+/// What precedes the figure of an objective: `~` if it `is_rough`.
+pub(crate) fn rough_mark(objective: &Verdict) -> &'static str {
+    if is_rough(objective) { "~" } else { "" }
 }
 
-pub(crate) fn overload(report: &Report) -> Option<String> {
-    Some(format!("Overload: {}.", overloaded_pool(report)?))
-}
-
-/// Whether each overload is the result of a missed objective, or below that of the same pool.
-#[cfg(feature = "charts")]
-pub(crate) fn is_overload_a_miss(report: &Report) -> bool {
-    let overloads = overloads(report);
-    let states = |objective: &Verdict, share: f64, pool: &str| {
-        objective.metric == Metric::Utilization
-            && objective.verdict == Held::Missed
-            && objective.value * FULL >= share
-            && objective.figure.as_ref().is_some_and(|id| id.of.as_deref() == Some(pool))
-    };
-    let is_stated = |share: f64, pool: &str| report.objectives.iter().any(|objective| states(objective, share, pool));
-    let offered = report.standing().overload.iter().map(|row| (row.value, row));
-    overloads.into_iter().chain(offered).all(|(share, row)| is_stated(share, &row.of))
-}
-
-/// `web at 150% after site a`.
-pub(crate) fn overloaded_pool(report: &Report) -> Option<String> {
-    let mut overloads = overloads(report);
-    let highest = overloads.first().map_or(0.0, |(utilization, _)| *utilization);
-    // Results saved before 0.6 have the offered load only in their standing.
-    if let Some(offered) = report.standing().overload.as_ref().filter(|row| row.value > highest * FULL) {
-        overloads.insert(0, (offered.value, offered));
-    }
-    let &(utilization, peak) = overloads.first()?;
-    let verb = if utilization > highest || report.offered(&peak.when, &peak.of) == Some(utilization) {
-        "is offered"
-    } else {
-        "at"
-    };
-    let others = overloads.iter().map(|(_, row)| &row.of).collect_tree::<BTreeSet<_>>().len() - 1;
-    let others = if others > 0 { format!(" (and {})", plural(others, "other pool")) } else { String::new() };
-    let pool = &peak.of;
-    let occasion = terms::occasion(report, &peak.when);
-    let utilization = beside(Metric::Utilization, "1", utilization, 1.0);
-    Some(one_line(&format!("{pool} {verb} {utilization} {occasion}{others}")))
+/// The judged figure, with the digits that tell it from its limit.
+pub(crate) fn value(objective: &Verdict) -> String {
+    let figure = beside(objective.metric, &objective.unit, objective.value, objective.limit);
+    format!("{}{figure}", rough_mark(objective))
 }
 
 /// `recovery time 15.1 min, target 15 min`.
@@ -125,7 +81,7 @@ pub(crate) fn result(report: &Report, objective: &Verdict) -> String {
         Metric::DoneAfter => "longest delay".into(),
         other => terms::metric(other),
     };
-    let value = beside(objective.metric, &objective.unit, objective.value, objective.limit);
+    let value = value(objective);
     let subject = objective.figure.as_ref().and_then(|id| id.of.as_ref());
     let bound = objective
         .interval
@@ -258,39 +214,7 @@ pub(crate) fn worst_case(report: &Report, objective: &Verdict) -> Option<String>
     Some(and_like_it(users, report.repeated().user_groups(users)))
 }
 
-/// The complete table of objectives; none if there are none.
-pub(crate) fn table(report: &Report) -> Option<Table> {
-    let mut table = Table::text(&["OBJECTIVES", "verdict", "result", "worst case", "missed in", "note"]);
-    for objective in &report.objectives {
-        let (word, ink) = terms::verdict(objective.verdict);
-        // The result and the note of an agreement say how often it is missed.
-        let has_contract = report.contract(objective).is_some();
-        let missed_in = if has_contract { String::new() } else { breaches(report, &objective.name) };
-        // That column has the months and the years.
-        let is_shown = |note: &Note| matches!(note, Note::WindowsMissed { window, .. } if [YEAR / 12.0, YEAR].contains(window) && !missed_in.is_empty());
-        let note = if has_contract {
-            note(report, objective)
-        } else {
-            report.explanation_without(objective, is_shown).or_else(|| standard_note(objective))
-        };
-        let notes = note.into_iter().chain(outages::in_hours(report, objective));
-        let notes = notes.chain(violations(report, objective).map(|[how_often, _]| how_often));
-        table.row(vec![
-            format!("  {}", objective.name).into(),
-            Cell::new(word, ink),
-            result(report, objective).into(),
-            worst_case(report, objective).unwrap_or_default().into(),
-            missed_in.into(),
-            notes.collect::<Vec<_>>().join("; ").into(),
-        ]);
-    }
-    for note in frequencies(report).into_iter().chain(statistic(report)) {
-        table.note(&note);
-    }
-    (!report.objectives.is_empty()).then_some(table)
-}
-
-/// How to see the trials behind the misses of [`table`].
+/// How to see the trials behind the misses.
 pub(crate) fn replays(report: &Report) -> Vec<String> {
     let replay =
         |objective: &Verdict| violations(report, objective).map(|[_, how]| format!("{}: {how}", objective.name));

@@ -1,17 +1,16 @@
 //! The verdict on a screen: each objective as a bar against its limit, with the reason for a miss and every caveat.
 
-use super::caveats::{clauses, shortened};
+use super::caveats::shortened;
 use super::objectives::{self, endless, has_saturated_link, violations, worst_case};
-use super::{coverage, reason_lines};
+use super::reason_lines;
+use super::summary::{Judgment, Summary, used};
 use crate::format::style::TextStyle;
-use crate::format::table::{Cell, Ink, Table};
+use crate::format::table::{Cell, Table};
 use crate::format::terms;
 use hadr_core::numerals::number;
-use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{length, plural};
+use hadr_core::phrase::length;
 use hadr_results::annual::data_risk::estimate_text;
-use hadr_results::failure::overload::{FULL, overloads};
-use hadr_results::figure::amount::{availability, beside, time, times_beside};
+use hadr_results::figure::amount::{availability, time, times_beside};
 use hadr_results::objective::contract::share_text;
 use hadr_results::{Held, Kind, Loss, Metric, Report, Scope, Verdict};
 
@@ -24,69 +23,35 @@ impl TextStyle {
     pub fn verdict(self, report: &Report) -> String {
         let notes: Vec<String> =
             objectives::frequencies(report).into_iter().chain(objectives::statistic(report)).collect();
-        self.objectives(report, &notes)
+        self.objectives(report, &Summary::of(report), &notes)
     }
 
-    /// The verdict, the table with `notes` below it, any overload, and what no objective covers.
-    pub(crate) fn objectives(self, report: &Report, notes: &[String]) -> String {
-        let (ink, headline) = headline(report);
-        let mut text = self.paragraph(ink, &headline, 2);
-        if !report.objectives.is_empty() {
-            let mut table = table(report, self.width);
-            for note in notes {
-                table.note(&sentence(note));
+    /// The headline, the table with its `footnotes`, and the notes of the summary.
+    pub(crate) fn objectives(self, report: &Report, summary: &Summary, footnotes: &[String]) -> String {
+        let period = if summary.objectives.is_empty() { "." } else { "" };
+        let mut text = self.paragraph(summary.headline.ink(), &(summary.headline.text() + period), 2);
+        if !summary.objectives.is_empty() {
+            let mut table = table(report, &summary.objectives, self.width);
+            for footnote in footnotes {
+                table.note(&sentence(footnote));
             }
             text += &self.table(&table.narrowed(self.width, &[BAR_COLUMN]));
         }
-        if !is_overload_a_miss(report) {
-            text.extend(objectives::overload(report).map(|overload| self.warning(&overload)));
-        }
-        text.extend(coverage::gaps(report).iter().map(|gap| self.warning(gap)));
+        text.extend(summary.notes.iter().map(|note| self.warning(&note.text)));
         text
     }
 }
 
-/// `FAIL: 1 of 3 objectives missed, 1 untested`.
-fn headline(report: &Report) -> (Ink, String) {
-    let Some(worst) = Held::worst(report.objectives.iter().map(|objective| objective.verdict)) else {
-        return (Ink::Plain, "No objectives are defined.".into());
-    };
-    let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
-    let (word, ink) = terms::verdict(worst);
-    let (counted, outcome) = if worst == Held::Missed { (Held::Missed, "missed") } else { (Held::Met, "met") };
-    let mut text = format!("{word}: {} of {} {outcome}", count(counted), plural(report.objectives.len(), "objective"));
-    for open in [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0) {
-        text += &format!(", {} {}", count(open), terms::verdict(open).0.to_lowercase());
-    }
-    (ink, text)
-}
-
-/// Whether the misses already state every overload.
-fn is_overload_a_miss(report: &Report) -> bool {
-    let is_stated = |utilization: f64, pool: &String| {
-        report.objectives.iter().any(|objective| {
-            (objective.verdict, objective.metric) == (Held::Missed, Metric::Utilization)
-                && objective.figure.as_ref().is_some_and(|id| id.of.as_ref() == Some(pool))
-                && utilization <= FULL * objective.value
-        })
-    };
-    let offered = report.standing().overload.iter().map(|row| (row.value, row));
-    overloads(report).into_iter().chain(offered).all(|(utilization, row)| is_stated(utilization, &row.of))
-}
-
-/// Misses come first, and then the objectives that are nearest to their limits. A caveat that several passes share
-/// follows the last row, with their names.
-fn table(report: &Report, width: usize) -> Table {
-    let mut all: Vec<&Verdict> = report.objectives.iter().collect();
-    all.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(used(b).total_cmp(&used(a))));
-    let longest_word = all.iter().map(|objective| length(terms::verdict(objective.verdict).0)).max().unwrap_or(0);
+/// A caveat that several passes share follows the last row, with their names.
+fn table(report: &Report, all: &[Judgment], width: usize) -> Table {
+    let longest_word = all.iter().map(|one| length(terms::verdict(one.objective.verdict).0)).max().unwrap_or(0);
     let below_name = " ".repeat(longest_word + 2);
     // A note has an indent of two, and ends with a period.
     let room = width.saturating_sub(below_name.len() + 3);
-    let shared = shared_caveats(report, &all);
+    let shared = shared_caveats(all);
 
     let mut table = Table::text(&["", "OBJECTIVES", "measure", "result", "limit", ""]).with_figures(3..5);
-    for objective in all {
+    for Judgment { objective, caveats: clauses } in all {
         let (word, ink) = terms::verdict(objective.verdict);
         let [measure, mut result, limit] = figures(report, objective);
         if objective.verdict == Held::Untested {
@@ -105,9 +70,9 @@ fn table(report: &Report, width: usize) -> Table {
             table.row(vec![format!("  {below_name}{}", reason.join(" ")).into()]);
         }
         let mut caveats = Vec::new();
-        for clause in clauses(report, objective) {
+        for clause in clauses {
             if objective.verdict != Held::Met || shared.iter().all(|one| one.clause != clause) {
-                caveats.push(sentence(&shortened(report, objective, &clause, room)));
+                caveats.push(sentence(&shortened(report, objective, clause, room)));
             }
         }
         if !caveats.is_empty() {
@@ -127,14 +92,14 @@ fn table(report: &Report, width: usize) -> Table {
 
 /// A caveat that several objectives have, all of which are met.
 struct SharedCaveat<'a> {
-    clause: String,
+    clause: &'a str,
     passes: Vec<&'a Verdict>,
 }
 
-fn shared_caveats<'a>(report: &Report, objectives: &[&'a Verdict]) -> Vec<SharedCaveat<'a>> {
+fn shared_caveats<'a>(objectives: &'a [Judgment]) -> Vec<SharedCaveat<'a>> {
     let mut all: Vec<SharedCaveat> = Vec::new();
-    for &pass in objectives.iter().filter(|objective| objective.verdict == Held::Met) {
-        for clause in clauses(report, pass) {
+    for Judgment { objective: pass, caveats } in objectives.iter().filter(|one| one.objective.verdict == Held::Met) {
+        for clause in caveats {
             match all.iter().position(|known| known.clause == clause) {
                 Some(known) => all[known].passes.push(pass),
                 None => all.push(SharedCaveat { clause, passes: vec![pass] }),
@@ -143,11 +108,6 @@ fn shared_caveats<'a>(report: &Report, objectives: &[&'a Verdict]) -> Vec<Shared
     }
     all.retain(|caveat| caveat.passes.len() > 1);
     all
-}
-
-/// The share of its limit that a figure takes.
-fn used(objective: &Verdict) -> f64 {
-    if objective.value > 0.0 { objective.value / objective.limit } else { 0.0 }
 }
 
 /// `█████░░░░░`, or for a miss `██████████ 1.6×`.
@@ -173,7 +133,7 @@ fn figures(report: &Report, objective: &Verdict) -> [String; 3] {
         return [lost.name().into(), estimate_text(value, interval), target];
     }
     let id = objective.figure.as_ref();
-    let result = beside(metric, &objective.unit, value, limit);
+    let result = objectives::value(objective);
     // An estimate of zero is only a bound.
     let bound = interval.map(|(_, high)| high).filter(|high| value == 0.0 && *high > 0.0);
     match (metric, id) {
@@ -229,12 +189,6 @@ pub(crate) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
         sentences.extend(pool.map(|pool| format!("The busiest pool is {pool}.")));
     }
     sentences
-}
-
-/// Sentences on what limits a verdict.
-#[cfg(feature = "charts")]
-pub(crate) fn caveats(report: &Report, objective: &Verdict) -> Vec<String> {
-    clauses(report, objective).iter().map(|clause| sentence(clause)).collect()
 }
 
 /// For a text that begins with a word of ours, and not with a name.

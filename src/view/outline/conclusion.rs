@@ -1,62 +1,40 @@
-//! The result in a sentence.
+//! The result in a few sentences.
 
 use crate::annual::outages::is_cut_set;
+use crate::annual::year;
 use crate::format::terms;
 use crate::objective::objectives::result;
+use crate::objective::summary::Summary;
+use crate::objective::verdicts::sentence;
 use crate::studies::stress;
 use hadr_core::phrase::{one_line, plural};
+use hadr_results::annual::mean_downtime::MeanDowntime;
 use hadr_results::comparison::series::Series;
-use hadr_results::{Figure, Held, Metric, Report, Scorecard, ScorecardFields, Summary, Verdict};
+use hadr_results::{Figure, Held, Metric, Report, Scorecard, ScorecardFields, Summary as Design};
 use hadr_scenario::model::ServedAt;
 
-/// `This design meets all 7 objectives; the most downtime is 7.3 h a year (staff, conferences), mostly due to files.`
-pub(super) fn sentence(report: &Report) -> String {
-    // A search for double failures leaves out the other objectives.
-    if let Some((_, found)) = stress::conclusion(report).into_iter().next() {
-        let verdict = (!report.objectives.is_empty()).then(|| format!(" {}.", objectives(report)));
-        let doubt =
-            report.stress.iter().any(|stress| !stress.incomplete.is_empty()).then_some(" The search was cut short.");
-        return one_line(&(found + doubt.unwrap_or_default() + &verdict.unwrap_or_default()));
+/// What a search for double failures found. It takes the place of the headline, since it leaves out other objectives.
+pub fn of_stress(report: &Report) -> Option<String> {
+    let (_, mut found) = stress::conclusion(report).into_iter().next()?;
+    if report.stress.iter().any(|stress| !stress.incomplete.is_empty()) {
+        found += " The search was cut short.";
     }
-    let clauses: Vec<String> = [Some(objectives(report)), downtime(report)].into_iter().flatten().collect();
-    one_line(&format!("{}.", clauses.join("; ")))
+    Some(one_line(&found))
 }
 
-/// `sentence` without its figures: `This design misses 1 of 2 objectives`.
-#[cfg(feature = "charts")]
-pub fn headline(report: &Report) -> String {
-    if report.stress.is_some() { sentence(report).trim_end_matches('.').into() } else { tally(report) }
-}
-
-/// An objective with the worst verdict, and how many have that verdict.
-fn worst_objective(report: &Report) -> Option<(&Verdict, usize)> {
-    let worst = report.objectives.iter().min_by_key(|objective| objective.verdict.rank())?;
-    Some((worst, report.objectives.iter().filter(|objective| objective.verdict == worst.verdict).count()))
-}
-
-fn tally(report: &Report) -> String {
-    let name = "This design";
-    let Some((worst, count)) = worst_objective(report) else { return format!("{name} has no objectives") };
-    let total = plural(report.objectives.len(), "objective");
-    match worst.verdict {
-        Held::Met if count == 1 => format!("{name} meets its objective"),
-        Held::Met if count == 2 => format!("{name} meets both objectives"),
-        Held::Met => format!("{name} meets all {total}"),
-        Held::Missed => format!("{name} misses {count} of {total}"),
-        Held::Undecided | Held::Untested => format!("{name} is not shown to meet {count} of {total}"),
-    }
-}
-
-/// The tally, and an objective that is not met.
-fn objectives(report: &Report) -> String {
-    let mut text = tally(report);
-    if let Some((worst, count)) = worst_objective(report).filter(|(worst, _)| worst.verdict != Held::Met) {
-        text += &format!(", {} “{}”", if count > 1 { "among them" } else { "namely" }, worst.name);
+/// What follows the headline in a document: the largest miss, and the most downtime.
+pub(super) fn detail(report: &Report, summary: &Summary) -> String {
+    let mut sentences = Vec::new();
+    if let Some(worst) = summary.objectives.first().map(|judgment| judgment.objective) {
+        if report.stress.is_some() {
+            sentences.push(summary.headline.text() + ".");
+        }
         if worst.verdict == Held::Missed {
-            text += &format!(" ({})", result(report, worst));
+            sentences.push(format!("The largest miss is “{}” ({}).", worst.name, result(report, worst)));
         }
     }
-    text
+    sentences.extend(downtime(report).map(|clause| sentence(&clause)));
+    one_line(&sentences.join(" "))
 }
 
 /// `the most downtime is 7.3 h a year (staff), mostly due to files`.
@@ -82,10 +60,15 @@ pub fn downtime(report: &Report) -> Option<String> {
     let groups = figure.id.of.as_ref().map_or(1, |of| report.repeated().user_groups(of));
     let subject = terms::subject_of(&figure.id);
     let subject = if groups > 1 { format!("{subject} and each of {} equal groups", groups - 1) } else { subject };
-    Some(format!("the most downtime is {} a year ({subject}){}", terms::amount(figure), cause.unwrap_or_default()))
+    let mut text = format!("the most downtime is {} a year ({subject})", terms::amount(figure));
+    text.extend(cause);
+    let means = MeanDowntime::all(report);
+    let mean = year::mean_of(&means, figure.id.measure.row_feature());
+    text.extend(mean.map(|mean| format!("; the mean over all users is {}", year::mean_time(mean))));
+    Some(text)
 }
 
-fn fails(design: &Summary) -> bool {
+fn fails(design: &Design) -> bool {
     design.scorecard.as_ref().map_or(design.missed > 0, |scorecard| scorecard.verdict() == Some(Held::Missed))
 }
 

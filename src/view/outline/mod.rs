@@ -15,10 +15,10 @@ pub(super) mod summary;
 
 use crate::annual::data_risk;
 use crate::designs::{comparison, optimization, sweep};
-use crate::failure::failure_summary::summarize_failures;
 use crate::format::block::{Block, Detail};
 use crate::format::terms;
 use crate::objective::reason;
+use crate::objective::summary::Summary;
 use crate::studies::{calibration, capacity, sensitivity, stress};
 use crate::summary::title;
 use hadr_core::ordering::CollectTree;
@@ -56,12 +56,12 @@ pub(super) enum Topic {
 
 impl Outline {
     pub fn new(report: &Report, detail: Detail) -> Self {
-        let failures = summarize_failures(report);
-        let panels = design::panels(report, &failures, detail);
+        let summary = Summary::of(report);
+        let panels = design::panels(report, &summary.failures, detail);
         let mut outline = Self {
             title: title::heading(report),
-            opening: summary::opening(report),
-            summary: summary::blocks(report, &failures),
+            opening: summary::opening(report, &summary),
+            summary: summary::blocks(report, &summary.failures),
             sections: Vec::new(),
             footer: format!("hadr {}, random seed {}", hadr_core::phrase::one_line(&report.hadr), report.seed),
         };
@@ -70,7 +70,12 @@ impl Outline {
         outline.add("reasons", "Reasons", Topic::Design, reason::blocks(report, detail));
         outline.add("availability", "Availability", Topic::Design, design::availability(report, detail));
         outline.add("data-loss", "Data loss", Topic::Design, data_risk::blocks(report, detail));
-        outline.add("failures", "Failures", Topic::Design, design::failures(report, &failures, &panels, detail));
+        outline.add(
+            "failures",
+            "Failures",
+            Topic::Design,
+            design::failures(report, &summary.failures, &panels, detail),
+        );
         outline.add("topology", "Topology", Topic::Reference, design::topology(report, detail));
         outline.add("findings", "Findings", Topic::Reference, design::findings(report, detail));
         outline.add("assumptions", "Sources and assumptions", Topic::Reference, design::assumptions(report, detail));

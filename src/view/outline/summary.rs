@@ -1,18 +1,19 @@
 //! Page 1: the conclusion, the verdicts, the top risks and the key assumptions.
 
 use super::{conclusion, risks};
-use crate::annual::{data_risk, sampling, year};
+use crate::annual::{data_risk, outages, sampling, year};
 use crate::designs::recommendation::{missing_failback, recommendation, tradeoff};
 use crate::failure::alike::fold_places;
 use crate::failure::failure_summary::FailureSummary;
 use crate::failure::timeline::impact_sentence;
 use crate::format::block::{Block, Setting};
-use crate::format::table::Ink;
+use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use crate::objective::objectives;
+use crate::objective::summary::{Judgment, Summary};
 use crate::studies::capacity;
 use crate::summary::title::{inventory, reliability_warnings};
-use crate::summary::{assumed, impact};
+use crate::summary::{assumed, consequences, impact};
 use crate::topology::single_point_names;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
@@ -26,22 +27,54 @@ const NAMES: usize = 5;
 const FINDINGS: usize = 3;
 const ASSUMPTIONS: usize = 6;
 
-pub(super) fn opening(report: &Report) -> Vec<Block> {
+pub(super) fn opening(report: &Report, summary: &Summary) -> Vec<Block> {
     let mut blocks = capacity_result(report);
     for text in [report.question.clone(), inventory(report)].into_iter().flatten() {
         blocks.push(Block::Paragraph(Ink::Faint, text));
     }
-    let (ink, overload) = objectives::banner(report);
-    blocks.push(Block::Verdict { ink, headline: conclusion::sentence(report), detail: overload });
-    blocks.extend(limitations(report));
+    let headline = conclusion::of_stress(report).unwrap_or_else(|| summary.headline.text() + ".");
+    blocks.push(Block::Verdict { ink: summary.headline.ink(), headline, detail: conclusion::detail(report, summary) });
+    blocks.extend(limitations(report, summary));
     blocks.extend(other_designs(report));
     blocks.extend(scope(report).map(|text| Block::Paragraph(Ink::Faint, text)));
     let caveats = sampling::doubts(report);
     if !caveats.is_empty() {
         blocks.push(Block::Warning(caveats.join(" ")));
     }
-    blocks.extend(objectives::table(report).map(Block::Table));
+    blocks.extend(summary.downtime_doubts.iter().cloned().map(Block::Warning));
+    if !summary.objectives.is_empty() {
+        blocks.push(Block::Table(objective_table(report, summary)));
+    }
+    if let Some(deciding) = summary.deciding_failure() {
+        let headline = consequences::heading(report, deciding, &summary.failures) + ".";
+        let detail = consequences::sentences(report, deciding).join(" ");
+        blocks.push(Block::Verdict { ink: Ink::Plain, headline, detail });
+    }
     blocks
+}
+
+fn objective_table(report: &Report, summary: &Summary) -> Table {
+    let mut table = Table::text(&["OBJECTIVES", "verdict", "result", "worst case", "missed in", "note"]);
+    for Judgment { objective, caveats } in &summary.objectives {
+        let (word, ink) = terms::verdict(objective.verdict);
+        // The result and the caveats of an agreement say how often it is missed.
+        let has_contract = report.contract(objective).is_some();
+        let missed_in = if has_contract { String::new() } else { objectives::breaches(report, &objective.name) };
+        let mut notes = caveats.clone();
+        notes.extend(outages::in_hours(report, objective));
+        table.row(vec![
+            format!("  {}", objective.name).into(),
+            Cell::new(word, ink),
+            objectives::result(report, objective).into(),
+            objectives::worst_case(report, objective).unwrap_or_default().into(),
+            missed_in.into(),
+            notes.join("; ").into(),
+        ]);
+    }
+    for note in objectives::frequencies(report).into_iter().chain(objectives::statistic(report)) {
+        table.note(&note);
+    }
+    table
 }
 
 pub(super) fn blocks(report: &Report, summaries: &[FailureSummary]) -> Vec<Block> {
@@ -63,11 +96,11 @@ pub fn capacity_result(report: &Report) -> Vec<Block> {
     blocks
 }
 
-/// What the verdict does not cover, and why the run may be unreliable.
-pub fn limitations(report: &Report) -> Vec<Block> {
+/// The notes of the summary, and why the run may be unreliable.
+pub fn limitations(report: &Report, summary: &Summary) -> Vec<Block> {
     let mut blocks = Vec::new();
-    for gap in crate::objective::coverage::gaps(report) {
-        blocks.push(Block::Verdict { ink: Ink::Doubtful, headline: String::new(), detail: gap });
+    for note in &summary.notes {
+        blocks.push(Block::Verdict { ink: Ink::Doubtful, headline: String::new(), detail: note.text.clone() });
     }
     for (ink, warning) in reliability_warnings(report) {
         blocks.push(Block::Verdict { ink, headline: String::new(), detail: warning });

@@ -17,19 +17,23 @@ use maud::{Markup, html};
 const POOLS: usize = 4;
 const MOVES: usize = 2;
 
-pub(super) fn of_failure(report: &Report, summary: &FailureSummary, backticks: Backticks) -> Markup {
+pub(super) fn of_failure(
+    report: &Report,
+    summary: &FailureSummary,
+    all: &[FailureSummary],
+    backticks: Backticks,
+) -> Markup {
     let when = &*summary.failure.name;
     let occasion = verdicts::capitalized(&terms::occasion(report, when));
-    let mut effects = Vec::from_iter(consequences::worst_time(report, summary));
-    effects.extend(consequences::data_loss(report, summary));
-    effects.extend(consequences::backlog(report, summary));
+    let mut effects = consequences::sentences(report, summary);
+    let interruption = effects.remove(0);
     let redistribution = report.redistribution.iter().find(|load| load.when == when);
     if let Some(redistribution) = redistribution {
         effects.extend(moves(report, redistribution).into_iter().map(|clause| clause + "."));
     }
     html! {
-        h3 { "Deciding failure" small { (backticks.html(&how_often::of_failures(report, when, &[]).unwrap_or_default())) } }
-        p.lead { (backticks.html(&format!("{occasion}: {}", consequences::interruption(summary)))) }
+        h3 { "Deciding failure" small { (backticks.html(&how_often::with_equals(summary, all).unwrap_or_default())) } }
+        p.lead { (backticks.html(&format!("{occasion}: {interruption}"))) }
         @if !effects.is_empty() { p { (backticks.html(&effects.join(" "))) } }
         @if let Some(redistribution) = redistribution { (pools(report, redistribution)) }
     }

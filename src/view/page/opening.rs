@@ -4,17 +4,16 @@ use super::bars::{badge, gauge, share_of_limit};
 use super::{impact, pictures};
 use crate::annual::{outages, sampling};
 use crate::designs::scorecards;
-use crate::failure::failure_summary::{FailureSummary, summarize_failures};
-use crate::failure::which::which;
+use crate::failure::failure_summary::FailureSummary;
 use crate::format::block::{Block, Picture};
 use crate::format::markup::Backticks;
 use crate::format::table::Ink;
 use crate::format::terms;
+use crate::objective::summary::{Judgment, Summary};
 use crate::objective::{objectives, verdicts};
 use crate::outline::{conclusion, summary};
 use crate::summary::title;
 use hadr_core::numerals::number;
-use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
 use hadr_results::{Comparison, Held, Metric, Report, Scorecard, Verdict};
 use maud::{Markup, html};
@@ -32,18 +31,18 @@ const SHORT_LIST: usize = 5;
 
 /// `blocks` writes the statements that this screen shares with the other formats.
 pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl Fn(&[Block]) -> Markup) -> Markup {
-    let status = scorecards::status(&Scorecard::of(report));
+    let summary = Summary::of(report);
+    let status = summary.headline.verdict.map(terms::verdict);
+    let headline = conclusion::of_stress(report).unwrap_or_else(|| summary.headline.tally.clone());
     let context = [report.question.clone(), swept_values(report), title::inventory(report)];
     let context: Vec<String> = context.into_iter().flatten().collect();
-    let overload = if objectives::is_overload_a_miss(report) { None } else { objectives::overload(report) };
     let choice = summary::other_designs(report).map(|choice| blocks(&[choice])).unwrap_or_default();
     html! {
         (blocks(&summary::capacity_result(report)))
-        h2.conclusion { @if let Some(status) = status { (badge(status)) " " } span { (backticks.html(&conclusion::headline(report))) } }
+        h2.conclusion { @if let Some(status) = status { (badge(status)) " " } span { (backticks.html(headline.trim_end_matches('.'))) } }
         @if !context.is_empty() { p.faint { (backticks.html(&context.join(" · "))) } }
-        @if let Some(overload) = overload { p.verdict.doubtful { (backticks.html(&overload)) } }
-        (blocks(&summary::limitations(report)))
-        (answers(report, &choice, backticks))
+        (blocks(&summary::limitations(report, &summary)))
+        (answers(report, &summary, &choice, backticks))
     }
 }
 
@@ -58,30 +57,30 @@ fn swept_values(report: &Report) -> Option<String> {
 }
 
 /// The panels, in two columns of about the same height. `choice` says which of several designs to take.
-fn answers(report: &Report, choice: &Markup, backticks: Backticks) -> Markup {
-    let failures = summarize_failures(report);
+fn answers(report: &Report, summary: &Summary, choice: &Markup, backticks: Backticks) -> Markup {
     let comparison = report.comparison.as_ref().filter(|comparison| has_row_for_each(report, comparison));
     let designs = comparison.map(|comparison| designs(comparison, choice, backticks));
     let chart = if designs.is_some() { pictures::of_estate(report) } else { pictures::of_study(report) };
     let has_picture = designs.is_some() || chart.is_some();
 
-    let deciding_name = which(report, None).ok();
-    let deciding = failures.iter().find(|summary| Some(&*summary.failure.name) == deciding_name);
     let impact = html! {
-        @if let Some(deciding) = deciding {
+        @if let Some(deciding) = summary.deciding_failure() {
             div.panel #impact {
-                (impact::of_failure(report, deciding, backticks))
+                (impact::of_failure(report, deciding, &summary.failures, backticks))
                 @if !has_picture { (pictures::draw(report, &Picture::Timeline(deciding.failure.name.clone()))) }
             }
         }
     };
-    let downtime = downtime(report, backticks);
+    let downtime = downtime(report, summary, backticks);
     let misses = report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).count();
     let has_room = report.objectives.len() + (ROWS_OF_MISS - 1) * misses <= FULL_COLUMN;
 
     let has_objectives = !report.objectives.is_empty();
-    let verdicts =
-        if has_objectives { objective_list(report, backticks) } else { worst_failures(&failures, backticks) };
+    let verdicts = if has_objectives {
+        objective_list(report, &summary.objectives, backticks)
+    } else {
+        worst_failures(&summary.failures, backticks)
+    };
     let mut left = vec![verdicts];
     let mut right = Vec::new();
     if let Some(chart) = chart {
@@ -103,17 +102,15 @@ fn answers(report: &Report, choice: &Markup, backticks: Backticks) -> Markup {
     }
 }
 
-/// Misses come first, and then the objectives with the least margin. A long list folds its plain passes.
-fn objective_list(report: &Report, backticks: Backticks) -> Markup {
-    let mut all: Vec<&Verdict> = report.objectives.iter().collect();
-    all.shared_sort_by(|a, b| a.by_margin(b));
+/// A long list folds its plain passes.
+fn objective_list(report: &Report, all: &[Judgment], backticks: Backticks) -> Markup {
     let rows = if all.len() > FULL_COLUMN { SHORT_LIST } else { all.len() };
     let mut shown = Vec::new();
     let mut folded = Vec::new();
-    for objective in all {
-        let is_plain_pass = objective.verdict == Held::Met && verdicts::caveats(report, objective).is_empty();
+    for judgment in all {
+        let is_plain_pass = judgment.objective.verdict == Held::Met && judgment.caveats.is_empty();
         let list = if is_plain_pass && shown.len() >= rows { &mut folded } else { &mut shown };
-        list.push(verdict(report, objective, backticks));
+        list.push(verdict(report, judgment, backticks));
     }
     let notes = objectives::frequencies(report).into_iter().chain(objectives::statistic(report));
     let notes: Vec<String> = notes.map(|note| verdicts::sentence(&note)).collect();
@@ -132,10 +129,10 @@ fn objective_list(report: &Report, backticks: Backticks) -> Markup {
     }
 }
 
-fn verdict(report: &Report, objective: &Verdict, backticks: Backticks) -> Markup {
+fn verdict(report: &Report, Judgment { objective, caveats }: &Judgment, backticks: Backticks) -> Markup {
     let (word, ink) = terms::verdict(objective.verdict);
     let reason: Vec<String> = size_of_miss(objective).into_iter().chain(verdicts::reason(report, objective)).collect();
-    let mut notes = verdicts::caveats(report, objective);
+    let mut notes: Vec<String> = caveats.iter().map(|clause| verdicts::sentence(clause)).collect();
     notes.extend(outages::in_hours(report, objective));
     html! {
         li.(ink.class()) {
@@ -171,10 +168,11 @@ fn worst_failures(failures: &[FailureSummary], backticks: Backticks) -> Markup {
     }
 }
 
-fn downtime(report: &Report, backticks: Backticks) -> Markup {
+fn downtime(report: &Report, summary: &Summary, backticks: Backticks) -> Markup {
     let most = conclusion::downtime(report);
     let scope = summary::scope(report);
-    let doubts = sampling::doubts(report);
+    let mut doubts = sampling::doubts(report);
+    doubts.extend(summary.downtime_doubts.iter().map(|doubt| format!("{doubt}.")));
     html! {
         @if most.is_some() || scope.is_some() || !doubts.is_empty() {
             div.panel #downtime {
@@ -208,17 +206,12 @@ fn designs(comparison: &Comparison, choice: &Markup, backticks: Backticks) -> Ma
         let tightest = scorecard.objectives.iter().min_by(|a, b| a.by_margin(b))?;
         // The notes of this report belong to only one of the designs.
         let mut text = format!("{}: {}", tightest.name, objectives::result(&Report::default(), tightest));
-        let mut share = share_of_limit(tightest);
+        let share = share_of_limit(tightest);
         let misses = scorecard.objectives.iter().filter(|objective| objective.verdict == Held::Missed).count();
         if misses > 1 {
             text += &format!("; it misses {}", plural(misses - 1, "more objective"));
         }
-        if (word, ink) == terms::OVERLOAD
-            && let Some(peak) = scorecard.unjudged_overload()
-        {
-            text = format!("{} of its capacity", scorecards::obstacles(scorecard).join(", "));
-            share = Some(peak.value);
-        }
+        text.extend(scorecards::overload(scorecard).map(|overload| format!("; it {overload}")));
         Some(html! {
             li.(ink.class()) {
                 (badge((word, ink)))

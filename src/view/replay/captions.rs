@@ -2,11 +2,13 @@
 
 use crate::failure::backlog;
 use crate::failure::deciding;
-use crate::failure::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
+use crate::failure::failure_summary::{DEGRADED, FailureSummary};
 use crate::failure::phases::phases;
 use crate::failure::scope;
 use crate::format::markup::Backticks;
 use crate::format::terms;
+use crate::objective::summary::{Judgment, Summary, used};
+use crate::objective::verdicts::sentence;
 use crate::objective::{objectives, reason_lines};
 use crate::summary::title;
 use crate::topology::cards::utilization;
@@ -17,7 +19,7 @@ use hadr_results::failure::overload::{FULL, overloads};
 use hadr_results::failure::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
 use hadr_results::failure::replay::{RecordedFailure, Recording, rounded_time};
 use hadr_results::failure::timeline::TimelineEntry;
-use hadr_results::figure::amount::{beside, data, lasting, time};
+use hadr_results::figure::amount::{data, lasting, time};
 use hadr_results::figure::frequency::how_often;
 use hadr_results::objective::reason::Reason;
 use hadr_results::{Held, Metric, Redistribution, Report, Timeline, Verdict};
@@ -39,8 +41,8 @@ pub fn captions(report: &Report, recording: &Recording) -> Captions {
     let overloads = overloads(report);
     let peaks: Vec<_> = report.utilizations().filter(|(share, _)| *share > FULL).collect();
     let mut failures = Vec::new();
-    let summaries = summarize_failures(report);
-    for summary in &summaries {
+    let design = Summary::of(report);
+    for summary in &design.failures {
         let when = &*summary.failure.name;
         let Some(recorded) = recorded.get(when) else { continue };
         let mut caption = failure(summary);
@@ -68,41 +70,42 @@ pub fn captions(report: &Report, recording: &Recording) -> Captions {
         failures.push(caption);
     }
 
-    let mut verdicts: Vec<&Verdict> = report.objectives.iter().collect();
-    verdicts.shared_sort_by(|a, b| a.by_margin(b));
+    let (on_overloads, notes): (Vec<_>, Vec<_>) = design.notes.iter().partition(|note| note.overload.is_some());
     // Only a study of several designs knows the load that is offered to a pool which refuses users.
     let refusal = |failure: &FailureCaption| {
         Some(format!("Overload: {} {}.", failure.overload.as_ref()?, terms::occasion(report, &failure.when)))
     };
-    let overload = objectives::overload(report).or_else(|| failures.iter().find_map(refusal));
+    let overload = on_overloads.iter().map(|note| note.text.clone()).reduce(|all, next| all + " " + &next);
     Captions {
-        overload,
+        overload: overload.or_else(|| failures.iter().find_map(refusal)),
+        notes: notes.iter().map(|note| backticks.to_quotes(&note.text)).collect(),
         inventory: title::inventory(report),
-        tally: objectives::tally(report),
-        objectives: verdicts.into_iter().map(|verdict| objective(verdict, report)).collect(),
+        tally: design.headline.text(),
+        objectives: design.objectives.iter().map(|judgment| objective(judgment, report, backticks)).collect(),
         failures,
-        deciding: deciding::failure(report, &summaries).map(String::from),
+        deciding: design.deciding_failure().map(|deciding| deciding.failure.name.clone()),
         mixed_loads: super::units::mixed_loads(report, recording),
         simulated: report.losses.len(),
         equal_sites: report.repeated().equal_in_failures().cloned().collect(),
     }
 }
 
-fn objective(verdict: &Verdict, report: &Report) -> ObjectiveCaption {
+fn objective(judgment: &Judgment, report: &Report, backticks: Backticks) -> ObjectiveCaption {
+    let verdict = judgment.objective;
     let is_measured = verdict.verdict != Held::Untested;
-    let value = beside(verdict.metric, &verdict.unit, verdict.value, verdict.limit);
+    let value = objectives::value(verdict);
     // An estimate of zero is only a bound, which the result states.
     let is_bound = verdict.value == 0.0 && verdict.interval.is_some_and(|(_, high)| high > 0.0);
-    let used = if verdict.value > 0.0 { (verdict.value / verdict.limit).min(1.0) } else { 0.0 };
     ObjectiveCaption {
         name: verdict.name.clone(),
         verdict: verdict.verdict,
         word: terms::verdict(verdict.verdict).0.into(),
         value: if is_measured && !is_bound { value } else { String::new() },
         result: objectives::result(report, verdict),
-        used: (used * 1e3).round() / 1e3,
+        used: (used(verdict).min(1.0) * 1e3).round() / 1e3,
         when: verdict.when.clone(),
         reason: reason_lines::lines(report, verdict),
+        caveats: judgment.caveats.iter().map(|clause| backticks.to_quotes(&sentence(clause))).collect(),
         asks: Some(scope::asks(verdict)),
         remark: remark(report, verdict),
         keys: report.reason(&verdict.name).map(Reason::key_paths).unwrap_or_default(),
@@ -136,11 +139,11 @@ fn failure(summary: &FailureSummary) -> FailureCaption {
         seconds if failure.names_component() => format!("It stays down {}", lasting(seconds)),
         seconds => format!("It lasts {}", lasting(seconds)),
     };
-    let affected = if summary.affected.is_empty() { "0".into() } else { summary.affected_cell() };
+    let affected = if summary.affected.is_empty() { summary.nobody_cell().into() } else { summary.affected_cell() };
     let figures = [
         ("affected", Some(affected)),
         ("recovery", Some(recovery.clone()).filter(|text| !text.is_empty())),
-        ("degraded", (summary.time_degraded > 0.0).then(|| time(summary.time_degraded))),
+        ("degraded", (summary.time_degraded > 0.0).then(|| summary.degraded_cell())),
         ("data loss", summary.loses_data().then(|| data(summary.data_loss))),
         ("longest delay", summary.delays_work().then(|| backlog::delay(summary.delay))),
         ("peak utilization", (summary.utilization > 0.0).then(|| utilization(summary.utilization))),

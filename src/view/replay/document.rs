@@ -86,6 +86,7 @@ impl Writer {
             "title": terms::design(title),
             "tally": captions.tally,
             "overload": captions.overload,
+            "notes": captions.notes,
             "inventory": captions.inventory,
             "deciding": deciding,
             "objectives": captions.objectives,

@@ -4,46 +4,38 @@
 use super::{consequences, impact};
 use crate::annual::{data_risk, sampling, year};
 use crate::designs::{comparison, variants};
-use crate::failure::deciding;
-use crate::failure::failure_summary::summarize_failures;
 use crate::format::style::TextStyle;
 use crate::format::table::Ink;
 use crate::format::terms;
-use crate::objective::findings::{Doubted, doubts};
+use crate::objective::summary::Summary;
 use crate::objective::{objectives, verdicts};
 use hadr_core::phrase::{length, shell_option};
 use hadr_results::{Held, Report};
 
 impl TextStyle {
     pub fn answer(self, report: &Report) -> String {
-        let summaries = summarize_failures(report);
-        let deciding = deciding::failure(report, &summaries);
-        let mut sections =
-            vec![self.title(report) + &self.objectives(report, &[]) + &self.doubts(report, Doubted::All)];
-        if report.objectives.is_empty() {
-            sections.extend(impact::worst_failures(&summaries, self.width).map(|table| self.table(&table)));
+        let summary = Summary::of(report);
+        let deciding = summary.deciding_failure();
+        let mut sections = vec![self.title(report) + &self.objectives(report, &summary, &[])];
+        if summary.objectives.is_empty() {
+            sections.extend(impact::worst_failures(&summary.failures, self.width).map(|table| self.table(&table)));
         }
-        if let Some(summary) = summaries.iter().find(|summary| Some(&*summary.failure.name) == deciding) {
-            sections.push(consequences::print(report, summary, self));
-        }
-        sections.push(self.annual_figures(report));
+        sections.extend(deciding.map(|failure| consequences::print(report, failure, &summary.failures, self)));
+        sections.push(self.annual_figures(report, &summary));
         if let Some(comparison) = &report.comparison {
-            let table = variants::table(comparison).unwrap_or_else(|| comparison::summary(comparison, self.width));
+            let table =
+                variants::table(comparison, self.width).unwrap_or_else(|| comparison::summary(comparison, self.width));
             sections.push(self.table(&table));
         }
-        sections.push(self.scope(report) + &self.hints(report, deciding));
         sections.retain(|section| !section.is_empty());
-        sections.join("\n")
+        let hints = self.hints(report, deciding.map(|deciding| &*deciding.failure.name));
+        sections.join("\n") + &self.scope(report) + &hints
     }
 
-    fn doubts(self, report: &Report, figures: Doubted) -> String {
-        doubts(report, figures).iter().map(|doubt| self.warning(doubt)).collect()
-    }
-
-    fn annual_figures(self, report: &Report) -> String {
+    fn annual_figures(self, report: &Report, summary: &Summary) -> String {
         let mut text = year::summary(report).map(|table| self.table(&table)).unwrap_or_default();
         text.extend(data_risk::sentence(report).map(|sentence| self.paragraph(Ink::Plain, &(sentence + "."), 2)));
-        text += &self.doubts(report, Doubted::AnnualDowntime);
+        text.extend(summary.downtime_doubts.iter().map(|doubt| self.warning(doubt)));
         let caveats = sampling::statements(report);
         // More trials are worth a line only if they may decide a verdict.
         if report.objectives.iter().any(|objective| objective.is_annual() && objective.verdict == Held::Undecided) {

@@ -1,88 +1,97 @@
 //! The deciding failure in the summary: who is down for how long, what is lost, and where the load goes.
 
-use crate::failure::alike::components;
+use crate::failure::cohorts::Cohort;
 use crate::failure::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
-use crate::failure::load;
+use crate::failure::{cohorts, how_often, load};
 use crate::format::style::TextStyle;
 use crate::format::table::Ink;
 use crate::format::terms;
 use crate::objective::reason_lines::listed;
+use crate::objective::verdicts::sentence;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::one_line;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::figure::amount::{count, lasting, time};
-use hadr_results::figure::frequency::how_often;
 use hadr_results::{Metric, Report};
 
-pub(crate) fn print(report: &Report, summary: &FailureSummary, style: TextStyle) -> String {
+pub(crate) fn print(report: &Report, summary: &FailureSummary, all: &[FailureSummary], style: TextStyle) -> String {
     let when = &*summary.failure.name;
     let redistribution = load::find(report, when);
     let telling = redistribution.filter(|redistribution| load::is_telling(redistribution));
-    let pools = telling.and_then(|redistribution| load::summary(report, redistribution));
-    let mut sentences = vec![interruption(summary)];
-    sentences.extend(worst_time(report, summary));
-    sentences.extend(data_loss(report, summary));
-    sentences.extend(backlog(report, summary));
+    let pools = telling.and_then(|redistribution| load::summary(report, redistribution, style.width));
+    let mut sentences = sentences(report, summary);
     if redistribution.is_some_and(|found| found.moves.is_empty() && load::guest_moves(found).is_empty()) {
         sentences.push("No load moves to other servers.".into());
     }
-    let mut text = style.paragraph(Ink::Heading, &heading(report, summary), 2);
+    let mut text = style.paragraph(Ink::Heading, &heading(report, summary, all), 2);
     text += &style.message(&format!("  {}", one_line(&sentences.join(" "))));
     text.extend(pools.map(|table| style.table(&table)));
     text
 }
 
 /// `DECIDING FAILURE: site lisbon fails (once in 43 years)`.
-fn heading(report: &Report, summary: &FailureSummary) -> String {
+pub(crate) fn heading(report: &Report, summary: &FailureSummary, all: &[FailureSummary]) -> String {
     let occasion = terms::occasion(report, &summary.failure.name);
     let (_preposition, event) = occasion.split_once(' ').unwrap_or(("", &occasion));
-    let heading = format!("DECIDING FAILURE: {event}");
-    if summary.failure.is_sequence() {
-        return heading;
-    }
-    let Some(per_year) = summary.occurrence.per_year else { return heading };
-    let all = f64::from(components(summary));
-    let alike = if all > 1.0 { format!("any of {}: ", count(all)) } else { String::new() };
-    let any_time = if FailureName(&summary.failure.name).is_variation() { ", at any time" } else { "" };
-    format!("{heading} ({alike}{}{any_time})", how_often(all * per_year, 2))
+    let frequency = how_often::with_equals(summary, all).map(|text| format!(" ({text})"));
+    format!("DECIDING FAILURE: {event}{}", frequency.unwrap_or_default())
 }
 
-/// `25,000 users are typically down for 7.9 min. Service is degraded for 1.9 h.`
-pub(crate) fn interruption(summary: &FailureSummary) -> String {
+/// What a failure does. The first says how it affects users.
+pub(crate) fn sentences(report: &Report, summary: &FailureSummary) -> Vec<String> {
+    let mut sentences = vec![interruption(summary)];
+    sentences.extend(worst_time(report, summary));
+    sentences.extend(data_loss(report, summary));
+    sentences.extend(backlog(report, summary));
+    sentences
+}
+
+/// `25,000 users are typically down for 7.9 min, and degraded for 1.9 h.`
+fn interruption(summary: &FailureSummary) -> String {
     if summary.affected.is_empty() {
+        if summary.is_overloaded() {
+            return sentence(&summary.overload_text());
+        }
         return format!("No users are affected{}.", summary.condition());
     }
     let is_one = summary.affected.len() == 1 && summary.affected.values().all(|users| count(*users) == "1");
     let affected = summary.affected.iter().map(|(unit, &users)| with_unit(users, unit));
     let affected = format!("{} {}", affected.collect::<Vec<_>>().join(" and "), if is_one { "is" } else { "are" });
-    let degraded = lasting(summary.time_degraded);
+    let typically = |cohorts: &[Cohort], state: &str, seconds: f64| {
+        // The results of early releases do not count the users of each group.
+        clause(cohorts, &format!("typically {state}"))
+            .unwrap_or_else(|| format!("{affected} typically {state} {}", lasting(seconds)))
+    };
     if summary.recovery_time <= 0.0 {
+        let degraded = typically(&summary.degraded, "degraded", summary.time_degraded);
         return match summary.reason.as_deref() {
             _ if summary.time_degraded <= 0.0 => format!("{affected} down in some trials, but typically not."),
-            None | Some(DEGRADED) => format!("{affected} typically degraded {degraded}."),
-            Some(feature) => format!("{affected} typically degraded {degraded} ({feature})."),
+            None | Some(DEGRADED) => format!("{degraded}."),
+            Some(feature) => format!("{degraded} ({feature})."),
         };
     }
     let stages = summary.stage_texts();
-    let mut text = match summary.occurrence.recurring_outage {
-        _ if !stages.is_empty() => {
-            format!("Users recover in stages, typically with {}.", listed(&stages).unwrap_or_default())
+    let down = match (&stages[..], summary.occurrence.recurring_outage) {
+        ([_, _, ..], _) | ([_], Some(_)) => {
+            format!("Users recover in stages, typically with {}", listed(&stages).unwrap_or_default())
         }
-        Some(outage) if summary.recovery_time.is_infinite() => format!("{affected} down {}.", outage.text()),
-        // The demand in each unit has a recovery time of its own.
-        _ if summary.affected.len() > 1 && summary.recovery_time.is_finite() => {
-            format!("{affected} typically down for up to {}.", time(summary.recovery_time))
-        }
-        _ => format!("{affected} typically down {}.", lasting(summary.recovery_time)),
+        (_, Some(outage)) if summary.recovery_time.is_infinite() => format!("{affected} down {}", outage.text()),
+        _ => typically(&summary.down, "down", summary.recovery_time),
     };
-    if summary.time_degraded > 0.0 {
-        text += &format!(" Service is degraded {degraded}.");
+    match clause(&summary.degraded, "degraded") {
+        Some(degraded) if !summary.are_all_degraded() => format!("{down}. {degraded}."),
+        _ if summary.time_degraded > 0.0 => format!("{down}, and degraded {}.", lasting(summary.time_degraded)),
+        _ => format!("{down}."),
     }
-    text
+}
+
+/// `11,000 users are degraded for 44 min and 400 users for 12 h`.
+fn clause(cohorts: &[Cohort], state: &str) -> Option<String> {
+    cohorts::text(cohorts, &format!("{} {state}", cohorts.first()?.verb()))
 }
 
 /// None unless an RTO judges the same failure at another time, at which users are down for longer.
-pub(crate) fn worst_time(report: &Report, summary: &FailureSummary) -> Option<String> {
+fn worst_time(report: &Report, summary: &FailureSummary) -> Option<String> {
     let usual = FailureName(&summary.failure.name).usual();
     let rtos = || report.objectives.iter().filter(|objective| objective.metric == Metric::TimeToRecover);
     let mut cases = summarize_failures(report);
@@ -98,7 +107,7 @@ pub(crate) fn worst_time(report: &Report, summary: &FailureSummary) -> Option<St
     Some(format!("At the worst time ({name}), the outage goes on {}.", lasting(worst.recovery_time)))
 }
 
-pub(crate) fn data_loss(report: &Report, summary: &FailureSummary) -> Option<String> {
+fn data_loss(report: &Report, summary: &FailureSummary) -> Option<String> {
     if !summary.loses_data() {
         return None;
     }
@@ -111,7 +120,7 @@ pub(crate) fn data_loss(report: &Report, summary: &FailureSummary) -> Option<Str
     })
 }
 
-pub(crate) fn backlog(report: &Report, summary: &FailureSummary) -> Option<String> {
+fn backlog(report: &Report, summary: &FailureSummary) -> Option<String> {
     let mut clauses = vec![summary.delays_work().then(|| format!("Queued {}", summary.delay_text()))?];
     let backlogs = report.backlogs().iter().filter(|backlog| backlog.when == summary.failure.name);
     if let Some(worst) = backlogs.filter(|one| one.rejected > 0.0).max_by(|a, b| a.rejected.total_cmp(&b.rejected)) {

@@ -136,6 +136,9 @@ impl<'a> Groups<'a> {
             }
         }
         let mut all = [&self.failures, &self.maintenance, &self.incidents, &self.sequences].into_iter().flatten();
+        if all.clone().any(|line| line.0[0].lasting().is_some()) {
+            table.note("A → B: of A who are affected, only B are down for the whole time");
+        }
         let varies =
             |one: &FailureSummary| time(one.worst_recovery_time.max(one.recovery_time)) != time(one.recovery_time);
         if layout == Layout::Complete && all.any(|line| varies(&line.0[0])) {
@@ -170,7 +173,11 @@ fn cells(line: &Alike, layout: Layout) -> Vec<Cell> {
     let or_never = |seconds: f64| if seconds.is_infinite() { endless.into() } else { time(seconds) };
     let worst_trial = if is_complete { summary.worst_recovery_time } else { 0.0 };
     let pool = if is_complete { format!("{} ", summary.pool) } else { String::new() };
-    let affected = if summary.affected.is_empty() && !is_complete { "0".into() } else { summary.affected_cell() };
+    let affected = if summary.affected.is_empty() && (!is_complete || summary.is_overloaded()) {
+        summary.nobody_cell().into()
+    } else {
+        summary.affected_cell()
+    };
     let wait = match summary.reason.as_deref() {
         _ if !is_complete => "",
         _ if !summary.has_impact() => "no impact",
@@ -184,7 +191,7 @@ fn cells(line: &Alike, layout: Layout) -> Vec<Cell> {
         affected.into(),
         Cell::new(if_any(summary.recovery_time, or_never(summary.recovery_time)), ink),
         if_any(worst_trial, or_never(worst_trial)).into(),
-        if_any(summary.time_degraded, time(summary.time_degraded)).into(),
+        if_any(summary.time_degraded, summary.degraded_cell()).into(),
         if_any(summary.data_loss, data(summary.data_loss)).into(),
         Cell::new(
             if_any(summary.utilization, pool + &percent(summary.utilization)),

@@ -125,6 +125,11 @@ fn an_entry_that_a_caller_rewrites_has_no_data() {
     assert_eq!(after["timelines"][1]["events"], Value::Null);
 }
 
+/// The full text from its objectives on. The notes above them gain each finding whose kind is unknown.
+fn below_notes(report: &Report) -> String {
+    view::full(report, false).split_once("\nOBJECTIVES").expect("it has objectives").1.into()
+}
+
 #[test]
 fn a_result_without_the_data_has_the_same_views() {
     // Reasons, bottlenecks and rates have no sentence from which they could be recovered.
@@ -144,11 +149,12 @@ fn a_result_without_the_data_has_the_same_views() {
     result["inventory"] = json(&report)["inventory"].clone();
     let earlier = read(&result);
     assert_says(&view::full(&report, false), &["maintenance of web", "target 1 h in 99% of trials"]);
-    assert_eq!(view::full(&earlier, false), view::full(&report, false));
+    assert_eq!(below_notes(&earlier), below_notes(&report));
     // Without its kind, any finding may question a verdict, and so the summary has them all.
     assert_says(&view::answer(&earlier, false), &["no user reaches unused", "maintenance patching: users are down"]);
     let [earlier, report] = [earlier, report].map(|report| Report { findings: Vec::new(), ..report });
     assert_eq!(view::answer(&earlier, false), view::answer(&report, false));
+    assert_eq!(view::full(&earlier, false), view::full(&report, false));
 }
 
 #[test]
@@ -170,7 +176,7 @@ fn an_entry_of_an_unknown_kind_keeps_its_text() {
     result["findings"][0]["kind"] = "invented_later".into();
     result["objectives"][0]["target"]["kind"] = "invented_later".into();
     let later = read(&result);
-    assert_eq!(view::full(&later, false), view::full(&report, false));
+    assert_eq!(below_notes(&later), below_notes(&report));
     assert_eq!(json(&later)["timelines"][0]["events"][0], result["timelines"][0]["events"][1]);
 }
 

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Captions {
-    /// `6 of 7 met`.
+    /// The headline of the summary.
     pub tally: String,
     pub objectives: Vec<ObjectiveCaption>,
     /// The worst first. Only those that are recorded.
@@ -19,9 +19,12 @@ pub struct Captions {
     /// Lists of equal sites, of which only the first has failures.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub equal_sites: Vec<Vec<String>>,
-    /// The highest overload, as a sentence.
+    /// A sentence for each overloaded pool.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub overload: Option<String>,
+    /// The other notes of the summary.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// `7 servers, $9,600 per year`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inventory: Option<String>,
@@ -65,6 +68,9 @@ pub struct ObjectiveCaption {
     /// Its arithmetic, in one or two lines.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reason: Vec<String>,
+    /// What limits the verdict, in sentences.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub caveats: Vec<String>,
     /// The paths of the keys in that arithmetic, the most important first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<String>,

@@ -2,9 +2,10 @@
 
 use super::pools::{Series, VISIBLE};
 use crate::failure::failure_summary::FailureSummary;
+use crate::failure::overload;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{cut, one_line};
-use hadr_results::failure::overload::FULL;
+use hadr_results::failure::overload::{FULL, PoolOverload, is_at_capacity};
 use hadr_results::failure::stages;
 use hadr_results::figure::amount::{count, data, lasting, percent, time};
 use hadr_results::{Curve, Metric, Redistribution, Report};
@@ -58,7 +59,7 @@ pub(super) fn titles(
     let title = format!(
         "{}: {recovery}{}",
         cut(&summary.failure.sentence(), 48),
-        peak(pools, !summary.is_severe && !is_degraded)
+        peak(pools, !summary.is_severe && !is_degraded, longest_outage)
     );
 
     let affected = Some(summary.affected_text()).filter(|users| !users.is_empty());
@@ -68,7 +69,9 @@ pub(super) fn titles(
     let basis = is_typical.then(|| "Typical times".to_owned());
     // The title ends with the first return to full service, but tables add up all degraded time.
     let has_failback = load.repaired_at.zip(impairments.last()).is_some_and(|(repair, [from, _])| *from >= repair);
-    let degraded = if is_degraded && feature.is_some() {
+    let degraded = if summary.degraded.len() > 1 {
+        summary.degraded_text()
+    } else if is_degraded && feature.is_some() {
         Some(format!("degraded mode until {}", time(full_service)))
     } else if is_degraded && summary.time_degraded > impaired + NEGLIGIBLE {
         let failback = if has_failback { ", with the failback" } else { "" };
@@ -76,8 +79,22 @@ pub(super) fn titles(
     } else {
         None
     };
-    let facts = [basis, affected.map(|users| format!("{users} affected")), degraded, delay, data_loss, omitted];
+    let facts = [
+        basis,
+        affected.map(|users| format!("{users} affected")),
+        degraded,
+        overloaded(report, &load.when),
+        delay,
+        data_loss,
+        omitted,
+    ];
     [title, facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")].map(|text| one_line(&text))
+}
+
+/// `web: over capacity for 14 h`, for the highest overload in a failure.
+fn overloaded(report: &Report, when: &str) -> Option<String> {
+    let highest = PoolOverload::all(report).into_iter().find(|overload| overload.when == when)?;
+    Some(format!("{}: {}", cut(&highest.pool, 24), overload::duration(&highest)?))
 }
 
 /// `no recovery for 400 of 9,600 users`: those who are down at the end of the curves, and at their peak.
@@ -107,8 +124,8 @@ fn are_backlogs_full(report: &Report, when: &str, curves: &[&Curve]) -> bool {
 }
 
 /// The highest of the drawn loads that the failure raises, or of all if it raises none. `is_good`: the title so far is
-/// good news, which an overload qualifies.
-fn peak(all: &[Series], is_good: bool) -> String {
+/// good news, which an overload qualifies unless it ends within the `outage`.
+fn peak(all: &[Series], is_good: bool, outage: Option<[f64; 2]>) -> String {
     let is_raised = |series: &Series| series.highest() > VISIBLE * series.pools[0].stages.before.pressure();
     let rated = || all.iter().filter(|series| series.pools[0].stages.peak.utilization.is_some());
     let by_height =
@@ -123,9 +140,18 @@ fn peak(all: &[Series], is_good: bool) -> String {
     } else {
         "peaks at"
     };
+    let mut full = series.pools[0].series.iter().filter(|point| is_at_capacity(point)).peekable();
+    let stays_full = series.pools[0].series.last().is_some_and(is_at_capacity);
+    let is_within_outage = !stays_full
+        && full.peek().is_some()
+        && outage.is_some_and(|[from, to]| full.all(|point| (from..to).contains(&point.at)));
+    let link = match (share > FULL && is_good && !is_brief, is_within_outage) {
+        (false, _) => ";",
+        (true, true) => "; before that,",
+        (true, false) => ", but",
+    };
     format!(
-        "{} {} {}{verb} {}",
-        if share > FULL && is_good && !is_brief { ", but" } else { ";" },
+        "{link} {} {}{verb} {}",
         cut(&series.pools[0].pool, 24),
         if is_brief { "briefly " } else { "" },
         percent(share)

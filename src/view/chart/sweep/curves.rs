@@ -94,7 +94,7 @@ fn panel(plot: &mut Plot, series: &Series, xs: &[f64], best: Option<f64>) -> Dra
     points.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
     plot.curve(&points.iter().map(|(x, point)| (*x, point.figure.value)).collect::<Vec<_>>(), SLATE)?;
     for &(x, point) in &points {
-        let color = palette::of_verdict(point.verdict());
+        let color = palette::of_point(point);
         if let Some((low, high)) = point.figure.interval
             && series.measure.is_estimated()
         {

@@ -48,7 +48,7 @@ fn cell(design: &Contender, point: Option<&Point>, letters: Letters, width: f64,
             Some(terms::amount_beside(&objective.judged(&design.card.downtime)?, objective.limit))
         });
     }
-    let status = if obstacles.is_empty() { word.into() } else { format!("{word}: {}", some_of(obstacles, 1)) };
+    let status = scorecards::status_text(word, &some_of(obstacles, 1), &design.card);
     let mut lines = letters.lines(&status, width, most.clamp(1, 2));
     lines.extend(figure.into_iter().chain(design.size()));
     lines.retain(|line| !line.is_empty() && letters.width(line) <= width);

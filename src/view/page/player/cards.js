@@ -148,6 +148,8 @@ export function usersCard(title, groups, playback) {
   const only = groups.length === 1 ? groups[0] : undefined;
   const users = only && playback.users.get(only.name);
   const backlog = playback.backlogs.find(({ of }) => of === only?.name);
+  // An overloaded pool may not serve all users who are not down.
+  const unharmed = playback.failure.caption.peaks ? "none down" : "all served";
   if (only) node.dataset.users = only.name;
   const draw = (/** @type {number} */ time) => {
     bar.draw(time);
@@ -160,7 +162,7 @@ export function usersCard(title, groups, playback) {
     if (waiting) parts.push(waiting);
     node.classList.toggle("waiting", Boolean(waiting));
     setText(size, `${playback.count(active)} ${only.unit}`);
-    setText(note, parts.join(" · ") || (active > 0 ? "all served" : "no demand"));
+    setText(note, parts.join(" · ") || (active > 0 ? unharmed : "no demand"));
     node.dataset.detail = `${only.name} · ${size.textContent} · ${note.textContent}`;
   };
   return { node, draw };

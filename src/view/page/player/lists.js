@@ -126,6 +126,7 @@ export class ObjectiveList {
       if (earlier && (earlier.value !== value || earlier.word !== word))
         parts.push(element("small", "before", `before: ${earlier.word} ${earlier.value}`));
       if (verdict === "missed") parts.push(...reason.map((line) => element("small", "", line)));
+      if (objective.caveats) parts.push(element("small", "", objective.caveats.join(" ")));
       const hasReplay = design?.failures.some(({ caption }) => caption.when === when);
       const classes = `objective ${verdict}`;
       const node = hasReplay
@@ -135,7 +136,7 @@ export class ObjectiveList {
       node.title = [hasReplay ? `${result}. Click to replay the worst case.` : result, ...reason].join("\n");
       return node;
     });
-    const notes = doubts.map((text) => element("p", "doubt", text));
+    const notes = [...(design?.notes ?? []), ...doubts].map((text) => element("p", "doubt", text));
     if (items.length > 0) notes.push(element("p", "", "Bars: the share of each limit that is used."));
     this.list.replaceChildren(...items, ...notes);
     if (before?.inventory && before.inventory !== design?.inventory)

@@ -93,8 +93,8 @@ export class Player {
     const nodes = tabs.map(({ title, tally, is_overloaded }, index) => {
       const node = button("", () => this.host.selectDesign(index), title);
       if (!tally) node.append(element("small", "", "…"));
-      else if (is_overloaded && tally[0] === tally[1]) node.append(element("small", "overload", "OVERLOAD"));
       else if (tally[1] > 0) node.append(element("small", tally[0] < tally[1] ? "unmet" : "met", tally.join("/")));
+      if (is_overloaded) node.append(element("small", "overload", "▲ overload"));
       node.ariaPressed = String(index === selected);
       return node;
     });

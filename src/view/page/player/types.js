@@ -16,6 +16,7 @@
  * @property {string} title
  * @property {string} tally
  * @property {string | null} overload
+ * @property {string[]} notes What else qualifies the verdict.
  * @property {string | null} inventory Its servers and its cost.
  * @property {string | null} deciding The failure to open on.
  * @property {Objective[]} objectives
@@ -43,6 +44,7 @@
  * @property {string} [asks] Its target and its scope.
  * @property {string} [remark] Its statistic, or how often it is missed.
  * @property {string[]} [reason] Its arithmetic, in one or two lines.
+ * @property {string[]} [caveats] What limits the verdict.
  * @property {string[]} [keys] The paths in that arithmetic, the most important first.
  */
 

@@ -1,0 +1,70 @@
+//! Annual downtime as the mean over all users, since the worst user group can be a small one.
+
+use crate::{FULL_SERVICE, Metric, Report, Row, Scope};
+use hadr_core::ordering::CollectTree;
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// The downtime of the user groups that have a feature, each weighted by its size.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct MeanDowntime {
+    /// As in [`Row::feature`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub feature: Option<String>,
+    /// The size of those groups together, in `unit`.
+    pub count: f64,
+    pub unit: String,
+    /// A share of the elapsed time.
+    pub unavailability: f64,
+    /// The mean of the groups' intervals, which errs on the wide side unless they share all their outages.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub interval: Option<(f64, f64)>,
+}
+
+impl MeanDowntime {
+    /// For the whole service, full service and each feature, if several user groups have it and share a unit.
+    pub fn all(report: &Report) -> Vec<Self> {
+        let sizes = report.rows.iter().filter(|row| row.metric == Metric::Count && row.scope() == Scope::Normal);
+        let sizes: BTreeMap<&str, &Row> = sizes.map(|row| (&*row.of, row)).collect_tree();
+        let mut by_feature: BTreeMap<Option<&str>, BTreeMap<&str, &Row>> = BTreeMap::new();
+        for row in report.elapsed_rows().filter(|row| row.metric == Metric::Unavailability && row.because.is_none()) {
+            by_feature.entry(row.feature.as_deref()).or_default().insert(&row.of, row);
+        }
+        // A group that is never degraded has no row for full service.
+        let whole_service = by_feature.get(&None).cloned().unwrap_or_default();
+        if let Some(full_service) = by_feature.get_mut(&Some(FULL_SERVICE)) {
+            for (group, row) in whole_service {
+                full_service.entry(group).or_insert(row);
+            }
+        }
+        by_feature.retain(|_, groups| groups.len() > 1);
+        by_feature.iter().filter_map(|(feature, groups)| Self::new(report, *feature, groups, &sizes)).collect()
+    }
+
+    /// `downtimes` and `sizes` are by user group.
+    fn new(
+        report: &Report,
+        feature: Option<&str>,
+        downtimes: &BTreeMap<&str, &Row>,
+        sizes: &BTreeMap<&str, &Row>,
+    ) -> Option<Self> {
+        let unit = &sizes.get(downtimes.keys().next()?)?.unit;
+        let mut count = 0.0;
+        let mut down = 0.0;
+        let mut bounds = Some((0.0, 0.0));
+        for (group, row) in downtimes {
+            let size = sizes.get(group).filter(|size| size.unit == *unit)?;
+            let users = size.value * f64::from(report.repeated().user_groups(group));
+            count += users;
+            down += users * row.value;
+            bounds = bounds.zip(row.interval).map(|(sum, (low, high))| (sum.0 + users * low, sum.1 + users * high));
+        }
+        (count > 0.0).then(|| Self {
+            feature: feature.map(String::from),
+            count,
+            unit: unit.clone(),
+            unavailability: down / count,
+            interval: bounds.map(|(low, high)| (low / count, high / count)),
+        })
+    }
+}

@@ -1,0 +1,115 @@
+//! Gives each duration its own number of users, so that the worst user group does not speak for all.
+
+use hadr_core::numerals::with_unit;
+use hadr_core::ordering::SharedSort;
+use hadr_results::failure::topology::{Caller, DependencyKind};
+use hadr_results::figure::amount::{count, lasting, time};
+use hadr_results::{Metric, Report, Row};
+use hadr_scenario::without_place;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The unit in which an estate counts who is affected, from `MANY_GROUPS` on.
+pub(super) const GROUPS: &str = "user groups";
+pub(super) const MANY_GROUPS: usize = 3;
+/// Durations within this factor share a cohort.
+const SIMILAR: f64 = 1.25;
+/// The most cohorts of one unit. The last one takes all the shorter durations.
+const MOST: usize = 3;
+
+/// Users who are down, or degraded, for about the same time.
+#[derive(Clone, Debug)]
+pub(crate) struct Cohort<'a> {
+    pub users: f64,
+    pub unit: &'a str,
+    /// In seconds, of its user groups.
+    longest: f64,
+    shortest: f64,
+    /// The user group with the longest duration.
+    slowest: &'a str,
+}
+
+impl<'a> Cohort<'a> {
+    /// The shortest first. A user group has the size of its `size` row, and the longest of its `durations`.
+    pub(super) fn all(
+        rows: &[&'a Row],
+        size: Metric,
+        durations: impl Iterator<Item = &'a Row>,
+        counts_groups: bool,
+    ) -> Vec<Self> {
+        let mut by_group: BTreeMap<&str, f64> = BTreeMap::new();
+        for row in durations {
+            let longest = by_group.entry(&row.of).or_default();
+            *longest = longest.max(row.value);
+        }
+        let mut groups = Vec::new();
+        for &row in rows.iter().filter(|row| row.metric == size && row.value > 0.0) {
+            groups.extend(by_group.get(&*row.of).map(|seconds| (row, *seconds)));
+        }
+        groups.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
+
+        let mut all: Vec<Self> = Vec::new();
+        for (row, seconds) in groups {
+            let (users, unit) = if counts_groups { (1.0, GROUPS) } else { (row.value, &*row.unit) };
+            let is_last = all.iter().filter(|cohort| cohort.unit == unit).count() == MOST;
+            match all.iter_mut().rfind(|cohort| cohort.unit == unit) {
+                Some(cohort) if is_last || cohort.longest <= SIMILAR * seconds => {
+                    cohort.users += users;
+                    cohort.shortest = seconds;
+                }
+                _ => all.push(Self { users, unit, longest: seconds, shortest: seconds, slowest: &row.of }),
+            }
+        }
+        all.reverse();
+        all
+    }
+
+    /// `400 users`, `4 user groups`, or in place of `1 user group` its name.
+    pub fn who(&self) -> String {
+        if self.unit == GROUPS && self.users == 1.0 {
+            format!("“{}”", self.slowest)
+        } else {
+            with_unit(self.users, self.unit)
+        }
+    }
+
+    /// `for 12 h`, or `for up to 12 h` if its groups differ.
+    pub fn how_long(&self) -> String {
+        if time(self.shortest) == time(self.longest) {
+            lasting(self.longest)
+        } else {
+            format!("for up to {}", time(self.longest))
+        }
+    }
+
+    pub fn verb(&self) -> &'static str {
+        if count(self.users) == "1" { "is" } else { "are" }
+    }
+}
+
+/// `11,000 users degraded for 44 min and 400 users for 12 h`, where `state` is `degraded`. None without cohorts.
+pub(crate) fn text(cohorts: &[Cohort], state: &str) -> Option<String> {
+    let (first, others) = cohorts.split_first()?;
+    let mut text = format!("{} {state} {}", first.who(), first.how_long());
+    for (number, cohort) in (1..).zip(others) {
+        let link = if number == others.len() { " and" } else { "," };
+        text += &format!("{link} {} {}", cohort.who(), cohort.how_long());
+    }
+    Some(text)
+}
+
+/// Whether each user group has an application of its own, on shared hosts. One person then belongs to several groups,
+/// so their sum is no number of people.
+pub(super) fn is_estate(report: &Report) -> bool {
+    let Some(topology) = &report.topology else { return false };
+    let mut guests = BTreeSet::new();
+    let mut entries = BTreeSet::new();
+    for dependency in &topology.dependencies {
+        if let (Caller::Service(name), DependencyKind::Host) = (&dependency.from, &dependency.kind) {
+            guests.insert(without_place(name));
+        } else if dependency.kind == DependencyKind::Entry {
+            entries.extend(dependency.to.first().map(|name| without_place(name)));
+        }
+    }
+    let are_people = topology.users.iter().all(|group| group.unit == "users");
+    are_people && entries.len() == topology.users.len() && entries.is_subset(&guests)
+}

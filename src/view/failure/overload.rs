@@ -1,0 +1,57 @@
+//! The overloads of a design in words. An overload is a fact beside the verdict, and never a verdict itself.
+
+use crate::format::terms;
+use hadr_core::phrase::one_line;
+use hadr_results::failure::overload::PoolOverload;
+use hadr_results::figure::amount::{beside, lasting};
+use hadr_results::{Metric, Report};
+
+/// A lower overload of the same pool is worth a line if it lasts more than so many times as long.
+const MUCH_LONGER: f64 = 2.0;
+
+/// The highest overload of each pool, followed by its longest if that is much longer.
+pub(crate) fn notable(report: &Report) -> Vec<PoolOverload> {
+    let all = PoolOverload::all(report);
+    let mut notable: Vec<PoolOverload> = Vec::new();
+    for highest in &all {
+        if notable.iter().any(|known| known.pool == highest.pool) {
+            continue;
+        }
+        notable.push(highest.clone());
+        let of_pool = all.iter().rev().filter(|other| other.pool == highest.pool);
+        let longest = of_pool.max_by(|a, b| a.duration.total_cmp(&b.duration)).unwrap_or(highest);
+        if highest.duration > 0.0 && longest.duration > MUCH_LONGER * highest.duration {
+            notable.push(longest.clone());
+        }
+    }
+    notable
+}
+
+/// `web at 150% after site a fails; over capacity for 14 h`.
+pub(crate) fn statement(report: &Report, overload: &PoolOverload) -> String {
+    let verb = if overload.is_offered { "is offered" } else { "at" };
+    let occasion = terms::occasion(report, &overload.when);
+    let mut text = format!("{} {verb} {} {occasion}", overload.pool, height(overload.utilization));
+    text.extend(duration(overload).map(|duration| format!("; {duration}")));
+    one_line(&text)
+}
+
+/// `web (150%, over capacity for 14 h)`.
+pub(crate) fn brief(overload: &PoolOverload) -> String {
+    let duration = duration(overload).map(|duration| format!(", {duration}")).unwrap_or_default();
+    format!("{} ({}{duration})", overload.pool, height(overload.utilization))
+}
+
+/// `over capacity for 14 h`. None if the result does not say.
+pub(crate) fn duration(overload: &PoolOverload) -> Option<String> {
+    if overload.crashes {
+        return Some("its servers crash".into());
+    }
+    let state = if overload.is_offered { "full" } else { "over capacity" };
+    (overload.duration > 0.0).then(|| format!("{state} {}", lasting(overload.duration)))
+}
+
+/// A utilization, with the digits that tell it from 100%.
+pub(crate) fn height(utilization: f64) -> String {
+    beside(Metric::Utilization, "1", utilization, 1.0)
+}

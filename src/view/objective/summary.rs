@@ -1,0 +1,127 @@
+//! What every view says first about a design. The terminal, Markdown, the HTML report, the replay and the charts only
+//! lay it out, so they cannot disagree on a verdict or on what limits it.
+
+use super::findings::{Doubted, doubts};
+use super::{caveats, coverage};
+use crate::failure::failure_summary::{FailureSummary, summarize_failures};
+use crate::failure::{deciding, overload};
+use crate::format::table::Ink;
+use crate::format::terms;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_results::failure::overload::PoolOverload;
+use hadr_results::{Held, Report, Verdict};
+
+/// The most overloads with a note each. The others share one.
+const OVERLOADS: usize = 4;
+
+pub(crate) struct Summary<'a> {
+    pub headline: Headline,
+    /// Misses come first, and then the objectives that are nearest to their limits.
+    pub objectives: Vec<Judgment<'a>>,
+    /// What qualifies the verdict, and belongs to no single objective.
+    pub notes: Vec<SummaryNote>,
+    /// The findings that can make the annual downtime wrong.
+    pub downtime_doubts: Vec<String>,
+    /// The worst first.
+    pub failures: Vec<FailureSummary<'a>>,
+    deciding: Option<&'a str>,
+}
+
+/// The one verdict on a design.
+pub(crate) struct Headline {
+    /// None without objectives.
+    pub verdict: Option<Held>,
+    /// `1 of 3 objectives missed, 1 untested`.
+    pub tally: String,
+}
+
+/// An objective, with what limits its verdict.
+pub(crate) struct Judgment<'a> {
+    pub objective: &'a Verdict,
+    /// Clauses that begin with a word of ours.
+    pub caveats: Vec<String>,
+}
+
+pub(crate) struct SummaryNote {
+    pub text: String,
+    /// The overload that it states, for the views that also draw it.
+    pub overload: Option<PoolOverload>,
+}
+
+impl<'a> Summary<'a> {
+    pub fn of(report: &'a Report) -> Self {
+        let mut objectives: Vec<&Verdict> = report.objectives.iter().collect();
+        objectives.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(used(b).total_cmp(&used(a))));
+        let judgment = |objective| Judgment { objective, caveats: caveats::clauses(report, objective) };
+        let failures = summarize_failures(report);
+        Self {
+            headline: Headline::of(report),
+            objectives: objectives.into_iter().map(judgment).collect(),
+            notes: notes(report),
+            downtime_doubts: doubts(report, Doubted::AnnualDowntime),
+            deciding: deciding::failure(report, &failures),
+            failures,
+        }
+    }
+
+    pub fn deciding_failure(&self) -> Option<&FailureSummary<'a>> {
+        self.failures.iter().find(|summary| Some(&*summary.failure.name) == self.deciding)
+    }
+}
+
+impl Headline {
+    fn of(report: &Report) -> Self {
+        let verdict = Held::worst(report.objectives.iter().map(|objective| objective.verdict));
+        let (counted, outcome) = match verdict {
+            None => return Self { verdict, tally: "No objectives are defined".into() },
+            Some(Held::Missed) => (Held::Missed, "missed"),
+            Some(_) => (Held::Met, "met"),
+        };
+        let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
+        let mut tally = format!("{} of {} {outcome}", count(counted), plural(report.objectives.len(), "objective"));
+        for open in [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0) {
+            tally += &format!(", {} {}", count(open), terms::verdict(open).0.to_lowercase());
+        }
+        Self { verdict, tally }
+    }
+
+    /// `FAIL: 1 of 3 objectives missed, 1 untested`.
+    pub fn text(&self) -> String {
+        match self.verdict {
+            Some(held) => format!("{}: {}", terms::verdict(held).0, self.tally),
+            None => self.tally.clone(),
+        }
+    }
+
+    pub fn ink(&self) -> Ink {
+        self.verdict.map_or(Ink::Plain, |held| terms::verdict(held).1)
+    }
+}
+
+/// The share of its limit that a figure takes.
+pub(crate) fn used(objective: &Verdict) -> f64 {
+    if objective.value > 0.0 { objective.value / objective.limit } else { 0.0 }
+}
+
+/// The overloads, what no objective covers, and the findings that can make a verdict wrong.
+fn notes(report: &Report) -> Vec<SummaryNote> {
+    let mut overloads = overload::notable(report);
+    let mut further = overloads.split_off(overloads.len().min(OVERLOADS));
+    further.dedup_by(|later, earlier| later.pool == earlier.pool);
+    let mut notes = Vec::new();
+    for overload in overloads {
+        let text = format!("Overload: {}.", overload::statement(report, &overload));
+        notes.push(SummaryNote { text, overload: Some(overload) });
+    }
+
+    let mut texts = Vec::new();
+    if !further.is_empty() {
+        let pools = some_of(further.iter().map(overload::brief), OVERLOADS);
+        texts.push(one_line(&format!("Further overloads: {pools}.")));
+    }
+    texts.extend(coverage::gaps(report));
+    texts.extend(doubts(report, Doubted::All));
+    notes.extend(texts.into_iter().map(|text| SummaryNote { text, overload: None }));
+    notes
+}
