@@ -3,7 +3,8 @@
 use super::quorums::set;
 use super::scheduling::cluster;
 use super::support::{
-    assert_entry, assert_warns, calling, from_resources, model, object, resource, service, text, warns, workload,
+    assert_entry, assert_warns, calling, from_objects, from_resources, model, object, resource, service, text, warns,
+    workload,
 };
 use hadr::import::Imported;
 use serde_json::{Value, json};
@@ -235,4 +236,22 @@ fn a_name_for_service_discovery_gives_a_warning() {
     for values in [json!({"service_registries": [{}]}), json!({"service_connect_configuration": [{"service": [{}]}]})] {
         assert_warns(&from_resources(&[resource("ecs_service", "app", values)]), "to the `needs` of its clients");
     }
+}
+
+#[test]
+fn the_name_of_a_database_is_no_host() {
+    let is_needed = |variable, name| {
+        let imported = from_objects(&[
+            workload("Deployment", "client", 1, calling(variable, name)),
+            workload("Deployment", "wiki", 1, json!({"containers": [{"image": "wiki"}]})),
+            workload("Deployment", "orders", 1, json!({"containers": [{"image": "postgres:17"}]})),
+            service(name, "ClusterIP"),
+        ]);
+        imported.scenario.contains(&format!("needs: {name}"))
+    };
+    for variable in ["POSTGRES_DB", "MYSQL_DATABASE", "DB_NAME", "KC_DB_URL_DATABASE", "db.schema"] {
+        assert!(!is_needed(variable, "wiki"), "{variable}");
+    }
+    assert!(!is_needed("DB_NAME", "orders"));
+    assert!(is_needed("BACKEND", "wiki") && is_needed("DB_HOST", "orders") && is_needed("ORDERS_DB", "orders"));
 }

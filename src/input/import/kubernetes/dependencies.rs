@@ -30,6 +30,19 @@ const HOST_WORDS: [&str; 11] = [
 /// The keys of a connection string whose values are names within a server.
 const NAME_KEYS: [&str; 9] =
     ["dbname", "database", "catalog", "schema", "user", "username", "id", "password", "application_name"];
+/// The endings of variables that name a database within a server, without punctuation.
+const DATABASE_NAMES: [&str; 10] = [
+    "dbname",
+    "databasename",
+    "dbdatabase",
+    "schema",
+    "keyspace",
+    "postgresdb",
+    "pgdatabase",
+    "postgresdatabase",
+    "postgresqldatabase",
+    "mysqldatabase",
+];
 const SECRET_WORDS: [&str; 5] = ["user", "pass", "secret", "token", "key"];
 
 pub(super) fn import<'a>(
@@ -136,6 +149,10 @@ impl Scan<'_, '_> {
                 }
                 let is_telemetry = || telemetry::is_setting(key) || telemetry::is_setting(label);
                 match resolve() {
+                    Some(target)
+                        if word == value
+                            && !word.contains('.')
+                            && is_database_name(key, topology[target.service].role) => {}
                     // `METRICS_DB` may well be the application's own data.
                     Some(target) if topology[target.service].role != Role::Store && is_telemetry() => {
                         self.warn(telemetry::WARNING, key, topology);
@@ -179,6 +196,14 @@ impl Scan<'_, '_> {
 fn has(text: &str, words: &[&str]) -> bool {
     let text = text.to_ascii_lowercase();
     words.iter().any(|word| text.contains(word))
+}
+
+/// Whether a variable whose whole value is the name of a service with this role names a database instead.
+fn is_database_name(key: &str, role: Role) -> bool {
+    let key = key.to_ascii_lowercase().replace(['_', '-', '.'], "");
+    let ends_with = |endings: &[&str]| endings.iter().any(|ending| key.ends_with(ending));
+    // `ORDERS_DB` can be a host too, but only that of a database.
+    ends_with(&DATABASE_NAMES) || ends_with(&["db", "database"]) && role != Role::Store
 }
 
 fn is_remote(host: &str) -> bool {
