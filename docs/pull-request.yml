@@ -27,5 +27,6 @@ jobs:
           hadr run "$DESIGN" --against "$RUNNER_TEMP/before.yaml" -o "$RUNNER_TEMP/change.md" || code=$?
           # Show the comparison in the summary of this run.
           test ! -f "$RUNNER_TEMP/change.md" || cat "$RUNNER_TEMP/change.md" >> "$GITHUB_STEP_SUMMARY"
-          # Exit code 5 means that an objective is inconclusive, which does not fail the check.
+          # Exit code 5 means that an objective is inconclusive or untested, which does not fail the check.
+          # Nor does a deleted or loosened objective: the comparison says what it would give.
           test "$code" -eq 5 || exit "$code"

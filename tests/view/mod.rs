@@ -2,6 +2,7 @@
 //! `HADR_RENEW=1 cargo test --test main view::` rewrites the output, for review.
 
 #[cfg(feature = "charts")]
+mod against;
 mod agreement;
 #[cfg(feature = "charts")]
 mod capacity_chart;

@@ -72,7 +72,20 @@ pub(crate) fn caveats(comparison: &Comparison) -> Vec<String> {
     let designs = || comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?)));
     let unpriced = unpriced(designs().map(|(_, scorecard)| scorecard));
     let caveats = [only_by_own_objectives(comparison), missing_hazards(designs()), unpriced];
-    caveats.into_iter().flatten().collect()
+    let deleted = deleted_objectives(comparison).into_iter().map(|objective| {
+        let design = terms::design(&comparison.designs[1].title);
+        let verdict = obstacle(&Report::default(), objective);
+        format!("{design}: the objective {} is deleted. It would give {verdict}", objective.name)
+    });
+    deleted.chain(caveats.into_iter().flatten()).collect()
+}
+
+/// If one design is compared with the baseline, as by `--against`: its verdicts by the objectives that it lacks.
+fn deleted_objectives(comparison: &Comparison) -> Vec<&Verdict> {
+    let [_, design] = &comparison.designs[..] else { return Vec::new() };
+    let Some(scorecard) = &design.scorecard else { return Vec::new() };
+    let is_deleted = |objective: &&Verdict| scorecard.objectives.iter().all(|own| own.name != objective.name);
+    scorecard.standing.baseline_objectives.iter().filter(is_deleted).collect()
 }
 
 fn horizon_warning(best: Option<&Scorecard>, judged: &[&Scorecard], unjudged: &[&Scorecard]) -> Option<String> {
@@ -131,9 +144,13 @@ fn only_by_own_objectives(comparison: &Comparison) -> Option<String> {
     let shown_as_passing = designs.filter(|(_, scorecard)| scorecard.verdict() == Some(Held::Met));
     let rank = |scorecard: &Scorecard| scorecard.inventory.as_ref().map(Inventory::rank);
     let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
+    // A single change is reviewed whatever it costs.
+    let best = best.filter(|_| comparison.designs.len() > 2);
     let cheaper = shown_as_passing.filter(|(_, scorecard)| best.is_none_or(|best| rank(scorecard) < rank(best)));
-    let unmet =
-        cheaper.filter_map(|(title, scorecard)| Some((rank(scorecard), title, scorecard.unmet_of_baseline().next()?)));
+    let deleted = deleted_objectives(comparison);
+    let is_kept = |objective: &&Verdict| !deleted.contains(objective);
+    let unmet = cheaper
+        .filter_map(|(title, scorecard)| Some((rank(scorecard), title, scorecard.unmet_of_baseline().find(is_kept)?)));
     let (_, title, objective) = unmet.min_by_key(|(rank, ..)| *rank)?;
     let obstacle = obstacle(&Report::default(), objective);
     Some(format!("{} passes only its own objectives. By the baseline's: {obstacle}", terms::design(title)))
