@@ -138,6 +138,10 @@ pub enum Note {
     },
     NoCapacity,
     NoDataProtection,
+    /// The objective has the key `untested`, with this text.
+    UnknownLimit {
+        reason: String,
+    },
     /// No random failure can cause the losses that the objective limits.
     NoRandomLoss,
     HoursOutsideHorizon,
@@ -347,6 +351,7 @@ impl Note {
                 format!("only the worst {sampled} double failures had random trials")
             }
             Self::NoCapacity => "no pool that it covers has a `capacity_each`".into(),
+            Self::UnknownLimit { reason } => format!("its limit is not known: {reason}"),
             Self::NoDataProtection => "no replication or backup is defined".into(),
             Self::NoRandomLoss => {
                 "no random failure can cause such data loss: add `corruptions`, or a failure mode with `destroys`"

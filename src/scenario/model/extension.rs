@@ -238,12 +238,18 @@ impl ObjectiveExtension {
 pub(crate) struct RtoExtension {
     /// Only for failures that start in these hours; by default, at any time.
     pub hours: Option<Hours>,
+    /// Why the limit is not known yet. The objective is then untested, whatever `at_most` says.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub untested: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RpoExtension {
     /// Only for failures that start in these hours; by default, at any time.
     pub hours: Option<Hours>,
+    /// Why the limit is not known yet. The objective is then untested, whatever `at_most` says.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub untested: Option<String>,
 }
 
 /// What a scenario keeps of its file beside its public fields: the order in which names are declared, and the values of

@@ -9,6 +9,13 @@ use super::{
 use hadr_core::value::{Factor, Hours, Law, LoadRatio, Span, WorkWindow};
 
 impl Scenario {
+    /// The `untested` of the RTO or RPO with this name: why it is not judged.
+    pub fn why_untested(&self, objective: &str) -> Option<&str> {
+        let extension = self.extension().objectives.get(objective)?;
+        let of_rto = extension.rto.as_ref().and_then(|rto| rto.untested.as_deref());
+        of_rto.or_else(|| extension.rpo.as_ref()?.untested.as_deref())
+    }
+
     /// The `hours` of the objective with this name.
     pub fn hours_of(&self, objective: &str) -> Option<Hours> {
         let extension = self.extension().objectives.get(objective);
