@@ -35,8 +35,7 @@ pub use outline::markdown::markdown;
 pub use page::live_page;
 #[cfg(feature = "charts")]
 pub use page::page;
-pub use plan::drilled::{drill_warning, drilled_failure};
-pub use plan::measured::measured;
+pub use plan::drilled::drilled_failure;
 pub use plan::schedule::{schedule_csv, targets_csv};
 pub use plan::{drill, plan};
 pub use studies::capacity::capacity_summary;

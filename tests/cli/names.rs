@@ -277,11 +277,11 @@ fn a_byte_order_mark_is_all_that_distinguishes_csv_for_excel() {
 }
 
 #[test]
-fn a_workbook_is_not_taken_for_a_drill_sheet() {
+fn a_damaged_workbook_is_no_drill_sheet() {
     let project = Project::new(&pool("web"));
     for start in [&b"PK\x03\x04\x14\x00\xff"[..], b"\xd0\xcf\x11\xe0\xa1\xb1"] {
         fs::write(project.0.path().join("drill.xlsx"), start).unwrap();
-        assert_says(&hadr_in(project.0.path(), "plan FILE --measured drill.xlsx").exits(1).stderr, &["is a workbook"]);
+        assert_says(&hadr_in(project.0.path(), "plan FILE --measured drill.xlsx").exits(1).stderr, &["is damaged"]);
     }
 }
 

@@ -2,6 +2,7 @@
 //! The results and recovery times in `tests/fixtures/import/v01` were written by that release.
 
 mod addresses;
+mod appearance;
 mod attributes;
 mod aws;
 mod commands;

@@ -31,10 +31,10 @@ fn spellings_of_a_list_give_the_same_scenario() {
 #[test]
 fn a_mistake_has_its_line_and_a_remedy() {
     for (text, message) in [
-        ("Name,RTO\na,4", "2: `4` under `RTO` has no unit: write it like `4 h`"),
-        ("Name,RTO\na,4:00", "2: `4:00` under `RTO` may be h:mm or m:ss: write"),
-        ("Name,RTO\na,-4 h", "2: `-4 h` under `RTO` is not a duration: write"),
-        ("Name;RTO\na;1.440 min", "2: `1.440 min` under `RTO` may have thousands or decimals: write"),
+        ("Name,Lag\na,4", "2: `4` under `Lag` has no unit: write it like `4 h`"),
+        ("Name,Lag\na,4:00", "2: `4:00` under `Lag` may be h:mm or m:ss: write"),
+        ("Name,Lag\na,-4 h", "2: `-4 h` under `Lag` is not a duration: write"),
+        ("Name;Lag\na;1.440 min", "2: `1.440 min` under `Lag` may have thousands or decimals: write"),
         ("Name,RAM\na,64", "2: `64` under `RAM` has no unit: write"),
         ("Name,Tier\na,1a", "2: `1a` under `Tier` is not a tier: write"),
         ("Name,Tier\na,-1", "2: `-1` under `Tier` is not a tier: write"),
@@ -189,7 +189,7 @@ fn the_command_takes_columns_and_writes_nothing_after_a_mistake() {
     let folder = temp_dir();
     std::fs::write(folder.path().join("a.csv"), "Name,Deadline,Users\nerp,4,1\nwms,8,1\n").unwrap();
     for (options, message) in [
-        ("--column rto=Deadline", "line 3: `8` under `Deadline` has no unit"),
+        ("--column lag=Deadline", "line 3: `8` under `Deadline` has no unit"),
         ("--column rto=Dedline", "did you mean `Deadline`?"),
         ("--column teir=Deadline", "did you mean `tier`?"),
         ("--entry erp", "leave out `--entry`"),

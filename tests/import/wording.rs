@@ -90,9 +90,12 @@ fn a_cell_with_one_meaning_is_read_and_a_doubt_is_resolved_safely() {
 }
 
 #[test]
-fn a_time_without_a_safe_end_stays_an_error() {
-    for text in ["Recovery\na,> 4 h", "Recovery\na,2 business days", "Lag\na,minutes", "RTO\na,8-4 h", "RTO\na,soon"] {
+fn a_time_without_a_safe_end_is_not_read() {
+    for text in ["Recovery\na,> 4 h", "Recovery\na,2 business days", "Lag\na,minutes"] {
         assert_says(&try_import(&[&format!("Name,{text}")], &[]).unwrap_err(), &["is not a duration"]);
+    }
+    for target in ["8-4 h", "soon", "4", "4:00", "-4 h"] {
+        assert_warns(&sheet(&format!("Name,RTO\na,{target}")), &format!("untested: `a.csv`, line 2: `{target}`"));
     }
 }
 
@@ -109,10 +112,10 @@ fn a_refusal_lists_the_headers_and_a_command_that_works() {
     assert_says(&error, &["line 2: the headers are `What`, `Owner`, `Back within`", command]);
     let error = try_import(&["Name,RTO,Recovery strategy\na,1 h,Cold site\nb,1 h,Backup"], &[]).unwrap_err();
     assert_says(&error, &[r#"run: hadr import "a.csv" --column "protection=""#]);
-    let error = try_import(&["Name,RTO,Users\na,soon,all"], &[]).unwrap_err();
+    let error = try_import(&["Name,Lag,Users\na,soon,all"], &[]).unwrap_err();
     assert!(!error.contains("run:"), "{error}");
-    let error = try_import(&["Name,RTO,Loss\na,1 h,last run"], &[("rpo", "Loss")]).unwrap_err();
-    assert_says(&error, &[r#"run: hadr import "a.csv" --column "rpo=""#]);
+    let error = try_import(&["Name,RTO,Loss\na,1 h,last run"], &[("lag", "Loss")]).unwrap_err();
+    assert_says(&error, &[r#"run: hadr import "a.csv" --column "lag=""#]);
     let error = try_import(&["Name,RTO,Needs\nledger,1 h\nb,1 h,ledgre"], &[]).unwrap_err();
     assert_says(&error, &[r#"run: hadr import "a.csv" --column "needs=""#]);
 }
@@ -310,8 +313,8 @@ fn a_continuous_backup_frequency_is_a_replication() {
 
 #[test]
 fn a_suggested_command_says_what_it_drops() {
-    let error = try_import(&["Name,Tier,RTO\na,1,1 h\nb,1,soon\nc,2,4 h\nd,2,"], &[]).unwrap_err();
-    assert_says(&error, &["drops all 3 values under `RTO`; correcting the faulty cells keeps them"]);
+    let error = try_import(&["Name,Tier,Lag\na,1,1 h\nb,1,soon\nc,2,4 h\nd,2,"], &[]).unwrap_err();
+    assert_says(&error, &["drops all 3 values under `Lag`; correcting the faulty cells keeps them"]);
 }
 
 #[test]

@@ -65,23 +65,25 @@ fn a_log_is_read_from_the_sheet_that_fits() {
 #[test]
 fn the_user_chooses_between_lists_that_fit() {
     let forms = |sheets| read("forms.xlsx", &bytes("forms.xlsx"), sheets);
-    let command = r#"run: hadr import "forms.xlsx" --sheet "Units""#;
-    assert_says(&forms(&[]).unwrap_err(), &["fit: `Units`, `Date`, `Unsaved`, `Broken`: choose", command]);
+    assert_warns(&forms(&[]).unwrap(), "reads only one: Broken, Date, Units, Unsaved");
+    let rivals = "# A\n|App|RTO|\n|-|-|\n|a|1 h|\n# B\n|System|RPO|\n|-|-|\n|b|1 h|";
+    let command = r#"run: hadr import "p.md" --sheet "A""#;
+    assert_says(&read("p.md", rivals.as_bytes(), &[]).unwrap_err(), &["fit: `A`, `B`: choose", command]);
     assert_says(&forms(&["Unit"]).unwrap_err(), &["no input has the sheet or Markdown table `Unit`: there are"]);
     assert_says(&forms(&["1", "old"]).unwrap().scenario, &["of: [units], rto: 30 min", "of: [old], rto: 9 h"]);
     let page = "## Gold\n| App | RTO |\n|-|-|\n| a | 1 h |\n\n| App | RTO |\n|-|-|\n| b | soon |";
-    assert_says(&read("p.md", page.as_bytes(), &["table 2"]).unwrap_err(), &["`p.md`, line 8: `soon`"]);
+    assert_warns(&read("p.md", page.as_bytes(), &["table 2"]).unwrap(), "`p.md`, line 8: `soon`");
 }
 
 #[test]
-fn an_error_names_the_sheet_and_the_cell() {
+fn an_unreadable_target_names_the_sheet_and_the_cell() {
     for (sheet, problem) in [
         ("Date", "`2025-04-08` under `RTO (hours)` is not a duration"),
-        ("Unsaved", "the formula has no saved value"),
+        ("Unsaved", "the formula is not calculated"),
         ("Broken", "`#REF!` under"),
     ] {
-        let error = read("f.xlsx", &bytes("forms.xlsx"), &[sheet]).unwrap_err();
-        assert_says(&error, &[&format!("`f.xlsx`, sheet `{sheet}`, cell B2: {problem}")]);
+        let imported = read("f.xlsx", &bytes("forms.xlsx"), &[sheet]).unwrap();
+        assert_says(body(&imported), &[&format!("`f.xlsx`, sheet `{sheet}`, cell B2: {problem}")]);
     }
 }
 

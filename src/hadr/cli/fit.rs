@@ -43,9 +43,9 @@ pub struct Fit {
     /// The path of the list of incidents in JSON, such as `summary.states`; by default, it is searched for
     #[arg(long, value_name = "PATH", allow_hyphen_values = true)]
     list: Option<String>,
-    /// The sheet of a workbook or the table of a Markdown page; by default, the only one whose headers fit
-    #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
-    sheet: Option<String>,
+    /// The sheet of a workbook or the table of a Markdown page; repeat it for several. By default, the one that fits
+    #[arg(long = "sheet", value_name = "NAME", allow_hyphen_values = true)]
+    sheets: Vec<String>,
     /// A state that means down, in a log with a row for each check or change of state. May be repeated
     #[arg(long, value_name = "STATE", allow_hyphen_values = true)]
     down: Vec<String>,
@@ -168,7 +168,7 @@ impl Fit {
         options.skip.clone_from(&self.skip);
         options.columns.clone_from(&self.columns);
         options.list.clone_from(&self.list);
-        options.sheet.clone_from(&self.sheet);
+        options.sheets.clone_from(&self.sheets);
         options.down.clone_from(&self.down);
         options.from.clone_from(&self.from);
         options.until.clone_from(&self.until);

@@ -5,6 +5,7 @@ use super::input::read;
 use super::job::for_verdicts;
 use super::options::{Sampling, Selection};
 use super::output::{Output, Overwrite, refused, suffix};
+use super::parse::pair;
 use super::supervise::analyze;
 use clap::Args;
 use hadr::{Analysis, view};
@@ -29,9 +30,15 @@ pub struct Plan {
     targets: Option<PathBuf>,
     #[command(flatten)]
     overwrite: Overwrite,
-    /// Compare drill times with the plan: the .csv, filled in
+    /// Judge the times of a drill, and compare them with the plan: the filled-in sheet, as CSV, a workbook or Markdown
     #[arg(long, value_name = "FILE")]
     measured: Option<String>,
+    /// The sheet or the Markdown table with the drill; repeat it for several. By default, the one that fits
+    #[arg(long = "sheet", value_name = "NAME", allow_hyphen_values = true, requires = "measured")]
+    sheets: Vec<String>,
+    /// Name the column of a role in the drill sheet: what, expected or measured
+    #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair, requires = "measured")]
+    columns: Vec<(String, String)>,
     #[command(flatten)]
     csv: CsvEncoding,
     #[command(flatten)]
@@ -61,14 +68,7 @@ impl Plan {
             }
         }
         self.csv.check(outputs.iter().any(|(format, _)| !matches!(format, Format::Plan)))?;
-        let mut drill = Vec::new();
-        let mut sheet = None;
-        if let Some(file) = &self.measured {
-            let wrong = |reason| Failure::input_output(format!("`{file}`, {reason}"));
-            let text = hadr::text::decode(&read(file)?).into_owned();
-            drill = view::measured(&text).map_err(wrong)?;
-            sheet = Some(text);
-        }
+        let view::DrillSheet { steps: drill, expected, .. } = self.drill_sheet()?;
         let model = self.selection.load_one(&self.file, &read(&self.file)?)?;
         let study = || self.sampling.study(&model).without_annual_estimate();
         let asked = self.when.as_deref().map(|when| model.failure_name(when));
@@ -78,16 +78,15 @@ impl Plan {
         if asked.is_none() && !report.objectives.is_empty() && End::without_verdict(&report) == End::Fine {
             report = analyze(for_verdicts(self.sampling.study(&model), &report), &Analysis::Run)?;
         }
-        let when = match &sheet {
-            Some(sheet) if asked.is_none() => {
-                if let Some(warning) = view::drill_warning(&report, sheet) {
-                    say(&format!("warning: {warning}: choose the failure with `--when`"));
-                }
-                view::drilled_failure(&report, sheet)
-            }
-            _ => view::which(&report, asked),
+        let choice = match asked {
+            Some(_) => view::which(&report, asked).map(|when| (when, None)),
+            None => view::drilled_failure(&report, &drill, &expected),
         };
-        let when = when.map_err(|error| Failure::usage(error).or_limit(&report, asked))?.to_owned();
+        let (when, warning) = choice.map_err(|error| Failure::usage(error).or_limit(&report, asked))?;
+        if let Some(warning) = warning {
+            say(&format!("warning: {warning}: choose the failure with `--when`"));
+        }
+        let when = when.to_owned();
         if !report.interrupted && report.exceeded_limits.is_empty() {
             report = analyze(study().only(&when), &Analysis::Run)?;
         }
@@ -103,6 +102,20 @@ impl Plan {
             output.write_result(&report, text.as_bytes())?;
         }
         Ok(End::without_verdict(&report))
+    }
+
+    /// Empty without `--measured`.
+    fn drill_sheet(&self) -> Result<view::DrillSheet, Failure> {
+        let Some(file) = &self.measured else { return Ok(view::DrillSheet::default()) };
+        let sheet =
+            view::DrillSheet::read(file, &read(file)?, &self.sheets, &self.columns).map_err(Failure::input_output)?;
+        for warning in sheet.warnings() {
+            say(&format!("warning: {warning}"));
+        }
+        if sheet.steps.is_empty() {
+            say(&format!("warning: `{file}` has no steps, so no drill is judged, and all figures are simulated"));
+        }
+        Ok(sheet)
     }
 
     fn format(&self, path: &Path) -> Result<Format, Failure> {

@@ -9,13 +9,17 @@ pub(crate) use super::words::words;
 pub(crate) fn named(names: &[String], name: &str) -> Vec<usize> {
     let columns = 0..names.len();
     let exact: Vec<usize> = columns.clone().filter(|&column| names[column] == name).collect();
-    let position = name.strip_prefix('#').and_then(|number| number.parse::<usize>().ok()?.checked_sub(1));
     let key = words(name).concat();
-    match position.filter(|column| columns.contains(column)) {
+    match position(name).filter(|column| columns.contains(column)) {
         _ if !exact.is_empty() && !name.is_empty() => exact,
         Some(column) => vec![column],
         None => columns.filter(|&column| !key.is_empty() && words(&names[column]).concat() == key).collect(),
     }
+}
+
+/// The column, from 0, that a name such as `#3` stands for.
+pub(crate) fn position(name: &str) -> Option<usize> {
+    name.strip_prefix('#')?.parse::<usize>().ok()?.checked_sub(1)
 }
 
 /// What the name of a column of durations says about its cells.

@@ -23,6 +23,8 @@ pub struct FitOptions {
     /// The sheet of a workbook or the table of a Markdown page, by its name or its position from 1. By default, the
     /// only one whose headers fit.
     pub sheet: Option<String>,
+    /// Like `sheet`, for a log in several sheets or tables. Both are read.
+    pub sheets: Vec<String>,
     /// Patterns of the states that mean down, in a log with one row for each check or change of state.
     pub down: Vec<String>,
     /// The start of the log, and of the fitted period. By default, the last 24 months are fitted.

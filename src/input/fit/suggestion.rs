@@ -25,9 +25,9 @@ pub(super) fn command(scenario: &str, logs: &[&str], options: &FitOptions) -> St
     words.extend(options.skip.iter().map(|(column, values)| pair("--skip", column, &values.join(","))));
     words.extend(options.fleets.iter().map(|(service, count)| pair("--fleet", service, &count.to_string())));
     words.extend(options.down.iter().map(|state| option("--down", state)));
+    words.extend(options.sheet.iter().chain(&options.sheets).map(|name| option("--sheet", name)));
     let single = [
         ("--list", &options.list),
-        ("--sheet", &options.sheet),
         ("--from", &options.from),
         ("--until", &options.until),
         ("--date-format", &options.date_format),

@@ -262,6 +262,7 @@ fn convert(inputs: &[Document], options: &Options) -> Result<Imported, Refusal> 
     } else if bandwidth.is_some() {
         return Err(no_list());
     }
+    sheets::check_appearance(&mut tables, &mut topology.warnings);
     let notes = sheets::describe(&tables, &choices, &mut topology.warnings);
     let (plans, manifests): (Vec<&Json>, Vec<&Json>) = parsed.iter().partition(|one| terraform::is(one));
     kubernetes::import(&manifests, &mut topology);

@@ -16,6 +16,7 @@ pub(crate) struct Layout {
 }
 
 /// A row that may be the header.
+#[derive(Clone)]
 pub(crate) struct Candidate {
     pub layout: Layout,
     pub names: Vec<String>,
@@ -29,12 +30,36 @@ pub(crate) struct Candidate {
 /// Of the rows that name the necessary columns, the one with the most data below it. If there is none, the widest row
 /// of words.
 pub(crate) fn find_header(file: File, recognize: Recognizer) -> Option<Candidate> {
-    let text = file.text;
-    let separators: &[u8] = if file.part.is_some() { &[SEPARATOR] } else { b",;\t|" };
-    // A wrong separator can leave a quote open, which would make one row of the whole file.
-    let head = (0..=text.len().min(1 << 20)).rev().find_map(|end| text.get(..end)).unwrap_or_default();
-    let candidates = separators.iter().rev().filter_map(|separator| best_with(head, *separator, recognize));
+    let candidates = separators(file).iter().rev().filter_map(|separator| best_with(head(file), *separator, recognize));
     candidates.max_by_key(|candidate| (candidate.score, candidate.plausibility()))
+}
+
+/// Takes every row for data, and names the columns `#1`, `#2` and so on.
+///
+/// The separator is the one that splits the most rows. A comma loses a tie, since it also occurs in numbers.
+pub(crate) fn without_header(file: File) -> Candidate {
+    let widths = |separator: u8| -> Vec<usize> {
+        reader(head(file), separator).into_records().take(HEAD).flatten().map(|row| row.len()).collect()
+    };
+    let split_rows = |separator: &u8| widths(*separator).into_iter().filter(|width| *width > 1).count();
+    let separator = separators(file).iter().copied().max_by_key(split_rows).expect("there is a separator");
+    let width = widths(separator).into_iter().max().unwrap_or(0);
+    Candidate {
+        layout: Layout { separator, header: 0, body: 0, width },
+        names: (1..=width).map(|position| format!("#{position}")).collect(),
+        has_rival: false,
+        score: None,
+        rows_below: 0,
+    }
+}
+
+fn separators(file: File) -> &'static [u8] {
+    if file.part.is_some() { &[SEPARATOR] } else { b",;\t|" }
+}
+
+/// A wrong separator can leave a quote open, which would make one row of the whole file.
+fn head(file: File<'_>) -> &str {
+    (0..=file.text.len().min(1 << 20)).rev().find_map(|end| file.text.get(..end)).unwrap_or_default()
 }
 
 fn best_with(head: &str, separator: u8, recognize: Recognizer) -> Option<Candidate> {
@@ -88,6 +113,10 @@ impl Candidate {
 }
 
 impl Layout {
+    pub fn has_header(&self) -> bool {
+        self.body > self.header
+    }
+
     /// Visits each row from a byte offset on that is not blank.
     pub fn rows(&self, file: File, start: usize, visit: Visitor<'_>) -> Result<(), String> {
         let mut record = StringRecord::new();

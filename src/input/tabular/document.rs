@@ -1,7 +1,7 @@
 //! One input in any format, and the sheets or tables in it.
 
 use super::file::File;
-use super::part::{Kind, Part};
+use super::part::Part;
 use super::{markdown, workbook};
 use hadr_core::phrase::{quote, some_of};
 use hadr_core::text::decode;
@@ -17,8 +17,9 @@ pub(crate) struct Document<'t> {
 
 impl<'t> Document<'t> {
     pub fn open(name: &'t str, bytes: &'t [u8]) -> Result<Self, String> {
-        if workbook::is_workbook(bytes, has_suffix(name, &[".xlsx", ".xlsm", ".xlsb", ".xls", ".ods", ".csv"])) {
-            let parts = workbook::read(bytes).map_err(|problem| format!("{} {problem}", quote(name)))?;
+        let is_named_so = has_suffix(name, &[".xlsx", ".xlsm", ".xlsb", ".xls", ".ods", ".csv"]);
+        let sheets = workbook::read(bytes, is_named_so).map_err(|problem| format!("{} {problem}", quote(name)))?;
+        if let Some(parts) = sheets {
             return Ok(Self { name, text: "".into(), parts });
         }
         let text = decode(bytes);
@@ -33,7 +34,7 @@ impl<'t> Document<'t> {
     }
 
     pub fn is_workbook(&self) -> bool {
-        self.parts.iter().any(|part| part.kind != Kind::MarkdownTable)
+        self.parts.iter().any(|part| part.kind.is_sheet())
     }
 
     /// The text as it is.
@@ -50,6 +51,29 @@ impl<'t> Document<'t> {
         let parts = self.parts();
         let by_title = parts.iter().find(|part| part.title().trim().to_lowercase() == wanted.trim().to_lowercase());
         by_title.or_else(|| parts.get(wanted.parse::<usize>().ok()?.checked_sub(1)?)).copied()
+    }
+
+    /// The parts that `--sheet` names, each once. An error completes a sentence about the file.
+    pub fn all_named(&self, names: &[String]) -> Result<Vec<File<'_>>, String> {
+        let mut parts: Vec<File> = Vec::new();
+        for name in names {
+            let missing = || format!("has no sheet or table {}: it has {}", quote(name), titles(&self.parts()));
+            let part = self.named(name).ok_or_else(missing)?;
+            if parts.iter().all(|earlier| earlier.title() != part.title()) {
+                parts.push(part);
+            }
+        }
+        Ok(parts)
+    }
+
+    /// The parts that fit and are not hidden. An indented table may be an example, so it yields to any other.
+    pub fn fitting(&self, fits: &dyn Fn(File) -> bool) -> Vec<File<'_>> {
+        let mut parts = self.parts();
+        parts.retain(|part| !part.is_hidden() && fits(*part));
+        if !parts.iter().all(File::is_indented) {
+            parts.retain(|part| !part.is_indented());
+        }
+        parts
     }
 }
 

@@ -1,5 +1,6 @@
 //! The text of one file, and the cells of its rows.
 
+use super::flags::Flag;
 use super::part::{Kind, Part};
 use csv::StringRecord;
 use hadr_core::phrase::quote;
@@ -48,9 +49,14 @@ impl<'t> File<'t> {
 
     /// Like `locate`, but in a sheet it names the cell of this column.
     pub fn locate_cell(&self, at: usize, column: Option<usize>) -> String {
+        format!("{}, {}", quote(self.name), self.place(at, column))
+    }
+
+    /// Like `locate_cell`, without the name of the file.
+    pub fn place(&self, at: usize, column: Option<usize>) -> String {
         match self.part {
-            Some(part) => format!("{}, {}", quote(self.name), part.place(self.line(at), column)),
-            None => format!("{}, line {}", quote(self.name), self.line(at)),
+            Some(part) => part.place(self.line(at), column),
+            None => format!("line {}", self.line(at)),
         }
     }
 
@@ -60,7 +66,7 @@ impl<'t> File<'t> {
     }
 
     pub fn is_sheet(&self) -> bool {
-        self.part.is_some_and(|part| part.kind != Kind::MarkdownTable)
+        self.part.is_some_and(|part| part.kind.is_sheet())
     }
 
     pub fn is_hidden(&self) -> bool {
@@ -72,14 +78,48 @@ impl<'t> File<'t> {
         self.part.is_some_and(|part| part.is_banner(at))
     }
 
-    /// A formula without a value would pass for an empty cell.
-    pub fn check_formulas(&self) -> Result<(), String> {
-        let Some((part, (row, column))) = self.part.and_then(|part| Some((part, part.unsaved_formula?))) else {
-            return Ok(());
-        };
-        let help = "open the workbook in a spreadsheet program, and save it again";
-        let place = part.place(row + 1, Some(column));
-        Err(format!("{}, {place}: the formula has no saved value: {help}", quote(self.name)))
+    pub fn is_indented(&self) -> bool {
+        self.part.is_some_and(|part| part.kind == Kind::IndentedTable)
+    }
+
+    /// Whether a cell only repeats the value of a merged one.
+    pub fn is_covered(&self, at: usize, column: usize) -> bool {
+        self.part.is_some_and(|part| part.covered.contains(&(part.number(at), column)))
+    }
+
+    /// Whether its cells may have formatting that gives no flags.
+    pub fn is_unchecked(&self) -> bool {
+        self.part.is_some_and(|part| part.is_unchecked)
+    }
+
+    /// The flags of a cell in the row at a byte offset.
+    pub fn flags(&self, at: usize, column: usize) -> &'t [Flag] {
+        self.part.and_then(|part| part.flags.get(&(part.number(at), column))).map_or(&[], Vec::as_slice)
+    }
+
+    /// Where one of the `flags` of a cell is, for a message.
+    pub fn locate_flag(&self, flag: Flag, at: usize, column: usize) -> String {
+        let part = self.part.expect("plain text has no flags");
+        format!("{}, {}", quote(self.name), part.place_of(flag, (part.number(at), column)))
+    }
+
+    /// The places of the lines that look like its rows, and are not.
+    pub fn unread_rows(&self) -> Vec<String> {
+        let lines = self.part.iter().flat_map(|part| &part.unread_lines);
+        lines.map(|line| format!("{}, line {line}", quote(self.name))).collect()
+    }
+
+    /// A formula without a value would pass for an empty cell. This checks some columns from a byte offset on.
+    pub fn check_formulas(&self, from: usize, columns: &[usize]) -> Result<(), String> {
+        let Some(part) = self.part else { return Ok(()) };
+        for (&(row, column), flags) in part.flags.range((part.number(from), 0)..) {
+            if flags.contains(&Flag::Unsaved) && columns.contains(&column) {
+                let help = "open the workbook in a spreadsheet program, and save it again";
+                let place = part.place(row, Some(column));
+                return Err(format!("{}, {place}: the formula has no saved value: {help}", quote(self.name)));
+            }
+        }
+        Ok(())
     }
 }
 

@@ -1,6 +1,8 @@
 //! One sheet of a workbook or one table of a page, as delimited text that remembers where each row was.
 
+use super::flags::Flag;
 use hadr_core::phrase::quote;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A comma would suggest that commas in numbers separate thousands.
 pub(super) const SEPARATOR: u8 = b'\t';
@@ -10,15 +12,31 @@ pub(super) enum Kind {
     Sheet,
     HiddenSheet,
     MarkdownTable,
+    /// GitHub shows it as code, and MkDocs as a table.
+    IndentedTable,
 }
+
+impl Kind {
+    pub fn is_sheet(self) -> bool {
+        matches!(self, Self::Sheet | Self::HiddenSheet)
+    }
+}
+
+/// A row of a sheet or a line of a page, from 1, and a column from 0.
+pub(super) type Address = (usize, usize);
 
 pub(crate) struct Part {
     pub(super) kind: Kind,
     /// What `--sheet` calls it: the name of the sheet, or the heading above the table.
     pub(super) title: String,
     pub(super) text: String,
-    /// The first cell with a formula whose value was not saved, as row and column from 0.
-    pub(super) unsaved_formula: Option<(usize, usize)>,
+    pub(super) flags: BTreeMap<Address, Vec<Flag>>,
+    /// The cells that repeat the value of a merged cell.
+    pub(super) covered: BTreeSet<Address>,
+    /// The lines below a Markdown table that look like more of its rows.
+    pub(super) unread_lines: Vec<usize>,
+    /// Whether its formatting is unknown, so that it has no flags.
+    pub(super) is_unchecked: bool,
     rows: Vec<Row>,
 }
 
@@ -32,10 +50,23 @@ struct Row {
 
 impl Part {
     pub(super) fn new(kind: Kind, title: String) -> Self {
-        Self { kind, title, text: String::new(), unsaved_formula: None, rows: Vec::new() }
+        Self {
+            kind,
+            title,
+            text: String::new(),
+            flags: BTreeMap::new(),
+            covered: BTreeSet::new(),
+            unread_lines: Vec::new(),
+            is_unchecked: false,
+            rows: Vec::new(),
+        }
     }
 
-    /// A banner is one cell that is merged across the columns of a table.
+    pub(super) fn flag(&mut self, address: Address, flag: Flag) {
+        self.flags.entry(address).or_default().push(flag);
+    }
+
+    /// A banner is one cell that is merged across the columns of a table, or a line without bars in Markdown.
     pub(super) fn push(&mut self, number: usize, cells: &[impl AsRef<str>], is_banner: bool) {
         self.rows.push(Row { at: self.text.len(), number, is_banner });
         for (column, cell) in cells.iter().map(AsRef::as_ref).enumerate() {
@@ -62,9 +93,18 @@ impl Part {
     /// A row, or a cell if the format has names for cells. `row` counts from 1, and `column` from 0.
     pub(super) fn place(&self, row: usize, column: Option<usize>) -> String {
         match (self.kind, column) {
-            (Kind::MarkdownTable, _) => format!("line {row}"),
+            (Kind::MarkdownTable | Kind::IndentedTable, _) => format!("line {row}"),
             (_, None) => format!("sheet {}, row {row}", quote(&self.title)),
             (_, Some(column)) => format!("sheet {}, cell {}{row}", quote(&self.title), letters(column)),
+        }
+    }
+
+    /// The row, the column or the cell that a flag is about.
+    pub(super) fn place_of(&self, flag: Flag, (row, column): Address) -> String {
+        match flag {
+            Flag::HiddenRow => self.place(row, None),
+            Flag::HiddenColumn => format!("sheet {}, column {}", quote(&self.title), letters(column)),
+            _ => self.place(row, Some(column)),
         }
     }
 

@@ -1,7 +1,6 @@
 //! Finds the failure that a drill sheet was written for, since the sheet does not name it.
 
-use super::matching::{Matching, Sheet};
-use super::measured::{Measured, read_sheet};
+use super::matching::{Matching, Measured, Sheet};
 use super::steps::takes_no_time;
 use crate::failure::failure_summary::summarize_failures;
 use crate::failure::which::which;
@@ -12,16 +11,14 @@ use std::cmp::Reverse;
 /// In seconds. A sheet has its expected times to the second.
 const ROUNDING: f64 = 1.0;
 
-/// The failure whose plan fits a drill sheet best.
-pub fn drilled_failure<'a>(report: &'a Report, sheet: &str) -> Result<&'a str, String> {
-    let (drill, expected) = read_sheet(sheet)?;
-    Ok(choose(report, &drill, &expected)?.when)
-}
-
-/// A warning if the sheet also fits another failure than [`drilled_failure`], which expects other times.
-pub fn drill_warning(report: &Report, sheet: &str) -> Option<String> {
-    let (drill, expected) = read_sheet(sheet).ok()?;
-    choose(report, &drill, &expected).ok()?.warning
+/// The failure whose plan fits the rows of a drill sheet and their expected times best, and a warning if another one
+/// with other times fits too.
+pub fn drilled_failure<'a>(
+    report: &'a Report,
+    drill: &[Measured],
+    expected: &[Option<f64>],
+) -> Result<(&'a str, Option<String>), String> {
+    choose(report, drill, expected).map(|choice| (choice.when, choice.warning))
 }
 
 pub(super) struct Choice<'a> {

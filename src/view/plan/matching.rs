@@ -2,11 +2,13 @@
 //!
 //! A row that could be several steps stays unmatched: a guess would call a punctual step late.
 
-use super::measured::Measured;
 use super::steps::{all_steps, takes_no_time};
 use super::wording::Wording;
 use hadr_results::{Report, Row};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// A step of the plan, and the seconds from the failure to its completion in a drill, if measured.
+pub(super) type Measured = (String, Option<f64>);
 
 /// Whether a row can be a step with the same task.
 type Rule = fn(&Wording, &Wording) -> bool;
@@ -137,6 +139,10 @@ impl<'a> Matching<'a> {
     pub fn pairs(&self) -> impl Iterator<Item = (&Wording, &Wording)> {
         let rows = self.sheet.wordings.iter().zip(&self.step_of_row);
         rows.filter_map(|(row, step)| Some((row, &self.wordings[(*step)?])))
+    }
+
+    pub fn measured(&self, step: usize) -> Option<f64> {
+        self.sheet.rows[self.row_of_step[step]?].1
     }
 
     /// The text of a step's row, if that names another person or action.

@@ -3,8 +3,8 @@
 //! May use `format`, `failure`, `objective`, `summary` and `csv`.
 
 pub(crate) mod drilled;
+mod judgment;
 mod matching;
-pub(crate) mod measured;
 pub(crate) mod schedule;
 mod steps;
 mod wording;
@@ -28,15 +28,15 @@ use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stages::stages;
 use hadr_results::figure::amount::{count, figure, lasting, percent, time};
 use hadr_results::{Curve, Held, Loss, Metric, Report, Row, Scope, Verdict};
-use matching::{Matching, Sheet};
-use measured::Measured;
+use matching::{Matching, Measured, Sheet};
 use steps::{steps, takes_no_time};
 
 /// In seconds. Drill times are read to the minute, so a smaller deviation is neither late nor early.
 const TOLERANCE: f64 = 60.0;
 
 /// The recovery plan for the failure `when`, or for the deciding one, in Markdown. It compares the times in `drill` with
-/// the expected ones, or leaves blanks for them if `drill` is empty.
+/// the expected ones, or leaves blanks for them if `drill` is empty. A drill is first judged by the RTOs that
+/// cover the failure.
 ///
 /// With a `drill` and no `when`, the failure is the one whose steps fit it best. Rows that match no step are listed, and
 /// a drill that shares no step with the plan is an error.
@@ -99,37 +99,51 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
         .find(|summary| summary.failure.name == name)
         .ok_or("this run simulated no failures")?;
     let title = if report.title.is_empty() { String::new() } else { format!("{}. ", report.title) };
-    let mut parts = vec![
-        writer.marked(&format!("Recovery plan: {}", summary.failure.label()), ["# ", ""]),
-        writer.paragraph(&format!("{title}Times count from the failure (h:mm:ss), until the end of each step.")),
-    ];
+    let sheet = Sheet::new(drill);
+    let matching = (!drill.is_empty()).then(|| Matching::new(report, name, &sheet));
+    let mut parts = vec![writer.marked(&format!("Recovery plan: {}", summary.failure.label()), ["# ", ""])];
+    if let Some(matching) = &matching {
+        let judgment = judgment::judge(report, name, matching);
+        parts.push(writer.marked(&judgment.headline, ["**"; 2]));
+        if !judgment.lines.is_empty() {
+            parts.push(judgment.lines.iter().map(|line| writer.item(line)).collect());
+        }
+    }
+    parts
+        .push(writer.paragraph(&format!("{title}Times count from the failure (h:mm:ss), until the end of each step.")));
     parts.extend(reliability_warnings(report).map(|(_, text)| writer.paragraph(&text)));
     parts.extend(warning.map(|text| writer.paragraph(&format!("Warning: {text}."))));
-    parts.push(writer.marked(&impact_sentence(report, &summary), ["**"; 2]));
-    let steps = match (&steps(report, name)[..], drill) {
-        ([], []) if summary.recovery_time.is_infinite() => {
+    let impact = impact_sentence(report, &summary);
+    parts.push(if drill.is_empty() {
+        writer.marked(&impact, ["**"; 2])
+    } else {
+        writer.paragraph(&format!("Simulated: {impact}"))
+    });
+    let steps = match (&steps(report, name)[..], &matching) {
+        ([], None) if summary.recovery_time.is_infinite() => {
             writer.paragraph("No runbook applies, and service is not restored: add a runbook.")
         }
-        ([], []) => writer.paragraph("No manual steps: recovery is automatic, or waits for the repair."),
-        (steps, []) => writer.table(&blank_sheet(steps)),
-        (_, drill) => compare_with_drill(report, summary.failure, drill, writer)?,
+        ([], None) => writer.paragraph("No manual steps: recovery is automatic, or waits for the repair."),
+        (steps, None) => writer.table(&blank_sheet(steps)),
+        (_, Some(matching)) => compare_with_drill(report, summary.failure, matching, writer)?,
     };
     let rows = || report.rows.iter().filter(|row| row.when == name);
     let load = load::find(report, name).filter(|redistribution| load::is_telling(redistribution));
     let table = |table: Table| writer.table(&table);
+    let simulated = |heading: &str| if drill.is_empty() { heading.into() } else { format!("{heading} (simulated)") };
     let sections = [
-        ("Objectives", Some(targets(report, &summary, writer))),
-        ("Required and achieved", schedule::by_service(report).map(table)),
-        ("Schedule", report.schedule(name).and_then(schedule::by_person).map(table)),
-        ("Steps", Some(steps)),
-        ("User impact", (!summary.affected.is_empty()).then(|| table(user_impact(report, name, rows())))),
-        ("Load", load.map(|redistribution| table(load::table(report, redistribution)))),
-        ("Data loss", Some(data(report, rows(), writer))),
-        ("Expected timeline", events(report, name, true).map(table)),
+        (simulated("Objectives"), Some(targets(report, &summary, writer))),
+        (simulated("Required and achieved"), schedule::by_service(report).map(table)),
+        (simulated("Schedule"), report.schedule(name).and_then(schedule::by_person).map(table)),
+        ("Steps".into(), Some(steps)),
+        (simulated("User impact"), (!summary.affected.is_empty()).then(|| table(user_impact(report, name, rows())))),
+        (simulated("Load"), load.map(|redistribution| table(load::table(report, redistribution)))),
+        (simulated("Data loss"), Some(data(report, rows(), writer))),
+        ("Expected timeline".into(), events(report, name, true).map(table)),
     ];
     for (heading, body) in sections {
         if let Some(body) = body {
-            parts.extend([writer.marked(heading, ["## ", ""]), body]);
+            parts.extend([writer.marked(&heading, ["## ", ""]), body]);
         }
     }
     Ok(parts.join("\n"))
@@ -199,26 +213,24 @@ fn blank_sheet(steps: &[Row]) -> Table {
 }
 
 /// Every row of the drill appears: beside its step, or in a table of unmatched rows.
-fn compare_with_drill(report: &Report, failure: &Loss, drill: &[Measured], writer: Writer) -> Result<String, String> {
-    let sheet = Sheet::new(drill);
-    let matching = Matching::new(report, &failure.name, &sheet);
+fn compare_with_drill(report: &Report, failure: &Loss, matching: &Matching, writer: Writer) -> Result<String, String> {
     if let Some(unknown) = matching.unrelated_row() {
         let names = matching.steps.iter().map(|step| &*step.of);
         return Err(format!("the plan has no step `{}`: {}", one_line(unknown), instead(unknown, names)));
     }
     let mut steps = Vec::new();
     for (index, step) in matching.steps.iter().enumerate() {
-        let measured = matching.row_of_step[index].and_then(|row| drill[row].1);
+        let measured = matching.measured(index);
         if measured.is_some() || !takes_no_time(report, step) {
             steps.push(DrilledStep { step, measured, other_wording: matching.other_wording(index) });
         }
     }
     let matched = matching.pairs().count();
-    let rows = if drill.len() == 1 { "row" } else { "rows" };
-    let fit =
-        format!("The plan for “{}” matches {matched} of {} {rows} in the drill sheet.", failure.label(), drill.len());
+    let all = matching.step_of_row.len();
+    let rows = if all == 1 { "row" } else { "rows" };
+    let fit = format!("The plan for “{}” matches {matched} of {all} {rows} in the drill sheet.", failure.label());
     let mut parts = vec![writer.paragraph(&fit), compare_times(&steps, writer)];
-    if matched < drill.len() {
+    if matched < all {
         let mut table = Table::new(&["unmatched row", "measured"]);
         for (text, measured) in matching.unmatched() {
             table.row(vec![Cell::from(one_line(text)), Cell::from(measured.map(clock).unwrap_or_default())]);

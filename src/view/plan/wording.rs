@@ -59,6 +59,20 @@ impl Wording {
         self.task == DECIDES
     }
 
+    /// Whether it changes anything, unlike noticing and deciding.
+    pub fn is_work(&self) -> bool {
+        !self.is_decision() && !self.action.starts_with("notices ")
+    }
+
+    /// Whether it fails over or restores this service.
+    pub fn recovers(&self, service: &str) -> bool {
+        let mut objects = self
+            .task
+            .split(" and ")
+            .filter_map(|order| order.strip_prefix("restores ").or(order.strip_prefix("fails over ")));
+        objects.any(|object| object == folded(service))
+    }
+
     /// Whether the action names a part of its scenario.
     pub fn has_subject(&self) -> bool {
         self.action != DECIDES

@@ -14,6 +14,7 @@ const LAYERS: &[(&str, &str, &[&str])] = &[
     ("core", "checkpoint", &["ordering", "phrase", "text"]),
     ("input", "cells", &[]),
     ("input", "tabular", &["cells"]),
+    ("input", "drill", &["cells", "tabular"]),
     ("input", "fit", &["cells", "tabular"]),
     ("input", "legacy", &[]),
     ("input", "import", &["cells", "tabular", "legacy"]),

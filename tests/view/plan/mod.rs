@@ -1,6 +1,7 @@
 //! Recovery plans, and their comparison with the times measured in a drill.
 
 mod findings;
+mod judgment;
 mod old_sheets;
 
 use crate::support::{MustReplace, baseline, max_standard_errors, read, read_text, run, run_mean_times};

@@ -41,12 +41,12 @@ fn library(scenario: &str, sheet: &str) -> Result<String, String> {
     view::plan(&run_mean_times(baseline(scenario)), None, &view::measured(sheet)?)
 }
 
-/// Each row's time appears exactly once: beside the step of this number, or else among the unmatched rows.
+/// Each row's time is in the tables once: beside the step of this number, or else among the unmatched rows.
 #[track_caller]
 fn assert_steps(plan: &str, expected: &[Option<usize>]) {
     let mut found = Vec::new();
     for row in 0..expected.len() {
-        let lines: Vec<&str> = plan.lines().filter(|line| line.contains(&mark(row))).collect();
+        let lines: Vec<&str> = plan.lines().filter(|line| line.starts_with('|') && line.contains(&mark(row))).collect();
         assert_eq!(lines.len(), 1, "row {row}:\n{plan}");
         found.push(lines[0].trim_start_matches("| ").split(['.', '\\']).next().unwrap().parse().ok());
     }

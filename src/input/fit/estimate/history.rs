@@ -106,8 +106,11 @@ impl History {
                 });
             }
             let guessed = notes::guess(&sample, log.tickets.get(&id));
-            let fit = FitFields { guessed, ..fit(target, &sample, years, share, seed).into() }.build();
+            let mut fit = FitFields { guessed, ..fit(target, &sample, years, share, seed).into() }.build();
             notes::of_fit(&fit, &sample, options, &mut calibration).map_err(FitError::Input)?;
+            if let Some(place) = log.doubted.get(&id) {
+                fit.guessed.get_or_insert_with(|| format!("fitted to a log that may be misread, as in {place}"));
+            }
             calibration.fits.push(fit);
             outages.push(fitted);
         }

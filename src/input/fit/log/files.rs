@@ -1,5 +1,6 @@
 //! Reads all logs of a fit, and keeps them open so that single rows can be shown.
 
+use super::appearance;
 use super::columns::{Columns, Header, Length, check_stated, sample_dated_rows};
 use super::ids::identifies;
 use super::incident::{Incident, Use};
@@ -16,6 +17,8 @@ pub(in crate::fit) struct Log<'t> {
     pub rows: Rows,
     /// For each target with outages that are lifetimes of tickets: a column that says so.
     pub tickets: BTreeMap<TargetId, String>,
+    /// For each target with outages that may be misread: the place of the first.
+    pub doubted: BTreeMap<TargetId, String>,
     parts: Vec<Part<'t>>,
 }
 
@@ -31,17 +34,23 @@ struct Part<'t> {
 impl<'t> Log<'t> {
     pub fn read(files: &[File<'t>], targets: &mut Targets, options: &'t FitOptions) -> Result<Self, Refusal> {
         let recognize = |names: &[String]| Header::new(names, options).score();
-        let tables = files.iter().map(|file| Table::new(*file, options.list.as_deref(), &recognize));
+        let tables = files.iter().map(|file| Table::new(*file, options, &recognize));
         let tables = tables.collect::<Result<Vec<_>, _>>()?;
         check_stated(&tables, options)?;
-        let mut log = Self { rows: Rows::new(options), tickets: BTreeMap::new(), parts: Vec::new() };
+        let mut log =
+            Self { rows: Rows::new(options), tickets: BTreeMap::new(), doubted: BTreeMap::new(), parts: Vec::new() };
         let mut offset = 0;
         for mut table in tables {
             sample_dated_rows(&mut table, options);
-            let columns = Columns::new(&table, options)?;
+            let columns = Columns::new(&table, options);
+            // A column of formulas without values looks empty, and so may seem to be missing.
+            let all = || (0..table.header.len()).collect();
+            table.check_formulas(&columns.as_ref().map_or_else(|_| all(), Columns::deciding))?;
+            let columns = columns?;
             let first = log.rows.incidents.len();
             Reader::new(&table, &columns, options, offset)?.read(&mut log.rows, targets)?;
             let incidents = &log.rows.incidents[first..];
+            log.rows.warnings.extend(appearance::check(table.file, &columns, incidents, offset, &mut log.doubted));
             if let Some(column) = columns.of_ticket
                 && columns.has_lifetimes
             {
@@ -78,9 +87,16 @@ impl<'t> Log<'t> {
         Ok(())
     }
 
+    /// With the sheet, if several of one file are read.
+    fn name_of(&self, file: File) -> String {
+        let is_sibling = |part: &Part| part.table.file.name == file.name && part.table.file.title() != file.title();
+        let name = one_line(file.name);
+        if self.parts.iter().any(is_sibling) { format!("{name} ({})", one_line(file.title())) } else { name }
+    }
+
     pub fn summaries(&self) -> Vec<LogSummary> {
         let summary = |Part { table, columns, rows, .. }: &Part| {
-            LogSummaryFields { name: one_line(table.file.name), rows: *rows, columns: columns.roles(table) }.build()
+            LogSummaryFields { name: self.name_of(table.file), rows: *rows, columns: columns.roles(table) }.build()
         };
         self.parts.iter().map(summary).collect()
     }
@@ -100,7 +116,7 @@ impl<'t> Log<'t> {
         let id = table.list().and(columns.id).map(|column| cell(&row, column)).filter(|id| identifies(id));
         LoggedOutageFields {
             id: id.map(shown),
-            log: one_line(table.file.name),
+            log: self.name_of(table.file),
             line: table.file.line(offset - first),
             cells: cells.map(|(column, text)| (shown(&table.header[column]), shown(&text))).collect(),
             start,

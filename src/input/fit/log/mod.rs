@@ -7,8 +7,9 @@
 //! | give its columns their roles | `columns` |
 //! | turn a row into an incident | `reader`, `incident`, `timing`, `meaning`, `targets`, `categories` |
 //! | leave out rows | `selection`, `ids`, `totals` |
-//! | warn of rows that may be misread | `doubts`, `planned` |
+//! | warn of rows that may be misread | `doubts`, `appearance`, `planned` |
 
+mod appearance;
 mod categories;
 mod columns;
 mod doubts;

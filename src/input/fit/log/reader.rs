@@ -172,7 +172,7 @@ impl<'r> Reader<'r> {
         let columns = self.columns;
         let width = self.table.header.len();
         let mut incident = Incident::undated((self.offset + at) as u32);
-        if !has_digit(cell(row, columns.start.time)) {
+        if !has_digit(cell(row, columns.start.time)) || self.table.file.is_banner(at) {
             return Ok(incident);
         } else if (width..row.len()).any(|column| !cell(row, column).is_empty()) {
             let help = "put quotes around any text that contains the separator";

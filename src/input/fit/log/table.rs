@@ -1,8 +1,12 @@
 //! A log as a header and a stream of rows, so that memory does not grow with its columns.
 
 use super::json::{self, Found, List};
-use crate::fit::options::FitError;
-use crate::tabular::{File, HEAD, Layout, Recognizer, Visitor, cell, find_header};
+use crate::cells::dates::is_time;
+use crate::cells::headings::position;
+use crate::fit::options::{FitError, FitOptions};
+use crate::tabular::{
+    Candidate, File, HEAD, Layout, Recognizer, Visitor, cell, count_numbers, find_header, without_header,
+};
 use csv::StringRecord;
 use hadr_core::phrase::quote;
 use hadr_core::text::is_binary_document;
@@ -44,8 +48,7 @@ pub(super) enum Notation {
 }
 
 impl<'t> Table<'t> {
-    /// `list` is the path of the rows in JSON.
-    pub fn new(file: File<'t>, list: Option<&str>, recognize: Recognizer) -> Result<Self, FitError> {
+    pub fn new(file: File<'t>, options: &FitOptions, recognize: Recognizer) -> Result<Self, FitError> {
         let File { name, text, part } = file;
         let refuse = |reason: &str| FitError::Input(format!("{} {reason}", quote(name)));
         if text.trim().is_empty() {
@@ -53,12 +56,12 @@ impl<'t> Table<'t> {
         } else if is_binary_document(text) {
             return Err(refuse("is an archive or a PDF: export the log as CSV, JSON or a workbook"));
         } else if part.is_none() && json::is_json(text) {
-            let Found { list, header, sample, warning } = json::find_list(file, list, recognize)?;
+            let Found { list, header, sample, warning } = json::find_list(file, options.list.as_deref(), recognize)?;
             return Ok(Self { file, header, sample, warning, format: Format::Json(list) });
         } else if file.line(text.len()) > MAX_ROWS + 1 {
             return Err(refuse(TOO_MANY_ROWS));
         }
-        let header = find_header(file, recognize);
+        let header = by_positions(file, options).or_else(|| find_header(file, recognize));
         let is_recognized = header.as_ref().is_some_and(|header| recognize(&header.names).is_some());
         if part.is_none()
             && has_yaml_list(text)
@@ -93,7 +96,13 @@ impl<'t> Table<'t> {
 
     /// The line of the header of a CSV file.
     pub fn header_line(&self) -> Option<usize> {
-        if let Format::Csv(layout) = &self.format { Some(self.file.line(layout.header)) } else { None }
+        let Format::Csv(layout) = &self.format else { return None };
+        layout.has_header().then(|| self.file.line(layout.header))
+    }
+
+    pub fn check_formulas(&self, columns: &[usize]) -> Result<(), FitError> {
+        let Format::Csv(layout) = &self.format else { return Ok(()) };
+        self.file.check_formulas(layout.header, columns).map_err(FitError::Input)
     }
 
     /// The path of the rows of a JSON file. It is empty if they are at the top.
@@ -138,6 +147,29 @@ impl<'t> Table<'t> {
         read.expect("the row has been read before");
         found
     }
+}
+
+/// The columns of a log without a header: `--column` gives the position of the start, and the first rows have one.
+fn by_positions(file: File, options: &FitOptions) -> Option<Candidate> {
+    /// The first alone could be a title with a date.
+    const ROWS: usize = 2;
+    let starts = options.columns.iter().rev().filter(|(role, _)| role == "start");
+    let column = starts.map(|(_, name)| name.as_str()).find_map(position)?;
+    let last = options.columns.iter().filter_map(|(_, name)| position(name)).max()?;
+    let columns = without_header(file);
+    let mut are_dated = Vec::new();
+    let mut note = |row: &StringRecord, _| {
+        // A shorter row is a title.
+        if row.len() <= last {
+            return Ok(true);
+        }
+        let start = cell(row, column);
+        // An option may state the format.
+        are_dated.push(is_time(start) || count_numbers(start) >= 2 && start.starts_with(char::is_numeric));
+        Ok(are_dated.len() < ROWS)
+    };
+    columns.layout.rows(file, 0, &mut note).ok()?;
+    (!are_dated.is_empty() && !are_dated.contains(&false)).then_some(columns)
 }
 
 /// Whether one of the first lines is like `- start: 2024-01-31`.

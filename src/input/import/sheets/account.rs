@@ -47,7 +47,8 @@ fn title(sheet: &Sheet) -> String {
     let kind = if sheet.is_list() { "applications" } else { "dependencies" };
     let is_table = sheet.file.part.is_some() && !sheet.file.is_sheet();
     let title = if is_table { format!(" ({})", quote(sheet.file.title())) } else { String::new() };
-    format!("Read {} of {kind} below {}{title}:", plural(sheet.rows.len(), "row"), sheet.file.locate(sheet.at))
+    let start = if sheet.has_header { "below" } else { "from" };
+    format!("Read {} of {kind} {start} {}{title}:", plural(sheet.rows.len(), "row"), sheet.file.locate(sheet.at))
 }
 
 fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) -> String {

@@ -1,19 +1,21 @@
 //! Turns the rows of lists into applications. What a row does not state stays open here.
 
+use super::descriptions::NOT_UNDERSTOOD;
 use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
-use super::names::service_name;
+use super::names::{key, service_name};
 use super::protections::{Protection, is_continuous};
 use super::remarks::{is_formula_error, is_none, is_plainly_stateless, is_stateless, without_note};
 use super::roles::Role;
-use super::sheet::Sheet;
+use super::sheet::{Sheet, Suspect};
+use super::times::longest_period;
 use super::values::{Cell, Doubt, Reading};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::cell;
 use hadr_core::phrase::quote;
 use hadr_core::value::Span;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 /// Leaves room in the language's limit for the name of a user group.
 const MAX_NAME: usize = 200;
@@ -38,9 +40,16 @@ pub(super) struct Application {
     pub needs: BTreeSet<usize>,
     /// The names of its dependencies that have no row.
     pub unlisted_needs: BTreeSet<String>,
+    /// The targets that cannot be read, each with a text that quotes its cell.
+    pub unread_targets: Vec<(Role, String)>,
+    pub suspects: Vec<Suspect>,
 }
 
 impl Application {
+    pub fn is_unread(&self, target: Role) -> bool {
+        self.unread_targets.iter().any(|(role, _)| *role == target)
+    }
+
     /// Whether it has backups, stated or guessed.
     pub fn has_backups(&self) -> bool {
         matches!(self.protection, None | Some(Protection::Backup)) || self.has_standby_and_backups()
@@ -70,9 +79,26 @@ pub(super) fn read(sheets: &[Sheet], mistakes: &mut Mistakes, warnings: &mut War
         if rows.iter().all(|(_, row)| row.cells.iter().filter(|cell| !cell.trim().is_empty()).count() == 1) {
             warnings.add("these rows have only a name; delete those that are titles or notes", name);
         }
-        applications.push(RowReader { rows: &rows, mistakes, warnings }.application());
+        applications.push(
+            RowReader { rows: &rows, mistakes, warnings, unread_targets: Vec::new(), suspects: Vec::new() }
+                .application(),
+        );
     }
+    add_suspects(sheets, &mut applications);
     applications
+}
+
+/// Those of all rows, also of repeated ones and in tables of dependencies.
+fn add_suspects(sheets: &[Sheet], applications: &mut [Application]) {
+    let mut by_name: HashMap<String, &mut Application> =
+        applications.iter_mut().map(|one| (key(&one.name), one)).collect();
+    for sheet in sheets {
+        for row in sheet.rows.iter().filter(|row| !row.suspects.is_empty()) {
+            if let Some(application) = by_name.get_mut(&key(sheet.text(row, Role::Name))) {
+                application.suspects.extend_from_slice(&row.suspects);
+            }
+        }
+    }
 }
 
 /// Why a text cannot name a service.
@@ -93,6 +119,8 @@ struct RowReader<'r> {
     rows: &'r [Source<'r>],
     mistakes: &'r mut Mistakes,
     warnings: &'r mut Warnings,
+    unread_targets: Vec<(Role, String)>,
+    suspects: Vec<Suspect>,
 }
 
 impl<'r> RowReader<'r> {
@@ -105,19 +133,27 @@ impl<'r> RowReader<'r> {
         let mut application = Application {
             name: service_name(self.text(Role::Name)),
             tier: self.value(Role::Tier, Cell::tier).or_else(|| self.rows.iter().find_map(|(sheet, _)| sheet.tier)),
-            rto: self.value(Role::Rto, Cell::target).flatten(),
-            rpo: self.value(Role::Rpo, Cell::target).flatten(),
+            rto: self.target(Role::Rto),
+            rpo: self.target(Role::Rpo),
             recovery: self.value(Role::Recovery, Cell::duration).flatten(),
             restore: None,
-            memory: self.value(Role::Memory, Cell::size).flatten().map(|size| size.text),
-            data_size: self.value(Role::DataSize, Cell::size).flatten().map(|size| size.text),
+            memory: self.size(Role::Memory),
+            data_size: self.size(Role::DataSize),
             users: self.value(Role::Users, Cell::count),
             protection: self.protection(replication.or(backup_interval.map(|_| Protection::Backup))),
             lag,
             backup_interval,
             needs: BTreeSet::new(),
             unlisted_needs: BTreeSet::new(),
+            unread_targets: std::mem::take(&mut self.unread_targets),
+            suspects: std::mem::take(&mut self.suspects),
         };
+        match self.described_period() {
+            Some((described, _)) if Some(described) != application.protection => {}
+            Some((Protection::Replication, period)) => application.lag = lag.or(Some(period)),
+            Some((_, period)) => application.backup_interval = backup_interval.or(Some(period)),
+            None => {}
+        }
         if application.has_standby_and_backups() && self.is_time_to_restore() {
             application.restore = application.recovery.take();
         }
@@ -138,6 +174,44 @@ impl<'r> RowReader<'r> {
             }
         }
         application
+    }
+
+    /// One that cannot be read is no mistake, and is added to `unread_targets`.
+    fn target(&mut self, role: Role) -> Option<Span> {
+        let is_uncalculated = |(sheet, row): &&Source| {
+            sheet
+                .columns
+                .all(role)
+                .flat_map(|column| sheet.file.flags(row.at, column))
+                .any(|flag| flag.is_uncalculated())
+        };
+        let (mut sheet, mut row) = self.source(role);
+        let problem = if let Some(mut cell) = sheet.cell(row, role) {
+            let Err(reason) = cell.target() else { return self.value(role, Cell::target).flatten() };
+            format!("{} under {} {reason}", quote(cell.text), quote(cell.heading))
+        } else {
+            (sheet, row) = *self.rows.iter().find(is_uncalculated)?;
+            "the formula is not calculated".into()
+        };
+        let text = format!("{}: {problem}", sheet.file.locate_cell(row.at, sheet.columns.first(role)));
+        self.warnings.add("these targets cannot be read, so their objectives are untested", &text);
+        self.unread_targets.push((role, text));
+        None
+    }
+
+    /// Tables can differ if one has the sum for all servers.
+    fn size(&mut self, role: Role) -> Option<String> {
+        let first = self.value(role, Cell::size).flatten();
+        let others = self.rows[1..].iter().filter_map(|(sheet, row)| sheet.cell(row, role)?.size().ok()?);
+        others.chain(first).max_by(|a, b| a.bytes.total_cmp(&b.bytes)).map(|size| size.text)
+    }
+
+    /// The protection and the period of a cell such as `Replica (hourly)`.
+    fn described_period(&self) -> Option<(Protection, Span)> {
+        let (sheet, row) = self.source(Role::Protection);
+        let mut cell = sheet.cell(row, Role::Protection)?;
+        let period = longest_period(cell.text)?;
+        Some((cell.protection().ok()?, period))
     }
 
     /// The text and the heading of each cell that is read, except the name.
@@ -189,6 +263,12 @@ impl<'r> RowReader<'r> {
         let stated = denied(Role::Protection).or_else(|| self.value(Role::Protection, Cell::protection));
         if stated.zip(implied).is_some_and(|(stated, implied)| stated != implied && stated != Protection::Replication) {
             let (sheet, row) = self.source(Role::Protection);
+            if sheet.has_descriptions {
+                let place = sheet.file.locate_cell(row.at, sheet.columns.first(Role::Protection));
+                self.warnings.add(NOT_UNDERSTOOD, &format!("{} in {place}", quote(self.text(Role::Protection))));
+                self.suspects.push(Suspect { role: Role::Protection, place });
+                return implied;
+            }
             self.mistakes.suggest_column(Role::Protection, "");
             sheet.report(self.mistakes, (row, sheet.columns.first(Role::Protection)), || {
                 "the protection contradicts the lag or the backup interval: correct one of them".into()

@@ -3,7 +3,7 @@
 use super::mistakes::Mistakes;
 use super::roles::{Heading, ROLES, Role};
 use super::values::Cell;
-use crate::cells::headings::{named, words};
+use crate::cells::headings::{self, position, words};
 use crate::tabular::Score;
 use hadr_core::phrase::{all, instead, quote};
 
@@ -18,13 +18,13 @@ impl<'o> Choices<'o> {
                 let help = instead(word, ROLES.map(|(_, known, _)| known));
                 return Err(format!("`--column` has no role {}: {help}", quote(word)));
             };
-            // A position fits every row, so it could not show which is the header.
-            if name.strip_prefix('#').is_some_and(|position| position.parse::<usize>().is_ok()) {
-                return Err(format!("{} is a position: give `--column` the name in the header", quote(name)));
-            }
             choices.push((*role, name.as_str()));
         }
         Ok(Self(choices))
+    }
+
+    pub(super) fn has_positions(&self) -> bool {
+        self.0.iter().any(|(_, name)| position(name).is_some())
     }
 
     pub(super) fn has(&self, role: Role) -> bool {
@@ -56,7 +56,15 @@ impl<'o> Choices<'o> {
     }
 }
 
+/// A position would make any row a header, so it counts only where the columns are named by their positions.
+pub(super) fn named(header: &[String], name: &str) -> Vec<usize> {
+    let mut columns = headings::named(header, name);
+    columns.retain(|column| position(name).is_none() || header[*column] == name);
+    columns
+}
+
 /// The columns that are read. In a table of dependencies, the caller is `Name` and the callee `Needs`.
+#[derive(Clone)]
 pub(super) struct Columns {
     roles: Vec<(Role, usize)>,
     /// Whether each row defines an application, rather than a dependency.
@@ -101,6 +109,20 @@ impl Columns {
             roles.extend(found.all(Role::Relation).map(|column| (Role::Relation, column)));
         }
         Some(Self { roles, is_list: false })
+    }
+
+    /// Those of a list that has a target, but no column that is known to hold the names.
+    pub fn without_names(header: &[String], choices: &Choices) -> Option<Self> {
+        let mut found = Self { roles: choices.roles(header), is_list: true };
+        if choices.has(Role::Name) || found.first(Role::Name).is_some() || !found.roles().any(Role::is_target) {
+            return None;
+        }
+        found.roles.retain(|(role, _)| is_detail(*role) || role.is_dependency());
+        Some(found)
+    }
+
+    pub fn add(&mut self, role: Role, column: usize) {
+        self.roles.push((role, column));
     }
 
     pub fn score(&self) -> Score {
@@ -157,15 +179,7 @@ impl Columns {
 pub(super) fn guess_missing(header: &[String], row: &[String], choices: &Choices) -> Vec<(Role, usize)> {
     let found = Columns { roles: choices.roles(header), is_list: true };
     let is_free = |column: &usize| !header[*column].is_empty() && !found.role_of(*column).is_some_and(is_detail);
-    let is_time = |column: &usize| {
-        let mut cell = Cell {
-            text: row[*column].trim(),
-            heading: &header[*column],
-            is_comma_separated: false,
-            doubts: Vec::new(),
-        };
-        !cell.text.is_empty() && cell.target().is_ok_and(|time| time.is_some())
-    };
+    let is_time = |column: &usize| is_time(row[*column].trim(), &header[*column]);
     let free = || (0..header.len().min(row.len())).filter(is_free);
     let mut guesses = Vec::new();
     if found.first(Role::Name).is_none() {
@@ -178,6 +192,11 @@ pub(super) fn guess_missing(header: &[String], row: &[String], choices: &Choices
             .extend(free().find(is_time).map(|column| (if is_loss(column) { Role::Rpo } else { Role::Rto }, column)));
     }
     guesses
+}
+
+pub(super) fn is_time(text: &str, heading: &str) -> bool {
+    let mut cell = Cell { text, heading, is_comma_separated: false, doubts: Vec::new() };
+    !text.is_empty() && cell.target().is_ok_and(|time| time.is_some())
 }
 
 /// Whether a role makes a table a list of applications.

@@ -7,6 +7,7 @@ use super::sheet::{Row, Sheet};
 use super::tiers;
 use crate::import::warnings::Warnings;
 use hadr_core::phrase::quote;
+use hadr_core::spelling::folded;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// A row, and its table.
@@ -88,7 +89,9 @@ pub(super) fn rows_by_application<'s>(
                     mistakes.suggest_sheet(other.file.title());
                 }
             } else if earlier.iter().any(|(other, _)| std::ptr::eq(*other, sheet)) {
-                warnings.add("these have several rows with the same values, which were joined", name);
+                if !row.has_sums {
+                    warnings.add("these have several rows with the same values, which were joined", name);
+                }
             } else {
                 warnings.add("these are in several tables, whose columns were joined by name", name);
                 earlier.push((sheet, row));
@@ -103,7 +106,7 @@ pub(super) fn rows_by_application<'s>(
 fn conflicts(one: Source, other: Source) -> bool {
     let mut roles = ROLES.iter().map(|(role, ..)| *role).filter(|role| !role.is_dependency());
     if std::ptr::eq(one.0, other.0) {
-        return roles.any(|role| one.0.text(one.1, role) != other.0.text(other.1, role));
+        return roles.any(|role| folded(one.0.text(one.1, role)) != folded(other.0.text(other.1, role)));
     }
     let is_stated = |(sheet, row): Source, role| !sheet.text(row, role).is_empty();
     one.0.tier.zip(other.0.tier).is_some_and(|(one, other)| one != other)
@@ -113,12 +116,16 @@ fn conflicts(one: Source, other: Source) -> bool {
 }
 
 fn agree(one: Source, other: Source, role: Role) -> bool {
+    let has_sums = one.1.has_sums || other.1.has_sums;
     match (one.0.cell(one.1, role), other.0.cell(other.1, role)) {
         (Some(mut one), Some(mut other)) => match role {
             Role::Tier => one.tier() == other.tier(),
             Role::Rto | Role::Rpo => one.target() == other.target(),
             Role::Recovery | Role::Lag => one.duration() == other.duration(),
             Role::BackupInterval => one.interval() == other.interval(),
+            Role::Protection => folded(one.text) == folded(other.text),
+            // The larger of a stated size and a sum is taken.
+            Role::Memory | Role::DataSize if has_sums => true,
             // The header may hold the unit.
             _ => one.text == other.text && (one.heading == other.heading || one.text.contains(char::is_alphabetic)),
         },

@@ -7,6 +7,8 @@
 //! | `roles`, `columns` | read one header, and find the role of each column |
 //! | `sheet` | reads the rows of a table |
 //! | `tidy` | leaves out totals and columns of free text |
+//! | `servers`, `descriptions` | add the sizes of servers, and keep what is clear of protections in free text |
+//! | `appearance` | warns of cells that are hidden, struck through or not calculated |
 //! | `values`, `times`, `tiers`, `protections`, `relations`, `remarks` | read one cell |
 //! | `applications` | turns rows into applications |
 //! | `dependencies`, `short_names`, `unlisted` | resolve the names of callees, among applications or among imported services |
@@ -16,9 +18,11 @@
 //! | `write` | writes the applications as a scenario with two sites |
 
 mod account;
+mod appearance;
 mod applications;
 mod columns;
 mod dependencies;
+mod descriptions;
 mod joining;
 mod losses;
 mod mistakes;
@@ -29,6 +33,7 @@ mod remarks;
 mod review;
 mod roles;
 mod search;
+mod servers;
 mod sheet;
 mod short_names;
 mod tidy;
@@ -41,6 +46,7 @@ mod write;
 use super::Imported;
 use super::warnings::Warnings;
 pub(super) use account::describe;
+pub(super) use appearance::check_appearance;
 pub(super) use columns::Choices;
 pub(super) use dependencies::connect_services;
 pub(super) use mistakes::{Mistakes, Remedy};
@@ -57,6 +63,7 @@ pub(super) fn import(
 ) -> Result<Imported, Mistakes> {
     let mut mistakes = Mistakes::default();
     tidy::tidy(sheets, choices, &mut mistakes, &mut warnings);
+    check_appearance(sheets, &mut warnings);
     let notes = describe(sheets, choices, &mut warnings);
     let mut applications = applications::read(sheets, &mut mistakes, &mut warnings);
     if applications.is_empty() {

@@ -31,6 +31,22 @@ pub(super) fn by_strategy(text: &str) -> Option<Protection> {
     if is_among(&key, STANDBYS) { Some(Protection::Replication) } else { named(&key) }
 }
 
+/// `Veeam replica (hourly)`, or `Log streaming to a second region`. A replicated backup is neither.
+pub(super) fn by_description(text: &str) -> Option<Protection> {
+    const DETAILS: &str = "veeam commvault rubrik cohesity vsphere vm exchange sql hourly daily nightly weekly \
+        monthly full incremental log logs wal a the second secondary another remote";
+    match &*key(&text.to_lowercase(), &[QUALIFIERS, MANNERS, DETAILS]) {
+        "" if words(text).iter().any(|word| word == "streaming") => Some(Protection::Replication),
+        "dag" | "zerto" | "zertoreplication" => Some(Protection::Replication),
+        key => named(key),
+    }
+}
+
+/// Whether a text speaks of replication or backups, in whatever sense.
+pub(super) fn is_mentioned(text: &str) -> bool {
+    by_strategy(text).or_else(|| by_description(text)).is_some() || words(text).iter().any(|word| named(word).is_some())
+}
+
 /// Whether a frequency, such as `Real-time` or `Continuous replication`, is that of a replication.
 pub(super) fn is_continuous(text: &str) -> bool {
     const ALWAYS: &str = "continuous continuously realtime real time near synchronous sync";

@@ -2,6 +2,7 @@
 
 use super::applications::Application;
 use super::protections::Protection;
+use super::roles::Role;
 use crate::import::warnings::Warnings;
 
 type Test = fn(&Application) -> bool;
@@ -36,9 +37,9 @@ const GAPS: [(&str, Test); 11] = [
         one.protection == Some(Protection::None)
     }),
     ("these have no tier, so nothing gives them priority", |one| one.tier.is_none()),
-    ("these have no RTO, so their recovery time is not judged", |one| one.rto.is_none()),
+    ("these have no RTO, so their recovery time is not judged", |one| one.rto.is_none() && !one.is_unread(Role::Rto)),
     ("these have no RPO, so their data loss is not judged", |one| {
-        one.rpo.is_none() && one.protection != Some(Protection::Stateless)
+        one.rpo.is_none() && !one.is_unread(Role::Rpo) && one.protection != Some(Protection::Stateless)
     }),
 ];
 

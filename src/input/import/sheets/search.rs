@@ -3,6 +3,7 @@
 use super::columns::{Choices, guess_missing};
 use super::joining::{self, names};
 use super::mistakes::{Mistakes, Remedy};
+use super::roles::Role;
 use super::sheet::{Header, Sheet};
 use crate::import::warnings::Warnings;
 use crate::tabular::{Document, File, Score, find_header, has_suffix, titles};
@@ -12,6 +13,7 @@ use std::collections::HashSet;
 
 const TABLE_SUFFIXES: [&str; 8] = [".csv", ".tsv", ".md", ".markdown", ".xls", ".xlsx", ".ods", ".html"];
 const NOT_READ: &str = "these sheets or tables were not read; `--sheet NAME`, which can be repeated, chooses them";
+const INFERRED: &str = "these columns were taken for the names, since no other can hold them";
 const JOINED: &str = "these sheets or tables were read as one list; `--sheet NAME` reads only one";
 
 pub(in crate::import) struct Search<'o> {
@@ -29,7 +31,8 @@ impl Search<'_> {
         let header = if document.has_parts() { None } else { Header::find(file, self.choices, self.is_only_input) };
         // A malformed manifest may hold a table among its secrets, and errors in a table quote its cells.
         let is_code = |line: &str| ["{", "kind:", "apiVersion:"].iter().any(|start| line.starts_with(start));
-        let starts_with_header = header.as_ref().is_some_and(|header| header.row.layout.header == 0);
+        let starts_with_header =
+            header.as_ref().is_some_and(|header| header.row.layout.header == 0 && header.row.layout.has_header());
         let may_be_manifest = file.text.lines().any(is_code) && !starts_with_header;
         if file.text.lines().next().is_some_and(is_code) || may_be_manifest && !is_named_so {
             return Ok(Vec::new());
@@ -38,6 +41,7 @@ impl Search<'_> {
         } else if is_named_so && is_binary_document(file.text) {
             return Err(format!("{} is an archive or a PDF: import the table itself", quote(file.name)).into());
         }
+        let header = if may_be_manifest { header } else { header.or_else(|| self.infer(file, warnings)) };
         match header {
             Some(header) => Ok(vec![Sheet::read(header, self.choices, warnings)?]),
             None if is_named_so && file.text.trim_start().starts_with('<') => {
@@ -65,6 +69,7 @@ impl Search<'_> {
         let mut sheets = Vec::new();
         for part in &named {
             let header = Header::find(*part, self.choices, self.is_only_input && named.len() == 1);
+            let header = header.or_else(|| self.infer(*part, warnings));
             sheets.push(Sheet::read(header.ok_or_else(|| self.no_header(&[*part]))?, self.choices, warnings)?);
         }
         if named.is_empty() {
@@ -80,8 +85,7 @@ impl Search<'_> {
 
     /// The one list, with the tables of its dependencies; or else the one table of dependencies.
     fn read_fitting<'d>(&self, document: &'d Document, warnings: &mut Warnings) -> Result<Vec<Sheet<'d>>, Mistakes> {
-        let mut parts = document.parts();
-        parts.retain(|part| !part.is_hidden());
+        let parts = document.fitting(&|part| Header::find(part, self.choices, self.is_only_input).is_some());
         let find = |is_only| -> (Vec<Header>, Vec<Header>) {
             let headers = parts.iter().filter_map(|part| Header::find(*part, self.choices, is_only));
             headers.partition(|header| header.columns.is_list)
@@ -89,6 +93,11 @@ impl Search<'_> {
         let (mut rivals, mut calls) = find(false);
         if rivals.is_empty() && self.is_only_input {
             (rivals, calls) = find(true);
+        }
+        // Beside other inputs, the tables of dependencies may be all that is wanted.
+        if rivals.is_empty() && (calls.is_empty() || self.is_only_input) {
+            let parts = document.fitting(&|part| Header::infer(part, self.choices, self.is_only_input).is_some());
+            rivals.extend(parts.into_iter().filter_map(|part| self.infer(part, warnings)));
         }
         if rivals.is_empty() {
             rivals = std::mem::take(&mut calls);
@@ -118,10 +127,16 @@ impl Search<'_> {
         Ok(sheets)
     }
 
+    fn infer<'d>(&self, file: File<'d>, warnings: &mut Warnings) -> Option<Header<'d>> {
+        let header = Header::infer(file, self.choices, self.is_only_input)?;
+        warnings.add(INFERRED, &quote(&header.row.names[header.columns.first(Role::Name)?]));
+        Some(header)
+    }
+
     /// The headers of the tables that form one list. Reading them here is a trial, so it warns of nothing.
     fn one_list<'d>(&self, rivals: Vec<Header<'d>>) -> Result<Vec<Header<'d>>, Mistakes> {
         let read = |header: &Header<'d>| {
-            Sheet::read(header.again(self.choices)?, self.choices, &mut Warnings::default()).ok().filter(Sheet::is_list)
+            Sheet::read(header.clone(), self.choices, &mut Warnings::default()).ok().filter(Sheet::is_list)
         };
         let tables: Option<Vec<Sheet>> = rivals.iter().map(read).collect();
         let members = tables.and_then(|tables| joining::one_list(&tables)).ok_or_else(|| several(&rivals))?;

@@ -1,15 +1,16 @@
 //! The header and the rows of one table.
 
-use super::columns::{Choices, Columns};
+use super::columns::{Choices, Columns, is_time, named};
 use super::mistakes::Mistakes;
 use super::remarks::{is_none, is_unknown};
 use super::roles::Role;
 use super::values::Cell;
-use crate::cells::headings::{named, words};
+use crate::cells::headings::{position, words};
 use crate::import::warnings::Warnings;
-use crate::tabular::{Candidate, File, cell, find_header};
+use crate::tabular::{Candidate, File, cell, find_header, without_header};
 use csv::StringRecord;
 use hadr_core::phrase::{instead, quote};
+use std::collections::BTreeSet;
 
 const MAX_ROWS: usize = 10_000;
 pub(super) const TOTALS: [&str; 7] = ["total", "totals", "subtotal", "grandtotal", "sum", "summe", "gesamt"];
@@ -24,6 +25,9 @@ pub(in crate::import) struct Sheet<'t> {
     pub(super) rows: Vec<Row>,
     /// The tier that its title states, if no column does.
     pub(super) tier: Option<u32>,
+    pub(super) has_header: bool,
+    /// Whether its protections are descriptions, of which some may not be understood.
+    pub(super) has_descriptions: bool,
     separator: u8,
 }
 
@@ -31,9 +35,29 @@ pub(super) struct Row {
     pub cells: StringRecord,
     /// Its byte offset in the file.
     pub at: usize,
+    /// Whether its sizes have been replaced by the sums for all servers of its application.
+    pub has_sums: bool,
+    /// The cells that may be misread.
+    pub suspects: Vec<Suspect>,
+}
+
+/// A cell that may not mean what is read from it.
+#[derive(Clone)]
+pub(super) struct Suspect {
+    pub role: Role,
+    pub place: String,
+}
+
+impl Row {
+    pub fn set(&mut self, column: usize, text: &str) {
+        let width = self.cells.len().max(column + 1);
+        self.cells =
+            (0..width).map(|at| if at == column { text } else { self.cells.get(at).unwrap_or_default() }).collect();
+    }
 }
 
 /// A row whose names have the necessary roles.
+#[derive(Clone)]
 pub(super) struct Header<'t> {
     pub file: File<'t>,
     pub columns: Columns,
@@ -50,19 +74,41 @@ impl<'t> Header<'t> {
             Some(Self { file, columns: find(&row.names)?, row, is_only_input })
         };
         let upward = std::iter::successors(search(file.text), |header| search(&file.text[..header.row.layout.header]));
-        upward.max_by_key(|header| header.columns.score().stated)
+        let best = upward.max_by_key(|header| header.columns.score().stated);
+        if best.is_some() || !choices.has_positions() {
+            return best;
+        }
+        let row = without_header(file);
+        Some(Self { file, columns: find(&row.names)?, row, is_only_input })
     }
 
-    /// The same header, for another reading of its table.
-    pub fn again(&self, choices: &Choices) -> Option<Self> {
-        Self::find(self.file, choices, self.is_only_input)
+    /// A header with a target, below which exactly one other column can hold the names.
+    pub fn infer(file: File<'t>, choices: &Choices, is_only_input: bool) -> Option<Self> {
+        let find = |names: &[String]| Columns::without_names(names, choices);
+        let row = find_header(file, &|names| find(names).map(|columns| columns.score()))?;
+        let mut columns = find(&row.names)?;
+        let mut with_words = BTreeSet::new();
+        let mut note = |cells: &StringRecord, at| {
+            for (column, heading) in row.names.iter().enumerate().filter(|(column, _)| !columns.is_read(*column)) {
+                let text = cell(cells, column);
+                if text.contains(char::is_alphabetic) && !is_time(text, heading) && !file.is_banner(at) {
+                    with_words.insert(column);
+                }
+            }
+            Ok(true)
+        };
+        row.layout.rows(file, row.layout.body, &mut note).ok()?;
+        columns.add(Role::Name, with_words.pop_first()?);
+        with_words.is_empty().then_some(Self { file, columns, row, is_only_input })
     }
 }
 
 impl<'t> Sheet<'t> {
     pub(super) fn read(header: Header<'t>, choices: &Choices, warnings: &mut Warnings) -> Result<Self, Mistakes> {
         let Header { file, columns, row: Candidate { layout, names, .. }, is_only_input } = header;
-        file.check_formulas()?;
+        // A target without a value becomes an untested objective.
+        let needs_value = |column: &usize| columns.role_of(*column).is_some_and(|role| !role.is_target());
+        file.check_formulas(layout.header, &Vec::from_iter((0..names.len()).filter(needs_value)))?;
         columns.check_unique(&names, &file.locate(layout.header))?;
         let mut sheet = Self {
             file,
@@ -71,6 +117,8 @@ impl<'t> Sheet<'t> {
             columns,
             rows: Vec::new(),
             tier: None,
+            has_header: layout.has_header(),
+            has_descriptions: false,
             separator: layout.separator,
         };
         layout.rows(file, 0, &mut |cells, at| {
@@ -97,7 +145,7 @@ impl<'t> Sheet<'t> {
                 warnings.add("lines above the header were left out", &file.locate(at));
             } else {
                 sheet
-                    .add(Row { cells: cells.clone(), at }, warnings)
+                    .add(Row { cells: cells.clone(), at, has_sums: false, suspects: Vec::new() }, warnings)
                     .map_err(|problem| format!("{}: {problem}", file.locate(at)))?;
             }
             Ok(true)
@@ -166,5 +214,8 @@ pub(in crate::import) fn check_choices(choices: &Choices, sheets: &[Sheet]) -> R
     let Some((_, name)) = choices.0.iter().find(|(_, name)| !name.is_empty() && named(&names, name).is_empty()) else {
         return Ok(());
     };
+    if position(name).is_some() && sheets.iter().all(|sheet| sheet.has_header) {
+        return Err(format!("{} is a position, but there is a header: give `--column` the name in it", quote(name)));
+    }
     Err(format!("no table has the column {}: {}", quote(name), instead(name, names.iter().map(String::as_str))))
 }

@@ -6,7 +6,7 @@ use super::names::key;
 use super::roles::{Role, is_among};
 use super::sheet::{LEFT_OUT, Row, Sheet, TOTALS};
 use super::values::Cell;
-use super::{protections, tiers};
+use super::{appearance, descriptions, protections, servers, tiers};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::{cell, has_digit};
@@ -24,6 +24,7 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, mistakes: &mut Mista
             sheets[position].columns.keep_only_dependencies();
         }
     }
+    sheets.iter_mut().for_each(appearance::clear_placeholders);
     drop_free_text(sheets, choices, warnings);
     let has_several_lists = sheets.iter().filter(|sheet| sheet.is_list()).count() > 1;
     for position in 0..sheets.len() {
@@ -47,7 +48,12 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, mistakes: &mut Mista
         }
         sheet.rows.retain(|row| !totals.contains(&row.at));
         check_merged_targets(sheet, mistakes);
+        servers::add_sizes(sheet, warnings);
+        if !choices.has(Role::Protection) {
+            descriptions::find_column(sheet);
+        }
     }
+    descriptions::clear_unclear(sheets, warnings);
 }
 
 /// Whether a table such as `Application,Depends on,Criticality` names only applications of another list.
@@ -76,7 +82,14 @@ fn drop_free_text(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warnin
         }
         for (header, group) in by_header {
             let cells = group.iter().flat_map(|sheet| sheet.rows.iter().filter_map(move |row| sheet.cell(row, role)));
-            if is_free_text(role, cells.collect()) {
+            let cells: Vec<Cell> = cells.collect();
+            let describes = role == Role::Protection && cells.iter().any(|cell| protections::is_mentioned(cell.text));
+            if !is_free_text(role, cells) {
+                continue;
+            }
+            if describes {
+                group.into_iter().for_each(|sheet| sheet.has_descriptions = true);
+            } else {
                 warnings.add("these columns hold free text instead of values, so they were not read", &header);
                 group.into_iter().for_each(|sheet| sheet.columns.remove(role));
             }
@@ -90,7 +103,7 @@ fn is_free_text(role: Role, mut cells: Vec<Cell>) -> bool {
         && match role {
             Role::Protection => {
                 let named = cells.iter().filter(|cell| protections::by_name(cell.text).is_some()).count();
-                2 * named < cells.len() && cells.iter_mut().any(|cell| cell.protection().is_err())
+                2 * named < cells.len() && cells.iter().any(|cell| protections::by_strategy(cell.text).is_none())
             }
             Role::Tier => !cells.iter_mut().any(|cell| has_digit(cell.text) || cell.tier().is_ok()),
             _ => !cells.iter().any(|cell| has_digit(cell.text)),

@@ -77,7 +77,7 @@ impl Cell<'_> {
                 let words = words(self.text);
                 words.first().and_then(|first| frequency(first)).ok_or(reason)?;
                 self.doubts.push(Doubt::Remark);
-                Ok(words.iter().filter_map(|word| frequency(word)).reduce(f64::max).map(Span))
+                Ok(longest_period(self.text))
             }
             interval => interval,
         }
@@ -183,6 +183,11 @@ fn without_bound(mut text: &str) -> &str {
         text = rest.trim_start();
     }
     AFTER.iter().find_map(|word| text.strip_suffix(word)).unwrap_or(text)
+}
+
+/// Of the words such as `hourly` in a text.
+pub(super) fn longest_period(text: &str) -> Option<Span> {
+    words(text).iter().filter_map(|word| frequency(word)).reduce(f64::max).map(Span)
 }
 
 /// In seconds.

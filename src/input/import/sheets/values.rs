@@ -99,7 +99,7 @@ impl<'c> Cell<'c> {
         if let Some(protection) = protections::by_name(self.text) {
             return Ok(protection);
         }
-        let protection = protections::by_strategy(self.text);
+        let protection = protections::by_strategy(self.text).or_else(|| protections::by_description(self.text));
         self.doubts.extend((protection == Some(Protection::Replication)).then_some(Doubt::Strategy));
         protection.ok_or("is not a known protection: write `replication`, `backup` or `none`")
     }

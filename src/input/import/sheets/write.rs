@@ -4,6 +4,8 @@
 
 use super::applications::Application;
 use super::protections::Protection;
+use super::roles::Role;
+use super::sheet::Suspect;
 use crate::import::warnings::Warnings;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
@@ -55,7 +57,14 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
     }
     services(&mut draft, applications, &platform);
     users(&mut draft, applications, &mut names);
-    objectives(&mut draft, applications);
+    let mut doubted = doubted_values(applications);
+    objectives(&mut draft, applications, &mut doubted);
+    if !doubted.is_empty() {
+        section(&mut draft, "guessed");
+    }
+    for (path, Suspect { place, .. }) in doubted {
+        draft.inline(1, &path, &json!(format!("the list may be misread in {place}")), "");
+    }
     draft.finish()
 }
 
@@ -227,14 +236,39 @@ fn users(draft: &mut Draft, applications: &[Application], names: &mut Names) {
     }
 }
 
-/// One objective for the applications of a tier that have the same targets.
-fn objectives(draft: &mut Draft, applications: &[Application]) {
-    let mut tiers: BTreeMap<_, BTreeMap<_, Vec<&str>>> = BTreeMap::new();
-    for Application { name, tier, rto, rpo, .. } in applications.iter().filter(|one| one.rto.or(one.rpo).is_some()) {
-        let targets = [rto, rpo].map(|target| target.map(|span| span.to_string()));
-        tiers.entry(tier).or_default().entry(targets).or_default().push(name);
+/// The first cell that casts doubt on a value, by the path of that value. The marks are written at the top level,
+/// where no service inherits them through `like`.
+type Doubted<'a> = BTreeMap<String, &'a Suspect>;
+
+/// The stated times and sizes that may be misread. They also concern the applications that wait for these.
+fn doubted_values(applications: &[Application]) -> Doubted<'_> {
+    let mut doubted = Doubted::new();
+    for one in applications {
+        let has_failover = matches!(one.protection, Some(Protection::Replication | Protection::Stateless));
+        for suspect in &one.suspects {
+            let key = match suspect.role {
+                Role::Recovery if has_failover && one.recovery.is_some() => "failover.promotion.duration",
+                Role::Recovery if one.has_backups() && one.recovery.or(one.restore).is_some() => "restore.duration",
+                Role::Lag if one.lag.is_some() => "failover.replication.asynchronous.lag",
+                Role::BackupInterval if one.backup_interval.is_some() => "backups.offsite.every",
+                Role::DataSize if one.data_size.is_some() => "data.size",
+                Role::Memory if one.memory.is_some() => "size_each",
+                _ => continue,
+            };
+            doubted.entry(format!("services.{}.{key}", one.name)).or_insert(suspect);
+        }
     }
-    if tiers.is_empty() {
+    doubted
+}
+
+/// One objective for the applications of a tier that have the same targets, and one for each unreadable target.
+fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &mut Doubted<'a>) {
+    let mut tiers: BTreeMap<_, BTreeMap<_, Vec<&Application>>> = BTreeMap::new();
+    for one in applications.iter().filter(|one| one.rto.or(one.rpo).is_some()) {
+        let targets = [one.rto, one.rpo].map(|target| target.map(|span| span.to_string()));
+        tiers.entry(one.tier).or_default().entry(targets).or_default().push(one);
+    }
+    if tiers.is_empty() && applications.iter().all(|one| one.unread_targets.is_empty()) {
         // Without an objective, nothing else would destroy the site.
         section(draft, "incidents");
         return draft.inline(1, "prod is destroyed", &json!({"destroy": "prod"}), "");
@@ -242,13 +276,38 @@ fn objectives(draft: &mut Draft, applications: &[Application]) {
     section(draft, "objectives");
     for (tier, groups) in &tiers {
         let tier = tier.map_or("no tier".into(), |tier| format!("tier {tier}"));
-        for (([rto, rpo], names), number) in groups.iter().zip(1..) {
+        for (([rto, rpo], members), number) in groups.iter().zip(1..) {
+            let names: Vec<&String> = members.iter().map(|one| &one.name).collect();
             let name = match names[..] {
                 _ if groups.len() == 1 => tier.clone(),
                 [only] => format!("{tier} - {only}"),
                 _ => format!("{tier} group {number}"),
             };
             draft.inline(1, &name, &json!({"rto": rto, "rpo": rpo, "after": "disaster", "of": names}), "");
+            doubt_limits(&name, members, doubted);
+        }
+    }
+    for Application { name, unread_targets, .. } in applications {
+        for (role, reason) in unread_targets {
+            let target = json!({"at_most": "0 s", "after": "disaster", "of": [name], "untested": reason});
+            let help = "state `at_most`, and remove `untested`";
+            draft.inline(1, &format!("{} of {name}", role.word()), &json!({role.word(): target}), help);
+        }
+    }
+}
+
+/// A doubt about a name, a dependency or a protection has no value of its own, so every doubt also marks the limits
+/// that it can decide.
+fn doubt_limits<'a>(objective: &str, members: &[&'a Application], doubted: &mut Doubted<'a>) {
+    let Application { rto, rpo, .. } = members[0];
+    for (kind, limit, unrelated) in [("rto", rto, [Role::Rpo, Role::Lag]), ("rpo", rpo, [Role::Rto, Role::Recovery])] {
+        let mut suspects = members.iter().flat_map(|one| &one.suspects);
+        if let Some(suspect) = suspects.find(|suspect| !unrelated.contains(&suspect.role))
+            && limit.is_some()
+        {
+            // An entry with both targets is read as two objectives.
+            let name = if rto.is_some() && rpo.is_some() { &format!("{objective} ({kind})") } else { objective };
+            doubted.insert(format!("objectives.{name}.{kind}.at_most"), suspect);
         }
     }
 }

@@ -1,9 +1,9 @@
 //! The cells of one sheet, written as the text that `cells` reads.
 
+use super::formatting::{CellStyle, Formatting, Position, ShownUnit};
 use super::problem::{Budget, Problem};
-use crate::cells::headings::words;
-use crate::cells::units::{Unit, size_unit};
-use crate::tabular::part::Part;
+use crate::tabular::flags::{Flag, apparent_text};
+use crate::tabular::part::{Address, Part};
 use calamine::{Data, Dimensions, ExcelDateTime};
 use hadr_core::seconds::DAY;
 use hadr_core::value::Span;
@@ -21,16 +21,19 @@ pub(super) struct Grid {
     used: BTreeSet<u32>,
     /// For each column with dates: whether any has a time of day.
     has_times: BTreeMap<usize, bool>,
+    flags: BTreeMap<Position, Vec<Flag>>,
+    /// The cells with the number or the time 0.
+    zeros: BTreeSet<Position>,
 }
 
 impl Grid {
-    /// `format` is the cell's number format, if that is known.
-    pub fn add(&mut self, at: (u32, u32), value: Data, format: &str, budget: &mut Budget) -> Result<(), Problem> {
-        let text = match value {
+    pub fn add(&mut self, at: Position, value: Data, style: &CellStyle, budget: &mut Budget) -> Result<(), Problem> {
+        let is_number = matches!(value, Data::Int(_) | Data::Float(_));
+        let mut text = match value {
             Data::Empty => return Ok(()),
             Data::String(text) => text,
-            Data::Int(number) => with_unit(number.to_string(), format),
-            Data::Float(number) => with_unit(decimal(number), format),
+            Data::Int(number) => number.to_string(),
+            Data::Float(number) => decimal(number),
             Data::DateTime(time) if time.is_duration() || time.as_f64() < LONGEST_TIME => clock(time.as_f64() * DAY),
             Data::DateTime(date) => self.note_date(at.1, date_and_time(date)),
             Data::DateTimeIso(date) if date.contains('T') => self.note_date(at.1, date.replace('T', " ")),
@@ -41,19 +44,47 @@ impl Grid {
         if text.trim().is_empty() {
             return Ok(());
         }
+        if is_number && text == "0" || text == MIDNIGHT.trim_start() {
+            self.zeros.insert(at);
+        }
+        let mut flags = Vec::from_iter(style.is_struck.then_some(Flag::Struck));
+        if let Some(runs) = &style.runs {
+            budget.spend(0, text.len() + runs.len())?;
+            let apparent;
+            (apparent, flags) = apparent_text(runs, style.is_struck);
+            if flags.iter().any(|flag| *flag != Flag::Struck) {
+                text = apparent;
+            }
+        }
+        match &style.unit {
+            ShownUnit::Known(unit) if is_number => text = format!("{text} {unit}"),
+            ShownUnit::Unknown if is_number => flags.push(Flag::UnreadUnit),
+            _ => {}
+        }
+        if !flags.is_empty() {
+            self.flags.insert(at, flags);
+        }
         self.used.insert(at.1);
         self.set(at, &text, budget)
     }
 
-    pub fn write(mut self, merged: &[Dimensions], part: &mut Part, budget: &mut Budget) -> Result<(), Problem> {
+    pub fn write(
+        mut self,
+        merged: &[Dimensions],
+        formatting: &Formatting,
+        part: &mut Part,
+        budget: &mut Budget,
+    ) -> Result<(), Problem> {
+        self.flag_formulas(formatting);
         let mut banners = BTreeSet::new();
         for range in merged {
             if self.is_banner(range) {
                 banners.insert(range.start.0);
             } else {
-                self.fill(range, budget)?;
+                self.fill(range, part, budget)?;
             }
         }
+        part.flags.extend(self.flags.into_iter().map(|(at, flags)| (address(at), flags)));
         let width = self.used.last().map_or(0, |last| *last as usize + 1);
         for (number, mut cells) in self.rows {
             budget.spend(width - cells.len(), 0)?;
@@ -61,9 +92,27 @@ impl Grid {
             for (column, _) in self.has_times.iter().filter(|(_, has_times)| !**has_times) {
                 cells[*column] = cells[*column].trim_end_matches(MIDNIGHT).into();
             }
+            for (column, _) in (0..).zip(&cells).filter(|(_, text)| !text.is_empty()) {
+                if formatting.hidden_rows.contains(number) {
+                    part.flag(address((number, column)), Flag::HiddenRow);
+                }
+                if formatting.hidden_columns.contains(column) {
+                    part.flag(address((number, column)), Flag::HiddenColumn);
+                }
+            }
             part.push(number as usize + 1, &cells, banners.contains(&number));
         }
         Ok(())
+    }
+
+    fn flag_formulas(&mut self, formatting: &Formatting) {
+        let of_zero = if formatting.is_stale { Flag::Placeholder } else { Flag::ZeroFormula };
+        for at in formatting.formulas.intersection(&self.zeros) {
+            self.flags.entry(*at).or_default().push(of_zero);
+        }
+        for at in &formatting.unsaved {
+            self.flags.entry(*at).or_default().push(Flag::Unsaved);
+        }
     }
 
     fn note_date(&mut self, column: u32, date: String) -> String {
@@ -96,13 +145,19 @@ impl Grid {
     }
 
     /// Gives the value of a merged cell to all that it covers, in the rows that have other values.
-    fn fill(&mut self, range: &Dimensions, budget: &mut Budget) -> Result<(), Problem> {
+    fn fill(&mut self, range: &Dimensions, part: &mut Part, budget: &mut Budget) -> Result<(), Problem> {
         let text = self.text(range.start).to_owned();
+        let flags = self.flags.get(&range.start).cloned();
         let columns = self.columns(range);
         let rows = self.rows.range(range.start.0..=range.end.0.max(range.start.0));
         for row in rows.map(|(row, _)| *row).collect::<Vec<_>>() {
             for column in &columns {
-                self.set((row, *column), &text, budget)?;
+                let at = (row, *column);
+                self.set(at, &text, budget)?;
+                if at != range.start {
+                    part.covered.insert(address(at));
+                    self.flags.extend(flags.clone().map(|flags| (at, flags)));
+                }
             }
         }
         Ok(())
@@ -119,19 +174,8 @@ fn decimal(number: f64) -> String {
     if text.split_once('.').is_some_and(|(_, decimals)| decimals.len() == 3) { format!("{text}0") } else { text.into() }
 }
 
-/// Adds the unit that a format such as `0 "min"` or `0\ \h` shows.
-fn with_unit(number: String, format: &str) -> String {
-    if !format.contains(['"', '\\']) {
-        return number;
-    }
-    let positive = format.split(';').next().unwrap_or_default().replace('\\', "");
-    let is_unit = |word: &String| Unit::of(word).is_some() || size_unit(word).is_some() || word.starts_with("week");
-    // A comma after the digits divides what is shown by 1,000.
-    let is_scaled = positive.split('"').next().is_some_and(|digits| digits.trim_end().ends_with(','));
-    match words(&positive.replace("iB", "ib").replace(['0', '#'], " ")).into_iter().find(is_unit) {
-        Some(unit) if !is_scaled => format!("{number} {unit}"),
-        _ => number,
-    }
+fn address((row, column): Position) -> Address {
+    (row as usize + 1, column as usize)
 }
 
 /// `h:mm:ss`, with any number of hours.

@@ -209,11 +209,16 @@ impl<'o> Columns<'o> {
     }
 
     pub fn used(&self) -> Vec<usize> {
+        [self.deciding(), self.categories.clone()].concat()
+    }
+
+    /// The columns that can change the fit.
+    pub fn deciding(&self) -> Vec<usize> {
         let mut used = self.of_times();
         used.extend(self.states.iter().flat_map(|states| states.series.iter().chain([&states.column])));
         used.extend(self.only.iter().chain(&self.skip).flat_map(|filter| &filter.columns));
         used.extend(self.kinds.iter().map(|kind| kind.column));
-        used.extend(self.subjects.iter().chain(&self.categories));
+        used.extend(&self.subjects);
         used.extend([self.id, self.severity, self.planned, self.unplanned].into_iter().flatten());
         used
     }

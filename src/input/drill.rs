@@ -1,0 +1,210 @@
+//! Reads the times measured in a drill, from any kind of table.
+
+use crate::cells::headings::{named, position};
+use crate::tabular::{
+    Candidate, Document, File, Flag, Score, UNCHECKED, UNREAD_ROWS, cell, find_header, titles, without_header,
+};
+use csv::StringRecord;
+use hadr_core::phrase::{either, quote, some_of};
+use hadr_core::seconds::HOUR;
+use hadr_core::text::is_binary_document;
+use hadr_core::value::Span;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Each is also the usual name of its column.
+const ROLES: [&str; 3] = ["what", "expected", "measured"];
+/// The places that a warning names.
+const NAMED: usize = 5;
+const NOT_MEASURED: &str = "these times are struck through, not calculated, 0 by a formula or in an unknown unit, so \
+    they count as not measured";
+
+/// Reads a drill sheet whose `measured` column was filled in: each step, and the seconds from the failure to its
+/// completion, if measured.
+///
+/// The header is the row with the columns `what` and `measured`. It determines the separator.
+pub fn measured(text: &str) -> Result<Vec<(String, Option<f64>)>, String> {
+    let mut sheet = DrillSheet::default();
+    sheet.add(File { name: "drill sheet", text: text.trim_start_matches('\u{feff}'), part: None }, &[])?;
+    Ok(sheet.steps)
+}
+
+/// The rows of a drill sheet.
+#[derive(Default)]
+pub struct DrillSheet {
+    /// As from [`measured`].
+    pub steps: Vec<(String, Option<f64>)>,
+    /// The expected time of each step. That is only a hint, and may be missing or no time.
+    pub expected: Vec<Option<f64>>,
+    /// The places of each warning.
+    doubts: BTreeMap<&'static str, BTreeSet<String>>,
+}
+
+struct Columns {
+    header: Candidate,
+    what: usize,
+    expected: Option<usize>,
+    measured: usize,
+}
+
+impl DrillSheet {
+    /// `sheets` and `columns` are the values of `--sheet` and `--column`.
+    pub fn read(name: &str, bytes: &[u8], sheets: &[String], columns: &[(String, String)]) -> Result<Self, String> {
+        if let Some((role, _)) = columns.iter().find(|(role, _)| !ROLES.contains(&role.as_str())) {
+            return Err(format!("unknown column role {}: write {}", quote(role), either(ROLES)));
+        }
+        let document = Document::open(name, bytes)?;
+        let mut sheet = Self::default();
+        for file in choose(&document, sheets, columns).map_err(|problem| format!("`{name}` {problem}"))? {
+            sheet.add(file, columns).map_err(|problem| format!("`{name}`, {problem}"))?;
+        }
+        Ok(sheet)
+    }
+
+    /// About the cells that may be misread.
+    pub fn warnings(&self) -> Vec<String> {
+        self.doubts.iter().map(|(warning, places)| format!("{warning}: {}", some_of(places, NAMED))).collect()
+    }
+
+    fn add(&mut self, file: File, choices: &[(String, String)]) -> Result<(), String> {
+        if is_binary_document(file.text) {
+            return Err("the file is a workbook, an archive or a PDF: save the drill sheet as CSV".into());
+        }
+        let columns = Columns::find(file, choices)?;
+        if file.is_unchecked() {
+            self.warn(UNCHECKED, quote(file.name));
+        }
+        for place in file.unread_rows() {
+            self.warn(UNREAD_ROWS, place);
+        }
+        let Candidate { layout, names, .. } = &columns.header;
+        layout.rows(file, layout.body, &mut |row, at| {
+            if file.is_banner(at) || (0..row.len()).map(|column| cell(row, column)).eq(names) {
+                return Ok(true);
+            }
+            let time = if self.check_flags(file, at, &columns) { cell(row, columns.measured) } else { "" };
+            let locate = |problem| format!("{}: {problem}", file.place(at, Some(columns.measured)));
+            if let Some(step) = columns.step(row, time).map_err(locate)? {
+                self.steps.push(step);
+                self.expected.push(columns.expected.and_then(|column| seconds(cell(row, column))));
+            }
+            if since_midnight(time).is_some() {
+                self.warn("times with AM or PM are read as the time since a failure at midnight", quote(file.name));
+            }
+            Ok(true)
+        })
+    }
+
+    /// Warns of the flags of a row. Returns whether its time counts.
+    fn check_flags(&mut self, file: File, at: usize, columns: &Columns) -> bool {
+        let mut counts = true;
+        for column in [columns.what, columns.measured] {
+            for &flag in file.flags(at, column) {
+                let is_void =
+                    flag.is_uncalculated() || matches!(flag, Flag::Struck | Flag::ZeroFormula | Flag::UnreadUnit);
+                // People also strike through the steps that are done.
+                let voids_time = is_void && column == columns.measured;
+                self.warn(if voids_time { NOT_MEASURED } else { flag.warning() }, file.locate_flag(flag, at, column));
+                counts &= !voids_time;
+            }
+        }
+        counts
+    }
+
+    fn warn(&mut self, warning: &'static str, place: String) {
+        self.doubts.entry(warning).or_default().insert(place);
+    }
+}
+
+/// An error completes a sentence about the file.
+fn choose<'d>(
+    document: &'d Document,
+    sheets: &[String],
+    columns: &[(String, String)],
+) -> Result<Vec<File<'d>>, String> {
+    if !document.has_parts() {
+        return if sheets.is_empty() {
+            Ok(vec![document.whole()])
+        } else {
+            Err("has no sheets: leave out `--sheet`".into())
+        };
+    } else if !sheets.is_empty() {
+        return document.all_named(sheets);
+    }
+    let fitting = document.fitting(&|part| Columns::find(part, columns).is_ok());
+    match fitting.len() {
+        0 => {
+            Err("has no sheet or table with the columns `what` and `measured`: name them with `--column ROLE=NAME`"
+                .into())
+        }
+        1 => Ok(fitting),
+        _ => Err(format!("has several drill sheets: choose among {} with `--sheet NAME`", titles(&fitting))),
+    }
+}
+
+impl Columns {
+    fn find(file: File, choices: &[(String, String)]) -> Result<Self, String> {
+        let name =
+            |role: &'static str| choices.iter().rfind(|(chosen, _)| chosen == role).map_or(role, |(_, name)| name);
+        let [what, expected, measured] = ROLES.map(name);
+        let column = |names: &[String], name: &str| named(names, name).first().copied();
+        let recognize = |names: &[String]| {
+            column(names, what).and(column(names, measured)).map(|_| Score { stated: 0, is_preferred: true })
+        };
+        let missing = |name: &str| {
+            format!("the header has no column {}: put the row `what,expected,measured` above the steps", quote(name))
+        };
+        let header = if position(what).is_some() && position(measured).is_some() {
+            without_header(file)
+        } else {
+            find_header(file, &recognize).ok_or_else(|| missing(what))?
+        };
+        Ok(Self {
+            what: column(&header.names, what).ok_or_else(|| missing(what))?,
+            expected: column(&header.names, expected),
+            measured: column(&header.names, measured).ok_or_else(|| missing(measured))?,
+            header,
+        })
+    }
+
+    /// `None` for an empty row.
+    fn step(&self, row: &StringRecord, time: &str) -> Result<Option<(String, Option<f64>)>, String> {
+        let what = cell(row, self.what);
+        // Text that a spreadsheet would run as a formula is written with a leading apostrophe.
+        let what = what.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@'])).unwrap_or(what);
+        if ["", "-", "–", "n/a"].iter().any(|blank| time.eq_ignore_ascii_case(blank)) {
+            return Ok((!what.is_empty()).then(|| (what.to_owned(), None)));
+        }
+        if what.is_empty() {
+            return Err(format!("the time {} has no step: fill in the column `what`", quote(time)));
+        }
+        let help =
+            if row.len() > self.header.names.len() { ", and quote cells that contain the separator" } else { "" };
+        let invalid = || format!("{} is no time: write `0:14:30` (h:mm:ss) or `14 min`{help}", quote(time));
+        Ok(Some((what.to_owned(), Some(seconds(time).ok_or_else(invalid)?))))
+    }
+}
+
+/// `0:14:30`, or a duration as in a scenario. `14:30` is refused: it may be hours or minutes.
+fn seconds(text: &str) -> Option<f64> {
+    clock(text).or_else(|| since_midnight(text)).or_else(|| text.parse().ok().map(|Span(seconds)| seconds))
+}
+
+/// A spreadsheet in US English saves `0:07:30` as `12:07:30 AM`.
+fn since_midnight(text: &str) -> Option<f64> {
+    const NOON: f64 = 12.0 * HOUR;
+    let (time, half) = text.rsplit_once(char::is_whitespace)?;
+    let seconds = clock(time).filter(|seconds| *seconds < NOON + HOUR)? % NOON;
+    match &*half.to_lowercase() {
+        "am" => Some(seconds),
+        "pm" => Some(seconds + NOON),
+        _ => None,
+    }
+}
+
+fn clock(text: &str) -> Option<f64> {
+    let [hours, minutes, seconds] = text.split(':').collect::<Vec<_>>()[..] else { return None };
+    let hours: u32 = hours.parse().ok()?;
+    let minutes: u32 = minutes.parse().ok()?;
+    let seconds = seconds.replace(',', ".").parse().ok().filter(|seconds: &f64| (0.0..1e9).contains(seconds))?;
+    Some(HOUR * f64::from(hours) + 60.0 * f64::from(minutes) + seconds)
+}

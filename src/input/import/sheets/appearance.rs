@@ -1,0 +1,62 @@
+//! Warns of the cells that are read, and that their author may see differently.
+
+use super::roles::Role;
+use super::sheet::{Sheet, Suspect};
+use crate::import::warnings::Warnings;
+use crate::tabular::{Flag, UNCHECKED, UNREAD_ROWS};
+
+/// Gives each row its suspects.
+pub(in crate::import) fn check_appearance(sheets: &mut [Sheet], warnings: &mut Warnings) {
+    for sheet in sheets.iter_mut().filter(|sheet| sheet.file.part.is_some()) {
+        if sheet.file.is_unchecked() {
+            warnings.add(UNCHECKED, sheet.file.name);
+        }
+        let mut of_table = if sheet.has_header { suspects(sheet, sheet.at, warnings) } else { Vec::new() };
+        let unread = sheet.file.unread_rows();
+        for place in &unread {
+            warnings.add(UNREAD_ROWS, place);
+        }
+        // A missing application would compete with all others for the team.
+        of_table.extend(unread.into_iter().next().map(|place| Suspect { role: Role::Name, place }));
+        for position in 0..sheet.rows.len() {
+            let own = suspects(sheet, sheet.rows[position].at, warnings);
+            sheet.rows[position].suspects.extend(own.into_iter().chain(of_table.iter().cloned()));
+        }
+    }
+}
+
+/// Those of the row at a byte offset.
+fn suspects(sheet: &Sheet, at: usize, warnings: &mut Warnings) -> Vec<Suspect> {
+    let is_header = sheet.has_header && at == sheet.at;
+    let mut suspects = Vec::new();
+    for column in 0..sheet.header.len() {
+        let Some(role) = sheet.columns.role_of(column) else { continue };
+        for &flag in sheet.file.flags(at, column) {
+            let is_harmless = match flag {
+                // As in `"Tier "0`.
+                Flag::UnreadUnit => matches!(role, Role::Name | Role::Tier | Role::Users),
+                Flag::PartlyRaised | Flag::HiddenRow => is_header,
+                _ => false,
+            };
+            if !is_harmless {
+                let place = sheet.file.locate_flag(flag, at, column);
+                warnings.add(flag.warning(), &place);
+                suspects.push(Suspect { role, place });
+            }
+        }
+    }
+    suspects
+}
+
+/// Empties the cells whose 0 only stands for a formula that is not calculated.
+pub(super) fn clear_placeholders(sheet: &mut Sheet) {
+    for column in
+        (0..sheet.header.len()).filter(|column| sheet.columns.role_of(*column).is_some_and(|role| role != Role::Name))
+    {
+        for row in &mut sheet.rows {
+            if sheet.file.flags(row.at, column).contains(&Flag::Placeholder) {
+                row.set(column, "");
+            }
+        }
+    }
+}

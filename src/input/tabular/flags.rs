@@ -1,0 +1,76 @@
+//! Why a cell may not mean to its author what is read from it.
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Flag {
+    HiddenRow,
+    HiddenColumn,
+    Struck,
+    PartlyStruck,
+    PartlyRaised,
+    /// A formula without a saved value. Its text is empty.
+    Unsaved,
+    /// A formula with the value 0 that a script stores, in a workbook that asks to be calculated.
+    Placeholder,
+    ZeroFormula,
+    UnreadUnit,
+    SurplusCells,
+}
+
+impl Flag {
+    /// The start of a warning, which the places follow.
+    pub fn warning(self) -> &'static str {
+        match self {
+            Self::HiddenRow => "these rows are hidden, but were read",
+            Self::HiddenColumn => "these columns are hidden, but were read",
+            Self::Struck => "these cells are struck through, but were read",
+            Self::PartlyStruck => "text that is struck through was left out of these cells",
+            Self::PartlyRaised => "raised text, such as the mark of a footnote, was left out of these cells",
+            Self::Unsaved | Self::Placeholder => {
+                "these formulas are not calculated; recalculate the workbook in a spreadsheet program, and save it"
+            }
+            Self::ZeroFormula => "these formulas give 0, as they also do for an empty cell",
+            Self::UnreadUnit => "the number format of these cells shows a unit or a scale that was not read",
+            Self::SurplusCells => "these rows have more cells than their header, and the last were not read",
+        }
+    }
+
+    pub fn is_uncalculated(self) -> bool {
+        matches!(self, Self::Unsaved | Self::Placeholder)
+    }
+}
+
+pub(crate) const UNREAD_ROWS: &str = "these lines look like rows, but are outside their table, and were not read";
+pub(crate) const UNCHECKED: &str = "hidden cells, struck or raised text, formulas and units in number formats could \
+    not be checked; save these as .xlsx";
+
+/// A part of a cell's text in one format.
+#[derive(Clone, Default)]
+pub(super) struct Run {
+    pub text: String,
+    /// None if it is as the whole cell is.
+    pub is_struck: Option<bool>,
+    pub is_raised: bool,
+}
+
+/// The text without its struck and raised parts. Text that is all struck or all raised is kept.
+pub(super) fn apparent_text(runs: &[Run], is_cell_struck: bool) -> (String, Vec<Flag>) {
+    let is_struck = |run: &Run| run.is_struck.unwrap_or(is_cell_struck);
+    let has_text = |runs: &[&Run]| runs.iter().any(|run| !run.text.trim().is_empty());
+    let mut flags = Vec::new();
+    let mut kept: Vec<&Run> = runs.iter().collect();
+
+    let (raised, level): (Vec<&Run>, Vec<&Run>) = kept.iter().partition(|run| run.is_raised);
+    if has_text(&raised) && has_text(&level) {
+        flags.push(Flag::PartlyRaised);
+        kept = level;
+    }
+    let (struck, valid): (Vec<&Run>, Vec<&Run>) = kept.iter().partition(|run| is_struck(run));
+    if has_text(&struck) && has_text(&valid) {
+        flags.push(Flag::PartlyStruck);
+        kept = valid;
+    } else if has_text(&struck) {
+        flags.push(Flag::Struck);
+    }
+    let text: String = kept.iter().map(|run| run.text.as_str()).collect();
+    (text.trim().into(), flags)
+}

@@ -1,0 +1,54 @@
+//! The text of a cell or a heading, as a browser shows it.
+
+use crate::tabular::flags::{Flag, Run, apparent_text};
+use pulldown_cmark::{Event, Tag, TagEnd};
+
+/// Tags that leave their text as it is. Any other may be a placeholder, such as `<TBD>`, and is kept.
+const NEUTRAL_TAGS: [&str; 22] = [
+    "a", "abbr", "b", "big", "center", "code", "em", "font", "i", "img", "ins", "kbd", "mark", "nobr", "ol", "small",
+    "span", "strong", "sub", "u", "ul", "wbr",
+];
+
+pub(super) fn text<'e>(events: impl Iterator<Item = Event<'e>>) -> (String, Vec<Flag>) {
+    let mut runs = Vec::new();
+    let mut format = Run::default();
+    let mut is_in_image = false;
+    let mut alternative = String::new();
+    for event in events {
+        match event {
+            Event::Start(Tag::Image { .. }) => is_in_image = true,
+            Event::End(TagEnd::Image) => is_in_image = false,
+            Event::Start(Tag::Strikethrough) => format.is_struck = Some(true),
+            Event::End(TagEnd::Strikethrough) => format.is_struck = None,
+            Event::Text(text) if is_in_image => alternative += &text,
+            Event::Text(text) | Event::Code(text) => runs.push(Run { text: text.replace('\u{a0}', " "), ..format }),
+            Event::SoftBreak | Event::HardBreak => runs.push(Run { text: " ".into(), ..format }),
+            Event::FootnoteReference(label) => {
+                runs.push(Run { text: format!("[^{label}]"), is_raised: true, ..format })
+            }
+            Event::InlineHtml(tag) => {
+                let text = apply_tag(&tag, &mut format).into();
+                runs.push(Run { text, ..format });
+            }
+            _ => {}
+        }
+    }
+    let (text, flags) = apparent_text(&runs, false);
+    // An image beside a text is an icon. Alone, it is a badge that states the value.
+    (if text.is_empty() { alternative } else { text }, flags)
+}
+
+/// Returns the text that stands for the tag.
+fn apply_tag<'t>(tag: &'t str, format: &mut Run) -> &'t str {
+    let opens = !tag.starts_with("</");
+    let name: String = tag.trim_start_matches(['<', '/']).chars().take_while(char::is_ascii_alphanumeric).collect();
+    match &*name.to_lowercase() {
+        "br" | "li" | "p" | "div" => return "\n",
+        "sup" => format.is_raised = opens,
+        "s" | "del" | "strike" => format.is_struck = Some(opens),
+        // A comment has no name.
+        name if name.is_empty() || NEUTRAL_TAGS.contains(&name) => {}
+        _ => return tag,
+    }
+    ""
+}

@@ -1,0 +1,167 @@
+//! Finds the tables of a Markdown page, and reads them with pulldown-cmark.
+//!
+//! The page is parsed for its headings, code and comments. Each row is then parsed alone, so that a table which GitHub
+//! would not render is read too, as when its rule has a column too few.
+
+mod inline;
+
+use super::flags::Flag;
+use super::part::{Kind, Part};
+use pulldown_cmark::{BrokenLink, CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd};
+use std::collections::HashSet;
+use std::ops::Range;
+
+/// With the old syntax of footnotes, a reference needs no definition within its row.
+const EXTENSIONS: Options =
+    Options::ENABLE_TABLES.union(Options::ENABLE_STRIKETHROUGH).union(Options::ENABLE_OLD_FOOTNOTES);
+
+#[derive(Default)]
+struct Line<'t> {
+    /// Without indentation and the marks of a block quote. Empty in fenced code and in a comment.
+    text: &'t str,
+    heading: Option<String>,
+    is_indented_code: bool,
+}
+
+/// Whether a text has a table that is not inside a quoted cell of CSV.
+pub(super) fn is_page(text: &str) -> bool {
+    if !text.contains('|') {
+        return false;
+    }
+    let mut quotes = 0;
+    for line in text.lines() {
+        if quotes % 2 == 0 && is_rule(line) {
+            return true;
+        }
+        quotes += line.matches('"').count();
+    }
+    false
+}
+
+pub(super) fn read(text: &str) -> Vec<Part> {
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let page = Parser::new_ext(&text, EXTENSIONS);
+    let links: HashSet<String> = page.reference_definitions().iter().map(|(label, _)| label.to_lowercase()).collect();
+    let lines = lines(&text, page);
+    let mut tables: Vec<Part> = Vec::new();
+    let mut titles = HashSet::new();
+    let mut heading = "";
+    // The header of the last table.
+    let mut header = "";
+    let mut at = 0;
+    while let Some(line) = lines.get(at) {
+        heading = line.heading.as_deref().unwrap_or(heading);
+        if starts_table(&lines[at..]) {
+            let has_own_heading = !heading.is_empty() && titles.insert(heading.to_lowercase());
+            let title = if has_own_heading { heading.into() } else { format!("table {}", tables.len() + 1) };
+            let kind = if line.is_indented_code { Kind::IndentedTable } else { Kind::MarkdownTable };
+            let mut table = Part::new(kind, title);
+            header = line.text;
+            at += read_table(&lines[at..], at + 1, &links, &mut table);
+            tables.push(table);
+            continue;
+        }
+        let is_like_row = line.text.starts_with('|') || bars(line.text) == bars(header) && !header.starts_with('|');
+        if let Some(table) = tables.last_mut()
+            && is_like_row
+            && line.text.contains(char::is_alphanumeric)
+        {
+            table.unread_lines.push(at + 1);
+        }
+        at += 1;
+    }
+    tables
+}
+
+fn lines<'t>(text: &'t str, page: Parser) -> Vec<Line<'t>> {
+    let content = |line: &'t str| line.trim_start_matches(['>', ' ', '\t']).trim_end();
+    let mut lines: Vec<Line> = text.split('\n').map(|line| Line { text: content(line), ..Line::default() }).collect();
+    let breaks: Vec<usize> = text.match_indices('\n').map(|(at, _)| at).collect();
+    let line_of = |at: usize| breaks.partition_point(|end| *end < at);
+    let span = |bytes: Range<usize>| line_of(bytes.start)..=line_of(bytes.start + text[bytes].trim_end().len());
+    let mut events = page.into_offset_iter();
+    while let Some((event, bytes)) = events.next() {
+        match event {
+            Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(_))) => lines[span(bytes)].fill_with(Line::default),
+            Event::Start(Tag::HtmlBlock) if text[bytes.clone()].trim_start().starts_with("<!--") => {
+                lines[span(bytes)].fill_with(Line::default);
+            }
+            Event::Start(Tag::CodeBlock(CodeBlockKind::Indented)) => {
+                for line in &mut lines[span(bytes)] {
+                    line.is_indented_code = true;
+                }
+            }
+            Event::Start(Tag::Heading { level, .. }) => {
+                let words = events.by_ref().map(|(event, _)| event);
+                let (title, _) = inline::text(words.take_while(|event| *event != Event::End(TagEnd::Heading(level))));
+                // Front matter looks like an underlined heading.
+                if &text[..bytes.start] != "---\n" {
+                    lines[line_of(bytes.start)].heading = Some(title);
+                }
+            }
+            _ => {}
+        }
+    }
+    lines
+}
+
+fn starts_table(lines: &[Line]) -> bool {
+    matches!(lines, [header, rule, ..] if header.text.contains('|') && is_rule(rule.text))
+}
+
+/// The line below a header, such as `|---|:-:|`.
+fn is_rule(line: &str) -> bool {
+    line.contains('|') && line.contains('-') && line.chars().all(|c| matches!(c, '|' | '-' | ':' | ' ' | '\t' | '>'))
+}
+
+/// The bars that separate cells.
+fn bars(line: &str) -> usize {
+    line.matches('|').count() - line.matches("\\|").count()
+}
+
+/// Reads the table with which `lines` begin, at the line `number`. Returns how many lines it has.
+fn read_table(lines: &[Line], number: usize, links: &HashSet<String>, table: &mut Part) -> usize {
+    let mut width = 0;
+    for (at, line) in lines.iter().enumerate() {
+        let is_label = !line.text.contains('|');
+        if line.text.is_empty() || is_label && (line.heading.is_some() || starts_table(&lines[at + 1..])) {
+            return at;
+        } else if at > 0 && is_rule(line.text) {
+            continue;
+        }
+        let mut cells = cells(line.text, links);
+        if cells.is_empty() {
+            table.unread_lines.push(number + at);
+        } else if at == 0 {
+            width = cells.len();
+        }
+        let has_surplus = cells.iter().skip(width).any(|(text, _)| !text.is_empty());
+        cells.truncate(width);
+        let mut texts = Vec::new();
+        for (column, (text, flags)) in cells.into_iter().enumerate() {
+            texts.push(text);
+            for flag in flags.into_iter().chain(has_surplus.then_some(Flag::SurplusCells)) {
+                table.flag((number + at, column), flag);
+            }
+        }
+        table.push(number + at, &texts, is_label);
+    }
+    lines.len()
+}
+
+/// Parses a row as the header of a table of its own width, since the parser would drop surplus cells unseen.
+/// `links` are the labels that the page defines.
+fn cells(line: &str, links: &HashSet<String>) -> Vec<(String, Vec<Flag>)> {
+    let row = line.strip_prefix('|').unwrap_or(line);
+    let row = row.strip_suffix('|').filter(|rest| !rest.ends_with('\\')).unwrap_or(row);
+    let source = format!("| {row} |\n|{}", "-|".repeat(bars(row) + 1));
+    let resolve = |link: BrokenLink| {
+        links.contains(&link.reference.to_lowercase()).then_some((CowStr::Borrowed(""), CowStr::Borrowed("")))
+    };
+    let mut events = Parser::new_with_broken_link_callback(&source, EXTENSIONS, Some(resolve));
+    let mut cells = Vec::new();
+    while events.any(|event| event == Event::Start(Tag::TableCell)) {
+        cells.push(inline::text(events.by_ref().take_while(|event| *event != Event::End(TagEnd::TableCell))));
+    }
+    cells
+}

@@ -1,0 +1,93 @@
+//! What calamine does not tell of a sheet: how its author sees it.
+
+use crate::cells::headings::words;
+use crate::cells::numbers::{Evidence, Number};
+use crate::cells::units::{Unit, size_unit};
+use crate::tabular::flags::Run;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// A row and a column, from 0.
+pub(super) type Position = (u32, u32);
+
+#[derive(Default)]
+pub(super) struct Formatting {
+    pub hidden_rows: Intervals,
+    pub hidden_columns: Intervals,
+    /// Only those with a style that matters.
+    pub cells: BTreeMap<Position, CellStyle>,
+    pub formulas: BTreeSet<Position>,
+    /// The formulas without a saved value.
+    pub unsaved: BTreeSet<Position>,
+    /// Whether the workbook asks to be calculated when it is opened, as one from a script does.
+    pub is_stale: bool,
+}
+
+/// The first and the last index of runs of rows or columns, which do not overlap.
+#[derive(Default)]
+pub(super) struct Intervals(BTreeMap<u32, u32>);
+
+impl Intervals {
+    pub fn add(&mut self, first: u32, last: u32) {
+        self.0.insert(first, last);
+    }
+
+    pub fn contains(&self, index: u32) -> bool {
+        self.0.range(..=index).next_back().is_some_and(|(_, last)| index <= *last)
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct CellStyle {
+    pub is_struck: bool,
+    /// Its text, if the parts have formats of their own.
+    pub runs: Option<Rc<[Run]>>,
+    pub unit: ShownUnit,
+}
+
+/// What a number format shows beside the number.
+#[derive(Clone, Default, PartialEq)]
+pub(super) enum ShownUnit {
+    #[default]
+    None,
+    Known(String),
+    Unknown,
+}
+
+impl ShownUnit {
+    /// Of a format such as `0 "min"` or `0\ \h`.
+    pub fn of_format(format: &str) -> Self {
+        if !format.contains(['"', '\\', ',']) {
+            return Self::None;
+        }
+        let positive = format.split(';').next().unwrap_or_default().replace('\\', "").replace("General", "0");
+        // Brackets hold a color or a locale.
+        let positive: String = positive.split(['[', ']']).step_by(2).collect();
+        // A comma after the digits divides what is shown by 1,000.
+        let is_scaled = positive.rfind(['0', '#']).is_some_and(|last| positive[last + 1..].starts_with(','));
+        if is_scaled { Self::Unknown } else { Self::of_label(&positive.replace(['0', '#'], " ")) }
+    }
+
+    /// Of a value that is displayed as a text such as `240 min`.
+    pub fn of_display(text: &str, value: f64) -> Self {
+        let (digits, label) = Number::split(text.trim_start_matches(|c: char| !c.is_ascii_digit()));
+        let is_value = |shown: Number| (shown.value - value.abs()).abs() <= shown.step;
+        let is_unscaled = Number::read(digits).is_some_and(|shown| {
+            is_value(shown) || matches!(shown.evidence, Evidence::Ambiguous(_)) && is_value(shown.as_thousands())
+        });
+        match Self::of_label(label) {
+            _ if Number::read(text).is_some() => Self::None,
+            Self::Known(_) if !is_unscaled => Self::Unknown,
+            unit => unit,
+        }
+    }
+
+    fn of_label(label: &str) -> Self {
+        let is_unit = |word: &String| Unit::of(word).is_some() || size_unit(word).is_some() || word.starts_with("week");
+        match words(&label.replace("iB", "ib")).into_iter().find(is_unit) {
+            Some(unit) => Self::Known(unit),
+            None if label.contains(char::is_alphabetic) => Self::Unknown,
+            None => Self::None,
+        }
+    }
+}
