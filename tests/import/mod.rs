@@ -24,5 +24,6 @@ mod sheets;
 mod storage;
 mod support;
 mod terraform;
+mod untested;
 mod wording;
 mod workbooks;

@@ -350,6 +350,10 @@ fn judge(
     let time_matters = !Calendar::new(system, &[], true).is_constant();
 
     for (number, goal) in (0..).zip(study.context.goals) {
+        if let Some(reason) = goal.why_untested {
+            goal.add_untested(Note::UnknownLimit { reason: reason.into() }, report);
+            continue;
+        }
         let (mut verdict, note) = goal.judge_failures(number, outcomes, system);
         name_subject_of_worst_trial(goal, &mut verdict, study);
         goal.judge_normal_load(&mut verdict, normal, system);

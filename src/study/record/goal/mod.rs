@@ -47,6 +47,8 @@ pub struct Goal<'s> {
     is_confined: bool,
     /// Whether the outages of the only site are simulated for another objective, and are no concern of this one.
     skips_only_site: bool,
+    /// Its `untested`, with which it covers no failure.
+    pub(crate) why_untested: Option<&'s str>,
     /// Whether it only measures, and so covers whatever is simulated.
     pub(crate) covers_all: bool,
     /// The names under `of`, and what they mean.
@@ -87,6 +89,7 @@ impl<'s> Goal<'s> {
                 coverage,
                 is_confined: has_windows && coverage == Coverage::DuringMaintenance,
                 skips_only_site: system.lists_exempt_site && !names_site,
+                why_untested: scenario.why_untested(name),
                 covers_all: false,
                 hours: scenario.hours_of(name),
                 contract: scenario.contract_of(name),
@@ -189,7 +192,7 @@ impl<'s> Goal<'s> {
     }
 
     fn skips(&self, kind: Kind) -> bool {
-        self.skips_only_site && kind == Kind::Site
+        self.why_untested.is_some() || self.skips_only_site && kind == Kind::Site
     }
 
     /// Whether an objective on single failures covers this one.

@@ -1,0 +1,23 @@
+//! A target that cannot be read stays in the scenario, and keeps it from passing.
+
+use super::support::{sheet, study};
+use crate::support::{assert_says, hadr_in, temp_dir};
+use hadr::results::Held;
+
+const LIST: &str = "System,RTO,RPO\norders,2 days,2 days\nscanners,2 days,At next docking";
+
+#[test]
+fn an_unreadable_target_is_untested_whatever_fails() {
+    let report = study(&sheet(LIST), "incidents: {fire: {destroy: prod}}");
+    let verdict = report.objectives.iter().find(|objective| objective.name == "rpo of scanners").unwrap();
+    assert_eq!(verdict.verdict, Held::Untested);
+    assert_says(verdict.note.as_ref().unwrap(), &["`a.csv`, line 3: `At next docking` under `RPO`"]);
+}
+
+#[test]
+fn a_list_with_an_unreadable_target_does_not_exit_with_0() {
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), sheet(LIST).scenario).unwrap();
+    let run = hadr_in(directory.path(), "run s.yaml -P study.year.trials=2").exits(5);
+    assert_says(&run.stdout, &["1 untested", "At next docking"]);
+}
