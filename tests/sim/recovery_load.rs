@@ -78,6 +78,13 @@ fn a_collapse_lasts_until_the_load_and_its_retries_fit() {
 }
 
 #[test]
+fn a_pass_after_a_collapse_says_that_it_is_a_lower_bound() {
+    let report = run_with(POOL, &[COLLAPSES, "services.meta.retries=0", "objectives.back={rto: 2 min}"]);
+    let verdict = report.objectives.iter().find(|verdict| verdict.name == "back").unwrap();
+    assert_says(verdict.note.as_ref().unwrap(), &["lower bound"]);
+}
+
+#[test]
 fn a_pool_cannot_both_shed_load_and_collapse() {
     let problems = try_read(POOL, &["services.meta.collapses=true"]).err().expect("an error");
     assert_says(&problems.render(false), &["cannot collapse"]);

@@ -127,6 +127,10 @@ pub enum Note {
         is_typical: bool,
         key: String,
     },
+    /// An RTO is met although the pool `subject` collapses. The model leaves out the time in which its queue drains.
+    QueueNotCounted {
+        subject: String,
+    },
     /// The recovery that misses an RTO waits for the health checks of these services, which are deep only by default.
     AssumedDeepCheck {
         services: Vec<String>,
@@ -358,6 +362,9 @@ impl Note {
                 if *is_typical { "is" } else { "can still be" },
                 beside(Metric::Utilization, "1", *utilization, 1.0)
             ),
+            Self::QueueNotCounted { subject } => {
+                format!("the result is a lower bound: after a collapse, {subject} also has to work off its queue")
+            }
             Self::AssumedDeepCheck { services, key } => format!(
                 "the recovery waits for the health check of {}, which is assumed to fail with its dependencies; if it \
                  does not, set `{key}` to `false`",

@@ -119,9 +119,12 @@ impl Design {
 }
 
 impl Assumption {
-    /// Whether it is the value at a path, or one below it.
+    /// Whether it is the value at a path, or one below it. The path of a health check stands for its times alone.
     #[doc(hidden)]
     pub fn is_within(&self, path: &str) -> bool {
+        if path.ends_with(".health_check") && self.path.ends_with(".deep") {
+            return false;
+        }
         self.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     }
 }

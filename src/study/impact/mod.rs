@@ -373,6 +373,7 @@ fn judge(
         notes.extend(goal.judge_logs(&mut verdict, link_use, system));
         if verdict.verdict == Held::Met {
             notes.extend(goal.uncounted_drain(link_use, system));
+            notes.extend(goal.uncounted_queue(number, outcomes, system));
         }
         if judges_refused_demand(goal, &verdict, outcomes, normal) {
             notes.push(Note::RefusedDemand);

@@ -5,6 +5,7 @@ use crate::record::baseline::{Affected, Baseline};
 use crate::record::critical_path::{Dependencies, Interruption};
 use crate::record::scope::UserScope;
 use crate::record::{Key, Outcome, TrialRecord};
+use hadr_core::event::EventKind;
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, RtoMark, RtoMarkFields, Verdict};
 use hadr_scenario::model::{Rto, ServedAt, Since};
@@ -83,6 +84,21 @@ impl Goal<'_> {
             is_timed = is_timed || (has_load && Dependencies::of(affected, system).contain(pool));
         });
         is_timed
+    }
+
+    /// Beside an RTO that is met: the first pool that it needs and that collapses in a covered failure. `number` is the
+    /// objective's index.
+    pub(crate) fn uncounted_queue(&self, number: u32, outcomes: &[Outcome], system: &System) -> Option<Note> {
+        let groups = Vec::from_iter(0..system.user_groups().len() as UserGroup);
+        for pool in system.graph.collapsing.iter().filter(|pool| self.times_load_on(pool.0, &groups, system)) {
+            let subject = &system.service(pool.0).name;
+            let covered = outcomes.iter().filter(|outcome| outcome.expected.contains_key(&Key::objective(number)));
+            let mut events = covered.flat_map(|outcome| &outcome.history.log).map(|logged| &logged.event);
+            if events.any(|event| event.kind == EventKind::Collapsed && event.subject.name == *subject) {
+                return Some(Note::QueueNotCounted { subject: subject.clone() });
+            }
+        }
+        None
     }
 
     /// When the limit of an RTO has passed, for what fails at this time of a trial.
