@@ -113,7 +113,7 @@ pageTest(
   async (page) => {
     for (const format of ["A4", "Letter"]) {
       const pages = await print(page, format);
-      assertHas(pages[0], "misses 1 of 2", "PASS", "FAIL", "full-size DR", "0% → 150%", "min a year");
+      assertHas(pages[0], "1 of 2 objectives missed", "PASS", "FAIL", "full-size DR", "0% → 150%", "min a year");
       const all = pages.join("");
       assertHas(all, "Top risks", "Key assumptions", "on-call time to decide: 10 min", "IF A SITE IS DESTROYED");
       assertHas(all, "State after site dc1 fails", "downtime/year", "DEFAULTS USED", "assume.server.mtbf");

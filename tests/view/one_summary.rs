@@ -91,7 +91,7 @@ fn an_overload_that_ends_within_the_outage_does_not_qualify_the_recovery() {
 hadr: 1
 services:
   app: {instances: 3, capacity_each: 40 users, overload: serve}
-  db: {instances: 2, failover: {promotion: 1 h}}
+  db: {instances: 3, failover: {promotion: 1 h}}
 users: {staff: {count: 100, enter: app}, clerks: {count: 10, enter: db}}
 incidents: {both: [{at: 0 s, crash: db/1, for: 5 h}, {at: 1 min, crash: app/1, for: 20 min}]}
 ");

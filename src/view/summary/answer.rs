@@ -12,6 +12,9 @@ use crate::objective::{objectives, verdicts};
 use hadr_core::phrase::{length, shell_option};
 use hadr_results::{Held, Report};
 
+/// A summary that fills so many lines does without the blank one above its footer.
+const SCREEN_LINES: usize = 40;
+
 impl TextStyle {
     pub fn answer(self, report: &Report) -> String {
         let summary = Summary::of(report);
@@ -29,7 +32,10 @@ impl TextStyle {
         }
         sections.retain(|section| !section.is_empty());
         let hints = self.hints(report, deciding.map(|deciding| &*deciding.failure.name));
-        sections.join("\n") + &self.scope(report) + &hints
+        let body = sections.join("\n");
+        let footer = self.scope(report) + &hints;
+        let gap = if body.lines().count() + footer.lines().count() < SCREEN_LINES { "\n" } else { "" };
+        body + gap + &footer
     }
 
     fn annual_figures(self, report: &Report, summary: &Summary) -> String {
