@@ -19,6 +19,7 @@ mod isolation;
 mod limits;
 mod links;
 mod load;
+mod measured;
 mod outages;
 mod phases;
 mod placement;

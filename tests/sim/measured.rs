@@ -1,0 +1,160 @@
+//! Site failovers and overloaded pools against their measurements, which `docs/validation.md` describes.
+//!
+//! Each scenario in `tests/fixtures/lab` has its runs in the CSV file of the same name. `blind-predictions.csv` was
+//! written before the blind runs, and is never renewed.
+
+use crate::support::{Tolerance, assert_near, figure, read, read_text, run_mean_times};
+use hadr::results::{Metric, Report};
+use std::collections::BTreeMap;
+
+const LAB: &str = "tests/fixtures/lab";
+const ACCURACY: Tolerance = Tolerance::Relative(0.2);
+
+/// One line of a CSV file, by column.
+type Record = BTreeMap<String, String>;
+
+struct Impact {
+    seconds: f64,
+    failed_requests: f64,
+}
+
+/// The runs of one configuration, with their prediction.
+struct Case {
+    name: String,
+    runs: Vec<Record>,
+    predicted: Impact,
+}
+
+#[test]
+fn both_kinds_of_health_check_match_the_site_failovers() {
+    const REQUESTS_PER_SECOND: f64 = 4.0;
+    for (lab, count) in [("sites", 16), ("sites-blind", 12)] {
+        let cases = site_cases(lab);
+        assert_eq!(cases.len(), count);
+        for Case { name, runs, predicted } in cases {
+            // `last_failure_s` stops at the repair. Users who have waited for it fail a little longer.
+            let after_repair = mean(&runs, "failed_after_repair");
+            let end = mean(&runs, "last_failure_s") + after_repair / REQUESTS_PER_SECOND;
+            assert_near!(predicted.seconds, end - mean(&runs, "first_failure_s"), ACCURACY, "{lab}: {name}");
+            assert_near!(predicted.failed_requests, mean(&runs, "failed") + after_repair, ACCURACY, "{lab}: {name}");
+        }
+    }
+}
+
+#[test]
+fn an_isolated_primary_loses_the_measured_writes() {
+    for lab in ["sites", "sites-blind"] {
+        let lost = figure(&simulate(lab, "", &[]), "isolate-east", "db", Metric::DataLost);
+        assert_near!(lost, mean(&grouped(lab, &["event"])["isolate-east"], "lost_s"), ACCURACY, "{lab}");
+    }
+}
+
+#[test]
+fn short_queues_refuse_and_long_ones_collapse() {
+    const REPAIR_SECONDS: f64 = 120.0;
+    /// The resolution of a measured recovery.
+    const BIN_SECONDS: f64 = 5.0;
+    for (lab, count, observed_seconds) in [("pool", 15, 240.0), ("pool-blind", 11, 300.0)] {
+        let cases = pool_cases(lab);
+        assert_eq!(cases.len(), count);
+        for Case { name, runs, predicted } in cases {
+            let recovery = median(&runs, "recovery_s");
+            let all_retry_to_the_end =
+                runs.iter().all(|run| number(run, "retries") > 0.0 && number(run, "recovery_s") >= observed_seconds);
+            assert_eq!(predicted.seconds.is_infinite(), all_retry_to_the_end, "{lab}: {name}");
+            if number(&runs[0], "load") < 1.0 {
+                assert!(predicted.seconds.max(recovery) <= 2.0 * BIN_SECONDS, "{lab}: {name} outlasts the detection");
+            } else if runs[0]["queue"] == "shed" {
+                assert_near!(predicted.seconds, recovery, ACCURACY, "{lab}: {name}");
+                assert_near!(predicted.failed_requests, median(&runs, "failed"), ACCURACY, "{lab}: {name}");
+            } else if !all_retry_to_the_end {
+                // A real queue also has to drain, so the prediction is only a lower bound.
+                let seconds = predicted.seconds;
+                assert!((REPAIR_SECONDS..=recovery).contains(&seconds), "{lab}: {name}: {seconds} s for {recovery} s");
+            }
+        }
+    }
+}
+
+/// If a rule changes these figures, the manual can no longer call them a blind test of it.
+#[test]
+fn the_blind_predictions_follow_from_the_present_rules() {
+    const ROUNDING: Tolerance = Tolerance::Absolute(0.01);
+    let recorded = grouped("blind-predictions", &["case"]);
+    for Case { name, predicted, .. } in site_cases("sites-blind").into_iter().chain(pool_cases("pool-blind")) {
+        let record = &recorded[&name][0];
+        if number(record, "recovery_s").is_infinite() {
+            assert!(predicted.seconds.is_infinite(), "{name}");
+        } else {
+            assert_near!(predicted.seconds, number(record, "recovery_s"), ROUNDING, "{name}");
+            assert_near!(predicted.failed_requests, number(record, "failed"), ROUNDING, "{name}");
+        }
+    }
+}
+
+fn site_cases(lab: &str) -> Vec<Case> {
+    let mut cases = Vec::new();
+    for (name, runs) in grouped(lab, &["event", "etcd_leader", "check", "users"]) {
+        let run = &runs[0];
+        let variant = if run["check"] == "deep" { "deep" } else { "" };
+        let etcd_sites = if run["etcd_leader"] == "east" { "[east, west, third]" } else { "[third, east, west]" };
+        let report = simulate(lab, variant, &[&format!("services.etcd.in={etcd_sites}")]);
+        let predicted = impact(&report, &run["event"], &format!("{} users", run["users"]));
+        cases.push(Case { name, runs, predicted });
+    }
+    cases
+}
+
+fn pool_cases(lab: &str) -> Vec<Case> {
+    /// Two servers survive in both pools. In requests per second.
+    const SURVIVING_CAPACITY: f64 = 10.0;
+    let mut cases = Vec::new();
+    for (name, runs) in grouped(lab, &["load", "queue", "retries"]) {
+        let run = &runs[0];
+        let variant = if run["queue"] == "shed" { "short queue" } else { "long queue" };
+        let rate = format!("users.clients.rate={} requests/s", number(run, "load") * SURVIVING_CAPACITY);
+        let retries = format!("services.app.retries={}", run["retries"]);
+        let predicted = impact(&simulate(lab, variant, &[&rate, &retries]), "loss", "clients");
+        cases.push(Case { name, runs, predicted });
+    }
+    cases
+}
+
+/// The lines of a CSV file, by their values in `columns`, which are joined with spaces.
+fn grouped(file: &str, columns: &[&str]) -> BTreeMap<String, Vec<Record>> {
+    let text = read_text(format!("{LAB}/{file}.csv"));
+    let mut groups: BTreeMap<String, Vec<Record>> = BTreeMap::new();
+    for record in csv::Reader::from_reader(text.as_bytes()).deserialize::<Record>() {
+        let record = record.expect("a value for each column");
+        let values: Vec<&str> = columns.iter().map(|&column| record[column].as_str()).collect();
+        groups.entry(values.join(" ")).or_default().push(record);
+    }
+    groups
+}
+
+fn simulate(lab: &str, variant: &str, settings: &[&str]) -> Report {
+    let designs = read(&read_text(format!("{LAB}/{lab}.yaml")), settings).designs;
+    run_mean_times(designs.into_iter().find(|design| design.name == variant).expect("the variant exists"))
+}
+
+fn impact(report: &Report, when: &str, users: &str) -> Impact {
+    let waits = report.rows.iter().filter(|row| row.when == when && row.of == users && row.metric == Metric::Waiting);
+    Impact {
+        seconds: figure(report, when, users, Metric::TimeToRecover),
+        failed_requests: waits.map(|row| row.value).sum(),
+    }
+}
+
+fn number(record: &Record, column: &str) -> f64 {
+    record[column].parse().expect("a number")
+}
+
+fn mean(runs: &[Record], column: &str) -> f64 {
+    runs.iter().map(|run| number(run, column)).sum::<f64>() / runs.len() as f64
+}
+
+fn median(runs: &[Record], column: &str) -> f64 {
+    let mut values: Vec<f64> = runs.iter().map(|run| number(run, column)).collect();
+    values.sort_by(f64::total_cmp);
+    f64::midpoint(values[(values.len() - 1) / 2], values[values.len() / 2])
+}
