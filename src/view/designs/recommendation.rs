@@ -72,7 +72,20 @@ pub(crate) fn caveats(comparison: &Comparison) -> Vec<String> {
     let designs = || comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?)));
     let unpriced = unpriced(designs().map(|(_, scorecard)| scorecard));
     let caveats = [only_by_own_objectives(comparison), missing_hazards(designs()), unpriced];
-    caveats.into_iter().flatten().collect()
+    let deleted = deleted_objectives(comparison).into_iter().map(|objective| {
+        let design = terms::design(&comparison.designs[1].title);
+        let verdict = obstacle(&Report::default(), objective);
+        format!("{design}: the objective {} is deleted. It would give {verdict}", objective.name)
+    });
+    deleted.chain(caveats.into_iter().flatten()).collect()
+}
+
+/// If one design is compared with the baseline, as by `--against`: its verdicts by the objectives that it lacks.
+fn deleted_objectives(comparison: &Comparison) -> Vec<&Verdict> {
+    let [_, design] = &comparison.designs[..] else { return Vec::new() };
+    let Some(scorecard) = &design.scorecard else { return Vec::new() };
+    let is_deleted = |objective: &&Verdict| scorecard.objectives.iter().all(|own| own.name != objective.name);
+    scorecard.standing.baseline_objectives.iter().filter(is_deleted).collect()
 }
 
 fn horizon_warning(best: Option<&Scorecard>, judged: &[&Scorecard], unjudged: &[&Scorecard]) -> Option<String> {
@@ -131,9 +144,13 @@ fn only_by_own_objectives(comparison: &Comparison) -> Option<String> {
     let shown_as_passing = designs.filter(|(_, scorecard)| scorecard.verdict() == Some(Held::Met));
     let rank = |scorecard: &Scorecard| scorecard.inventory.as_ref().map(Inventory::rank);
     let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
+    // A single change is reviewed whatever it costs.
+    let best = best.filter(|_| comparison.designs.len() > 2);
     let cheaper = shown_as_passing.filter(|(_, scorecard)| best.is_none_or(|best| rank(scorecard) < rank(best)));
-    let unmet =
-        cheaper.filter_map(|(title, scorecard)| Some((rank(scorecard), title, scorecard.unmet_of_baseline().next()?)));
+    let deleted = deleted_objectives(comparison);
+    let is_kept = |objective: &&Verdict| !deleted.contains(objective);
+    let unmet = cheaper
+        .filter_map(|(title, scorecard)| Some((rank(scorecard), title, scorecard.unmet_of_baseline().find(is_kept)?)));
     let (_, title, objective) = unmet.min_by_key(|(rank, ..)| *rank)?;
     let obstacle = obstacle(&Report::default(), objective);
     Some(format!("{} passes only its own objectives. By the baseline's: {obstacle}", terms::design(title)))
@@ -164,18 +181,22 @@ pub(crate) fn choice(best: &Scorecard, all: &[&Scorecard], name: &str, tied: &[S
         [] => name.to_owned(),
         left_out => format!("{name}, which leaves out {}", some_of(left_out.iter().map(ToString::to_string), NAMED)),
     };
+    let size = |design: &Scorecard| design.inventory.as_ref().map(Inventory::rank);
+    let is_passed_over = |other: &&Scorecard| {
+        other.verdict() == Some(Held::Met) && other.has_unjudged_overload() && size(other) <= size(best)
+    };
+    let goal = if all.iter().any(is_passed_over) { "all objectives without overload" } else { "all objectives" };
     if !tied.is_empty() {
         let others = some_of(tied, NAMED);
-        return format!("Cheapest designs that meet all objectives, a tie within sampling error: {name} and {others}");
+        return format!("Cheapest designs that meet {goal}, a tie within sampling error: {name} and {others}");
     }
-    let size = |design: &Scorecard| design.inventory.as_ref().map(Inventory::rank);
     let is_tie = all.iter().all(|other| size(other) == size(best));
     let superlative = match (is_tie, is_priced(best)) {
         (true, _) => "First",
         (false, true) => "Cheapest",
         (false, false) => "Smallest",
     };
-    format!("{superlative} design that meets all objectives: {name}")
+    format!("{superlative} design that meets {goal}: {name}")
 }
 
 /// Why none of the designs is recommended.
@@ -275,16 +296,16 @@ fn given_up(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Strin
             all.push(format!("demand {} → {} {unit}", count(before), count(after)));
         }
     }
-    for series in worse_series(baseline, design, matters) {
-        all.push(worsening(&series));
+    for series in changed_series(baseline, design, matters, Judged::Worse) {
+        all.push(change_text(&series));
     }
     all
 }
 
 /// `presence 7 min → 27 min of downtime a year`.
-fn worsening(series: &Series) -> String {
+pub(super) fn change_text(series: &Series) -> String {
     let [Some(before), Some(after)] = &series.points[..] else {
-        unreachable!("only a figure that both designs have can be worse")
+        unreachable!("only a figure that both designs have can change")
     };
     let change = terms::change(&before.figure, &after.figure);
     let measure = &series.measure;
@@ -301,31 +322,31 @@ fn worsening(series: &Series) -> String {
 }
 
 /// Annual figures come first, and then the largest ratio.
-fn worse_series(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Series> {
+pub(super) fn changed_series(baseline: &Scorecard, design: &Scorecard, matters: f64, direction: Judged) -> Vec<Series> {
     /// The position of `design` in each series.
     const DESIGN: usize = 1;
     let pair = [baseline, design];
-    let is_worse = |series: &Series| series.change(DESIGN, matters) == Judged::Worse;
-    let mut worse = Series::all(&pair);
-    worse.retain(is_worse);
-    // A user group can get worse and still not be the worst.
+    let has_changed = |series: &Series| series.change(DESIGN, matters) == direction;
+    let mut changed = Series::all(&pair);
+    changed.retain(has_changed);
+    // A user group can change and still not be the worst.
     let groups: BTreeSet<&str> = design.downtime.iter().filter_map(|figure| figure.id.of.as_deref()).collect_tree();
     let mut of_groups = Vec::new();
     for group in groups {
         for series in Series::downtime(&pair, Some(group)) {
             let is_listed =
-                worse.iter().any(|other| other.measure.covers(&series.measure, series.measure.only.as_deref()));
-            if is_worse(&series) && !is_listed {
+                changed.iter().any(|other| other.measure.covers(&series.measure, series.measure.only.as_deref()));
+            if has_changed(&series) && !is_listed {
                 of_groups.push(series);
             }
         }
     }
-    worse.extend(of_groups);
-    worse.shared_sort_by(|a, b| {
+    changed.extend(of_groups);
+    changed.shared_sort_by(|a, b| {
         let annual_first = b.measure.is_estimated().cmp(&a.measure.is_estimated());
         annual_first.then(b.ratio(DESIGN).total_cmp(&a.ratio(DESIGN)))
     });
-    worse
+    changed
 }
 
 /// The first statement is the outcome.
@@ -387,9 +408,8 @@ fn next_cheaper(report: &Report, search: &Optimization, best: &Scorecard) -> Sta
 fn obstacles(report: &Report, scorecard: &Scorecard) -> Vec<String> {
     let mut obstacles: Vec<String> = scorecard.unmet().map(|objective| obstacle(report, objective)).collect();
     if let Some(peak) = scorecard.unjudged_overload() {
-        let (word, _) = terms::OVERLOAD;
         let when = terms::failure(report, &peak.when);
-        obstacles.push(format!("{word} {} at {}; worst case: {when}", peak.of, percent(peak.value)));
+        obstacles.push(format!("Overload: {} at {}; worst case: {when}", peak.of, percent(peak.value)));
     }
     obstacles
 }
