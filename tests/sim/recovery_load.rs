@@ -1,7 +1,7 @@
 //! The load that a failure and its recovery cause: retries, cache misses and sign-ins.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{assert_near, assert_omits, assert_says, figure, hadr, run_with, try_read};
+use crate::support::{assert_near, assert_omits, assert_says, figure, hadr, read, run_failures, run_with, try_read};
 use hadr::results::Metric;
 
 const POOL: &str = "
@@ -154,6 +154,39 @@ fn a_cut_within_the_timeout_ends_no_session() {
     assert_recovery(OFFICE, &["assume.client.timeout=1 min"], "long", 31.0);
     let restart = "incidents.restart=[{at: 60 s, cut: wan, for: 20 s}, {at: 65 s, crash: front, for: 5 s}]";
     assert_recovery(OFFICE, &[restart], "restart", 20.0 + 1000.0);
+}
+
+/// Two passing probes at intervals of 2 s take 3 s on average, and end after the timeout.
+#[test]
+fn the_wait_for_a_health_check_is_no_part_of_a_cut() {
+    let report = run_with(OFFICE, &["services.front.health_check=haproxy"]);
+    assert_near!(figure(&report, "detected", "staff", Metric::TimeToRecover), 29.0 + 3.0, Absolute(1.0));
+}
+
+/// In random trials, the instances fail and pass their checks one after another. Signing in would take minutes.
+#[test]
+fn a_short_cut_ends_no_session_in_any_trial() {
+    for check in ["services.front.health_check={}", "services.front.health_check=haproxy"] {
+        let design = read(OFFICE, &[check, "objectives.back={rto: 50 s, after: detected}"]).designs.remove(0);
+        let report = run_failures(design, &Default::default());
+        let mut rows = report.rows.iter().filter(|row| row.when == "detected" && row.metric == Metric::TimeToRecover);
+        let worst = rows.find_map(|row| row.drawn).unwrap().worst;
+        assert!(worst < 50.0, "{check}: {worst}");
+    }
+}
+
+/// The fallback serves nobody during the cut. Wherever the 15,000 users wait, 10 sign in each second after it.
+#[test]
+fn users_who_wait_to_sign_in_gain_no_session_by_moving() {
+    for fallback in ["local", "pool"] {
+        for via in ["load_balancer", "client", "dns"] {
+            let users =
+                format!("users.staff={{fallback: {fallback}, via: {via}, needs: {{login: {{only: sign_in}}}}}}");
+            let services = "services={local: {in: office}, pool: {members: local}, \
+                            login: {in: dc, sign_in_rate_each: 10 users/s}}";
+            assert_recovery(OFFICE, &[services, &users, "incidents.long.for=600 s"], "long", 600.0 + 1500.0);
+        }
+    }
 }
 
 #[test]

@@ -76,13 +76,7 @@ impl Pools {
     #[cold]
     fn sessions(&self, id: FlowId, graph: &Graph) -> f64 {
         let served = self.flows[id].served;
-        let Some(members) = graph.branches[graph.flows[id].branches].iter().find(|branch| branch.placement.is_none())
-        else {
-            return served;
-        };
-        let routes = &graph.routes[graph.edges[members.edges.at(0)].routes];
-        // An idle member ends the search, which would otherwise take every path.
-        let used = routes.iter().filter(|route| self.flows[route.to].served > 0.0);
-        served.min(used.map(|route| self.sessions(route.to, graph)).sum())
+        let Some(members) = self.used_members(id, graph) else { return served };
+        served.min(members.map(|member| self.sessions(member, graph)).sum())
     }
 }

@@ -16,6 +16,8 @@ pub(super) struct Suspension {
     sessions: f64,
     /// When the clients give up, in seconds.
     until: f64,
+    /// Whether the cut has ended in time. The sessions then wait for as long as the health check takes to pass.
+    is_reachable: bool,
 }
 
 impl Suspension {
@@ -29,8 +31,13 @@ impl Suspension {
             DisconnectKind::Reset if pool.per_instance => pool.instances.start + disconnect.class as u32,
             DisconnectKind::Reset | DisconnectKind::Drained => return None,
         };
-        let suspension = Self { flow, instance, sessions, until: on_grid(now + cx.system.client.0) };
+        let suspension =
+            Self { flow, instance, sessions, until: on_grid(now + cx.system.client.0), is_reachable: false };
         (suspension.has_both_ends(cx) && !cx.health.serves(instance, view.from, cx.system)).then_some(suspension)
+    }
+
+    fn is_alive(&self, now: f64) -> bool {
+        self.is_reachable || now < self.until
     }
 
     fn has_both_ends(&self, cx: &Context) -> bool {
@@ -40,10 +47,15 @@ impl Suspension {
 }
 
 impl Pools {
-    /// Drops the suspended sessions whose server or client has failed since.
+    /// Drops the suspended sessions whose server or client has failed since, or whose cut has outlasted the timeout.
     #[inline]
-    pub fn end_lost_sessions(&mut self, cx: &Context) {
-        self.suspensions.retain(|suspension| suspension.has_both_ends(cx));
+    pub fn end_lost_sessions(&mut self, now: f64, cx: &Context) {
+        self.suspensions.retain_mut(|suspension| {
+            let from = cx.graph.views[cx.graph.flows[suspension.flow].view].from;
+            let is_alive = suspension.is_alive(now) && suspension.has_both_ends(cx);
+            suspension.is_reachable = cx.health.serves(suspension.instance, from, cx.system);
+            is_alive
+        });
     }
 
     /// Lets the users of a flow go on without signing in, where their instance serves them again in time.
@@ -51,7 +63,7 @@ impl Pools {
     pub(super) fn resume(&mut self, id: FlowId, views: &Views, now: f64, cx: &Context) {
         let spec = &cx.graph.flows[id];
         let flow = &mut self.flows[id];
-        self.suspensions.retain(|suspension| now < suspension.until);
+        self.suspensions.retain(|suspension| suspension.is_alive(now));
         let is_back =
             |suspension: &mut Suspension| suspension.flow == id && views.is_serving(spec.view, suspension.instance, cx);
         for Suspension { instance, sessions, until, .. } in self.suspensions.extract_if(.., is_back) {

@@ -139,7 +139,7 @@ impl Traffic {
         if !self.news.is_empty() {
             self.collect_news(stages);
         }
-        self.collect_changes(cx);
+        self.collect_changes(at.now, cx);
         if !at.ramps.active.is_empty() {
             self.take_due_steps(at);
         }

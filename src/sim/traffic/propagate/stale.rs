@@ -35,7 +35,7 @@ impl Traffic {
 
     /// Marks what depends on each change in the upstream stages.
     #[inline]
-    pub(super) fn collect_changes(&mut self, cx: &Context) {
+    pub(super) fn collect_changes(&mut self, now: f64, cx: &Context) {
         let graph = cx.graph;
         for services in [cx.serve.changed(), &cx.watch.checks.finds] {
             for pool in services.iter().map(|&service| &graph.pools[PoolId(service)]) {
@@ -47,7 +47,7 @@ impl Traffic {
         for &service in &cx.serve.newly_repointed {
             self.invalidate_dependents(service, graph);
         }
-        self.pools.end_lost_sessions(cx);
+        self.pools.end_lost_sessions(now, cx);
         if !graph.gated.is_empty() {
             self.update_lockouts(cx);
         }

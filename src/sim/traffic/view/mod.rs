@@ -97,6 +97,11 @@ impl DisconnectKind {
             Self::Unanswered(instance)
         } else if is_undetected(view, instance, cx) {
             Self::Undetected(instance)
+        } else if health.serves(instance, cx.graph.views[view].from, cx.system)
+            && cx.watch.checks.is_about_to_admit(instance, cx.system)
+        {
+            // Another instance has passed its check first, so the view no longer fails open. That breaks no connection.
+            Self::Drained
         } else {
             Self::Reset
         }
