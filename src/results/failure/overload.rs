@@ -83,6 +83,9 @@ pub struct PoolOverload {
     pub duration: f64,
     /// Whether servers crash under it, which is no end of the overload.
     pub crashes: bool,
+    /// Whether the pool collapses, which retries can sustain beyond the `duration`.
+    #[serde(default)]
+    pub collapses: bool,
 }
 
 impl PoolOverload {
@@ -108,9 +111,10 @@ impl PoolOverload {
             Some(pool) => pool.stages.time_over_capacity,
             None => 0.0,
         };
-        let mut events = report.extension().events.get(&row.when).into_iter().flatten();
-        let crashes = events.any(|entry| entry.is_crash_in(&row.of));
-        Self { pool: row.of.clone(), when: row.when.clone(), utilization, is_offered, duration, crashes }
+        let events = || report.extension().events.get(&row.when).into_iter().flatten();
+        let crashes = events().any(|entry| entry.is_crash_in(&row.of));
+        let collapses = events().any(|entry| entry.is_collapse_of(&row.of));
+        Self { pool: row.of.clone(), when: row.when.clone(), utilization, is_offered, duration, crashes, collapses }
     }
 }
 

@@ -64,6 +64,10 @@ impl TimelineEntry {
         matches!(self.event.kind, EventKind::Crashed { .. }) && self.event.subject.name.split('/').next() == Some(pool)
     }
 
+    pub(crate) fn is_collapse_of(&self, pool: &str) -> bool {
+        self.event.kind == EventKind::Collapsed && self.event.subject.name == pool
+    }
+
     pub fn ends_maintenance(&self) -> bool {
         matches!(self.event.kind, EventKind::MaintenanceEnded)
     }

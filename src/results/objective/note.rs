@@ -363,7 +363,10 @@ impl Note {
                 beside(Metric::Utilization, "1", *utilization, 1.0)
             ),
             Self::QueueNotCounted { subject } => {
-                format!("the result is a lower bound: after a collapse, {subject} also has to work off its queue")
+                format!(
+                    "the result is a lower bound: after a collapse, {subject} also has to work off its queue, \
+                     and neither the retries of its callers nor the caches that it cannot fill meanwhile are counted"
+                )
             }
             Self::AssumedDeepCheck { services, key } => format!(
                 "the recovery waits for the health check of {}, which is assumed to fail with its dependencies; if it \

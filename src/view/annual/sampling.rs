@@ -6,6 +6,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_core::seconds::YEAR;
 use hadr_core::variants::unmatched_variant;
+use hadr_results::failure::overload::PoolOverload;
 use hadr_results::figure::amount::{count, percent, time};
 use hadr_results::{Caveat, CaveatKind, Report, SamplingSummary};
 use hadr_scenario::model::Sampling;
@@ -77,6 +78,9 @@ fn statement(caveats: &[Found], report: &Report) -> String {
                 "All data of {} can be lost, and that outage never ends, so downtime grows with study.year.horizon ({subject}). restore.start_empty would end it",
                 one_line(service)
             ),
+            None if PoolOverload::all(report).iter().any(|overload| overload.collapses) => {
+                format!("Downtime changes over the years ({subject}), as when nothing ends a collapse")
+            }
             None => format!("Downtime changes over the years ({subject}), as when a failover has no failback"),
         },
         CaveatKind::NoDataLoss => format!("No loss of data was seen, so the figure is an upper bound ({subject})"),

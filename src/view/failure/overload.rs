@@ -47,6 +47,9 @@ pub(crate) fn duration(overload: &PoolOverload) -> Option<String> {
     if overload.crashes {
         return Some("its servers crash".into());
     }
+    if overload.collapses {
+        return Some("it collapses".into());
+    }
     let state = if overload.is_offered { "full" } else { "over capacity" };
     (overload.duration > 0.0).then(|| format!("{state} {}", lasting(overload.duration)))
 }

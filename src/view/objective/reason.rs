@@ -126,6 +126,8 @@ fn absence(verdict: &Verdict) -> &'static str {
         "No failure in the simulated years affects it."
     } else if verdict.failures.iter().any(|failure| failure.violations > 0) {
         "No failure affects it at the judged percentile."
+    } else if verdict.verdict == Held::Undecided {
+        "No simulated failure adds to its figure, so there is nothing to break down."
     } else {
         "No failure that it covers affects it."
     }
