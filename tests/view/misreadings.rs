@@ -65,7 +65,8 @@ objectives: {kept: {rpo: 1 min, after: incident}}
     assert_says(&view::timeline(&report, None, false, false).unwrap(), &["after the event at 1 h"]);
 }
 
-/// The overload decides at the usual time. Outside working hours, the call-in adds 45 min to the 20 min.
+/// The overload decides at the usual time. Outside working hours, the call-in adds 45 min to the 20 min of the dba
+/// and the 135 s of DNS.
 #[test]
 fn the_summary_tells_the_usual_time_of_a_failure_from_the_worst() {
     let report = mean_times(
@@ -80,8 +81,8 @@ users: {branches: {count: 12000, enter: portal@london, fallback: portal@leeds}}
 objectives: {back: {rto: 1 h, after: site}, headroom: {utilization: 100%}}
 ",
     );
-    let worst = "At the worst time (site london at Fri 18:00), the outage goes on for 65 min.";
-    assert_says(&view::answer(&report, false), &["typically down for 20 min", worst]);
+    let worst = "At the worst time (site london at Fri 18:00), the outage goes on for 67 min.";
+    assert_says(&view::answer(&report, false), &["typically down for 22 min", worst]);
     assert_says(&view::page(&report), &[worst]);
 }
 

@@ -157,7 +157,7 @@ fn an_overload_in_normal_operation_is_not_attributed_to_a_failure() {
     assert!(line(&text, "no impact").contains("link north to south"), "{text}");
     assert!(text.contains("link north to south: no impact alone, but"), "{text}");
     let timeline = view::timeline(&report, Some("site north"), false, false).expect("it has a timeline");
-    assert!(timeline.replace('\n', " ").contains("20 users down for 26 s and 4,000 users for 14 h"), "{timeline}");
+    assert!(timeline.replace('\n', " ").contains("20 users down for 28 s and 4,000 users for 14 h"), "{timeline}");
 }
 
 #[test]
