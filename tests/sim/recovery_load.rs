@@ -114,6 +114,18 @@ fn the_extra_load_falls_over_the_warm_up() {
     assert_recovery(CACHE, &settings, "all", 3000.0 + until_it_fits(5700.0));
 }
 
+/// With one retry, the database recovers at half its capacity: when 450 of the 5,700 are left, after 47 steps of 20 s.
+#[test]
+fn a_pool_is_overloaded_for_its_whole_collapse() {
+    let settings = ["services.cache.warm_up=1000 s", "services.db={overload: null, collapses: true, retries: 1}"];
+    assert_recovery(CACHE, &settings, "all", 3940.0);
+    let report = run_with(CACHE, &settings);
+    let load = report.redistribution.iter().find(|load| load.when == "all").unwrap();
+    let pool = load.pools.iter().find(|pool| pool.pool == "db").unwrap();
+    assert_near!(pool.stages.time_over_capacity, 3940.0, Absolute(0.01));
+    assert_says(&hadr::view::timeline(&report, Some("all"), false, false).unwrap(), &["the load without retries"]);
+}
+
 #[test]
 fn a_sign_in_dependency_limits_the_rate() {
     assert_recovery(CHAT, &[], "all", 840.0 + 5000.0);

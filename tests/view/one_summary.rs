@@ -49,7 +49,7 @@ fn every_view_has_the_headline_the_caveats_and_the_notes() {
 #[test]
 fn an_overload_keeps_its_line_whatever_the_file_states() {
     for (stated, replacement, line) in [
-        ("overload: serve", "collapses: true", "after instance app/1 fails; it collapses"),
+        ("overload: serve", "collapses: true", "after instance app/1 fails; collapsed indefinitely"),
         // The 40% that are refused are retried twice.
         ("overload: serve", "overload: refuse", "app is offered 220% after instance app/1 fails; full for 2 h"),
         ("overload: serve", "overload: crash", "after instance app/1 fails; its servers crash"),

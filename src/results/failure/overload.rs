@@ -83,7 +83,7 @@ pub struct PoolOverload {
     pub duration: f64,
     /// Whether servers crash under it, which is no end of the overload.
     pub crashes: bool,
-    /// Whether the pool collapses, which retries can sustain beyond the `duration`.
+    /// Whether the pool collapses for that `duration`.
     #[serde(default)]
     pub collapses: bool,
 }
@@ -105,15 +105,15 @@ impl PoolOverload {
     }
 
     fn new(report: &Report, row: &Row, utilization: f64, is_offered: bool) -> Self {
-        let loads = report.redistribution.iter().filter(|load| load.when == row.when);
-        let duration = match loads.flat_map(|load| &load.pools).find(|pool| pool.pool == row.of) {
-            Some(pool) if is_offered => time_at_capacity(&pool.series),
-            Some(pool) => pool.stages.time_over_capacity,
-            None => 0.0,
-        };
         let events = || report.extension().events.get(&row.when).into_iter().flatten();
         let crashes = events().any(|entry| entry.is_crash_in(&row.of));
         let collapses = events().any(|entry| entry.is_collapse_of(&row.of));
+        let loads = report.redistribution.iter().filter(|load| load.when == row.when);
+        let duration = match loads.flat_map(|load| &load.pools).find(|pool| pool.pool == row.of) {
+            Some(pool) if is_offered && !collapses => time_at_capacity(&pool.series),
+            Some(pool) => pool.stages.time_over_capacity,
+            None => 0.0,
+        };
         Self { pool: row.of.clone(), when: row.when.clone(), utilization, is_offered, duration, crashes, collapses }
     }
 }

@@ -172,7 +172,8 @@ impl Peak<'_> {
         let has_retries = !is_consumer && stated.retries > 0 && retries > 2.0 * RELATIVE_ROUNDING * carried;
         if has_retries {
             let text = format!("retries add {} {unit}", count(retries));
-            let position = factors.partition_point(|factor| !factor.is_remark);
+            // A summary has room only for the first causes.
+            let position = if retries > carried { 0 } else { factors.partition_point(|factor| !factor.is_remark) };
             factors.insert(position, Factor::new(FactorKind::Demand, text, Some(self.path("retries"))));
         }
         let size = busiest.first().map(|class| class.capacity);

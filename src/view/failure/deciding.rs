@@ -161,10 +161,12 @@ fn deadline(load: &Redistribution, objective: &str) -> Option<Moment> {
     (took > mark.limit).then_some(Moment { at: mark.from + mark.limit, text })
 }
 
-/// When the pool first stays at its peak. A brief peak, which no objective counts, is passed over.
+/// When the pool first stays at its peak. A brief peak, which no objective counts, is passed over for a
+/// lasting rise.
 fn peak_load(load: &Redistribution, pool: &str) -> Option<Moment> {
     let pool = load.pools.iter().find(|candidate| candidate.pool == pool)?;
-    let peak = if pool.stages.peak_is_brief { pool.stages.during } else { pool.stages.peak };
+    let has_lasting_rise = pool.stages.during.pressure() > pool.stages.before.pressure();
+    let peak = if pool.stages.peak_is_brief && has_lasting_rise { pool.stages.during } else { pool.stages.peak };
     // Of several points with one time, only the last lasts.
     let mut lasting = pool.series.chunk_by(|a, b| a.at == b.at).map(|step| step[step.len() - 1]);
     let first = lasting.find(|point| point.at >= 0.0 && point.pressure() >= NEAR_PEAK * peak.pressure());

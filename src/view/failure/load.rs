@@ -5,7 +5,7 @@ use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
-use hadr_results::failure::overload::FULL;
+use hadr_results::failure::overload::{FULL, PoolOverload};
 use hadr_results::figure::amount::{count, percent, time};
 use hadr_results::{LoadMove, LoadPoint, LoadStages, PoolRedistribution, Redistribution, Report};
 
@@ -146,8 +146,11 @@ fn add_offered(table: &mut Table, report: &Report, load: &Redistribution) {
     if let Some((utilization, pool)) = offered.max_by(|a, b| a.0.total_cmp(&b.0))
         && utilization > FULL
     {
-        table
-            .note(&format!("{pool} is offered up to {}; the table has the load that it carries", percent(utilization)));
+        let is_collapse =
+            |overload: &PoolOverload| overload.collapses && (&overload.when, &overload.pool) == (&load.when, pool);
+        let shown =
+            if PoolOverload::all(report).iter().any(is_collapse) { "without retries" } else { "that it carries" };
+        table.note(&format!("{pool} is offered up to {}; the table has the load {shown}", percent(utilization)));
     }
 }
 

@@ -47,10 +47,13 @@ pub(crate) fn duration(overload: &PoolOverload) -> Option<String> {
     if overload.crashes {
         return Some("its servers crash".into());
     }
-    if overload.collapses {
-        return Some("it collapses".into());
-    }
-    let state = if overload.is_offered { "full" } else { "over capacity" };
+    let state = if overload.collapses {
+        "collapsed"
+    } else if overload.is_offered {
+        "full"
+    } else {
+        "over capacity"
+    };
     (overload.duration > 0.0).then(|| format!("{state} {}", lasting(overload.duration)))
 }
 

@@ -89,7 +89,7 @@ pub enum WaitKind {
     Restore,
     /// A scheduler waits before it evicts the guests of a failed host.
     Eviction,
-    /// An instance starts, restarts or is replaced.
+    /// An instance starts, restarts or is replaced, or a cache warms up.
     Start,
     /// An autoscaler changes the size of a pool.
     Scaling,

@@ -200,7 +200,10 @@ impl Setting<'_> {
         let excess = |load: &Overload| {
             let unit = self.system.unit_of(service);
             let limit = if is_at_maximum(load) { ", with the autoscaler at its maximum" } else { "" };
-            format!("{} {unit} for a capacity of {}{limit}", count(load.demand), count(load.capacity))
+            // Obstacles are read at the end of a wait, when a cache that warms up causes the least load.
+            let bound =
+                if self.scenario.services.values().any(|service| service.warm_up.is_some()) { "at least " } else { "" };
+            format!("{bound}{} {unit} for a capacity of {}{limit}", count(load.demand), count(load.capacity))
         };
         let capacity_key =
             |load: &Overload| key(if is_at_maximum(load) { "autoscale.max" } else { stated.key_for_more_capacity() });

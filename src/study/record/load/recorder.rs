@@ -31,6 +31,8 @@ pub(crate) struct Recorder {
     pub(super) reasons: Vec<(f64, Option<WaitReason>)>,
     /// (time, sizes) of each change in the active users of the groups whose demand varies.
     demand: Vec<(f64, Vec<f64>)>,
+    /// The start and end of each collapse of a pool. The end is infinite while it lasts.
+    collapses: BTreeMap<PoolId, Vec<(f64, f64)>>,
     /// Whether the incident has changed demand.
     pub(super) has_surge: bool,
     pub(super) guests: Guests,
@@ -125,6 +127,24 @@ impl Recorder {
     fn sample(&mut self, pool: PoolId, since: f64, trial: &Trial) {
         let exceptions = self.exceptions(pool, trial);
         self.record(pool, since, snapshot(pool.0, &exceptions, trial));
+    }
+
+    /// In seconds.
+    pub(super) fn time_collapsed(&self, pool: PoolId) -> f64 {
+        self.collapses.get(&pool).into_iter().flatten().fold(0.0, |seconds, (start, end)| seconds + end - start)
+    }
+
+    fn record_collapses(&mut self, trial: &Trial) {
+        let now = self.now.max(0.0);
+        for &pool in &trial.system.graph.collapsing {
+            let periods = self.collapses.entry(pool).or_default();
+            let ongoing = periods.last_mut().filter(|(_, end)| end.is_infinite());
+            match (ongoing, trial.traffic.has_collapsed(pool.0, trial.system)) {
+                (None, true) => periods.push((now, f64::INFINITY)),
+                (Some((_, end)), false) => *end = now,
+                (None, false) | (Some(_), true) => {}
+            }
+        }
     }
 
     fn record_demand(&mut self, trial: &Trial) {
@@ -228,6 +248,7 @@ impl Observer for Recorder {
             }
         }
         self.record_demand(trial);
+        self.record_collapses(trial);
         self.guests.observe(self.now, trial);
         self.record_reason(trial);
     }

@@ -46,7 +46,9 @@ pub(crate) fn summarize(
                 during = end;
             }
         }
-        pools.push(summarize_pool(pool, samples, &alike, during, &periods, system));
+        let mut summary = summarize_pool(pool, samples, &alike, during, &periods, system);
+        count_collapse(&mut summary, recorder.time_collapsed(pool));
+        pools.push(summary);
     }
     // The moves are ranked first, because the order of the pools follows theirs.
     rank_moves(&mut moves, &pools, system);
@@ -210,6 +212,16 @@ fn summarize_pool(
         series: without_repeats(series),
     }
     .build()
+}
+
+/// Retries keep the overloaded servers of a collapsed pool so, even after the first attempts would fit again.
+fn count_collapse(pool: &mut PoolRedistribution, seconds: f64) {
+    let of_instances = pool.instances.iter_mut().map(|instances| &mut instances.stages);
+    for stages in of_instances.chain([&mut pool.stages]) {
+        if stages.time_over_capacity > 0.0 {
+            stages.time_over_capacity = stages.time_over_capacity.max(seconds);
+        }
+    }
 }
 
 fn name(pool: PoolId, system: &System) -> &str {
