@@ -75,16 +75,21 @@ impl Cache {
         self.add_losses(&only_in(&holders, &before), &holders, spec, now, cx);
     }
 
-    /// The `changed` instances lose their share among `all`, apart from the keys that are still lost with absent ones.
+    /// The `changed` instances lose their share among `all`. That includes their part of the keys of absent ones, whose
+    /// warm-up begins anew.
     fn add_losses(&mut self, changed: &[Instance], all: &[Instance], spec: &CacheSpec, now: f64, cx: &Context) {
         let pool = &cx.graph.pools[spec.pool];
         let total: f64 = all.iter().map(|&instance| pool.size_of(instance)).sum();
         self.losses.retain(|loss| changed.binary_search(&loss.instance).is_err());
-        let held = 1.0 - self.losses.iter().filter(|loss| !loss.has_returned).map(Loss::remaining).sum::<f64>();
-        let share_of = |instance| held.max(0.0) * pool.size_of(instance) / total;
-        // An instance that is still filling gives up some keys to one that returns.
-        for loss in self.losses.iter_mut().filter(|loss| loss.has_returned) {
-            loss.share = loss.share.min(share_of(loss.instance));
+        let share_of = |instance| pool.size_of(instance) / total;
+        let unchanged = 1.0 - changed.iter().copied().map(share_of).sum::<f64>();
+        for loss in &mut self.losses {
+            if loss.has_returned {
+                // An instance that is still filling gives up some keys to one that returns.
+                loss.share = loss.share.min(share_of(loss.instance));
+            } else {
+                loss.share *= unchanged.max(0.0);
+            }
         }
         for &instance in changed {
             let has_returned = self.holders.binary_search(&instance).is_ok();
