@@ -187,6 +187,41 @@ fn a_short_cut_ends_no_session_in_any_trial() {
     }
 }
 
+const FALLBACK: &str = "
+hadr: 1
+places: [east, west, office]
+links:
+  to east: {between: [office, east], transit: false}
+  to west: {between: [office, west], transit: false}
+services:
+  web: {in_each: [east, west]}
+  login: {in: office, sign_in_rate_each: 20 users/s}
+users:
+  staff:
+    count: 6000
+    in: office
+    enter: web@east
+    fallback: web@west
+    needs: {login: {only: sign_in}}
+    via: {load_balancer: {health_check: haproxy}}
+incidents:
+  short: {cut: to east, for: 15 s}
+  without login: [{at: 1 min, crash: login, for: 1 h}, {at: 5 min, cut: to east, for: 15 s}]
+  long: {cut: to east, for: 40 s}
+  both: [{at: 1 min, cut: to east, for: 15 s}, {at: 1 h, cut: to east, for: 40 s}]
+";
+
+/// The balancer moves the users after 11 s, and back 3 s after the cut. Signing all of them in takes 300 s.
+#[test]
+fn users_who_return_from_a_fallback_after_a_short_cut_have_their_sessions() {
+    for settings in [&[][..], &["services.web.instances=3"], &["services.web={instances: 2, sticky: true}"]] {
+        let report = run_with(FALLBACK, settings);
+        for (incident, seconds) in [("short", 18.0), ("without login", 18.0), ("long", 311.0), ("both", 311.0)] {
+            assert_near!(figure(&report, incident, "staff", Metric::TimeToRecover), seconds, Absolute(1.0));
+        }
+    }
+}
+
 /// The fallback serves nobody during the cut. Wherever the 15,000 users wait, 10 sign in each second after it.
 #[test]
 fn users_who_wait_to_sign_in_gain_no_session_by_moving() {

@@ -1,7 +1,7 @@
 //! Sessions that outlast a network cut, because it ends before their clients time out.
 
-use super::Pools;
 use super::flow::Cause;
+use super::{Arrival, Pools};
 use crate::engine::on_grid;
 use crate::system::Instance;
 use crate::system::graph::FlowId;
@@ -18,6 +18,8 @@ pub(super) struct Suspension {
     until: f64,
     /// Whether the cut has ended in time. The sessions then wait for as long as the health check takes to pass.
     is_reachable: bool,
+    /// Whether the instance serves again. The sessions that remain are those of users who were routed elsewhere.
+    awaits_users: bool,
 }
 
 impl Suspension {
@@ -31,8 +33,8 @@ impl Suspension {
             DisconnectKind::Reset if pool.per_instance => pool.instances.start + disconnect.class as u32,
             DisconnectKind::Reset | DisconnectKind::Drained => return None,
         };
-        let suspension =
-            Self { flow, instance, sessions, until: on_grid(now + cx.system.client.0), is_reachable: false };
+        let until = on_grid(now + cx.system.client.0);
+        let suspension = Self { flow, instance, sessions, until, is_reachable: false, awaits_users: false };
         (suspension.has_both_ends(cx) && !cx.health.serves(instance, view.from, cx.system)).then_some(suspension)
     }
 
@@ -48,14 +50,34 @@ impl Suspension {
 
 impl Pools {
     /// Drops the suspended sessions whose server or client has failed since, or whose cut has outlasted the timeout.
+    /// Users who have signed in elsewhere have given theirs up. Flows must not have seen the failures of this pass yet.
     #[inline]
     pub fn end_lost_sessions(&mut self, now: f64, cx: &Context) {
         self.suspensions.retain_mut(|suspension| {
             let from = cx.graph.views[cx.graph.flows[suspension.flow].view].from;
             let is_alive = suspension.is_alive(now) && suspension.has_both_ends(cx);
             suspension.is_reachable = cx.health.serves(suspension.instance, from, cx.system);
-            is_alive
+            if suspension.awaits_users {
+                let group = cx.graph.flows[suspension.flow].group;
+                let flows = self.flows.iter().zip(cx.graph.flows.iter()).filter(|(_, spec)| spec.group == group);
+                let unserved: f64 = flows.map(|(flow, _)| flow.demand - flow.served).sum();
+                suspension.sessions = suspension.sessions.min(unserved);
+            }
+            is_alive && suspension.sessions > NEGLIGIBLE
         });
+    }
+
+    /// Gives their sessions back to users who were routed away during a short cut, and arrive without a new one.
+    #[inline]
+    pub fn restore_sessions(&mut self, id: FlowId, arrival: &mut Arrival) {
+        for suspension in &mut self.suspensions {
+            if suspension.flow == id && suspension.awaits_users {
+                let without_session = arrival.demand - self.flows[id].demand - arrival.seamless;
+                let restored = without_session.clamp(0.0, suspension.sessions);
+                suspension.sessions -= restored;
+                arrival.seamless += restored;
+            }
+        }
     }
 
     /// Lets the users of a flow go on without signing in, where their instance serves them again in time.
@@ -64,12 +86,17 @@ impl Pools {
         let spec = &cx.graph.flows[id];
         let flow = &mut self.flows[id];
         self.suspensions.retain(|suspension| suspension.is_alive(now));
-        let is_back =
-            |suspension: &mut Suspension| suspension.flow == id && views.is_serving(spec.view, suspension.instance, cx);
-        for Suspension { instance, sessions, until, .. } in self.suspensions.extract_if(.., is_back) {
+        for suspension in &mut self.suspensions {
+            let Suspension { instance, until, .. } = *suspension;
+            if suspension.flow != id || suspension.awaits_users || !views.is_serving(spec.view, instance, cx) {
+                continue;
+            }
+            let sessions = (flow.demand - flow.served - flow.seamless).clamp(0.0, suspension.sessions);
+            suspension.sessions -= sessions;
+            suspension.awaits_users = true;
+
             // Admission would spread sticky sessions over all instances.
-            let is_sticky = cx.graph.pools[spec.pool].sticky;
-            let in_place = if is_sticky { sessions.min(flow.demand - flow.served).max(0.0) } else { 0.0 };
+            let in_place = if cx.graph.pools[spec.pool].sticky { sessions } else { 0.0 };
             self.cells[spec.cells.at(cx.class_of(spec.pool, instance))].sessions += in_place;
             flow.served += in_place;
             flow.seamless += sessions - in_place;

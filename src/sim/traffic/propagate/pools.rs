@@ -28,7 +28,10 @@ impl Traffic {
             if is_consumer {
                 self.requested.invalidate([flow]);
             }
-            let arrival = self.routing.take_arrival(flow, spec, self.demand.total(spec.group), graph);
+            let mut arrival = self.routing.take_arrival(flow, spec, self.demand.total(spec.group), graph);
+            if let Some(arrival) = &mut arrival {
+                self.pools.restore_sessions(flow, arrival);
+            }
             let is_settled = !self.impairments.contains(flow) && !self.routing.is_retargeted(flow);
             if spec.is_sink && is_settled {
                 if let Some(arrival) = arrival {
