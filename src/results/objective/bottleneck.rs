@@ -85,6 +85,7 @@ impl WaitKind {
             Self::Restore => "restore",
             Self::Eviction => "eviction",
             Self::Start => "start",
+            Self::WarmUp => "warm-up",
             Self::Scaling => "scale-out",
             Self::Rerouting => "reconnection",
             Self::SignIn => "sign-in",

@@ -125,6 +125,9 @@ pub enum Note {
         when: String,
         utilization: f64,
         is_typical: bool,
+        /// When the overload begins, after the failure, if that is after the limit too.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        begins_after: Option<f64>,
         key: String,
     },
     /// An RTO is met although the pool `subject` collapses. The model leaves out the time in which its queue drains.
@@ -356,11 +359,12 @@ impl Note {
                  describe `people.on-call`",
                 some_of(services, NAMED)
             ),
-            Self::UnstatedOverload { subject, when, utilization, is_typical, key } => format!(
-                "the pool {subject} {} at {} of its capacity after the limit ({when}), which may fail requests; set \
+            Self::UnstatedOverload { subject, when, utilization, is_typical, begins_after, key } => format!(
+                "the pool {subject} {} at {} of its capacity after the limit ({when}{}), which may fail requests; set \
                  `{key}` to `refuse` or `serve`, or add capacity",
                 if *is_typical { "is" } else { "can still be" },
-                beside(Metric::Utilization, "1", *utilization, 1.0)
+                beside(Metric::Utilization, "1", *utilization, 1.0),
+                begins_after.map_or(String::new(), |delay| format!("; this overload begins {} later", time(delay)))
             ),
             Self::QueueNotCounted { subject } => {
                 format!(

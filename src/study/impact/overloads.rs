@@ -54,11 +54,13 @@ pub(super) fn revise_rtos(
             }
         }
 
-        let Some((Overload { pool, utilization, .. }, is_typical, case)) = worst else { continue };
+        let Some((Overload { pool, utilization, began, .. }, is_typical, case)) = worst else { continue };
         let spec = system.service(pool);
         let key = format!("services.{}.overload", spec.base);
         let when = case.disruption.label();
-        let note = Note::UnstatedOverload { subject: spec.name.clone(), when, utilization, is_typical, key };
+        let begins_after = Some(began - case.at).filter(|delay| *delay > goal.limit());
+        let note =
+            Note::UnstatedOverload { subject: spec.name.clone(), when, utilization, is_typical, begins_after, key };
         let notes = [&[note], report.notes(&report.objectives[number])].concat();
         report.objectives[number].verdict = Held::Undecided;
         report.set_notes(number, notes);

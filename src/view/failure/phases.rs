@@ -59,7 +59,7 @@ fn class(kind: WaitKind) -> WaitReason {
         WaitKind::Detection | WaitKind::Notice | WaitKind::Tolerance => WaitReason::Undetected,
         WaitKind::Decision | WaitKind::Eviction | WaitKind::Window => WaitReason::Deciding,
         WaitKind::Failover | WaitKind::Promotion | WaitKind::Scaling => WaitReason::Switching,
-        WaitKind::Step | WaitKind::Start | WaitKind::Rerouting => WaitReason::FindingLeader,
+        WaitKind::Step | WaitKind::Start | WaitKind::WarmUp | WaitKind::Rerouting => WaitReason::FindingLeader,
         WaitKind::SignIn => WaitReason::SigningIn,
         // People and spare parts are capacity too.
         WaitKind::Demand | WaitKind::BusyTeam | WaitKind::Response | WaitKind::SparePart => WaitReason::NoRoom,

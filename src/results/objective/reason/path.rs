@@ -89,7 +89,7 @@ pub enum WaitKind {
     Restore,
     /// A scheduler waits before it evicts the guests of a failed host.
     Eviction,
-    /// An instance starts, restarts or is replaced, or a cache warms up.
+    /// An instance starts, restarts or is replaced.
     Start,
     /// An autoscaler changes the size of a pool.
     Scaling,
@@ -101,6 +101,8 @@ pub enum WaitKind {
     Demand,
     /// Planned maintenance, or the rollout of a release.
     Maintenance,
+    /// A cache fills again.
+    WarmUp,
 }
 
 /// Something that keeps the subject of an objective from being served.

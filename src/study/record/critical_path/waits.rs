@@ -167,7 +167,7 @@ impl Setting<'_> {
                 (Detection, format!("the health check of {it} detects the failure"), check)
             }
             ServiceWait::DeepCheck => (Detection, format!("{it} passes its deep health check"), check),
-            ServiceWait::WarmUp => (Start, format!("{it} warms up"), key("warm_up")),
+            ServiceWait::WarmUp => (WaitKind::WarmUp, format!("{it} warms up"), key("warm_up")),
             ServiceWait::SpareDetection => {
                 let first = self.system.service(service).members[0];
                 return self.of_service(first, ServiceWait::HealthCheck { passes: false }, step);
