@@ -216,6 +216,8 @@ fn levels(affected: &[Segment], from: f64, to: f64) -> Vec<(f64, f64)> {
         }
     }
     let mut levels: Vec<(f64, f64)> = first.into_iter().chain(peak).chain(plateaus(segments)).collect();
+    // An outage goes on while nobody is active, and "0 users down" would read as its end.
+    levels.retain(|(_, users)| count(*users) != count(0.0));
     levels.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
     // Drop a level that would be printed like the one before it.
     levels.dedup_by_key(|(_, users)| count(*users));

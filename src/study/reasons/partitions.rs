@@ -14,9 +14,11 @@ use std::collections::BTreeMap;
 /// The relative difference up to which a load is that of a number of partitions.
 const RELATIVE_ROUNDING: f64 = 1e-4;
 
-/// How the primaries of a pool are divided. Partitions without a primary are left out.
+/// How the primaries of a pool are divided.
 struct Split {
     partitions: u32,
+    /// Those with a primary, which carry the whole load of the pool.
+    serving: u32,
     /// The partitions of the busiest instance.
     most: u32,
     /// The instances that can be a primary, without those that are `passive`.
@@ -45,7 +47,7 @@ pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario:
     let busiest = load.classes.iter().max_by(|a, b| a.load.total_cmp(&b.load))?;
     let split = Split::of(pool, trial);
     let Split { partitions, most, available, .. } = split;
-    let expected = load.load * f64::from(most) / f64::from(partitions);
+    let expected = load.load * f64::from(most) / f64::from(split.serving);
     let explains_load = (busiest.load - expected).abs() <= RELATIVE_ROUNDING * expected;
     if !explains_load || available == 0 {
         return None;
@@ -116,7 +118,8 @@ impl Split {
         let uses_passive = by_primary.keys().any(|&node| first.spec.passive().contains(NodeId(node)));
         let sharing = if uses_passive { available } else { available & first.spec.active };
         Self {
-            partitions: by_primary.values().sum(),
+            partitions: groups.map(|group| trial.serve.partition(group).layout.weight).sum(),
+            serving: by_primary.values().sum(),
             most: by_primary.values().copied().max().unwrap_or(0),
             available: sharing.len(),
             passive: (available - sharing).len(),

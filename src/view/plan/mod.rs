@@ -209,6 +209,12 @@ fn blank_sheet(steps: &[Row]) -> Table {
         // Space to write the measured time on a printout.
         table.row(expected(number, step).into_iter().chain([" ".repeat(8)]).map(Cell::from).collect());
     }
+    let trials = |step: &Row| step.drawn.map_or(0, |drawn| drawn.trials);
+    for (number, pair) in (1..).zip(steps.windows(2)) {
+        if trials(&pair[0]) < trials(&pair[1]) && range(&pair[1])[0] < range(&pair[0])[0] {
+            table.note(&format!("Some trials do not need step {number}, so step {} can end earlier.", number + 1));
+        }
+    }
     table
 }
 

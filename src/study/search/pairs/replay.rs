@@ -21,9 +21,9 @@ use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{instead, quote};
 use hadr_core::seconds::YEAR;
 use hadr_core::spelling::folded;
-use hadr_results::Kind;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::stress;
+use hadr_results::{Kind, Metric};
 use hadr_scenario::query::find::is_link;
 use hadr_sim::Trial;
 use hadr_sim::system::{Component, System};
@@ -36,6 +36,8 @@ const MAX_STEPS: usize = 8;
 struct Rank {
     /// Whether the component is up when it fails.
     is_up: bool,
+    /// Whether it adds an outage or a loss of data, and not just an overload that serves everyone.
+    affects_users: bool,
     added_harm: Severity,
 }
 
@@ -291,7 +293,8 @@ impl Replay<'_> {
             for second in self.matches(&target, &state) {
                 let (added_harm, main_effect) = self.added_harm(earlier, &before, second, delay, trial);
                 let is_up = is_up(second.failure.component, &state);
-                let rank = Rank { is_up, added_harm: Severity::new(added_harm, window_length) };
+                let affects_users = added_harm > 0.0 && main_effect.as_ref().is_some_and(|effect| !is_overload(effect));
+                let rank = Rank { is_up, affects_users, added_harm: Severity::new(added_harm, window_length) };
                 if worst.as_ref().is_none_or(|(known, _)| rank > *known) {
                     worst = Some((rank, Next { earlier: earlier.clone(), failure: second, delay, main_effect }));
                 }
@@ -376,7 +379,10 @@ impl Replay<'_> {
         let together = Harm::of(&study.mean_times(trial, &sequence), system);
         let alone = Harm::of(&study.mean_times(trial, &second_alone), system);
         let overlap = earlier.disruption.lasts.min(candidates.duration(second.failure).unwrap_or(YEAR));
-        let effects = together.excess([before, &alone], overlap, delay, system);
+        let mut effects = together.excess([before, &alone], overlap, delay, system);
+        if !effects.iter().all(is_overload) {
+            effects.retain(|effect| !is_overload(effect));
+        }
         match highest(effects, |effect| Some(effect.harm)) {
             Some((effect, harm)) => (harm, Some(effect)),
             None => (0.0, together.gravest(system)),
@@ -453,6 +459,10 @@ impl Replay<'_> {
         let named = (0..).zip(bad_releases).filter(|(_, release)| release.name == name);
         named.map(|(id, _)| Component::Release(id)).collect()
     }
+}
+
+fn is_overload(effect: &stress::Effect) -> bool {
+    effect.metric == Metric::Utilization
 }
 
 fn is_up(component: Component, state: &Trial) -> bool {
