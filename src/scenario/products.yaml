@@ -9,7 +9,8 @@
 #           `when` may also name `replication: synchronous`, or `asynchronous`, which includes batches.
 #           Rules that can match together must not set the same key.
 # proportional  keys that keep their ratio to another setting if a file changes that
-# documented    what the vendor says where it contradicts the default of a copy or a backup; `check` then warns
+# documented    what the vendor says where it contradicts the default of a copy or a backup; `check` then warns.
+#               With `unflushed_writes`, an RPO that is met although all members fail gets a note.
 failover:
   active-passive: # Times and replication are the defaults of the language.
     version: a generic pair
@@ -494,6 +495,7 @@ failover:
     assumed: [promotion]
   kafka:
     version: Kafka 3.9 with KRaft
+    documented: {unflushed_writes: "Kafka does not flush each write"}
     covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 9 s, renew: 2 s}}

@@ -6,6 +6,7 @@
 pub mod annual;
 pub mod capacity;
 pub mod compat;
+mod conditions;
 pub mod execution;
 mod failback;
 mod failures;
@@ -177,8 +178,7 @@ impl<'a> Runner<'a> {
         }
         let may_reuse = design.among > 1 && self.checkpoint.is_none() && !self.shares_plan;
         let memo = if may_reuse { self.adopt_memo(design, asked) } else { None };
-        let (mut report, annual) =
-            self.simulate(&design.scenario, asked, TrialCount::of(design, asked), memo.as_deref());
+        let (mut report, annual) = self.simulate(&design.scenario, asked, Some(design), memo.as_deref());
         describe(&mut report, design, asked);
 
         let minimal = asked.for_verdicts();
@@ -189,6 +189,7 @@ impl<'a> Runner<'a> {
         }
         report.add_input_ranges(&alternatives);
         reasons::locate_keys(&mut report, design);
+        conditions::settle(&mut report, design);
         findings::complete(&mut report, design);
         report
     }
@@ -214,7 +215,7 @@ impl<'a> Runner<'a> {
             if let Some(checkpoint) = &mut runner.checkpoint {
                 checkpoint.alternative += 1;
             }
-            let (alternative, _) = runner.simulate(scenario, asked, TrialCount::Stated, None);
+            let (alternative, _) = runner.simulate(scenario, asked, None, None);
             if alternative.interrupted || !alternative.exceeded_limits.is_empty() {
                 report.interrupted |= alternative.interrupted;
                 report.add_exceeded(alternative.exceeded());
@@ -235,7 +236,13 @@ impl<'a> Runner<'a> {
         let mut reference = Reference::recording();
         let context =
             Context { checkpoint: None, reference: Some(&reference), ..self.context(scenario, &system, &goals, asked) };
-        let task = impact::Task { asked, request: &Request::default(), count: TrialCount::Stated, on_preview: None };
+        let task = impact::Task {
+            asked,
+            request: &Request::default(),
+            count: TrialCount::Stated,
+            design: None,
+            on_preview: None,
+        };
         impact::report(&context, scenario, task);
         if context.is_stopped() {
             return None;
@@ -301,12 +308,12 @@ impl<'a> Runner<'a> {
     }
 
     /// Simulates the failures of one scenario, and then its years. Also returns the sampling plan of the annual
-    /// estimate, unless there was no such estimate.
+    /// estimate, unless there was no such estimate. `design` is none for other values of uncertain inputs.
     fn simulate(
         &self,
         scenario: &Scenario,
         asked: &Asked,
-        count: TrialCount,
+        design: Option<&Design>,
         memo: Option<&Memo>,
     ) -> (ReportBuilder, Option<Baseline>) {
         let system = self.shortcuts.compile(scenario);
@@ -315,7 +322,8 @@ impl<'a> Runner<'a> {
             goal.covers_all = self.request.covers_all;
         }
         let context = Context { memo, ..self.context(scenario, &system, &goals, asked) };
-        let task = impact::Task { asked, request: &self.request, count, on_preview: self.on_preview };
+        let count = design.map_or(TrialCount::Stated, |design| TrialCount::of(design, asked));
+        let task = impact::Task { asked, request: &self.request, count, design, on_preview: self.on_preview };
         // There is no report of the failures if another process simulates them.
         let mut failures = impact::report(&context, scenario, task);
         if let Some(report) = &mut failures {
@@ -401,9 +409,9 @@ fn judge_annual_objectives(
         let verdict = &mut report.objectives[number];
         let mut notes = goal.judge_availability(verdict, estimates, system);
         notes.extend(goal.judge_losses(verdict, &estimates.losses, losses, system));
-        if verdict.verdict == Held::Met {
+        if verdict.verdict == Held::Met && goal.is_annual() {
             notes.extend(goal.site_never_destroyed(&losses.sets, scenario, system));
-            notes.extend(goal.on_call_in_year(scenario, system));
+            conditions::complete_annual(number, goal.missed_annual_readings(estimates, system), report);
         }
         if !notes.is_empty() {
             report.set_notes(number, notes);

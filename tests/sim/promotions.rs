@@ -3,6 +3,7 @@
 use crate::support::Tolerance::Absolute;
 use crate::support::{assert_near, assert_no_note, assert_says, figure, read, run_mean_times, try_read};
 use hadr::results::{Held, Metric, Report};
+use hadr_results::objective::condition::ConditionKind;
 use hadr_results::objective::note::Note;
 
 const MINUTE: f64 = 60.0;
@@ -121,13 +122,16 @@ fn the_runbook_in_promoted_by_must_fail_the_service_over() {
 #[test]
 fn a_verdict_names_an_undeclared_on_call() {
     let noted = report(CLUSTER, &[]);
-    let note = Note::BuiltInOperator { services: vec!["db".into()], key: "services.db.copies.dr.promoted_by".into() };
     assert_eq!(noted.objectives[0].verdict, Held::Met);
-    assert!(noted.notes(&noted.objectives[0]).contains(&note));
+    let operator_key = |report: &Report| {
+        let mut conditions = report.conditions(&report.objectives[0]).unwrap().iter();
+        conditions.find(|one| matches!(one.kind, ConditionKind::BuiltInOperator { .. })).map(|one| one.key.clone())
+    };
+    assert_eq!(operator_key(&noted).unwrap(), "services.db.copies.dr.promoted_by");
     for setting in
         [RUNBOOK, "people.on-call={notice: 5 min}", "people.dba=null", "objectives.back.rto.after=instance esx"]
     {
-        assert_no_note(&report(CLUSTER, &[setting]), |note| matches!(note, Note::BuiltInOperator { .. }));
+        assert_eq!(operator_key(&report(CLUSTER, &[setting])), None);
     }
 }
 

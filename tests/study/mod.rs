@@ -6,6 +6,7 @@ mod baseline;
 mod calendar;
 mod capacity;
 mod capacity_objectives;
+mod conditions;
 mod coverage;
 mod critical_path;
 mod designs;

@@ -28,7 +28,7 @@ Exit codes:
     3  the scenario or an incident log has errors, or a trial exceeds a limit
     4  an objective is missed
     5  an objective is inconclusive or untested, or a search was cut short,
-       and no objective is missed
+       and no objective is missed; with --strict, also a PASS with conditions
     6  a trial did not stabilize, or stalled without a primary: do not trust the
        figures, and report the file
   130  interrupted: the result is partial";

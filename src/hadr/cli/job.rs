@@ -39,6 +39,7 @@ impl Job<'_> {
         if let Screen::Timeline(when) = &self.sinks.screen
             && self.sinks.only_prints_text()
             && self.execution.work_dir.is_none()
+            && !self.target.strict
         {
             return self.run_timeline(when.as_deref());
         }
@@ -51,7 +52,7 @@ impl Job<'_> {
         if matches!(self.sinks.screen, Screen::Timeline(_)) && self.sinks.prints() {
             say_unmet(&report);
         }
-        Ok(match End::of(&report, &self.analysis) {
+        Ok(match self.target.end(&report, &self.analysis) {
             End::Fine if super::old_flags::get().rejects(&report) => End::Missed,
             end => end,
         })
@@ -74,7 +75,7 @@ impl Job<'_> {
             let judged = analyze(for_verdicts(self.study(), &report), &self.analysis)?;
             self.sinks.write(&judged, &self.analysis)?;
             say_unmet(&judged);
-            return Ok(End::of(&judged, &self.analysis));
+            return Ok(self.target.end(&judged, &self.analysis));
         }
         self.sinks.write(&report, &self.analysis)?;
         if !needs_verdicts {
@@ -86,7 +87,7 @@ impl Job<'_> {
             say("Interrupted: the timeline is complete, but the objectives are not judged.");
         }
         say_unmet(&judged);
-        Ok(End::of(&judged, &self.analysis))
+        Ok(self.target.end(&judged, &self.analysis))
     }
 }
 

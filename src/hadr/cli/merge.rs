@@ -43,7 +43,7 @@ impl Merge {
             say("More trials are needed for the precision. For another round, run this and merge again:");
             say_verbatim(&command);
         }
-        Ok(End::of(&report, &saved.analysis))
+        Ok(self.target.end(&report, &saved.analysis))
     }
 
     /// The shell command that runs these shards, or without any the whole study.

@@ -47,6 +47,6 @@ impl Resume {
         }
         let report = analyze(study.work_dir(&self.work_dir), &saved.analysis)?;
         sinks.write(&report, &saved.analysis)?;
-        Ok(End::of(&report, &saved.analysis))
+        Ok(self.target.end(&report, &saved.analysis))
     }
 }

@@ -2,9 +2,10 @@
 
 use super::console::{color, error_style, say, say_verbatim};
 use super::csv::CsvEncoding;
-use super::end::Failure;
+use super::end::{End, Failure};
 use super::output::{Output, Overwrite, refused, suffix};
 use clap::{Args, ValueEnum};
+use hadr::results::Held;
 use hadr::view::TextStyle;
 #[cfg(feature = "charts")]
 use hadr::view::chart;
@@ -27,6 +28,9 @@ pub struct Target {
     /// Print the whole report, with all figures
     #[arg(long)]
     pub full: bool,
+    /// Exit with 5 instead of 0 if an objective is met with conditions
+    #[arg(long)]
+    pub strict: bool,
     #[command(flatten)]
     pub csv: CsvEncoding,
 }
@@ -68,7 +72,18 @@ pub struct Sinks {
 impl Target {
     /// The options, other than the files, that another command needs to write the same outputs.
     pub fn options(&self) -> impl Iterator<Item = &str> {
-        self.csv.option().into_iter().chain(self.overwrite.force.then_some("--force"))
+        let flags = [self.overwrite.force.then_some("--force"), self.strict.then_some("--strict")];
+        self.csv.option().into_iter().chain(flags.into_iter().flatten())
+    }
+
+    /// The exit code of a study.
+    pub fn end(&self, report: &Report, analysis: &Analysis) -> End {
+        let mut passes = report.objectives.iter().filter(|objective| objective.verdict == Held::Met);
+        let is_unconfirmed = report.has_unchecked_pass() || passes.any(|objective| report.is_conditional(objective));
+        match End::of(report, analysis) {
+            End::Fine if self.strict && is_unconfirmed => End::Undecided,
+            end => end,
+        }
     }
 
     /// Checks all destinations before any work is done. The work directory need not exist yet.

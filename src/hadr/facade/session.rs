@@ -163,9 +163,17 @@ impl<'a> Session<'a> {
             let leaves_out = baseline.left_out_of(&entry.design.scenario);
             let missing_hazards = baseline.missing_hazards(&entry.design.scenario);
             let highest_overload = PoolOverload::all(&report).into_iter().next();
+            let conditional = report.objectives.iter().filter(|verdict| report.is_conditional(verdict));
+            let conditional = conditional.map(|verdict| verdict.name.clone()).collect();
             let standing = report.standing_mut();
-            *standing =
-                Standing { overload, highest_overload, leaves_out, missing_hazards, ..std::mem::take(standing) };
+            *standing = Standing {
+                overload,
+                highest_overload,
+                conditional,
+                leaves_out,
+                missing_hazards,
+                ..std::mem::take(standing)
+            };
             report.interrupted |= self.is_stopped();
         }
         report

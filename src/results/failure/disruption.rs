@@ -45,6 +45,11 @@ impl Origin {
         matches!(self, Self::Failure { kind: Instance | Leader | Service | Zone | Site | Link, .. })
     }
 
+    /// The equivalent components that it stands for.
+    pub fn count(self) -> u32 {
+        if let Self::Failure { count, .. } = self { count } else { 1 }
+    }
+
     /// Makes a failure stand for the components of an equivalent one too. Gray failures are not counted.
     pub fn include(&mut self, equivalent: Self) {
         if let (Self::Failure { count, .. }, Self::Failure { count: added, .. }) = (self, equivalent) {

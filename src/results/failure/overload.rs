@@ -78,7 +78,7 @@ pub struct PoolOverload {
     pub utilization: f64,
     /// Whether the servers carry less than that.
     pub is_offered: bool,
-    /// Seconds above capacity or, if `is_offered`, at it. 0 if no load was recorded, as in normal operation.
+    /// Seconds above capacity or, if `is_offered`, at it. In normal operation, those of a week. 0 if not recorded.
     #[serde(deserialize_with = "endless")]
     pub duration: f64,
     /// Whether servers crash under it, which is no end of the overload.
@@ -112,6 +112,7 @@ impl PoolOverload {
         let duration = match loads.flat_map(|load| &load.pools).find(|pool| pool.pool == row.of) {
             Some(pool) if is_offered && !collapses => time_at_capacity(&pool.series),
             Some(pool) => pool.stages.time_over_capacity,
+            None if row.when == ALWAYS => report.extension().normal_overloads.get(&row.of).copied().unwrap_or(0.0),
             None => 0.0,
         };
         Self { pool: row.of.clone(), when: row.when.clone(), utilization, is_offered, duration, crashes, collapses }

@@ -3,6 +3,7 @@
 //! May use `fields` and `figure`.
 
 pub(crate) mod bottleneck;
+pub mod condition;
 pub mod contract;
 pub mod exceeded;
 pub mod note;

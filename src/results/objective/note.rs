@@ -1,5 +1,6 @@
 //! The notes of a verdict as data, and their text.
 
+use super::condition::{self, ConditionKind, VerdictCondition};
 use super::exceeded::PAIR_SEARCH_CUT_SHORT;
 use super::saturation::Saturation;
 use crate::figure::amount::{availability, beside, count, percent, time};
@@ -113,10 +114,26 @@ pub enum Note {
         #[serde(deserialize_with = "endless")]
         duration: f64,
     },
-    /// The file declares people, but not the `on-call` who recovers these services. `key` names someone else for the first.
-    BuiltInOperator {
-        services: Vec<String>,
-        key: String,
+    /// An RTO of a service with `in_each` is missed by its pool `subject`, although its user groups are back in time.
+    /// Each of the `users` has its recovery time with mean times, the longest first.
+    UsersBackSooner {
+        subject: String,
+        users: Vec<(String, f64)>,
+    },
+    /// An RTO is met because traffic takes no time to find another route around these links.
+    InstantRerouting {
+        links: Vec<String>,
+    },
+    /// An objective is met because a block copy of the service `subject` is promoted before it has caught up.
+    UnfinishedResync {
+        subject: String,
+        when: String,
+    },
+    /// An RPO is met although all members of the service `subject` fail, whose product does not flush each write.
+    UnflushedWrites {
+        subject: String,
+        when: String,
+        source: String,
     },
     /// An RTO is inconclusive: after its limit, the pool `subject` is still above a rate for which it states no
     /// `overload`. With `is_typical`, it is so with mean times.
@@ -221,16 +238,26 @@ pub struct Destruction {
     pub loss: f64,
 }
 
-/// The `note` of a verdict; none without notes.
+/// None without notes.
 pub fn text(notes: &[Note], verdict: &Verdict) -> Option<String> {
     let (first, others) = notes.split_first()?;
     let mut text = first.text(verdict);
     for note in others {
-        // An exposure is the consequence of what precedes it.
-        text += if matches!(note, Note::Exposed(_)) { ": " } else { "; " };
+        text += if note.is_consequence(verdict) { ": " } else { "; " };
         text += &note.text(verdict);
     }
     Some(text)
+}
+
+/// The `note` of a verdict: its conditions, after the notes that they do not replace.
+pub fn with_conditions(notes: &[Note], conditions: &[VerdictCondition], verdict: &Verdict) -> Option<String> {
+    let mut notes = notes.to_vec();
+    notes.retain(|note| !note.is_replaced_by(conditions));
+    let mut parts = Vec::from_iter(text(&notes, verdict));
+    if verdict.verdict != Held::Untested {
+        parts.extend(condition::clauses(&Vec::from_iter(conditions)));
+    }
+    (!parts.is_empty()).then(|| parts.join("; "))
 }
 
 /// A note with a subject and a verb, for a sentence below its objective.
@@ -279,6 +306,22 @@ impl Note {
     /// Whether it is only for readers of the JSON, since views word the figure themselves.
     pub fn repeats_figure(&self) -> bool {
         matches!(self, Self::Utilization { .. } | Self::NoOutage { .. } | Self::QueuedLoad { .. })
+    }
+
+    /// Whether it follows from the note before it, as an exposure does from the reason why an RPO is untested.
+    pub fn is_consequence(&self, verdict: &Verdict) -> bool {
+        matches!(self, Self::Exposed(_)) && verdict.verdict == Held::Untested
+    }
+
+    /// Whether a condition says the same. Such a note remains for the programs that read it.
+    pub fn is_replaced_by(&self, conditions: &[VerdictCondition]) -> bool {
+        conditions.iter().any(|condition| match (self, &condition.kind) {
+            (Self::FeaturesBelow { .. }, ConditionKind::Features) => true,
+            (Self::DisksComeBack(destruction), ConditionKind::UntestedBackups { .. }) => {
+                condition.subjects.contains(&destruction.subject)
+            }
+            _ => false,
+        })
     }
 
     fn text(&self, verdict: &Verdict) -> String {
@@ -354,10 +397,25 @@ impl Note {
                 let paused = some_of(services, NAMED);
                 format!("only if less urgent transfers are paused ({paused}); otherwise {lasts} ({when})")
             }
-            Self::BuiltInOperator { services, key } => format!(
-                "the built-in `on-call`, who is always available, recovers {}; name one of your people in `{key}`, or \
-                 describe `people.on-call`",
-                some_of(services, NAMED)
+            Self::UsersBackSooner { subject, users } => format!(
+                "it judges the pool in each place, {subject} too; these of its users are typically back in time: {}; to judge \
+                 that, remove `of`, or name a user group there",
+                some_of(
+                    users.iter().map(|(group, duration)| format!("{group} after {}", time(*duration))),
+                    NAMED_FAILURES
+                )
+            ),
+            Self::InstantRerouting { links } => format!(
+                "the model reroutes traffic at once when a link fails ({}), but routers can take up to minutes",
+                some_of(links, NAMED)
+            ),
+            Self::UnfinishedResync { subject, when } => format!(
+                "the model promotes a copy of {subject} that was still catching up ({when}), but without a snapshot \
+                 such a block copy is unusable"
+            ),
+            Self::UnflushedWrites { subject, when, source } => format!(
+                "the model takes acknowledged writes to be on disk, but {source}, so {subject} can lose some if all \
+                 its members lose power ({when})"
             ),
             Self::UnstatedOverload { subject, when, utilization, is_typical, begins_after, key } => format!(
                 "the pool {subject} {} at {} of its capacity after the limit ({when}{}), which may fail requests; set \

@@ -76,6 +76,10 @@ impl ReportBuilder {
         &mut self.extension_mut().offered
     }
 
+    pub fn normal_overloads_mut(&mut self) -> &mut BTreeMap<String, f64> {
+        &mut self.extension_mut().normal_overloads
+    }
+
     pub fn contracts_mut(&mut self) -> &mut Vec<Contract> {
         &mut self.extension_mut().contracts
     }

@@ -5,6 +5,7 @@ use super::weakness::{Rank, Weakness};
 use crate::failure::schedule::ServiceFigure;
 use crate::failure::timeline::TimelineEntry;
 use crate::figure::cut_set::CutSet;
+use crate::objective::condition::VerdictCondition;
 use crate::objective::exceeded::Exceeded;
 use crate::objective::note::{self, Note};
 use crate::objective::reason::Reason;
@@ -101,13 +102,22 @@ impl ReportBuilder {
 
     /// Replaces the note of the objective with this index.
     pub fn set_notes(&mut self, index: usize, notes: Vec<Note>) {
-        let verdict = &mut self.objectives[index];
+        let verdict = &self.objectives[index];
         let name = verdict.name.clone();
-        let text = note::text(&notes, verdict);
-        verdict.note.clone_from(&text);
+        let text = note::with_conditions(&notes, self.conditions(verdict).unwrap_or_default(), verdict);
+        self.objectives[index].note.clone_from(&text);
         let objective = self.objective_mut(&name);
         objective.notes = notes;
         objective.note = text;
+    }
+
+    /// Replaces the conditions of the objective with this index, in its note too.
+    pub fn set_conditions(&mut self, index: usize, conditions: Vec<VerdictCondition>) {
+        let name = self.objectives[index].name.clone();
+        let objective = self.objective_mut(&name);
+        objective.conditions = Some(conditions);
+        let notes = objective.notes.clone();
+        self.set_notes(index, notes);
     }
 
     /// Sets the reason of the objective with this index.

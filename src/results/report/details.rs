@@ -11,11 +11,12 @@ use crate::failure::timeline::TimelineEntry;
 use crate::figure::cut_set::CutSet;
 use crate::figure::lost_data::LostData;
 use crate::objective::bottleneck::Bottleneck;
+use crate::objective::condition::VerdictCondition;
 use crate::objective::exceeded::Exceeded;
 use crate::objective::note::{self, Note};
 use crate::objective::reason::Reason;
 use crate::objective::target::Target;
-use crate::{Finding, Metric, PLANNED, Report, Row, Timeline, Verdict};
+use crate::{Finding, Held, Metric, PLANNED, Report, Row, Timeline, Verdict};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::LazyLock;
@@ -149,6 +150,23 @@ impl Report {
         }
     }
 
+    /// None if they were not checked, as in a result saved before 0.8.
+    #[doc(hidden)]
+    pub fn conditions(&self, verdict: &Verdict) -> Option<&[VerdictCondition]> {
+        self.objective(verdict)?.conditions.as_deref()
+    }
+
+    /// Whether a verdict has a condition that could reverse it. False if its conditions were not checked.
+    pub fn is_conditional(&self, verdict: &Verdict) -> bool {
+        self.conditions(verdict).unwrap_or_default().iter().any(VerdictCondition::is_decisive)
+    }
+
+    /// Whether an objective is met whose conditions were not checked.
+    #[doc(hidden)]
+    pub fn has_unchecked_pass(&self) -> bool {
+        self.objectives.iter().any(|verdict| verdict.verdict == Held::Met && self.conditions(verdict).is_none())
+    }
+
     /// The note of a verdict, without what only repeats the figure and the target.
     #[doc(hidden)]
     pub fn explanation(&self, verdict: &Verdict) -> Option<String> {
@@ -159,12 +177,13 @@ impl Report {
     #[doc(hidden)]
     pub fn explanation_without(&self, verdict: &Verdict, is_shown: impl Fn(&Note) -> bool) -> Option<String> {
         let mut notes = self.notes(verdict).to_vec();
-        if notes.is_empty() {
+        let conditions = self.conditions(verdict).unwrap_or_default();
+        if notes.is_empty() && conditions.is_empty() {
             let text = verdict.note.as_ref()?;
             return earlier::stated_figure(verdict).is_none().then(|| text.clone());
         }
         notes.retain(|note| !note.repeats_figure() && !is_shown(note));
-        note::text(&notes, verdict)
+        note::with_conditions(&notes, conditions, verdict)
     }
 
     /// The findings for a reader who does not edit the scenario, without brief peaks, which no user notices.

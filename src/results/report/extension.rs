@@ -20,6 +20,7 @@ use crate::failure::timeline::TimelineEntry;
 use crate::figure::cut_set::CutSet;
 use crate::figure::row::Row;
 use crate::objective::bottleneck::Bottleneck;
+use crate::objective::condition::VerdictCondition;
 use crate::objective::contract::Contract;
 use crate::objective::exceeded::Exceeded;
 use crate::objective::note::Note;
@@ -50,6 +51,8 @@ pub(crate) struct Extension {
     pub(crate) contracts: Vec<Contract>,
     /// By failure, then by pool: its utilization if no pool refused users or crashed, where that differs.
     pub(crate) offered: BTreeMap<String, BTreeMap<String, f64>>,
+    /// By pool: the seconds of a week without failures in which it is overloaded.
+    pub(crate) normal_overloads: BTreeMap<String, f64>,
     /// By failure.
     pub(crate) occurrences: BTreeMap<String, Occurrence>,
     /// Annual rows without the weights of demand: see `elapsed.rs`.
@@ -69,7 +72,9 @@ pub(crate) struct ObjectiveData {
     /// The text of `target`.
     pub asks: String,
     pub notes: Vec<Note>,
-    /// The text of `notes`.
+    /// None if they were not checked.
+    pub conditions: Option<Vec<VerdictCondition>>,
+    /// The text of `notes` and `conditions`.
     pub note: Option<String>,
     /// For an availability objective with `hours`: the annual rows that count only those hours.
     pub rows_in_hours: Vec<Row>,

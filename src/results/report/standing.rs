@@ -16,6 +16,9 @@ pub struct Standing {
     /// The highest overload, whether or not an objective covers its pool. It is only shown, and rules out no design.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub highest_overload: Option<PoolOverload>,
+    /// The objectives whose verdicts have conditions. They are only shown, and rule out no design.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub conditional: Vec<String>,
     /// The design's verdicts by the objectives of the baseline. Empty if it has all of those objectives itself.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub baseline_objectives: Vec<Verdict>,

@@ -4,6 +4,7 @@ use super::beside::{Added, Beside, Readable};
 use crate::failure::schedule::ServiceFigure;
 use crate::failure::timeline::TimelineEntry;
 use crate::figure::cut_set::CutSet;
+use crate::objective::condition::VerdictCondition;
 use crate::objective::exceeded::Exceeded;
 use crate::objective::note::Note;
 use crate::objective::reason::Reason;
@@ -72,6 +73,8 @@ pub(super) struct VerdictData<'a> {
     target: Option<Target>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     notes: Vec<Note>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    conditions: Option<Vec<VerdictCondition>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rows: Vec<SavedRow<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -87,6 +90,7 @@ impl Added for VerdictData<'_> {
         match key {
             "target" => self.target = map.next_value::<Readable<_>>()?.known(),
             "notes" => self.notes = map.next_value::<Readable<_>>()?.known().unwrap_or_default(),
+            "conditions" => self.conditions = map.next_value::<Readable<_>>()?.known(),
             "reason" => self.reason = map.next_value::<Readable<_>>()?.known(),
             "elapsed" => self.elapsed = map.next_value()?,
             "services" => self.services = map.next_value()?,
@@ -101,22 +105,27 @@ impl<'a> SavedVerdict<'a> {
     pub fn new(verdict: &'a Verdict, report: &'a Report) -> Self {
         let target = report.stored_target(verdict).copied();
         let notes = report.notes(verdict).to_vec();
+        let conditions = report.conditions(verdict).map(<[_]>::to_vec);
         let rows = report.rows_in_hours(verdict).iter().map(|row| SavedRow::new(row, report)).collect();
         let stored = report.extension().objectives.get(&verdict.name).into_iter();
         let elapsed = stored.flat_map(|objective| &objective.elapsed).map(|row| SavedRow::new(row, report)).collect();
         let services = report.service_figures(verdict).to_vec();
         let reason = report.reason(&verdict.name).cloned();
-        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes, rows, elapsed, reason, services } }
+        Self {
+            released: Cow::Borrowed(verdict),
+            added: VerdictData { target, notes, conditions, rows, elapsed, reason, services },
+        }
     }
 
     pub fn unpack(self, extension: &mut Extension) -> Verdict {
         let verdict = self.released.into_owned();
-        let VerdictData { target, notes, rows, elapsed, reason, services } = self.added;
+        let VerdictData { target, notes, conditions, rows, elapsed, reason, services } = self.added;
         let rows_in_hours = rows.into_iter().map(|row| row.unpack(extension)).collect();
         let objective = ObjectiveData {
             target,
             asks: verdict.asks.clone(),
             notes,
+            conditions,
             note: verdict.note.clone(),
             rows_in_hours,
             elapsed: elapsed.into_iter().map(|row| row.unpack(extension)).collect(),

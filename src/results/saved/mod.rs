@@ -71,6 +71,8 @@ struct Saved<'a> {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     offered_utilization: Cow<'a, BTreeMap<String, BTreeMap<String, f64>>>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    normal_overloads: Cow<'a, BTreeMap<String, f64>>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     occurrences: Cow<'a, BTreeMap<String, Occurrence>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     elapsed: Vec<SavedRow<'a>>,
@@ -128,6 +130,7 @@ impl<'a> Saved<'a> {
             backlogs: Borrowed(report.backlogs()),
             contracts: Borrowed(&report.extension().contracts),
             offered_utilization: Borrowed(&report.extension().offered),
+            normal_overloads: Borrowed(&report.extension().normal_overloads),
             occurrences: Borrowed(&report.extension().occurrences),
             elapsed: report.extension().elapsed.iter().map(|row| SavedRow::new(row, report)).collect(),
             mean_downtime: MeanDowntime::all(report),
@@ -152,6 +155,7 @@ impl<'a> Saved<'a> {
             backlogs: self.backlogs.into_owned(),
             contracts: self.contracts.into_owned(),
             offered: self.offered_utilization.into_owned(),
+            normal_overloads: self.normal_overloads.into_owned(),
             occurrences: self.occurrences.into_owned(),
             schedules: self.schedules.into_owned(),
             repeated: self.repeated.into_owned(),

@@ -17,7 +17,7 @@ use crate::expand::guess::{self, guesses};
 use crate::expand::reopened::Reopened;
 use crate::expand::repeat::{self, Counts};
 use crate::expand::shorthands::CountsPerPlace;
-use crate::expand::{deserialize, load_units, merge, profile, shorthands};
+use crate::expand::{data, deserialize, load_units, merge, profile, shorthands};
 use crate::grammar::path::without_places;
 use crate::grammar::shape;
 use crate::model::order::NameOrder;
@@ -43,6 +43,8 @@ pub struct Design {
     /// The defaults, profile values and guesses that the design relies on.
     pub assumed: Vec<Assumption>,
     lines: SharedHashMap<String, usize>,
+    /// By path: the product profile that an object is `like`.
+    products: HashMap<String, String>,
     pub(super) origins: Origins,
     /// The keys that a place of `in_each` sets for itself: `web@lisbon.instances`.
     overrides: HashSet<String>,
@@ -99,6 +101,13 @@ impl Design {
     #[doc(hidden)]
     pub fn guessed(&self) -> impl Iterator<Item = &Assumption> {
         self.assumed.iter().filter(|one| one.assumed && self.lines.contains_key(&one.path))
+    }
+
+    /// Why the product of a service can acknowledge a write that is on no disk, if it can.
+    #[doc(hidden)]
+    pub fn unflushed_writes(&self, service: &str) -> Option<&'static str> {
+        let product = self.products.get(&format!("services.{service}.failover"))?;
+        data::profile(product)?.documented.unflushed_writes.as_deref()
     }
 
     /// Lets the values that are defaults in `baseline` behave as defaults here too, although a setting has changed them.
@@ -232,7 +241,7 @@ impl<'t> Draft<'t> {
         for sample in guesses.iter_mut().chain([&mut scenario]) {
             sample.scale_demand(demand);
         }
-        let Notes { positions, mut defaults, guessed, .. } = notes;
+        let Notes { positions, mut defaults, guessed, products, .. } = notes;
         defaults.retain(|(path, _)| !unused.contains(path) && !is_inherited_check(path, &scenario));
         defaults.retain(|(path, _)| !is_replaced_by_size(path, &scenario));
         let mut assumed = BTreeMap::new();
@@ -259,6 +268,7 @@ impl<'t> Draft<'t> {
             scenario,
             assumed: assumed.into_values().collect(),
             lines,
+            products,
             origins,
             overrides,
             counts_per_place,

@@ -83,6 +83,8 @@ pub(crate) struct Documented {
     pub copy_lag: Option<String>,
     pub copy_promotion: Option<String>,
     pub backup_retention: Option<String>,
+    /// Why an acknowledged write need not be on any disk.
+    pub unflushed_writes: Option<String>,
 }
 
 /// Settings and advice for clusters of some shapes.
@@ -124,6 +126,7 @@ impl Profile {
             copy_lag: take_text(&mut texts, "copy_lag"),
             copy_promotion: take_text(&mut texts, "copy_promotion"),
             backup_retention: take_text(&mut texts, "backup_retention"),
+            unflushed_writes: take_text(&mut texts, "unflushed_writes"),
         };
         Self { version, covers: take_condition(product, "covers"), shapes, proportional, documented }
     }

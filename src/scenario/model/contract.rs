@@ -1,5 +1,6 @@
 //! The terms of an availability that is agreed for each `window`.
 
+use super::accepted::Accepted;
 use hadr_core::value::{Money, Share};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -12,6 +13,9 @@ pub struct AvailabilityExtension {
     /// What a window with a low availability costs. Only the lowest tier that applies is paid.
     #[serde(default)]
     pub credits: Vec<Credit>,
+    /// The kinds of condition that are intended, and so are not listed with its verdict.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accepts: Vec<Accepted>,
 }
 
 /// One tier of the service credits of an agreement.

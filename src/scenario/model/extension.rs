@@ -5,6 +5,7 @@
 //! its fields to the keys of `X`; a field that `X` also has only leads to the next extension. Keys then get their short
 //! forms, defaults, messages, variants and JSON Schema like any others.
 
+use super::accepted::Accepted;
 use super::backlog::{Backlog, BacklogDelay};
 use super::contract::AvailabilityExtension;
 use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
@@ -254,6 +255,9 @@ pub(crate) struct RtoExtension {
     /// Why the limit is not known yet. The objective is then untested, whatever `at_most` says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub untested: Option<String>,
+    /// The kinds of condition that are intended, and so are not listed with its verdict.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accepts: Vec<Accepted>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -263,6 +267,9 @@ pub(crate) struct RpoExtension {
     /// Why the limit is not known yet. The objective is then untested, whatever `at_most` says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub untested: Option<String>,
+    /// The kinds of condition that are intended, and so are not listed with its verdict.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accepts: Vec<Accepted>,
 }
 
 /// What a scenario keeps of its file beside its public fields: the order in which names are declared, and the values of
@@ -287,6 +294,11 @@ impl FileOrder {
 
     pub(crate) fn cover_only_site(&mut self) {
         self.extension.covers_only_site = true;
+    }
+
+    pub(super) fn make_check_shallow(&mut self, service: &str) {
+        let service = self.extension.services.entry(service.into()).or_default();
+        service.health_check = Some(HealthCheckExtension { deep: Some(false) });
     }
 
     pub(crate) fn omit_on_call(&mut self) {

@@ -1,5 +1,6 @@
 //! The values of the keys that have no field in a released type.
 
+use super::accepted::Accepted;
 use super::contract::AvailabilityExtension;
 use super::extension::FailoverExtension;
 use super::names::PlaceName;
@@ -30,7 +31,20 @@ impl Scenario {
     /// None unless the objective with this name has `missed_at_most` or `credits`.
     #[doc(hidden)]
     pub fn contract_of(&self, objective: &str) -> Option<&AvailabilityExtension> {
-        self.extension().objectives.get(objective)?.availability.as_ref()
+        let terms = self.extension().objectives.get(objective)?.availability.as_ref()?;
+        (terms.missed_at_most.is_some() || !terms.credits.is_empty()).then_some(terms)
+    }
+
+    /// The `accepts` of the objective with this name.
+    #[doc(hidden)]
+    pub fn accepted_by(&self, objective: &str) -> &[Accepted] {
+        let Some(extension) = self.extension().objectives.get(objective) else { return &[] };
+        match (&extension.rto, &extension.rpo, &extension.availability) {
+            (Some(rto), ..) => &rto.accepts,
+            (_, Some(rpo), _) => &rpo.accepts,
+            (.., Some(availability)) => &availability.accepts,
+            _ => &[],
+        }
     }
 
     /// The `count` of each place that has one.

@@ -6,6 +6,7 @@
 //!
 //! May use `syntax`.
 
+mod accepted;
 mod backlog;
 pub mod contract;
 mod data_loss;
@@ -29,6 +30,7 @@ pub(crate) mod stated;
 mod study;
 mod users;
 
+pub use accepted::Accepted;
 pub use backlog::{Backlog, BacklogDelay};
 pub use data_loss::{Corruption, DataLossCost, LossLimit, Lost, TotalLoss, WriteLoss};
 pub use detection::*;
@@ -143,6 +145,12 @@ impl Scenario {
             service.overload = Overload::Serve;
             service.collapses = false;
         }
+    }
+
+    /// As if the service stated `health_check.deep: false`.
+    #[doc(hidden)]
+    pub fn make_check_shallow(&mut self, service: &str) {
+        self.order.make_check_shallow(service);
     }
 
     /// The objectives that limit the frequency of data loss, which `objectives` cannot hold.

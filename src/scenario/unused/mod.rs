@@ -5,6 +5,7 @@
 //!
 //! May use `syntax`, `model`, `grammar` and `query`.
 
+mod accepts;
 mod defaults;
 pub(crate) mod effect;
 mod failover;
@@ -46,6 +47,7 @@ impl Unused {
     pub fn of(scenario: &Scenario) -> Self {
         let mut unused = Self::default();
         defaults::find(scenario, &mut unused);
+        accepts::find(scenario, &mut unused);
         people::find(scenario, &mut unused);
         services::find(scenario, &mut unused);
         failover::find(scenario, &mut unused);

@@ -178,6 +178,18 @@ impl<'a> PartitionView<'a> {
         self.state.data.writers
     }
 
+    /// The replicas that are catching up in no useful order, and so hold a mixture of old and new blocks.
+    pub fn inconsistent_copies(self, now: f64) -> NodeSet {
+        (self.spec.members | self.spec.copies).filter(|node| {
+            let member = self.member(node);
+            match member.replica {
+                Replica::CatchingUp(_) => !self.spec.rules.resyncs_in_order,
+                Replica::Current(_) => member.has_unordered_backlog && member.backlog.at(now) > 0.0,
+                _ => false,
+            }
+        })
+    }
+
     /// The writers that have clients.
     pub fn in_use(self) -> NodeSet {
         self.state.data.used

@@ -1,10 +1,9 @@
-//! Notes a verdict that rests on the built-in `on-call`, although the file declares its own people.
+//! A pass that rests on the built-in `on-call`, although the file declares its own people.
 
-use super::{Aim, Goal};
-use crate::record::baseline::Affected;
+use super::evidence::Evidence;
+use crate::record::Goal;
 use crate::record::critical_path::Dependencies;
-use crate::record::{Key, Outcome};
-use hadr_results::objective::note::Note;
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::query::promotion::{is_promotable, omits_on_call};
 use hadr_scenario::{Scenario, without_place};
@@ -12,55 +11,61 @@ use hadr_sim::system::dependencies::TriggerSubject;
 use hadr_sim::system::{Runbook, System, When};
 use std::collections::BTreeSet;
 
-impl Goal<'_> {
-    /// For an RTO: the work of `on-call` during the interruptions that it covers. `number` is the objective's index.
-    pub(crate) fn on_call_in_failures(
-        &self,
-        number: u32,
-        outcomes: &[Outcome],
-        scenario: &Scenario,
-        system: &System,
-    ) -> Option<Note> {
-        let Aim::Rto(rto) = self.objective else { return None };
-        let undeclared = undeclared_runbooks(scenario, system);
-        let mut used = BTreeSet::new();
-        for outcome in outcomes.iter().filter(|outcome| outcome.expected.contains_key(&Key::objective(number))) {
-            let record = &outcome.history;
-            if !record.works.iter().any(|work| undeclared.contains(&work.runbook)) {
-                continue;
+pub(super) fn condition(goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
+    let system = evidence.system();
+    let scenario = evidence.study.scenario;
+    let undeclared = undeclared_runbooks(scenario, system);
+    if undeclared.is_empty() {
+        return None;
+    }
+    let mut runbooks = &used_runbooks(goal, evidence) & &undeclared;
+    // A file that names `on-call` for a task has confirmed that.
+    runbooks
+        .retain(|&runbook| operator_key(runbook, scenario, system).is_some_and(|key| !evidence.design.states(&key)));
+    let first = *runbooks.first()?;
+    let mut services: Vec<String> = Vec::new();
+    for runbook in runbooks {
+        let name = without_place(subject(runbook, system));
+        if !services.iter().any(|known| known == name) {
+            services.push(name.to_owned());
+        }
+    }
+    let person = system.person(system.runbook(first).by);
+    let kind = ConditionKind::BuiltInOperator { delay: person.notice.mean() + person.decide.mean() };
+    Some(VerdictCondition::new(kind, services, operator_key(first, scenario, system)?, None))
+}
+
+/// The work during the interruptions that an RTO covers. For an objective on downtime or delay: all that its subject
+/// can need.
+pub(super) fn used_runbooks(goal: &Goal, evidence: &Evidence) -> BTreeSet<Runbook> {
+    let system = evidence.system();
+    let mut used = BTreeSet::new();
+    if goal.limits_load() || goal.limits_data_loss() || goal.limits_loss_frequency() {
+        return used;
+    }
+    let covered = evidence.covered_by(goal);
+    if !goal.limits_recovery() {
+        let needed = goal.dependencies(system);
+        let damages_data = covered.iter().any(|(case, _)| case.damages_data(system));
+        for (runbook, spec) in (0..).zip(&system.runbooks) {
+            if (damages_data || !matches!(spec.when, When::Bad(_))) && needed.are_changed_by(runbook, system) {
+                used.insert(runbook);
             }
-            for interruption in self.timed_interruptions(rto, record, system) {
-                let needed = Dependencies::of(interruption.affected, system);
-                for work in record.works.iter().filter(|work| undeclared.contains(&work.runbook)) {
-                    let overlaps = work.decided <= interruption.end && interruption.start <= work.ended;
-                    if overlaps && needed.are_changed_by(work.runbook, system) {
-                        used.insert(work.runbook);
-                    }
+        }
+        return used;
+    }
+    for (_, record) in covered.into_iter().filter(|(_, record)| !record.works.is_empty()) {
+        for interruption in goal.covered_interruptions(record, system) {
+            let needed = Dependencies::of(interruption.affected, system);
+            for work in &record.works {
+                let overlaps = work.decided <= interruption.end && interruption.start <= work.ended;
+                if overlaps && needed.are_changed_by(work.runbook, system) {
+                    used.insert(work.runbook);
                 }
             }
         }
-        note(&used, scenario, system)
     }
-
-    /// For an availability: the work that random failures can leave to `on-call`.
-    pub(crate) fn on_call_in_year(&self, scenario: &Scenario, system: &System) -> Option<Note> {
-        let mut undeclared = undeclared_runbooks(scenario, system);
-        let damages_data = system.modes.iter().any(|mode| mode.destroys)
-            || scenario.services.values().any(|service| !service.corruptions.is_empty());
-        undeclared.retain(|&runbook| match system.runbook(runbook).when {
-            When::Bad(service) => damages_data && scenario.services[&system.service(service).name].restore.is_some(),
-            _ => true,
-        });
-        if undeclared.is_empty() {
-            return None;
-        }
-        let mut used = BTreeSet::new();
-        for group in (0..system.user_groups().len()).filter(|&group| self.measure_for(group, system).is_some()) {
-            let needed = Dependencies::of(Affected::Users { group, full: true }, system);
-            used.extend(undeclared.iter().filter(|&&runbook| needed.are_changed_by(runbook, system)));
-        }
-        note(&used, scenario, system)
-    }
+    used
 }
 
 /// The runbooks with which `on-call` ends an outage. Empty if the file declares `on-call`, or no people at all.
@@ -74,18 +79,6 @@ fn undeclared_runbooks(scenario: &Scenario, system: &System) -> BTreeSet<Runbook
         }
     }
     all
-}
-
-fn note(runbooks: &BTreeSet<Runbook>, scenario: &Scenario, system: &System) -> Option<Note> {
-    let key = operator_key(*runbooks.first()?, scenario, system)?;
-    let mut services: Vec<String> = Vec::new();
-    for &runbook in runbooks {
-        let name = without_place(subject(runbook, system));
-        if !services.iter().any(|known| known == name) {
-            services.push(name.to_owned());
-        }
-    }
-    Some(Note::BuiltInOperator { services, key })
 }
 
 fn subject(runbook: Runbook, system: &System) -> &str {

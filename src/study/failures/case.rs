@@ -10,7 +10,7 @@ use hadr_results::failure::failure_name::{MEAN_REPAIRS, at_time};
 use hadr_results::{Disruption, Kind, Origin};
 use hadr_scenario::model::Scenario;
 use hadr_sim::engine::Chance;
-use hadr_sim::system::{Command, Component, FailureMode, System};
+use hadr_sim::system::{Command, Component, FailureMode, Service, System};
 use hadr_sim::{DataStage, Deviation, Injection, SchedulePhase, Trial, TrialSetup, Unobserved};
 use std::borrow::Cow;
 use std::sync::OnceLock;
@@ -133,6 +133,29 @@ impl Case {
     /// Whether it destroys or corrupts data, so that backups can matter.
     pub fn damages_data(&self, system: &System) -> bool {
         self.script.iter().any(|&(_, action)| Damage::of(action, system).is_some())
+    }
+
+    /// The services whose data it corrupts.
+    pub fn corrupted(&self, system: &System) -> Vec<Service> {
+        let mut all = Vec::new();
+        for &(_, action) in &self.script {
+            match action {
+                Injection::Corrupt(service) => all.push(service),
+                Injection::Command(Command::Fail(mode)) => {
+                    let corruption = system.corruption(system.failure_mode(mode).component());
+                    all.extend(corruption.iter().flat_map(|corruption| &corruption.services));
+                }
+                _ => {}
+            }
+        }
+        all
+    }
+
+    /// The same case, in which `other` fails and returns together with each failed site.
+    pub fn with_failure_in_sites(&self, other: Component, system: &System) -> Self {
+        let added = self.actions.iter().filter_map(|action| action.redirected(other, system));
+        let actions = self.actions.iter().copied().chain(added).collect();
+        Self { has_mean_repairs: self.has_mean_repairs, ..Self::new(self.disruption.clone(), actions) }
     }
 
     /// Rows are keyed by name, so a name that is taken gets a prefix.

@@ -49,6 +49,16 @@ impl Action {
         }
     }
 
+    /// If it fails or repairs a site: the same action on another component, at the same time in every trial.
+    pub fn redirected(self, other: Component, system: &System) -> Option<Self> {
+        let (place, action) = match self.action {
+            Injection::Fail(Component::Place(place), _) => (place, Injection::Fail(other, false)),
+            Injection::Repair(Component::Place(place)) => (place, Injection::Repair(other)),
+            _ => return None,
+        };
+        system.sites.contains(&place).then_some(Self { action, ..self })
+    }
+
     /// Whether the two differ at most in the component that they concern.
     pub fn is_like(&self, other: &Self, system: &System) -> bool {
         use Injection::{Destroy, Fail, HoldDown, QueueRepair, Repair};

@@ -1,11 +1,13 @@
 //! The part of a report that needs no annual estimate: normal operation, single failures and incidents.
 
+mod normal_overloads;
 mod occurrences;
 mod outages;
 mod outcomes;
 mod overloads;
 mod timeline;
 
+use crate::conditions::{self, Evidence};
 use crate::execution::context::Context;
 use crate::execution::options::{Asked, TrialCount};
 use crate::failures::calendar::Calendar;
@@ -26,7 +28,7 @@ use hadr_core::spelling::same_name;
 use hadr_results::failure::overload::FULL;
 use hadr_results::objective::note::Note;
 use hadr_results::{ALWAYS, Held, Redistribution, Report, ReportBuilder, Verdict};
-use hadr_scenario::Scenario;
+use hadr_scenario::{Design, Scenario};
 use hadr_sim::LinkUse;
 use hadr_sim::system::System;
 use hadr_sim::system::repeats::Standing;
@@ -40,6 +42,8 @@ pub(super) struct Task<'a> {
     pub asked: &'a Asked,
     pub request: &'a Request,
     pub count: TrialCount,
+    /// The design of the scenario, if its verdicts are to get their conditions.
+    pub design: Option<&'a Design>,
     /// Gets the figures with mean times, before any search or random trial.
     pub on_preview: Option<&'a dyn Fn(&Report)>,
 }
@@ -52,7 +56,10 @@ pub(super) fn report(context: &Context, scenario: &Scenario, task: Task) -> Opti
         return Some(simulate(context, scenario, task));
     }
     let Asked { trials, trial, only, verdicts_only, seed: _, threads: _ } = asked;
-    let options = digest_of(&(trials, trial, only, verdicts_only, scenario.study.incidents.trials, request, count));
+    // Conditions depend on which values the file confirms, and the scenario does not say that.
+    let assumed = task.design.map(|design| &design.assumed);
+    let options =
+        digest_of(&(trials, trial, only, verdicts_only, scenario.study.incidents.trials, request, count, assumed));
     let unit = Unit { name: format!("failures-{}", &options[..8]), number: Some(0), basis: &options };
     // A report omits empty fields, so it needs a self-describing format. That of a saved result is compiled anyway.
     let json = context.saved(&unit, |context| hadr_results::to_json(&simulate(context, scenario, task).finish()))?;
@@ -77,7 +84,7 @@ fn has_replay(task: Task) -> bool {
 /// The listed failures get their timelines first, for the preview. The search then adds pairs, and a name can add a
 /// case or select one. `outcomes::run` gives the added cases their timelines, and all cases their random trials.
 fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder {
-    let Task { asked, request, count, on_preview } = task;
+    let Task { asked, request, count, on_preview, .. } = task;
     let system = context.system;
     let unlimited = offered::unlimited_system(scenario, Shortcuts::of(system));
     let baseline = control::baseline(context);
@@ -156,8 +163,17 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     if has_replay {
         reasons::add(&FailureStudy { cases: &results.cases, ..study }, &results.outcomes, asked.trial, &mut report);
     }
-    let Results { mut cases, mut outcomes, mut loads, traces, .. } = results;
+    let Results { mut cases, mut outcomes, mut loads, traces, missed_readings, .. } = results;
     overloads::revise_rtos(&FailureStudy { cases: &cases, ..study }, &outcomes, &mut loads, asked, &mut report);
+    if let Some(design) = task.design
+        && has_replay
+        && !context.is_stopped()
+    {
+        let study = &FailureStudy { cases: &cases, ..study };
+        let is_sampled = asked.trial.is_none() && asked.trials != Some(0);
+        let evidence = Evidence { study, outcomes: &outcomes, normal, design, is_sampled };
+        conditions::collect(&evidence, &missed_readings, &mut report);
+    }
     omit_rtos_missed_without_failure(&mut loads, &report);
     report.redistribution = loads;
     omit_optional(pairs.optional, &mut cases, &mut outcomes, &mut report);
@@ -167,6 +183,7 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     add_outcomes(&cases, &outcomes, system, &mut report);
     if has_replay {
         occurrences::add(&study, &outcomes, &mut report);
+        *report.normal_overloads_mut() = normal_overloads::durations(context, normal);
         older_backups::add(&study, &outcomes, &mut report);
     }
     mark_questions(&study, &mut report);
@@ -386,7 +403,7 @@ fn judge(
             notes = vec![Note::Interrupted];
         }
         notes.extend(goal.repeated_interruptions(number, &verdict, outcomes, system));
-        notes.extend(goal.on_call_in_failures(number, outcomes, study.scenario, system));
+        notes.extend(goal.users_back_sooner(&verdict, outcomes, system));
         notes.extend(goal.users_down_longer(number, &verdict, outcomes, system));
         notes.extend(goal.incidents_outside_hours(outcomes));
         notes.extend(goal.exceeded_in_maintenance(&verdict, outcomes, system));

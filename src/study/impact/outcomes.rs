@@ -2,6 +2,7 @@
 
 use super::outages::{self, Outage};
 use super::timeline;
+use crate::conditions::MissedReadings;
 use crate::execution::context::Context;
 use crate::execution::options::{Asked, TrialCount};
 use crate::failures::case::Case;
@@ -33,6 +34,7 @@ pub(super) struct Results {
     has_replay: bool,
     /// The objectives that are missed only because repair times vary.
     pub missed_by_spread: BTreeSet<Key>,
+    pub missed_readings: MissedReadings,
 }
 
 /// Simulates `study.cases` and their variations. `results` has the timelines of the first cases, and `normal` is the
@@ -78,6 +80,8 @@ pub(super) fn run(
     if is_sampled {
         results.missed_by_spread = random_trials::run(all, &mut results.outcomes, &leading, asked, count);
     }
+
+    results.missed_readings = MissedReadings::find(context, &results.outcomes, listed);
 
     // Only the worst variations stay in the report.
     let (worst_cases, tested) = split_off_worst_variations(all, &mut results.outcomes, listed, &origins, normal);

@@ -204,6 +204,14 @@ impl Block<'_> {
             if stratum(seed, number, test) == purpose {
                 let measured = figures.iter().rfind(|(key, _)| key == objective);
                 test.add(purpose, number + 1, measured.map_or(0.0, |(_, value)| *value));
+                // The keys of objectives come last.
+                for (key, value) in figures.iter().rev().take_while(|(key, _)| key.is_objective()) {
+                    if let Some(position) = key.feature
+                        && key.of == objective.of
+                    {
+                        test.add_exceeded_reading(position, purpose, *value);
+                    }
+                }
             }
         }
         if number < self.reported {
@@ -249,7 +257,9 @@ pub(super) fn run_trial(
         figures = changed_figures(&record, context.system);
         figures.extend(acts(&record, case.at));
     }
-    figures.extend(study.objective_values(case, &record));
+    let values = Vec::from_iter(study.objective_values(case, &record));
+    figures.extend(study.exceeded_readings(&values, &record));
+    figures.extend(values);
 
     let limits = Limits { goals: context.goals, system: context.system };
     let transients = limits.exceeded(&record, Some(&case.disruption), Some(number + 1));

@@ -2,6 +2,7 @@
 //!
 //! If failed attempts, such as promotions, are rare, their trials form a stratum whose share is known exactly.
 
+use hadr_core::ordering::SharedSort;
 use hadr_results::figure::spread::Spread;
 use statrs::distribution::{Beta, Binomial, ContinuousCDF, DiscreteCDF};
 use std::collections::BTreeMap;
@@ -59,6 +60,8 @@ pub(crate) struct BinomialTest {
     rare: Sample,
     /// By bin of the histogram, and side of the limit: the highest value, and the first trial that had it.
     examples: BTreeMap<(i32, bool), (f64, u32)>,
+    /// By position in `Goal::readings`: its values above the limit, in the same trials.
+    readings: BTreeMap<u32, Vec<(f64, Stratum)>>,
 }
 
 impl BinomialTest {
@@ -70,6 +73,7 @@ impl BinomialTest {
             common: Sample::default(),
             rare: Sample::default(),
             examples: BTreeMap::new(),
+            readings: BTreeMap::new(),
         }
     }
 
@@ -108,6 +112,32 @@ impl BinomialTest {
         sample.trials += 1;
         sample.violations += u32::from(value > self.limit);
         sample.values.add(value);
+    }
+
+    /// Records that a stricter reading has exceeded the limit in the trial that was added last.
+    pub fn add_exceeded_reading(&mut self, position: u32, stratum: Stratum, value: f64) {
+        self.readings.entry(position).or_default().push((value, stratum));
+    }
+
+    /// The position and the quantile of each reading that exceeds the limit in more than the allowed share of trials.
+    pub fn missed_readings(&self) -> Vec<(u32, f64)> {
+        let mut missed = Vec::new();
+        for (&position, values) in &self.readings {
+            let mut descending = values.clone();
+            descending.shared_sort_by(|a, b| b.0.total_cmp(&a.0));
+            let mut share = 0.0;
+            for (value, stratum) in descending {
+                share += match stratum {
+                    Stratum::Common => (1.0 - self.rare_share) / f64::from(self.common.trials),
+                    Stratum::Rare => self.rare_share / f64::from(self.rare.trials),
+                };
+                if share > 1.0 - self.confidence {
+                    missed.push((position, value));
+                    break;
+                }
+            }
+        }
+        missed
     }
 
     pub fn trials(&self) -> u32 {

@@ -200,6 +200,11 @@ impl Key {
         Self::new(Of::Objective(number), Metric::TimeToRecover)
     }
 
+    /// The key of a stricter reading of an objective. Its `feature` is the position in `Goal::readings`.
+    pub(crate) fn reading(number: u32, position: u32) -> Self {
+        Self { feature: Some(position), ..Self::objective(number) }
+    }
+
     pub(crate) fn is_objective(&self) -> bool {
         matches!(self.of, Of::Objective(_))
     }

@@ -27,7 +27,7 @@ pub use annual::Counted;
 pub(crate) use disaster::disasters;
 pub(crate) use figures::{Act, Outcome, changed_figures};
 pub use figures::{Figures, Key, Of, acts, figures, given};
-pub(crate) use goal::{Failed, named_instances, saturation_of};
+pub(crate) use goal::{Failed, Reading, named_instances, saturation_of};
 pub use goal::{Goal, Hazard};
 pub use inventory::inventory_of;
 pub use trial_record::{TrialRecord, UserGroupRecord};

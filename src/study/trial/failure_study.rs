@@ -12,7 +12,7 @@ use crate::record::baseline::Baseline;
 use crate::record::course::Course;
 use crate::record::load::{JudgedLoads, Recorder};
 use crate::record::replay::Tracer;
-use crate::record::{Goal, Key, TrialRecord};
+use crate::record::{Goal, Key, Of, TrialRecord};
 use hadr_core::seconds::WEEK;
 use hadr_core::value::Hours;
 use hadr_scenario::model::Scenario;
@@ -280,6 +280,7 @@ impl FailureStudy<'_> {
         }
         record.start = Some(if case.has_maintenance() { case.last_failure() } else { case.at });
         record.last_failure = (case.disruption.sequence.len() > 1).then(|| case.last_failure());
+        record.corruptions = case.corrupted(context.system).into_iter().map(|service| (service, None)).collect();
         record.has_overlap = case.is_late.then_some(true);
         // The first failure of a pair is measured on its own too.
         let needs_loads = |goal: &Goal| goal.limits_load() && (goal.covers_pairs() || goal.may_cover(&case.disruption));
@@ -391,6 +392,19 @@ impl FailureStudy<'_> {
     pub fn objective_values(&self, case: &Case, record: &TrialRecord) -> impl Iterator<Item = (Key, f64)> {
         let value = |number| Some((Key::objective(number as u32), self.objective_value(number, case, record)?));
         (0..self.context.goals.len()).filter_map(value)
+    }
+
+    /// The stricter readings that exceed their limits in a trial. `values` are its `objective_values`.
+    pub fn exceeded_readings(&self, values: &[(Key, f64)], record: &TrialRecord) -> Vec<(Key, f64)> {
+        let mut all = Vec::new();
+        for &(key, _) in values {
+            let Of::Objective(number) = key.of else { continue };
+            for (position, value) in self.context.goals[number as usize].exceeded_readings(record, self.context.system)
+            {
+                all.push((Key::reading(number, position), value));
+            }
+        }
+        all
     }
 
     /// None unless the objective with this number covers the case.

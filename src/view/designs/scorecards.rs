@@ -311,7 +311,9 @@ pub(crate) fn status_text(word: &str, obstacles: &str, scorecard: &Scorecard) ->
     if !obstacles.is_empty() {
         return format!("{word}: {obstacles}");
     }
-    let Some(peak) = scorecard.unjudged_overload() else { return word.into() };
+    let Some(peak) = scorecard.unjudged_overload() else {
+        return if scorecard.standing.conditional.is_empty() { word.into() } else { format!("{word} with conditions") };
+    };
     let link = if word.is_empty() { "" } else { ", but " };
     format!("{word}{link}{} at {}", peak.of, height(peak.value))
 }

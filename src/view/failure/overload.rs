@@ -2,9 +2,10 @@
 
 use crate::format::terms;
 use hadr_core::phrase::one_line;
+use hadr_core::seconds::WEEK;
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::figure::amount::{beside, lasting};
-use hadr_results::{Metric, Report};
+use hadr_results::{ALWAYS, Metric, Report};
 
 /// A lower overload of the same pool is worth a line if it lasts more than so many times as long.
 const MUCH_LONGER: f64 = 2.0;
@@ -54,7 +55,13 @@ pub(crate) fn duration(overload: &PoolOverload) -> Option<String> {
     } else {
         "over capacity"
     };
-    (overload.duration > 0.0).then(|| format!("{state} {}", lasting(overload.duration)))
+    let length = match overload.duration {
+        ..=0.0 => return None,
+        seconds if overload.when != ALWAYS => lasting(seconds),
+        WEEK.. => "all the time".into(),
+        seconds => format!("{} a week", lasting(seconds)),
+    };
+    Some(format!("{state} {length}"))
 }
 
 /// A utilization, with the digits that tell it from 100%.

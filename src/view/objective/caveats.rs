@@ -83,17 +83,17 @@ pub(crate) fn shortened(report: &Report, objective: &Verdict, clause: &str, room
 fn notes(report: &Report, objective: &Verdict) -> Vec<String> {
     let has_contract = report.contract(objective).is_some();
     let notes = report.notes(objective);
+    let conditions = report.conditions(objective).unwrap_or_default();
     let mut clauses = Vec::new();
     // A result of an earlier release has only the text of its notes.
-    if notes.is_empty() {
+    if notes.is_empty() && conditions.is_empty() {
         clauses.extend(report.explanation(objective));
     }
-    for note in notes {
+    for note in notes.iter().filter(|note| !note.is_replaced_by(conditions)) {
         if !(note.repeats_figure() || has_contract && matches!(note, Note::WindowsMissed { .. })) {
             let clause = note::clause(note, objective);
             match clauses.last_mut() {
-                // An exposure is the consequence of what precedes it.
-                Some(last) if matches!(note, Note::Exposed(_)) => *last += &format!(": {clause}"),
+                Some(last) if note.is_consequence(objective) => *last += &format!(": {clause}"),
                 _ => clauses.push(clause),
             }
         }

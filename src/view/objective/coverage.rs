@@ -34,7 +34,8 @@ pub(crate) fn gaps(report: &Report) -> Vec<String> {
         ));
     }
     let outside = outside(topology);
-    if !outside.is_empty() {
+    // A newer result has a condition for each.
+    if !outside.is_empty() && report.has_unchecked_pass() {
         gaps.push(format!("Assumed to stay up in a disaster: {}.", some_of(outside.into_iter().map(one_line), SHOWN)));
     }
     gaps

@@ -51,6 +51,7 @@ pub(crate) fn decisive_assumptions(report: &Report, objective: &Verdict) -> Opti
     for (finding, weakness) in report.doubtful_findings() {
         if let Some(Weakness { kind: WeaknessKind::DecisiveAssumption { value, .. }, subject, .. }) = weakness
             && subject.name == objective.name
+            && report.conditions(objective).unwrap_or_default().iter().all(|condition| condition.key != finding.path)
         {
             values.push(format!("{value} ({})", finding.path));
         }

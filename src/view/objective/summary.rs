@@ -1,6 +1,7 @@
 //! What every view says first about a design. The terminal, Markdown, the HTML report, the replay and the charts only
 //! lay it out, so they cannot disagree on a verdict or on what limits it.
 
+use super::conditions::Conditions;
 use super::findings::{Doubted, doubts};
 use super::{caveats, coverage};
 use crate::failure::failure_summary::{FailureSummary, summarize_failures};
@@ -17,7 +18,7 @@ const OVERLOADS: usize = 4;
 
 pub(crate) struct Summary<'a> {
     pub headline: Headline,
-    /// Misses come first, and then the objectives that are nearest to their limits.
+    /// Misses come first, those on stated values before the others, and then the objectives that are nearest to their limits.
     pub objectives: Vec<Judgment<'a>>,
     /// What qualifies the verdict, and belongs to no single objective.
     pub notes: Vec<SummaryNote>,
@@ -39,7 +40,7 @@ pub(crate) struct Headline {
 /// An objective, with what limits its verdict.
 pub(crate) struct Judgment<'a> {
     pub objective: &'a Verdict,
-    /// Clauses that begin with a word of ours.
+    /// Clauses that begin with a word of ours. The conditions that it shares with no other objective come first.
     pub caveats: Vec<String>,
 }
 
@@ -52,13 +53,18 @@ pub(crate) struct SummaryNote {
 impl<'a> Summary<'a> {
     pub fn of(report: &'a Report) -> Self {
         let mut objectives: Vec<&Verdict> = report.objectives.iter().collect();
-        objectives.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(used(b).total_cmp(&used(a))));
-        let judgment = |objective| Judgment { objective, caveats: caveats::clauses(report, objective) };
+        let rank = |one: &Verdict| (one.verdict.rank(), one.verdict == Held::Missed && report.is_conditional(one));
+        objectives.shared_sort_by(|a, b| rank(a).cmp(&rank(b)).then(used(b).total_cmp(&used(a))));
+        let conditions = Conditions::of(report, &objectives);
+        let judgment = |objective| {
+            let caveats = [conditions.only_of(objective), caveats::clauses(report, objective)].concat();
+            Judgment { objective, caveats }
+        };
         let failures = summarize_failures(report);
         Self {
             headline: Headline::of(report),
             objectives: objectives.into_iter().map(judgment).collect(),
-            notes: notes(report),
+            notes: notes(report, &conditions),
             downtime_doubts: doubts(report, Doubted::AnnualDowntime),
             deciding: deciding::failure(report, &failures),
             failures,
@@ -80,6 +86,15 @@ impl Headline {
         };
         let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
         let mut tally = format!("{} of {} {outcome}", count(counted), plural(report.objectives.len(), "objective"));
+        let conditional =
+            |held| report.objectives.iter().filter(|one| one.verdict == held && report.is_conditional(one)).count();
+        if conditional(Held::Missed) > 0 {
+            tally += &format!(", {} on guessed values", conditional(Held::Missed));
+        }
+        if conditional(Held::Met) > 0 {
+            let met = if counted == Held::Met { "" } else { "met " };
+            tally += &format!(", {} {met}with conditions", conditional(Held::Met));
+        }
         for open in [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0) {
             tally += &format!(", {} {}", count(open), terms::verdict(open).0.to_lowercase());
         }
@@ -104,12 +119,16 @@ pub(crate) fn used(objective: &Verdict) -> f64 {
     if objective.value > 0.0 { objective.value / objective.limit } else { 0.0 }
 }
 
-/// The overloads, what no objective covers, and the findings that can make a verdict wrong.
-fn notes(report: &Report) -> Vec<SummaryNote> {
+/// The shared conditions, the overloads, what no objective covers, and the findings that can make a verdict wrong.
+fn notes(report: &Report, conditions: &Conditions) -> Vec<SummaryNote> {
     let mut overloads = overload::notable(report);
     let mut further = overloads.split_off(overloads.len().min(OVERLOADS));
     further.dedup_by(|later, earlier| later.pool == earlier.pool);
-    let mut notes = Vec::new();
+    let mut on_conditions = conditions.shared();
+    if report.has_unchecked_pass() && !report.interrupted {
+        on_conditions.push("The conditions of these verdicts were not checked: run the scenario again.".into());
+    }
+    let mut notes: Vec<_> = on_conditions.into_iter().map(|text| SummaryNote { text, overload: None }).collect();
     for overload in overloads {
         let text = format!("Overload: {}.", overload::statement(report, &overload));
         notes.push(SummaryNote { text, overload: Some(overload) });

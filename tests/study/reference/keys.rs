@@ -14,7 +14,7 @@ const SECTIONS: [&str; 6] =
     ["regular", "irregular", "repeated places", "objectives", "objectives on pairs", "objectives with names"];
 
 /// Keys as `OBJECT.KEY`, in which either part may be `*`, and why no generated design has them.
-const EXCLUDED: [(&[&str], &str); 8] = [
+const EXCLUDED: [(&[&str], &str); 9] = [
     (&["scenario.title", "scenario.question", "scenario.sources"], "text for the reader"),
     (&["*.guessed", "guess.*"], "lists a value among the assumptions, and does not change it"),
     (
@@ -26,6 +26,7 @@ const EXCLUDED: [(&[&str], &str); 8] = [
         &["objective.total_loss", "total_loss.*", "objective.write_loss", "write_loss.*"],
         "judged by the annual estimate",
     ),
+    (&["*.accepts"], "changes no verdict; `study::conditions` generates it"),
     (&["*.untested"], "leaves nothing to judge"),
     (&["scenario.what_if"], "a variant is a design of its own, made of the other keys"),
     (&["study.max_pair_trials"], "cuts the search short, and no objective on pairs then passes"),

@@ -32,20 +32,44 @@ impl From<Affected> for Node {
     }
 }
 
-/// A subject, and all that it needs directly or through others.
+/// Some subjects, and all that they need directly or through others.
 pub(crate) struct Dependencies {
-    /// The subject, if it is a user group.
-    users: Option<UserGroup>,
+    /// The subjects that are user groups.
+    users: Vec<UserGroup>,
     services: IdSet<Service>,
 }
 
 impl Dependencies {
     pub fn of(affected: Affected, system: &System) -> Self {
-        let (users, direct) = match Node::from(affected) {
-            Node::Users(group) => (Some(group), needs_of_users(group, affected, system)),
-            Node::Service(service) => (None, vec![service]),
-        };
-        Self { users, services: with_needs(direct, counts_optional(affected), system) }
+        Self::of_all(&[affected], system)
+    }
+
+    pub fn of_all(subjects: &[Affected], system: &System) -> Self {
+        let mut users = Vec::new();
+        let mut direct = Vec::new();
+        for &affected in subjects {
+            match Node::from(affected) {
+                Node::Users(group) => {
+                    users.push(group);
+                    direct.extend(needs_of_users(group, affected, system));
+                }
+                Node::Service(service) => direct.push(service),
+            }
+        }
+        Self { users, services: with_needs(direct, subjects.iter().copied().any(counts_optional), system) }
+    }
+
+    /// Some services, without what they need.
+    pub fn only(services: Vec<Service>) -> Self {
+        Self { users: Vec::new(), services: services.into_iter().collect() }
+    }
+
+    pub fn services(&self) -> impl Iterator<Item = Service> {
+        self.services.iter()
+    }
+
+    pub fn users(&self) -> &[UserGroup] {
+        &self.users
     }
 
     /// What the services on which some runbooks act need, without those services themselves.
@@ -58,7 +82,7 @@ impl Dependencies {
         }
         let all = with_needs(origins.iter().collect(), false, system);
         let services = all.iter().filter(|&service| !origins.contains(service)).collect();
-        Self { users: None, services }
+        Self { users: Vec::new(), services }
     }
 
     pub fn contain(&self, service: Service) -> bool {
@@ -71,7 +95,7 @@ impl Dependencies {
             Component::Instance(instance) | Component::Work(instance) => self.contain(system.service_of(instance)),
             Component::Place(place) => {
                 let services = self.services.iter().map(Node::Service);
-                services.chain(self.users.map(Node::Users)).any(|node| is_in_place(node, place, system))
+                services.chain(self.users.iter().copied().map(Node::Users)).any(|node| is_in_place(node, place, system))
             }
             Component::Link(_) => true,
             Component::Release(_) => false,
@@ -82,7 +106,7 @@ impl Dependencies {
     pub fn are_changed_by(&self, runbook: Runbook, system: &System) -> bool {
         targets(runbook, system).any(|target| match target {
             Node::Service(service) => self.contain(service),
-            Node::Users(group) => self.users == Some(group),
+            Node::Users(group) => self.users.contains(&group),
         })
     }
 }

@@ -66,7 +66,7 @@ impl Goal<'_> {
     }
 
     /// The services that hold the data of the objective's subject.
-    fn data_holders(&self, system: &System) -> Vec<Service> {
+    pub(super) fn data_holders(&self, system: &System) -> Vec<Service> {
         let storages = self.data_services(system).into_iter().map(|service| system.bottom_storage(service));
         let mut holders: Vec<Service> = storages.flat_map(|service| system.with_members(service)).collect();
         holders.retain(|&service| !system.is_stateless(service));

@@ -9,7 +9,8 @@ mod frequency;
 mod hazard;
 mod judge;
 mod narrowing;
-mod on_call;
+mod premises;
+mod readings;
 mod rto;
 mod selection;
 mod services;
@@ -29,6 +30,7 @@ use hadr_scenario::model::{
 use hadr_scenario::without_place;
 use hadr_sim::system::{Service, System};
 pub use hazard::Hazard;
+pub(crate) use readings::Reading;
 use selection::Selection;
 pub(crate) use selection::{Failed, named_instances};
 
@@ -56,6 +58,7 @@ pub struct Goal<'s> {
     of: Subject,
     hours: Option<Hours>,
     contract: Option<&'s ContractTerms>,
+    pub(crate) readings: Vec<Reading>,
 }
 
 enum Subject {
@@ -80,7 +83,7 @@ impl<'s> Goal<'s> {
             let then = Selection::new(scenario.then_of(name), scenario, system);
             let names_site = after.asks_for(Kind::Site) || then.asks_for(Kind::Site);
             let subjects = if released.is_some() { scenario.subjects_of(name) } else { Vec::from_iter(objective.of()) };
-            goals.push(Self {
+            let mut goal = Self {
                 name,
                 objective,
                 scenario,
@@ -95,7 +98,10 @@ impl<'s> Goal<'s> {
                 contract: scenario.contract_of(name),
                 subjects,
                 of: resolve_subject(name, objective, scenario, system),
-            });
+                readings: Vec::new(),
+            };
+            goal.readings = goal.find_readings(system);
+            goals.push(goal);
         }
         goals
     }
@@ -111,7 +117,7 @@ impl<'s> Goal<'s> {
     }
 
     /// The services that hold the subject's data; all services unless the subject is a service.
-    fn data_services(&self, system: &System) -> Vec<Service> {
+    pub(crate) fn data_services(&self, system: &System) -> Vec<Service> {
         match &self.of {
             Subject::Services(services) => {
                 services.iter().flat_map(|&service| data_services(service, system)).collect()

@@ -1,6 +1,6 @@
 //! The interruptions that a recovery time objective covers, and when its clock runs.
 
-use super::{Aim, Goal, Subject};
+use super::{Aim, Goal, Reading, Subject};
 use crate::record::baseline::{Affected, Baseline};
 use crate::record::critical_path::{Dependencies, Interruption};
 use crate::record::scope::UserScope;
@@ -132,7 +132,17 @@ impl Goal<'_> {
 
     /// The interruptions that an RTO covers, each from when its clock starts to when it stops.
     pub(super) fn timed_interruptions(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<Interruption> {
-        let mut interruptions = self.interruptions(rto, record, system);
+        self.on_clock(self.interruptions(rto, record, system), rto, record, system)
+    }
+
+    /// The parts of some interruptions in which the clock of an RTO runs.
+    pub(super) fn on_clock(
+        &self,
+        mut interruptions: Vec<Interruption>,
+        rto: &Rto,
+        record: &TrialRecord,
+        system: &System,
+    ) -> Vec<Interruption> {
         interruptions.retain_mut(|interruption| {
             let Some(covered) = interruption.covered_part(self, rto, record, system) else { return false };
             *interruption = if rto.since == Since::Decision { covered.since_decision(record, system) } else { covered };
@@ -244,6 +254,11 @@ impl Goal<'_> {
                 }
                 Affected::Service { .. } => {}
             });
+            for reading in &goal.readings {
+                if let Reading::Feature(feature) = *reading {
+                    scope.features.insert(feature);
+                }
+            }
         }
         scope
     }

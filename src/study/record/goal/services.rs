@@ -4,6 +4,7 @@ use super::{Aim, Goal, Subject, data_services};
 use crate::record::baseline::Affected;
 use crate::record::critical_path::{Dependencies, Interruption};
 use crate::record::{Key, Outcome, TrialRecord};
+use hadr_core::ordering::SharedSort;
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, Verdict};
 use hadr_scenario::model::ServedAt;
@@ -75,9 +76,7 @@ impl Goal<'_> {
             of_services = of_services.max(self.measure(record, system));
             let failing = users.iter().filter(|(service, _)| !record.service_outages(**service, full).is_empty());
             let groups = failing.flat_map(|(_, groups)| groups).copied().collect();
-            let (after, then) = (self.after.clone(), self.then.clone());
-            let of_users = Self { of: Subject::Users(groups), subjects: Vec::new(), after, then, ..*self };
-            if let Some(longest) = of_users.longest_interruption(record, system)
+            if let Some(longest) = self.for_users(groups).longest_interruption(record, system)
                 && worst.is_none_or(|(known, _)| longest.duration() > known.duration())
             {
                 worst = Some((longest, outcome));
@@ -88,6 +87,32 @@ impl Goal<'_> {
         let is_longer = duration > (of_services * NOTABLY_LONGER).min(self.limit().max(of_services));
         let subject = longest.subject(system).into();
         is_longer.then(|| Note::UsersDownLonger { subject, when: outcome.disruption.label(), duration })
+    }
+
+    /// Beside an RTO that one pool of a service with `in_each` misses: when its users are back, if that is in time.
+    pub(crate) fn users_back_sooner(&self, verdict: &Verdict, outcomes: &[Outcome], system: &System) -> Option<Note> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let subject = verdict.figure.as_ref()?.of.as_ref()?;
+        let &pool = self.watches().iter().find(|&&service| system.service(service).name == *subject)?;
+        if verdict.verdict != Held::Missed || self.subjects.contains(&subject.as_str()) {
+            return None;
+        }
+        let worst = outcomes.iter().find(|outcome| verdict.when.as_ref() == Some(&outcome.disruption.name))?;
+        let mut users = Vec::new();
+        for group in self.users_by_service(rto.level == ServedAt::Full, system).remove(&pool)? {
+            let duration = self.for_users(vec![group]).measure(&worst.history, system);
+            if duration <= self.limit() && duration < self.measure(&worst.history, system) {
+                users.push((system.user_groups()[group].name.clone(), duration));
+            }
+        }
+        users.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
+        (!users.is_empty()).then(|| Note::UsersBackSooner { subject: subject.clone(), users })
+    }
+
+    /// The same objective of some user groups.
+    fn for_users(&self, groups: Vec<usize>) -> Self {
+        let (after, then) = (self.after.clone(), self.then.clone());
+        Self { of: Subject::Users(groups), subjects: Vec::new(), readings: Vec::new(), after, then, ..*self }
     }
 
     /// Beside an RTO that is met: the service-wide outages of all that its subject needs. No failure stands for them.

@@ -45,6 +45,8 @@ pub struct TrialRecord {
     pub data: Vec<(f64, f64, f64)>,
     /// Empty in a random trial without a timeline.
     pub(crate) restores: RestoreChoices,
+    /// The services that the case corrupts, each with the time from its first corruption to the detection.
+    pub(crate) corruptions: Vec<(Service, Option<Range<f64>>)>,
     /// The backlog figures of each user group that has a backlog.
     pub(crate) backlogs: Vec<(UserGroup, BacklogFigures)>,
     /// The executed runbooks.
@@ -102,7 +104,7 @@ pub struct TrialRecord {
 
 impl TrialRecord {
     /// The seconds of writes that a service has lost for good. The record must be finished.
-    pub(super) fn seconds_lost(&self, service: Service) -> f64 {
+    pub(crate) fn seconds_lost(&self, service: Service) -> f64 {
         let (_, seconds_lost, _) = self.data[service as usize];
         seconds_lost
     }

@@ -9,7 +9,7 @@ use hadr_sim::engine::on_grid;
 use hadr_sim::system::UserGroup;
 use hadr_sim::system::graph::UserGroupId;
 use hadr_sim::traffic::Stages;
-use hadr_sim::{Observer, Phases, Trial, WaitReason};
+use hadr_sim::{DataStage, Observer, Phases, Trial, WaitReason};
 use smallvec::SmallVec;
 
 impl Observer for TrialRecord {
@@ -71,6 +71,11 @@ impl Observer for TrialRecord {
             }
         }
         self.observe_overlap(trial);
+        for (service, undetected) in &mut self.corruptions {
+            if let DataStage::Bad { since, found } = trial.serve.data_stage(*service) {
+                undetected.get_or_insert(since..found);
+            }
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
-use crate::record::TrialRecord;
+use crate::record::{Key, TrialRecord};
 use crate::search::ceiling::Ceiling;
 use crate::search::line::{Line, Measured, Point, Values, highest};
 use crate::search::refine::Effort;
@@ -12,7 +12,7 @@ use hadr_sim::engine::Chance;
 use hadr_sim::system::System;
 use hadr_sim::{Deviation, SchedulePhase, Trial};
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct Start {
@@ -57,6 +57,8 @@ pub(super) struct Starts<'a, 's> {
     searches: Vec<(Deviation, Vec<Tried>)>,
     /// Where an attempt is likeliest to fail, with that probability. At other times, the repair may come before any.
     riskiest: Riskiest,
+    /// For each trial with mean times: its start, and the stricter readings that exceed their limits in it.
+    readings: Vec<(Start, Vec<(Key, f64)>)>,
 }
 
 #[derive(Clone, Copy)]
@@ -75,7 +77,7 @@ impl<'a, 's> Starts<'a, 's> {
     ) -> Self {
         let riskiest = Riskiest { start: Start { at: case.at, phase: case.phase }, attempt_risk: 0.0 };
         let ceiling = if is_moved { Ceiling::of(case, calendar, study) } else { None };
-        Self { case, study, trial, calendar, is_moved, ceiling, searches: Vec::new(), riskiest }
+        Self { case, study, trial, calendar, is_moved, ceiling, searches: Vec::new(), riskiest, readings: Vec::new() }
     }
 
     pub fn usual(&self) -> Start {
@@ -85,6 +87,23 @@ impl<'a, 's> Starts<'a, 's> {
     /// The case where an attempt is likeliest to fail, among the starts that `values` has searched so far.
     pub fn riskiest(&self) -> Case {
         self.case_at(self.riskiest.start)
+    }
+
+    /// The worst start of each stricter reading that exceeds its limit somewhere, but at none of the `chosen` starts.
+    pub fn worst_for_readings(&self, chosen: &[Start]) -> Vec<Start> {
+        let mut by_reading: BTreeMap<Key, Vec<StartValue>> = BTreeMap::new();
+        for (start, exceeded) in &self.readings {
+            for &(key, value) in exceeded {
+                by_reading.entry(key).or_default().push(StartValue { start: *start, value });
+            }
+        }
+        let mut added = Vec::new();
+        for values in by_reading.values() {
+            if !values.iter().any(|tried| chosen.contains(&tried.start) || added.contains(&tried.start)) {
+                added.extend(worst_start(values).map(|worst| worst.start));
+            }
+        }
+        added
     }
 
     pub fn case_at(&self, start: Start) -> Case {
@@ -129,6 +148,7 @@ impl<'a, 's> Starts<'a, 's> {
         // Each trial of the search can add phases to search, and can be the riskiest so far.
         let phases = RefCell::new(BTreeSet::new());
         let riskiest = RefCell::new(self.riskiest);
+        let readings = RefCell::new(Vec::new());
         let measure = |case: &Case, record: &TrialRecord, trial: &Trial| {
             if has_open_phase {
                 phases.borrow_mut().extend(worst_phases(case, record, trial));
@@ -136,6 +156,10 @@ impl<'a, 's> Starts<'a, 's> {
             if deviation.failed.is_none() && record.attempt_risk > riskiest.borrow().attempt_risk {
                 let start = Start { at: case.at, phase: case.phase };
                 riskiest.replace(Riskiest { start, attempt_risk: record.attempt_risk });
+            }
+            if case.deviation == Deviation::default() {
+                let exceeded = study.exceeded_readings(&Vec::from_iter(study.objective_values(case, record)), record);
+                readings.borrow_mut().push((Start { at: case.at, phase: case.phase }, exceeded));
             }
             figures(case, record, is_single_with_mean_times, study)
         };
@@ -161,6 +185,7 @@ impl<'a, 's> Starts<'a, 's> {
             }
         }
         self.riskiest = riskiest.into_inner();
+        self.readings.extend(readings.into_inner());
         tried
     }
 

@@ -1,0 +1,233 @@
+//! The conditions of a verdict: what the file did not confirm, and what could reverse the verdict.
+
+use crate::Metric;
+use crate::figure::amount::{beside, percent, time};
+use hadr_core::numerals::endless;
+use hadr_core::phrase::{cut, one_line, some_of};
+use hadr_scenario::model::Accepted;
+use serde::{Deserialize, Serialize};
+
+/// The most subjects or guesses in a sentence.
+const NAMED: usize = 3;
+/// The most columns of a guessed value.
+const VALUE_WIDTH: usize = 24;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct VerdictCondition {
+    #[serde(flatten)]
+    pub kind: ConditionKind,
+    /// The services or features that it is about, the worst first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub subjects: Vec<String>,
+    /// The path of the key that settles it.
+    pub key: String,
+    /// The line of that key, or of the entry that would state it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<usize>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub otherwise: Option<Otherwise>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum ConditionKind {
+    /// It is not decisive if the stated terms of a figure miss the limit by themselves.
+    Guessed {
+        value: String,
+        is_decisive: bool,
+    },
+    ServedOverload {
+        utilization: f64,
+    },
+    DeepCheck,
+    /// `delay` is the mean time in which that person notices and decides, in seconds.
+    BuiltInOperator {
+        delay: f64,
+    },
+    ManagedService,
+    Features,
+    FullService,
+    Writes,
+    UndetectedCorruption,
+    DependencyData,
+    CommonCause,
+    /// `interval` is the shortest between the backups of the first subject, in seconds.
+    UntestedBackups {
+        interval: f64,
+    },
+}
+
+/// The figure of an objective if a condition does not hold.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Otherwise {
+    pub metric: Metric,
+    #[serde(deserialize_with = "endless")]
+    pub value: f64,
+    /// What `value` exceeds.
+    pub limit: f64,
+    /// The label of the failure. None for an annual figure, and for normal operation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub when: Option<String>,
+}
+
+impl ConditionKind {
+    /// The item of `accepts` that settles it.
+    pub fn accepted_as(&self) -> Option<Accepted> {
+        match self {
+            Self::ManagedService => Some(Accepted::ManagedService),
+            Self::Features => Some(Accepted::Features),
+            Self::UndetectedCorruption => Some(Accepted::UndetectedCorruption),
+            Self::DependencyData => Some(Accepted::DependencyData),
+            Self::CommonCause => Some(Accepted::CommonCause),
+            Self::UntestedBackups { .. } => Some(Accepted::UntestedBackups),
+            _ => None,
+        }
+    }
+
+    /// Whether it is a favorable default of the design, and so the same for every objective that has it.
+    pub fn is_default(&self) -> bool {
+        matches!(
+            self,
+            Self::ServedOverload { .. } | Self::DeepCheck | Self::BuiltInOperator { .. } | Self::ManagedService
+        )
+    }
+}
+
+impl VerdictCondition {
+    pub fn new(kind: ConditionKind, subjects: Vec<String>, key: String, otherwise: Option<Otherwise>) -> Self {
+        Self { kind, subjects, key, line: None, otherwise }
+    }
+
+    pub fn is_guess(&self) -> bool {
+        matches!(self.kind, ConditionKind::Guessed { .. })
+    }
+
+    /// Whether it could reverse its verdict.
+    pub fn is_decisive(&self) -> bool {
+        !matches!(self.kind, ConditionKind::Guessed { is_decisive: false, .. })
+    }
+
+    /// Whether one sentence can stand for both.
+    pub fn is_shared_with(&self, other: &Self) -> bool {
+        if self.is_guess() || self.kind.is_default() {
+            self.key == other.key && self.is_decisive() == other.is_decisive()
+        } else {
+            self.kind == other.kind && self.clause() == other.clause()
+        }
+    }
+
+    /// Its sentence, which begins with a word of ours and has no period.
+    pub fn clause(&self) -> String {
+        let key = &self.key;
+        let subjects = some_of(&self.subjects, NAMED);
+        let result = self.otherwise.as_ref().map_or("the limit is exceeded".into(), Otherwise::clause);
+        one_line(&match &self.kind {
+            ConditionKind::Guessed { .. } => guesses(&[self]),
+            ConditionKind::ServedOverload { utilization } => format!(
+                "the pool {subjects} is assumed to serve {} of its capacity; if it refuses the excess, {result}; \
+                 state `{key}`",
+                beside(Metric::Utilization, "1", *utilization, 1.0)
+            ),
+            ConditionKind::DeepCheck => format!(
+                "the health check of {subjects} is assumed to fail with its dependencies; if it does not, {result}; \
+                 state `{key}`"
+            ),
+            ConditionKind::BuiltInOperator { delay } => format!(
+                "the built-in `on-call` recovers {subjects}, and begins after {} at any hour; name one of your people \
+                 in `{key}`, or describe `people.on-call`",
+                time(*delay)
+            ),
+            ConditionKind::ManagedService => format!(
+                "the managed service {subjects} is assumed to survive every site; if it does not, {result}; \
+                 state `{key}`, or `accepts: managed_service`"
+            ),
+            ConditionKind::Features => {
+                format!("features do not count; for {}, {result}; to confirm, add `accepts: features`", self.worst())
+            }
+            ConditionKind::FullService => {
+                format!("degraded service counts as available; for full service, {result}; state the `level`")
+            }
+            ConditionKind::Writes => format!(
+                "the clock stops when 99% of all requests succeed; for the writes to {subjects}, {result}; \
+                 state `until: 99% of users`, or `100% of users`"
+            ),
+            ConditionKind::UndetectedCorruption => format!(
+                "the clock starts when a corruption is noticed; from the corruption itself, {result}; to confirm, add \
+                 `accepts: undetected_corruption`"
+            ),
+            ConditionKind::DependencyData => format!(
+                "the data of dependencies does not count; for {}, {result}; extend `of`, or add \
+                 `accepts: dependency_data`",
+                self.worst()
+            ),
+            ConditionKind::CommonCause => format!(
+                "the stated `beta` is not covered; if all instances of {} fail together, {result}; to confirm, add \
+                 `accepts: common_cause`",
+                self.worst()
+            ),
+            ConditionKind::UntestedBackups { interval } => format!(
+                "no covered failure can lose data of {}, whose backups are {} apart{}; cover one with `after: disaster` \
+                 or a corruption, or add `accepts: untested_backups`",
+                self.worst(),
+                time(*interval),
+                if self.otherwise.is_some() { format!(", but in a disaster {result}") } else { String::new() }
+            ),
+        })
+    }
+
+    /// The subject whose figure it has: `calls (likewise chat, mail)`.
+    fn worst(&self) -> String {
+        match &self.subjects[..] {
+            [first, others @ ..] if !others.is_empty() => format!("{first} (likewise {})", some_of(others, NAMED)),
+            subjects => subjects.concat(),
+        }
+    }
+}
+
+impl Otherwise {
+    fn clause(&self) -> String {
+        let &Self { metric, value, limit, .. } = self;
+        let result = match metric {
+            Metric::Unavailability => format!("availability is about {}", beside(metric, "1", value, limit)),
+            Metric::Breach => format!("about {} of the periods miss the target", percent(value)),
+            Metric::DataLost if value.is_infinite() => "all data is lost".into(),
+            Metric::DataLost => format!("{} of data is lost", beside(metric, "s", value, limit)),
+            _ if value.is_infinite() => "there is no recovery".into(),
+            _ => format!("recovery takes {}", beside(metric, "s", value, limit)),
+        };
+        match &self.when {
+            Some(when) => format!("{result} ({when})"),
+            None => result,
+        }
+    }
+}
+
+/// One clause for all guesses, and one for each other condition.
+pub fn clauses(conditions: &[&VerdictCondition]) -> Vec<String> {
+    let (guessed, others): (Vec<&VerdictCondition>, Vec<_>) = conditions.iter().partition(|one| one.is_guess());
+    let mut all = Vec::new();
+    if !guessed.is_empty() {
+        all.push(guesses(&guessed));
+    }
+    all.extend(others.into_iter().map(VerdictCondition::clause));
+    all
+}
+
+fn guesses(guessed: &[&VerdictCondition]) -> String {
+    let mut values = Vec::new();
+    for condition in guessed {
+        if let ConditionKind::Guessed { value, .. } = &condition.kind {
+            values.push(one_line(&format!("`{}` ({})", condition.key, cut(value, VALUE_WIDTH))));
+        }
+    }
+    let where_listed = if values.len() > NAMED { " (see `--assumed`)" } else { "" };
+    let values = some_of(values, NAMED) + where_listed;
+    if guessed.iter().any(|one| one.is_decisive()) {
+        format!(
+            "the verdict rests on the guessed {values}; once confirmed, remove {} from `guessed`",
+            if guessed.len() > 1 { "them" } else { "it" }
+        )
+    } else {
+        format!("the stated values alone exceed the limit, but the result includes the guessed {values}")
+    }
+}

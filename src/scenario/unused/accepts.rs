@@ -1,0 +1,27 @@
+//! The items of `accepts` that name a condition which their objective cannot have.
+
+use super::{REMOVE, Unused};
+use crate::model::{Accepted, Objective, Scenario};
+
+pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
+    use Accepted::{CommonCause, DependencyData, Features, ManagedService, UndetectedCorruption, UntestedBackups};
+    for (name, objective) in &scenario.objectives {
+        let (kind, possible): (&str, &[Accepted]) = match objective {
+            Objective::Rto(_) => ("rto", &[Features, UndetectedCorruption, CommonCause, ManagedService]),
+            Objective::Rpo(_) => ("rpo", &[DependencyData, CommonCause, UntestedBackups]),
+            Objective::Availability(_) => ("availability", &[Features, ManagedService]),
+            Objective::Utilization(_) => continue,
+        };
+        for (number, accepted) in (1_usize..).zip(scenario.accepted_by(name)) {
+            if !possible.contains(accepted) {
+                let message = format!("this item of `accepts` has no effect: an `{kind}` has no such condition");
+                unused.add_misleading(
+                    &format!("objectives.{name}.{kind}.accepts"),
+                    &number.to_string(),
+                    message,
+                    REMOVE,
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! Repeats failures under a less favorable assumption, to see which objectives would then be missed.
+//!
+//! One trial with mean times usually tells. Random trials follow only if that is worse but within the limit, while one
+//! with long times is not.
+
+use super::evidence::{Evidence, counts_for};
+use crate::execution::context::Context;
+use crate::failures::case::Case;
+use crate::record::baseline::Baseline;
+use crate::record::{Goal, TrialRecord};
+use crate::search::refine::exceeds;
+use crate::trial::control;
+use crate::trial::failure_study::FailureStudy;
+use hadr_core::seconds::{WEEK, YEAR};
+use hadr_results::figure::spread::Spread;
+use hadr_results::objective::condition::Otherwise;
+use hadr_scenario::Scenario;
+use hadr_sim::system::shortcuts::Shortcuts;
+use hadr_sim::{Deviation, Trial};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// About as many as a verdict has.
+const TRIALS: u32 = 135;
+
+/// A failure as it would be, with the record of the one that was simulated.
+pub(super) type Changed<'a> = (&'a Case, &'a TrialRecord);
+
+#[derive(Default)]
+pub(super) struct Consequences {
+    /// By the number of an objective: its worst figure above the limit, or what an annual figure would gain.
+    pub figures: BTreeMap<usize, Otherwise>,
+    /// The positions of the failures that have become worse.
+    pub worse: BTreeSet<usize>,
+}
+
+/// Simulates other failures in the same design. `objectives` are the numbers of those to judge.
+pub(super) fn of_failures(evidence: &Evidence, failures: &[Changed], objectives: &[usize]) -> Consequences {
+    let Context { system, goals, .. } = *evidence.study.context;
+    let work = |context: &Context| {
+        judge(&FailureStudy { context, unlimited: None, ..*evidence.study }, evidence, failures, objectives)
+    };
+    evidence.study.context.aside(|context| Some(context.with_part(system, goals, work))).unwrap_or_default()
+}
+
+/// Simulates the same failures in another design, which must have the same components.
+pub(super) fn of_design(
+    evidence: &Evidence,
+    scenario: &Scenario,
+    failures: &[Changed],
+    objectives: &[usize],
+) -> Consequences {
+    let system = Shortcuts::of(evidence.system()).compile(scenario);
+    let goals = Goal::all(scenario, &system);
+    let work = |context: &Context| {
+        let baseline = control::baseline(context);
+        let study = FailureStudy { context, cases: &[], scenario, unlimited: None, baseline: baseline.as_ref() };
+        judge(&study, evidence, failures, objectives)
+    };
+    evidence.study.context.aside(|context| Some(context.with_part(&system, &goals, work))).unwrap_or_default()
+}
+
+fn judge(study: &FailureStudy, evidence: &Evidence, failures: &[Changed], objectives: &[usize]) -> Consequences {
+    let Context { system, goals, .. } = *study.context;
+    let mut result = Consequences::default();
+    // By annual objective, then by user group.
+    let mut gains: BTreeMap<usize, Vec<f64>> = BTreeMap::new();
+    for &number in objectives {
+        let goal = &goals[number];
+        let in_normal_operation = study.baseline.and_then(|baseline| goal.longest_in_baseline(baseline, system));
+        if goal.is_annual() {
+            let [before, after] = [evidence.study, study].map(|study| without_failures(goal, study));
+            gains.insert(number, after.iter().zip(before).map(|(after, before)| after - before).collect());
+        } else if in_normal_operation.is_some_and(|longest| longest.duration().is_infinite()) {
+            result.figures.insert(number, goal.otherwise(f64::INFINITY, None));
+        }
+    }
+
+    let trial = &mut Trial::new(system);
+    for (position, &(case, before)) in failures.iter().enumerate() {
+        let mut changed = None;
+        for &number in objectives.iter().filter(|&&number| counts_for(&goals[number], case, before)) {
+            let goal = &goals[number];
+            let after = changed.get_or_insert_with(|| study.mean_times(trial, case));
+            if study.context.is_stopped() {
+                return result;
+            }
+            if let Some(by_group) = gains.get_mut(&number) {
+                let [old, new] = [before, after].map(|record| annual_effects(goal, case, record, study));
+                for (gain, (old, new)) in by_group.iter_mut().zip(old.into_iter().zip(new)) {
+                    *gain += new - old;
+                    if new > old {
+                        result.worse.insert(position);
+                    }
+                }
+                continue;
+            }
+
+            let mut value = goal.measure(after, system);
+            if !exceeds(value, goal.measure(before, system)) {
+                continue;
+            }
+            result.worse.insert(position);
+            let known = result.figures.get(&number).map(|figure| figure.value);
+            if value <= goal.limit() && known.is_none() && evidence.is_sampled {
+                value = upper_quantile(goal, case, study, trial).unwrap_or(value);
+            }
+            if exceeds(value, known.unwrap_or(goal.limit())) {
+                result.figures.insert(number, goal.otherwise(value, Some(case.disruption.label())));
+            }
+        }
+    }
+
+    for (number, by_group) in gains {
+        let gain = by_group.into_iter().fold(0.0, f64::max);
+        if gain > 0.0 {
+            result.figures.insert(number, goals[number].otherwise(gain, None));
+        }
+    }
+    result
+}
+
+/// By user group: what the outages of normal operation add to the figure of an availability.
+fn without_failures(goal: &Goal, study: &FailureStudy) -> Vec<f64> {
+    let system = study.context.system;
+    let Some(baseline) = study.baseline else { return vec![0.0; system.user_groups().len()] };
+    let downtimes = goal.downtimes(&baseline.record, &Baseline::USUAL_WEEK, system);
+    downtimes.into_iter().map(|downtime| goal.annual_effect(downtime, WEEK)).collect()
+}
+
+/// By user group: what a failure, and those that it stands for, add to the figure of an availability.
+fn annual_effects(goal: &Goal, case: &Case, record: &TrialRecord, study: &FailureStudy) -> Vec<f64> {
+    let interval = case.disruption.mtbf.unwrap_or(f64::INFINITY) / f64::from(case.disruption.origin.count());
+    let downtimes = goal.downtimes(record, &(case.at..case.at + YEAR), study.context.system);
+    downtimes.into_iter().map(|downtime| goal.annual_effect(downtime, interval)).collect()
+}
+
+/// The value at the objective's confidence. None if the limit holds even when every duration is that long.
+fn upper_quantile(goal: &Goal, case: &Case, study: &FailureStudy, trial: &mut Trial) -> Option<f64> {
+    let system = study.context.system;
+    let test = goal.test()?;
+    let slow = case.clone().with_deviation(Deviation::at_tail(test.allowed(), None));
+    if goal.measure(&study.mean_times(trial, &slow), system) <= goal.limit() {
+        return None;
+    }
+    let mut values = Spread::default();
+    for number in 1..=TRIALS {
+        values.add(goal.measure(&study.replay(case, number), system));
+    }
+    Some(values.quantile(test.confidence()))
+}

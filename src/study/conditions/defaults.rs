@@ -1,0 +1,150 @@
+//! The favorable defaults without which a pass would be a miss.
+
+use super::counterfactual::{self, Changed, Consequences};
+use super::evidence::Evidence;
+use crate::record::TrialRecord;
+use hadr_results::failure::overload::FULL;
+use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_scenario::model::{Accepted, Overload};
+use hadr_scenario::query::check_depth::CheckDepths;
+use hadr_scenario::query::find::{OUTSIDE, spots};
+use hadr_scenario::without_place;
+use hadr_sim::system::{Component, ServiceSpec};
+use std::collections::BTreeMap;
+
+/// Conditions, each with the number of its objective.
+pub(super) type Found = Vec<(usize, VerdictCondition)>;
+
+/// `passing` are the numbers of the objectives that are met, or may turn out to be.
+pub(super) fn all(evidence: &Evidence, passing: &[usize]) -> Found {
+    let goals = evidence.study.context.goals;
+    let mut on_downtime = passing.to_vec();
+    on_downtime.retain(|&number| goals[number].limits_recovery() || goals[number].limits_downtime());
+    let mut found = Found::new();
+    if !on_downtime.is_empty() {
+        found.extend(served_overloads(evidence, &on_downtime));
+        found.extend(deep_checks(evidence, &on_downtime));
+    }
+    found.extend(managed_services(evidence, passing));
+    found
+}
+
+/// Lets each overloaded service refuse the excess.
+fn served_overloads(evidence: &Evidence, objectives: &[usize]) -> Found {
+    let Evidence { study, design, .. } = *evidence;
+    let mut by_entry: BTreeMap<&str, Vec<(usize, &ServiceSpec)>> = BTreeMap::new();
+    for (pool, spec) in evidence.system().services.iter().enumerate() {
+        if spec.capacity.is_finite() && !design.states(&format!("services.{}.overload", spec.name)) {
+            by_entry.entry(&spec.base).or_default().push((pool, spec));
+        }
+    }
+
+    let mut found = Found::new();
+    for (entry, pools) in by_entry {
+        let key = format!("services.{entry}.overload");
+        let peak = |record: &TrialRecord| {
+            pools.iter().map(|(pool, spec)| record.peaks[*pool] / spec.capacity).fold(0.0, f64::max)
+        };
+        let failures: Vec<Changed> = evidence.failures().filter(|(_, record)| peak(record) > FULL).collect();
+        let highest = failures.iter().map(|(_, record)| peak(record)).fold(peak(evidence.normal), f64::max);
+        if highest <= FULL || design.assumed.iter().all(|assumption| assumption.path != key) {
+            continue;
+        }
+        let mut refusing = study.scenario.clone();
+        for (_, spec) in &pools {
+            refusing.services.get_mut(&spec.name).expect("the system has its services").overload = Overload::Refuse;
+        }
+        for (number, otherwise) in counterfactual::of_design(evidence, &refusing, &failures, objectives).figures {
+            let worst = failures.iter().find(|(case, _)| otherwise.when == Some(case.disruption.label()));
+            let kind = ConditionKind::ServedOverload { utilization: worst.map_or(highest, |(_, record)| peak(record)) };
+            found.push((number, VerdictCondition::new(kind, vec![entry.into()], key.clone(), Some(otherwise))));
+        }
+    }
+    found
+}
+
+/// Makes all assumed deep checks shallow, and then each service's alone in the failures that this has made worse.
+fn deep_checks(evidence: &Evidence, objectives: &[usize]) -> Found {
+    let scenario = evidence.study.scenario;
+    let depths = CheckDepths::of(scenario);
+    let mut assumed: Vec<&String> = scenario.services.keys().collect();
+    assumed.retain(|name| depths.is_deep(name) && scenario.has_deep_check(name).is_none());
+    let mut entries: Vec<&str> = assumed.iter().map(|name| without_place(name)).collect();
+    entries.dedup();
+    if entries.is_empty() {
+        return Found::new();
+    }
+    let with_shallow = |entries: &[&str], failures: &[Changed], objectives: &[usize]| {
+        let mut shallow = scenario.clone();
+        for name in assumed.iter().filter(|name| entries.contains(&without_place(name))) {
+            shallow.make_check_shallow(name);
+        }
+        counterfactual::of_design(evidence, &shallow, failures, objectives)
+    };
+    let condition = |entries: &[&str], otherwise| {
+        let key = format!("services.{}.health_check.deep", entries[0]);
+        VerdictCondition::new(
+            ConditionKind::DeepCheck,
+            entries.iter().map(ToString::to_string).collect(),
+            key,
+            Some(otherwise),
+        )
+    };
+
+    let failures = Vec::from_iter(evidence.failures());
+    let Consequences { mut figures, worse } = with_shallow(&entries, &failures, objectives);
+    let mut found = Found::new();
+    if entries.len() > 1 && !figures.is_empty() {
+        let failures: Vec<Changed> = worse.into_iter().map(|position| failures[position]).collect();
+        let affected = Vec::from_iter(figures.keys().copied());
+        for &entry in &entries {
+            for (number, otherwise) in with_shallow(&[entry], &failures, &affected).figures {
+                figures.remove(&number);
+                found.push((number, condition(&[entry], otherwise)));
+            }
+        }
+    }
+    found.extend(figures.into_iter().map(|(number, otherwise)| (number, condition(&entries, otherwise))));
+    found
+}
+
+/// Lets each managed service that is outside all sites fail with one site at a time.
+fn managed_services(evidence: &Evidence, passing: &[usize]) -> Found {
+    let system = evidence.system();
+    let scenario = evidence.study.scenario;
+    let goals = evidence.study.context.goals;
+    let mut found = Found::new();
+    for (service, spec) in (0..).zip(&system.services) {
+        if !spec.is_managed || spots(scenario, &scenario.services[&spec.name]) != [OUTSIDE] {
+            continue;
+        }
+        let mut objectives = passing.to_vec();
+        objectives.retain(|&number| {
+            let goal = &goals[number];
+            (goal.limits_recovery() || goal.limits_downtime())
+                && !scenario.accepted_by(goal.name).contains(&Accepted::ManagedService)
+                && goal.dependencies(system).contain(service)
+        });
+
+        let mut worst: BTreeMap<usize, Otherwise> = BTreeMap::new();
+        for (case, record) in evidence.failures() {
+            let joint = case.with_failure_in_sites(Component::Instance(spec.instances.start), system);
+            if objectives.is_empty() || joint.script.len() == case.script.len() {
+                continue;
+            }
+            for (number, otherwise) in counterfactual::of_failures(evidence, &[(&joint, record)], &objectives).figures {
+                if worst.get(&number).is_none_or(|known| otherwise.value > known.value) {
+                    worst.insert(number, otherwise);
+                }
+            }
+        }
+        for (number, otherwise) in worst {
+            let key = format!("services.{}.in", spec.base);
+            found.push((
+                number,
+                VerdictCondition::new(ConditionKind::ManagedService, vec![spec.name.clone()], key, Some(otherwise)),
+            ));
+        }
+    }
+    found
+}

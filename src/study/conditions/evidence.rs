@@ -1,0 +1,59 @@
+//! The trials from which conditions are derived.
+
+use crate::failures::case::Case;
+use crate::record::{Goal, Outcome, TrialRecord};
+use crate::trial::failure_study::FailureStudy;
+use hadr_core::event::EventKind;
+use hadr_scenario::Design;
+use hadr_sim::LoggedEvent;
+use hadr_sim::system::{Service, System};
+
+pub(crate) struct Evidence<'a> {
+    pub study: &'a FailureStudy<'a>,
+    /// Those of `study.cases`.
+    pub outcomes: &'a [Outcome],
+    /// The trial without failures.
+    pub normal: &'a TrialRecord,
+    pub design: &'a Design,
+    /// Whether the verdicts rest on random trials.
+    pub is_sampled: bool,
+}
+
+impl<'a> Evidence<'a> {
+    pub(super) fn system(&self) -> &'a System {
+        self.study.context.system
+    }
+
+    /// Each failure with its trial with mean times.
+    pub(super) fn failures(&self) -> impl Iterator<Item = (&'a Case, &'a TrialRecord)> + use<'a> {
+        self.study.cases.iter().zip(self.outcomes.iter().map(|outcome| &outcome.history))
+    }
+
+    pub(super) fn covered_by(&self, goal: &Goal) -> Vec<(&'a Case, &'a TrialRecord)> {
+        self.failures().filter(|(case, record)| counts_for(goal, case, record)).collect()
+    }
+}
+
+/// Whether an objective covers a failure. An annual one counts those with a rate, each at its usual time only.
+pub(super) fn counts_for(goal: &Goal, case: &Case, record: &TrialRecord) -> bool {
+    if goal.is_annual() {
+        let ([usual_name, _], ..) = case.apart_from_time();
+        case.disruption.mtbf.is_some() && case.disruption.name == *usual_name
+    } else {
+        goal.covers(&case.disruption, record)
+    }
+}
+
+/// The events of a logged trial in which a member or a copy of a service becomes primary.
+pub(super) fn promotions<'r>(
+    service: Service,
+    record: &'r TrialRecord,
+    system: &System,
+) -> impl Iterator<Item = &'r LoggedEvent> + use<'r> {
+    let spec = system.service(service);
+    let instances = spec.instances.clone().chain(spec.copies.clone());
+    let mut members: Vec<_> = instances.map(|instance| system.instance_subject(instance).name).collect();
+    members.extend(spec.members.iter().map(|&member| system.service(member).name.clone()));
+    let events = record.log.iter().filter(|logged| matches!(logged.event.kind, EventKind::Promoted { .. }));
+    events.filter(move |logged| members.contains(&logged.event.subject.name))
+}

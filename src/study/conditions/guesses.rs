@@ -1,0 +1,149 @@
+//! Compares the guessed values with the arithmetic of a verdict.
+
+use super::relevance::Aspect;
+use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::reason::{Arithmetic, ObstacleKind, Reason, ScenarioKey, Wait, WaitKind};
+use hadr_results::{Held, Verdict};
+use hadr_scenario::{Assumption, Design, without_place};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// By the path that states the value. Entries that inherit it with `like` share it.
+pub(super) struct Guesses<'d>(BTreeMap<String, Guess<'d>>);
+
+struct Guess<'d> {
+    line: Option<usize>,
+    /// The value in each entry that has it.
+    uses: Vec<&'d Assumption>,
+}
+
+/// A part of a figure, with the keys that set it.
+struct Part<'r> {
+    value: f64,
+    keys: Vec<&'r ScenarioKey>,
+}
+
+impl Part<'_> {
+    fn is_set_by(&self, path: &str) -> bool {
+        self.keys.iter().any(|key| overlap(&key.path, path))
+    }
+}
+
+impl<'d> Guesses<'d> {
+    pub fn of(design: &'d Design) -> Self {
+        let mut all: BTreeMap<String, Guess> = BTreeMap::new();
+        for assumption in design.guessed() {
+            let location = design.locate(&assumption.path);
+            all.entry(location.path).or_insert(Guess { line: location.line, uses: Vec::new() }).uses.push(assumption);
+        }
+        Self(all)
+    }
+
+    /// The conditions of a verdict, those with the largest part of its figure first. A pass has every guess among its
+    /// `candidates`, since any failure could become its worst. A miss has only those that its reason involves.
+    pub fn behind(
+        &self,
+        verdict: &Verdict,
+        reason: Option<&Reason>,
+        candidates: &[VerdictCondition],
+    ) -> Vec<VerdictCondition> {
+        if self.0.is_empty() {
+            return Vec::new();
+        }
+        let candidates: BTreeSet<&str> =
+            candidates.iter().filter(|one| one.is_guess()).map(|one| &*one.key).collect_tree();
+        let parts = reason.map(parts).unwrap_or_default();
+        let circumstances = reason.map(circumstances).unwrap_or_default();
+        let is_on_load = reason.is_some_and(depends_on_load);
+
+        let mut found = Vec::new();
+        let mut are_all_parts = true;
+        for (path, guess) in &self.0 {
+            let is_candidate = guess.uses.iter().any(|one| candidates.contains(&*one.path));
+            let weight: f64 = parts.iter().filter(|part| part.is_set_by(path)).map(|part| part.value).sum();
+            // The key of an annual term is a whole entry, with values that do not matter.
+            let is_part = weight > 0.0 && (is_candidate || !verdict.is_annual());
+            let is_limit = path.starts_with("objectives.");
+            let is_circumstance = circumstances.iter().any(|key| overlap(key, path))
+                || (is_on_load && matches!(Aspect::of(path), Aspect::Load | Aspect::Routing));
+            if is_part || (is_candidate && (verdict.verdict == Held::Met || is_limit || is_circumstance)) {
+                are_all_parts &= is_part;
+                found.push((if is_limit { f64::INFINITY } else { weight }, path, guess));
+            }
+        }
+        found.shared_sort_by(|a, b| b.0.partial_cmp(&a.0).expect("a figure is a number"));
+
+        let stated = parts.iter().filter(|part| found.iter().all(|(_, path, _)| !part.is_set_by(path)));
+        let is_missed_anyway = are_all_parts && stated.map(|part| part.value).sum::<f64>() > verdict.limit;
+        let is_decisive = verdict.verdict == Held::Met || !is_missed_anyway;
+        let mut conditions = Vec::new();
+        for (_, path, guess) in found {
+            let kind = ConditionKind::Guessed { value: guess.uses[0].value.clone(), is_decisive };
+            conditions.push(VerdictCondition {
+                line: guess.line,
+                ..VerdictCondition::new(kind, Vec::new(), path.clone(), None)
+            });
+        }
+        conditions
+    }
+}
+
+/// Whether one of two paths contains the other.
+fn overlap(first: &str, second: &str) -> bool {
+    first.split('.').zip(second.split('.')).all(|(one, other)| without_place(one) == without_place(other))
+}
+
+/// The summands of a figure, as far as a key sets them.
+fn parts(reason: &Reason) -> Vec<Part<'_>> {
+    let mut all = Vec::new();
+    match &reason.arithmetic {
+        Arithmetic::Recovery(path) => add_waits(&path.waits, None, &mut all),
+        Arithmetic::DataLoss(sum) | Arithmetic::Backlog(sum) | Arithmetic::Annual(sum) => {
+            all.extend(sum.terms.iter().map(|term| Part { value: term.value, keys: Vec::from_iter(&term.key) }));
+        }
+        _ => {}
+    }
+    all.retain(|part| !part.keys.is_empty());
+    all
+}
+
+/// The tasks of a busy team also depend on the key of that `team`.
+fn add_waits<'r>(waits: &'r [Wait], team: Option<&'r ScenarioKey>, all: &mut Vec<Part<'r>>) {
+    for wait in waits {
+        if wait.parts.is_empty() {
+            all.push(Part { value: wait.duration, keys: wait.key.iter().chain(team).collect() });
+        } else {
+            add_waits(&wait.parts, wait.key.as_ref(), all);
+        }
+    }
+}
+
+/// The paths of the keys that say why a figure is not lower, with the dependencies that lead to each obstacle.
+fn circumstances(reason: &Reason) -> Vec<String> {
+    let mut paths = reason.key_paths();
+    match &reason.arithmetic {
+        Arithmetic::Recovery(path) => {
+            paths.extend(["enter", "needs"].map(|key| format!("users.{}.{key}", path.subject)));
+            for (_, callers) in path.obstacles.iter().filter_map(|obstacle| obstacle.chain.split_last()) {
+                paths.extend(callers.iter().map(|caller| format!("services.{caller}.needs")));
+            }
+        }
+        Arithmetic::Utilization(load) => paths.push(format!("services.{}", load.pool)),
+        _ => {}
+    }
+    paths
+}
+
+fn depends_on_load(reason: &Reason) -> bool {
+    match &reason.arithmetic {
+        Arithmetic::Recovery(path) => {
+            path.waits.iter().any(|wait| wait.kind == WaitKind::SignIn)
+                || path
+                    .obstacles
+                    .iter()
+                    .any(|obstacle| matches!(obstacle.kind, ObstacleKind::Capacity | ObstacleKind::Host))
+        }
+        Arithmetic::Utilization(_) | Arithmetic::Backlog(_) => true,
+        _ => false,
+    }
+}

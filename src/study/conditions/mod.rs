@@ -1,0 +1,97 @@
+//! The conditions of verdicts: what the file did not confirm, and what could reverse a verdict.
+//!
+//! They are found in three steps, between which the report carries them, since a work directory may hold it meanwhile:
+//!
+//! 1. `collect` finds the candidates from the trials of the failures.
+//! 2. `complete_annual` keeps those of an annual objective that would take its estimate across the limit.
+//! 3. `settle` removes those that the file has settled, and those that the final verdict cannot have.
+
+mod backups;
+mod counterfactual;
+mod defaults;
+mod evidence;
+mod guesses;
+mod model_limits;
+mod on_call;
+mod readings;
+mod relevance;
+
+pub(super) use evidence::Evidence;
+pub(super) use readings::MissedReadings;
+
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::{Held, ReportBuilder};
+use hadr_scenario::Design;
+
+/// Also notes the limits of the model on which a pass rests.
+pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, report: &mut ReportBuilder) {
+    let goals = evidence.study.context.goals;
+    let may_pass = |&number: &usize| goals[number].is_annual() || report.objectives[number].verdict == Held::Met;
+    let passing: Vec<usize> = (0..goals.len()).filter(may_pass).collect();
+    let mut by_objective = relevance::guesses(evidence);
+    let mut simulated = defaults::all(evidence, &passing);
+    simulated.extend(readings::common_causes(evidence, &passing));
+    for (number, condition) in simulated {
+        by_objective[number].push(condition);
+    }
+
+    for (number, mut conditions) in by_objective.into_iter().enumerate() {
+        let goal = &goals[number];
+        if passing.contains(&number) {
+            conditions.extend(on_call::condition(goal, evidence));
+            conditions.extend(missed_readings.conditions(number, goal, evidence.system()));
+            conditions.extend(backups::untested(goal, evidence));
+            let notes = [report.notes(&report.objectives[number]), &model_limits::notes(goal, evidence)].concat();
+            report.set_notes(number, notes);
+        }
+        report.set_conditions(number, conditions);
+    }
+}
+
+/// For an annual objective that is met. So far, the figure of each candidate is what it would add to the estimate.
+pub(super) fn complete_annual(number: usize, readings: Vec<VerdictCondition>, report: &mut ReportBuilder) {
+    let verdict = &report.objectives[number];
+    let Some(mut conditions) = report.conditions(verdict).map(<[_]>::to_vec) else { return };
+    conditions.retain_mut(|condition| {
+        let Some(otherwise) = &mut condition.otherwise else { return true };
+        otherwise.value = (otherwise.value + verdict.value).min(1.0);
+        otherwise.value > verdict.limit
+    });
+    conditions.extend(readings);
+    report.set_conditions(number, conditions);
+}
+
+/// The keys of the report's reasons must have been located.
+pub(super) fn settle(report: &mut ReportBuilder, design: &Design) {
+    let guesses = guesses::Guesses::of(design);
+    for number in 0..report.objectives.len() {
+        let verdict = &report.objectives[number];
+        let Some(candidates) = report.conditions(verdict) else { continue };
+        let mut conditions = Vec::new();
+        if matches!(verdict.verdict, Held::Met | Held::Missed) {
+            conditions = guesses.behind(verdict, report.reason(&verdict.name), candidates);
+        }
+        for candidate in candidates.iter().filter(|candidate| !candidate.is_guess()) {
+            if verdict.verdict == Held::Met && !is_settled(candidate, &verdict.name, design) {
+                conditions.push(VerdictCondition { line: design.line(&candidate.key), ..candidate.clone() });
+            }
+        }
+        for condition in &conditions {
+            if let Some(assumption) = report.assumed.iter_mut().find(|assumption| assumption.path == condition.key) {
+                assumption.decides = true;
+            }
+        }
+        report.set_conditions(number, conditions);
+    }
+}
+
+/// A default is a candidate only where some place of its service takes it, so its key needs no check here.
+fn is_settled(condition: &VerdictCondition, objective: &str, design: &Design) -> bool {
+    match condition.kind.accepted_as() {
+        Some(item) => design.scenario.accepted_by(objective).contains(&item),
+        None => {
+            matches!(condition.kind, ConditionKind::FullService | ConditionKind::Writes)
+                && design.states(&condition.key)
+        }
+    }
+}

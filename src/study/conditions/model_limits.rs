@@ -1,0 +1,96 @@
+//! Notes on the passes that a known limit of the model may decide. No key settles these, so they are no conditions.
+
+use super::evidence::{Evidence, promotions};
+use crate::failures::case::Case;
+use crate::record::critical_path::Dependencies;
+use crate::record::{Goal, TrialRecord};
+use hadr_results::objective::note::Note;
+use hadr_sim::engine::TICK;
+use hadr_sim::system::{Component, Service, System, Who};
+
+/// How long routers may take to find another route, in seconds: the common default of BGP's hold time.
+const CONVERGENCE: f64 = 180.0;
+/// How long a write may stay in memory, in seconds: Linux's `dirty_expire_centisecs` plus `dirty_writeback_centisecs`.
+const WRITEBACK: f64 = 35.0;
+
+pub(super) fn notes(goal: &Goal, evidence: &Evidence) -> Vec<Note> {
+    if !goal.limits_recovery() && !goal.limits_data_loss() {
+        return Vec::new();
+    }
+    let system = evidence.system();
+    let needed = goal.dependencies(system);
+    let covered = evidence.covered_by(goal);
+    let mut notes = Vec::new();
+    if goal.limits_recovery() && goal.limit() < CONVERGENCE {
+        let mut links = Vec::new();
+        for name in covered.iter().flat_map(|(case, _)| bypassed_links(case, &needed, system)) {
+            if evidence.study.scenario.links.contains_key(&name) && !links.contains(&name) {
+                links.push(name);
+            }
+        }
+        if !links.is_empty() {
+            notes.push(Note::InstantRerouting { links });
+        }
+    }
+
+    for service in needed.services().filter(|&service| system.replicates(service)) {
+        let subject = &system.service(service).name;
+        if let Some((case, _)) =
+            covered.iter().find(|(case, record)| promotes_partial_copy(service, case, record, system))
+        {
+            notes.push(Note::UnfinishedResync { subject: subject.clone(), when: case.disruption.label() });
+        }
+        if goal.limits_data_loss()
+            && goal.limit() < WRITEBACK
+            && let Some(source) = evidence.design.unflushed_writes(subject)
+            && let Some((case, _)) = covered.iter().find(|(case, _)| fails_all_members(service, case, system))
+        {
+            notes.push(Note::UnflushedWrites {
+                subject: subject.clone(),
+                when: case.disruption.label(),
+                source: source.into(),
+            });
+        }
+    }
+    notes
+}
+
+/// The names of the failed links between needed sites that still reach each other.
+fn bypassed_links(case: &Case, needed: &Dependencies, system: &System) -> Vec<String> {
+    let mut names = Vec::new();
+    for (at, component) in case.failures(system) {
+        let Component::Link(link) = component else { continue };
+        let ends @ [from, to] = system.link(link).ends;
+        let is_needed = ends.iter().all(|&site| needed.may_need(Component::Place(system.place_of(site)), system));
+        if is_needed && case.state_before(at + TICK, system).health.can_reach(from, to) {
+            names.push(system.link(link).name.clone());
+        }
+    }
+    names
+}
+
+/// Whether a copy is promoted that was catching up out of order when the last failure before that came.
+fn promotes_partial_copy(service: Service, case: &Case, record: &TrialRecord, system: &System) -> bool {
+    if case.failures(system).all(|(at, _)| at == case.at) {
+        return false;
+    }
+    promotions(service, record, system).any(|promotion| {
+        let Some((failed_at, _)) = case.failures(system).filter(|(at, _)| *at <= promotion.at).last() else {
+            return false;
+        };
+        let state = case.state_before(failed_at, system);
+        system.partitions_of(service).any(|group| {
+            state.serve.partition(group).inconsistent_copies(failed_at).iter().any(|node| {
+                match system.node(group, node) {
+                    Who::Instance(instance) => system.instance_subject(instance).name == promotion.event.subject.name,
+                    _ => false,
+                }
+            })
+        })
+    })
+}
+
+fn fails_all_members(service: Service, case: &Case, system: &System) -> bool {
+    let state = case.state_before(case.last_failure() + TICK, system);
+    system.service(service).instances.clone().all(|instance| !state.health.up(instance))
+}

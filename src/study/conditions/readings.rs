@@ -1,0 +1,134 @@
+//! The stricter readings by which an RTO or an RPO would be missed.
+
+use super::counterfactual;
+use super::defaults::Found;
+use super::evidence::Evidence;
+use crate::execution::context::Context;
+use crate::failures::case::Case;
+use crate::failures::modes::Failure;
+use crate::record::{Goal, Key, Outcome, Reading};
+use crate::search::refine::exceeds;
+use hadr_core::ordering::SharedSort;
+use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_scenario::model::Accepted;
+use hadr_sim::system::{Component, System};
+use std::collections::BTreeMap;
+
+/// By objective, then by position in `Goal::readings`: the worst figure above the limit.
+#[derive(Default)]
+pub(crate) struct MissedReadings(BTreeMap<usize, BTreeMap<u32, Otherwise>>);
+
+impl MissedReadings {
+    /// Only the first `listed` outcomes have a whole record. The others are variations.
+    pub fn find(context: &Context, outcomes: &[Outcome], listed: usize) -> Self {
+        let mut all = Self::default();
+        for (number, goal) in context.goals.iter().enumerate() {
+            let key = Key::objective(number as u32);
+            let worst = all.0.entry(number).or_default();
+            for (index, outcome) in outcomes.iter().enumerate() {
+                let test = outcome.drawn.tests.get(&key).filter(|test| test.trials() > 0);
+                let mut missed = test.map(|test| test.missed_readings()).unwrap_or_default();
+                // As for the verdict itself, mean times suffice for a pair, which is timed for them.
+                let takes_mean_times = test.is_none() || outcome.disruption.is_sequence();
+                if takes_mean_times && index < listed && outcome.expected.contains_key(&key) {
+                    missed.extend(goal.exceeded_readings(&outcome.history, context.system));
+                }
+                for (position, value) in missed {
+                    if worst.get(&position).is_none_or(|known| exceeds(value, known.value)) {
+                        worst.insert(position, goal.otherwise(value, Some(outcome.disruption.label())));
+                    }
+                }
+            }
+        }
+        all
+    }
+
+    pub(super) fn conditions(&self, number: usize, goal: &Goal, system: &System) -> Vec<VerdictCondition> {
+        let mut all = Vec::new();
+        for (&position, otherwise) in self.0.get(&number).into_iter().flatten() {
+            let (kind, subject, key) = match goal.readings[position as usize] {
+                Reading::Feature(feature) => (ConditionKind::Features, Some(&system.feature(feature).name), "accepts"),
+                Reading::FullService => (ConditionKind::FullService, None, "level"),
+                Reading::Writes { service, .. } => {
+                    (ConditionKind::Writes, Some(&system.service(service).name), "until")
+                }
+                Reading::SinceCorruption => (ConditionKind::UndetectedCorruption, None, "accepts"),
+                Reading::DependencyData(service) => {
+                    (ConditionKind::DependencyData, Some(&system.service(service).name), "accepts")
+                }
+            };
+            all.push(VerdictCondition::new(
+                kind,
+                Vec::from_iter(subject.cloned()),
+                goal.key(key),
+                Some(otherwise.clone()),
+            ));
+        }
+        one_of_each_kind(all)
+    }
+}
+
+/// Where an objective covers the failure of an instance that has a `beta`, fails all instances of its service.
+pub(super) fn common_causes(evidence: &Evidence, passing: &[usize]) -> Found {
+    let Context { system, goals, .. } = *evidence.study.context;
+    let mut objectives = passing.to_vec();
+    objectives.retain(|&number| {
+        let goal = &goals[number];
+        let is_accepted = evidence.study.scenario.accepted_by(goal.name).contains(&Accepted::CommonCause);
+        (goal.limits_recovery() || goal.limits_data_loss()) && !is_accepted
+    });
+
+    let mut by_objective: BTreeMap<usize, Vec<VerdictCondition>> = BTreeMap::new();
+    for common in system.commons.iter().filter(|common| common.parts.len() > 1) {
+        let mut parts = Vec::new();
+        for &mode in &common.parts {
+            let failures = Failure::all(system.failure_mode(mode).component(), system).into_iter();
+            parts.extend(failures.filter(|failure| failure.failure_mode == Some(mode) && failure.is_stated(system)));
+        }
+        for (case, record) in evidence.failures() {
+            let Some(component @ Component::Instance(instance)) = case.single_component(system) else { continue };
+            let modes = case.failure_modes(system);
+            let is_same_mode = modes.is_empty() || modes.iter().any(|mode| common.parts.contains(mode));
+            if !is_same_mode || parts.iter().all(|part| part.component != component) {
+                continue;
+            }
+            let actions = parts.iter().flat_map(|part| part.actions(case.at, system)).collect();
+            let together = Case::new(case.disruption.clone(), actions);
+            for (number, otherwise) in
+                counterfactual::of_failures(evidence, &[(&together, record)], &objectives).figures
+            {
+                let subjects = vec![system.service(system.service_of(instance)).name.clone()];
+                let otherwise = Some(Otherwise { when: None, ..otherwise });
+                let condition = VerdictCondition::new(
+                    ConditionKind::CommonCause,
+                    subjects,
+                    goals[number].key("accepts"),
+                    otherwise,
+                );
+                by_objective.entry(number).or_default().push(condition);
+            }
+        }
+    }
+
+    let mut found = Found::new();
+    for (number, conditions) in by_objective {
+        found.extend(one_of_each_kind(conditions).into_iter().map(|condition| (number, condition)));
+    }
+    found
+}
+
+/// The worst condition of each kind, with the subjects of the others after its own.
+fn one_of_each_kind(mut all: Vec<VerdictCondition>) -> Vec<VerdictCondition> {
+    let value = |condition: &VerdictCondition| condition.otherwise.as_ref().map_or(0.0, |figure| figure.value);
+    all.shared_sort_by(|a, b| value(b).total_cmp(&value(a)));
+    let mut merged: Vec<VerdictCondition> = Vec::new();
+    for mut condition in all {
+        if let Some(worst) = merged.iter_mut().find(|known| known.kind == condition.kind) {
+            condition.subjects.retain(|subject| !worst.subjects.contains(subject));
+            worst.subjects.append(&mut condition.subjects);
+        } else {
+            merged.push(condition);
+        }
+    }
+    merged
+}

@@ -1,0 +1,234 @@
+//! Which guessed values could change the figure of an objective, by what each describes and what its failures involve.
+//!
+//! A value that is not known to be irrelevant counts.
+
+use super::evidence::Evidence;
+use super::on_call::used_runbooks;
+use crate::record::Goal;
+use crate::structure::independence::Influence;
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_scenario::{Assumption, without_place};
+use hadr_sim::Injection;
+use hadr_sim::engine::on_grid;
+use hadr_sim::system::{Component, System};
+use std::collections::BTreeSet;
+
+/// What a key describes.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Aspect {
+    Price,
+    FailureRate,
+    Repair,
+    /// How old a backup is when it is needed.
+    RecoveryPoint,
+    RestoreTime,
+    /// Whether there is a backup to restore.
+    Backup,
+    Lag,
+    Load,
+    Failback,
+    /// What calls what.
+    Routing,
+    /// How many copies there are, and where.
+    Layout,
+    /// Any other time or rule of a recovery.
+    Recovery,
+}
+
+impl Aspect {
+    /// The innermost known key of a path decides. The name of the entry is no key.
+    pub fn of(path: &str) -> Self {
+        let keys: Vec<&str> = path.split('.').collect();
+        for (depth, key) in keys.iter().enumerate().skip(2).rev() {
+            let is_in = |outer: &str| keys[2..depth].contains(&outer);
+            return match *key {
+                "cost" | "cost_each" | "downtime_cost" | "data_loss_cost" | "growth" => Self::Price,
+                "mtbf" | "sla" | "beta" | "outages" => Self::FailureRate,
+                "mttr" | "repair" | "failures" => Self::Repair,
+                "every" | "logs_every" if is_in("backups") => Self::RecoveryPoint,
+                "noticed_after" if is_in("restore") || is_in("corruptions") => Self::RecoveryPoint,
+                "restore" | "data" => Self::RestoreTime,
+                "backups" | "corruptions" => Self::Backup,
+                _ if is_in("backups") || keys[0] == "people" => continue,
+                "lag" | "batches" => Self::Lag,
+                "count" | "rate" | "demand" | "writes" if keys[0] == "users" => Self::Load,
+                "capacity_each" | "capacities" | "size_each" | "load" | "load_without" | "autoscale" => Self::Load,
+                "failback" => Self::Failback,
+                "needs" | "enter" | "fallback" | "split" | "members" => Self::Routing,
+                "in" | "in_each" | "instances" | "zones" | "runs_on" | "placement" | "min_available" | "stored_on"
+                | "stateful" | "copies" | "replication" | "partitions" | "bandwidth" | "write_rate" => Self::Layout,
+                "failover" if depth + 1 == keys.len() => Self::Layout,
+                _ => continue,
+            };
+        }
+        Self::Recovery
+    }
+}
+
+/// By objective: the guesses that bear on it, each with its own path as its key.
+pub(super) fn guesses(evidence: &Evidence) -> Vec<Vec<VerdictCondition>> {
+    let goals = evidence.study.context.goals;
+    let guessed: Vec<&Assumption> = evidence.design.guessed().collect();
+    let mut by_objective = vec![Vec::new(); goals.len()];
+    if guessed.is_empty() {
+        return by_objective;
+    }
+    let influence = Influence::new(evidence.system());
+    for (goal, conditions) in goals.iter().zip(&mut by_objective) {
+        let involved = Involved::new(goal, evidence, &influence);
+        for guess in guessed.iter().filter(|guess| involved.includes(&guess.path, goal, evidence)) {
+            let kind = ConditionKind::Guessed { value: guess.value.clone(), is_decisive: true };
+            conditions.push(VerdictCondition::new(kind, Vec::new(), guess.path.clone(), None));
+        }
+    }
+    by_objective
+}
+
+/// Entries or whole sections of a file, such as `services.web`.
+#[derive(Default)]
+struct Entries(BTreeSet<String>);
+
+impl Entries {
+    fn add(&mut self, section: &str, name: &str) {
+        self.0.insert(format!("{section}.{}", without_place(name)));
+    }
+
+    fn add_sections(&mut self, sections: &[&str]) {
+        self.0.extend(sections.iter().map(ToString::to_string));
+    }
+
+    fn contain(&self, path: &str) -> bool {
+        self.0.contains(path) || path.match_indices('.').any(|(end, _)| self.0.contains(&path[..end]))
+    }
+}
+
+/// The parts of a design that the failures of one objective involve.
+#[derive(Default)]
+struct Involved {
+    /// Its subjects, and what they need.
+    needed: Entries,
+    /// Those of them that a covered failure can affect, and the people and runbooks that recover them.
+    recovered: Entries,
+    /// What is repaired while its clock runs.
+    repaired: Entries,
+    damages_data: bool,
+    /// Whether anything that fails comes back.
+    has_return: bool,
+}
+
+impl Involved {
+    fn new(goal: &Goal, evidence: &Evidence, influence: &Influence) -> Self {
+        let system = evidence.system();
+        let needed = goal.dependencies(system);
+        let mut involved = Self::default();
+        let mut reaches = Vec::new();
+        let mut reaches_all = goal.is_annual();
+        for (case, record) in evidence.covered_by(goal) {
+            involved.damages_data |= case.damages_data(system);
+            involved.has_return |= case.disruption.lasts.is_finite();
+            reaches_all |= case.disruption.is_scripted() || !case.corrupted(system).is_empty();
+            reaches.extend(case.failures(system).map(|(_, component)| influence.reach(component, system)));
+            if let Some(incident) = case.incident() {
+                involved.needed.add("incidents", incident);
+            }
+
+            let mut repairs = record.repaired.clone();
+            for &(at, action) in &case.script {
+                if let Injection::Repair(component) = action {
+                    repairs.push((component, at));
+                }
+            }
+            let interruptions = goal.covered_interruptions(record, system);
+            // A failure without an effect may be one that is tolerated for longer than it lasts.
+            let is_tolerated = record.severity() == 0.0 && has_tolerance(system);
+            for (component, at) in repairs {
+                let is_awaited = interruptions.iter().any(|one| one.start < on_grid(at) && on_grid(at) <= one.end);
+                if needed.may_need(component, system) && (is_awaited || is_tolerated || !goal.limits_recovery()) {
+                    involved.add_repair(component, system);
+                }
+            }
+        }
+
+        for service in needed.services() {
+            involved.needed.add("services", &system.service(service).name);
+            if reaches_all || reaches.iter().any(|reach| reach.has_service(service)) {
+                involved.recovered.add("services", &system.service(service).name);
+            }
+        }
+        for &group in needed.users() {
+            involved.needed.add("users", &system.user_group(group).name);
+            involved.recovered.add("users", &system.user_group(group).name);
+        }
+        for runbook in used_runbooks(goal, evidence).into_iter().map(|runbook| system.runbook(runbook)) {
+            involved.recovered.add("people", &system.person(runbook.by).name);
+            if let Some(name) = &runbook.name {
+                involved.recovered.add("runbooks", name);
+            }
+        }
+        if let Some(feature) = goal.feature() {
+            involved.needed.add("features", feature);
+        }
+        involved.needed.add_sections(&["places", "links", "assume", "bad_releases"]);
+        involved.recovered.add_sections(&["assume", "bad_releases"]);
+        if goal.is_annual() || goal.covers_pairs() {
+            involved.recovered.add_sections(&["maintenance", "spares"]);
+        }
+        involved
+    }
+
+    fn add_repair(&mut self, component: Component, system: &System) {
+        self.repaired.add_sections(&["assume"]);
+        match component {
+            Component::Instance(instance) | Component::Work(instance) => {
+                self.repaired.add("services", &system.service(system.service_of(instance)).name);
+            }
+            Component::Place(_) => self.repaired.add_sections(&["places"]),
+            Component::Link(_) => self.repaired.add_sections(&["links"]),
+            Component::Release(_) => {}
+        }
+        if system.modes_of(component).any(|mode| system.mode_of(mode).crew.is_some()) {
+            self.recovered.add_sections(&["people", "spares"]);
+        }
+    }
+
+    fn includes(&self, path: &str, goal: &Goal, evidence: &Evidence) -> bool {
+        let is_needed = self.needed.contain(path);
+        match path.split('.').next() {
+            Some("objectives") => return format!("{path}.").starts_with(&format!("objectives.{}.", goal.name)),
+            Some("incidents") => return is_needed,
+            _ => {}
+        }
+        let is_on_data = goal.limits_data_loss() || goal.limits_loss_frequency();
+        let is_on_time = !is_on_data && !goal.limits_load();
+        match Aspect::of(path) {
+            Aspect::Price => false,
+            Aspect::FailureRate => is_needed && goal.is_annual(),
+            Aspect::Repair if goal.is_annual() => is_needed,
+            Aspect::Repair => is_on_time && self.repaired.contain(path),
+            Aspect::RecoveryPoint => is_needed && self.damages_data && is_on_data,
+            Aspect::RestoreTime => is_needed && self.damages_data && (is_on_time || goal.is_annual()),
+            Aspect::Backup => is_needed && self.damages_data && !goal.limits_load(),
+            Aspect::Lag => is_needed && is_on_data,
+            Aspect::Load if is_on_data => false,
+            // Other users and guests compete for the same pools and hosts.
+            Aspect::Load if path.starts_with("users.") => follows_load(goal, evidence),
+            Aspect::Load => is_needed || path.ends_with(".size_each"),
+            Aspect::Failback => !is_on_data && self.has_return && self.recovered.contain(path),
+            Aspect::Routing => is_needed && !is_on_data,
+            Aspect::Layout => is_needed,
+            Aspect::Recovery => is_on_time && self.recovered.contain(path),
+        }
+    }
+}
+
+fn has_tolerance(system: &System) -> bool {
+    system.placements().iter().flat_map(|placement| &placement.needs).any(|need| need.tolerate > 0.0)
+}
+
+/// Whether the number of users can change the figure of an objective.
+fn follows_load(goal: &Goal, evidence: &Evidence) -> bool {
+    let mut steps = evidence.study.scenario.runbooks.values().flat_map(|runbook| &runbook.steps);
+    !(goal.limits_recovery() || goal.limits_downtime())
+        || !evidence.system().graph.load_dependent.is_empty()
+        || steps.any(|step| step.duration.per_1000_users.0 > 0.0)
+}

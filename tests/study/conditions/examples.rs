@@ -1,0 +1,372 @@
+//! One design for each kind of condition, with its figure by arithmetic and the setting that settles it.
+
+use super::{conditions, field, judge};
+use crate::support::Tolerance::Relative;
+use crate::support::{assert_near, assert_no_note, assert_says, files, hadr, hadr_in, read, run, temp_dir};
+use hadr::results::Held;
+use hadr::{Report, view};
+use hadr_results::objective::note::Note;
+
+const HOUR: f64 = 3600.0;
+
+/// The objective `o` is met with just this condition, and without any after each of the `settling` settings.
+#[track_caller]
+fn assert_condition(text: &str, kind: &str, hours: Option<f64>, settling: &[&str]) {
+    let report = judge(text, &[]);
+    assert_eq!((report.objectives[0].verdict, field(&report, "kind")), (Held::Met, vec![kind.to_owned()]));
+    if let Some(hours) = hours {
+        assert_near!(conditions(&report)[0]["otherwise"]["value"].as_f64().unwrap(), hours * HOUR, Relative(0.02));
+    }
+    let clause = report.conditions(&report.objectives[0]).unwrap()[0].clause();
+    assert_says(report.objectives[0].note.as_ref().unwrap(), &[&clause]);
+    assert_says(&summary(&report), &["PASS: 1 of 1 objective met, 1 with conditions", &clause]);
+    assert!(hadr_results::from_json(&hadr_results::to_json(&report)).unwrap() == report);
+    for setting in settling {
+        assert_eq!(field(&judge(text, &[setting]), "kind"), [""; 0], "{setting}");
+    }
+}
+
+fn summary(report: &Report) -> String {
+    view::TextStyle::new(false).verdict(report)
+}
+
+const FEATURE: &str = "
+hadr: 1
+places: {dc: {failures: none}}
+services: {pool: {instances: 3}, mediation: {mtbf: 2 per year, mttr: {uniform: [8 h, 8 h]}}}
+features: {im: {}, calls: {needs: mediation}}
+users: {staff: {count: 1000, enter: pool}}
+objectives: {o: {rto: 5 min}}
+";
+
+#[test]
+fn a_feature_that_stays_down() {
+    let settling = ["objectives.o.accepts=features", "objectives.o.of=im", "services.mediation.instances=2"];
+    assert_condition(FEATURE, "features", Some(8.0), &settling);
+}
+
+/// An exponential repair of 2 min exceeds 3 min in exp(-1.5) = 22% of the trials, and 20 min in almost none.
+#[test]
+fn a_reading_is_judged_at_the_confidence_of_its_objective() {
+    let kinds = |limit| field(&judge(FEATURE, &["services.mediation.mttr={exponential: 2 min}", limit]), "kind");
+    assert_eq!(kinds("objectives.o.rto=3 min"), ["features"]);
+    assert_eq!(kinds("objectives.o.rto=20 min"), [""; 0]);
+}
+
+/// From Friday 17:00 to Monday 09:00 are 64 h.
+#[test]
+fn a_reading_is_judged_at_its_own_worst_time() {
+    let text = "
+hadr: 1
+services:
+  pool: {instances: 3}
+  mediation: {instances: 2, mttr: {uniform: [5 days, 5 days]}, failover: {decided_by: admin}}
+people: {admin: {hours: Mon-Fri 09:00-17:00}}
+features: {calls: {needs: mediation}}
+users: {staff: {count: 1000, enter: pool}}
+objectives: {o: {rto: 2 days}}
+";
+    assert_condition(text, "features", Some(64.25), &["objectives.o.rto=3 days"]);
+}
+
+#[test]
+fn degraded_service() {
+    let text = "
+hadr: 1
+services:
+  pool: {instances: 3, needs: {sql: {tolerate: 30 min, then: limited}}}
+  sql: {mttr: {uniform: [24 h, 24 h]}}
+users: {north: {count: 10000, enter: pool}}
+objectives: {o: {rto: 30 min}}
+";
+    assert_condition(text, "full_service", Some(23.5), &["objectives.o.level=limited", "objectives.o.level=full"]);
+}
+
+#[test]
+fn the_time_until_a_corruption_is_noticed() {
+    let design = "
+hadr: 1
+people: {on-call: {notice: 0 s, decide: 0 s}}
+users: {staff: {count: 100, enter: db}}
+objectives: {o: {rto: 4 h}}
+services:
+  db:
+    instances: 2
+    failover: patroni
+    backups: {b: {every: 6 h}}
+    restore: {noticed_after: 2 h, duration: 3 h}
+";
+    for cause in ["incidents: {ransomware: {corrupt: db}}", "    corruptions: {ransomware: {mtbf: 20 years}}"] {
+        let settling = ["objectives.o.accepts=undetected_corruption", "objectives.o.rto=5.1 h"];
+        assert_condition(&format!("{design}{cause}"), "undetected_corruption", Some(5.0), &settling);
+    }
+}
+
+#[test]
+fn a_common_cause() {
+    let text = "
+hadr: 1
+services: {db: {instances: 2, failover: patroni, failures: {crash: {mtbf: 1 year, mttr: 8 h, beta: 20%}}}}
+users: {c: {count: 800, enter: db}}
+objectives: {o: {rto: 5 min}}
+";
+    assert_condition(
+        text,
+        "common_cause",
+        Some(8.0),
+        &["objectives.o.accepts=common_cause", "objectives.o.rto=9 days"],
+    );
+}
+
+#[test]
+fn writes_that_are_few() {
+    for subject in ["db", "shoppers"] {
+        let text = format!(
+            "
+hadr: 1
+services:
+  db:
+    instances: 3
+    mttr: {{uniform: [8 h, 8 h]}}
+    failover: {{decided_by: dba, replication: asynchronous, read_from: replicas}}
+people: {{dba: {{notice: 1 h, decide: 1 h}}}}
+users: {{shoppers: {{rate: 1000 rps, writes: 1%, enter: db}}}}
+objectives: {{o: {{rto: 5 min, of: {subject}}}}}
+"
+        );
+        assert_condition(&text, "writes", Some(2.0), &["objectives.o.until=99% of users", "users.shoppers.writes=0%"]);
+    }
+}
+
+#[test]
+fn the_data_of_a_dependency() {
+    let text = "
+hadr: 1
+places: [prod, dr]
+services:
+  db: {in: prod, failover: {decided_by: on-call}, copies: {dr: {lag: 1 h}}}
+  app: {in: prod, failover: {decided_by: on-call}, copies: dr, needs: db}
+users: {c: {count: 1000, enter: app}}
+objectives: {o: {rpo: 15 min, of: app, after: disaster}}
+";
+    assert_condition(text, "dependency_data", Some(1.0), &["objectives.o.accepts=dependency_data"]);
+}
+
+fn two_sites(services: &str) -> String {
+    format!(
+        "
+hadr: 1
+assume: {{site: {{mttr: {{uniform: [10 h, 10 h]}}}}, server: {{mttr: {{uniform: [6 h, 6 h]}}}}}}
+places: [east, west]
+services: {services}
+users: {{c: {{count: 1000, enter: app@east, fallback: app@west}}}}
+objectives: {{o: {{rto: 15 min, after: [site, instance]}}}}
+"
+    )
+}
+
+#[test]
+fn a_managed_service_without_a_place() {
+    let text = two_sites("{db: {sla: 99.99%}, app: {in_each: [east, west], needs: db}}");
+    assert_condition(
+        &text,
+        "managed_service",
+        Some(10.0),
+        &["objectives.o.accepts=managed_service", "services.db.in=east"],
+    );
+}
+
+#[test]
+fn an_overload_that_is_served() {
+    let text = two_sites("{app: {in_each: {east: {instances: 6}, west: {instances: 1}}, capacity_each: 250 users}}");
+    assert_condition(&text, "served_overload", Some(10.0), &["services.app.overload=serve", "objectives.o.rto=11 h"]);
+}
+
+#[test]
+fn a_deep_check_that_moves_users() {
+    let text = two_sites("{db: {in_each: [east, west]}, app: {in_each: [east, west], instances: 2, needs: db}}");
+    let settling = ["services.app.health_check.deep=true", "assume.health_check.deep=true", "objectives.o.after=site"];
+    assert_condition(&text, "deep_check", Some(6.0), &settling);
+}
+
+#[test]
+fn backups_that_no_failure_needs() {
+    let text = "
+hadr: 1
+services: {db: {backups: {nightly: {every: 1 day}}}}
+users: {staff: {count: 100, enter: db}}
+objectives: {o: {rpo: 2 days}}
+";
+    let settling = ["objectives.o.accepts=untested_backups", "incidents.bad={corrupt: db}"];
+    assert_condition(text, "untested_backups", None, &settling);
+}
+
+/// Calls are down for 2 × 8 h a year, and a shallow check adds 4 × 6 h.
+#[test]
+fn an_availability_has_conditions_too() {
+    let deep = two_sites("{db: {in_each: [east, west], mtbf: 4 per year}, app: {in_each: [east, west], needs: db}}");
+    for (text, kind, hours) in [(FEATURE, "features", 16.0), (&deep, "deep_check", 24.0)] {
+        let annual = |target: &str| {
+            let objective = format!("objectives.a={{availability: {target}}}");
+            run(&read(text, &[&objective]).designs[0], &Default::default())
+        };
+        let report = annual("99.9%");
+        assert_eq!(field(&report, "kind"), [kind]);
+        let added = conditions(&report)[0]["otherwise"]["value"].as_f64().unwrap() - report.objectives[0].value;
+        assert_near!(added * 8766.0, hours, Relative(0.2));
+        assert_eq!(field(&annual("99.5%"), "kind"), [""; 0]);
+    }
+}
+
+/// The recovery takes a guessed hour, and 6 h of stated work.
+const GUESSED: &str = "
+hadr: 1
+people: {team: {notice: 0 s, decide: 1 h, guessed: [decide]}}
+services:
+  erp:
+    mtbf: 5 years
+    backups: {nightly: {every: 1 day}}
+    restore: {decided_by: team, duration: 6 h, noticed_after: 1 min}
+    guessed: [mtbf, backups.nightly.every]
+users: {staff: {count: 100, enter: erp, guessed: [count]}}
+incidents: {bad: {corrupt: erp}}
+objectives:
+  a: {rto: 8 h, after: bad}
+  b: {rto: 6.5 h, after: bad}
+  c: {rto: 4 h, after: bad}
+  d: {rpo: 1 h, after: bad}
+";
+
+#[test]
+fn the_headline_counts_the_verdicts_that_a_guess_could_reverse() {
+    let report = judge(GUESSED, &[]);
+    assert_eq!(field(&report, "key"), ["people.team.decide"]);
+    assert_eq!(report.conditions(&report.objectives[3]).unwrap()[0].key, "services.erp.backups.nightly.every");
+    let text = summary(&report);
+    assert_says(
+        &text,
+        &[
+            "FAIL: 3 of 4 objectives missed, 2 on guessed values, 1 met with conditions",
+            "Condition of “b” and “a”: the verdict rests on the guessed `people.team.decide` (1 h)",
+            "The stated values alone exceed the limit",
+        ],
+    );
+    assert!(text.find("FAIL  c").unwrap() < text.find("FAIL  d").unwrap(), "{text}");
+}
+
+#[test]
+fn a_guessed_limit_is_a_condition() {
+    let text = format!("{FEATURE}guessed: [objectives.o.rto.at_most]");
+    assert_eq!(field(&judge(&text, &["objectives.o.of=im"]), "key"), ["objectives.o.rto.at_most"]);
+}
+
+#[test]
+fn only_strict_changes_the_exit_code() {
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), FEATURE).unwrap();
+    let run = |options: &str| hadr_in(directory.path(), &format!("run s.yaml -P study.year.trials=2 {options}"));
+    run("").exits(0);
+    run("--strict --work-dir work").exits(5);
+    hadr_in(directory.path(), "resume work --strict").exits(5);
+    run("--strict --timeline mediation").exits(5);
+    run("--strict -P objectives.o.accepts=features").exits(0);
+    run("--strict -P objectives.o.rto=1s").exits(4);
+}
+
+#[test]
+fn an_older_result_says_that_its_conditions_were_not_checked() {
+    let mut saved = serde_json::to_value(judge(FEATURE, &["objectives.o.of=im"])).unwrap();
+    saved["objectives"][0].as_object_mut().unwrap().remove("conditions").unwrap();
+    assert_says(&summary(&hadr_results::from_json(&saved.to_string()).unwrap()), &["were not checked"]);
+}
+
+#[test]
+fn the_templates_and_the_flagship_have_no_conditions() {
+    let mut paths = files("src/hadr/cli/templates", "yaml");
+    paths.push("scenarios/lync-paired-datacenters.yaml".into());
+    for path in paths {
+        let options = "--variant baseline --trials 1 --format json";
+        let saved = hadr(&format!("run {} {options}", path.display())).exits_with_any(&[0, 4]).stdout;
+        let report = hadr_results::from_json(&saved).unwrap();
+        for objective in &report.objectives {
+            assert_eq!(report.conditions(objective), Some(&[][..]), "{}", path.display());
+        }
+    }
+}
+
+#[test]
+fn an_item_that_no_objective_can_have_gets_a_warning() {
+    let warnings = |objective| read(FEATURE, &[objective]).warnings.render(false);
+    assert_says(&warnings("objectives.o.accepts=dependency_data"), &["this item of `accepts` has no effect"]);
+    assert_eq!(warnings("objectives.o.accepts=features"), "");
+}
+
+/// A design has a note on a limit of the model, but not after a setting that takes the decision from that limit.
+#[track_caller]
+fn assert_limit(text: &str, is_note: fn(&Note) -> bool, setting: &str) {
+    let report = judge(text, &[]);
+    assert!(report.notes(&report.objectives[0]).iter().any(is_note), "{:?}", report.objectives[0].note);
+    assert_no_note(&judge(text, &[setting]), is_note);
+}
+
+#[test]
+fn a_pass_names_the_limits_of_the_model_that_decide_it() {
+    let links = "
+hadr: 1
+places: [hq, branch]
+links: {mpls: {between: [hq, branch]}, lte: {between: [hq, branch]}}
+services: {pbx: {in: hq}}
+users: {p: {count: 500, in: branch, enter: pbx}}
+objectives: {o: {rto: 5 s, after: link}}
+";
+    assert_limit(links, |note| matches!(note, Note::InstantRerouting { .. }), "objectives.o.rto=1 h");
+    let drbd = "
+hadr: 1
+services: {nfs: {instances: 2, failover: drbd}}
+users: {p: {count: 500, enter: nfs}}
+incidents: {i: [{at: 1 h, crash: nfs/2, for: 2 h}, {at: 185 min, destroy: nfs/1, for: 2 days}]}
+objectives: {o: {rto: 1 h, rpo: 4 h, after: incident}}
+";
+    assert_limit(drbd, |note| matches!(note, Note::UnfinishedResync { .. }), "incidents.i.2.at=10 h");
+    let kafka = "
+hadr: 1
+services: {kafka: {instances: 3, failover: kafka}}
+users: {p: {rate: 100 rps, enter: kafka}}
+objectives: {o: {rpo: 0 s, after: site}}
+";
+    assert_limit(kafka, |note| matches!(note, Note::UnflushedWrites { .. }), "objectives.o.after=instance");
+}
+
+#[test]
+fn a_miss_of_a_lost_pool_says_when_its_users_are_back() {
+    let text = two_sites("{app: {in_each: [east, west], instances: 2}}");
+    let report = judge(&text, &["objectives.o.of=app"]);
+    assert_says(report.objectives[0].note.as_ref().unwrap(), &["c after 2.", "remove `of`"]);
+    assert_no_note(&judge(&text, &["objectives.o.of=app@east"]), |note| matches!(note, Note::UsersBackSooner { .. }));
+}
+
+#[test]
+fn a_reason_counts_the_partitions_without_a_primary_too() {
+    let text = "
+hadr: 1
+services:
+  api: {instances: 2, needs: brokers}
+  brokers: {instances: 6, capacity_each: 3000 users, failover: {like: kafka, partitions: {count: 7, copies: 3}}}
+users: {buyers: {count: 7000, enter: api}}
+objectives: {o: {utilization: {at_most: 75%, of: brokers}}}
+";
+    assert_says(&summary(&judge(text, &[])), &["3 of 7 partitions, and at most 2 on each of 5 would give 67%"]);
+}
+
+#[test]
+fn an_overload_of_normal_operation_has_its_duration() {
+    let text = "
+hadr: 1
+services: {app: {capacity_each: 80 users, overload: serve}}
+users: {staff: {count: 100, enter: app}}
+";
+    let peaks = "users.staff.demand={base: 10%, periods: [{hours: Mon-Fri 09:00-11:00, level: 100%}]}";
+    assert_says(&summary(&judge(text, &[])), &["over capacity all the time"]);
+    assert_says(&summary(&judge(text, &[peaks])), &["over capacity for 10 h a week"]);
+    assert_says(&summary(&judge(text, &[peaks, "services.app.overload=refuse"])), &["full for 10 h a week"]);
+}

@@ -1,0 +1,23 @@
+//! The conditions of verdicts.
+
+mod examples;
+mod generated;
+
+use crate::support::{read, run_failures};
+use hadr::Report;
+use hadr::study::Asked;
+use serde_json::Value;
+
+fn judge(text: &str, settings: &[&str]) -> Report {
+    run_failures(read(text, settings).designs.remove(0), &Asked { trials: Some(1), threads: 1, ..Asked::default() })
+}
+
+/// Those of the first objective, as a saved result has them.
+fn conditions(report: &Report) -> Vec<Value> {
+    let all = report.conditions(&report.objectives[0]).expect("they are checked");
+    all.iter().map(|condition| serde_json::to_value(condition).unwrap()).collect()
+}
+
+fn field(report: &Report, name: &str) -> Vec<String> {
+    conditions(report).iter().map(|condition| condition[name].as_str().unwrap().to_owned()).collect()
+}
