@@ -86,7 +86,7 @@ asynchronous: {lag: 1 s, assumed: [lag]}
 
 users: {writes: 100%, via: dns}
 period: {level: 100%}
-dns: {ttl: 60 s, health_check: route-53, source: "Amazon Route 53, health checks and DNS failover"}
+dns: {ttl: 60 s, health_check: route-53, source: "Amazon Route 53, health checks and DNS failover", assumed: [ttl]}
 feature: {works_in_limited_mode: false}
 person: {notice: 5 min, decide: 10 min, act: 0 s, assumed: [notice, decide]}
 runbook: {by: on-call}

@@ -11,6 +11,7 @@
 # proportional  keys that keep their ratio to another setting if a file changes that
 # documented    what the vendor says where it contradicts the default of a copy or a backup; `check` then warns.
 #               With `unflushed_writes`, an RPO that is met although all members fail gets a note.
+#               `own_voters` is what `managed` stands for, if users have to run that themselves.
 failover:
   active-passive: # Times and replication are the defaults of the language.
     version: a generic pair
@@ -25,6 +26,7 @@ failover:
         source: "Corosync 3.1, votequorum(5): two_node sets the quorum to 1"
   patroni:
     version: Patroni 3 and 4
+    documented: {own_voters: "Patroni's consensus store"}
     covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 30 s, renew: 10 s, poll: 500 ms}}
@@ -43,6 +45,7 @@ failover:
         source: "Patroni, replication modes: synchronous_mode promotes only a standby that is certain to have all commits"
   pg-auto-failover:
     version: pg_auto_failover 2
+    documented: {own_voters: "the monitor"}
     covers: {members: 2.., witnesses: 0..1}
     witness: managed
     witness_role: monitor
@@ -70,6 +73,7 @@ failover:
         assumed: [max_lag]
   cloudnative-pg:
     version: CloudNativePG 1.27
+    documented: {own_voters: "the Kubernetes API"}
     witness: managed # The operator and the Kubernetes API.
     witness_role: monitor
     quorum: 2 # The isolation check stops a primary that reaches neither the API nor a replica.
@@ -275,6 +279,7 @@ failover:
     assumed: [promotion]
   orchestrator:
     version: orchestrator 3.2
+    documented: {own_voters: "orchestrator"}
     covers: {members: 2..}
     witness: managed
     witness_role: monitor
@@ -495,7 +500,7 @@ failover:
     assumed: [promotion]
   kafka:
     version: Kafka 3.9 with KRaft
-    documented: {unflushed_writes: "Kafka does not flush each write"}
+    documented: {unflushed_writes: "Kafka does not flush each write", own_voters: "the quorum of controllers"}
     covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 9 s, renew: 2 s}}

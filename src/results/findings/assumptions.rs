@@ -3,7 +3,7 @@
 use super::Candidate;
 use crate::failure::overload;
 use crate::figure::cut_set::{Cause, CauseKind};
-use crate::objective::reason::{Arithmetic, Reason, Wait};
+use crate::objective::reason::{Arithmetic, Reason};
 use crate::report::weakness::{TimedPhase, WeaknessKind};
 use crate::{Held, Report, Scope};
 use hadr_core::event::{Subject, SubjectKind};
@@ -16,27 +16,56 @@ use std::collections::BTreeSet;
 /// The annual rows with a `because` whose failure rates are marked.
 const TOP_CAUSES: usize = 3;
 
-/// Assumed values on the critical path of an RTO on which its verdict depends: halving or doubling one would reverse it.
+/// A summand of a recovery time or a data loss, with the path of the key that sets it.
+struct Summand<'r> {
+    path: &'r str,
+    duration: f64,
+    phase: TimedPhase,
+}
+
+fn summands(arithmetic: &Arithmetic, is_met: bool) -> Vec<Summand<'_>> {
+    let mut all = Vec::new();
+    match arithmetic {
+        Arithmetic::Recovery(path) => {
+            for wait in path.waits.iter().chain(path.waits.iter().flat_map(|wait| &wait.parts)) {
+                // Shortening one of several waits that end together gains nothing.
+                if let Some(key) = &wait.key
+                    && wait.parts.is_empty()
+                    && (is_met || wait.ties.is_empty())
+                {
+                    all.push(Summand { path: &key.path, duration: wait.duration, phase: TimedPhase::of(wait.kind) });
+                }
+            }
+        }
+        Arithmetic::DataLoss(sum) => {
+            for term in &sum.terms {
+                if let Some(key) = &term.key {
+                    all.push(Summand { path: &key.path, duration: term.value, phase: TimedPhase::Restore });
+                }
+            }
+        }
+        _ => {}
+    }
+    all
+}
+
+/// The assumed values in the figure of an RTO or an RPO that would reverse its verdict if one were halved or doubled.
 pub(super) fn decisive(report: &mut Report) -> Vec<Candidate> {
     let mut all = Vec::new();
     for verdict in report.objectives.iter().filter(|verdict| matches!(verdict.verdict, Held::Met | Held::Missed)) {
-        let Some(Reason { arithmetic: Arithmetic::Recovery(path), value, .. }) = report.reason(&verdict.name) else {
-            continue;
-        };
+        let Some(Reason { arithmetic, value, .. }) = report.reason(&verdict.name) else { continue };
         let is_met = *value <= verdict.limit;
-        // Shortening one of several waits that end together gains nothing.
-        let waits: Vec<&Wait> = path
-            .waits
-            .iter()
-            .chain(path.waits.iter().flat_map(|wait| &wait.parts))
-            .filter(|wait| wait.parts.is_empty() && (is_met || wait.ties.is_empty()))
-            .collect();
+        let summands = summands(arithmetic, is_met);
         let mut deciding = Vec::new();
         for assumption in report.assumed.iter().filter(|assumption| assumption.assumed) {
-            let is_set_by = |wait: &&&Wait| wait.key.as_ref().is_some_and(|key| assumption.is_within(&key.path));
-            let Some(first) = waits.iter().find(is_set_by) else { continue };
-            let duration: f64 = waits.iter().filter(is_set_by).map(|wait| wait.duration).sum();
-            let is_whole = first.key.as_ref().is_some_and(|key| key.path == assumption.path);
+            let is_set_by = |summand: &&Summand| assumption.is_within(summand.path);
+            let Some(first) = summands.iter().find(is_set_by) else { continue };
+            let duration: f64 = summands.iter().filter(is_set_by).map(|summand| summand.duration).sum();
+            let is_whole = first.path == assumption.path;
+            // The place of a backup is within the key of its age, but is no part of it.
+            if matches!(arithmetic, Arithmetic::DataLoss(_)) && assumption.value.parse::<Span>().is_err() {
+                continue;
+            }
             let part = if is_whole {
                 duration
             } else {
@@ -44,7 +73,7 @@ pub(super) fn decisive(report: &mut Report) -> Vec<Candidate> {
             };
             let changed = if is_met { value + part } else { value - part / 2.0 };
             if (changed <= verdict.limit) != is_met {
-                deciding.push((assumption, TimedPhase::of(first.kind), duration));
+                deciding.push((assumption, first.phase, duration));
             }
         }
         for &(assumption, phase, duration) in &deciding {

@@ -45,6 +45,10 @@ pub enum ConditionKind {
         delay: f64,
     },
     ManagedService,
+    /// `voters` is what the product of the subject calls them.
+    ManagedVoters {
+        voters: String,
+    },
     Features,
     FullService,
     Writes,
@@ -68,13 +72,16 @@ pub struct Otherwise {
     /// The label of the failure. None for an annual figure, and for normal operation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub when: Option<String>,
+    /// Whether it comes from mean times, which miss the limit already. The judged figure can be higher.
+    #[serde(default)]
+    pub is_typical: bool,
 }
 
 impl ConditionKind {
     /// The item of `accepts` that settles it.
     pub fn accepted_as(&self) -> Option<Accepted> {
         match self {
-            Self::ManagedService => Some(Accepted::ManagedService),
+            Self::ManagedService | Self::ManagedVoters { .. } => Some(Accepted::ManagedService),
             Self::Features => Some(Accepted::Features),
             Self::UndetectedCorruption => Some(Accepted::UndetectedCorruption),
             Self::DependencyData => Some(Accepted::DependencyData),
@@ -88,7 +95,11 @@ impl ConditionKind {
     pub fn is_default(&self) -> bool {
         matches!(
             self,
-            Self::ServedOverload { .. } | Self::DeepCheck | Self::BuiltInOperator { .. } | Self::ManagedService
+            Self::ServedOverload { .. }
+                | Self::DeepCheck
+                | Self::BuiltInOperator { .. }
+                | Self::ManagedService
+                | Self::ManagedVoters { .. }
         )
     }
 }
@@ -141,11 +152,17 @@ impl VerdictCondition {
                 "the managed service {subjects} is assumed to survive every site; if it does not, {result}; \
                  state `{key}`, or `accepts: managed_service`"
             ),
+            ConditionKind::ManagedVoters { voters } => format!(
+                "the failover of {subjects} needs {voters}, which is assumed to survive either site; if it does not, \
+                 {result}; state `{key}`, as a service or `managed`"
+            ),
             ConditionKind::Features => {
                 format!("features do not count; for {}, {result}; to confirm, add `accepts: features`", self.worst())
             }
             ConditionKind::FullService => {
-                format!("degraded service counts as available; for full service, {result}; state the `level`")
+                format!(
+                    "degraded service counts as available; for full service, {result}; state `level: limited` or `full`"
+                )
             }
             ConditionKind::Writes => format!(
                 "the clock stops when 99% of all requests succeed; for the writes to {subjects}, {result}; \
@@ -193,6 +210,7 @@ impl Otherwise {
             Metric::DataLost if value.is_infinite() => "all data is lost".into(),
             Metric::DataLost => format!("{} of data is lost", beside(metric, "s", value, limit)),
             _ if value.is_infinite() => "there is no recovery".into(),
+            _ if self.is_typical => format!("recovery typically takes {}", beside(metric, "s", value, limit)),
             _ => format!("recovery takes {}", beside(metric, "s", value, limit)),
         };
         match &self.when {

@@ -120,6 +120,14 @@ pub enum Note {
         subject: String,
         users: Vec<(String, f64)>,
     },
+    /// A utilization is met, but these pools take on more load and state no capacity.
+    PoolsWithoutCapacity {
+        pools: Vec<String>,
+    },
+    /// An RPO is met, but a failure destroys these services, which do not say whether they hold data.
+    TakenAsStateless {
+        services: Vec<String>,
+    },
     /// An RTO is met because traffic takes no time to find another route around these links.
     InstantRerouting {
         links: Vec<String>,
@@ -405,6 +413,12 @@ impl Note {
                     NAMED_FAILURES
                 )
             ),
+            Self::PoolsWithoutCapacity { pools } => {
+                format!("not judged without `capacity_each`, although load rises: {}", some_of(pools, NAMED))
+            }
+            Self::TakenAsStateless { services } => {
+                format!("destroyed, but taken to hold no data: {}; state `stateful`", some_of(services, NAMED))
+            }
             Self::InstantRerouting { links } => format!(
                 "the model reroutes traffic at once when a link fails ({}), but routers can take up to minutes",
                 some_of(links, NAMED)

@@ -123,7 +123,7 @@ pub enum WeaknessKind {
         when: String,
         downtime: f64,
     },
-    /// The verdict of an RTO depends on an assumed `value`, which takes `duration` on its critical path.
+    /// The verdict of an RTO or an RPO depends on an assumed `value`, which accounts for `duration` of its figure.
     DecisiveAssumption {
         value: String,
         phase: TimedPhase,
@@ -403,10 +403,7 @@ impl Weakness {
                 time(*downtime)
             ),
             DecisiveAssumption { value, duration, .. } => {
-                format!(
-                    "{it}: the verdict depends on an assumed {value}, which takes {} of the recovery",
-                    time(*duration)
-                )
+                format!("{it}: the verdict depends on an assumed {value}, which accounts for {}", time(*duration))
             }
             NoEffect { when, event } => format!("{when}: {event}"),
             FailedStep { when, other_failures, event } => {

@@ -110,6 +110,13 @@ impl Design {
         data::profile(product)?.documented.unflushed_writes.as_deref()
     }
 
+    /// What the product of a service takes never to fail, although its users have to run it in one of their sites.
+    #[doc(hidden)]
+    pub fn own_voters(&self, service: &str) -> Option<&'static str> {
+        let product = self.products.get(&format!("services.{service}.failover"))?;
+        data::profile(product)?.documented.own_voters.as_deref()
+    }
+
     /// Lets the values that are defaults in `baseline` behave as defaults here too, although a setting has changed them.
     /// A stated health check, for example, also delays the discovery of a new primary.
     #[doc(hidden)]

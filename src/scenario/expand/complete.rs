@@ -7,6 +7,7 @@ use super::data;
 use super::merge::merge;
 use crate::grammar::path::without_places;
 use crate::grammar::shape::{Field, NEVER, Object, Shape};
+use crate::model::without_place;
 use crate::syntax::problem::{File, Place, Problems};
 use crate::syntax::tree::{Entry, Kind, Node};
 use hadr_core::hashing::SharedHashMap;
@@ -258,8 +259,8 @@ impl<'p> Completer<'p> {
         for Entry { name, place, value: guess, .. } in guessed.value.entries() {
             // An `afr` has been restated.
             let restated = name.strip_suffix("afr").map(|owner| format!("{owner}mtbf"));
-            let name = restated.as_deref().filter(|path| node.at(path).is_some()).unwrap_or(name);
-            let Some(value) = node.at(name) else {
+            let name = restated.as_deref().filter(|path| in_any_place(node, path).is_some()).unwrap_or(name);
+            let Some(value) = in_any_place(node, name) else {
                 // A variant may have removed it.
                 if self.problems.variant.is_empty() {
                     let message = format!("{} is marked as guessed but is not set here", quote(name));
@@ -322,7 +323,9 @@ impl<'p> Completer<'p> {
             Some(Kind::Bool(false)) => node.kind = Kind::Null,
             _ => {
                 let meant = meant_products(section, name);
-                let help = if meant.is_empty() {
+                let help = if section == "failover" && name == "manual" {
+                    "name the person who decides, as in `failover: {decided_by: on-call}`".into()
+                } else if meant.is_empty() {
                     format!("write {}", either(data::products(section)))
                 } else {
                     format!("did you mean {}?", either(meant))
@@ -358,4 +361,14 @@ fn fill_in<'t>(below: &[Entry<'t>], node: &mut Node<'t>) {
     if let Kind::Map(entries) = &mut node.kind {
         *entries = merge(below, std::mem::take(entries));
     }
+}
+
+/// The value at a path that may name a service with `in_each` without a place.
+fn in_any_place<'n, 't>(node: &'n Node<'t>, path: &str) -> Option<&'n Node<'t>> {
+    node.at(path).or_else(|| {
+        let below = path.strip_prefix("services.")?;
+        node.get("services")?.entries().iter().find_map(|service| {
+            service.value.at(below.strip_prefix(without_place(&service.name))?.strip_prefix('.')?)
+        })
+    })
 }

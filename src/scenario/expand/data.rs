@@ -85,6 +85,8 @@ pub(crate) struct Documented {
     pub backup_retention: Option<String>,
     /// Why an acknowledged write need not be on any disk.
     pub unflushed_writes: Option<String>,
+    /// What its `managed` voters or witness stand for, if no provider runs them.
+    pub own_voters: Option<String>,
 }
 
 /// Settings and advice for clusters of some shapes.
@@ -127,6 +129,7 @@ impl Profile {
             copy_promotion: take_text(&mut texts, "copy_promotion"),
             backup_retention: take_text(&mut texts, "backup_retention"),
             unflushed_writes: take_text(&mut texts, "unflushed_writes"),
+            own_voters: take_text(&mut texts, "own_voters"),
         };
         Self { version, covers: take_condition(product, "covers"), shapes, proportional, documented }
     }

@@ -265,6 +265,11 @@ impl Normalizer<'_> {
         let is_combined = choice.combines()
             && (node.entries().len() > 1 || node.entries().iter().any(is_removal))
             && node.entries().iter().all(|entry| choice.alternative(&entry.name).is_some());
+        // A variant that changes options of an objective, and forgets its kind.
+        let has_only_options = self.variant
+            && choice.combines()
+            && !node.entries().is_empty()
+            && node.entries().iter().all(|entry| choice.alternative(&entry.name).is_none());
         match node.kind {
             Kind::Map(entries) if is_combined => {
                 let normalized = entries.into_iter().filter_map(|entry| {
@@ -275,7 +280,9 @@ impl Normalizer<'_> {
                 });
                 Node::new(place, Kind::Map(sorted(normalized.collect(), self.problems)))
             }
-            Kind::Map(mut entries) if entries.len() == 1 => self.alternative(place, entries.remove(0), choice),
+            Kind::Map(mut entries) if entries.len() == 1 || has_only_options => {
+                self.alternative(place, entries.remove(0), choice)
+            }
             Kind::Text(word) => {
                 let entry = Entry::new(word, place, Node::new(place, Kind::Null));
                 Node { whole: true, ..self.alternative(place, entry, choice) }

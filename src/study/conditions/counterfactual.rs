@@ -101,11 +101,13 @@ fn judge(study: &FailureStudy, evidence: &Evidence, failures: &[Changed], object
             }
             result.worse.insert(position);
             let known = result.figures.get(&number).map(|figure| figure.value);
-            if value <= goal.limit() && known.is_none() && evidence.is_sampled {
+            let is_typical = value > goal.limit();
+            if !is_typical && known.is_none() && evidence.is_sampled {
                 value = upper_quantile(goal, case, study, trial).unwrap_or(value);
             }
             if exceeds(value, known.unwrap_or(goal.limit())) {
-                result.figures.insert(number, goal.otherwise(value, Some(case.disruption.label())));
+                let figure = goal.otherwise(value, Some(case.disruption.label()));
+                result.figures.insert(number, Otherwise { is_typical, ..figure });
             }
         }
     }

@@ -6,6 +6,7 @@ use crate::trial::failure_study::FailureStudy;
 use hadr_core::event::EventKind;
 use hadr_scenario::Design;
 use hadr_sim::LoggedEvent;
+use hadr_sim::engine::TICK;
 use hadr_sim::system::{Service, System};
 
 pub(crate) struct Evidence<'a> {
@@ -56,4 +57,9 @@ pub(super) fn promotions<'r>(
     members.extend(spec.members.iter().map(|&member| system.service(member).name.clone()));
     let events = record.log.iter().filter(|logged| matches!(logged.event.kind, EventKind::Promoted { .. }));
     events.filter(move |logged| members.contains(&logged.event.subject.name))
+}
+
+pub(super) fn fails_all_members(service: Service, case: &Case, system: &System) -> bool {
+    let state = case.state_before(case.last_failure() + TICK, system);
+    system.service(service).instances.clone().all(|instance| !state.health.up(instance))
 }

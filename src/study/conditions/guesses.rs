@@ -59,6 +59,9 @@ impl<'d> Guesses<'d> {
         let mut found = Vec::new();
         let mut are_all_parts = true;
         for (path, guess) in &self.0 {
+            if verdict.verdict == Held::Missed && reason.is_some_and(|reason| locates_used_copy(path, reason)) {
+                continue;
+            }
             let is_candidate = guess.uses.iter().any(|one| candidates.contains(&*one.path));
             let weight: f64 = parts.iter().filter(|part| part.is_set_by(path)).map(|part| part.value).sum();
             // The key of an annual term is a whole entry, with values that do not matter.
@@ -86,6 +89,13 @@ impl<'d> Guesses<'d> {
         }
         conditions
     }
+}
+
+/// Whether a path is the place of the backup or copy whose age is a data loss. No other place would make that newer.
+fn locates_used_copy(path: &str, reason: &Reason) -> bool {
+    let (Some(copy), Arithmetic::DataLoss(_)) = (path.strip_suffix(".in"), &reason.arithmetic) else { return false };
+    let is_copy = matches!(copy.rsplit('.').nth(1), Some("backups" | "copies"));
+    is_copy && parts(reason).iter().any(|part| part.value.is_finite() && part.is_set_by(copy))
 }
 
 /// Whether one of two paths contains the other.

@@ -12,9 +12,11 @@ mod defaults;
 mod evidence;
 mod guesses;
 mod model_limits;
+mod omissions;
 mod on_call;
 mod readings;
 mod relevance;
+mod voters;
 
 pub(super) use evidence::Evidence;
 pub(super) use readings::MissedReadings;
@@ -23,7 +25,7 @@ use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::{Held, ReportBuilder};
 use hadr_scenario::Design;
 
-/// Also notes the limits of the model on which a pass rests.
+/// Also notes the limits of the model on which a pass rests, and the services that it leaves out.
 pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, report: &mut ReportBuilder) {
     let goals = evidence.study.context.goals;
     let may_pass = |&number: &usize| goals[number].is_annual() || report.objectives[number].verdict == Held::Met;
@@ -39,9 +41,11 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
         let goal = &goals[number];
         if passing.contains(&number) {
             conditions.extend(on_call::condition(goal, evidence));
+            conditions.extend(voters::conditions(goal, evidence));
             conditions.extend(missed_readings.conditions(number, goal, evidence.system()));
             conditions.extend(backups::untested(goal, evidence));
-            let notes = [report.notes(&report.objectives[number]), &model_limits::notes(goal, evidence)].concat();
+            let mut notes = [report.notes(&report.objectives[number]), &model_limits::notes(goal, evidence)].concat();
+            notes.extend(omissions::note(goal, evidence));
             report.set_notes(number, notes);
         }
         report.set_conditions(number, conditions);

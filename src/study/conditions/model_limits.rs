@@ -1,6 +1,6 @@
 //! Notes on the passes that a known limit of the model may decide. No key settles these, so they are no conditions.
 
-use super::evidence::{Evidence, promotions};
+use super::evidence::{Evidence, fails_all_members, promotions};
 use crate::failures::case::Case;
 use crate::record::critical_path::Dependencies;
 use crate::record::{Goal, TrialRecord};
@@ -88,9 +88,4 @@ fn promotes_partial_copy(service: Service, case: &Case, record: &TrialRecord, sy
             })
         })
     })
-}
-
-fn fails_all_members(service: Service, case: &Case, system: &System) -> bool {
-    let state = case.state_before(case.last_failure() + TICK, system);
-    system.service(service).instances.clone().all(|instance| !state.health.up(instance))
 }

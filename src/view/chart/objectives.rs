@@ -34,9 +34,13 @@ impl Chart<'_> {
         }
         let mut entries = self.objective_entries(&summary)?;
         let mut slide = self.slide(summary.headline.text(), "Each result against its limit");
+        if report.objectives.iter().any(|objective| report.is_conditional(objective)) {
+            slide.notes.push("* with conditions".into());
+        }
         let hidden = entries.split_off(entries.len().min(MOST));
-        for same in hidden.chunk_by(|a, b| a.word == b.word) {
-            slide.notes.push(match same[0].word {
+        let hidden: Vec<&str> = hidden.iter().map(|entry| entry.word.trim_end_matches('*')).collect();
+        for same in hidden.chunk_by(|a, b| a == b) {
+            slide.notes.push(match same[0] {
                 NO_VERDICT => format!("not shown: {}", plural(same.len(), "overload")),
                 word => format!("not shown: {} ({word})", plural(same.len(), "more objective")),
             });
@@ -92,7 +96,7 @@ fn percentiles(report: &Report) -> Option<String> {
 }
 
 impl Entry {
-    fn new(report: &Report, Judgment { objective, caveats }: &Judgment) -> Self {
+    fn new(report: &Report, Judgment { objective, caveats, .. }: &Judgment) -> Self {
         let [result, limit] = amounts(report, objective);
         let mut remarks = Vec::new();
         if objective.verdict == Held::Missed {
@@ -104,8 +108,13 @@ impl Entry {
         if objective.verdict == Held::Missed {
             remarks.extend(how_often::of_objectives(report, &[objective]));
         }
+        let word = match objective.verdict {
+            Held::Met if report.is_conditional(objective) => "PASS*",
+            Held::Missed if report.is_conditional(objective) => "FAIL*",
+            held => terms::verdict(held).0,
+        };
         Self {
-            word: terms::verdict(objective.verdict).0,
+            word,
             color: palette::of_verdict(Some(objective.verdict)),
             name: one_line(&objective.name),
             result,
@@ -177,7 +186,7 @@ fn reason(report: &Report, objective: &Verdict) -> Option<String> {
 }
 
 /// For a slide of one objective, which has room for everything.
-fn all_remarks(report: &Report, Judgment { objective, caveats }: &Judgment) -> Vec<String> {
+fn all_remarks(report: &Report, Judgment { objective, caveats, .. }: &Judgment) -> Vec<String> {
     let statistic = if report.contract(objective).is_none() { remark(report, objective) } else { None };
     let mut remarks = vec![result(report, objective) + &statistic.map(|text| format!(" ({text})")).unwrap_or_default()];
     remarks.extend(reason(report, objective));

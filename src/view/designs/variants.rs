@@ -55,6 +55,9 @@ pub(crate) fn table(comparison: &Comparison, width: usize) -> Option<Table> {
         {
             remarks.push(main_change(comparison, variant));
         }
+        if card.verdict() == Some(Held::Met) && !card.standing.conditional.is_empty() {
+            remarks.insert(0, "with conditions".into());
+        }
         table.row(cells(position, remarks.join("; ")));
     }
     table.more(hidden, REST);

@@ -42,6 +42,8 @@ pub(crate) struct Judgment<'a> {
     pub objective: &'a Verdict,
     /// Clauses that begin with a word of ours. The conditions that it shares with no other objective come first.
     pub caveats: Vec<String>,
+    /// How many of them are conditions.
+    pub own_conditions: usize,
 }
 
 pub(crate) struct SummaryNote {
@@ -57,8 +59,10 @@ impl<'a> Summary<'a> {
         objectives.shared_sort_by(|a, b| rank(a).cmp(&rank(b)).then(used(b).total_cmp(&used(a))));
         let conditions = Conditions::of(report, &objectives);
         let judgment = |objective| {
-            let caveats = [conditions.only_of(objective), caveats::clauses(report, objective)].concat();
-            Judgment { objective, caveats }
+            let mut caveats = conditions.only_of(objective);
+            let own_conditions = caveats.len();
+            caveats.extend(caveats::clauses(report, objective));
+            Judgment { objective, caveats, own_conditions }
         };
         let failures = summarize_failures(report);
         Self {

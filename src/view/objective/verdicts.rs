@@ -51,7 +51,7 @@ fn table(report: &Report, all: &[Judgment], width: usize) -> Table {
     let shared = shared_caveats(all);
 
     let mut table = Table::text(&["", "OBJECTIVES", "measure", "result", "limit", ""]).with_figures(3..5);
-    for Judgment { objective, caveats: clauses } in all {
+    for Judgment { objective, caveats: clauses, own_conditions } in all {
         let (word, ink) = terms::verdict(objective.verdict);
         let [measure, mut result, limit] = figures(report, objective);
         if objective.verdict == Held::Untested {
@@ -68,6 +68,10 @@ fn table(report: &Report, all: &[Judgment], width: usize) -> Table {
         let reason = reason(report, objective);
         if !reason.is_empty() {
             table.row(vec![format!("  {below_name}{}", reason.join(" ")).into()]);
+        }
+        let (conditions, clauses) = clauses.split_at(*own_conditions);
+        for condition in conditions {
+            table.note(&format!("{below_name}{}", sentence(condition)));
         }
         let mut caveats = Vec::new();
         for clause in clauses {
@@ -98,7 +102,8 @@ struct SharedCaveat<'a> {
 
 fn shared_caveats<'a>(objectives: &'a [Judgment]) -> Vec<SharedCaveat<'a>> {
     let mut all: Vec<SharedCaveat> = Vec::new();
-    for Judgment { objective: pass, caveats } in objectives.iter().filter(|one| one.objective.verdict == Held::Met) {
+    for Judgment { objective: pass, caveats, .. } in objectives.iter().filter(|one| one.objective.verdict == Held::Met)
+    {
         for clause in caveats {
             match all.iter().position(|known| known.clause == clause) {
                 Some(known) => all[known].passes.push(pass),

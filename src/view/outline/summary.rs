@@ -55,7 +55,7 @@ pub(super) fn opening(report: &Report, summary: &Summary) -> Vec<Block> {
 
 fn objective_table(report: &Report, summary: &Summary) -> Table {
     let mut table = Table::text(&["OBJECTIVES", "verdict", "result", "worst case", "missed in", "note"]);
-    for Judgment { objective, caveats } in &summary.objectives {
+    for Judgment { objective, caveats, .. } in &summary.objectives {
         let (word, ink) = terms::verdict(objective.verdict);
         // The result and the caveats of an agreement say how often it is missed.
         let has_contract = report.contract(objective).is_some();

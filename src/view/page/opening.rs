@@ -129,7 +129,7 @@ fn objective_list(report: &Report, all: &[Judgment], backticks: Backticks) -> Ma
     }
 }
 
-fn verdict(report: &Report, Judgment { objective, caveats }: &Judgment, backticks: Backticks) -> Markup {
+fn verdict(report: &Report, Judgment { objective, caveats, .. }: &Judgment, backticks: Backticks) -> Markup {
     let (word, ink) = terms::verdict(objective.verdict);
     let reason: Vec<String> = size_of_miss(objective).into_iter().chain(verdicts::reason(report, objective)).collect();
     let mut notes: Vec<String> = caveats.iter().map(|clause| verdicts::sentence(clause)).collect();

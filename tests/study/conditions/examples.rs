@@ -370,3 +370,62 @@ users: {staff: {count: 100, enter: app}}
     assert_says(&summary(&judge(text, &[peaks])), &["over capacity for 10 h a week"]);
     assert_says(&summary(&judge(text, &[peaks, "services.app.overload=refuse"])), &["full for 10 h a week"]);
 }
+
+#[test]
+fn a_consensus_store_that_survives_either_of_two_sites() {
+    let text =
+        two_sites("{app: {in_each: [east, west], instances: 2, needs: db}, db: {in: [east, west], failover: patroni}}");
+    let settling =
+        ["services.db.failover.voters=managed", "objectives.o.accepts=managed_service", "objectives.o.after=instance"];
+    assert_condition(&text, "managed_voters", Some(10.0), &settling);
+    let own = ["services.etcd={in: [east, west], instances: 3, failover: etcd}", "services.db.failover.voters=etcd"];
+    assert_near!(judge(&text, &own).objectives[0].value, 10.0 * HOUR, Relative(0.02));
+}
+
+#[test]
+fn a_pass_names_the_services_that_it_cannot_judge() {
+    let text = "
+hadr: 1
+places: [main, dr]
+services:
+  web: {in: main, instances: 6, capacity_each: 2000 users, needs: [db, documents]}
+  spare: {in: dr, instances: 2, needs: db}
+  documents: {in: main, instances: 2}
+  db: {in: main, copies: dr}
+users: {u: {count: 900, enter: web, fallback: spare}}
+";
+    assert_limit(
+        &format!("{text}objectives: {{o: {{utilization: 95%}}}}"),
+        |note| *note == Note::PoolsWithoutCapacity { pools: vec!["spare".into()] },
+        "services.spare.capacity_each=2000 users",
+    );
+    assert_limit(
+        &format!("{text}objectives: {{o: {{rpo: 1 min, after: disaster}}}}"),
+        |note| *note == Note::TakenAsStateless { services: vec!["documents".into()] },
+        "services.documents.stateful=false",
+    );
+}
+
+const BACKED_UP: &str = "
+hadr: 1
+places: [hq, dr]
+services: {files: {in: hq, backups: {dump: {every: 4 h, in: dr}}}}
+users: {staff: {count: 900, enter: files}}
+incidents: {ransom: {corrupt: files}}
+objectives: {o: {rpo: 9 h, after: data}}
+";
+
+#[test]
+fn an_rpo_names_the_assumed_time_that_decides_it() {
+    assert_says(&summary(&judge(BACKED_UP, &[])), &["depends on an assumed 4 h"]);
+    assert!(!summary(&judge(BACKED_UP, &["objectives.o.rpo=13 h"])).contains("assumed"));
+}
+
+#[test]
+fn no_place_would_make_a_backup_newer() {
+    let mut settings =
+        vec!["objectives.o.rpo=1 h", "objectives.o.after=disaster", "guessed=services.files.backups.dump.in"];
+    assert_eq!(field(&judge(BACKED_UP, &settings), "kind"), [""; 0]);
+    settings.extend(["objectives.o.rpo=5 h", "services.files.backups.dump.in=hq"]);
+    assert_eq!(field(&judge(BACKED_UP, &settings[1..]), "kind"), ["guessed"]);
+}

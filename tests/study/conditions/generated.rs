@@ -68,7 +68,7 @@ services:
       needs: {{cache: {{}}, auth: {{}}, files: {{}}, pay: {{}}, search: {{then: limited}}}}}}
   cache: {{in_each: [east, west], instances: {caches}, failures: {{crash: {{{cache}{beta}}}}}}}
   auth: {{in: vault, instances: {auths}, {auth}}}
-  files: {{in: [east, west], needs: db, failover: {{like: patroni}}}}
+  files: {{in: [east, west], needs: db, failover: {{like: patroni, voters: managed}}}}
   db:
     {{in: [east, west], {db}, backups: {{dump: {{in: vault, every: 10 min}}}},
       failover: {{decided_by: dba, promotion: 1 min, replication: {{asynchronous: {{lag: {lag}}}}}}},

@@ -195,7 +195,8 @@ impl Goal<'_> {
             }
         }
 
-        let figure = |value| Some(Otherwise { metric: Metric::Unavailability, value, limit, when: None });
+        let figure =
+            |value| Some(Otherwise { metric: Metric::Unavailability, value, limit, when: None, is_typical: false });
         let mut all = Vec::new();
         let (names, values): (Vec<String>, Vec<f64>) = worst_per_feature(features).into_iter().unzip();
         if let Some(&worst) = values.first() {

@@ -41,7 +41,7 @@ impl Goal<'_> {
 
     /// A figure of this objective. `when` is the label of a failure.
     pub(crate) fn otherwise(&self, value: f64, when: Option<String>) -> Otherwise {
-        Otherwise { metric: self.limited_measure().metric, value, limit: self.limit(), when }
+        Otherwise { metric: self.limited_measure().metric, value, limit: self.limit(), when, is_typical: false }
     }
 
     /// Its subjects, and all that they need. For an objective on data: the services that hold it.

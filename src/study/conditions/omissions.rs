@@ -1,0 +1,68 @@
+//! Notes on the services that a pass leaves out, because the file says nothing of their capacity or their data.
+
+use super::evidence::{Evidence, fails_all_members};
+use crate::record::Goal;
+use crate::search::refine::exceeds;
+use hadr_results::objective::note::Note;
+use hadr_scenario::without_place;
+use std::collections::BTreeSet;
+
+pub(super) fn note(goal: &Goal, evidence: &Evidence) -> Option<Note> {
+    if !goal.watches().is_empty() {
+        None
+    } else if goal.limits_load() {
+        let pools = pools_without_capacity(goal, evidence);
+        (!pools.is_empty()).then_some(Note::PoolsWithoutCapacity { pools })
+    } else if goal.limits_data_loss() {
+        let services = destroyed_back_ends(goal, evidence);
+        (!services.is_empty()).then_some(Note::TakenAsStateless { services })
+    } else {
+        None
+    }
+}
+
+/// The entries of users, and the idle pools, whose servers take on more load after a covered failure.
+fn pools_without_capacity(goal: &Goal, evidence: &Evidence) -> Vec<String> {
+    let mut entries = BTreeSet::new();
+    for users in evidence.study.scenario.users.values() {
+        entries.extend(users.fallback.iter().chain([&users.enter]).map(|name| without_place(&name.0)));
+        entries.extend(users.split.keys().map(|name| without_place(name)));
+    }
+    let covered = evidence.covered_by(goal);
+    let mut pools = Vec::new();
+    for (pool, spec) in evidence.system().services.iter().enumerate() {
+        let normal = evidence.normal.peaks[pool];
+        let is_standby = normal == 0.0;
+        if spec.capacity.is_infinite()
+            && !spec.is_managed
+            && spec.members.is_empty()
+            && (is_standby || entries.contains(&*spec.base))
+            && covered.iter().any(|(_, record)| exceeds(record.peaks[pool], normal))
+        {
+            pools.push(spec.name.clone());
+        }
+    }
+    pools
+}
+
+/// The services that others need, that need nothing themselves, and of which a covered failure destroys every instance.
+fn destroyed_back_ends(goal: &Goal, evidence: &Evidence) -> Vec<String> {
+    let system = evidence.system();
+    let scenario = evidence.study.scenario;
+    let mut destructions = evidence.covered_by(goal);
+    destructions.retain(|(case, _)| case.damages_data(system));
+    let needs = scenario.services.values().flat_map(|caller| caller.needs.keys());
+    let needed: BTreeSet<&String> = needs.collect();
+    let mut names = Vec::new();
+    for (service, (name, stated)) in (0..).zip(&scenario.services) {
+        let is_back_end = needed.contains(name) && stated.needs.is_empty() && stated.members.is_empty();
+        if is_back_end
+            && stated.stateful.is_none()
+            && !scenario.holds_data(name)
+            && destructions.iter().any(|(case, _)| fails_all_members(service, case, system))
+        {
+            names.push(name.clone());
+        }
+    }
+    names
+}

@@ -1,0 +1,66 @@
+//! A failover between two sites that needs voters which the file does not describe.
+//!
+//! Voters in those two sites would lose their majority with one of them. With members in three sites, they would not.
+
+use super::evidence::{Evidence, promotions};
+use crate::record::Goal;
+use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_scenario::query::find::{site, spots};
+use hadr_sim::system::{Component, Service};
+use std::collections::BTreeSet;
+
+pub(super) fn conditions(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
+    let mut all = Vec::new();
+    if !goal.limits_recovery() && !goal.limits_downtime() {
+        return all;
+    }
+    let system = evidence.system();
+    for service in goal.dependencies(system).services() {
+        let spec = system.service(service);
+        if let Some(voters) = evidence.design.own_voters(&spec.name)
+            && let Some(key) = unstated_key(&spec.name, evidence)
+            && let Some(otherwise) = without_failover(service, goal, evidence)
+        {
+            let kind = ConditionKind::ManagedVoters { voters: voters.into() };
+            let key = format!("services.{}.failover.{key}", spec.base);
+            all.push(VerdictCondition::new(kind, vec![spec.name.clone()], key, Some(otherwise)));
+        }
+    }
+    all
+}
+
+/// The key that is `managed` by default, for a service with members in two sites.
+fn unstated_key(name: &str, evidence: &Evidence) -> Option<&'static str> {
+    let scenario = evidence.study.scenario;
+    let service = &scenario.services[name];
+    let failover = service.failover.as_ref()?;
+    let (key, value) = match &failover.voters {
+        Some(voters) => ("voters", voters),
+        None => ("witness", failover.witness.as_ref()?),
+    };
+    let sites: BTreeSet<&str> = spots(scenario, service).iter().filter_map(|place| site(scenario, place)).collect();
+    let is_default = value.0 == "managed" && !evidence.design.states(&format!("services.{name}.failover.{key}"));
+    (is_default && sites.len() == 2).then_some(key)
+}
+
+/// The longest failure of a site from which the service fails over, or what that would add to an annual figure.
+fn without_failover(service: Service, goal: &Goal, evidence: &Evidence) -> Option<Otherwise> {
+    let system = evidence.system();
+    let is_site = |component| matches!(component, Component::Place(place) if !system.place(place).is_zone);
+    let mut worst: Option<Otherwise> = None;
+    for (case, record) in evidence.covered_by(goal) {
+        let fails_site = case.failures(system).any(|(_, component)| is_site(component));
+        if !fails_site || promotions(service, record, system).next().is_none() {
+            continue;
+        }
+        let failure = &case.disruption;
+        let otherwise = match failure.mtbf {
+            Some(mtbf) if goal.is_annual() => goal.otherwise(goal.annual_effect(failure.lasts, mtbf), None),
+            _ => Otherwise { is_typical: true, ..goal.otherwise(failure.lasts, Some(failure.label())) },
+        };
+        if worst.as_ref().is_none_or(|known| otherwise.value > known.value) {
+            worst = Some(otherwise);
+        }
+    }
+    worst.filter(|otherwise| goal.is_annual() || otherwise.value > otherwise.limit)
+}
