@@ -296,6 +296,8 @@ impl<'a> Runner<'a> {
             memo: None,
             reference,
             extent: self.request.extent,
+            // Those trials can find a transient peak, which is reported beside a utilization that is met.
+            skips_percentiles: self.request.skips_percentiles && !goals.iter().any(Goal::limits_load),
             is_answered: None,
             seed: asked.seed.unwrap_or(scenario.study.seed),
             threads: thread_count(asked.threads),

@@ -57,7 +57,8 @@ impl Explain {
             inquiry.answer_from(report)?
         } else {
             let model = with_warnings(self.selection.parse(&self.file, &bytes)?);
-            let explanation = supervise_with(self.sampling.study(&model), &print, |study| study.explain(&inquiry))?;
+            let study = self.sampling.study(&model).without_percentiles();
+            let explanation = supervise_with(study, &print, |study| study.explain(&inquiry))?;
             end = End::without_verdict(&explanation.report);
             explanation
         };

@@ -44,8 +44,12 @@ impl Job<'_> {
             return self.run_timeline(when.as_deref());
         }
         let mut study = self.study();
-        if matches!(self.analysis, Analysis::Optimize(_)) && self.sinks.only_prints_text() && !self.target.full {
-            study = study.until_decided();
+        if self.sinks.only_prints_text() && !self.target.full {
+            study = match self.analysis {
+                Analysis::Optimize(_) => study.until_decided(),
+                Analysis::Run => study.without_percentiles(),
+                _ => study,
+            };
         }
         let report = analyze(study, &self.analysis)?;
         self.sinks.write(&report, &self.analysis)?;

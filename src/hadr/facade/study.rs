@@ -35,6 +35,7 @@ pub struct Study<'a> {
     work_dir: Option<PathBuf>,
     is_until_decided: bool,
     weighs_failback: bool,
+    skips_percentiles: bool,
 }
 
 /// The result of the shards so far.
@@ -60,6 +61,7 @@ impl<'a> Study<'a> {
             work_dir: None,
             is_until_decided: false,
             weighs_failback: true,
+            skips_percentiles: false,
         }
     }
 
@@ -123,6 +125,12 @@ impl<'a> Study<'a> {
     #[doc(hidden)]
     pub fn without_failback_estimate(self) -> Self {
         Self { weighs_failback: false, ..self }
+    }
+
+    /// Skips the random trials that serve no verdict. It has no effect with a work directory.
+    #[doc(hidden)]
+    pub fn without_percentiles(self) -> Self {
+        Self { skips_percentiles: true, ..self }
     }
 
     /// The smallest difference that marks a design as better or worse. The default is 60 seconds.
@@ -260,7 +268,15 @@ impl<'a> Study<'a> {
         explain::run(
             self.model,
             inquiry,
-            &Simulator { asked, covers_sites, skips_year, stop: self.stop, on_progress, on_event },
+            &Simulator {
+                asked,
+                covers_sites,
+                skips_year,
+                skips_percentiles: self.skips_percentiles,
+                stop: self.stop,
+                on_progress,
+                on_event,
+            },
         )
     }
 
@@ -413,6 +429,7 @@ impl<'a> Study<'a> {
         runner.screens_inputs = matches!(analysis, Analysis::Sensitivity).then(|| matters.unwrap_or(MATTERS));
         runner.request.replay = replay;
         runner.request.skips_pairs = skips_pairs;
+        runner.request.skips_percentiles = self.skips_percentiles && store.is_none();
         runner.request.extent = match analysis {
             _ if !self.is_until_decided || store.is_some() => Extent::Whole,
             Analysis::Run => Extent::UntilDecided,

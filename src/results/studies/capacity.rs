@@ -51,6 +51,9 @@ pub struct PoolCapacity {
     pub today: PoolSize,
     /// The size for today's demand, and then for each year up to its end. Empty if the study was interrupted.
     pub plan: Vec<PoolSize>,
+    /// For a standby whose autoscaling replaces idle servers: the most seconds that this adds to a recovery time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scale_out_delay: Option<f64>,
     /// Per instance and year.
     pub cost_each: Option<f64>,
 }

@@ -20,6 +20,8 @@ pub enum Shortcut {
     MergedCohorts,
     /// A search ends at a start that is as bad as constant peak demand: `Ceiling::of` in `study::search`.
     Ceiling,
+    /// Of symmetric pairs of members, one gets the random trials: `are_members_alike` in `study::structure::members`.
+    SymmetricPairs,
 }
 
 impl Shortcut {

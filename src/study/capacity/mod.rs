@@ -4,6 +4,7 @@
 
 mod allowance;
 mod links;
+mod normal;
 mod passive;
 mod plan;
 mod probe;
@@ -19,16 +20,17 @@ use crate::{Asked, Request, Runner, describe};
 use hadr_core::ordering::SharedSort;
 use hadr_results::objective::note::Note;
 use hadr_results::{
-    Capacity, CapacityFields, Headroom, HeadroomFields, Held, PoolCapacityFields, Report, ReportBuilder,
+    ALWAYS, Capacity, CapacityFields, Headroom, HeadroomFields, Held, PoolCapacityFields, Report, ReportBuilder,
     ShortfallFields,
 };
+use hadr_scenario::model::Objective;
 use hadr_scenario::{Design, Scenario, Setting};
 use hadr_sim::system::System;
 use plan::{Plan, Planner};
 use probe::{Demand, Gauge, Probe};
 use reading::{Accuracy, Reading};
 use root::{Crossing, Shape, is_over};
-use sizes::{Derive, Pool, Pools};
+use sizes::{Derive, Key, Pool, Pools, Sizes};
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -48,13 +50,29 @@ struct Stopped;
 type Step<T> = Result<T, Stopped>;
 
 /// The report of the proposed design after so many years, with `capacity`. Only its last run is made by `runner`.
+///
+/// It relies on the autoscaling of standbys if an RTO judges that, unless idle servers meet more objectives.
 pub fn run(today: &Design, derive: Derive, years: u32, runner: &Runner, asked: &Asked) -> Report {
+    let has_rto = today.scenario.objectives.values().any(|objective| matches!(objective, Objective::Rto(_)));
+    let standbys = if has_rto { normal::standbys(&today.scenario) } else { Vec::new() };
+    let report = run_with(&standbys, today, derive, years, runner, asked);
+    let unmet = |report: &Report| report.objectives.iter().filter(|verdict| verdict.verdict != Held::Met).count();
+    let mut pools = report.capacity.iter().flat_map(|result| &result.pools);
+    if unmet(&report) == 0 || report.interrupted || pools.all(|pool| pool.scale_out_delay.is_none()) {
+        return report;
+    }
+    let with_idle_servers = run_with(&[], today, derive, years, runner, asked);
+    if with_idle_servers.interrupted || unmet(&with_idle_servers) < unmet(&report) { with_idle_servers } else { report }
+}
+
+fn run_with(standbys: &[&str], today: &Design, derive: Derive, years: u32, runner: &Runner, asked: &Asked) -> Report {
     let scenario = &today.scenario;
     let system = System::new(&today.scenario);
     let growth = growth_rates(scenario);
     let fastest = growth.values().copied().fold(0.0, f64::max);
     let max_margin = (1.0 + fastest).powf(years.into()).max(SEARCHED) - 1.0;
-    let probe = Probe::new(Pools::new(today, derive), runner, asked, 30 + 5 * u64::from(years));
+    let mut probe = Probe::new(Pools::new(today, derive), runner, asked, 30 + 5 * u64::from(years));
+    probe.standbys = standbys.iter().filter_map(|name| probe.pools.find(name)).collect();
     let mut study = CapacityStudy {
         spill_order: plan::spill_order(&probe, &system),
         result: CapacityFields {
@@ -121,7 +139,7 @@ impl<'a> CapacityStudy<'a> {
         let mut corrections = 0;
         loop {
             self.result.settings.clear();
-            self.find_margins()?;
+            self.find_margins(system)?;
             let (plan, settings) = self.plan()?;
             // The plan's sizes have been checked, and the caller has checked the demand.
             let design = derive(&settings).map_err(|_| Stopped)?;
@@ -184,11 +202,15 @@ impl<'a> CapacityStudy<'a> {
         is_corrected
     }
 
-    fn find_margins(&mut self) -> Step<()> {
+    fn find_margins(&mut self, system: &System) -> Step<()> {
         let pools = &self.probe.pools;
         let mut all = BTreeMap::<Gauge, Headroom>::new();
         for &gauge in &self.probe.gauges {
-            all.insert(gauge, self.headroom(gauge)?);
+            let mut headroom = self.headroom(gauge)?;
+            if let Gauge::Recovery(name) = gauge {
+                self.end_with_normal_capacity(name, &mut headroom, system)?;
+            }
+            all.insert(gauge, headroom);
         }
         let counted = pools.counted(&pools.today);
         let pool = |pool: Pool| {
@@ -200,6 +222,7 @@ impl<'a> CapacityStudy<'a> {
                 headroom: all.remove(&Gauge::Load(pool)).or_else(|| all.remove(&Gauge::Slots(pool))),
                 today: counted[pool],
                 plan: Vec::new(),
+                scale_out_delay: None,
                 cost_each: pools.service(pool).cost_each.as_ref().map(|price| price.per_year),
             }
             .build()
@@ -220,7 +243,8 @@ impl<'a> CapacityStudy<'a> {
             Some(&crossing) => crossing,
             None => root::crossing(&at_factor, 1.0 + self.result.max_margin, self.probe.shape(gauge))?,
         };
-        let month = self.month_of_limit(gauge, crossing.as_ref())?;
+        let ratio = |demand, accuracy| self.ratio(gauge, demand, accuracy);
+        let month = self.month_of_limit(&ratio, self.probe.shape(gauge), crossing.as_ref())?;
         let today = self.read(gauge, Demand::TODAY, Accuracy::Exact)?;
 
         let when = self.first_failure_over_limit(gauge, crossing.as_ref())?.or(today.when);
@@ -228,6 +252,32 @@ impl<'a> CapacityStudy<'a> {
         let margin = crossing.map(|crossing| crossing.within - 1.0);
         Ok(HeadroomFields { value: today.value, limit: today.limit, when, margin, month, curve, shortfall: None }
             .build())
+    }
+
+    /// An RTO counts only what a failure adds, so it can hold for a demand that normal operation cannot serve. This
+    /// ends its margin there. An RTO on which demand has no effect keeps having none.
+    fn end_with_normal_capacity(&self, objective: &str, headroom: &mut Headroom, system: &System) -> Step<()> {
+        let scenario = &self.probe.pools.design.scenario;
+        let pools = normal::needed_pools(objective, scenario, system);
+        let follows_demand = headroom.margin.is_some() || pools.iter().any(|&pool| !system.serves_overload(pool));
+        if pools.is_empty() || !follows_demand || headroom.month == Some(0.0) {
+            return Ok(());
+        }
+        let ratio = |Demand { factor, years }, _| {
+            let mut grown = scenario.clone();
+            grown.scale_demand((factor, years));
+            let utilizations = normal::utilizations(&grown);
+            Ok(pools.iter().map(|&pool| utilizations[pool as usize]).fold(0.0, f64::max))
+        };
+        let at_factor = |factor, accuracy| ratio(Demand::scaled(factor), accuracy);
+        let Some(end) = root::crossing(&at_factor, 1.0 + self.result.max_margin, Shape::Rising)? else { return Ok(()) };
+        if headroom.margin.is_none_or(|margin| end.above < 1.0 + margin) {
+            headroom.margin = Some(end.within - 1.0);
+            headroom.when = Some(ALWAYS.into());
+        }
+        let month = self.month_of_limit(&ratio, Shape::Rising, Some(&end))?;
+        headroom.month = headroom.month.into_iter().chain(month).reduce(f64::min);
+        Ok(())
     }
 
     /// The worst failure just above the limit, which need not be today's worst. None where today's stands for it: if
@@ -242,8 +292,13 @@ impl<'a> CapacityStudy<'a> {
     }
 
     /// The month in which today's design reaches a limit. `crossing` is the factor on all demand at which it does.
-    fn month_of_limit(&self, gauge: Gauge<'a>, crossing: Option<&Crossing>) -> Step<Option<f64>> {
-        if is_over(self.ratio(gauge, Demand::TODAY, Accuracy::Exact)?) {
+    fn month_of_limit(
+        &self,
+        ratio: &dyn Fn(Demand, Accuracy) -> Step<f64>,
+        shape: Shape,
+        crossing: Option<&Crossing>,
+    ) -> Step<Option<f64>> {
+        if is_over(ratio(Demand::TODAY, Accuracy::Exact)?) {
             return Ok(Some(0.0));
         }
         if self.fastest == 0.0 {
@@ -257,8 +312,8 @@ impl<'a> CapacityStudy<'a> {
             return Ok(crossing.map(month));
         }
         let end = (1.0 + self.fastest).powf(self.result.months() / 12.0);
-        let at_growth = |grown, accuracy| self.ratio(gauge, Demand::after(years(grown)), accuracy);
-        let in_time = root::crossing(&at_growth, end, self.probe.shape(gauge))?;
+        let at_growth = |grown, accuracy| ratio(Demand::after(years(grown)), accuracy);
+        let in_time = root::crossing(&at_growth, end, shape)?;
         Ok(in_time.as_ref().map(month))
     }
 
@@ -336,6 +391,9 @@ impl<'a> CapacityStudy<'a> {
         for (year, plan_of_year) in (0..).zip(plans) {
             self.record_year(year, plan_of_year);
         }
+        for &pool in &self.probe.standbys {
+            self.result.pools[pool].scale_out_delay = self.scale_out_delay(pool, &plan.sizes)?;
+        }
 
         let (_, size_settings) = self.probe.pools.build(&plan.sizes).map_err(|_| Stopped)?;
         let (_, stated_years) = self.probe.pools.design.scenario.stated_demand();
@@ -344,6 +402,30 @@ impl<'a> CapacityStudy<'a> {
         let mut settings = vec![Setting { path: "study.after".into(), value }];
         settings.extend(size_settings);
         Ok((plan, settings))
+    }
+
+    /// How much sooner any RTO would be met in the last year, were all servers of a standby running. None unless the
+    /// plan relies on its autoscaling.
+    fn scale_out_delay(&self, standby: Pool, sizes: &Sizes) -> Step<Option<f64>> {
+        let size = sizes[standby];
+        let stopped = Key::Max.of(size) - size.instances;
+        let is_raised = size.max > self.probe.pools.today[standby].max;
+        if stopped == 0 || !(is_raised || self.probe.has_default_limit(standby)) {
+            return Ok(None);
+        }
+        let mut running = sizes.clone();
+        running[standby] = Key::Instances.raised(size, stopped);
+        let running = self.probe.pools.with_hosts(running);
+        let demand = Demand::after(self.result.years.into());
+        let mut longest: f64 = 0.0;
+        for &gauge in self.probe.gauges.iter().filter(|gauge| matches!(gauge, Gauge::Recovery(_))) {
+            let [later, sooner] = [sizes, &running].map(|sizes| self.probe.read(gauge, sizes, demand, Accuracy::Exact));
+            let delay = later?.value - sooner?.value;
+            if delay.is_finite() {
+                longest = longest.max(delay);
+            }
+        }
+        Ok(Some(longest))
     }
 
     /// Adds the sizes of a year to the result, and each shortfall that no earlier year has had.

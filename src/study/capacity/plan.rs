@@ -37,6 +37,9 @@ pub(super) struct Planner<'p, 'a> {
     pub spill_order: &'p [Option<usize>],
 }
 
+/// A number that can be raised for the sake of a recovery time.
+type Lever = (Pool, Key);
+
 /// A gauge above its limit.
 struct Excess<'a> {
     gauge: Gauge<'a>,
@@ -255,15 +258,27 @@ impl<'a> Planner<'_, 'a> {
         first.expect("sizes are tried only while a search is open").bound(Some(error));
     }
 
-    /// Enlarges all pools that can delay users by a common factor, and then takes back what each does not need.
+    /// Prefers a higher maximum of the standbys, which costs nothing until a failover.
     fn meet_recovery(self, gauge: Gauge<'a>, sizes: &Sizes) -> Step<Option<Sizes>> {
-        let pools = &self.probe.pools;
         if let Some(rebalanced) = self.rebalance(gauge, sizes)? {
             return Ok(Some(rebalanced));
         }
         let levers = self.recovery_levers(sizes);
-        let Some(largest) = levers.iter().map(|&pool| sizes[pool].instances).max() else { return Ok(None) };
-        let scaled = |added: u32| self.scaled(sizes, &levers, added, largest);
+        if levers.iter().any(|pool| self.probe.standbys.contains(pool)) {
+            let key = |pool| if self.probe.standbys.contains(&pool) { Key::Max } else { Key::Instances };
+            let levers: Vec<Lever> = levers.iter().map(|&pool| (pool, key(pool))).collect();
+            if let Some(enlarged) = self.pull_levers(gauge, &levers, sizes)? {
+                return Ok(Some(enlarged));
+            }
+        }
+        let levers: Vec<Lever> = levers.into_iter().map(|pool| (pool, Key::Instances)).collect();
+        self.pull_levers(gauge, &levers, sizes)
+    }
+
+    /// Raises all levers by a common factor, and then takes back what each does not need.
+    fn pull_levers(self, gauge: Gauge<'a>, levers: &[Lever], sizes: &Sizes) -> Step<Option<Sizes>> {
+        let Some(largest) = levers.iter().map(|&(pool, key)| key.of(sizes[pool])).max() else { return Ok(None) };
+        let scaled = |added: u32| self.scaled(sizes, levers, added, largest);
 
         for times in [1, 3, AMPLE as u32 - 1] {
             let ample = times * largest;
@@ -271,18 +286,18 @@ impl<'a> Planner<'_, 'a> {
                 continue;
             }
             let added = fewest(ample, &|added| self.meets(gauge, scaled(added)))?;
-            let trimmed = self.trim_levers(gauge, &levers, sizes, scaled(added))?;
-            return Ok(Some(pools.with_hosts(trimmed)));
+            let trimmed = self.trim_levers(gauge, levers, sizes, scaled(added))?;
+            return Ok(Some(self.probe.pools.with_hosts(trimmed)));
         }
         Ok(None)
     }
 
     /// Shrinks each lever in turn from `enough` toward `before`, as far as the gauge stays within its limit.
-    fn trim_levers(self, gauge: Gauge<'a>, levers: &[Pool], before: &Sizes, mut enough: Sizes) -> Step<Sizes> {
-        for &pool in levers {
-            let size_with = |added| Key::Instances.raised(before[pool], added);
+    fn trim_levers(self, gauge: Gauge<'a>, levers: &[Lever], before: &Sizes, mut enough: Sizes) -> Step<Sizes> {
+        for &(pool, key) in levers {
+            let size_with = |added| key.raised(before[pool], added);
             let is_enough = |added| self.meets(gauge, with_size(&enough, pool, size_with(added)));
-            let needed = fewest(enough[pool].instances - before[pool].instances, &is_enough)?;
+            let needed = fewest(key.of(enough[pool]) - key.of(before[pool]), &is_enough)?;
             enough[pool] = size_with(needed);
         }
         Ok(enough)
@@ -325,16 +340,16 @@ impl<'a> Planner<'_, 'a> {
     }
 
     /// The sizes in which a lever with the `largest` number of instances gains `added`, and the others in proportion.
-    fn scaled(self, sizes: &Sizes, levers: &[Pool], added: u32, largest: u32) -> Sizes {
+    fn scaled(self, sizes: &Sizes, levers: &[Lever], added: u32, largest: u32) -> Sizes {
         let mut scaled = sizes.clone();
-        for &pool in levers {
-            let size = sizes[pool].instances;
+        for &(pool, key) in levers {
+            let size = key.of(sizes[pool]);
             debug_assert!(size <= largest);
             let mut share = (f64::from(added) * f64::from(size) / f64::from(largest)).ceil() as u32;
             if self.probe.pools.service(pool).failover.is_some() {
                 share = share.min(MEMBERS.saturating_sub(size));
             }
-            scaled[pool] = Key::Instances.raised(sizes[pool], share);
+            scaled[pool] = key.raised(sizes[pool], share);
         }
         scaled
     }

@@ -19,7 +19,7 @@ use hadr_results::failure::overload::above_capacity;
 use hadr_results::objective::exceeded::{Exceeded, ExceededKind};
 use hadr_results::objective::note::Note;
 use hadr_results::{Disruption, Held, Loss, Metric, Report, Verdict};
-use hadr_scenario::model::{AnyName, Coverage, Objective, Utilization};
+use hadr_scenario::model::{AnyName, Coverage, Instances, Objective, Utilization};
 use hadr_scenario::{Design, without_place};
 use hadr_sim::system::{Service, System};
 use std::cell::{Cell, RefCell};
@@ -95,6 +95,8 @@ pub(super) struct Probe<'a> {
     pub queued: Vec<Pool>,
     /// The pools that take any work from a backlog.
     pub consumers: Vec<Pool>,
+    /// The autoscaled pools that may take a failover with too few servers, and scale out then.
+    pub standbys: Vec<Pool>,
     /// By RTO or delay.
     allowances: BTreeMap<String, Allowance>,
     samples_loads: bool,
@@ -151,6 +153,7 @@ impl<'a> Probe<'a> {
             gauges,
             queued,
             consumers,
+            standbys: Vec::new(),
             allowances: BTreeMap::new(),
             samples_loads: false,
             unsettled: RefCell::default(),
@@ -324,6 +327,9 @@ impl<'a> Probe<'a> {
         if mode != Mode::Actual {
             design.scenario.serve_all_users();
         }
+        if mode == Mode::Offered {
+            self.scale_out_standbys(&mut design, sizes);
+        }
 
         if mode == Mode::Slots {
             return self.measure_slots(&design);
@@ -336,6 +342,19 @@ impl<'a> Probe<'a> {
         assert!(!self.needs_all_defaults.get(), "a default limit is always in force");
         self.needs_all_defaults.set(true);
         self.measure(sizes, demand, mode, focus)
+    }
+
+    /// Whether only the default limit covers a pool.
+    pub fn has_default_limit(&self, pool: Pool) -> bool {
+        self.limits[pool].len() == 1
+    }
+
+    /// The default limit of a standby applies once it has scaled out. RTOs judge the time until then.
+    fn scale_out_standbys(&self, design: &mut Design, sizes: &Sizes) {
+        for &pool in self.standbys.iter().filter(|&&pool| self.has_default_limit(pool)) {
+            let service = design.scenario.services.get_mut(self.pools.names[pool]).expect("sizes rename no pool");
+            service.instances = sizes[pool].max.map(Instances::Count);
+        }
     }
 
     /// Reads the gauges of a mode from the verdicts of one run. None if a pool has no limit in force.
@@ -364,7 +383,7 @@ impl<'a> Probe<'a> {
     fn mode_of(&self, gauge: Gauge) -> Mode {
         match gauge {
             Gauge::Slots(_) => Mode::Slots,
-            Gauge::Recovery(_) if self.has_refusals || self.samples_loads => Mode::Actual,
+            Gauge::Recovery(_) if self.has_refusals || self.samples_loads || !self.standbys.is_empty() => Mode::Actual,
             Gauge::Load(_) | Gauge::Recovery(_) => Mode::Offered,
         }
     }

@@ -29,6 +29,13 @@ pub(super) enum Key {
 }
 
 impl Key {
+    pub fn of(self, size: PoolSize) -> u32 {
+        match self {
+            Self::Instances => size.instances,
+            Self::Max => size.max.unwrap_or(size.instances),
+        }
+    }
+
     /// The maximum stays at least as high as the number of instances.
     pub fn raised(self, size: PoolSize, added: u32) -> PoolSize {
         match self {
@@ -39,6 +46,15 @@ impl Key {
             Self::Max => PoolSizeFields { instances: size.instances, max: size.max.map(|max| max + added) }.build(),
         }
     }
+}
+
+/// How a setting names its pool.
+#[derive(Clone, Copy, PartialEq)]
+enum Naming {
+    /// Without its place, if all places can share the value.
+    Shortest,
+    /// Only this overrides a size that the place inherits from the same place of another service.
+    WithPlace,
 }
 
 /// The services that have instances.
@@ -164,7 +180,7 @@ impl<'a> Pools<'a> {
 
     /// The checked design with these sizes, and its settings. It is derived again until it has exactly these sizes.
     pub fn build(&self, sizes: &Sizes) -> Result<(Design, Vec<Setting>), String> {
-        let mut stated: Vec<Pool> = Vec::new();
+        let mut stated: BTreeMap<Pool, Naming> = BTreeMap::new();
         loop {
             let settings = self.settings(sizes, &stated);
             let design = if settings.is_empty() { self.design.clone() } else { (self.derive)(&settings)? };
@@ -174,25 +190,30 @@ impl<'a> Pools<'a> {
             if heirs.is_empty() {
                 return Ok((design, settings));
             }
-            if let Some(&pool) = heirs.iter().find(|pool| stated.contains(pool)) {
-                return Err(format!("the size of {} cannot be set", self.names[pool]));
+            for pool in heirs {
+                let naming = match stated.get(&pool) {
+                    None => Naming::Shortest,
+                    Some(Naming::Shortest) => Naming::WithPlace,
+                    Some(Naming::WithPlace) => return Err(format!("the size of {} cannot be set", self.names[pool])),
+                };
+                stated.insert(pool, naming);
             }
-            stated.extend(heirs);
         }
     }
 
     /// For the pools that differ from today, and for those in `stated`. Equal places of `in_each` share a setting.
-    fn settings(&self, sizes: &Sizes, stated: &[Pool]) -> Vec<Setting> {
+    fn settings(&self, sizes: &Sizes, stated: &BTreeMap<Pool, Naming>) -> Vec<Setting> {
         assert_eq!(sizes.len(), self.names.len());
         let mut settings = Vec::new();
         for pool in self.all() {
             for key in [Key::Instances, Key::Max] {
                 let Some(value) = self.value(pool, key, sizes) else { continue };
                 let is_unchanged = self.value(pool, key, &self.today).as_ref() == Some(&value);
-                if is_unchanged && !stated.contains(&pool) {
+                if is_unchanged && !stated.contains_key(&pool) {
                     continue;
                 }
-                let setting = Setting { path: self.path(pool, key, sizes), value };
+                let naming = stated.get(&pool).copied().unwrap_or(Naming::Shortest);
+                let setting = Setting { path: self.path(pool, key, sizes, naming), value };
                 if !settings.contains(&setting) {
                     settings.push(setting);
                 }
@@ -201,8 +222,8 @@ impl<'a> Pools<'a> {
         settings
     }
 
-    /// The path of a pool's setting. It names the service without its place if all places can share it.
-    fn path(&self, pool: Pool, key: Key, sizes: &Sizes) -> String {
+    /// The path of a pool's setting.
+    fn path(&self, pool: Pool, key: Key, sizes: &Sizes, naming: Naming) -> String {
         let (field, subfield) = match key {
             Key::Instances => ("instances", ""),
             Key::Max => ("autoscale", ".max"),
@@ -215,7 +236,7 @@ impl<'a> Pools<'a> {
         let is_shared = copies.all(|copy| {
             self.value(copy, key, sizes) == value && self.design.service_path(self.names[copy], field) == shared
         });
-        let service = if is_shared { base(pool) } else { self.names[pool] };
+        let service = if is_shared && naming == Naming::Shortest { base(pool) } else { self.names[pool] };
         // Outside of quotes, an `=` would end the path of `-P`.
         let quote = if service.contains('=') { "\"" } else { "" };
         format!("services.{quote}{service}{quote}.{field}{subfield}")
@@ -266,7 +287,7 @@ impl<'a> Pools<'a> {
         for &at in &passive {
             doubled[at].1 *= 2;
         }
-        let path = self.path(pool, Key::Instances, &self.today);
+        let path = self.path(pool, Key::Instances, &self.today, Naming::Shortest);
         let setting = |counts: &[(&str, u32)]| Setting { path: path.clone(), value: counts_text(counts) };
         match probe.is_relieved(setting(counts), setting(&doubled), |setting| (self.derive)(&[setting]).ok()) {
             Some(true) => passive,

@@ -30,6 +30,8 @@ pub struct Context<'a> {
     pub memo: Option<&'a Memo>,
     pub reference: Option<&'a Reference>,
     pub extent: Extent,
+    /// Whether the random trials that serve no verdict are left out.
+    pub skips_percentiles: bool,
     /// Can end the annual estimate after any round.
     pub is_answered: Option<IsAnswered<'a>>,
     pub seed: u64,

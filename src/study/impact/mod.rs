@@ -165,8 +165,10 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     }
     let Results { mut cases, mut outcomes, mut loads, traces, missed_readings, .. } = results;
     overloads::revise_rtos(&FailureStudy { cases: &cases, ..study }, &outcomes, &mut loads, asked, &mut report);
+    let is_probe = asked.verdicts_only && asked.only.is_some();
     if let Some(design) = task.design
         && has_replay
+        && !is_probe
         && !context.is_stopped()
     {
         let study = &FailureStudy { cases: &cases, ..study };

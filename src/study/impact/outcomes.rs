@@ -183,7 +183,7 @@ impl Results {
     /// Gives `study.cases` all figures, and adds them with the tests that they have in `tested`.
     fn add_variations(&mut self, study: &FailureStudy, tested: Vec<Outcome>, is_sampled: bool, asked: &Asked) {
         let mut added = Self::with_timelines(study, asked, self.has_replay);
-        if is_sampled {
+        if is_sampled && !study.context.skips_percentiles {
             random_trials::add_quantiles(study, &mut added.outcomes, asked);
         }
         for (outcome, tested) in added.outcomes.iter_mut().zip(tested) {

@@ -69,6 +69,9 @@ pub(super) fn run(
     };
 
     unchanged::record_checks(study);
+    if context.skips_percentiles {
+        return missed_by_spread;
+    }
     stratified::run(study, &stratified, outcomes);
     let mut unshared = vec![0; outcomes.len()];
     for index in sharing.copy_figures(outcomes) {
@@ -120,6 +123,11 @@ impl Quantiles {
         }
         for index in sharing.followers() {
             reported[index] = 0;
+        }
+        for (trials, outcome) in reported.iter_mut().zip(outcomes) {
+            if study.context.skips_percentiles && outcome.drawn.tests.is_empty() {
+                *trials = 0;
+            }
         }
         Self { wanted, reported, stratified, sharing }
     }

@@ -2,4 +2,5 @@
 
 pub(super) mod equivalence;
 pub(super) mod independence;
+pub(super) mod members;
 pub(super) mod symmetry;

@@ -92,11 +92,11 @@ pub(crate) fn moment(report: &Report, when: &str) -> Option<Moment> {
     peak_load(load, &overload.of)
 }
 
-/// The largest miss comes first.
+/// Misses on stated values come first, and then the largest.
 fn missed(report: &Report) -> impl Iterator<Item = &Verdict> {
     let mut all: Vec<&Verdict> =
         report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).collect();
-    all.shared_sort_by(|a, b| a.by_margin(b));
+    all.shared_sort_by(|a, b| report.is_conditional(a).cmp(&report.is_conditional(b)).then(a.by_margin(b)));
     all.into_iter()
 }
 

@@ -73,7 +73,7 @@ impl<'a> FailureSummary<'a> {
     /// The services that have `data_loss`. None if the report has figures on the data of only one.
     pub(crate) fn services_losing_most(&self, report: &Report) -> Option<String> {
         const NAMED: usize = 3;
-        let losses = || report.rows.iter().filter(|row| row.metric == Metric::DataLost);
+        let losses = || report.rows.iter().filter(|row| row.metric == Metric::DataLost && row.value > 0.0);
         let mut with_data: BTreeSet<&str> = losses().map(|row| row.of.as_str()).collect_tree();
         // A service that loses nothing has no rows.
         for rpo in report.objectives.iter().filter(|objective| objective.metric == Metric::DataLost) {
@@ -298,7 +298,7 @@ impl<'a> FailureSummary<'a> {
         let affected = affected_users(rows, is_estate);
         let counts_groups = affected.contains_key(cohorts::GROUPS);
         let mut stages = partial_recovery(&affected, curves);
-        let outages = with_metric(rows, Metric::TimeToRecover).filter(|row| row.feature.is_none() && row.value > 0.0);
+        let outages = with_metric(rows, Metric::TimeToRecover).filter(|row| row.feature.is_none());
         Self {
             failure,
             count: 1,
@@ -345,8 +345,9 @@ fn distinct_time(seconds: f64, stages: &[(f64, f64)]) -> String {
     time_in(seconds, (2..6).find(is_distinct).unwrap_or(2))
 }
 
+/// Leaves out what only random trials have shown, since a study for a summary need not run those.
 fn with_metric<'a>(rows: &[&'a Row], metric: Metric) -> impl Iterator<Item = &'a Row> {
-    rows.iter().copied().filter(move |row| row.metric == metric)
+    rows.iter().copied().filter(move |row| row.metric == metric && row.value > 0.0)
 }
 
 /// The highest value of a row, with mean times or in a random trial.
@@ -371,10 +372,7 @@ fn affected_users<'a>(rows: &[&'a Row], is_estate: bool) -> BTreeMap<&'a str, f6
         }
     }
     for row in with_metric(rows, Metric::Out) {
-        let down = if row.value > 0.0 { row.value } else { worst_trial(row) };
-        if down > 0.0 {
-            by_group.insert(&row.of, (&row.unit, down));
-        }
+        by_group.insert(&row.of, (&row.unit, row.value));
     }
     let mut by_unit = BTreeMap::new();
     let counts_groups = is_estate && by_group.len() >= cohorts::MANY_GROUPS;

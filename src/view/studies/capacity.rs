@@ -357,8 +357,24 @@ pub(crate) fn notes(result: &Capacity) -> Vec<String> {
             data_rate(*bandwidth)
         )
     });
+    let of_standbys = result.pools.iter().filter_map(|pool| {
+        let delay = pool.scale_out_delay?;
+        let later = if delay < 1.0 { "no later".into() } else { format!("{} later", time(delay)) };
+        Some(format!(
+            "The standby {} scales out after a failover, instead of keeping idle servers: users are served {later} \
+             than with all {} running.",
+            pool.name,
+            pool.plan.last()?.max?
+        ))
+    });
     let warnings = result.warnings.iter().map(|warning| format!("In the proposed design, {warning}."));
-    of_pools.chain(of_links).chain(of_objectives).chain(warnings).map(|note| one_line(&note)).collect()
+    of_pools
+        .chain(of_links)
+        .chain(of_objectives)
+        .chain(of_standbys)
+        .chain(warnings)
+        .map(|note| one_line(&note))
+        .collect()
 }
 
 /// `The proposed design with the demand of year 3`.

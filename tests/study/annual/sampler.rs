@@ -51,6 +51,7 @@ fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler
     let system = System::new(&baseline(text).scenario);
     let stop = AtomicBool::new(false);
     let context = Context {
+        skips_percentiles: false,
         system: &system,
         goals: &[],
         checkpoint: None,

@@ -32,6 +32,7 @@ fn merged_cohorts_hide_no_harm_sampled() {
 fn survey(scenario: &Scenario, shortcuts: &Shortcuts) -> Survey {
     let system = &shortcuts.compile(scenario);
     let context = &Context {
+        skips_percentiles: false,
         system,
         goals: &[],
         checkpoint: None,

@@ -81,3 +81,33 @@ pub fn compare_searches(seed: u64, text: &str) -> Shortcuts {
     }
     all
 }
+
+/// A partitioned cluster with objectives on pairs, whose limits are wide so that every pair needs random trials.
+fn partitioned(seed: u64) -> String {
+    let product = ["exchange-dag, witness: managed", "kafka"][seed as usize % 2];
+    let (count, copies) = [(4, 2), (4, 3), (12, 2), (24, 3), (5, 3)][seed as usize / 2 % 5];
+    format!(
+        "hadr: 1
+services:
+  db:
+    instances: 4
+    capacity_each: 3000 users
+    failover: {{like: {product}, partitions: {{count: {count}, copies: {copies}}}}}
+users: {{staff: {{count: 6000, enter: db}}}}
+objectives: {{room: {{utilization: 200%, after: instance, then: instance}}}}
+"
+    )
+}
+
+#[test]
+fn symmetric_pairs_have_the_same_load_sampled() {
+    check(sample_size(1, 10), &[Shortcut::SymmetricPairs], partitioned, |seed, text| {
+        let mut design = baseline(text);
+        design.scenario.study.year.trials = Some(0);
+        let all = Shortcuts::without(&[]);
+        let [with, without] = [&all, &Shortcuts::without(&[Shortcut::SymmetricPairs])]
+            .map(|shortcuts| run(&design, seed, 1, shortcuts).objectives.remove(0));
+        assert!(with.verdict == without.verdict && is_within(1e-6, with.value, without.value), "{with:?}, {without:?}");
+        all
+    });
+}

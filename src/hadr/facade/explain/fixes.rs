@@ -2,7 +2,7 @@
 
 use super::search::{Reach, Search, edited, has_new_overload, is_reliable};
 use super::side_effects::has_side_effect;
-use super::simulator::Simulator;
+use super::simulator::{Simulator, Times};
 use crate::facade::baseline::{Baseline, omissions};
 use crate::facade::model::{Model, is_same};
 use crate::fix::{Means, Plan, assumed_values, changes_premises, hunks};
@@ -39,9 +39,28 @@ struct Outcome {
     verdicts: Vec<Verdict>,
     /// By objective.
     reasons: BTreeMap<String, Reason>,
+    /// By objective: the clauses of its conditions. The reason already says which values are guessed.
+    conditions: BTreeMap<String, Vec<String>>,
     inventory: Inventory,
     /// The failures that the change adds, and that exceed the limit of an objective which does not name them.
     uncovered: Vec<String>,
+}
+
+/// The state of the search for the fixes of one objective.
+struct Found<'f> {
+    designs: Vec<Model>,
+    /// The kind of the last pass that found one.
+    by: Option<Means>,
+    /// How many of `PASSES` are done.
+    passes: usize,
+    on_fix: &'f mut dyn FnMut(Fix),
+}
+
+impl Found<'_> {
+    fn add(&mut self, design: Model, fix: Fix) {
+        self.designs.push(design);
+        (self.on_fix)(fix);
+    }
 }
 
 pub(super) struct Fixer<'a> {
@@ -58,43 +77,67 @@ impl<'a> Fixer<'a> {
         Self { model, report: Rc::new(report), simulator, confirmed: BTreeMap::new() }
     }
 
-    /// The first fix that is found, and one of a later kind that needs only a single remedy.
-    pub fn fixes(&mut self, objective: &str) -> Vec<Fix> {
+    /// Passes on each fix as soon as it is confirmed: the first that is found, and one of a later kind that needs only
+    /// a single remedy.
+    ///
+    /// Where mean times explain the miss, the probes use only those, until a full run rejects one of their plans.
+    pub fn find(&mut self, objective: &str, on_fix: &mut dyn FnMut(Fix)) {
         let report = Rc::clone(&self.report);
-        let mut search = Search::new(self.model, &report, objective, self.simulator);
-        let mut found: Vec<(Model, Fix)> = Vec::new();
+        let mut found = Found { designs: Vec::new(), by: None, passes: 0, on_fix };
+        for times in [Times::Mean, Times::Random] {
+            let mut search = Search::new(self.model, &report, objective, self.simulator, times);
+            if times == Times::Mean && !search.is_missed_with_mean_times() {
+                continue;
+            }
+            if found.designs.is_empty() {
+                found.passes = 0;
+                self.try_variants(&mut search, objective, &mut found);
+            }
+            while found.passes < PASSES.len() && self.run_pass(&mut search, objective, &mut found) {
+                found.passes += 1;
+            }
+        }
+    }
+
+    fn try_variants(&mut self, search: &mut Search, objective: &str, found: &mut Found) {
         for variant in self.variants() {
             if search.passes(&variant)
                 && let Some(fix) = self.confirm(&variant, objective, &Plan::default())
             {
-                found.push((variant, fix));
-                break;
+                return found.add(variant, fix);
             }
         }
-        let mut found_by = None;
-        for reach in PASSES {
-            // An alternative is not worth further annual estimates, and a new place is none to an addition.
-            let is_enough = search.is_annual()
-                || reach.first == ALL
-                || reach.first == [Means::Place] && found_by == Some(Means::Addition);
-            if found.len() >= if is_enough { 1 } else { 2 } {
-                continue;
-            }
-            let own = &reach.first[reach.first.len() - 1..];
-            let reach = if found.is_empty() { reach } else { Reach { first: own, depth: 1, ..reach } };
-            let is_found = search.run(reach, &mut |model, plan| {
-                if found.iter().any(|(other, _)| self.repeats(other.design(), model.design())) {
-                    return true;
-                }
-                let Some(fix) = self.confirm(model, objective, plan) else { return false };
-                found.push((model.clone(), fix));
-                true
-            });
-            if is_found {
-                found_by = Some(own[0]);
-            }
+    }
+
+    /// Runs the next pass, unless there are enough fixes. Returns false if mean times have misled it.
+    fn run_pass(&mut self, search: &mut Search, objective: &str, found: &mut Found) -> bool {
+        let reach = PASSES[found.passes];
+        // An alternative is not worth further annual estimates, and a new place is none to an addition.
+        let is_one_enough = search.is_annual()
+            || reach.first == ALL
+            || reach.first == [Means::Place] && found.by == Some(Means::Addition);
+        if found.designs.len() >= if is_one_enough { 1 } else { 2 } {
+            return true;
         }
-        found.into_iter().map(|(_, fix)| fix).collect()
+        let kind = &reach.first[reach.first.len() - 1..];
+        let reach = if found.designs.is_empty() { reach } else { Reach { first: kind, depth: 1, ..reach } };
+        let has_mean_times = search.times == Times::Mean;
+        let mut is_misled = false;
+        let has_ended = search.run(reach, &mut |model, plan| {
+            if found.designs.iter().any(|other| self.repeats(other.design(), model.design())) {
+                return true;
+            }
+            let Some(fix) = self.confirm(model, objective, plan) else {
+                is_misled = has_mean_times;
+                return is_misled;
+            };
+            found.add(model.clone(), fix);
+            true
+        });
+        if has_ended && !is_misled {
+            found.by = Some(kind[0]);
+        }
+        !is_misled
     }
 
     /// The variants that answer the same question as the baseline, the cheapest first.
@@ -139,7 +182,13 @@ impl<'a> Fixer<'a> {
         let reason = |verdict: &Verdict| Some((verdict.name.clone(), after.reason(&verdict.name)?.clone()));
         let reasons = after.objectives.iter().filter_map(reason).collect();
         let uncovered = self.uncovered_additions(&after);
-        Some(Outcome { verdicts, reasons, inventory: after.inventory?.detached(), uncovered })
+        let mut conditions = BTreeMap::new();
+        for verdict in &after.objectives {
+            let unguessed = after.conditions(verdict).unwrap_or_default().iter().filter(|one| !one.is_guess());
+            conditions
+                .insert(verdict.name.clone(), unguessed.map(|one| format!("condition: {}", one.clause())).collect());
+        }
+        Some(Outcome { verdicts, reasons, conditions, inventory: after.inventory?.detached(), uncovered })
     }
 
     /// See `Outcome::uncovered`.
@@ -163,7 +212,8 @@ impl<'a> Fixer<'a> {
             let outcome = self.run_in_full(design, adds_site);
             self.confirmed.insert(digest.clone(), outcome);
         }
-        let Outcome { verdicts: objectives, reasons, inventory, uncovered } = self.confirmed[&digest].clone()?;
+        let Outcome { verdicts: objectives, reasons, conditions, inventory, uncovered } =
+            self.confirmed[&digest].clone()?;
         let is_met = objectives.iter().any(|verdict| verdict.name == objective && verdict.verdict == Held::Met);
         if !is_met {
             return None;
@@ -178,6 +228,7 @@ impl<'a> Fixer<'a> {
         if !settings.is_empty() {
             caveats.extend(assumed_values(original, design, &settings, reasons.get(objective)));
         }
+        caveats.extend_from_slice(&conditions[objective]);
         if !uncovered.is_empty() {
             caveats.push(format!("not covered, and above the limit: {}", uncovered.join(", ")));
         }

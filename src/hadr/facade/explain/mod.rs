@@ -105,9 +105,12 @@ pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
     for position in 0..explanation.objectives.len() {
         if explanation.objectives[position].verdict.verdict == Held::Missed && !simulator.is_stopped() {
             (simulator.on_event)(Event::Explanation(&explanation));
-            let objective = &mut explanation.objectives[position];
-            objective.fixes = fixer.fixes(&objective.verdict.name);
-            objective.searched = !simulator.is_stopped();
+            let name = explanation.objectives[position].verdict.name.clone();
+            fixer.find(&name, &mut |fix| {
+                explanation.objectives[position].fixes.push(fix);
+                (simulator.on_event)(Event::Explanation(&explanation));
+            });
+            explanation.objectives[position].searched = !simulator.is_stopped();
         }
     }
     explanation.report.interrupted |= simulator.is_stopped();

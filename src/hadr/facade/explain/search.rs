@@ -5,7 +5,7 @@
 //! each remedy is bisected to its mildest edit that still passes, or dropped. Counts are not monotonic, so
 //! that edit passes but need not be the least. If it makes something else worse, the next stronger edits are tried.
 
-use super::simulator::Simulator;
+use super::simulator::{Simulator, Times};
 use crate::facade::model::Model;
 use crate::facade::session::Event;
 use crate::fix::{Clues, Means, Plan, Remedy, obstacles, remedies};
@@ -51,12 +51,27 @@ pub(super) struct Search<'a> {
     /// By the digest of the design, and the only case.
     probes: BTreeMap<(String, Option<String>), Rc<Report>>,
     probes_left: usize,
+    pub times: Times,
 }
 
 impl<'a> Search<'a> {
-    pub fn new(model: &'a Model, report: &'a Report, objective: &str, simulator: &'a Simulator<'a>) -> Self {
+    pub fn new(
+        model: &'a Model,
+        report: &'a Report,
+        objective: &str,
+        simulator: &'a Simulator<'a>,
+        times: Times,
+    ) -> Self {
         let missed = report.objectives.iter().find(|verdict| verdict.name == objective).expect("it has been judged");
-        Self { model, report, missed, simulator, probes: BTreeMap::new(), probes_left: 0 }
+        Self { model, report, missed, simulator, probes: BTreeMap::new(), probes_left: 0, times }
+    }
+
+    /// Whether the trial with mean times misses the objective too, and by about as much. False for a pair, whose
+    /// probes mean times decide anyway.
+    pub fn is_missed_with_mean_times(&self) -> bool {
+        let Some(worst) = self.missed.worst_case() else { return false };
+        let is_pair = self.report.losses.iter().any(|failure| failure.name == worst.when && failure.is_sequence());
+        !is_pair && worst.mean_times > self.missed.limit && worst.mean_times >= PROGRESS * worst.value
     }
 
     pub fn is_annual(&self) -> bool {
@@ -217,7 +232,7 @@ impl<'a> Search<'a> {
         let report = Rc::clone(self.probes.entry(key).or_insert_with(|| {
             (self.simulator.on_event)(Event::FixSearch { objective: &self.missed.name, tried });
             self.probes_left = self.probes_left.saturating_sub(1);
-            Rc::new(self.simulator.probe(model.design(), self.missed, case))
+            Rc::new(self.simulator.probe(model.design(), self.missed, case, self.times))
         }));
         if case.is_some() && report.losses.is_empty() { self.probe(model, None) } else { report }
     }

@@ -11,9 +11,18 @@ pub(in crate::facade) struct Simulator<'a> {
     /// Whether a design of the model is judged on outages of sites, so that all are.
     pub covers_sites: bool,
     pub skips_year: bool,
+    /// For the run of the unchanged design. The others never need them.
+    pub skips_percentiles: bool,
     pub stop: &'a AtomicBool,
     pub on_progress: &'a (dyn Fn(Progress) + Sync),
     pub on_event: &'a (dyn Fn(Event) + Sync),
+}
+
+/// The durations in the trials of a probe.
+#[derive(Clone, Copy, PartialEq)]
+pub(in crate::facade) enum Times {
+    Mean,
+    Random,
 }
 
 impl Simulator<'_> {
@@ -30,13 +39,16 @@ impl Simulator<'_> {
 
     /// Everything that `hadr run` does for its verdicts.
     pub fn full_run(&self, design: &Design) -> Report {
-        self.run_with(self.runner(), design)
+        let mut runner = self.runner();
+        runner.request.skips_percentiles = true;
+        self.run_with(runner, design)
     }
 
     /// `full_run`, which also finds what a missing failback costs.
     pub fn run_for_reasons(&self, design: &Design) -> Report {
         let mut runner = self.runner();
         runner.request.weighs_failback = true;
+        runner.request.skips_percentiles = self.skips_percentiles;
         self.run_with(runner, design)
     }
 
@@ -54,10 +66,14 @@ impl Simulator<'_> {
     }
 
     /// Judges one objective: in all failures, or with its reason in `only` one.
-    pub fn probe(&self, design: &Design, objective: &Verdict, only: Option<&str>) -> Report {
+    pub fn probe(&self, design: &Design, objective: &Verdict, only: Option<&str>, times: Times) -> Report {
         let mut design = self.as_judged(design);
         let mut runner = self.runner();
-        let mut trials = self.asked.trials.unwrap_or(1).min(1);
+        runner.request.skips_percentiles = true;
+        let mut trials = match times {
+            Times::Mean => 0,
+            Times::Random => self.asked.trials.unwrap_or(1).min(1),
+        };
         for scenario in design.guesses.iter_mut().chain([&mut design.scenario]) {
             // A loss of writes counts from the RPO.
             keep_objectives(scenario, &|name| name == objective.name || objective.is_frequency());

@@ -2,7 +2,7 @@
 
 use super::{Aim, Goal};
 use crate::record::binomial::BinomialTest;
-use crate::record::{Figures, Key, Outcome, TrialRecord};
+use crate::record::{Key, Outcome, TrialRecord};
 use hadr_core::seconds::YEAR;
 use hadr_results::figure::frequency::PER_YEAR;
 use hadr_results::objective::note::Note;
@@ -46,7 +46,8 @@ impl Goal<'_> {
         verdict.interval = test.and_then(BinomialTest::interval);
         let note = (worst.verdict == Held::Undecided).then(|| undecided_note(worst, confidence));
 
-        let statistic = if is_sampled(outcomes, key, confidence) { measure.statistic } else { Statistic::MeanTimes };
+        let is_sampled = outcomes.iter().any(|outcome| !outcome.drawn.tests.is_empty());
+        let statistic = if is_sampled { measure.statistic } else { Statistic::MeanTimes };
         let measure = MeasureFields { statistic, ..measure.into() }.build();
         verdict.figure = Some(
             FigureIdFields { design: None, is_weighted: false, when: worst.when.clone(), of: None, measure }.build(),
@@ -289,12 +290,6 @@ fn most_severe<'c, 'a>(covered: &'c [Covered<'a>]) -> Option<&'c Covered<'a>> {
         (Reverse(verdict.verdict.rank()), verdict.value as f32, verdict.mean_times as f32)
     };
     covered.iter().reduce(|worst, next| if severity(next) > severity(worst) { next } else { worst })
-}
-
-/// Whether any failure has had random trials, for a quantile of this objective or for the test of any.
-fn is_sampled(outcomes: &[Outcome], key: Key, confidence: f64) -> bool {
-    let has_trials = |drawn: &Figures| drawn.quantile(&key, confidence).is_some() || !drawn.tests.is_empty();
-    outcomes.iter().any(|outcome| has_trials(&outcome.drawn))
 }
 
 fn undecided_note(failure: &FailureVerdict, confidence: f64) -> Note {

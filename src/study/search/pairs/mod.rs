@@ -24,7 +24,9 @@ mod windows;
 use super::refine::exceeds;
 use crate::execution::options::Extent;
 use crate::failures::case::Case;
+use crate::failures::singles::instance;
 use crate::record::Goal;
+use crate::structure::members::{MemberPair, symmetric_pairs};
 use crate::trial::failure_study::FailureStudy;
 use candidate::Candidates;
 use chains::{Chain, Link};
@@ -34,8 +36,9 @@ use hadr_results::failure::stress::{Step, Stress, StressFields};
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, Verdict};
 use hadr_sim::system::Service;
+use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use late::{Found, LateDelays};
-use pair::{Pair, Worst};
+use pair::{Course, Pair, Worst};
 use search::Search;
 use std::collections::{BTreeMap, BTreeSet};
 use timing::Timed;
@@ -68,6 +71,9 @@ pub struct Request {
     /// Whether it repeats the annual estimate with a failback, where a missing one can matter.
     #[serde(skip)]
     pub weighs_failback: bool,
+    /// Whether nobody reads the percentiles of the figures. Always false with a work directory.
+    #[serde(skip)]
+    pub skips_percentiles: bool,
     /// The only pairs to try.
     pub focus: Option<Focus>,
     /// Whether it tries no pairs, which leaves their objectives untested.
@@ -124,7 +130,8 @@ impl Pairs {
         if request.is_stress && context.is_stripe() {
             return pairs;
         }
-        let builder = CaseBuilder { study, candidates, search: &search };
+        let symmetric = &symmetric_pairs(study.scenario, context.system);
+        let builder = CaseBuilder { study, candidates, search: &search, symmetric };
         let mut late = LateDelays::new(&search, study, candidates, request);
         for (number, goal) in context.goals.iter().enumerate() {
             if goal.covers_pairs() {
@@ -224,9 +231,10 @@ impl Pairs {
 
     /// Reports the worst of the `covered` trials, and those that are worse than their parts: one for each two categories
     /// of failure. Unless the objective `is_decided`, every distinct trial gets a case, since random times can make it the
-    /// worst.
+    /// worst. Symmetric trials are not distinct.
     fn add_distinct(&mut self, covered: &[(&Pair, Worst)], is_decided: bool, builder: &CaseBuilder) -> Coverage {
         let mut reported_categories = BTreeSet::new();
+        let mut classes = BTreeSet::new();
         for (rank, (pair, worst)) in covered.iter().enumerate() {
             if rank == SAMPLED && !is_decided {
                 return Coverage::TooManyToSample;
@@ -240,7 +248,9 @@ impl Pairs {
             let categories = case.disruption.sequence.iter().map(Step::category);
             let categories: Vec<_> = categories.map(|(kind, name)| (kind, name.to_owned())).collect();
             let is_reported = may_be_reported && reported_categories.insert(categories);
-            if is_reported || !is_decided {
+            let is_repeat = builder.class_of(pair, worst).is_some_and(|class| !classes.insert(class))
+                && Shortcuts::of(builder.study.context.system).take(Shortcut::SymmetricPairs);
+            if is_reported || !(is_decided || is_repeat) {
                 self.add(case, is_reported);
             }
         }
@@ -249,7 +259,7 @@ impl Pairs {
 
     /// Records all pairs that are worse than their parts, and adds the worst as cases.
     fn add_stress(&mut self, builder: &CaseBuilder) {
-        let CaseBuilder { study, candidates, search } = *builder;
+        let CaseBuilder { study, candidates, search, .. } = *builder;
         let (mut stress, positions) = search.stress(candidates);
         let firsts = listed::raise_to_worst(&mut stress.pairs, &positions, search, study, candidates);
         for group in stress.merged().iter().take(PER_STRESS) {
@@ -303,6 +313,7 @@ struct CaseBuilder<'a> {
     study: &'a FailureStudy<'a>,
     candidates: &'a Candidates<'a>,
     search: &'a Search,
+    symmetric: &'a BTreeMap<MemberPair, MemberPair>,
 }
 
 impl CaseBuilder<'_> {
@@ -330,6 +341,17 @@ impl CaseBuilder<'_> {
             links.retain(|link| link.is_leading);
         }
         chains::worst(&links, objective, is_sampled, self.study, self.candidates)
+    }
+
+    /// Equal for the trials of symmetric pairs that begin at the same time and take the same course.
+    fn class_of(&self, pair: &Pair, trial: &Worst) -> Option<(MemberPair, u64, Course)> {
+        let first = &self.search.firsts.all[pair.first];
+        let failures = [first.candidate?.failure, pair.second.failure];
+        if !failures.iter().all(|failure| failure.is_usual_outage()) {
+            return None;
+        }
+        let members = [instance(failures[0].component)?, instance(failures[1].component)?];
+        Some((*self.symmetric.get(&members)?, first.case.at.to_bits(), trial.course()))
     }
 
     fn case(&self, pair: &Pair, delay: f64) -> Case {

@@ -1,0 +1,85 @@
+//! The pairs of members of a partitioned cluster whose outages differ only in the names of the members.
+//!
+//! If renumbering the members maps the partitions onto themselves, it maps each trial onto an equally likely one.
+
+use hadr_scenario::Scenario;
+use hadr_scenario::model::{Balance, Enough};
+use hadr_sim::Trial;
+use hadr_sim::system::{Instance, Service, System};
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+/// With so many votes, a majority remains after two failures, whichever votes a dynamic quorum counts.
+const SAFE_VOTES: usize = 5;
+
+/// The first failure and the second.
+pub(crate) type MemberPair = [Instance; 2];
+
+/// For each pair of members that has symmetric ones: the first of them all.
+pub(crate) fn symmetric_pairs(scenario: &Scenario, system: &System) -> BTreeMap<MemberPair, MemberPair> {
+    let mut firsts = BTreeMap::new();
+    for (service, spec) in (0..).zip(&system.services) {
+        if !are_members_alike(service, scenario, system) {
+            continue;
+        }
+        let symmetries = symmetries(service, system);
+        let instances = |pair: [usize; 2]| pair.map(|member| spec.instances.start + member as Instance);
+        let count = spec.instances.len();
+        for first in (0..count * count).map(|number| [number / count, number % count]) {
+            let mut open = vec![first];
+            while let Some(pair) = open.pop() {
+                if let Entry::Vacant(entry) = firsts.entry(instances(pair)) {
+                    entry.insert(instances(first));
+                    open.extend(symmetries.iter().map(|renumbered| pair.map(|member| renumbered[member])));
+                }
+            }
+        }
+    }
+    firsts
+}
+
+/// Whether only their partitions tell the members apart. The rules that this excludes break ties by number or by place.
+fn are_members_alike(service: Service, scenario: &Scenario, system: &System) -> bool {
+    let spec = system.service(service);
+    if spec.partitions.len() < 2 || !spec.members.is_empty() {
+        return false;
+    }
+    let stated = &scenario.services[&spec.name];
+    let rules = system.failover_group(spec.partitions.start);
+    let has_voting_members = rules.voters.iter().any(|&node| node < rules.members);
+    let keeps_quorum = !has_voting_members || (rules.quorum == Enough::Majority && rules.voters.len() >= SAFE_VOTES);
+    let has_equal_servers = spec.placements().count() == 1
+        && stated.runs_on.is_none()
+        && stated.capacities.is_empty()
+        && !system.hosts.contains_key(&service);
+    let has_fixed_order = scenario.partition_balance(&spec.name) == Balance::Never
+        && rules.replaced_after.is_infinite()
+        && rules.fencing.is_none();
+    let is_named_elsewhere = spec.groups.len() > 1 || !scenario.runbooks.is_empty();
+    keeps_quorum && has_equal_servers && has_fixed_order && !is_named_elsewhere
+}
+
+/// The rotation and the exchanges of two members that leave the partitions as they are. Each has the new numbers.
+fn symmetries(service: Service, system: &System) -> Vec<Vec<usize>> {
+    let trial = Trial::new(system);
+    let partitions = |renumbered: &[usize]| {
+        let mut weights: BTreeMap<Vec<usize>, u32> = BTreeMap::new();
+        for layout in system.partitions_of(service).map(|group| trial.serve.partition(group).layout) {
+            let holders = layout.preference.iter().filter(|&&node| layout.holders.contains(node));
+            *weights.entry(holders.map(|node| renumbered[usize::from(node.0)]).collect()).or_default() += layout.weight;
+        }
+        weights
+    };
+
+    let count = system.service(service).instances.len();
+    let unchanged = Vec::from_iter(0..count);
+    let mut all = vec![unchanged.iter().map(|member| (member + 1) % count).collect::<Vec<_>>()];
+    for other in 1..count {
+        let mut exchanged = unchanged.clone();
+        exchanged.swap(0, other);
+        all.push(exchanged);
+    }
+    let original = partitions(&unchanged);
+    all.retain(|renumbered| partitions(renumbered) == original);
+    all
+}
