@@ -1,7 +1,7 @@
 //! Checks the manual against the program. `HADR_RENEW=1 cargo test --test main docs::` rewrites the output that it
 //! shows.
 //!
-//! In the README, the tutorial and the recipes:
+//! In the pages that are followed:
 //! - a `yaml` or `csv` block that starts with `# NAME` is that file, and one with `# NAME, continued` is added to it;
 //! - the `hadr` lines of an `sh` block are run;
 //! - a `console` block is one command and its output. With `...` lines it is an excerpt of whole paragraphs, each
@@ -33,6 +33,13 @@ fn the_recipes_show_real_output() {
 #[test]
 fn the_method_of_the_search_shows_real_output() {
     follow("docs/methods/search.md");
+}
+
+#[test]
+fn the_pages_on_the_model_show_real_output() {
+    for page in ["docs/failover.md", "docs/simulation.md", "docs/load.md"] {
+        follow(page);
+    }
 }
 
 #[test]
