@@ -49,6 +49,9 @@ jobs:
         with:
           shared-key: ${{ matrix.stage }}
           save-if: ${{ github.event_name == 'push' }}
+      # `.ci/book` installs mdBook with it.
+      - uses: mamba-org/setup-micromamba@v2
+        if: matrix.stage == 'release'
       - run: .ci/run "$STAGE"
         env:
           STAGE: ${{ matrix.stage }}
