@@ -373,6 +373,17 @@ test("boxes hide no arrow, zone tags no load, and names and loads fit", async ()
   });
 });
 
+test("a server with partitions shows only its load, and the end of degraded service has a tick", async () => {
+  await withPage(address("partitions"), async (page) => {
+    await choose(page, "storm");
+    const server = part(page, "front-end/1");
+    assert.equal(await server.locator(".empty").textContent(), "10%");
+    assert.match((await server.getAttribute("aria-label")) ?? "", /primary for 2 of 6 partitions/);
+    const ticks = await page.locator(".slider .tick + text").allTextContents();
+    assert.deepEqual(ticks.slice(0, 3), ["0 s", "5 min", "35 min"]);
+  });
+});
+
 test("arrows go around the boxes between their ends", async () => {
   await withPage(address("one-pool"), async (page) => {
     for (const name of ["hospital", "retail-chain", FLAGSHIP]) {

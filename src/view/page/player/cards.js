@@ -247,6 +247,8 @@ function look(alike, { service, site }, { playback, layout }, time) {
 
   const isHost = condition.role === "host";
   const role = condition.role === undefined || isHost ? "" : playback.role(condition.delay ?? condition.role);
+  // The roles in several partitions take a sentence, for which only the detail has room.
+  const shortRole = typeof condition.role === "object" ? "" : role;
   const load = playback.value(alike.load, time);
   const utilization = alike.utilization === null ? undefined : playback.value(alike.utilization, time);
   const percent = utilization === undefined || load === 0 ? "" : playback.percent(condition.offered ?? utilization);
@@ -254,14 +256,14 @@ function look(alike, { service, site }, { playback, layout }, time) {
     load > 0 ? `${playback.count(load)} ${isHost ? (service.size_unit ?? "guests") : service.unit}` : "no load";
   const isMixed = load > 0 && mixesUnits(playback, service);
   const shortAmount = isHost && service.size_unit ? amount : playback.count(load);
-  const figure = percent || (role || isMixed ? "" : load > 0 ? shortAmount : "idle");
+  const figure = percent || (shortRole || isMixed ? "" : load > 0 ? shortAmount : "idle");
 
   const isUnavailable = stepAt(playback.services.get(service.name)?.status ?? [], time) === "down";
   if (condition.is_blocked || (isUnavailable && load > 0)) {
     // An overload can decide the verdict while the server still waits for a dependency.
     const overload = (utilization ?? 0) > 1 ? [`▲ ${percent}`] : [];
     const detail = ["up, but cannot serve", ...overload, where].join(" · ");
-    return { state: "blocked", level: 0, lines: [`⊘ ${role}`.trim(), ...overload], zone, detail };
+    return { state: "blocked", level: 0, lines: [`⊘ ${shortRole}`.trim(), ...overload], zone, detail };
   }
 
   /** @type {TileState} */
@@ -275,7 +277,7 @@ function look(alike, { service, site }, { playback, layout }, time) {
   return {
     state,
     level: Math.min(utilization ?? 0, 1),
-    lines: [`${warning} ${role}`.trim(), figure].filter(Boolean),
+    lines: [`${warning} ${shortRole}`.trim(), figure].filter(Boolean),
     zone,
     detail: details.filter(Boolean).join(" · "),
   };

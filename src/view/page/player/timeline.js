@@ -2,7 +2,7 @@
 
 import { Axis } from "./axis.js";
 import { element, labeled, setAttribute, shape } from "./dom.js";
-import { stepAt } from "./playback.js";
+import { firstInterruption, stepAt } from "./playback.js";
 
 /** @import {EventClass, Total, TrackId} from "./types.js" */
 /** @import {Playback} from "./playback.js" */
@@ -11,6 +11,7 @@ import { stepAt } from "./playback.js";
 const GUTTER = 96;
 const RIGHT_MARGIN = 12;
 const LETTER = 6;
+const TICK_GAP = 10;
 const LABEL_HEIGHT = 12;
 /** The most lanes or lines of each kind. */
 const UNITS = 2;
@@ -326,17 +327,31 @@ export class Timeline {
    * @param {Playback} playback
    * @param {number} top
    */
-  ticks({ failure }, top) {
-    let free = 0;
-    let previous = "";
-    for (const [at, text] of failure.marks) {
+  ticks(playback, top) {
+    const ticks = playback.failure.marks.map(([at, text]) => {
+      const width = LETTER * text.length;
+      return { at, text, width, left: this.x(at) - width / 2 };
+    });
+    /** @type {(a: (typeof ticks)[number], b: (typeof ticks)[number]) => boolean} */
+    const collide = (a, b) => a.left < b.left + b.width + TICK_GAP && b.left < a.left + a.width + TICK_GAP;
+    const ends = [firstInterruption(playback.failure).at(-1)?.[1], endOfDegradation(playback)];
+    const recoveries = ticks.filter(({ at }) => ends.includes(at));
+    // The scale changes after the first outage, so only labels tell how far apart these two are.
+    const [first, second] = recoveries;
+    if (first && second && first.text !== second.text && collide(first, second)) {
+      const middle = (this.x(first.at) + this.x(second.at)) / 2;
+      first.left = middle - first.width - TICK_GAP / 2 - 1;
+      second.left = middle + TICK_GAP / 2;
+    }
+    /** @type {typeof ticks} */
+    const shown = [];
+    for (const tick of [...ticks.slice(0, 1), ...recoveries, ...ticks]) {
+      if (shown.every((other) => other.text !== tick.text && !collide(other, tick))) shown.push(tick);
+    }
+    for (const { at, text, width, left } of shown.sort((a, b) => a.at - b.at)) {
       const x = this.x(at);
-      const half = (LETTER * text.length) / 2;
-      if (x - half < free || text === previous) continue;
       this.chart.append(shape("line", { x1: x, x2: x, y1: top, y2: top + 4, class: "tick" }));
-      this.text(text, x, top + 15, "middle");
-      free = x + half + 10;
-      previous = text;
+      this.text(text, left + width / 2, top + 15, "middle");
     }
   }
 
@@ -389,6 +404,29 @@ export function eventMarker(kind, x, y) {
     change: "m-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0",
   };
   return shape("path", { d: `M${x} ${y}${outlines[kind]}`, class: `marker ${kind}` });
+}
+
+/**
+ * The mark at which the most users stop being degraded, before a failback can degrade them again.
+ * @param {Playback} playback
+ */
+function endOfDegradation(playback) {
+  const times = playback.failure.marks.map(([at]) => at);
+  const totals = [...playback.totals.values()];
+  let end;
+  let largestDrop = 0;
+  let before = 0;
+  for (const [index, at] of times.entries()) {
+    const later = (at + (times[index + 1] ?? at)) / 2;
+    const after = totals.reduce((sum, { users }) => sum + playback.value(users.degraded, later), 0);
+    if (before - after > largestDrop) {
+      end = at;
+      largestDrop = before - after;
+    }
+    if (after === 0 && end !== undefined) break;
+    before = after;
+  }
+  return end;
 }
 
 /**
