@@ -78,7 +78,7 @@ pageTest("the first screen has all objectives, and the picture of its question",
   assertHas(await onFirstScreen(page, 'figure[aria-label="Recovery time by service"]'), "erp", "crm", "mail");
   assertHas(await onFirstScreen(page, "#impact .lead"), "users");
   await page.goto(address("one-pool"));
-  await onFirstScreen(page, '#impact figure[aria-label="Load"]');
+  await onFirstScreen(page, '#impact figure[aria-label="Timeline"]');
 });
 
 pageTest("tables are folded, and open without a script", "two-sites", { javaScriptEnabled: false }, async (page) => {
@@ -99,6 +99,7 @@ pageTest(
     assertHas(await figure("Topology"), "after site dc1 fails", "DOWN", "0 → 1,200 users", "150%");
     await page.locator("label", { hasText: "app@dc1/1" }).click();
     assertHas(await figure("Topology"), "app@dc1/1", "100%");
+    assertHas(await figure("Timeline"), "app@dc1/1");
     assertHas(await figure("Load"), "app@dc1/1");
     assertHas(await panel.locator("table").last().innerText(), "TIME", "app@dc1/1");
     await page.keyboard.press("ArrowRight");
@@ -212,8 +213,8 @@ pageTest("the report, its charts and the replay have one font, and one color for
     const passes = await page.locator("body").evaluate((body) => {
       const all = [...body.querySelectorAll(".word, td, text")].filter((node) => node.textContent?.trim() === "PASS");
       const keys = [...body.querySelectorAll("figure text")].filter((node) => node.textContent?.trim() === "pass");
-      // A key is a swatch, the check mark on it, and a word.
-      const marks = [...all, ...keys.flatMap((node) => node.previousElementSibling?.previousElementSibling ?? [])];
+      // A key is a swatch and a word.
+      const marks = [...all, ...keys.flatMap((node) => node.previousElementSibling ?? [])];
       return marks.map((node) => ({
         place: node.closest("header, #replay, table, svg")?.localName,
         color: getComputedStyle(node)[node instanceof SVGElement ? "fill" : "color"],

@@ -74,10 +74,10 @@ fn assert_same_peak(report: &Report, page: &str, failures: &[Value]) {
         if percent > highest.0 {
             highest = (percent, peak);
         }
-        let chart = Chart::new(report, Format::Svg).timeline(Some(text(&caption["when"]))).expect("a chart");
+        let chart = Chart::new(report, Format::Svg).load(Some(text(&caption["when"]))).expect("a chart");
         let title = Svg(String::from_utf8(chart).unwrap()).texts().remove(0).content;
-        if title.ends_with('%') {
-            assert_peak_in_title(report, caption, peak, &title);
+        if let Some((title, _)) = title.split_once(" of capacity") {
+            assert_peak_in_title(report, caption, peak, title);
         }
 
         let services = failure["changes"]["services"].as_object().expect("services").values();

@@ -11,6 +11,7 @@ use serde_json::json;
 
 const BLUE: &str = "fill=\"#0072B2\"";
 const PASS: &str = "fill=\"#0A7350\"";
+const FAIL: &str = "fill=\"#D55E00\"";
 const AMBER: &str = "fill=\"#E69F00\"";
 
 /// Every chart that a result supports.
@@ -42,13 +43,12 @@ fn sizes() -> Report {
 fn designs_are_a_decade_apart_and_one_is_on_the_target() {
     let report = sizes();
     let svg = Svg::new(chart::availability(&report, false, Format::Svg));
-    let dots = svg.dots(6.0);
-    assert!(dots[0].0 - dots[1].0 > 50.0);
-    assert_near!(dots[0].0 - dots[1].0, dots[2].0 - dots[3].0, PIXELS);
-    assert_near!(dots[1].0, svg.limit().0, PIXELS);
-    assert_near!(dots[1].0, svg.text("Target 99.99%").x, PIXELS);
-    assert_near!(dots[2].1, svg.text("web=5").y, PIXELS);
-    assert_near!(dots[2].1, svg.text("web 75%").y, PIXELS);
+    let bars = [svg.shapes(FAIL), svg.shapes(PASS)].concat();
+    assert!(bars[0][2] - bars[0][0] > 500.0);
+    assert_near!((bars[0][2] - bars[0][0]) / 10.0, bars[1][2] - bars[1][0], PIXELS);
+    assert_near!(bars[1][2], svg.limit().0, PIXELS);
+    assert_near!(bars[1][2], svg.text("Target 99.99%").x, PIXELS);
+    assert_near!((bars[2][1] + bars[2][3]) / 2.0, svg.text("web=5").y, PIXELS);
     svg.text("Smallest design that meets all objectives: web=5");
 }
 
@@ -61,7 +61,7 @@ fn the_bars_of_designs_are_to_scale() {
         assert_near!(bar[2] - bar[0], utilization * full, PIXELS);
     }
     assert_near!(svg.limit().0, bars[1][0] + 0.8 * full, PIXELS);
-    assert_near!(svg.text("web=5").y, svg.text("web 75%").y, PIXELS);
+    assert_near!(svg.text("web=5").y, svg.text("75%").y, PIXELS);
 }
 
 #[test]
@@ -119,28 +119,27 @@ fn the_best_of_two_thousand_candidates_is_marked() {
     let search = json!({"candidates": (0..2000).map(candidate).collect::<Vec<_>>(), "best": 500, "invalid": []});
     let report = Report { optimization: serde_json::from_value(search).expect("a search"), ..pool(5) };
     let svg = Svg::new(chart::cost(&report, Format::Svg));
-    let [(x, y)] = svg.dots(10.0)[..] else { panic!("one design is the best") };
-    assert_near!(x, svg.text("$50,000").x, PIXELS);
-    assert_near!(y, (svg.text("5.3 min").y + svg.text("99.999%").y) / 2.0, PIXELS);
-    assert_near!(svg.limit().1, (svg.text("53 min").y + svg.text("99.99%").y) / 2.0, PIXELS);
-    svg.text("n=500 ($50,000): 5.3 min");
-    svg.text("no estimate: 450 · not simulated: 1,350");
+    let [[_, top, _, bottom]] = svg.shapes("fill=\"#F1F3F6\"")[..] else { panic!("one design is the best") };
+    assert_near!((top + bottom) / 2.0, svg.text("n=500").y, PIXELS);
+    let bars = svg.shapes(BLUE);
+    assert_near!(bars[6][2], svg.text("$50,000").x, PIXELS);
+    assert!(svg.text("n=499").y < top && bottom < svg.text("n=510").y);
+    svg.text("640 more not shown · not simulated: 1,350");
 }
 
 #[test]
 fn recovery_times_and_the_rto_share_an_axis() {
     let report = mean_times(ERP);
     let svg = Svg::new(chart::losses(&report, Format::Svg));
-    let [second, minute] = ["1 s", "1 min"].map(|tick| svg.text(tick).x);
-    let position = |minutes: f64| minute + (minute - second) * minutes.log(60.0);
-    assert_near!(svg.limit().0, position(60.0), PIXELS);
-    assert_near!(svg.dots(6.0)[0].0, position(905.0 / 60.0), PIXELS);
-    svg.text("Recovery time (log scale)");
+    let [left, _, right, _] = svg.shapes(PASS)[0];
+    assert_near!(right - left, (svg.limit().0 - left) * 905.0 / 3600.0, PIXELS);
+    assert_near!(svg.limit().0, svg.text("60").x, PIXELS);
+    svg.text("Recovery time (min)");
 
     let svg = Svg::new(chart::timeline(&report, Some("dc1"), Format::Svg));
     let tick = |label: &str| svg.texts().into_iter().find(|text| text.content == label).expect("a tick").x;
     assert_near!(svg.limit().0, (tick("30") + 3.0 * tick("70")) / 4.0, PIXELS);
-    assert!(svg.text("decision").x < tick("30") && svg.text("dc1: down for 14 h").y < svg.text("capacity").y);
+    assert!(svg.text("decision").x < tick("30") && svg.text("dc1: down for 14 h").y < svg.text("served").y);
 }
 
 #[test]
@@ -222,11 +221,13 @@ fn extreme_results_stay_readable() {
     );
     let charts = all(&report);
     assert_eq!(charts.len(), 9);
-    let dots = charts[0].dots(6.0);
-    assert!(dots[0].0 < dots[1].0 && dots[1].0 < dots[3].0 && dots[3].0 < dots[2].0);
+    let [passes, misses] = [PASS, FAIL].map(|color| charts[0].shapes(color));
+    assert_eq!([passes.len(), misses.len()], [23, 7]);
+    assert!(passes.iter().all(|bar| bar[2] + 300.0 < misses[0][2]));
     assert_eq!(charts[0].texts().iter().filter(|text| text.content.starts_with("a <very>")).count(), 30);
     let losses = Svg::new(chart::losses(&report, Format::Svg));
-    assert_near!(losses.dots(6.0).iter().map(|dot| dot.0).fold(0.0, f64::max), losses.text("never").x, PIXELS);
+    let [_, top, right, bottom] = losses.shapes(PASS)[0];
+    assert!(right > losses.limit().0 && (top..bottom).contains(&losses.text("never").y));
 }
 
 #[test]
@@ -265,7 +266,9 @@ what_if:
   bigger: {services: {web: {instances: 3}, db: {failover: {promotion: 1 s, replication: synchronous}}}}
 ",
     );
-    let svg = Svg::new(chart::designs(&report, Format::Svg));
+    let page = hadr::view::page(&report);
+    let (_, figure) = page.split_once("aria-label=\"Designs\"><svg").expect("a chart");
+    let svg = Svg::new(Ok(figure.split("</svg>").next().unwrap().into()));
     let first = svg.text("Target 99.99% in service hours");
     assert_near!(first.y, svg.text("RTO 4 min, 95th percentile").y, PIXELS);
     assert_near!(first.x, svg.text("excluding maintenance (19 min)").x, PIXELS);

@@ -131,12 +131,12 @@ fn an_overload_has_the_color_of_an_inconclusive_verdict_in_tables_and_charts() {
         &view::designs(&report, true),
         &["\x1b[33mweb 135%", "\x1b[32mPASS, but web at 135%", "\x1b[33mINCONCLUSIVE"],
     );
-    let svg = String::from_utf8(view::chart::designs(&report, view::chart::Format::Svg).unwrap()).unwrap();
-    let fill = |word: &str| {
-        let before = svg.split(&format!("\n{word}\n")).next().unwrap();
-        before.rsplit("fill=\"").next().unwrap().split('"').next().unwrap().to_owned()
-    };
-    assert_eq!([fill("web 135%"), fill("INCONCLUSIVE")], ["#966800"; 2]);
+    let svg = super::svg::Svg::new(view::chart::designs(&report, view::chart::Format::Svg));
+    let (before, _) = svg.0.split_once("\nINCONCLUSIVE").expect("a verdict");
+    assert!(before.rsplit("fill=").next().unwrap().starts_with("\"#966800"));
+    let page = view::page(&report);
+    let (before, _) = page.split_once("\ninconclusive or over capacity\n").expect("one key for both");
+    assert!(before.rsplit("<polygon").next().unwrap().contains("#966800"));
 }
 
 #[test]

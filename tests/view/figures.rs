@@ -15,7 +15,7 @@ const RED: &str = "fill=\"#D55E00\"";
 const AMBER: &str = "fill=\"#E69F00\"";
 const DASH: &str = "stroke=\"#222222\" stroke-width=\"2\"";
 /// The tint of the side of a limit that misses it.
-const TINT: &str = "fill=\"#FCF4ED\"";
+const TINT: &str = "fill=\"#F1F3F6\"";
 const VARIANTS: [&str; 3] = ["more web", "one search", "paired db"];
 
 /// Two user groups with two features and degraded service, and objectives of each kind near their figures.
@@ -115,16 +115,12 @@ fn tabulated_and_plotted_values_are_those_of_a_direct_run() {
     }
 }
 
-/// The number of marks that were checked. A bar ends, and a dot lies, at its value.
+/// The number of marks that were checked. A bar ends at its value.
 fn check_sides_in_rows(svg: &Svg) -> usize {
     let dashes = svg.shapes(DASH);
     let mut checked = 0;
     for (color, is_miss) in [(PASS, false), (RED, true)] {
-        // The check mark after a figure is on a larger dot, which stands for no value.
-        let checks = svg.dots(7.0);
-        let dots =
-            svg.dots_in(color).into_iter().filter(|dot| !checks.contains(dot)).map(|(x, y)| [0.0, y - 6.0, x, y + 6.0]);
-        for [left, top, right, bottom] in svg.shapes(color).into_iter().chain(dots) {
+        for [left, top, right, bottom] in svg.shapes(color) {
             // The first limit from the start of a bar on is that of its panel, unless it is off the axis.
             let in_row = dashes.iter().filter(|dash| dash[0] >= left && dash[1] <= bottom && top <= dash[3]);
             let starts = [PASS, RED, "fill=\"#647082\"", "fill=\"#966800\""].map(|color| svg.shapes(color)).concat();
@@ -163,20 +159,19 @@ fn check_sides_in_panels(svg: &Svg) -> usize {
 
 #[test]
 fn each_mark_lies_on_the_side_of_its_limit_that_its_verdict_says_sampled() {
-    let mut checked = [0; 6];
+    let mut checked = [0; 5];
     let mut verdicts = Vec::<Verdict>::new();
     let designs = sample_size(3, 8);
     for seed in (10..).take(designs) {
         let text = generate(seed);
         let report = run(&text);
         let chart = Chart::new(&report, Format::Svg);
-        let in_rows = [chart.availability(false), chart.availability(true), chart.designs(), chart.losses()];
+        let in_rows = [chart.availability(false), chart.availability(true), chart.of("back").designs(), chart.losses()];
         for (count, svg) in checked.iter_mut().zip(in_rows) {
             *count += check_sides_in_rows(&Svg::new(svg));
         }
-        checked[4] += check_sides_in_panels(&Svg::new(chart.cost()));
         let sweep = Study::new(&model(&text)).threads(1).sweep("services.web.instances", [2, 4, 6]).unwrap();
-        checked[5] += check_sides_in_panels(&Svg::new(Chart::new(&sweep, Format::Svg).sweep()));
+        checked[4] += check_sides_in_panels(&Svg::new(Chart::new(&sweep, Format::Svg).sweep()));
         verdicts.extend(report.objectives);
     }
     assert!(checked.iter().all(|count| *count >= 2 * designs), "{checked:?}");

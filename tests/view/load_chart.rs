@@ -24,17 +24,22 @@ fn report(settings: &[&str]) -> Report {
     run_mean_times(read(TIERS, settings).designs.remove(0))
 }
 
-fn load(report: &Report) -> Svg {
-    Svg::new(chart::load(report, Some("site east"), Format::Svg))
+fn timeline(report: &Report) -> Svg {
+    Svg::new(chart::timeline(report, Some("site east"), Format::Svg))
 }
 
 #[test]
 fn overloaded_pools_come_first_and_equal_curves_are_one() {
     let report = report(&[]);
-    let legend = load(&report).texts().into_iter().map(|text| text.content).filter(|text| text.contains(": peak"));
-    let names: Vec<_> = legend.map(|text| text.split(':').next().unwrap().to_owned()).collect();
-    assert_eq!((&*names[0], names.len()), ("db@west", 4), "{names:?}");
-    assert!(names.iter().any(|name| name.contains("web@west") && name.contains("api@west")), "{names:?}");
+    let load = |report: &Report| Svg::new(chart::load(report, Some("site east"), Format::Svg)).words();
+    assert_says(
+        &load(&report),
+        &["db@west peaks at 125%", "db@east: from 63% to 0%", "4 more pools not shown, the busiest at 50%"],
+    );
+    let small = load(&self::report(&["services.web.capacity_each=900 users", "services.api.capacity_each=900 users"]));
+    // The east is overloaded before it fails, so it has a curve too.
+    assert_says(&small, &["db@west: peak", "web@west, api@west: peak", "web@east, api@east: peak", "111%"]);
+    assert_eq!(small.matches(": peak").count(), 3, "{small}");
     for text in [view::full(&report, false), view::timeline(&report, Some("site east"), false, false).unwrap()] {
         let (_, table) = text.split_once("  servers up  ").expect(&text);
         assert!(super::line(table, "@").starts_with("  db@west"), "{text}");
@@ -43,21 +48,21 @@ fn overloaded_pools_come_first_and_equal_curves_are_one() {
 
 #[test]
 fn service_is_not_restored_while_it_is_degraded() {
-    let title = |settings: &[&str]| load(&report(settings)).texts().remove(0).content;
+    let title = |settings: &[&str]| timeline(&report(settings)).texts().remove(0).content;
     assert_says(&title(&[]), &["service is restored in 1 min"]);
     let degraded = ["services={cache: {in: east}}", "services.db.needs={cache: {then: limited}}"];
     assert_says(&title(&degraded), &["down for 1 min, full service after 14 h"]);
     let feature = ["services={index: {in: east}}", "features={search: {needs: index}}"];
     assert_says(&title(&feature), &["down for 1 min, no search for 14 h"]);
     let both = ["services.cache={in: [east, west], failover: {voters: managed, promotion: 30 min}}", degraded[1]];
-    let words = load(&report(&[feature, both].concat())).words();
+    let words = timeline(&report(&[feature, both].concat())).words();
     assert_says(&words, &["down for 1 min, no search for 14 h", "degraded mode until 3"]);
 }
 
 /// The curve of users served is back after 1 min, but the objective judges a feature that takes 14 h.
 #[test]
 fn an_rto_shows_the_recovery_that_it_judges() {
-    let svg = load(&report(&[
+    let svg = timeline(&report(&[
         "services={index: {in: east}}",
         "features={search: {needs: index}}",
         "objectives={quick: {rto: 2 min}, found: {rto: {at_most: 3 min, of: search}}}",
@@ -84,7 +89,7 @@ fn a_verdict_that_the_plotted_trial_contradicts_says_so() {
     ];
     let asked = Asked { only: Some("site east".into()), trials: Some(20), ..Asked::default() };
     let report = run_failures(read(TIERS, &settings).designs.remove(0), &asked);
-    load(&report).text("quick · RTO 80 s: FAIL over random trials; 1 min in this one");
+    timeline(&report).text("quick · RTO 80 s: FAIL over random trials; 1 min in this one");
 }
 
 #[test]
@@ -132,7 +137,7 @@ fn an_outage_that_begins_later_has_the_title_and_the_rto() {
         incidents: {early: {at: Sat 07:00, crash: web/1, for: 6 h}}
         objectives: {back: {rto: 5 min}}";
     let report = run_mean_times(read(text, &[]).designs.remove(0));
-    let svg = Svg::new(chart::load(&report, Some("early"), Format::Svg));
+    let svg = Svg::new(chart::timeline(&report, Some("early"), Format::Svg));
     assert_says(&svg.texts()[0].content, &["early: users are later down for 3 h"]);
     let label = svg.text("back · RTO 5 min: FAIL, 3 h");
     let bars = svg.shapes("fill=\"#D55E00\"");
@@ -146,7 +151,7 @@ fn a_pass_for_one_failure_does_not_hide_that_the_objective_fails() {
     let caption = |limit: &str| {
         let objective = format!("objectives={{back: {{rto: {limit}}}}}");
         let report = report(&["services={index: {in: west}}", "users={clerks: {count: 5, enter: index}}", &objective]);
-        load(&report).texts().into_iter().map(|text| text.content).find(|text| text.contains("RTO")).unwrap()
+        timeline(&report).texts().into_iter().map(|text| text.content).find(|text| text.contains("RTO")).unwrap()
     };
     assert_says(&caption("2 min"), &["PASS, 1 min; FAIL in a worse case"]);
     assert!(caption("9 days").ends_with("PASS, 1 min"));
@@ -175,9 +180,9 @@ fn the_timeline_tells_a_full_backlog_from_the_failure_that_fills_it() {
 
 /// The rows of user groups leave little height. `Svg` checks that no texts overlap.
 #[test]
-fn low_panels_have_short_axis_titles() {
+fn many_rows_leave_room_for_the_axis_title() {
     let users = ["shop", "phone", "partners"].map(|name| format!("users.{name}={{rate: 1 orders/s, enter: sync}}"));
     let settings = [&*users[0], &users[1], &users[2], "objectives.back.rto=2 h"];
     let report = run_mean_times(read(BRANCHES, &settings).designs.remove(0));
-    Svg::new(chart::timeline(&report, Some("site hq"), Format::Svg)).text("Served (%)");
+    Svg::new(chart::timeline(&report, Some("site hq"), Format::Svg)).text("Demand served (%)");
 }

@@ -28,6 +28,8 @@ mod misreadings;
 mod moment;
 mod offered;
 #[cfg(feature = "charts")]
+mod one_point;
+#[cfg(feature = "charts")]
 mod one_summary;
 #[cfg(feature = "charts")]
 mod opening;

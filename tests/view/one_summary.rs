@@ -98,5 +98,8 @@ users: {staff: {count: 100, enter: app}, clerks: {count: 10, enter: db}}
 incidents: {both: [{at: 0 s, crash: db/1, for: 5 h}, {at: 1 min, crash: app/1, for: 20 min}]}
 ");
     let slide = Svg::new(Chart::new(&report, Format::Svg).load(Some("both"))).words();
-    assert_says(&slide, &["before that, app peaks at 125%", "app: over capacity for 20 min"]);
+    assert_says(&slide, &["app peaks at 125% of capacity; over capacity for 20 min"]);
+    let timeline = Svg::new(Chart::new(&report, Format::Svg).timeline(Some("both"))).texts();
+    assert_omits(&timeline[0].content, &["app"]);
+    assert_says(&timeline[1].content, &["app: over capacity for 20 min"]);
 }

@@ -57,28 +57,23 @@ fn the_availability_chart_draws_the_months_that_miss() {
     let report = run(text);
     let share = report.objectives[0].value;
     assert!((share - 0.221).abs() < 0.02, "{share}");
-    let title = format!("Share of months < 99.9%: {:.0}%", 100.0 * share);
+    let months = format!("{:.0}% of months", 100.0 * share);
     let svg = Svg::new(chart(&report).availability(false));
-    svg.text(&format!("{title} FAIL"));
+    svg.text(&format!("FAIL sla: {months} miss 99.9%, and at most 10% may"));
     let [left, _, right, _] = svg.shapes("fill=\"#D55E00\"")[0];
     assert_near!(svg.limit().0 - left, (right - left) * 0.1 / share, PIXELS);
 
     let on_the_mean = run(&text.must_replace(", missed_at_most: 10%", ""));
-    Svg::new(chart(&on_the_mean).availability(false)).text(&title);
+    assert_says(&Svg::new(chart(&on_the_mean).availability(false)).words(), &["PASS sla: availability 99.9", &months]);
     assert_says(&hadr::view::page(&on_the_mean), &["\"remark\":\"missed in 2"]);
 }
 
 /// The second server fails during a repair of 4 h once in 10 years × 10 years / (2 × 4 h) = 110,000 years.
 #[test]
-fn the_stress_chart_says_how_often_and_pales_short_outages() {
-    let draw = |repair: &str| {
-        let text = POOL.must_replace("count: 900", "count: 90").must_replace("4 h", repair);
-        Svg::new(chart(&Study::new(&model(&text)).threads(1).stress().unwrap()).stress())
-    };
-    let long = draw("4 h");
-    long.text("110,000 y");
-    assert_says(&long.words(), &["once in 110,000 years"]);
-    assert_eq!([long, draw("6 min")].map(|svg| svg.shapes("fill=\"#E88646\"").len()), [1, 0]);
+fn the_stress_chart_says_how_often() {
+    let text = POOL.must_replace("count: 900", "count: 90");
+    let svg = Svg::new(chart(&Study::new(&model(&text)).threads(1).stress().unwrap()).stress());
+    assert_near!(svg.text("110,000 years").y, svg.text("web, then another web").y, PIXELS);
 }
 
 #[test]
@@ -97,30 +92,26 @@ fn a_failing_cell_has_the_figure_that_fails() {
 }
 
 #[test]
-fn each_cost_label_is_nearest_to_its_own_dot_or_has_a_line() {
+fn the_cost_chart_counts_servers_without_prices_and_has_the_figure_asked_for() {
     let report =
         Study::new(&model(POOL)).trials(0).without_annual_estimate().sweep("services.web.instances", 2..=14).unwrap();
     let svg = Svg::new(chart(&report).of("headroom").cost());
-    svg.text("web=3 (3 servers): 75%");
-    let mut dots = svg.dots(6.0);
-    dots.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let lines = svg.shapes("stroke=\"#646464\"");
-    for (size, &(x, y)) in (2..).zip(&dots) {
-        let has_line = lines.iter().any(|line| [line[0], line[2]].contains(&x) && [line[1], line[3]].contains(&y));
-        for label in svg.texts().iter().filter(|text| text.content.starts_with(&format!("web={size}:"))) {
-            assert!(has_line || dots.iter().all(|dot| label.distance(*dot) >= label.distance((x, y))), "{label:?}");
-        }
-    }
+    assert_near!(svg.text("web=3").y, svg.text("75%").y, PIXELS);
+    assert_near!(svg.text("web=2").y, svg.text("FAIL: headroom (150%)").y, PIXELS);
+    assert_near!(svg.shapes("fill=\"#0072B2\"")[2][2], svg.text("4").x, PIXELS);
 }
 
 #[test]
 fn long_names_keep_the_part_that_differs() {
-    let name =
-        |region| format!("a further server for the storefront in {region} behind the same load balancer as today");
+    let name = |region| {
+        format!(
+            "a further server for the storefront in {region} behind the same load balancer as today with the same image and the same monitoring and the same hours of support as all the others"
+        )
+    };
     let variants = ["west", "north"].map(|region| format!("{}: {{services: {{web: {{instances: 3}}}}}}", name(region)));
     let report = mean_times(&format!("{POOL}what_if: {{{}}}", variants.join(", ")));
     let texts = Svg::new(chart(&report).designs()).texts();
     let labels: Vec<_> = texts.iter().filter(|text| text.content.starts_with("a fur")).collect();
     let count = |region| labels.iter().filter(|label| label.content.contains(region)).count();
-    assert_eq!(["west", "north"].map(count), [2, 2], "{labels:?}");
+    assert_eq!(["west", "north"].map(count), [1, 1], "{labels:?}");
 }

@@ -17,13 +17,6 @@ pub struct Text {
     bounds: [f64; 4],
 }
 
-impl Text {
-    pub fn distance(&self, (x, y): (f64, f64)) -> f64 {
-        let [left, top, right, bottom] = self.bounds;
-        ((x - x.clamp(left, right)).powi(2) + (y - y.clamp(top, bottom)).powi(2)).sqrt()
-    }
-}
-
 impl Svg {
     /// Checks what holds for every chart: it is 16:9, and no text is tiny, off the slide, or on another text or a
     /// gridline.

@@ -111,16 +111,15 @@ fn objectives_are_all_shown_and_a_large_miss_is_longer() {
 }
 
 #[test]
-fn the_timeline_draws_the_offered_load_and_the_whole_outage() {
+fn the_offered_load_and_the_whole_outage_are_drawn() {
     let report = mean_times(FULL_BACKLOG);
-    for picture in [chart(&report).timeline(None), chart(&report).load(None)] {
-        let svg = Svg::new(picture);
-        assert_draws(&svg, &["worker is offered", "120%", "4.6 h"]);
-        let hour = svg.text("2").x - svg.text("1").x;
-        let repair = svg.shapes("fill=\"#AAB0BA\"").into_iter().map(|bar| bar[2] - bar[0]).fold(0.0, f64::max);
-        assert!((repair / hour - (6.0 - 5000.0 / 3600.0)).abs() < 0.05, "{repair} pixels, {hour} for an hour");
-        assert_even_ticks(&svg);
-    }
+    assert_draws(&Svg::new(chart(&report).load(None)), &["worker is offered", "120%"]);
+    let svg = Svg::new(chart(&report).timeline(None));
+    assert_draws(&svg, &["4.6 h"]);
+    let hour = svg.text("2").x - svg.text("1").x;
+    let repair = svg.shapes("fill=\"#AAB0BA\"").into_iter().map(|bar| bar[2] - bar[0]).fold(0.0, f64::max);
+    assert!((repair / hour - (6.0 - 5000.0 / 3600.0)).abs() < 0.05, "{repair} pixels, {hour} for an hour");
+    assert_even_ticks(&svg);
 }
 
 /// The worker drains the backlog at full speed, while the database stays below its capacity.
@@ -197,9 +196,10 @@ fn the_charts_of_each_shipped_scenario_draw_their_titles() {
             assert_eq!(words.count(), report.objectives.len());
         }
         // Durations are lengths on the axis of time.
-        let timeline = Svg::new(chart(report).timeline(None));
-        let load = figures(&title(&timeline)).pop().filter(|figure| figure.ends_with('%'));
-        assert_draws(&timeline, &Vec::from_iter(load.as_deref()));
+        Svg::new(chart(report).timeline(None));
+        let load = Svg::new(chart(report).load(None));
+        let peak = figures(&title(&load)).into_iter().rfind(|figure| figure.ends_with('%'));
+        assert_draws(&load, &Vec::from_iter(peak.as_deref()));
     }
 }
 
@@ -209,7 +209,7 @@ fn the_longest_recovery_is_that_of_any_row() {
     let text = ERP.must_replace("  back: {rto: 1 h}", "  found: {rto: {at_most: 1 day, of: search, after: site}}");
     let text = text.must_replace("users:\n", "  index: {in: dc1}\nfeatures: {search: {needs: index}}\nusers:\n");
     let svg = Svg::new(chart(&mean_times(&text)).losses());
-    assert_says(&title(&svg), &["Longest typical recovery: 14 h", "“found”"]);
+    assert_says(&title(&svg), &["Longest recovery: 14 h", "“found”"]);
     assert_draws_its_figures(&svg);
     assert_even_ticks(&svg);
 }
@@ -240,11 +240,13 @@ fn a_monthly_agreement_has_the_distribution_of_months() {
     let svg = Svg::new(chart(&report).exceedance());
     assert_says(&title(&svg), &["% of months have more than the 44 min"]);
     assert_draws_its_figures(&svg);
-    let [(x, y)] = svg.dots_in(FAIL)[..] else { panic!("one dot is on the target") };
+    let [(x, y)] = svg.dots_in("fill=\"#222222\"")[..] else { panic!("one dot is on the target") };
     let [tenth, hundredth] = ["10%", "1%"].map(|tick| svg.text(tick).y);
     assert_near!(x, svg.limit().0, PIXELS);
     assert_near!(y, tenth + (tenth - hundredth) * (contract.missed.value / 0.1).log10(), PIXELS);
-    assert_even_ticks(&svg);
+    let [minute, ten_minutes, hour] = ["1 min", "10 min", "1 h"].map(|tick| svg.text(tick).x);
+    assert_near!(hour - minute, (ten_minutes - minute) * 60_f64.log10(), PIXELS);
+    assert!(svg.texts().iter().all(|text| text.content != "0%"));
 
     assert_draws_its_figures(&Svg::new(chart(&report).of("customers").exceedance()));
     for full in [false, true] {
@@ -272,11 +274,11 @@ fn comparisons_state_the_range_of_the_figure_that_they_draw() {
     });
     let report = compared(designs.into());
     let chart = chart(&report).of("staff");
-    for svg in [chart.designs(), chart.cost()].map(Svg::new) {
-        assert_says(&title(&svg), &["Downtime per year ranges from"]);
-        assert_draws_its_figures(&svg);
-        assert_even_ticks(&svg);
-    }
+    let svg = Svg::new(chart.designs());
+    assert_says(&title(&svg), &["Downtime per year ranges from"]);
+    assert_draws_its_figures(&svg);
+    assert_even_ticks(&svg);
+    assert_says(&Svg::new(chart.cost()).words(), &["Fewest servers: web=3", "8.8 h"]);
     // The points of a sweep have availabilities, and its axis has their downtime.
     let sweep = Svg::new(chart.sweep());
     assert_says(&title(&sweep), &["Downtime per year ranges from"]);
@@ -325,7 +327,7 @@ objectives: {headroom: {utilization: 90%}, quick: {rto: 1 ms}}
 }
 
 #[test]
-fn the_stress_chart_outlines_the_cell_of_its_title() {
+fn the_stress_chart_ranks_the_pair_of_its_title_first() {
     let text = "
 hadr: 1
 places: {dc: {zones: 3}}
@@ -333,12 +335,12 @@ services: {app: {instances: 3, capacity_each: 600 users}}
 users: {staff: {count: 1000, enter: app}}
 ";
     let svg = Svg::new(chart(&Study::new(&model(text)).trials(0).threads(1).stress().unwrap()).stress());
-    let [left, top, right, bottom] = svg.shapes("stroke=\"#222222\" stroke-width=\"2\"")[0];
+    let mut bars = ["#7446A3", "#E69F00"].map(|color| svg.shapes(&format!("fill=\"{color}\""))).concat();
+    bars.sort_by(|a, b| a[1].total_cmp(&b[1]));
+    assert!(bars.len() > 1 && bars.is_sorted_by(|a, b| a[2] >= b[2]), "{bars:?}");
     let texts = svg.texts();
-    let cell: Vec<_> =
-        texts.iter().filter(|text| (left..right).contains(&text.x) && (top..bottom).contains(&text.y)).collect();
-    assert_says(&texts[0].content, &[&cell[0].content]);
-    assert_says(&texts[1].content, &[&format!("It occurs once in {}", cell[1].content)]);
+    let row: Vec<_> = texts.iter().filter(|text| (bars[0][1]..bars[0][3]).contains(&text.y)).collect();
+    assert_says(&texts[0].content, &[row[0].content.split(" and ").next().unwrap(), &row[1].content]);
 }
 
 #[test]
@@ -353,12 +355,15 @@ fn a_pass_has_a_check_mark_or_its_word() {
     let report = Study::new(&model).trials(0).without_annual_estimate();
     let report = report.sweep("services.sql.copies.dr.lag", ["30 s", "2 h"]).unwrap();
     let chart = chart(&report);
-    for svg in [chart.sweep(), chart.cost(), chart.designs(), chart.losses()].map(Svg::new) {
-        let checks = svg.shapes("stroke=\"#FFFFFF\"");
-        let dots = svg.dots_in(PASS);
-        assert!(!dots.is_empty(), "{}", title(&svg));
-        for (x, y) in dots {
-            assert!(checks.iter().any(|check| (check[0]..check[2]).contains(&x) && (check[1]..check[3]).contains(&y)));
-        }
+    for svg in [chart.designs(), chart.losses()].map(Svg::new) {
+        assert!(svg.dots_in(PASS).is_empty(), "a dot beside a bar would look like data");
+    }
+    Svg::new(chart.losses()).text("PASS");
+    let svg = Svg::new(chart.sweep());
+    let checks = svg.shapes("stroke=\"#FFFFFF\"");
+    let dots = svg.dots_in(PASS);
+    assert!(!dots.is_empty(), "{}", title(&svg));
+    for (x, y) in dots {
+        assert!(checks.iter().any(|check| (check[0]..check[2]).contains(&x) && (check[1]..check[3]).contains(&y)));
     }
 }

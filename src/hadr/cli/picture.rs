@@ -10,11 +10,11 @@ use hadr::view::{chart, design_title};
 pub enum Kind {
     /// Each objective as a bar against its limit, with the reason for a miss
     Objectives,
-    /// Downtime, recovery time, data loss, cost and verdict of each design
+    /// The verdict of each design, with its cost or else the figure that decides
     Designs,
     /// Affected users and the phases of recovery during a failure
     Timeline,
-    /// Users served and each pool's utilization during a failure
+    /// The load of the busiest servers during a failure
     Load,
     /// When each service with an RTO is back after a failure, and what it waited for
     Recovery,
@@ -24,16 +24,16 @@ pub enum Kind {
     Exceedance,
     /// Downtime by cause
     Causes,
-    /// The recovery time of each failure against the RTO
+    /// The recovery time of each failure against the RTO, the longest first
     #[value(alias = "failures")]
     Losses,
     /// The results of `hadr sweep`
     Sweep,
     /// The results of `hadr sensitivity`
     Tornado,
-    /// Cost against the figures that decide, for the candidates of `hadr optimize` or for compared designs
+    /// What each design costs, the cheapest first, for the candidates of `hadr optimize` or for compared designs
     Cost,
-    /// First against second failure, for the pairs that `hadr stress` lists
+    /// The pairs of failures that `hadr stress` lists, the greatest risk first
     #[value(alias = "matrix")]
     Stress,
     /// The utilization of each pool as demand grows, from a result of `hadr capacity`

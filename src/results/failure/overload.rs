@@ -105,9 +105,9 @@ impl PoolOverload {
     }
 
     fn new(report: &Report, row: &Row, utilization: f64, is_offered: bool) -> Self {
-        let events = || report.extension().events.get(&row.when).into_iter().flatten();
-        let crashes = events().any(|entry| entry.is_crash_in(&row.of));
-        let collapses = events().any(|entry| entry.is_collapse_of(&row.of));
+        let mut events = report.extension().events.get(&row.when).into_iter().flatten();
+        let crashes = events.any(|entry| entry.is_crash_in(&row.of));
+        let collapses = collapses(report, &row.when, &row.of);
         let loads = report.redistribution.iter().filter(|load| load.when == row.when);
         let duration = match loads.flat_map(|load| &load.pools).find(|pool| pool.pool == row.of) {
             Some(pool) if is_offered && !collapses => time_at_capacity(&pool.series),
@@ -117,6 +117,11 @@ impl PoolOverload {
         };
         Self { pool: row.of.clone(), when: row.when.clone(), utilization, is_offered, duration, crashes, collapses }
     }
+}
+
+/// Whether a pool collapses in the failure `when`.
+pub fn collapses(report: &Report, when: &str, pool: &str) -> bool {
+    report.extension().events.get(when).into_iter().flatten().any(|entry| entry.is_collapse_of(pool))
 }
 
 /// Whether the busiest server has no room left.

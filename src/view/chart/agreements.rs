@@ -1,59 +1,66 @@
-//! The availability chart where an objective has a `window`: the periods that miss it, and then the annual downtime.
+//! The availability chart of an objective that limits the share of periods below a target.
 
-use super::contender::{Contender, cards, shortlist};
+use super::bars;
+use super::contender::{Contender, cards, figures, passing, shortlist};
 use super::request::Chart;
-use super::slide::{BODY, Frame};
-use super::{panels, rows};
+use super::rows::{self, Cell, Rows};
 use crate::format::terms;
-use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::cut;
+use hadr_core::phrase::{cut, some_of};
+use hadr_core::value::Share;
 use hadr_results::Scorecard;
 use hadr_results::comparison::series::Series;
-
-/// The most pixels for the row of a design, and those for the heading and the axis together.
-const ROW: i32 = 150;
+use hadr_results::objective::contract::how_many;
 
 impl Chart<'_> {
-    /// None if no such objective is to be shown.
+    /// None without such an objective, or if only objectives on annual downtime fail.
     pub(super) fn agreements(&self) -> Option<Result<Vec<u8>, String>> {
         let all = match &self.report.comparison {
             Some(comparison) => Contender::all(comparison),
-            None => vec![Contender::new("this design", &[], Scorecard::of(self.report), false)],
+            None => vec![Contender::new("", &[], Scorecard::of(self.report), false)],
         };
         let count = all.len();
         let designs = shortlist(all, rows::MOST);
         let cards = cards(&designs);
-        let counts_windows = |series: &Series| series.measure.counts_misses() && !series.measure.counts_years();
-        let mut series = self.select(Series::all(&cards), &cards).ok()?;
-        series.retain(|panel| counts_windows(panel) || panel.measure.is_annual());
-        let fails = |panel: &Series| panel.relevance()[1];
-        let highest = |panel: &Series| panel.known().map(|point| point.figure.value).fold(0.0, f64::max);
-        series.shared_sort_by(|a, b| highest(b).total_cmp(&highest(a)));
-        series.shared_sort_by_key(|panel| (!fails(panel), !counts_windows(panel), panel.objective().is_none()));
-        let lead = series.iter().position(counts_windows)?;
-        series[..=lead].rotate_right(1);
+        let mut judged = self.select(Series::all(&cards), &cards).ok()?;
+        judged.retain(|series| series.objective().is_some());
+        judged.retain(|series| series.measure.counts_misses() || series.measure.is_annual());
+        let fails = |series: &Series| series.relevance()[1];
+        let windows = judged.iter().filter(|series| series.measure.counts_misses());
+        let (series, objective) = windows
+            .filter_map(|series| Some((series, series.objective()?)))
+            .min_by(|a, b| fails(b.0).cmp(&fails(a.0)).then(a.1.by_margin(b.1)))?;
+        if !fails(series) && judged.iter().any(fails) {
+            return None;
+        }
 
-        let about = "Periods that miss each target, and downtime per year; each panel has its own scale";
-        let mut slide = self.slide(title(&series[0], &designs)?, about);
-        slide.omit(count - designs.len() + series.split_off(series.len().min(panels::MOST)).len());
-        slide.legend = panels::colors(&series);
+        let (_, target) = series.measure.window()?;
+        let periods = series.measure.periods();
+        let name = cut(&objective.name, 40);
+        let allowed = Share(objective.limit);
+        let (title, table) = if let [Some(only)] = &series.points[..] {
+            let (word, _) = terms::verdict(objective.verdict);
+            let title = format!("{word} {name}: {} miss {target}, and at most {allowed} may", how_many(&only.figure));
+            (title, Rows::new([terms::subject_of(&only.figure.id)]))
+        } else {
+            let title = format!("“{name}” is met by {}", passing(series));
+            (title, Rows::new(designs.iter().map(|design| design.title.clone())))
+        };
+        let axis = format!("Share of {periods} below {target} availability");
+        let mut slide = self.slide(title, &format!("{axis}, with 95% confidence intervals"));
+        slide.omit(count - designs.len());
+        let others = judged.iter().filter(|other| fails(other) && !std::ptr::eq(*other, series));
+        let others: Vec<&str> = others.filter_map(|other| Some(&*other.objective()?.name)).collect();
+        if !others.is_empty() {
+            slide.notes.push(format!("also not met: {}", some_of(others, 3)));
+        }
         if count == 1 {
             slide.notes.extend(self.contract_note());
         }
-        let frame = Frame { bottom: BODY.bottom.min(BODY.top + ROW * (1 + designs.len() as i32)), ..BODY };
-        Some(slide.render(self.format, |area| panels::draw(area, frame, &designs, &series, self.report)))
+        let verdicts =
+            series.points.iter().map(|point| Cell::verdict(point.as_ref().and_then(|point| point.verdict())));
+        let table = table.column(&format!("Share of\n{periods}"), figures(series)).column("", verdicts);
+        let bars = bars::of_series(self.report, series);
+        let scale = bars::scale(series, &axis, bars::end(&bars));
+        Some(slide.render(self.format, |area| bars::draw(&mut table.plot(area, scale)?, &bars)))
     }
-}
-
-/// `Share of months < 99.9%: 17% FAIL (baseline), 8.6% PASS (spare)`: the first design, and the lowest of the others.
-fn title(series: &Series, designs: &[Contender]) -> Option<String> {
-    let mut points = designs.iter().zip(&series.points).filter_map(|(design, point)| Some((design, point.as_ref()?)));
-    let first = points.next()?;
-    let lowest = points.min_by(|(_, a), (_, b)| a.figure.value.total_cmp(&b.figure.value));
-    let texts = [first].into_iter().chain(lowest).map(|(design, point)| {
-        let verdict = point.verdict().map(|held| format!(" {}", terms::verdict(held).0)).unwrap_or_default();
-        let name = if designs.len() > 1 { format!(" ({})", cut(&design.title, 24)) } else { String::new() };
-        format!("{}{verdict}{name}", terms::amount(&point.figure))
-    });
-    Some(format!("Share of {}: {}", terms::series(series), texts.collect::<Vec<_>>().join(", ")))
 }

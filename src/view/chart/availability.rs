@@ -1,25 +1,27 @@
 //! Annual downtime against its targets: of each design, or of each user group and feature.
 
-use super::contender::{Contender, axis, cards, headline, label, shortlist};
+use super::bars::{self, Bar, fine_percent};
+use super::contender::{Contender, caption, cards, headline, label, passing, range_of, shortlist};
 use super::limits::Limit;
 use super::request::Chart;
-use super::rows::{self, Cell, Rows, estimate, positions};
+use super::rows::{self, Cell, Rows, positions};
 use super::scale::Scale;
-use super::slide::{BODY, Slide, TEXT};
+use super::slide::{BODY, Slide};
 use super::subject::NO_YEAR;
 use super::{palette, panels};
 use crate::annual::year::{by_feature, downtimes};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, plural};
-use hadr_results::comparison::series::{Point, Series};
+use hadr_core::seconds::YEAR;
+use hadr_results::comparison::series::Series;
 use hadr_results::{Figure, Held, Judged, Metric, Report, Verdict};
 
 const ABOUT: &str = "Downtime per user, with 95% confidence intervals";
 
 impl Chart<'_> {
     /// The compared designs, or the worst user group of each feature. With `full`, all groups and features of this
-    /// design. Otherwise, the share of periods that miss an objective with a `window` comes first.
+    /// design. Otherwise, it is the share of periods that miss a target, if an objective on that decides.
     pub fn availability(&self, full: bool) -> Result<Vec<u8>, String> {
         if !full && let Some(picture) = self.agreements() {
             return picture;
@@ -67,18 +69,12 @@ impl Chart<'_> {
     }
 
     fn one_series(&self, slide: Slide, designs: &[Contender], series: &Series) -> Result<Vec<u8>, String> {
-        let load = Series::headline(&cards(designs), Metric::Utilization);
-        let load = load.points.iter().map(|point| {
-            let text = |Point { figure, .. }: &Point| {
-                Some(format!("{} {}", cut(figure.id.of.as_ref()?, 18), terms::amount(figure)))
-            };
-            point.as_ref().and_then(text).unwrap_or_default()
-        });
         let entries: Vec<_> =
             series.points.iter().map(|point| point.as_ref().map(|point| (&point.figure, point.verdict()))).collect();
-        let table =
-            table(designs.iter().map(|design| design.title.clone()), &entries).column("Peak\nutilization", load);
-        slide.render(self.format, |area| rows::dots(&mut table.plot(area, axis(series))?, series, self.report))
+        let table = table(designs.iter().map(|design| design.title.clone()), &entries);
+        let bars = bars::of_series(self.report, series);
+        let scale = bars::scale(series, &caption(series), bars::end(&bars));
+        slide.render(self.format, |area| bars::draw(&mut table.plot(area, scale)?, &bars))
     }
 
     fn by_group(&self, full: bool) -> Result<Vec<u8>, String> {
@@ -86,41 +82,35 @@ impl Chart<'_> {
         let decisive = self.decisive_downtime()?;
         let mut entries = self.entries(full);
         let hidden = entries.split_off(entries.len().min(rows::MOST));
-        let mut slide = self.slide(title(report, &entries, &decisive.figure).ok_or(NO_YEAR)?, ABOUT);
+        let (subject, title) = title(report, &entries, &decisive.figure).ok_or(NO_YEAR)?;
+        let mut slide = self.slide(title, ABOUT);
         slide.omit(hidden.len());
         slide.notes.extend(self.contract_note());
         slide.notes.extend(terms::omitted_causes(report));
-        let values = entries.iter().flat_map(|entry| {
-            entry.figure.extent().into_iter().chain(entry.objective.map(|objective| objective.limit))
-        });
-        let scale = match entries
-            .iter()
-            .map(|entry| &entry.figure.id)
-            .any(|id| id.is_weighted || id.measure.counted_share() < 1.0)
-        {
-            true => Scale::availabilities("Availability", &values.collect::<Vec<_>>()),
-            false => Scale::nines("Downtime per year and availability", &values.collect::<Vec<_>>()),
+        // Shares of the demand, or of different hours, have no common axis of time.
+        let mut ids = entries.iter().map(|entry| &entry.figure.id);
+        let is_time = ids.all(|id| !id.is_weighted && id.measure.counted_share() >= 1.0);
+        let unit = if is_time { YEAR } else { 1.0 };
+        let objectives = || entries.iter().filter_map(|entry| entry.objective);
+        let mut bars = Vec::new();
+        for (row, entry) in positions(&entries) {
+            let limit = entry.objective.map(|objective| Limit::of_availability(report, objective, objectives()));
+            bars.push(Bar {
+                row,
+                extent: entry.figure.extent().map(|share| unit * share),
+                limit: limit.map(|limit| Limit { value: unit * limit.value, ..limit }),
+                color: palette::of_verdict(entry.verdict()),
+            });
+        }
+        let scale = if is_time {
+            Scale::seconds("Downtime per year", bars::end(&bars))
+        } else {
+            Scale::linear("Unavailability", 0.0..bars::end(&bars).max(1e-9), fine_percent)
         };
         let figures: Vec<_> = entries.iter().map(|entry| Some((&entry.figure, entry.verdict()))).collect();
         let table = table(entries.iter().map(|entry| entry.name.clone()), &figures);
-        slide.render(self.format, |area| {
-            let mut plot = table.plot(area, scale)?;
-            let objectives = || entries.iter().filter_map(|entry| entry.objective);
-            let mut labeled = Vec::new();
-            for (y, entry) in positions(&entries) {
-                if let Some(Limit { value, label }) =
-                    entry.objective.map(|objective| Limit::of_availability(report, objective, objectives()))
-                {
-                    plot.dashed((value, y - 0.5), (value, y + 0.5))?;
-                    if !labeled.contains(&value) {
-                        labeled.push(value);
-                        plot.caption(&label, value, TEXT)?;
-                    }
-                }
-                estimate(&mut plot, &entry.figure, y, palette::of_verdict(entry.verdict()))?;
-            }
-            Ok(())
-        })
+        let table = table.highlight(entries.iter().position(|entry| std::ptr::eq(entry, subject)));
+        slide.render(self.format, |area| bars::draw(&mut table.plot(area, scale)?, &bars))
     }
 
     /// The figure of each objective, then the lines of the availability table that these do not repeat.
@@ -235,27 +225,29 @@ impl Entry<'_> {
     }
 }
 
-/// The row of the objective with the least margin, or else that of the `decisive` figure.
-fn title(report: &Report, entries: &[Entry], decisive: &Figure) -> Option<String> {
+/// The row of the objective with the least margin, or else that of the `decisive` figure, and its title.
+fn title<'a>(report: &Report, entries: &'a [Entry<'a>], decisive: &Figure) -> Option<(&'a Entry<'a>, String)> {
     let judged = entries.iter().filter_map(|entry| Some((entry, entry.objective?, entry.verdict()?)));
     let margin = |entry: &Entry, objective: &Verdict| objective.limit / entry.figure.value;
     let tightest =
         judged.min_by(|a, b| a.2.rank().cmp(&b.2.rank()).then(margin(a.0, a.1).total_cmp(&margin(b.0, b.1))));
     if let Some((entry, objective, held)) = tightest {
         let [word, name] = [terms::verdict(held).0, &cut(&objective.name, 40)].map(String::from);
-        return Some(format!(
-            "{word} {name}: availability {}, target {}",
-            label(&entry.figure),
-            report.target_of(objective)
-        ));
+        let target = report.target_of(objective);
+        return Some((entry, format!("{word} {name}: availability {}, target {target}", label(&entry.figure))));
     }
     let highest = || entries.iter().max_by(|a, b| a.figure.value.total_cmp(&b.figure.value));
-    let Entry { name, figure, .. } = entries.iter().find(|entry| entry.figure.id == decisive.id).or_else(highest)?;
+    let entry @ Entry { name, figure, .. } =
+        entries.iter().find(|entry| entry.figure.id == decisive.id).or_else(highest)?;
     // The table has no downtime if demand weighs any of its rows.
     let is_weighted = entries.iter().any(|entry| entry.figure.id.is_weighted);
     let downtime =
         if is_weighted { String::new() } else { format!(": {} of downtime per year", terms::amount(figure)) };
-    Some(format!("Availability {}{downtime} ({})", label(figure), cut(name, 40)))
+    let mut title = format!("Availability {}{downtime} ({})", label(figure), cut(name, 40));
+    if let Some(worst) = highest().filter(|worst| label(&worst.figure) != label(figure)) {
+        title += &format!("; lowest {} ({})", label(&worst.figure), cut(&worst.name, 30));
+    }
+    Some((entry, title))
 }
 
 fn table(names: impl Iterator<Item = String>, entries: &[Option<(&Figure, Option<Held>)>]) -> Rows {
@@ -275,10 +267,9 @@ fn table(names: impl Iterator<Item = String>, entries: &[Option<(&Figure, Option
 }
 
 fn tally(series: &Series) -> String {
-    let designs = plural(series.points.len(), "design");
-    match series.known().filter(|point| point.verdict() == Some(Held::Met)).count() {
-        _ if series.objective().is_none() => format!("Availability of {designs}"),
-        passing => format!("The availability target is met by {passing} of {designs}"),
+    match series.objective() {
+        Some(_) => format!("The availability target is met by {}", passing(series)),
+        None => range_of(series),
     }
 }
 

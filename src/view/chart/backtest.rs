@@ -1,7 +1,7 @@
 //! The observed downtime of each year, against what was predicted from the years before it.
 
 use super::limits::Limit;
-use super::palette::{BLUE, RED, SKY};
+use super::palette::{AMBER, BLUE, SKY};
 use super::plot::{LINE, Plot, axis_height};
 use super::request::Chart;
 use super::rows::positions;
@@ -36,7 +36,7 @@ impl Chart<'_> {
         let (inside, tested) = fit.coverage();
         slide.legend = vec![(BLUE, "observed".into()), (SKY, "90% prediction interval".into())];
         if inside < tested {
-            slide.legend.push((RED, "outside the interval".into()));
+            slide.legend.push((AMBER, "outside the interval".into()));
         }
         if tested > 0 {
             slide.notes.push(format!("{inside} of {} inside, predicted from earlier data", plural(tested, "year")));
@@ -118,7 +118,7 @@ fn draw(area: &Area, axis: &str, columns: &[Column], mean: f64, before: Option<f
         let is_inside = column
             .predicted
             .is_none_or(|prediction| (prediction.interval.0..=prediction.interval.1).contains(&observed));
-        plot.dot((x, observed / HOUR), if is_inside { BLUE } else { RED })?;
+        plot.dot((x, observed / HOUR), if is_inside { BLUE } else { AMBER })?;
     }
     for (x, column) in positions(columns) {
         if let Some(observed) = column.observed {

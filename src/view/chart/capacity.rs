@@ -1,7 +1,7 @@
 //! The utilization of each pool in its worst failure as demand grows, and when it crosses its limit.
 
 use super::letters::Letters;
-use super::palette::{BLUE, GREEN, OCHER, PURPLE, RED, SKY, SLATE};
+use super::palette::{BLUE, OCHER, PURPLE, SHADE, SKY, SLATE, VIOLET};
 use super::plot::{LINE, Plot, axis_height};
 use super::request::Chart;
 use super::scale::Scale;
@@ -12,12 +12,12 @@ use hadr_core::phrase::{cut, one_line, plural, some_of};
 use hadr_core::value::Share;
 use hadr_results::figure::amount::{count, percent};
 use hadr_results::{Capacity, Headroom, Held};
+use plotters::style::RGBColor;
 use plotters::style::text_anchor::HPos;
-use plotters::style::{Color, RGBColor};
 
 const CURVES: usize = 10;
 /// The colors of the pools that run out, in that order. The others are gray.
-const COLORS: [RGBColor; 6] = [RED, BLUE, GREEN, PURPLE, OCHER, SKY];
+const COLORS: [RGBColor; 5] = [VIOLET, BLUE, PURPLE, OCHER, SKY];
 /// The most pixels for the labels at the end of the curves.
 const LABELS: f64 = 400.0;
 
@@ -113,7 +113,7 @@ fn draw(area: &Area, curves: &[Curve], end: f64) -> Drawn {
         bottom: BODY.bottom - axis_height(&x),
     };
     let mut plot = Plot::new(area, frame, x, Scale::linear("Utilization", 0.0..top, percent), TEXT)?;
-    plot.bar([(0.0, highest_limit), (end, top)], RED.mix(0.07))?;
+    plot.bar([(0.0, highest_limit), (end, top)], SHADE)?;
     for &limit in &limits {
         plot.dashed((0.0, limit), (end, limit))?;
     }

@@ -1,12 +1,14 @@
 //! The compared designs as charts show them, whether or not the result has scorecards.
 
 use super::palette::{self, SLATE};
+use super::rows::Cell;
 use super::scale::Scale;
 use crate::designs::{recommendation, scorecards};
 use crate::format::terms;
+use crate::objective::objectives::{is_rough, rough_mark};
 use crate::objective::reason_lines;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{one_line, plural};
+use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_results::comparison::series::{Point, Series};
 use hadr_results::figure::amount::{percent, yearly};
 use hadr_results::{Comparison, Cost, Figure, Held, LostData, Metric, Scorecard, Statistic, Summary};
@@ -27,7 +29,13 @@ pub(super) struct Contender<'a> {
 
 impl<'a> Contender<'a> {
     pub fn new(title: &str, settings: &'a [(String, String)], card: Scorecard, is_best: bool) -> Self {
-        Self { title: one_line(terms::design(title)), settings, verdict: card.verdict(), card, is_best }
+        Self {
+            title: one_line(&in_words(terms::design(title), settings)),
+            settings,
+            verdict: card.verdict(),
+            card,
+            is_best,
+        }
     }
 
     pub fn all(comparison: &'a Comparison) -> Vec<Self> {
@@ -56,6 +64,30 @@ impl<'a> Contender<'a> {
         status.map_or(("", SLATE), |(word, ink)| (word, palette::of_ink(ink)))
     }
 
+    /// `FAIL: headroom (150%) and 1 more`, or a pass with the overload that rules it out.
+    pub fn verdict_cell(&self) -> Cell {
+        let (word, color) = self.status();
+        let mut obstacles = Vec::new();
+        for name in scorecards::obstacles(&self.card) {
+            let figure = self.unmet_figure(&name).map(|figure| format!(" ({figure})"));
+            obstacles.push(name + &figure.unwrap_or_default());
+        }
+        let text = scorecards::status_text(word, &some_of(obstacles, 1), &self.card);
+        Cell { text, color, bold: self.is_cheapest() }
+    }
+
+    /// The result of an objective that it does not meet.
+    pub fn unmet_figure(&self, name: &str) -> Option<String> {
+        let objective = self.card.unmet().find(|objective| objective.name == name)?;
+        let amount = terms::amount_beside(&objective.judged(&self.card.downtime)?, objective.limit);
+        Some(format!("{}{amount}", rough_mark(objective)))
+    }
+
+    /// Whether the figure in its `verdict_cell` has a `~`.
+    pub fn has_rough_obstacle(&self) -> bool {
+        self.card.unmet().find(|objective| Some(objective.verdict) == self.verdict).is_some_and(is_rough)
+    }
+
     pub fn cost(&self) -> Option<String> {
         self.card.inventory.as_ref()?.cost.as_ref().map(Cost::total_text)
     }
@@ -75,6 +107,27 @@ fn title(design: &Summary, swept: &[&str]) -> String {
     let named =
         settings().map(|(path, value)| format!("{}={value}", terms::parameter(path.trim_end_matches(".instances"))));
     named.collect::<Vec<_>>().join(", ")
+}
+
+/// A search and a sensitivity analysis title a design with its settings, whose keys a slide must not show.
+fn in_words(title: &str, settings: &[(String, String)]) -> String {
+    let part_in_words = |part: &str| match part.split_once('=') {
+        Some((key, value)) if settings.iter().any(|(_, set)| set.starts_with(value)) => {
+            format!("{}={value}", terms::parameter(key))
+        }
+        _ => part.to_owned(),
+    };
+    title.split(", ").map(part_in_words).collect::<Vec<_>>().join(", ")
+}
+
+/// The figure of a design, with a `~` if it is rough.
+pub(super) fn marked(series: &Series, point: &Point) -> String {
+    format!("{}{}", scorecards::mark(series, point), terms::point(point))
+}
+
+/// The `marked` figure of each design.
+pub(super) fn figures(series: &Series) -> impl Iterator<Item = String> {
+    series.points.iter().map(|point| point.as_ref().map(|point| marked(series, point)).unwrap_or_default())
 }
 
 pub(super) fn cards<'d>(designs: &'d [Contender]) -> Vec<&'d Scorecard> {
@@ -100,7 +153,7 @@ pub(super) fn label(figure: &Figure) -> String {
 }
 
 /// An axis for the values and limits of a series: linear for a utilization, and otherwise logarithmic.
-pub(super) fn axis(series: &Series) -> Scale {
+fn axis(series: &Series) -> Scale {
     let title = &caption(series);
     let values: Vec<f64> =
         series.known().flat_map(|point| point.figure.extent().into_iter().chain(point.limit())).collect();
@@ -185,11 +238,22 @@ pub(super) fn headline(designs: &[Contender], shown: &[Series], name: impl Fn(&C
     }
 }
 
+/// `1 of 4 designs, and inconclusive for 2`: those that meet the objective of a series.
+pub(super) fn passing(series: &Series) -> String {
+    let count = |held| series.known().filter(|point| point.verdict() == Some(held)).count();
+    let met = format!("{} of {}", count(Held::Met), plural(series.points.len(), "design"));
+    match count(Held::Undecided) {
+        0 => met,
+        open => format!("{met}, and inconclusive for {open}"),
+    }
+}
+
 /// `Recovery time ranges from 26 s to 14 h`.
 pub(super) fn range_of(series: &Series) -> String {
     let mut points: Vec<&Point> = series.known().collect();
     points.shared_sort_by(|a, b| a.figure.value.total_cmp(&b.figure.value));
-    let [least, most] = [points.first(), points.last()].map(|end| end.copied().map(terms::point).unwrap_or_default());
+    let [least, most] =
+        [points.first(), points.last()].map(|end| end.map(|point| marked(series, point)).unwrap_or_default());
     let range =
         if least == most { format!("is {least} in every design") } else { format!("ranges from {least} to {most}") };
     let subject = if series.is_weighted() { "Availability" } else { quantity(series) };

@@ -1,68 +1,107 @@
-//! Designs side by side: a table of their figures and verdicts, and a plot of those that decide between them.
+//! Designs side by side with their verdicts: what each costs, or else the figure that decides between them.
 
-use super::contender::{Contender, ONE_DESIGN, axis, cards, headline, range_of, shortlist};
-use super::letters::INK;
+use super::contender::{Contender, ONE_DESIGN, caption, cards, figures, headline, range_of, shortlist};
+use super::cost::shared_currency;
 use super::request::Chart;
-use super::rows::{self, Cell, Rows};
-use super::slide::{BODY, Frame, NOTE};
-use super::{palette, panels};
+use super::rows::{self, Rows};
+use super::slide::{BODY, Slide};
+use super::{bars, panels};
 use crate::designs::recommendation::tradeoff;
-use crate::designs::scorecards::{Column, Layout, status_text};
+use crate::designs::scorecards::{SMALL_SAMPLE, mark_meaning};
+use crate::outline::sensitivity_of;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::one_line;
-use hadr_results::comparison::series::{Point, Series};
-use hadr_results::{Held, Metric};
+use hadr_core::phrase::cut;
+use hadr_results::Metric;
+use hadr_results::comparison::series::Series;
 
-/// With more designs, there is room for only one plot, beside the table.
+/// The most designs for which the HTML report has several panels.
 const FEW: usize = 8;
+/// The least factor by which an input must change a figure to get a row.
+const VISIBLE: f64 = 1.05;
 const ABOUT: &str = "The figures that objectives judge, or else the highest typical ones";
 
 impl Chart<'_> {
-    /// One row for each compared design.
+    /// One bar for each compared design: its cost, or without prices or with `of`, one of its figures.
     pub fn designs(&self) -> Result<Vec<u8>, String> {
-        let all = Contender::all(self.report.comparison.as_ref().ok_or(ONE_DESIGN)?);
-        let count = all.len();
+        let comparison = self.report.comparison.as_ref().ok_or(ONE_DESIGN)?;
+        let all = Contender::all(comparison);
+        if sensitivity_of(comparison).is_some() {
+            return self.changed_inputs(&all);
+        }
         let designs = shortlist(all.clone(), rows::MOST);
-        let cards = cards(&designs);
-        let is_few = designs.len() <= FEW;
-        let mut series = self.select(Series::all(&cards), &cards)?;
-        drop_repeated_losses(&mut series, |series| series);
-        series.shared_sort_by_key(|panel| {
-            (!panel.measure.is_frequency(), !panel.measure.counts_misses(), !panel.measure.is_annual())
-        });
-        let series = Series::most_relevant(series, if is_few { panels::MOST } else { 1 });
-        if self.is_in_report && is_few && !series.is_empty() {
+        if self.of.is_none() && shared_currency(&all).is_some() {
+            return self.cost_bars(&all, &designs, 0);
+        }
+        let series = self.deciding_series(&designs)?;
+        if self.is_in_report && designs.len() <= FEW && !series.is_empty() {
             let mut slide = self.slide(range_of(&series[0]), ABOUT);
             slide.legend = panels::colors(&series);
+            slide.explain_marks(&series);
             return slide.render(self.format, |area| panels::draw(area, BODY, &designs, &series, self.report));
         }
-        let mut columns = Column::all(&cards);
-        drop_repeated_losses(&mut columns, |column| &column.series);
-        while !table(&designs, &columns).fits(!is_few) && Column::drop_one(&mut columns) {}
-        let about = tradeoff(self.report).unwrap_or(ABOUT.into());
+        let Some(first) = series.first() else { return self.cost_bars(&all, &designs, 0) };
+        let about = tradeoff(self.report).unwrap_or_else(|| caption(first));
         let mut slide = self.slide(headline(&all, &series, |design| design.title.clone()), &about);
-        slide.omit(count - designs.len());
-        slide.notes.extend(Column::meanings(&columns, None));
-        slide.legend = panels::colors(&series);
-        let table = table(&designs, &columns);
-        slide.render(self.format, |area| match &series[..] {
-            [] => table.table(area).map(drop),
-            _ if is_few => {
-                panels::draw(area, Frame { top: table.table(area)? + 22, ..BODY }, &designs, &series, self.report)
-            }
-            [first, ..] => rows::dots(&mut table.plot(area, axis(first))?, first, self.report),
-        })
+        slide.omit(all.len() - designs.len());
+        self.figure_bars(slide, &designs, first)
+    }
+
+    /// The most relevant first.
+    fn deciding_series(&self, designs: &[Contender]) -> Result<Vec<Series>, String> {
+        let cards = cards(designs);
+        let mut all = self.select(Series::all(&cards), &cards)?;
+        drop_repeated_losses(&mut all);
+        all.shared_sort_by_key(|series| {
+            let measure = &series.measure;
+            (series.objective().is_none(), !measure.is_frequency(), !measure.counts_misses(), !measure.is_annual())
+        });
+        Ok(Series::most_relevant(all, panels::MOST))
+    }
+
+    /// The baseline of a sensitivity analysis, and the changes with the largest effect. None is a design to recommend.
+    fn changed_inputs(&self, all: &[Contender]) -> Result<Vec<u8>, String> {
+        let Some(mut series) = self.deciding_series(all)?.into_iter().next() else {
+            return self.cost_bars(all, &all[..1], 0);
+        };
+        let value = |at: usize| series.points[at].as_ref().map_or(0.0, |point| point.figure.value);
+        let mut shown: Vec<usize> =
+            (0..all.len()).filter(|&at| at == 0 || series.points[at].is_some() && series.ratio(at) > VISIBLE).collect();
+        shown[1..].shared_sort_by(|&a, &b| series.ratio(b).total_cmp(&series.ratio(a)));
+        shown.truncate(rows::RANKED);
+        shown[1..].shared_sort_by(|&a, &b| value(b).total_cmp(&value(a)));
+        series.points = shown.iter().map(|&at| series.points[at].clone()).collect();
+        let designs: Vec<_> = shown.iter().map(|&at| Contender { is_best: false, ..all[at].clone() }).collect();
+        let mut slide = self.slide(range_of(&series), "The inputs with the largest effect when halved or doubled");
+        slide.omit(all.len() - designs.len());
+        self.figure_bars(slide, &designs, &series)
+    }
+
+    fn figure_bars(&self, mut slide: Slide, designs: &[Contender], series: &Series) -> Result<Vec<u8>, String> {
+        slide.legend = panels::colors(std::slice::from_ref(series));
+        slide
+            .notes
+            .extend(series.objective().map(|objective| format!("Bars are for “{}” alone", cut(&objective.name, 40))));
+        let of_verdicts = designs.iter().any(Contender::has_rough_obstacle).then_some(SMALL_SAMPLE);
+        slide.notes.extend(mark_meaning([series]).or(of_verdicts).map(String::from));
+        let size = if shared_currency(designs).is_some() { "Cost\nper year" } else { "Size" };
+        let table = Rows::new(designs.iter().map(|design| design.title.clone()))
+            .highlight(designs.iter().position(|design| design.is_best))
+            .column(if series.is_weighted() { "Availability" } else { "Result" }, figures(series))
+            .column(size, designs.iter().map(|design| design.size().unwrap_or_default()))
+            .column("All objectives", designs.iter().map(Contender::verdict_cell));
+        let bars = bars::of_series(self.report, series);
+        let scale = bars::scale(series, &caption(series), bars::end(&bars));
+        slide.render(self.format, |area| bars::draw(&mut table.plot(area, scale)?, &bars))
     }
 }
 
 /// Removes each loss of data that no objective judges, unless it exceeds all those before it in some design.
-fn drop_repeated_losses<T>(items: &mut Vec<T>, series_of: fn(&T) -> &Series) {
+fn drop_repeated_losses(all: &mut Vec<Series>) {
     let is_loss = |series: &Series| {
         matches!(series.measure.metric, Metric::DataLost | Metric::DisasterDataLoss) && !series.measure.is_frequency()
     };
     let mut highest: Vec<f64> = Vec::new();
-    items.retain(|item| {
-        let series = series_of(item);
+    all.retain(|series| {
         if !is_loss(series) {
             return true;
         }
@@ -75,36 +114,4 @@ fn drop_repeated_losses<T>(items: &mut Vec<T>, series_of: fn(&T) -> &Series) {
         }
         is_news
     });
-}
-
-fn table(designs: &[Contender], columns: &[Column]) -> Rows {
-    let mut rows = Rows::new(designs.iter().map(|design| design.title.clone()));
-    for column in columns {
-        assert_eq!(column.series.points.len(), designs.len());
-        let heading = NOTE.lines(&one_line(&column.heading), 104.0, 2).join("\n");
-        let points = designs.iter().zip(&column.series.points);
-        rows = rows.column(&heading, points.map(|(design, point)| figure(design, column, point.as_ref())));
-    }
-    let mut servers = Vec::new();
-    let mut costs = Vec::new();
-    let mut verdicts = Vec::new();
-    for design in designs {
-        let plain =
-            |text: Option<String>| Cell { text: text.unwrap_or_default(), color: INK, bold: design.is_cheapest() };
-        servers.push(plain(design.card.inventory.as_ref().map(|inventory| inventory.servers.to_string())));
-        costs.push(plain(design.cost()));
-        let (word, color) = design.status();
-        let is_unmet = design.verdict.is_some_and(|held| held != Held::Met);
-        let text = if is_unmet { word.into() } else { status_text(word, "", &design.card) };
-        verdicts.push(Cell { text, color, bold: true });
-    }
-    rows.column("servers", servers).column("cost\nper year", costs).column("verdict", verdicts)
-}
-
-/// Only a figure that does not pass has a color.
-fn figure(design: &Contender, column: &Column, point: Option<&Point>) -> Cell {
-    let text = point.map(|point| column.text(point, Layout::Wide)).unwrap_or_default();
-    let stands_out = |point: &&Point| point.verdict().is_some_and(|held| held != Held::Met);
-    let color = point.filter(stands_out).map_or(INK, palette::of_point);
-    Cell { text, color, bold: design.is_cheapest() }
 }

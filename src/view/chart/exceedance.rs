@@ -1,8 +1,8 @@
 //! The distribution of downtime over years, or over the windows of an agreement, and the chance of missing the target.
 
-use super::letters::Letters;
+use super::letters::{INK, Letters};
 use super::limits::Limit;
-use super::palette::{BLUE, RED};
+use super::palette::BLUE;
 use super::plot::{Plot, axis_height};
 use super::request::Chart;
 use super::scale::Scale;
@@ -191,10 +191,11 @@ impl Distribution {
         plot.x_lines(mark.as_slice())?;
         let seen = chances.iter().filter(|chance| chance.share > 0.0);
         plot.curve(&Vec::from_iter(seen.map(|chance| (chance.downtime, chance.share))), BLUE)?;
-        let color = |chance: &Chance| if chance.is_target { RED } else { BLUE };
+        let color = |chance: &Chance| if chance.is_target { INK } else { BLUE };
         for chance in &chances {
             let [share, low, high] = chance.extent();
-            plot.whisker((chance.downtime, low), (chance.downtime, high), color(chance))?;
+            // An interval from zero runs down to the axis.
+            plot.whisker((chance.downtime, low.max(f64::MIN_POSITIVE)), (chance.downtime, high), color(chance))?;
             if share > 0.0 {
                 plot.dot((chance.downtime, share), color(chance))?;
             }
@@ -203,10 +204,12 @@ impl Distribution {
         chances.shared_sort_by_key(|chance| !chance.is_target);
         for chance in &chances {
             let letters = Letters { color: color(chance), bold: true, ..TEXT };
+            let [share, _, bound] = chance.extent();
+            let point = (chance.downtime, if share > 0.0 { share } else { bound });
             if chance.is_target {
-                plot.main_label(&chance.text(), (chance.downtime, chance.share), letters)?;
+                plot.main_label(&chance.text(), point, letters)?;
             } else {
-                plot.label(&chance.text(), (chance.downtime, chance.share), letters)?;
+                plot.label(&chance.text(), point, letters)?;
             }
         }
         Ok(())

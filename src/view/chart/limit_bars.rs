@@ -1,7 +1,7 @@
 //! Rows of results, each with a bar against its limit and with remarks below it.
 
 use super::letters::Letters;
-use super::palette::{GRID, RED};
+use super::palette::{GRID, SHADE};
 use super::slide::{Area, BODY, Drawn, NOTE, TEXT, write};
 use hadr_core::numerals::number;
 use hadr_results::figure::amount::count;
@@ -142,7 +142,7 @@ impl Layout {
         if !axis.is_linear {
             write(area, "log scale beyond the limit", (BODY.right, first - 12), HPos::Right, NOTE)?;
         }
-        area.draw(&Rectangle::new([(x(1.0), first), (BODY.right, last)], RED.mix(0.07).filled()))?;
+        area.draw(&Rectangle::new([(x(1.0), first), (BODY.right, last)], SHADE.filled()))?;
         for (position, label) in axis.ticks() {
             area.draw(&PathElement::new([(x(position), first), (x(position), last)], GRID))?;
             write(area, &label, (x(position), last + 13), HPos::Center, NOTE)?;

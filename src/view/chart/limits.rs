@@ -2,7 +2,7 @@
 
 use hadr_core::phrase::one_line;
 use hadr_core::value::Share;
-use hadr_results::comparison::series::Series;
+use hadr_results::comparison::series::{Point, Series};
 use hadr_results::figure::amount::time;
 use hadr_results::{Measure, Metric, Report, Verdict};
 
@@ -36,14 +36,16 @@ impl Limit {
 
     /// The limit that all designs share; none if they have none, or different ones.
     pub fn shared(report: &Report, series: &Series) -> Option<Self> {
-        let first = series.known().next()?;
-        let value = first.limit().filter(|limit| series.known().all(|point| point.limit() == Some(*limit)))?;
-        Some(
-            first
-                .objective
-                .as_ref()
-                .map_or(Self { value, label: "Capacity".into() }, |objective| Self::of(report, objective)),
-        )
+        let first = Self::of_point(report, series.known().next()?)?;
+        series.known().all(|point| point.limit() == Some(first.value)).then_some(first)
+    }
+
+    /// That of its objective, or else the capacity.
+    pub fn of_point(report: &Report, point: &Point) -> Option<Self> {
+        match &point.objective {
+            Some(objective) => Some(Self::of(report, objective)),
+            None => point.limit().map(|value| Self { value, label: "Capacity".into() }),
+        }
     }
 
     /// An availability target as seconds of downtime per year.

@@ -1,10 +1,11 @@
 //! Charts as SVG or PNG. They need only a report, so they can be redrawn from a saved result.
 //!
-//! May use `format`, `failure`, `annual`, `objective`, `designs`, `studies`, `topology` and `replay`.
+//! May use `format`, `failure`, `annual`, `objective`, `designs`, `studies`, `topology`, `replay` and `outline`.
 
 mod agreements;
 mod availability;
 mod backtest;
+mod bars;
 mod canvas;
 mod capacity;
 mod causes;

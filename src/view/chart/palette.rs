@@ -1,4 +1,6 @@
 //! The colors of Okabe and Ito, which stay distinct with color blindness.
+//!
+//! Those of a pass and a miss are private, so that a chart can get them only from a verdict.
 
 use crate::format::table::Ink;
 use crate::format::terms;
@@ -7,16 +9,21 @@ use hadr_results::comparison::series::Point;
 use plotters::style::RGBColor;
 
 pub(super) const BLUE: RGBColor = RGBColor(0, 114, 178);
-pub(super) const RED: RGBColor = RGBColor(213, 94, 0);
 pub(super) const AMBER: RGBColor = RGBColor(230, 159, 0);
+/// Only for the diagram, which has no verdicts.
 pub(super) const GREEN: RGBColor = RGBColor(0, 158, 115);
 pub(super) const PURPLE: RGBColor = RGBColor(204, 121, 167);
 pub(super) const SKY: RGBColor = RGBColor(86, 180, 233);
 pub(super) const SLATE: RGBColor = RGBColor(100, 112, 130);
 /// Amber, dark enough for text.
 pub(super) const OCHER: RGBColor = RGBColor(150, 104, 0);
-/// That of the replay. It means nothing else, and is much darker than `RED`, for readers who confuse the two hues.
-pub(super) const PASS: RGBColor = RGBColor(10, 115, 80);
+/// That of the replay. It is much darker than `FAIL`, for readers who confuse the two hues.
+const PASS: RGBColor = RGBColor(10, 115, 80);
+const FAIL: RGBColor = RGBColor(213, 94, 0);
+/// Harm that is no verdict, such as users who are down.
+pub(super) const VIOLET: RGBColor = RGBColor(116, 70, 163);
+/// The background beyond a limit, and behind the row that a title names.
+pub(super) const SHADE: RGBColor = RGBColor(241, 243, 246);
 pub(super) const GRID: RGBColor = RGBColor(228, 228, 228);
 
 pub(super) fn of_verdict(verdict: Option<Held>) -> RGBColor {
@@ -30,7 +37,7 @@ pub(super) fn of_point(point: &Point) -> RGBColor {
 pub(super) fn of_ink(ink: Ink) -> RGBColor {
     match ink {
         Ink::Good => PASS,
-        Ink::Bad => RED,
+        Ink::Bad => FAIL,
         Ink::Doubtful => OCHER,
         Ink::Plain | Ink::Heading | Ink::Faint => SLATE,
     }

@@ -1,20 +1,20 @@
 //! Small multiples: one panel of bars for each series, with a row for each design and a scale of its own.
 
-use super::contender::{Contender, legend, percentile, quantity};
+use super::bars::{self, fine_percent};
+use super::contender::{Contender, legend, marked, percentile, quantity};
 use super::letters::Letters;
 use super::limits::{Limit, axis_end};
-use super::palette::{self, PASS};
+use super::palette;
 use super::plot::{LINE, Plot, axis_height};
 use super::rows::positions;
 use super::scale::Scale;
-use super::slide::{Area, Drawn, Frame, NOTE, TEXT, check_if_pass, widest, write};
+use super::slide::{Area, Drawn, Frame, NOTE, TEXT, widest, write};
 use crate::format::terms;
-use hadr_core::numerals::number;
 use hadr_core::phrase::one_line;
 use hadr_results::comparison::series::{Point, Series};
-use hadr_results::figure::amount::{frequency, percent, yearly};
-use hadr_results::{Metric, Report};
-use plotters::prelude::{Circle, Color, RGBColor};
+use hadr_results::figure::amount::yearly;
+use hadr_results::{Held, Report};
+use plotters::prelude::{BLACK, RGBColor};
 use plotters::style::text_anchor::HPos;
 
 /// The most panels that fit side by side.
@@ -22,8 +22,6 @@ pub(super) const MOST: usize = 4;
 /// In pixels: between panels, and the widest name of a design.
 const GAP: i32 = 34;
 const NAMES: f64 = 190.0;
-/// In pixels: the check mark of a pass, with the space before it.
-const CHECK: f64 = 20.0;
 /// The most lines for the limit of a panel.
 const LIMIT_LINES: usize = 3;
 
@@ -64,20 +62,12 @@ fn limit_lines(limit: Limit, end: f64, width: f64) -> Vec<String> {
     NOTE.lines(&text, width + 20.0, LIMIT_LINES)
 }
 
-fn is_pass(point: &Point) -> bool {
-    palette::of_point(point) == PASS
-}
-
 /// Downtime needs the name of its level only beside that of a feature or a user group.
 fn heading(series: &Series, all: &[Series]) -> String {
     let measure = &series.measure;
     let is_whole = measure.conditions.is_empty() && measure.only.is_none() && measure.row_feature().is_none();
     let is_alone = all.iter().filter(|other| other.measure.is_annual()).count() == 1;
     if measure.is_annual() && is_whole && is_alone { "downtime".into() } else { terms::series(series) }
-}
-
-fn fine_percent(share: f64) -> String {
-    format!("{}%", number(100.0 * share, 2))
 }
 
 struct Panel<'a> {
@@ -94,23 +84,17 @@ struct Panel<'a> {
 impl Panel<'_> {
     fn draw(&self, area: &Area, frame: Frame, rows: Scale) -> Drawn {
         let series = self.series;
-        let x = |value: f64| if series.is_weighted() { value } else { series.measure.seconds(value) };
+        let x = |value: f64| bars::length(series, value);
         let ends = || series.known().map(|point| x(point.figure.extent()[2]));
         let limits = || series.known().filter_map(Point::limit).map(x);
         let finite = ends().filter(|end| end.is_finite()).fold(0.0, f64::max);
         // An infinite bar is longer than any other, and crosses its limit.
         let longest =
             if ends().any(f64::is_infinite) { 1.25 * limits().fold(finite.max(1.0), f64::max) } else { finite };
-        let width_of =
-            |point: &Point| widest(&self.label(point), self.letters) + if is_pass(point) { CHECK } else { 0.0 };
+        let width_of = |point: &Point| widest(&self.label(point), self.letters);
         let label_width = series.known().map(width_of).fold(0.0, f64::max) + 14.0;
         let end = axis_end(longest, limits()) / 1.08 / (1.0 - label_width / frame.width()).max(0.3);
-        let scale = match series.measure.metric {
-            Metric::Utilization | Metric::Breach => Scale::linear(quantity(series), 0.0..end.max(0.01), percent),
-            _ if series.is_weighted() => Scale::linear(quantity(series), 0.0..end.max(1e-9), fine_percent),
-            _ if series.measure.is_frequency() => Scale::linear(quantity(series), 0.0..end.max(1e-18), frequency),
-            _ => Scale::seconds(quantity(series), end),
-        };
+        let scale = bars::scale(series, quantity(series), end);
         let body = Frame {
             top: frame.top + self.heading_lines * LINE + 8,
             bottom: frame.bottom - axis_height(&scale),
@@ -130,7 +114,7 @@ impl Panel<'_> {
             let [value, low, high] = point.figure.extent().map(|value| x(value).min(longest));
             plot.bar([(0.0, y - 0.28), (value, y + 0.28)], palette::of_point(point))?;
             if series.measure.is_estimated() && plot.pixel((high, y)).0 - plot.pixel((low, y)).0 > 4 {
-                plot.whisker((low, y), (high, y), NOTE.color)?;
+                plot.whisker((low, y), (high, y), BLACK)?;
             }
             let mut left = plot.pixel((if series.measure.is_estimated() { high } else { value }, y)).0 + 7;
             if let Some(limit) = point.limit().map(x).filter(|limit| *limit <= end) {
@@ -141,19 +125,17 @@ impl Panel<'_> {
             let label = self.label(point);
             let middle = plot.pixel((0.0, y)).1;
             write(area, &label, (left, middle), HPos::Left, self.letters)?;
-            if is_pass(point) {
-                // A bar can be too short to hold the mark, so that follows the figure.
-                let center = (left + (widest(&label, self.letters) + CHECK) as i32 - 8, middle);
-                area.draw(&Circle::new(center, 7, PASS.filled()))?;
-                check_if_pass(area, center, PASS)?;
-            }
         }
         Ok(())
     }
 
     fn label(&self, point: &Point) -> String {
         let figure = &point.figure;
-        let mut label = if figure.id.is_weighted { fine_percent(figure.value) } else { terms::point(point) };
+        let mut label = if figure.id.is_weighted { fine_percent(figure.value) } else { marked(self.series, point) };
+        // A bar can be too short to show its color.
+        if let Some(held @ (Held::Met | Held::Missed)) = point.objective.as_ref().map(|objective| objective.verdict) {
+            label += &format!(" {}", terms::verdict(held).0);
+        }
         if self.has_two_lines && figure.id.measure.is_annual() {
             label += &format!("\n{}", yearly(figure.value, figure.interval).availability);
         }

@@ -3,11 +3,11 @@
 use super::canvas::{Canvas, SLIDE, font};
 use super::letters::{INK, Letters, SOFT};
 use super::limits::Limit;
-use super::palette::{GRID, RED};
+use super::palette::{self, GRID, SHADE};
 use super::scale::Scale;
-use super::slide::{Area, BODY, Drawn, Frame, TEXT, check_if_pass, widest, write};
-use hadr_results::Report;
+use super::slide::{Area, BODY, Drawn, Frame, TEXT, widest, write};
 use hadr_results::comparison::series::Series;
+use hadr_results::{Held, Report};
 use plotters::prelude::*;
 use plotters::style::text_anchor::HPos;
 
@@ -72,14 +72,12 @@ impl<'a, 'p> Plot<'a, 'p> {
         self.occupied.push(Frame::around(self.pixel(point), 12.0, 12.0));
         self.dots.push(self.pixel(point));
         self.chart.draw_series([Circle::new(point, DOT, color.filled())])?;
-        check_if_pass(self.area, self.pixel(point), color)
-    }
-
-    /// Singles out the dot that is drawn next at this point.
-    pub fn ring(&mut self, point: Point) -> Drawn {
-        self.occupied.push(Frame::around(self.pixel(point), 20.0, 20.0));
-        let discs = [(10, INK), (8, WHITE)].map(|(radius, color)| Circle::new(point, radius, color.filled()));
-        self.chart.draw_series(discs).map(drop)
+        // The color must not be the only sign of a pass.
+        if color == palette::of_verdict(Some(Held::Met)) {
+            let check = PathElement::new([(-3, 0), (-1, 3), (3, -3)], WHITE.stroke_width(2));
+            self.chart.draw_series([EmptyElement::at(point) + check])?;
+        }
+        Ok(())
     }
 
     /// A line with a cap at each end: an interval.
@@ -97,6 +95,15 @@ impl<'a, 'p> Plot<'a, 'p> {
         self.chart.draw_series([Rectangle::new(corners, color.filled())]).map(drop)
     }
 
+    /// The bar of a row. It does not grow into a block if rows are few.
+    pub fn row_bar(&mut self, [from, to]: [f64; 2], y: f64, color: RGBColor) -> Drawn {
+        const MOST_HALF_HEIGHT: i32 = 36;
+        let (left, middle) = self.pixel((from, y));
+        let (right, edge) = self.pixel((to, y + 0.32));
+        let half = (edge - middle).abs().min(MOST_HALF_HEIGHT);
+        self.area.draw(&Rectangle::new([(left, middle - half), (right, middle + half)], color.filled()))
+    }
+
     pub fn curve(&mut self, points: &[Point], color: RGBColor) -> Drawn {
         for ends in points.windows(2) {
             let pixels = along(self.pixel(ends[0]), self.pixel(ends[1]));
@@ -111,8 +118,8 @@ impl<'a, 'p> Plot<'a, 'p> {
     }
 
     /// Tints the side of a limit that misses it. Call it before drawing marks.
-    fn shade(&mut self, corners: [Point; 2]) -> Drawn {
-        self.bar(corners, RED.mix(0.07))?;
+    pub fn shade(&mut self, corners: [Point; 2]) -> Drawn {
+        self.bar(corners, SHADE)?;
         self.chart
             .configure_mesh()
             .disable_axes()
@@ -269,6 +276,21 @@ impl<'a, 'p> Plot<'a, 'p> {
         Ok(())
     }
 
+    /// A text just above or below the first of these points of a curve that has room, or else further from it.
+    pub fn curve_label(&mut self, text: &str, points: &[Point], letters: Letters) -> Drawn {
+        let text = letters.name(text, self.frame.width() - 24.0);
+        let half = letters.width(&text) as i32 / 2 + 10;
+        let mut centers = Vec::new();
+        for gap in (16..self.frame.height() as i32).step_by(10) {
+            for &point in points {
+                let (x, y) = self.pixel(point);
+                let x = x.max(self.frame.left + half).min(self.frame.right - half);
+                centers.extend([(x, y - gap), (x, y + gap)]);
+            }
+        }
+        self.place(&text, centers, self.frame, letters)
+    }
+
     /// A thin line from a dot to its label.
     fn leader(&mut self, dot: (i32, i32), label: Frame) -> Drawn {
         self.occupied.extend(along(dot, label.nearest(dot)).map(|pixel| Frame::around(pixel, 2.0, 2.0)));
@@ -279,10 +301,10 @@ impl<'a, 'p> Plot<'a, 'p> {
         !self.occupied.iter().any(|other| other.overlaps(frame))
     }
 
-    fn place<const N: usize>(
+    fn place(
         &mut self,
         text: &str,
-        centers: [(i32, i32); N],
+        centers: impl IntoIterator<Item = (i32, i32)>,
         bounds: Frame,
         letters: Letters,
     ) -> Drawn {

@@ -1,7 +1,7 @@
 //! When each service is back after a failure: what it waited for, its own recovery, and its RTO.
 
 use super::letters::INK;
-use super::palette::{AMBER, BLUE, OCHER, PURPLE, RED, SKY, SLATE};
+use super::palette::{AMBER, BLUE, OCHER, PURPLE, SKY, SLATE, VIOLET};
 use super::plot::Plot;
 use super::request::Chart;
 use super::rows::{Cell, MOST, Rows, positions};
@@ -17,7 +17,7 @@ use hadr_results::failure::schedule::{Activity, Schedule, ServiceRecovery};
 use hadr_results::figure::amount::time;
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::objective_entry;
-use plotters::style::{Color, RGBColor};
+use plotters::style::RGBColor;
 
 /// What the color of a bar stands for.
 const PARTS: [(Activity, RGBColor, &str); 6] = [
@@ -64,6 +64,9 @@ impl Chart<'_> {
             if entries.iter().flat_map(Entry::parts).any(|stage| stage.2 == part) {
                 slide.legend.push((color, name.into()));
             }
+        }
+        if entries.iter().any(|entry| entry.recovery.to.is_infinite()) {
+            slide.legend.push((VIOLET, "no recovery".into()));
         }
         slide.legend.push((INK, "RTO".into()));
         if entries.iter().any(|entry| entry.verdict == Some(Held::Missed) && !entry.is_late()) {
@@ -235,7 +238,7 @@ impl Line<'_> {
                 }
             }
             if entry.recovery.to.is_infinite() {
-                plot.bar(corners(entry.recovery.from, end), RED.mix(0.35))?;
+                plot.bar(corners(entry.recovery.from, end), VIOLET)?;
             }
             if let Some(at) = entry.deadline().filter(|at| *at <= end) {
                 plot.bar(corners(at - end / 500.0, at + end / 500.0), INK)?;

@@ -1,20 +1,20 @@
 //! The layout of charts with one row per item: names, a plot, and columns of figures.
 
 use super::letters::{INK, Letters};
-use super::limits::Limit;
-use super::palette;
+use super::palette::{self, SHADE};
 use super::plot::{LINE, Plot, axis_height};
 use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT, widest, write};
 use crate::format::terms;
 use hadr_core::phrase::one_line;
-use hadr_results::comparison::series::Series;
-use hadr_results::{Figure, Held, Report};
-use plotters::style::RGBColor;
+use hadr_results::Held;
+use plotters::prelude::{Color, RGBColor, Rectangle};
 use plotters::style::text_anchor::HPos;
 
 /// The most rows that can be read.
 pub(super) const MOST: usize = 30;
+/// The most rows that have room for two lines each.
+pub(super) const RANKED: usize = 10;
 /// In pixels: the widest names and columns, the gap between columns, and the narrowest plot.
 const NAMES: f64 = 340.0;
 const COLUMN: f64 = 250.0;
@@ -44,11 +44,17 @@ impl From<String> for Cell {
 pub(super) struct Rows {
     names: Vec<String>,
     columns: Vec<(String, Vec<Cell>)>,
+    highlighted: Option<usize>,
 }
 
 impl Rows {
     pub fn new(names: impl IntoIterator<Item = String>) -> Self {
-        Self { names: names.into_iter().collect(), columns: Vec::new() }
+        Self { names: names.into_iter().collect(), columns: Vec::new(), highlighted: None }
+    }
+
+    /// Shades the row that the title names.
+    pub fn highlight(self, row: Option<usize>) -> Self {
+        Self { highlighted: row.filter(|_| self.names.len() > 1), ..self }
     }
 
     /// Adds a column, unless all its cells are empty. The heading may have two lines.
@@ -63,38 +69,30 @@ impl Rows {
     /// Draws all but the marks. The rows are at y = 0, 1, 2 and so on, from the top.
     pub fn plot<'a, 'p>(&self, area: &'a Area<'p>, scale: Scale) -> Drawn<Plot<'a, 'p>> {
         let frame = Frame { top: BODY.top + 2 * LINE + 4, bottom: BODY.bottom - axis_height(&scale), ..BODY };
-        let letters = self.letters(frame.height() / self.names.len().max(1) as f64, PLOT);
+        let height = self.row_height(frame);
+        let letters = self.letters(height);
         let (names, columns) = self.widths(letters);
         let figures: f64 = columns.iter().sum();
         let names = names.min(BODY.width() - PLOT - figures).max(120.0);
         let frame = Frame { left: BODY.left + names as i32 + 14, right: BODY.right - figures as i32, ..frame };
-        let rows = Scale::categories("", letters.names(&self.names, names)).reversed();
+        if let Some(row) = self.highlighted {
+            let [top, bottom] = [row, row + 1].map(|edge| frame.top + (edge as f64 * height) as i32);
+            area.draw(&Rectangle::new([(BODY.left - 8, top), (BODY.right + 8, bottom)], SHADE.filled()))?;
+        }
+        let rows = Scale::categories("", self.names.iter().cloned()).reversed().unlabeled();
         let plot = Plot::new(area, frame, scale, rows, letters)?;
+        for (y, (name, shortened)) in positions(self.names.iter().zip(letters.names(&self.names, names))) {
+            let whole = |letters| Some((wrapped(name, letters, names, height)?, letters));
+            let smaller = Letters { size: letters.size.min(13.0), ..letters };
+            let (text, letters) = whole(letters).or_else(|| whole(smaller)).unwrap_or((shortened, letters));
+            write(area, &text, (frame.left - 10, plot.pixel((0.0, y)).1), HPos::Right, letters)?;
+        }
         self.write_columns(area, frame, columns, letters, |y| plot.pixel((0.0, y)).1)?;
         Ok(plot)
     }
 
-    /// Whether the columns leave room for a plot, or without one fit the slide, in letters that are easy to read.
-    pub fn fits(&self, has_plot: bool) -> bool {
-        let (names, columns) = self.widths(Letters { size: 13.0, ..TEXT });
-        names.min(200.0) + columns.iter().sum::<f64>() + if has_plot { PLOT } else { 0.0 } <= BODY.width()
-    }
-
-    /// Draws the table without a plot at the top of the slide, and returns where it ends.
-    pub fn table(&self, area: &Area) -> Drawn<i32> {
-        const ROW: i32 = 22;
-        let letters = self.letters(ROW.into(), 0.0);
-        let top = BODY.top + 2 * LINE;
-        let (names, columns) = self.widths(letters);
-        let names = names.min(BODY.width() - columns.iter().sum::<f64>());
-        let spare = ((BODY.width() - names - columns.iter().sum::<f64>()) / columns.len().max(1) as f64).min(50.0);
-        let y = |row: f64| top + ROW / 2 + ROW * row as i32;
-        for (row, name) in positions(letters.names(&self.names, names)) {
-            write(area, &name, (BODY.left, y(row)), HPos::Left, letters)?;
-        }
-        let frame = Frame { top, right: BODY.left + names as i32, ..BODY };
-        self.write_columns(area, frame, columns.iter().map(|width| width + spare).collect(), letters, y)?;
-        Ok(top + ROW * self.names.len() as i32)
+    fn row_height(&self, frame: Frame) -> f64 {
+        frame.height() / self.names.len().max(1) as f64
     }
 
     /// To the right of `frame`. `pixel` gives the height of a row.
@@ -113,7 +111,8 @@ impl Rows {
             write(area, heading, (right as i32, y), HPos::Right, heading_style(letters))?;
             for (y, cell) in positions(cells) {
                 let letters = Letters { color: cell.color, bold: cell.bold, ..letters };
-                let text = letters.name(&one_line(&cell.text), width - GAP);
+                let text = wrapped(&cell.text, letters, width - GAP, self.row_height(frame))
+                    .unwrap_or_else(|| letters.name(&cell.text, width - GAP));
                 write(area, &text, (right as i32, pixel(y)), HPos::Right, letters)?;
             }
         }
@@ -121,10 +120,10 @@ impl Rows {
     }
 
     /// The largest letters that fit rows of this height and leave room for the plot.
-    fn letters(&self, height: f64, plot: f64) -> Letters {
+    fn letters(&self, height: f64) -> Letters {
         let fits = |letters: &Letters| {
             let (names, columns) = self.widths(*letters);
-            letters.size + 3.0 <= height && names + columns.iter().sum::<f64>() + plot <= BODY.width()
+            letters.size + 3.0 <= height && names + columns.iter().sum::<f64>() + PLOT <= BODY.width()
         };
         let sized = |size| Letters { size, ..TEXT };
         [16.0, 15.0, 14.0, 13.0].map(sized).into_iter().find(fits).unwrap_or(sized(12.0))
@@ -140,6 +139,17 @@ impl Rows {
     }
 }
 
+/// The whole text in as many lines as it needs; none if a cell of this size has no room for them.
+fn wrapped(text: &str, letters: Letters, width: f64, height: f64) -> Option<String> {
+    const MOST_LINES: usize = 3;
+    let text = one_line(text);
+    let room = (height / (letters.size + 4.0)) as usize;
+    let needed = letters.lines(&text, width, room.clamp(1, MOST_LINES)).len();
+    // Lines of a similar length leave no unit alone on the last.
+    let mut narrowest_first = (5..=10).map(|tenths| letters.lines(&text, width * f64::from(tenths) / 10.0, needed));
+    narrowest_first.find(|lines| lines.join(" ") == text).map(|lines| lines.join("\n"))
+}
+
 fn heading_style(cells: Letters) -> Letters {
     Letters { size: cells.size.min(NOTE.size), ..NOTE }
 }
@@ -147,28 +157,4 @@ fn heading_style(cells: Letters) -> Letters {
 /// Each item with the y of its row.
 pub(super) fn positions<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = (f64, T)> {
     (0..).map(f64::from).zip(items)
-}
-
-/// One dot for each design, against its limit.
-pub(super) fn dots(plot: &mut Plot, series: &Series, report: &Report) -> Drawn {
-    let shared = Limit::shared(report, series);
-    plot.x_limits(shared.as_slice())?;
-    for (y, point) in positions(&series.points).filter_map(|(y, point)| Some((y, point.as_ref()?))) {
-        if let Some(limit) = point.limit()
-            && shared.is_none()
-        {
-            plot.dashed((limit, y - 0.5), (limit, y + 0.5))?;
-        }
-        estimate(plot, &point.figure, y, palette::of_point(point))?;
-    }
-    Ok(())
-}
-
-/// A dot with its interval. If no outage was seen, there is only the interval.
-pub(super) fn estimate(plot: &mut Plot, figure: &Figure, y: f64, color: RGBColor) -> Drawn {
-    let [value, low, high] = figure.extent();
-    if low < high {
-        plot.whisker((low, y), (high, y), color)?;
-    }
-    if value > 0.0 || high == 0.0 { plot.dot((value, y), color) } else { Ok(()) }
 }

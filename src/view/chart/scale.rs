@@ -1,17 +1,16 @@
 //! Plotters' linear and logarithmic coordinates, with key points in the units of availability: nines and durations.
 
 use hadr_core::phrase::one_line;
-use hadr_core::seconds::{HOUR, YEAR};
+use hadr_core::seconds::{DAY, HOUR, YEAR};
 use hadr_results::figure::amount::{availability, count, frequency, percent, time, unit};
 use plotters::coord::combinators::{IntoLogRange, LogCoord};
 use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
 use plotters::coord::types::RangedCoordf64;
 use std::ops::Range;
 
-/// The factor between the ticks of a logarithmic axis.
-const DECADE: f64 = 10.0;
-/// That for times from seconds to hours, where powers of ten are not round in all units.
-const SEXAGESIMAL: f64 = 60.0;
+/// The ticks of a logarithmic axis of time, in seconds. No constant factor is round in all units.
+const ROUND_DURATIONS: [f64; 14] =
+    [0.001, 0.01, 0.1, 1.0, 10.0, 60.0, 600.0, HOUR, 6.0 * HOUR, DAY, 7.0 * DAY, 30.0 * DAY, YEAR, 10.0 * YEAR];
 
 /// One axis. Plotters fixes the kind of coordinates in a chart's type; this chooses it at run time.
 #[derive(Clone)]
@@ -74,17 +73,7 @@ impl Scale {
 
     /// Logarithmic in seconds. `endless` labels infinity.
     pub fn durations(title: &str, values: &[f64], endless: &str) -> Self {
-        let longest = values.iter().copied().filter(|value| value.is_finite()).fold(0.0, f64::max);
-        let shortest = values.iter().copied().filter(|value| *value > 0.0).fold(longest, f64::min);
-        // Ticks are evenly spaced, and round in the units of the values.
-        let (unit, factor) = match longest {
-            ..=100.0 => (1.0, DECADE),
-            _ if shortest < 60.0 && longest > 600.0 => (1.0, SEXAGESIMAL),
-            ..=600.0 => (60.0, DECADE),
-            _ => (HOUR, DECADE),
-        };
-        let round: Vec<f64> = (-6..=5).map(|power| unit * factor.powi(power)).collect();
-        Self::log(title, values, &round, |value| if value.is_finite() { time(value) } else { endless.into() })
+        Self::log(title, values, &ROUND_DURATIONS, |value| if value.is_finite() { time(value) } else { endless.into() })
     }
 
     /// Logarithmic in unavailability, labeled with downtime per year and availability.
@@ -111,15 +100,16 @@ impl Scale {
         Self::log(title, values, &decades, frequency)
     }
 
-    /// Logarithmic, labeled in percent.
+    /// Logarithmic, labeled in percent. It has no place for zero.
     pub fn probabilities(title: &str, values: &[f64]) -> Self {
         let decades: Vec<f64> = (-12..=0).map(|power| 10_f64.powi(power)).collect();
         let label =
             |share: f64| if share > 0.0 && share < 5e-8 { format!("{:.0e}%", 100.0 * share) } else { percent(share) };
-        Self::log(title, &[values, &[1.0]].concat(), &decades, label)
+        let positive: Vec<f64> = values.iter().copied().filter(|share| *share > 0.0).chain([1.0]).collect();
+        Self::log(title, &positive, &decades, label)
     }
 
-    /// Spans the `round` values, which are a constant factor apart, around `values`. Zero and infinity get a tick of
+    /// Spans the `round` values around `values`. Zero and infinity get a tick of
     /// their own beyond those, if they occur.
     fn log(title: &str, values: &[f64], round: &[f64], label: impl Fn(f64) -> String) -> Self {
         let finite = || values.iter().copied().filter(|value| value.is_normal() && *value > 0.0);

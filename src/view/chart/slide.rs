@@ -3,11 +3,12 @@
 use super::Format;
 use super::canvas::{Canvas, SLIDE, font};
 use super::letters::{INK, Letters, SOFT};
-use super::palette::PASS;
 use super::paper::Paper;
+use crate::designs::scorecards::mark_meaning;
 use hadr_results::Report;
+use hadr_results::comparison::series::Series;
 use plotters::coord::Shift;
-use plotters::prelude::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea, PathElement, RGBColor, Rectangle, WHITE};
+use plotters::prelude::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea, RGBColor, Rectangle};
 use plotters::style::Color;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use std::convert::Infallible;
@@ -83,6 +84,11 @@ impl Slide {
         }
     }
 
+    /// Notes what `~` means, if a figure of these series has one.
+    pub fn explain_marks<'a>(&mut self, all: impl IntoIterator<Item = &'a Series>) {
+        self.notes.extend(mark_meaning(all).map(String::from));
+    }
+
     pub fn render(&self, format: Format, body: impl FnOnce(&Area) -> Drawn) -> Result<Vec<u8>, String> {
         let mut paper = Paper::default();
         let draw = |area: Area| self.draw(&area).and_then(|()| body(&area));
@@ -100,7 +106,6 @@ impl Slide {
         for (color, name) in &self.legend {
             let name = NOTE.name(name, 260.0);
             area.draw(&Rectangle::new([(x, FOOTER - 6), (x + 12, FOOTER + 6)], color.filled()))?;
-            check_if_pass(area, (x + 6, FOOTER), *color)?;
             write(area, &name, (x + 18, FOOTER), HPos::Left, Letters { color: INK, ..NOTE })?;
             x += NOTE.width(&name) as i32 + 40;
         }
@@ -117,14 +122,6 @@ impl Slide {
 /// A text that is vertically centered on a pixel.
 pub(super) fn write(area: &Area, text: &str, at: (i32, i32), anchor: HPos, letters: Letters) -> Drawn {
     area.draw_text(text, &font(letters).pos(Pos::new(anchor, VPos::Center)), at)
-}
-
-/// Puts a check mark on a dot or a swatch that has the color of a pass, so that the color is not its only sign.
-pub(super) fn check_if_pass(area: &Area, (x, y): (i32, i32), color: RGBColor) -> Drawn {
-    if color != PASS {
-        return Ok(());
-    }
-    area.draw(&PathElement::new([(x - 3, y), (x - 1, y + 3), (x + 3, y - 3)], WHITE.stroke_width(2)))
 }
 
 /// The width of the widest line.

@@ -8,6 +8,7 @@ use super::request::Chart;
 use super::rows::{Rows, positions};
 use super::scale::Scale;
 use super::slide::{Drawn, NOTE};
+use crate::designs::scorecards::mark;
 use crate::format::terms;
 use crate::studies::sensitivity::{Amounts, is_complement, source};
 use hadr_core::phrase::{cut, plural};
@@ -37,6 +38,7 @@ impl Chart<'_> {
         let mut slide = self.slide(title, "Each input halved and doubled, one at a time");
         slide.legend = vec![(BLUE, "input halved".into()), (AMBER, "input doubled".into())];
         slide.omit(swings.len() - shown.len());
+        slide.explain_marks([series]);
         assert!(swings.len() <= study.inputs.len());
         let weak = study.inputs.len() - swings.len();
         if weak > 0 {
@@ -46,7 +48,7 @@ impl Chart<'_> {
         let scale = scale(series, baseline, shown, limit.as_ref());
         let amounts = Amounts::new(baseline, shown);
         slide.render(self.format, |area| {
-            let mut plot = table(self.report, shown, amounts).plot(area, scale)?;
+            let mut plot = table(self.report, series, shown, amounts).plot(area, scale)?;
             draw(&mut plot, series, baseline, shown)?;
             plot.x_lines(limit.as_slice())
         })
@@ -87,7 +89,11 @@ fn draw(plot: &mut Plot, series: &Series, baseline: &Point, swings: &[Swing]) ->
         }
     }
     plot.curve(&[(middle, -0.5), (middle, ROWS as f64)], SLATE)?;
-    plot.caption(&format!("baseline {}", Amounts::new(baseline, swings).text(baseline)), middle, NOTE)
+    plot.caption(
+        &format!("baseline {}{}", mark(series, baseline), Amounts::new(baseline, swings).text(baseline)),
+        middle,
+        NOTE,
+    )
 }
 
 fn subject(series: &Series) -> String {
@@ -108,10 +114,10 @@ fn name(swing: &Swing) -> String {
     }
 }
 
-fn table(report: &Report, swings: &[Swing], amounts: Amounts) -> Rows {
-    let ends = |side: usize| {
-        swings.iter().map(move |swing| swing.ends[side].map(|(end, _)| amounts.text(end)).unwrap_or_default())
-    };
+fn table(report: &Report, series: &Series, swings: &[Swing], amounts: Amounts) -> Rows {
+    let text = move |end: &Point| format!("{}{}", mark(series, end), amounts.text(end));
+    let ends =
+        |side: usize| swings.iter().map(move |swing| swing.ends[side].map(|(end, _)| text(end)).unwrap_or_default());
     Rows::new(swings.iter().map(name))
         .column("If halved", ends(0))
         .column("If doubled", ends(1))

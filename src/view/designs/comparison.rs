@@ -6,6 +6,7 @@ use crate::failure::alike::together;
 use crate::format::block::{Block, Detail, Picture};
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms::{self, mark};
+use crate::objective::objectives::rough_mark;
 use hadr_core::phrase::one_line;
 use hadr_results::figure::amount::{data, percent, time, yearly};
 use hadr_results::least_difference;
@@ -126,7 +127,9 @@ fn describe_design(comparison: &Comparison, design: usize) -> String {
         missed.iter().map(|(objective, _)| &objective.name).ne(before.iter().map(|(objective, _)| &objective.name));
     let names: Vec<String> = missed
         .iter()
-        .map(|(objective, figure)| format!("{} ({})", objective.name, terms::amount_beside(figure, objective.limit)))
+        .map(|(objective, figure)| {
+            format!("{} ({}{})", objective.name, rough_mark(objective), terms::amount_beside(figure, objective.limit))
+        })
         .collect();
     let start = if is_new && !names.is_empty() { format!(" misses {};", names.join(", ")) } else { String::new() };
     one_line(&format!("{}:{start} {}", summary.title, changes(baseline, summary)))

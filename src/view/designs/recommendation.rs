@@ -453,7 +453,7 @@ fn tally(report: &Report, search: &Optimization) -> Vec<String> {
     lines
 }
 
-fn unpriced<'a>(scorecards: impl Iterator<Item = &'a Scorecard>) -> Option<String> {
+pub(crate) fn unpriced<'a>(scorecards: impl Iterator<Item = &'a Scorecard>) -> Option<String> {
     let costs = scorecards.flat_map(|scorecard| &scorecard.inventory).flat_map(|inventory| &inventory.cost);
     let names: BTreeSet<&str> = costs.flat_map(|cost| &cost.unpriced).map(String::as_str).collect_tree();
     (!names.is_empty()).then(|| format!("Counted as free, without `cost_each`: {}", fold_places(names).join(", ")))

@@ -3,6 +3,7 @@
 use crate::failure::overload::{brief, height};
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
+use crate::objective::objectives::is_rough;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::comparison::series::{Point, Series};
@@ -20,6 +21,7 @@ const METRICS: [Metric; 6] = [
 ];
 /// The most columns of figures in a table without a limit on its width.
 const COLUMNS: usize = 14;
+pub(crate) const SMALL_SAMPLE: &str = "~ percentile of a small sample";
 
 /// The amount of detail in a table.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -109,16 +111,8 @@ impl Column {
         least.map(|at| columns.remove(at)).is_some()
     }
 
-    /// For a chart, whose verdicts name no objectives. A figure that misses an objective says so.
-    #[cfg(feature = "charts")]
-    pub fn text(&self, point: &Point, layout: Layout) -> String {
-        let is_capacity = self.series.measure.metric == Metric::Utilization && self.series.objective().is_none();
-        let mark = if point.verdict() == Some(Held::Missed) && !is_capacity { "FAIL " } else { "" };
-        format!("{mark}{}", self.figure(point, layout))
-    }
-
     fn figure(&self, point: &Point, layout: Layout) -> String {
-        let mark = if self.series.is_rough(point) { "~" } else { "" };
+        let mark = mark(&self.series, point);
         let figure = &point.figure;
         let text = match (&figure.id.of, point.limit()) {
             (_, Some(limit)) if self.is_availability && figure.value > limit => {
@@ -160,10 +154,11 @@ impl Column {
         let any = |has: &dyn Fn(&Self) -> bool| columns.iter().any(has);
         let has_change =
             |judged| any(&|column| (0..column.series.points.len()).any(|at| column.change(at, matters) == judged));
+        let rough = mark_meaning(columns.iter().map(|column| &column.series));
         let parts = [
             (has_change(Judged::Worse), "▲ worse than the first design"),
             (has_change(Judged::Better), "▼ better than the first design"),
-            (any(&|column| column.series.known().any(|point| column.series.is_rough(point))), "~ typical value only"),
+            (rough.is_some(), rough.unwrap_or_default()),
             (
                 any(&|column| column.series.measure.metric == Metric::DisasterDataLoss),
                 "disaster: data loss if a site is destroyed",
@@ -175,6 +170,31 @@ impl Column {
     /// Each such column is a feature, a user group or an objective. They are adjacent.
     fn is_downtime(&self) -> bool {
         self.series.measure.is_annual() && !self.is_availability
+    }
+}
+
+/// What precedes the figure of a design: `~` if more trials would visibly move it.
+pub(crate) fn mark(series: &Series, point: &Point) -> &'static str {
+    if series.is_rough(point) || has_small_sample(point) { "~" } else { "" }
+}
+
+fn has_small_sample(point: &Point) -> bool {
+    point.objective.as_ref().is_some_and(is_rough)
+}
+
+/// The key to `mark`; none if no figure has one.
+pub(crate) fn mark_meaning<'a>(all: impl IntoIterator<Item = &'a Series>) -> Option<&'static str> {
+    let mut has_typical = false;
+    let mut has_sampled = false;
+    for series in all {
+        has_typical |= series.known().any(|point| series.is_rough(point));
+        has_sampled |= series.known().any(has_small_sample);
+    }
+    match (has_typical, has_sampled) {
+        (true, true) => Some("~ typical value only, or percentile of a small sample"),
+        (true, false) => Some("~ typical value only"),
+        (false, true) => Some(SMALL_SAMPLE),
+        (false, false) => None,
     }
 }
 

@@ -224,23 +224,11 @@ impl<'a> FailureSummary<'a> {
         self.occurrence.harmless_for.map(|seconds| format!(" if it ends within {}", time(seconds))).unwrap_or_default()
     }
 
-    /// The affected users, and how many stay down for the whole recovery time if that is fewer: `1,200 → 400 users`.
-    #[cfg(feature = "charts")]
-    pub fn affected_with_recovery(&self) -> String {
-        self.affected_with_recovery_in(|unit| format!(" {unit}"))
-    }
-
     /// The affected users, and how many stay down, for a table cell. It leaves out the unit `users`: `1,200 → 400`.
     pub(crate) fn affected_cell(&self) -> String {
         let has_one_unit = self.affected.len() == 1;
-        self.affected_with_recovery_in(
-            |unit| if has_one_unit && unit == "users" { String::new() } else { format!(" {unit}") },
-        )
-    }
-
-    /// `suffix` gives what follows the last number.
-    fn affected_with_recovery_in(&self, suffix: impl Fn(&str) -> String) -> String {
-        let only = if self.affected.len() == 1 { self.affected.first_key_value() } else { None };
+        let suffix = |unit: &str| if has_one_unit && unit == "users" { String::new() } else { format!(" {unit}") };
+        let only = if has_one_unit { self.affected.first_key_value() } else { None };
         match (only, self.lasting()) {
             (Some((unit, &all)), None) => count(all) + &suffix(unit),
             (Some((_, &all)), Some((unit, lasting))) => format!("{} → {}{}", count(all), count(lasting), suffix(unit)),

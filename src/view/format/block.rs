@@ -74,6 +74,8 @@ pub(crate) enum Picture {
     Cost,
     Designs,
     Exceedance,
+    /// The load of the servers in the failure with this name.
+    Load(String),
     RecoveryTimes,
     Sensitivity,
     /// The timeline of the failure with this name.

@@ -38,6 +38,7 @@ pub(crate) fn status(point: &Point) -> (&'static str, Ink) {
     match point.verdict() {
         None => ("no objective", Ink::Plain),
         Some(Held::Missed) if point.objective.is_none() => ("over capacity", Ink::Doubtful),
+        Some(_) if point.objective.is_none() => ("no objective", Ink::Plain),
         Some(held) => verdict(held),
     }
 }

@@ -89,7 +89,8 @@ fn panel(report: &Report, group: &Alike, detail: Detail) -> Panel {
     let when = &summary.failure.name;
     let load = load::find(report, when).map(|redistribution| detail.shorten(load::table(report, redistribution)));
     let mut blocks = vec![Block::Heading(impact_sentence(report, summary))];
-    blocks.push(Block::chart(Picture::Timeline(when.clone()), load));
+    blocks.push(Block::Chart(Picture::Timeline(when.clone()), Vec::new()));
+    blocks.extend(load.map(|table| Block::chart(Picture::Load(when.clone()), [table])));
     blocks.extend(events(report, when, true).map(|table| Block::Table(detail.shorten(table))));
     blocks.push(Block::Chart(Picture::Topology(Some(when.clone())), Vec::new()));
     let failures = group.0.iter().map(|member| member.failure.name.clone()).collect();

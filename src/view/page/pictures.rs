@@ -24,12 +24,13 @@ fn render(report: &Report, picture: &Picture) -> (&'static str, Result<Vec<u8>, 
         Picture::Cost => ("Cost", chart.cost()),
         Picture::Designs => ("Designs", chart.sweep()),
         Picture::Exceedance => ("Distribution of annual downtime", chart.exceedance()),
+        Picture::Load(when) => ("Load", chart.load(Some(when))),
         Picture::RecoveryTimes if is_estate(report) => {
             ("Recovery time by service", chart.recovery(None).or_else(|_| chart.losses()))
         }
         Picture::RecoveryTimes => ("Recovery time by failure", chart.losses()),
         Picture::Sensitivity => ("Sensitivity", chart.tornado()),
-        Picture::Timeline(when) => ("Load", chart.timeline(Some(when))),
+        Picture::Timeline(when) => ("Timeline", chart.timeline(Some(when))),
         Picture::Topology(when) => {
             let scene = Scene::new(report, when.as_deref()).map(Scene::at_deciding_moment);
             let svg = scene.and_then(|scene| topology::draw(&scene, "", Format::Svg));

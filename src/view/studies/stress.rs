@@ -286,16 +286,12 @@ pub(crate) fn effect(report: &Report, effect: &Effect) -> String {
 
 /// The mean time between occurrences, to two digits.
 pub(crate) fn once_in(per_year: f64) -> String {
-    once_in_units(per_year, " million", "years")
-}
-
-pub(crate) fn once_in_units(per_year: f64, million: &str, unit: &str) -> String {
     let years: f64 = format!("{:.1e}", per_year.recip()).parse().unwrap_or(f64::INFINITY);
     match years {
         f64::INFINITY => "no rate".into(),
-        1e9.. => format!("{years:.0e} {unit}"),
-        1e6.. => format!("{}{million} {unit}", count(years / 1e6)),
-        1.05.. => format!("{} {unit}", count(years)),
+        1e9.. => format!("{years:.0e} years"),
+        1e6.. => format!("{} million years", count(years / 1e6)),
+        1.05.. => format!("{} years", count(years)),
         0.95.. => "1 year".into(),
         0.16.. => format!("{} months", count(12.0 / per_year)),
         _ => time(YEAR / per_year),

@@ -1,15 +1,14 @@
-//! The curves of the load panel: which pools it shows, and their legend.
+//! The curves of the load chart, and their labels.
 
 use crate::chart::letters::Letters;
 use crate::failure::alike::together;
 use crate::failure::load::{amount, is_host, loaded};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::one_line;
+use hadr_results::failure::overload::FULL;
 use hadr_results::figure::amount::percent;
 use hadr_results::{PoolRedistribution, Redistribution, Report};
 
-/// The most curves that can be told apart.
-pub(super) const POOLS: usize = 6;
 /// Curves that differ by less than this fraction are equal.
 const ROUNDING: f64 = 1e-6;
 /// The least factor between two loads that look different.
@@ -44,7 +43,7 @@ pub(super) fn series<'a>(report: &Report, load: &'a Redistribution) -> Vec<Serie
         a.len() == b.len() && a.iter().zip(b).all(|(a, b)| is_near(a.0, b.0) && is_near(a.1, b.1))
     });
     let mut all = Vec::new();
-    for same in equal.into_iter().take(POOLS) {
+    for same in equal {
         let points = same[0].1.clone();
         let mut pools: Vec<_> = same.into_iter().map(|(pool, _)| pool).collect();
         // Pools that are full have one curve, whatever they are offered.
@@ -87,11 +86,44 @@ impl Series<'_> {
         if self.is_most_offered { self.offered.unwrap_or(self.peak()) } else { self.peak() }
     }
 
+    pub fn before(&self) -> f64 {
+        self.pools[0].stages.before.pressure()
+    }
+
+    pub fn is_raised(&self) -> bool {
+        self.highest() > VISIBLE * self.before()
+    }
+
+    pub fn lowest(&self) -> f64 {
+        self.points.iter().map(|(_, load)| *load).fold(self.before(), f64::min)
+    }
+
+    /// Whether the failure takes load from it. Demand can still raise it after the repair, short of an overload.
+    pub fn falls(&self) -> bool {
+        let stages = &self.pools[0].stages;
+        let is_overloaded = stages.peak.utilization.is_some() && self.highest() > FULL;
+        let level = if self.is_raised() { stages.during.pressure() } else { self.lowest() };
+        !is_overloaded && VISIBLE * level < self.before()
+    }
+
+    /// The names and the fall, in `width` pixels.
+    pub fn fall_label(&self, letters: Letters, width: f64) -> String {
+        let first = self.pools[0];
+        let text =
+            |load| if first.stages.peak.utilization.is_some() { percent(load) } else { amount(load, &first.unit) };
+        let fall = format!(": from {} to {}", text(self.before()), text(self.lowest()));
+        letters.name(&self.names(), width - letters.width(&fall)) + &fall
+    }
+
+    fn names(&self) -> String {
+        one_line(&self.pools.iter().map(|pool| &*pool.pool).collect::<Vec<_>>().join(", "))
+    }
+
     /// The names and the peak, in as much detail as fits into `width` pixels.
-    pub fn legend(&self, letters: Letters, width: f64) -> String {
+    pub fn peak_label(&self, letters: Letters, width: f64) -> String {
         let first = self.pools[0];
         let peak = self.pools[0].stages.peak;
-        let names = one_line(&self.pools.iter().map(|pool| &*pool.pool).collect::<Vec<_>>().join(", "));
+        let names = self.names();
         let load_of = |pool: &PoolRedistribution| amount(pool.stages.peak.load_per_server, &pool.unit);
         let load = load_of(first);
         let share = peak.utilization.map(percent);

@@ -1,6 +1,6 @@
 //! The rows of the timeline chart: when each component was down, and when each user group was affected.
 
-use crate::chart::palette::{AMBER, RED, SLATE};
+use crate::chart::palette::{AMBER, SLATE, VIOLET};
 use crate::failure::alike::{and_like_it, together};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, some_of};
@@ -29,7 +29,7 @@ fn shortened(mut tracks: Vec<Track>) -> Vec<Track> {
         let rest = tracks.split_off(MOST - 1);
         let label = format!("{} more", rest.len());
         let mut spans: Vec<_> = rest.into_iter().flat_map(|track| track.spans).collect();
-        spans.shared_sort_by_key(|span| span.2 == RED);
+        spans.shared_sort_by_key(|span| span.2 == VIOLET);
         tracks.push(Track { label, spans });
     }
     tracks
@@ -59,7 +59,7 @@ fn user_groups(report: &Report, course: &Course) -> Vec<Track> {
     let mut tracks = Vec::new();
     for (curve, groups) in report.repeated().counterparts().fold(&course.users, |curve| &curve.of, are_alike) {
         let most = curve.points.iter().map(|point| point[1] + point[2]).fold(0.0, f64::max);
-        let spans = [(2, AMBER), (1, RED)].into_iter().flat_map(|(column, color)| {
+        let spans = [(2, AMBER), (1, VIOLET)].into_iter().flat_map(|(column, color)| {
             let runs = curve.points.chunk_by(move |a, b| a[column] + b[column] > 0.0).filter(|run| run.len() > 1);
             let open =
                 curve.points.last().filter(|last| last[column] > 0.0).map(|last| (last[0], f64::INFINITY, color));

@@ -1,13 +1,12 @@
-//! What the title and the subtitle of the load chart say.
+//! What the title and the subtitle of the timeline chart say.
 
-use super::pools::{Series, VISIBLE};
 use crate::failure::failure_summary::FailureSummary;
 use crate::failure::overload;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{cut, one_line};
-use hadr_results::failure::overload::{FULL, PoolOverload, is_at_capacity};
+use hadr_results::failure::overload::PoolOverload;
 use hadr_results::failure::stages;
-use hadr_results::figure::amount::{count, data, lasting, percent, time};
+use hadr_results::figure::amount::{count, data, lasting, time};
 use hadr_results::{Curve, Metric, Redistribution, Report};
 use std::collections::BTreeMap;
 
@@ -20,7 +19,6 @@ pub(super) fn titles(
     load: &Redistribution,
     summary: &FailureSummary,
     curves: &[&Curve],
-    pools: &[Series],
 ) -> [String; 2] {
     let impairments = stretches(&stages::total(curves), |point| point[1] + point[2]);
     let down = summary.recovery_time;
@@ -51,22 +49,19 @@ pub(super) fn titles(
     let recovery = match &feature {
         Some(feature) => format!("{outage}, {feature}"),
         None if down.is_infinite() => without_recovery(curves),
-        None if !is_degraded && down > 0.0 && is_immediate => format!("service is restored in {}", time(down)),
+        None if !is_degraded && down > 0.0 && is_immediate => match relapse(load, &impairments, impaired_to) {
+            Some(seconds) => format!("{outage}, and interrupted again {}", lasting(seconds)),
+            None => format!("service is restored in {}", time(down)),
+        },
         None if !is_degraded => outage,
         None if down == 0.0 || impaired.is_infinite() => format!("{outage}, degraded {}", lasting(impaired)),
         None => format!("{outage}, full service after {}", time(full_service)),
     };
-    let title = format!(
-        "{}: {recovery}{}",
-        cut(&summary.failure.sentence(), 48),
-        peak(pools, !summary.is_severe && !is_degraded, longest_outage)
-    );
+    let title = format!("{}: {recovery}", cut(&summary.failure.sentence(), 48));
 
     let affected = Some(summary.affected_text()).filter(|users| !users.is_empty());
     let data_loss = (summary.data_loss > 0.0).then(|| format!("data loss: {}", data(summary.data_loss)));
     let omitted = report.has_outages_without_failure().then(|| "not shown: outages without any failure".to_owned());
-    let is_typical = report.replay().is_some_and(|replay| replay.recording.trial.is_none());
-    let basis = is_typical.then(|| "Typical times".to_owned());
     // The title ends with the first return to full service, but tables add up all degraded time.
     let has_failback = load.repaired_at.zip(impairments.last()).is_some_and(|(repair, [from, _])| *from >= repair);
     let degraded = if summary.degraded.len() > 1 {
@@ -80,7 +75,7 @@ pub(super) fn titles(
         None
     };
     let facts = [
-        basis,
+        basis(report),
         affected.map(|users| format!("{users} affected")),
         degraded,
         overloaded(report, &load.when),
@@ -89,6 +84,19 @@ pub(super) fn titles(
         omitted,
     ];
     [title, facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")].map(|text| one_line(&text))
+}
+
+/// The length of the next impairment after `restored_at`. One after the repair belongs to the failback.
+fn relapse(load: &Redistribution, impairments: &[[f64; 2]], restored_at: f64) -> Option<f64> {
+    let until_repair = restored_at..load.repaired_at.unwrap_or(f64::INFINITY);
+    let later = impairments.iter().filter(|[from, _]| until_repair.contains(from));
+    later.map(|[from, to]| to - from).find(|seconds| *seconds > NEGLIGIBLE)
+}
+
+/// None for a random trial.
+pub(super) fn basis(report: &Report) -> Option<String> {
+    let is_typical = report.replay().is_some_and(|replay| replay.recording.trial.is_none());
+    is_typical.then(|| "Typical times".to_owned())
 }
 
 /// `web: over capacity for 14 h`, for the highest overload in a failure.
@@ -121,41 +129,6 @@ fn without_recovery(curves: &[&Curve]) -> String {
 fn are_backlogs_full(report: &Report, when: &str, curves: &[&Curve]) -> bool {
     let full = report.backlogs().iter().filter(|backlog| backlog.when == when && backlog.rejected > 0.0);
     curves.iter().all(|curve| full.clone().any(|backlog| backlog.of == curve.of))
-}
-
-/// The highest of the drawn loads that the failure raises, or of all if it raises none. `is_good`: the title so far is
-/// good news, which an overload qualifies unless it ends within the `outage`.
-fn peak(all: &[Series], is_good: bool, outage: Option<[f64; 2]>) -> String {
-    let is_raised = |series: &Series| series.highest() > VISIBLE * series.pools[0].stages.before.pressure();
-    let rated = || all.iter().filter(|series| series.pools[0].stages.peak.utilization.is_some());
-    let by_height =
-        |a: &&Series, b: &&Series| is_raised(a).cmp(&is_raised(b)).then(a.highest().total_cmp(&b.highest()));
-    let Some(series) = rated().rev().max_by(by_height) else { return String::new() };
-    let share = series.highest();
-    let is_brief = series.pools[0].stages.peak_is_brief && !series.is_most_offered;
-    let verb = if series.is_most_offered {
-        "is offered"
-    } else if rated().any(|other| other.highest() > VISIBLE * share) {
-        "rises to"
-    } else {
-        "peaks at"
-    };
-    let mut full = series.pools[0].series.iter().filter(|point| is_at_capacity(point)).peekable();
-    let stays_full = series.pools[0].series.last().is_some_and(is_at_capacity);
-    let is_within_outage = !stays_full
-        && full.peek().is_some()
-        && outage.is_some_and(|[from, to]| full.all(|point| (from..to).contains(&point.at)));
-    let link = match (share > FULL && is_good && !is_brief, is_within_outage) {
-        (false, _) => ";",
-        (true, true) => "; before that,",
-        (true, false) => ", but",
-    };
-    format!(
-        "{link} {} {}{verb} {}",
-        cut(&series.pools[0].pool, 24),
-        if is_brief { "briefly " } else { "" },
-        percent(share)
-    )
 }
 
 /// The start and the end of the longest time in which users of one of these groups are down.

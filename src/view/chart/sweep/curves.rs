@@ -1,13 +1,12 @@
 //! One parameter: a panel for each figure, over a shared axis.
 
 use super::Parameter;
-use crate::chart::contender::{self, Contender, label};
+use crate::chart::contender::{self, Contender, label, marked};
 use crate::chart::letters::{INK, Letters};
-use crate::chart::palette::{self, PASS, SLATE};
+use crate::chart::palette::{self, SLATE};
 use crate::chart::plot::{LINE, Plot, axis_height};
 use crate::chart::scale::Scale;
 use crate::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT};
-use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Span;
 use hadr_results::Report;
@@ -39,15 +38,16 @@ pub(super) fn draw(
         plot.heading(&heading)?;
         plot.y_limits_of(curve, &xs.iter().copied().map(Some).collect::<Vec<_>>(), report)?;
         if let Some(best) = best {
+            let (_, color) = designs[best].status();
             let y = plot.chart.y_range();
             plot.chart.draw_series(LineSeries::new(
                 [(xs[best], y.start), (xs[best], y.end)],
-                PASS.mix(0.2).stroke_width(8),
+                color.mix(0.2).stroke_width(8),
             ))?;
             if index == 0 {
                 let size = designs[best].size().map(|size| format!(" ({size})")).unwrap_or_default();
                 let text = format!("passes at {}{size}", TEXT.name(parameter.values[best], 200.0));
-                plot.caption(&text, xs[best], Letters { bold: true, color: PASS, ..TEXT })?;
+                plot.caption(&text, xs[best], Letters { bold: true, color, ..TEXT })?;
             }
         }
         panel(&mut plot, curve, &xs, best.map(|best| xs[best]))?;
@@ -106,7 +106,7 @@ fn panel(plot: &mut Plot, series: &Series, xs: &[f64], best: Option<f64>) -> Dra
     points.shared_sort_by_key(|(x, _)| Some(*x) != best);
     let letters = |x| Letters { bold: Some(x) == best, color: INK, ..NOTE };
     for (x, point) in points {
-        let text = if point.figure.id.measure.is_annual() { label(&point.figure) } else { terms::point(point) };
+        let text = if point.figure.id.measure.is_annual() { label(&point.figure) } else { marked(series, point) };
         plot.label(&text, (x, point.figure.value), letters(x))?;
     }
     Ok(())

@@ -1,14 +1,13 @@
 //! Two parameters: a cell for each combination, in the color of its verdict.
 
 use super::Parameter;
-use crate::chart::contender::Contender;
+use crate::chart::contender::{Contender, marked};
 use crate::chart::letters::{INK, Letters};
 use crate::chart::plot::{LINE, Plot, axis_height};
 use crate::chart::scale::Scale;
 use crate::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT, write};
 use crate::designs::scorecards;
 use crate::failure::alike::together;
-use crate::format::terms;
 use hadr_core::phrase::some_of;
 use hadr_results::comparison::series::{Point, Series};
 use plotters::prelude::{Color, Rectangle, WHITE};
@@ -27,7 +26,8 @@ pub(super) fn draw(area: &Area, parameters: [&Parameter; 2], designs: &[Contende
         plot.bar(corners(index), color.mix(0.25))?;
         plot.chart.draw_series([Rectangle::new(corners(index), WHITE.stroke_width(2))])?;
         let letters = Letters { bold: design.is_cheapest(), color: INK, ..NOTE };
-        let lines = cell(design, series.points[index].as_ref(), letters, width - 6.0, height as usize / LINE as usize);
+        let lines =
+            cell(design, series, series.points[index].as_ref(), letters, width - 6.0, height as usize / LINE as usize);
         write(area, &lines.join("\n"), plot.pixel((xs[index], ys[index])), HPos::Center, letters)?;
     }
     let best = designs.iter().position(|design| design.is_best);
@@ -35,18 +35,22 @@ pub(super) fn draw(area: &Area, parameters: [&Parameter; 2], designs: &[Contende
 }
 
 /// At most so many lines: the verdict with what fails, the figure of that or else of `point`, and the size.
-fn cell(design: &Contender, point: Option<&Point>, letters: Letters, width: f64, most: usize) -> Vec<String> {
+fn cell(
+    design: &Contender,
+    series: &Series,
+    point: Option<&Point>,
+    letters: Letters,
+    width: f64,
+    most: usize,
+) -> Vec<String> {
     let (word, _) = design.status();
     let mut obstacles = scorecards::obstacles(&design.card);
     let plotted = point.and_then(|point| point.objective.as_ref()).map(|objective| &objective.name);
-    let mut figure = point.map(terms::point);
+    let mut figure = point.map(|point| marked(series, point));
     if let Some(position) = obstacles.iter().position(|name| Some(name) == plotted) {
         obstacles.swap(0, position);
     } else if let Some(name) = obstacles.first() {
-        let unmet = design.card.unmet().find(|objective| objective.name == *name);
-        figure = unmet.and_then(|objective| {
-            Some(terms::amount_beside(&objective.judged(&design.card.downtime)?, objective.limit))
-        });
+        figure = design.unmet_figure(name);
     }
     let status = scorecards::status_text(word, &some_of(obstacles, 1), &design.card);
     let mut lines = letters.lines(&status, width, most.clamp(1, 2));

@@ -32,13 +32,15 @@ impl Chart<'_> {
             each.collect::<Vec<_>>().join(", ")
         };
         let series = Series::most_relevant(self.select(Series::all(&cards(&all)), &cards(&all))?, PANELS);
-        let slide = |about: &str| Slide {
-            notes: busiest(&all).into_iter().collect(),
-            ..self.slide(headline(&all, &series, settings), about)
+        let slide = |about: &str| {
+            let mut slide = self.slide(headline(&all, &series, settings), about);
+            slide.explain_marks(&series);
+            slide.notes.extend(busiest(&all));
+            slide
         };
         match (&parameters[..], series.first()) {
             ([parameter], Some(_)) => {
-                Slide { legend: panels::colors(&series), ..slide(&format!("Sweep of {}", parameter.path)) }
+                Slide { legend: panels::colors(&series), ..slide(&format!("Sweep of {}", parameter.name)) }
                     .render(self.format, |area| curves::draw(area, parameter, &all, &series, self.report))
             }
             ([across, down], Some(first)) => {

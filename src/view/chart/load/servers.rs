@@ -1,0 +1,199 @@
+//! The load chart: the pool that a failure loads most, and the one that the load comes from.
+
+use super::pools::{Series, VISIBLE, series};
+use super::title::basis;
+use super::window::{TimeAxis, Window};
+use crate::chart::letters::Letters;
+use crate::chart::palette::{BLUE, PURPLE, SLATE, VIOLET};
+use crate::chart::plot::{Plot, axis_height};
+use crate::chart::request::Chart;
+use crate::chart::scale::Scale;
+use crate::chart::slide::{Area, BODY, Drawn, Frame, TEXT};
+use crate::failure::failure_summary::FailureSummary;
+use crate::failure::load::{amount, is_host, sentence};
+use crate::failure::overload;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{cut, plural};
+use hadr_results::failure::overload::{FULL, PoolOverload, collapses, is_at_capacity};
+use hadr_results::figure::amount::{count, percent};
+use hadr_results::{Redistribution, Report};
+use hadr_scenario::without_place;
+use plotters::prelude::{Color, DashedLineSeries, RGBColor};
+
+/// One for each curve. Those after the second are for overloads, and for the pools that `of` names.
+const COLORS: [RGBColor; 4] = [BLUE, SLATE, VIOLET, PURPLE];
+/// In pixels: the labels of the vertical axis, the window of the repair with the gap before it, and the widest label.
+const AXIS: i32 = 100;
+const REPAIR: i32 = 270;
+const GAP: i32 = 36;
+const LABEL: f64 = 520.0;
+
+struct Curves<'a> {
+    /// That of the title comes first.
+    shown: Vec<Series<'a>>,
+    /// Without any capacity, the chart shows load per server.
+    has_capacity: bool,
+    /// Whether the first pool collapses. It then carries nothing, and its curve is the load that arrives.
+    collapses: bool,
+}
+
+impl Chart<'_> {
+    pub(super) fn servers(&self, load: &Redistribution, summary: &FailureSummary) -> Result<Vec<u8>, String> {
+        let report = self.report;
+        let failure = cut(&summary.failure.sentence(), 48);
+        let mut shown = ranked(series(report, load));
+        let Some(first) = shown.first() else {
+            let is_mixed = load.pools.iter().any(|pool| pool.has_mixed_units);
+            let why = if is_mixed { "loads in different units have no sum" } else { "no pool's load changes" };
+            return self.slide(format!("{failure}: {why}"), "Load of the servers").render(self.format, |_| Ok(()));
+        };
+        let has_capacity = first.pools[0].stages.peak.utilization.is_some();
+        let collapses = collapses(report, &load.when, &first.pools[0].pool);
+        let mut moves = load.moves.iter();
+        let inflow = moves.find(|moved| first.pools.iter().any(|pool| moved.to.split('/').next() == Some(&pool.pool)));
+        let inflow = inflow.map(|moved| sentence(report, &load.when, moved));
+        let about = basis(report).into_iter().chain(inflow).collect::<Vec<_>>().join(" · ");
+        let mut slide = self.slide(format!("{failure}: {}", outcome(report, load, &shown)), &about);
+
+        let is_wanted = |series: &&Series| self.of.is_some() || has_capacity && series.highest() > FULL;
+        let wanted = 2 + shown.iter().skip(2).take_while(is_wanted).count();
+        let hidden = shown.split_off(wanted.min(COLORS.len()).min(shown.len()));
+        let others = load.pools.len() - shown.iter().map(|series| series.pools.len()).sum::<usize>();
+        if others > 0 {
+            let highest = hidden.iter().map(|series| series.offered.unwrap_or(series.peak())).reduce(f64::max);
+            let highest = highest.filter(|_| has_capacity).map(|share| format!(", the busiest at {}", percent(share)));
+            slide.notes.push(format!("{} not shown{}", plural(others, "more pool"), highest.unwrap_or_default()));
+        }
+        let curves = Curves { shown, has_capacity, collapses };
+        slide.render(self.format, |area| curves.draw(area, load.repaired_at))
+    }
+}
+
+/// The highest load that the failure raises; then one that falls, if possible of the same service; then by height.
+fn ranked(mut all: Vec<Series>) -> Vec<Series> {
+    all.shared_sort_by(|a, b| b.highest().total_cmp(&a.highest()));
+    if let Some(raised) = all.iter().position(Series::is_raised) {
+        all[..=raised].rotate_right(1);
+    }
+    let Some((first, others)) = all.split_first_mut() else { return all };
+    let service = without_place(&first.pools[0].pool);
+    let is_source =
+        |other: &Series| other.falls() && other.pools.iter().any(|pool| without_place(&pool.pool) == service);
+    if let Some(source) = others.iter().position(is_source).or_else(|| others.iter().position(Series::falls)) {
+        others[..=source].rotate_right(1);
+    }
+    all
+}
+
+/// `web peaks at 150% of capacity; over capacity for 14 h`, for the first of the ranked curves.
+fn outcome(report: &Report, load: &Redistribution, all: &[Series]) -> String {
+    let first = &all[0];
+    let pool = first.pools[0];
+    let height = match pool.stages.peak.utilization {
+        Some(_) => format!("{} of capacity", percent(first.highest())),
+        None => format!("{} per {}", amount(first.peak(), &pool.unit), if is_host(pool) { "host" } else { "server" }),
+    };
+    let verb = if first.is_most_offered {
+        "is offered"
+    } else if pool.stages.peak_is_brief {
+        "briefly peaks at"
+    } else if all.iter().any(|other| other.highest() > VISIBLE * first.highest()) {
+        "rises to"
+    } else {
+        "peaks at"
+    };
+    let lead = if first.is_raised() { "" } else { "no load rises; " };
+    let mut text = format!("{lead}{} {verb} {height}", cut(&pool.pool, 24));
+    let overloads = PoolOverload::all(report);
+    let own = overloads.iter().find(|overload| overload.when == load.when && overload.pool == pool.pool);
+    text.extend(own.and_then(overload::duration).map(|duration| format!("; {duration}")));
+    text
+}
+
+impl Curves<'_> {
+    fn draw(&self, area: &Area, repair: Option<f64>) -> Drawn {
+        let segments = self.shown.iter().flat_map(|series| series.points.windows(2));
+        let changes = segments.filter(|ends| ends[0].1 != ends[1].1).map(|ends| ends[1].0).collect();
+        // The time in which a pool turns load away is what the title states.
+        let first = &self.shown[0];
+        let is_unbroken = self.collapses || first.is_most_offered && is_at_capacity(&first.pools[0].stages.during);
+        let windows = TimeAxis { changes, repair, objectives: &[], is_unbroken }.windows();
+        let top = 1.18 * self.shown.iter().map(Series::highest).fold(1.0, f64::max);
+        let y = Scale::linear(self.quantity(), 0.0..top, if self.has_capacity { percent } else { count });
+        let split = if windows.len() > 1 { BODY.right - REPAIR - GAP } else { BODY.right };
+        let columns = [(BODY.left + AXIS, split, y.clone()), (split + GAP, BODY.right, y.unlabeled())];
+        for (index, (window, (left, right, y))) in windows.iter().zip(columns).enumerate() {
+            let [from, to] = [window.from, window.to].map(|time| window.x(time));
+            let mut x = Scale::linear(&window.label, from..to, count);
+            x.ticks.retain(|(time, _)| *time >= 0.0);
+            let frame = Frame { left, right, top: BODY.top + 10, bottom: BODY.bottom - axis_height(&x) };
+            let mut plot = Plot::new(area, frame, x, y, TEXT)?;
+            if self.has_capacity {
+                plot.shade([(from, 1.0), (to, top)])?;
+                plot.dashed((from, 1.0), (to, 1.0))?;
+            }
+            for (series, color) in self.shown.iter().zip(COLORS).rev() {
+                plot.curve(&window.clip(&series.points), color)?;
+                if series.is_most_offered {
+                    let ends = [from, to].map(|x| (x, series.highest()));
+                    plot.chart.draw_series(DashedLineSeries::new(ends, 7, 4, color.stroke_width(2)))?;
+                }
+            }
+            if index == 0 {
+                self.label(&mut plot, window)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn quantity(&self) -> &'static str {
+        let pool = self.shown[0].pools[0];
+        if self.collapses {
+            "Offered load"
+        } else if self.shown.iter().any(|series| series.offered.is_some()) {
+            "Load carried"
+        } else if self.has_capacity {
+            "Utilization"
+        } else if pool.has_sized_guests {
+            "Load per host"
+        } else if is_host(pool) {
+            "Instances per host"
+        } else {
+            "Load per server"
+        }
+    }
+
+    fn label(&self, plot: &mut Plot, window: &Window) -> Drawn {
+        let [from, to] = [window.from, window.to].map(|time| window.x(time));
+        if self.has_capacity {
+            plot.curve_label("capacity", &[(from, 1.0), (to, 1.0)], TEXT)?;
+        }
+        for (rank, (series, color)) in self.shown.iter().zip(COLORS).enumerate() {
+            let collapses = self.collapses && rank == 0;
+            let letters = Letters { color, bold: true, ..TEXT };
+            if series.is_most_offered {
+                let retries = if collapses { ", with retries" } else { "" };
+                let text = format!("{} is offered up to {}{retries}", series.pools[0].pool, percent(series.highest()));
+                plot.curve_label(&text, &[((from + to) / 2.0, series.highest())], letters)?;
+            }
+            let (text, level) = if rank > 0 && series.falls() {
+                (series.fall_label(letters, LABEL), series.lowest())
+            } else {
+                (series.peak_label(letters, LABEL) + if collapses { ", without retries" } else { "" }, series.peak())
+            };
+            plot.curve_label(&text, &anchors(series, window, level), letters)?;
+        }
+        Ok(())
+    }
+}
+
+/// Points along a curve. Those at the level that its label states come first.
+fn anchors(series: &Series, window: &Window, level: f64) -> Vec<(f64, f64)> {
+    let mut points = Vec::new();
+    for ends in window.clip(&series.points).windows(2).filter(|ends| ends[0].0 < ends[1].0) {
+        let [(left, from), (right, to)] = [ends[0], ends[1]];
+        points.extend([0.5, 0.75, 0.25].map(|share| (left + share * (right - left), from + share * (to - from))));
+    }
+    points.shared_sort_by(|a, b| (a.1 - level).abs().total_cmp(&(b.1 - level).abs()));
+    points
+}
