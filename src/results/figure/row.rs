@@ -121,10 +121,12 @@ impl<'a> Scope<'a> {
     /// Parses the `when` of a row or a verdict. No failure has one of the reserved names: see `study::failures::cases`.
     #[doc(hidden)]
     pub fn of(when: &'a str) -> Self {
-        [Self::Normal, Self::Year, Self::Month]
-            .into_iter()
-            .find(|scope| scope.as_str() == when)
-            .unwrap_or(Self::Failure(when))
+        match when {
+            ALWAYS => Self::Normal,
+            "year" => Self::Year,
+            "month" => Self::Month,
+            name => Self::Failure(name),
+        }
     }
 
     /// The text that is stored in `when`.

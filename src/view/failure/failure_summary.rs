@@ -465,7 +465,8 @@ fn main_reason<'a>(rows: impl Iterator<Item = &'a Row>) -> Option<String> {
 /// maintenance come last.
 pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
     let mut rows: BTreeMap<&str, Vec<&Row>> = BTreeMap::new();
-    for row in &report.rows {
+    // Each pool has a peak load in each failure, so an estate has millions. Only `raised_peaks` needs them.
+    for row in report.rows.iter().filter(|row| row.metric != Metric::PeakLoad) {
         rows.entry(&row.when).or_default().push(row);
     }
     let curves: BTreeMap<&str, &[Curve]> =

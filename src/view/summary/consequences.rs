@@ -94,6 +94,10 @@ fn clause(cohorts: &[Cohort], state: &str) -> Option<String> {
 fn worst_time(report: &Report, summary: &FailureSummary) -> Option<String> {
     let usual = FailureName(&summary.failure.name).usual();
     let rtos = || report.objectives.iter().filter(|objective| objective.metric == Metric::TimeToRecover);
+    // Summarizing all failures takes long in a large estate.
+    if rtos().flat_map(|rto| &rto.when).all(|when| *when == summary.failure.name) {
+        return None;
+    }
     let mut cases = summarize_failures(report);
     cases.retain(|case| {
         let name = &case.failure.name;
