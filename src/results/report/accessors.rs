@@ -40,6 +40,12 @@ impl Report {
         &self.extension().contracts
     }
 
+    /// Per year, by user group. Empty in results saved before 0.8.
+    #[doc(hidden)]
+    pub fn downtime_costs(&self) -> &BTreeMap<String, f64> {
+        &self.extension().downtime_costs
+    }
+
     /// The annual rows without the weights of demand.
     #[doc(hidden)]
     pub fn clock_time_rows(&self) -> &[Row] {

@@ -46,6 +46,8 @@ pub(crate) struct Extension {
     pub(crate) exceeded: Vec<(String, Option<Exceeded>)>,
     /// Batch means of the cost of downtime and data loss, for paired comparisons. Not saved.
     pub(crate) cost_batches: Vec<f64>,
+    /// Per year, by user group. That of a group which stands for equal ones is only its own.
+    pub(crate) downtime_costs: BTreeMap<String, f64>,
     pub(crate) data_risks: Vec<DataRisk>,
     pub(crate) backlogs: Vec<Backlog>,
     pub(crate) contracts: Vec<Contract>,

@@ -5,6 +5,7 @@ use crate::fields::{fields, macro_rules_derive};
 use crate::figure::amount::count;
 use crate::figure::row::{Metric, Row};
 use hadr_core::numerals::magnitude;
+use hadr_core::ordering::CollectTree;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Demand;
 use serde::{Deserialize, Serialize};
@@ -68,6 +69,8 @@ impl Inventory {
         }
         let Some(cost) = &mut self.cost else { return };
         cost.downtime = Some(priced.iter().map(|(row, price)| row.value * price).sum());
+        let of_each = priced.iter().map(|(row, price)| (row.of.clone(), row.value * price / groups(row)));
+        self.extension.0.downtime_costs = of_each.collect_tree();
 
         // User groups often fail together. The sum of their intervals holds for any correlation.
         let add = |(lows, highs), &(row, price): &(&Row, f64)| {

@@ -79,6 +79,8 @@ struct Saved<'a> {
     /// It follows from the rows, so it is only written.
     #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
     mean_downtime: Vec<MeanDowntime>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    downtime_costs: Cow<'a, BTreeMap<String, f64>>,
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     schedules: Cow<'a, [Schedule]>,
     #[serde(default, skip_serializing_if = "Repeated::is_empty")]
@@ -134,6 +136,7 @@ impl<'a> Saved<'a> {
             occurrences: Borrowed(&report.extension().occurrences),
             elapsed: report.extension().elapsed.iter().map(|row| SavedRow::new(row, report)).collect(),
             mean_downtime: MeanDowntime::all(report),
+            downtime_costs: Borrowed(report.downtime_costs()),
             schedules: Borrowed(&report.extension().schedules),
             repeated: Borrowed(report.repeated()),
             assumed: Borrowed(&report.assumed),
@@ -157,6 +160,7 @@ impl<'a> Saved<'a> {
             offered: self.offered_utilization.into_owned(),
             normal_overloads: self.normal_overloads.into_owned(),
             occurrences: self.occurrences.into_owned(),
+            downtime_costs: self.downtime_costs.into_owned(),
             schedules: self.schedules.into_owned(),
             repeated: self.repeated.into_owned(),
             ..Extension::default()
