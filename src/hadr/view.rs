@@ -1,4 +1,4 @@
-//! Renders a [`Report`](crate::Report) as terminal text, HTML, Markdown, CSV, JSON or charts.
+//! Renders a [`Report`](crate::Report) as terminal text, HTML, Markdown, CSV, JSON, a workbook or charts.
 //!
 //! Every view reads only the report, so a saved result can be rendered again without its scenario.
 //! Full text, Markdown and HTML are written from one outline, and so have the same sections.
@@ -9,11 +9,13 @@ pub use hadr_input::drill::measured;
 #[cfg(feature = "charts")]
 pub use hadr_view::page;
 #[doc(hidden)]
-pub use hadr_view::{TextStyle, capacity_summary, design_title, drilled_failure, failures, stress_verdict, title};
+pub use hadr_view::{
+    TextStyle, capacity_summary, design_title, drilled_failure, failures, is_unedited_workbook, stress_verdict, title,
+};
 pub use hadr_view::{
     TopologyError, answer, assumed, calibration, capacity, caveats, csv, designs, drill, explanation, explanation_json,
-    full, json, markdown, mermaid, mermaid_warning, optimization, plan, recommendation, schedule_csv, sensitivity,
-    stress, sweep, targets_csv, timeline, topology, verdict, which,
+    full, json, markdown, mermaid, mermaid_warning, optimization, plan, plan_workbook, recommendation, schedule_csv,
+    sensitivity, stress, sweep, targets_csv, timeline, topology, verdict, which, workbook,
 };
 
 /// Charts as SVG or PNG. They need only a report, so they can be redrawn from a saved result.

@@ -1,5 +1,5 @@
-//! Renders a report as terminal text, HTML, Markdown, CSV, JSON or charts. It knows nothing of the simulator or of
-//! studies: every view reads only the report, so a saved result renders like a new one.
+//! Renders a report as terminal text, HTML, Markdown, CSV, JSON, a workbook or charts. It knows nothing of the
+//! simulator or of studies: every view reads only the report, so a saved result renders like a new one.
 //!
 //! This crate is internal to `hadr`, and can change in any release.
 
@@ -20,6 +20,7 @@ mod studies;
 mod summary;
 mod text;
 mod topology;
+mod workbook;
 
 pub use annual::sampling::caveats;
 pub use csv::csv;
@@ -44,6 +45,9 @@ pub use text::{
     stress_verdict, sweep, timeline, title, topology, verdict,
 };
 pub use topology::{TopologyError, mermaid, mermaid_warning};
+pub use workbook::checksum::is_unedited_workbook;
+pub use workbook::plan::plan_workbook;
+pub use workbook::workbook;
 
 /// The whole report as JSON, which `read_report` reads back.
 pub fn json(report: &Report) -> String {

@@ -6,7 +6,7 @@ use super::parameter::{Parameter, combinations};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::Error;
 use hadr_results::Inventory;
-use hadr_results::failure::label::BASELINE;
+use hadr_results::failure::label::{BASELINE, BEFORE};
 use hadr_scenario::model::serialize::scenario_digest;
 use hadr_scenario::{Design, Problems, Setting, Severity};
 use hadr_sim::system::System;
@@ -104,7 +104,7 @@ impl Designs {
             Analysis::Against(old) => {
                 designs
                     .entries
-                    .extend([Entry::new("with this change", model.design()), Entry::new("before", old.design())]);
+                    .extend([Entry::new("with this change", model.design()), Entry::new(BEFORE, old.design())]);
             }
             Analysis::Compare(others) => designs.add_files(std::iter::once(model).chain(others).collect()),
             Analysis::Sweep(parameters) => designs.add_sweep(model, parameters)?,

@@ -6,6 +6,8 @@ use hadr_core::wait_reason::WaitReason;
 
 /// The stored title of the design without any variant or setting.
 pub const BASELINE: &str = "as it is";
+/// The title of the earlier version with which a scenario is compared.
+pub const BEFORE: &str = "before";
 
 /// The name of a failure as people read it: `primary db/1` for `leader db/1`.
 pub(crate) fn displayed_name(name: &str, kind: Kind) -> String {

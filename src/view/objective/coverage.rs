@@ -41,7 +41,7 @@ pub(crate) fn gaps(report: &Report) -> Vec<String> {
     gaps
 }
 
-fn guests(topology: &Topology) -> BTreeSet<&str> {
+pub(crate) fn guests(topology: &Topology) -> BTreeSet<&str> {
     let mut guests = BTreeSet::new();
     for dependency in topology.dependencies.iter().filter(|one| one.kind == DependencyKind::Host) {
         if let Caller::Service(name) = &dependency.from {

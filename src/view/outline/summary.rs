@@ -27,7 +27,7 @@ const NAMES: usize = 5;
 const FINDINGS: usize = 3;
 const ASSUMPTIONS: usize = 6;
 
-pub(super) fn opening(report: &Report, summary: &Summary) -> Vec<Block> {
+pub(crate) fn opening(report: &Report, summary: &Summary) -> Vec<Block> {
     let mut blocks = capacity_result(report);
     for text in [report.question.clone(), inventory(report)].into_iter().flatten() {
         blocks.push(Block::Paragraph(Ink::Faint, text));

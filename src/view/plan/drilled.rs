@@ -21,7 +21,7 @@ pub fn drilled_failure<'a>(
     choose(report, drill, expected).map(|choice| (choice.when, choice.warning))
 }
 
-pub(super) struct Choice<'a> {
+pub(crate) struct Choice<'a> {
     pub when: &'a str,
     pub warning: Option<String>,
 }

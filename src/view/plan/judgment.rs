@@ -20,7 +20,7 @@ use hadr_results::{Condition, Held, Metric, Report, Verdict};
 const ROUNDING: f64 = 1e-3;
 const UNKNOWN_START: &str = "the drill does not show when its clock starts";
 
-pub(super) struct Judgment {
+pub(crate) struct Judgment {
     pub headline: String,
     /// One for each RTO.
     pub lines: Vec<String>,
@@ -57,7 +57,7 @@ struct Drill<'a> {
     unmatched: Vec<(&'a str, f64)>,
 }
 
-pub(super) fn judge(report: &Report, when: &str, matching: &Matching) -> Judgment {
+pub(crate) fn judge(report: &Report, when: &str, matching: &Matching) -> Judgment {
     let drill = Drill::new(report, when, matching);
     let missing = drill.steps.iter().filter(|step| step.measured.is_none()).count();
     let mut verdicts = Vec::new();

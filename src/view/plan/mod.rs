@@ -3,10 +3,10 @@
 //! May use `format`, `failure`, `objective`, `summary` and `csv`.
 
 pub(crate) mod drilled;
-mod judgment;
-mod matching;
+pub(crate) mod judgment;
+pub(crate) mod matching;
 pub(crate) mod schedule;
-mod steps;
+pub(crate) mod steps;
 mod wording;
 
 use super::csv;
@@ -33,6 +33,7 @@ use steps::{steps, takes_no_time};
 
 /// In seconds. Drill times are read to the minute, so a smaller deviation is neither late nor early.
 const TOLERANCE: f64 = 60.0;
+pub(crate) const NO_FAILURES: &str = "this run simulated no failures";
 
 /// The recovery plan for the failure `when`, or for the deciding one, in Markdown. It compares the times in `drill` with
 /// the expected ones, or leaves blanks for them if `drill` is empty. A drill is first judged by the RTOs that
@@ -90,14 +91,9 @@ impl Writer {
 }
 
 fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer) -> Result<String, String> {
-    let Choice { when: name, warning } = match when {
-        Some(_) => Choice { when: which(report, when)?, warning: None },
-        None => choose(report, drill, &[])?,
-    };
-    let summary = summarize_failures(report)
-        .into_iter()
-        .find(|summary| summary.failure.name == name)
-        .ok_or("this run simulated no failures")?;
+    let Choice { when: name, warning } = planned_failure(report, when, drill)?;
+    let summary =
+        summarize_failures(report).into_iter().find(|summary| summary.failure.name == name).ok_or(NO_FAILURES)?;
     let title = if report.title.is_empty() { String::new() } else { format!("{}. ", report.title) };
     let sheet = Sheet::new(drill);
     let matching = (!drill.is_empty()).then(|| Matching::new(report, name, &sheet));
@@ -120,10 +116,7 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
         writer.paragraph(&format!("Simulated: {impact}"))
     });
     let steps = match (&steps(report, name)[..], &matching) {
-        ([], None) if summary.recovery_time.is_infinite() => {
-            writer.paragraph("No runbook applies, and service is not restored: add a runbook.")
-        }
-        ([], None) => writer.paragraph("No manual steps: recovery is automatic, or waits for the repair."),
+        ([], None) => writer.paragraph(without_steps(&summary)),
         (steps, None) => writer.table(&blank_sheet(steps)),
         (_, Some(matching)) => compare_with_drill(report, summary.failure, matching, writer)?,
     };
@@ -132,7 +125,7 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
     let table = |table: Table| writer.table(&table);
     let simulated = |heading: &str| if drill.is_empty() { heading.into() } else { format!("{heading} (simulated)") };
     let sections = [
-        (simulated("Objectives"), Some(targets(report, &summary, writer))),
+        (simulated("Objectives"), Some(target_lines(report, &summary).iter().map(|line| writer.item(line)).collect())),
         (simulated("Required and achieved"), schedule::by_service(report).map(table)),
         (simulated("Schedule"), report.schedule(name).and_then(schedule::by_person).map(table)),
         ("Steps".into(), Some(steps)),
@@ -149,15 +142,38 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
     Ok(parts.join("\n"))
 }
 
+/// The failure `when`, or else the one that fits the drill or decides.
+pub(crate) fn planned_failure<'a>(
+    report: &'a Report,
+    when: Option<&str>,
+    drill: &[Measured],
+) -> Result<Choice<'a>, String> {
+    match when {
+        Some(_) => Ok(Choice { when: which(report, when)?, warning: None }),
+        None => choose(report, drill, &[]),
+    }
+}
+
+/// What a plan says instead of listing steps.
+pub(crate) fn without_steps(summary: &FailureSummary) -> &'static str {
+    if summary.recovery_time.is_infinite() {
+        "No runbook applies, and service is not restored: add a runbook."
+    } else {
+        "No manual steps: recovery is automatic, or waits for the repair."
+    }
+}
+
+/// Whether the plan for a failure shows an objective. One that does not cover it can still pass in normal operation.
+pub(crate) fn covers(objective: &Verdict, summary: &FailureSummary) -> bool {
+    let is_exceeded = summary.failure.is_sequence() || summary.utilization > objective.value * FULL;
+    let is_unrelated = |when: &str| Scope::of(when) == Scope::Normal && objective.verdict == Held::Met && is_exceeded;
+    matches!(objective.metric, Metric::TimeToRecover | Metric::DataLost | Metric::Utilization)
+        && !objective.is_annual()
+        && objective.when.as_deref().is_some_and(|when| !is_unrelated(when))
+}
+
 /// The RTOs, RPOs and utilization limits, and the pools that exceed their capacity.
-fn targets(report: &Report, summary: &FailureSummary, writer: Writer) -> String {
-    // An objective that does not cover this failure can still pass in normal operation.
-    let applies = |objective: &Verdict| {
-        let is_exceeded = summary.failure.is_sequence() || summary.utilization > objective.value * FULL;
-        let is_unrelated =
-            |when: &str| Scope::of(when) == Scope::Normal && objective.verdict == Held::Met && is_exceeded;
-        objective.when.as_deref().is_some_and(|when| !is_unrelated(when))
-    };
+pub(crate) fn target_lines(report: &Report, summary: &FailureSummary) -> Vec<String> {
     let mut lines = Vec::new();
     for (label, metric) in
         [("RTO", Metric::TimeToRecover), ("RPO", Metric::DataLost), ("Utilization", Metric::Utilization)]
@@ -165,7 +181,7 @@ fn targets(report: &Report, summary: &FailureSummary, writer: Writer) -> String 
         let covering: Vec<&Verdict> = report
             .objectives
             .iter()
-            .filter(|objective| objective.metric == metric && !objective.is_annual() && applies(objective))
+            .filter(|objective| objective.metric == metric && covers(objective, summary))
             .collect();
         if covering.is_empty() && metric != Metric::Utilization {
             lines.push(format!("{label}: no objective covers this failure"));
@@ -193,7 +209,7 @@ fn targets(report: &Report, summary: &FailureSummary, writer: Writer) -> String 
             ));
         }
     }
-    lines.iter().map(|line| writer.item(line)).collect()
+    lines
 }
 
 /// The steps as CSV, with a blank column for the times of the next drill.
@@ -220,17 +236,7 @@ fn blank_sheet(steps: &[Row]) -> Table {
 
 /// Every row of the drill appears: beside its step, or in a table of unmatched rows.
 fn compare_with_drill(report: &Report, failure: &Loss, matching: &Matching, writer: Writer) -> Result<String, String> {
-    if let Some(unknown) = matching.unrelated_row() {
-        let names = matching.steps.iter().map(|step| &*step.of);
-        return Err(format!("the plan has no step `{}`: {}", one_line(unknown), instead(unknown, names)));
-    }
-    let mut steps = Vec::new();
-    for (index, step) in matching.steps.iter().enumerate() {
-        let measured = matching.measured(index);
-        if measured.is_some() || !takes_no_time(report, step) {
-            steps.push(DrilledStep { step, measured, other_wording: matching.other_wording(index) });
-        }
-    }
+    let steps = DrilledStep::all(report, matching)?;
     let matched = matching.pairs().count();
     let all = matching.step_of_row.len();
     let rows = if all == 1 { "row" } else { "rows" };
@@ -246,20 +252,34 @@ fn compare_with_drill(report: &Report, failure: &Loss, matching: &Matching, writ
     Ok(parts.join("\n"))
 }
 
-struct DrilledStep<'a> {
-    step: &'a Row,
-    measured: Option<f64>,
-    other_wording: Option<&'a str>,
+pub(crate) struct DrilledStep<'a> {
+    pub step: &'a Row,
+    pub measured: Option<f64>,
+    pub other_wording: Option<&'a str>,
 }
 
-/// The table of measured and expected times, followed by the step with the largest delay.
-fn compare_times(steps: &[DrilledStep], writer: Writer) -> String {
-    let mut table = Table::new(&["step", "expected", "90% of trials", "measured", "result"]);
-    let mut last = (0.0, 0.0);
-    let mut largest_delay = (0.0, "");
-    for (number, &DrilledStep { step, measured, other_wording }) in (1..).zip(steps) {
+impl<'a> DrilledStep<'a> {
+    /// A drill that shares no step with the plan is an error.
+    pub fn all(report: &Report, matching: &'a Matching) -> Result<Vec<Self>, String> {
+        if let Some(unknown) = matching.unrelated_row() {
+            let names = matching.steps.iter().map(|step| &*step.of);
+            return Err(format!("the plan has no step `{}`: {}", one_line(unknown), instead(unknown, names)));
+        }
+        let mut steps = Vec::new();
+        for (index, step) in matching.steps.iter().enumerate() {
+            let measured = matching.measured(index);
+            if measured.is_some() || !takes_no_time(report, step) {
+                steps.push(Self { step, measured, other_wording: matching.other_wording(index) });
+            }
+        }
+        Ok(steps)
+    }
+
+    /// `5 min late`.
+    pub fn result(&self) -> (String, Ink) {
+        let Self { step, measured, .. } = *self;
         let [low, high] = range(step);
-        let (result, ink) = match measured {
+        match measured {
             None => ("not measured".into(), Ink::Plain),
             Some(measured) if measured >= high.max(step.value) + TOLERANCE => {
                 (format!("{} late", time(measured - step.value)), Ink::Bad)
@@ -268,7 +288,18 @@ fn compare_times(steps: &[DrilledStep], writer: Writer) -> String {
                 (format!("{} early", time(step.value - measured)), Ink::Good)
             }
             Some(_) => ("as expected".into(), Ink::Plain),
-        };
+        }
+    }
+}
+
+/// The table of measured and expected times, followed by the step with the largest delay.
+fn compare_times(steps: &[DrilledStep], writer: Writer) -> String {
+    let mut table = Table::new(&["step", "expected", "90% of trials", "measured", "result"]);
+    let mut last = (0.0, 0.0);
+    let mut largest_delay = (0.0, "");
+    for (number, drilled) in (1..).zip(steps) {
+        let DrilledStep { step, measured, other_wording } = *drilled;
+        let (result, ink) = drilled.result();
         if let Some(measured) = measured {
             // Compare the step's own duration, so that it is not charged with earlier delays.
             let delay = (measured - last.0) - (step.value - last.1);
@@ -300,7 +331,7 @@ fn expected(number: usize, step: &Row) -> [String; 3] {
 
 /// [p5, p95] of a step's completion time. Histogram bins are 0.5 % wide, so a quantile that close to the expected time
 /// is replaced by it.
-fn range(step: &Row) -> [f64; 2] {
+pub(crate) fn range(step: &Row) -> [f64; 2] {
     let near = |time: f64| if (time / step.value - 1.0).abs() < 0.006 { step.value } else { time };
     step.drawn.map_or([step.value; 2], |drawn| [near(drawn.p5), near(drawn.p95)])
 }

@@ -90,15 +90,20 @@ fn achieved(objective: &Verdict, figure: &ServiceFigure) -> String {
     if objective.metric != Metric::DataLost || figure.value.is_finite() {
         return clock(figure.value, 0);
     }
+    if has_unbounded_lag(objective, figure) { "unbounded".into() } else { "all data".into() }
+}
+
+/// Whether an infinite data loss of a service is a lag without bound, and not the loss of all its data.
+pub(crate) fn has_unbounded_lag(objective: &Verdict, figure: &ServiceFigure) -> bool {
     let is_blamed = |judged: Figure| judged.is_unbounded_lag() && judged.id.of.as_ref() == Some(&figure.service);
-    if objective.judged(&[]).is_some_and(is_blamed) { "unbounded".into() } else { "all data".into() }
+    objective.judged(&[]).is_some_and(is_blamed)
 }
 
 /// The RTO and the RPO of a service. Of several, each is the one with the worst verdict, and then the strictest.
-type Targets<'a> = [Option<(&'a Verdict, &'a ServiceFigure)>; 2];
+pub(crate) type Targets<'a> = [Option<(&'a Verdict, &'a ServiceFigure)>; 2];
 
 /// In the order of recovery.
-fn targets(report: &Report) -> Vec<(&str, Targets<'_>)> {
+pub(crate) fn targets(report: &Report) -> Vec<(&str, Targets<'_>)> {
     let rank = |(objective, figure): (&Verdict, &ServiceFigure)| (figure.verdict.rank(), objective.limit);
     let mut by_service: BTreeMap<&str, Targets> = BTreeMap::new();
     for objective in &report.objectives {

@@ -8,7 +8,7 @@ use hadr_results::{Metric, Report, Row};
 const SAME_TIME: f64 = 1e-6;
 
 /// The steps that a plan lists.
-pub(super) fn steps(report: &Report, when: &str) -> Vec<Row> {
+pub(crate) fn steps(report: &Report, when: &str) -> Vec<Row> {
     all_steps(report, when).into_iter().filter(|step| !takes_no_time(report, step)).collect()
 }
 

@@ -464,7 +464,7 @@ fn period(year: u32) -> String {
     if year == 0 { "now".into() } else { format!("year {year}") }
 }
 
-fn margin(headroom: &Headroom, result: &Capacity) -> String {
+pub(crate) fn margin(headroom: &Headroom, result: &Capacity) -> String {
     match headroom.margin.map(|margin| (margin * 1e3).round() / 10.0 + 0.0) {
         Some(percent) if percent.abs() < 10.0 => format!("{percent:+.1}%"),
         Some(percent) => format!("{}{}%", if percent < 0.0 { '-' } else { '+' }, count(percent.abs())),
@@ -473,7 +473,7 @@ fn margin(headroom: &Headroom, result: &Capacity) -> String {
     }
 }
 
-fn month(headroom: &Headroom, result: &Capacity) -> String {
+pub(crate) fn month(headroom: &Headroom, result: &Capacity) -> String {
     match headroom.month {
         Some(0.0) => "now".into(),
         Some(month) => format!("month {}", months(month)),

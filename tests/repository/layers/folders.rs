@@ -11,8 +11,8 @@ const ORDERS: [(&str, &str); 4] = [
     ("results", "fields error figure objective failure annual report findings comparison studies saved compat"),
     (
         "view",
-        "format failure annual objective designs studies summary topology replay outline csv plan text chart \
-         page",
+        "format failure annual objective designs studies summary topology replay outline csv plan workbook text \
+         chart page",
     ),
     (
         "sim",

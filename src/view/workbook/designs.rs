@@ -1,0 +1,193 @@
+//! A row for each compared design or candidate of a search, and a chart of their downtime.
+
+use super::downtime::AXIS;
+use super::sheet::{BARS, BarChart, Record, Sheet, Unit};
+use super::verdicts::qualified;
+use crate::designs::scorecards::{cost, obstacles, overload};
+use crate::format::terms;
+use crate::outline::sensitivity_of;
+use hadr_results::comparison::series::Series;
+use hadr_results::{Cost, Evaluation, Figure, Held, Metric, Report, Scorecard};
+use std::collections::BTreeSet;
+
+/// The most bars for one design.
+const SERIES: usize = 4;
+
+struct Design<'a> {
+    title: &'a str,
+    /// (path, value), for the parameters of a sweep or a search.
+    settings: Vec<&'a (String, String)>,
+    scorecard: Scorecard,
+    remark: &'a str,
+}
+
+pub(super) fn sheets(report: &Report) -> Vec<Sheet> {
+    let designs = designs(report);
+    if designs.is_empty() {
+        return Vec::new();
+    }
+    let series = Series::all(&Vec::from_iter(designs.iter().map(|design| &design.scorecard)));
+    let columns = with_names(&series);
+    let mut table = table(&designs, &columns);
+    let described = match &report.optimization {
+        Some(search) => search.chosen().map_or("one design", |_| "the chosen design"),
+        None => "the design whose verdict is above",
+    };
+    table.notes.push(format!("The sheets without “Designs” in their name describe only {described}."));
+    vec![table, chart(&designs, &columns)]
+}
+
+fn designs(report: &Report) -> Vec<Design<'_>> {
+    let mut designs = Vec::new();
+    if let Some(search) = &report.optimization {
+        for (number, candidate) in search.candidates.iter().enumerate() {
+            let remark = if search.best == Some(number) {
+                "chosen"
+            } else if candidate.evaluation == Evaluation::Skipped {
+                "not simulated, since a cheaper design passes"
+            } else if candidate.evaluation == Evaluation::Failures {
+                "rejected without an annual estimate, so its cost is a lower bound"
+            } else {
+                ""
+            };
+            let settings = candidate.settings.iter().collect();
+            designs.push(Design { title: &candidate.title, settings, scorecard: candidate.scorecard.clone(), remark });
+        }
+    } else if let Some(comparison) = &report.comparison {
+        // The title of a design in a sensitivity study names its only input.
+        let parameters = if sensitivity_of(comparison).is_some() { Vec::new() } else { comparison.varies() };
+        for (design, scorecard) in comparison.designs.iter().zip(comparison.scorecards()) {
+            let settings = design.settings.iter().filter(|(path, _)| parameters.contains(&path.as_str())).collect();
+            designs.push(Design { title: &design.title, settings, scorecard, remark: &design.says });
+        }
+    }
+    designs
+}
+
+/// Names such as `recovery time: back`. They are numbered if designs measure different things under one name.
+fn with_names(all: &[Series]) -> Vec<(String, &Series)> {
+    let mut taken = BTreeSet::new();
+    let mut columns = Vec::new();
+    for series in all {
+        let quantity = match series.measure.metric {
+            Metric::Unavailability if series.is_weighted() => "availability".into(),
+            Metric::DoneAfter => "longest delay".into(),
+            Metric::Breach => "share".into(),
+            other => terms::metric(other),
+        };
+        let is_headline = series.objective().is_none() && !series.measure.is_estimated();
+        let subject = if is_headline { "worst failure, mean times".into() } else { terms::series(series) };
+        let mut name = format!("{quantity}: {subject}");
+        let mut number = 1;
+        while !taken.insert(name.clone()) {
+            number += 1;
+            name = format!("{quantity}: {subject}, {number}");
+        }
+        columns.push((name, series));
+    }
+    columns
+}
+
+fn table(designs: &[Design], columns: &[(String, &Series)]) -> Sheet {
+    let mut sheet = Sheet::new("Designs", "Each figure is that of the worst user group, service or pool.");
+    for (number, design) in designs.iter().enumerate() {
+        let scorecard = &design.scorecard;
+        let row = sheet.row();
+        row.text("design", terms::design(design.title));
+        for (path, value) in &design.settings {
+            match value.parse::<u32>() {
+                Ok(count) => row.number(path, Unit::Count, f64::from(count)),
+                Err(_) => row.text(path, value),
+            }
+        }
+        let has_conditions = !scorecard.standing.conditional.is_empty();
+        let status = scorecard.verdict().map(|verdict| qualified(verdict, verdict == Held::Met && has_conditions));
+        row.inked("verdict", status.unwrap_or_default());
+        row.text("due to", &obstacles(scorecard).join(", "));
+        row.number("servers", Unit::Count, scorecard.inventory.as_ref().map(|inventory| f64::from(inventory.servers)));
+        if let Some(cost) = cost(scorecard) {
+            add_cost(row, cost);
+        }
+        for (name, series) in columns {
+            add_figure(row, name, series, number);
+        }
+        row.text("note", &notes(design, columns, number).join("; "));
+        for (name, series) in columns.iter().filter(|(_, series)| series.measure.is_estimated()) {
+            let figure = figure(series, number);
+            let (unit, share) = scale(series, figure);
+            let interval = figure.and_then(|figure| figure.interval).map(|(low, high)| (share * low, share * high));
+            row.range(&format!("{name}, 95% CI"), unit, interval);
+        }
+    }
+    sheet
+}
+
+fn add_cost(row: &mut Record, cost: &Cost) {
+    let money = Unit::Money(&cost.currency);
+    row.number("total cost", money, cost.total());
+    row.number("infrastructure", money, cost.infrastructure);
+    row.number("cost of downtime", money, cost.downtime);
+    row.number("cost of data loss", money, cost.data_loss);
+    row.number("credits", money, cost.credits);
+}
+
+fn add_figure(row: &mut Record, name: &str, series: &Series, design: usize) {
+    let figure = figure(series, design);
+    let (unit, share) = scale(series, figure);
+    row.number(name, unit, figure.map(|figure| share * figure.value));
+}
+
+fn figure(series: &Series, design: usize) -> Option<&Figure> {
+    series.points[design].as_ref().map(|point| &point.figure)
+}
+
+/// The unit of a series, and the factor of its values: downtime in service hours is a share of those hours only.
+fn scale(series: &Series, figure: Option<&Figure>) -> (Unit<'static>, f64) {
+    let measure = &series.measure;
+    if is_downtime(series) {
+        return (Unit::Downtime, measure.counted_share());
+    }
+    (Unit::of(measure.metric, measure.is_frequency(), figure.is_some_and(Figure::is_unbounded_lag)), 1.0)
+}
+
+fn is_downtime(series: &Series) -> bool {
+    series.measure.is_annual() && !series.is_weighted()
+}
+
+fn notes(design: &Design, columns: &[(String, &Series)], number: usize) -> Vec<String> {
+    let mut notes = Vec::from_iter(overload(&design.scorecard));
+    for objective in design.scorecard.unmet_of_baseline() {
+        notes.push(format!("{} by the baseline's “{}”", terms::verdict(objective.verdict).0, objective.name));
+    }
+    if columns.iter().any(|(_, series)| series.points[number].as_ref().is_some_and(|point| series.is_rough(point))) {
+        notes.push("has typical values instead of percentiles".into());
+    }
+    if !design.remark.is_empty() {
+        notes.push(design.remark.into());
+    }
+    notes
+}
+
+/// Empty unless several designs have an annual downtime.
+fn chart(designs: &[Design], columns: &[(String, &Series)]) -> Sheet {
+    let mut sheet =
+        Sheet::new("Designs chart", &format!("The downtime of the first designs that have one, at most {BARS}."));
+    let is_compared = |series: &Series| is_downtime(series) && series.known().count() > 1;
+    let mut drawn: Vec<_> = columns.iter().filter(|(_, series)| is_compared(series)).take(SERIES).collect();
+    let has_bar = |design: &usize| drawn.iter().any(|(_, series)| series.points[*design].is_some());
+    let shown: Vec<usize> = (0..designs.len()).filter(has_bar).take(BARS).collect();
+    drawn.retain(|(_, series)| shown.iter().any(|design| series.points[*design].is_some()));
+    for design in shown {
+        let row = sheet.row();
+        row.text("design", terms::design(designs[design].title));
+        for (name, series) in &drawn {
+            add_figure(row, name, series, design);
+        }
+    }
+    sheet.chart = Some(BarChart {
+        title: "Annual downtime of the worst user group, by design",
+        axis: AXIS,
+        series: drawn.len() as u16,
+    });
+    sheet
+}

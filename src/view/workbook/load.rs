@@ -1,0 +1,99 @@
+//! A row for each pool whose load changes in a failure, and a chart of each pool's peak.
+
+use super::sheet::{BARS, BarChart, Sheet, Unit};
+use crate::failure::failure_summary::FailureSummary;
+use crate::failure::load::loaded;
+use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_results::{LoadStages, Loss, PoolRedistribution, Redistribution, Report};
+use std::collections::{BTreeMap, BTreeSet};
+
+const BRIEF: &str = "the peak is brief, and no objective counts it";
+
+/// One pool in one failure.
+struct PoolLoad<'a> {
+    failure: &'a Loss,
+    pool: &'a PoolRedistribution,
+    /// The peak utilization if no users were refused, where that differs.
+    offered: Option<f64>,
+    /// The utilization that objectives judge, or the peak load per server if the pool has no capacity.
+    peak: f64,
+}
+
+impl PoolLoad<'_> {
+    fn unit(&self) -> &str {
+        if self.pool.has_mixed_units { "several units" } else { &self.pool.unit }
+    }
+}
+
+pub(super) fn sheets(report: &Report, failures: &[FailureSummary]) -> [Sheet; 2] {
+    let by_failure: BTreeMap<&str, &Redistribution> =
+        report.redistribution.iter().map(|load| (&*load.when, load)).collect_tree();
+    let judged: BTreeMap<(&str, &str), f64> =
+        report.utilizations().map(|(utilization, row)| ((&*row.when, &*row.of), utilization)).collect_tree();
+    let mut loads = Vec::new();
+    for FailureSummary { failure, .. } in failures {
+        for pool in by_failure.get(&*failure.name).into_iter().flat_map(|load| loaded(load)) {
+            let lasting = if pool.stages.peak_is_brief { pool.stages.during } else { pool.stages.peak };
+            let peak = judged.get(&(&*failure.name, &*pool.pool)).copied().unwrap_or(lasting.pressure());
+            loads.push(PoolLoad { failure, pool, peak, offered: report.offered(&failure.name, &pool.pool) });
+        }
+    }
+    [table(&loads), chart(loads)]
+}
+
+fn table(loads: &[PoolLoad]) -> Sheet {
+    let mut sheet = Sheet::new(
+        "Load",
+        "The busiest server of each pool before a failure, at its peak, and while failed over. Offered load includes \
+         the demand that the pool refuses or loses.",
+    );
+    for load in loads {
+        let LoadStages { before, peak, during, fewest_up, time_over_capacity, peak_is_brief, .. } = &load.pool.stages;
+        let stages = [("before", before), ("at peak", peak), ("failed over", during)];
+        let row = sheet.row();
+        row.text("failure", &load.failure.label());
+        row.text("pool", &load.pool.pool);
+        row.number("servers before", Unit::Count, f64::from(before.servers_up));
+        row.number("fewest servers", Unit::Count, f64::from(*fewest_up));
+        for (stage, point) in stages {
+            row.number(&format!("utilization {stage}"), Unit::Percent, point.utilization);
+        }
+        row.number("offered at peak", Unit::Percent, load.offered);
+        row.number("time over capacity", Unit::DURATION, peak.utilization.map(|_| *time_over_capacity));
+        for (stage, point) in stages {
+            row.number(&format!("per server {stage}"), Unit::Other(load.unit()), point.load_per_server);
+        }
+        row.text("note", if *peak_is_brief { BRIEF } else { "" });
+    }
+    sheet
+}
+
+/// The bars share an axis, so they are utilizations, or else loads in one unit.
+fn chart(mut loads: Vec<PoolLoad>) -> Sheet {
+    let is_rated = |load: &PoolLoad| load.pool.stages.peak.utilization.is_some();
+    let has_capacity = loads.iter().any(is_rated);
+    let load_unit = loads.first().map_or("", PoolLoad::unit).to_owned();
+    loads.retain(|load| if has_capacity { is_rated(load) } else { load.unit() == load_unit });
+    loads.shared_sort_by(|a, b| b.peak.total_cmp(&a.peak));
+    let mut pools = BTreeSet::new();
+    loads.retain(|load| pools.insert(&load.pool.pool));
+
+    let mut sheet = Sheet::new(
+        "Load chart",
+        &format!("The highest offered load of the busiest pools, at most {BARS}, without brief peaks."),
+    );
+    let (unit, axis) = if has_capacity {
+        (Unit::Percent, "load of the busiest server (% of its capacity)")
+    } else {
+        (Unit::Other(&load_unit), "load of the busiest server")
+    };
+    for load in loads.iter().take(BARS) {
+        let row = sheet.row();
+        row.text("pool", &load.pool.pool);
+        row.number("at peak", unit, load.peak);
+        row.number("before", unit, load.pool.stages.before.pressure());
+        row.text("failure", &load.failure.label());
+    }
+    sheet.chart = Some(BarChart { title: "Peak load of each pool after a failure", axis, series: 2 });
+    sheet
+}

@@ -1,0 +1,45 @@
+//! A report or a recovery plan as an Excel workbook. Each sheet is one table, and only `xlsx` knows the file format.
+//!
+//! May use `format`, `failure`, `annual`, `objective`, `designs`, `studies`, `summary`, `outline` and `plan`.
+
+mod applications;
+mod assumptions;
+mod capacity;
+pub(crate) mod checksum;
+mod designs;
+mod downtime;
+mod failures;
+mod load;
+pub(crate) mod plan;
+mod sheet;
+mod summary;
+mod user_groups;
+mod verdicts;
+mod xlsx;
+
+use crate::objective::summary::Summary;
+use hadr_results::Report;
+use user_groups::UserGroup;
+
+/// The bytes of an `.xlsx` file with the sheets that apply to the report. Equal reports give equal bytes.
+///
+/// The error is a message for the user: a table has more rows or columns than a sheet can hold.
+pub fn workbook(report: &Report) -> Result<Vec<u8>, String> {
+    let summary = Summary::of(report);
+    let groups = UserGroup::all(report);
+    let mut sheets = Vec::new();
+    if let Some(result) = &report.capacity {
+        sheets.extend([capacity::headroom(report, result), capacity::servers(result)]);
+    }
+    sheets.extend(designs::sheets(report));
+    sheets.extend([
+        verdicts::sheet(report, &summary.objectives),
+        applications::sheet(report, &groups),
+        user_groups::sheet(report, &groups),
+        failures::sheet(&summary.failures),
+    ]);
+    sheets.extend(load::sheets(report, &summary.failures));
+    sheets.extend(downtime::sheets(report));
+    sheets.push(assumptions::sheet(report));
+    xlsx::write(&summary::prepend(report, summary::of_study(report, &summary), sheets))
+}

@@ -1,0 +1,112 @@
+//! The workbook of a recovery plan. Its sheet of steps is filled in at a drill, and read back.
+
+use super::sheet::{Record, Sheet, Unit};
+use super::summary::{self, Line};
+use super::{applications, assumptions, failures, load, verdicts, xlsx};
+use crate::failure::timeline::impact_sentence;
+use crate::format::table::Ink;
+use crate::objective::summary::Summary;
+use crate::plan::drilled::Choice;
+use crate::plan::matching::{self, Matching, Measured};
+use crate::plan::steps::steps;
+use crate::plan::{DrilledStep, NO_FAILURES, covers, judgment, planned_failure, range, target_lines, without_steps};
+use crate::summary::title::reliability_warnings;
+use hadr_results::{Report, Row};
+
+/// [`plan`](crate::plan()) as the bytes of an `.xlsx` file. Without a `drill`, it has a drill sheet to fill in.
+pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[Measured]) -> Result<Vec<u8>, String> {
+    let Choice { when: name, warning } = planned_failure(report, when, drill)?;
+    let Summary { mut objectives, mut failures, .. } = Summary::of(report);
+    failures.retain(|summary| summary.failure.name == name);
+    let failure = failures.first().ok_or(NO_FAILURES)?;
+    objectives.retain(|judgment| covers(judgment.objective, failure));
+
+    let mut lines: Vec<Line> = vec![("recovery plan", failure.failure.label(), Ink::Heading)];
+    let mut verdicts = verdicts::sheet(report, &objectives);
+    let mut applications = applications::sheet(report, &[]);
+    let steps = if drill.is_empty() {
+        blank_drill(&steps(report, name))
+    } else {
+        let rows = matching::Sheet::new(drill);
+        let matching = Matching::new(report, name, &rows);
+        let judgment = judgment::judge(report, name, &matching);
+        lines.push(("drill", judgment.headline, Ink::Heading));
+        lines.extend(judgment.lines.into_iter().map(|line| ("drill", line, Ink::Plain)));
+        verdicts.name = "Verdicts (simulated)";
+        applications.name = "Applications (simulated)";
+        compared_drill(report, &matching)?
+    };
+    lines.extend(reliability_warnings(report).map(|(ink, text)| ("warning", text, ink)));
+    lines.extend(warning.map(|text| ("warning", text, Ink::Doubtful)));
+    lines.push(("simulated", impact_sentence(report, failure), Ink::Plain));
+    lines.extend(target_lines(report, failure).into_iter().map(|line| ("simulated", line, Ink::Plain)));
+    if steps.records.is_empty() {
+        lines.push(("steps", without_steps(failure).into(), Ink::Plain));
+    }
+
+    let mut sheets = vec![steps, schedule(report, name), verdicts, applications, failures::sheet(&failures)];
+    sheets.extend(load::sheets(report, &failures));
+    sheets.push(assumptions::sheet(report));
+    xlsx::write(&summary::prepend(report, lines, sheets))
+}
+
+/// The first headers are those of a drill sheet in CSV.
+fn blank_drill(steps: &[Row]) -> Sheet {
+    let mut sheet = Sheet::new(
+        "Drill",
+        "Times count from the failure until the end of each step. Fill in “measured” as h:mm:ss or as “14 min”, and \
+         pass this file to `hadr plan --measured`. A spreadsheet takes 14:30 for hours and minutes, and 14 for days.",
+    );
+    for step in steps {
+        let row = sheet.row();
+        row.text("what", &step.of);
+        row.clock("expected", Some(step.value));
+        row.clock("measured", None);
+        add_range(row, step);
+    }
+    sheet
+}
+
+fn compared_drill(report: &Report, matching: &Matching) -> Result<Sheet, String> {
+    const MEASURED: &str = "measured (h:mm:ss)";
+    let mut sheet = Sheet::new("Steps", "Times count from the failure until the end of each step.");
+    for drilled in DrilledStep::all(report, matching)? {
+        let DrilledStep { step, measured, other_wording } = drilled;
+        let row = sheet.row();
+        row.text("step", &step.of);
+        row.clock("expected (h:mm:ss)", Some(step.value));
+        row.clock(MEASURED, measured);
+        row.number("difference", Unit::DURATION, measured.map(|measured| measured - step.value.round()));
+        row.text("result", &drilled.result().0);
+        add_range(row, step);
+        row.text("in the drill sheet", other_wording.unwrap_or_default());
+    }
+    for (text, measured) in matching.unmatched() {
+        let row = sheet.row();
+        row.text("step", text);
+        row.clock(MEASURED, *measured);
+        row.text("result", "matches no step, or is ambiguous");
+    }
+    Ok(sheet)
+}
+
+fn add_range(row: &mut Record, step: &Row) {
+    let [low, high] = range(step);
+    if low != high {
+        row.clock("90% of trials from (h:mm:ss)", Some(low));
+        row.clock("90% of trials to (h:mm:ss)", Some(high));
+    }
+}
+
+fn schedule(report: &Report, when: &str) -> Sheet {
+    let mut sheet = Sheet::new("Schedule", "The simulated tasks of each person, in the time since the failure.");
+    for task in report.schedule(when).iter().flat_map(|schedule| &schedule.tasks) {
+        let row = sheet.row();
+        row.text("team", &task.team);
+        row.number("person", Unit::Count, task.person as f64);
+        row.clock("start (h:mm:ss)", Some(task.from));
+        row.clock("end (h:mm:ss)", Some(task.to));
+        row.text("task", &task.text);
+    }
+    sheet
+}

@@ -1,0 +1,183 @@
+//! A table of typed values. Each cell names its column, so a figure in another unit gets a column of its own.
+
+use crate::format::table::Ink;
+use hadr_core::seconds::{MINUTE, YEAR};
+use hadr_results::{Metric, Report};
+use std::collections::BTreeMap;
+
+/// The most rows in a chart.
+pub(super) const BARS: usize = 15;
+
+pub(super) struct Sheet {
+    pub name: &'static str,
+    /// How to read it. The summary has these sentences, so that the sheet is only a table.
+    pub notes: Vec<String>,
+    pub records: Vec<Record>,
+    pub chart: Option<BarChart>,
+}
+
+/// A group of bars for each row, labeled by the first column.
+pub(super) struct BarChart {
+    /// Never a user's text, which the writer could take for a reference to cells.
+    pub title: &'static str,
+    pub axis: &'static str,
+    /// How many of the columns after the first are drawn.
+    pub series: u16,
+}
+
+/// The cells of a row, each with the header of its column. No header occurs twice.
+#[derive(Default)]
+pub(super) struct Record(pub Vec<(String, Value)>);
+
+pub(super) enum Value {
+    Empty,
+    Text(String, Ink),
+    Number {
+        value: f64,
+        decimals: usize,
+    },
+    /// Seconds, shown as h:mm:ss. None is a cell to fill in.
+    Clock(Option<f64>),
+}
+
+/// How a figure of the report is converted and labeled.
+#[derive(Clone, Copy)]
+pub(super) enum Unit<'a> {
+    /// Of things that the header names.
+    Count,
+    /// From seconds, with the word for an infinite time.
+    Minutes(&'a str),
+    /// From a fraction.
+    Percent,
+    /// From an unavailability.
+    Availability,
+    /// From an unavailability that is a share of the time.
+    Downtime,
+    PerYear,
+    /// Per year, in this currency.
+    Money(&'a str),
+    Other(&'a str),
+}
+
+impl Sheet {
+    pub fn new(name: &'static str, note: &str) -> Self {
+        Self { name, notes: vec![note.into()], records: Vec::new(), chart: None }
+    }
+
+    pub fn row(&mut self) -> &mut Record {
+        self.records.push(Record::default());
+        self.records.last_mut().expect("a row has just been added")
+    }
+
+    /// The columns that have a value. One that earlier rows lack goes before the column that follows it in its row.
+    pub fn headers(&self) -> Vec<&str> {
+        let mut headers: Vec<&str> = Vec::new();
+        let mut is_used: BTreeMap<&str, bool> = BTreeMap::new();
+        for record in &self.records {
+            let mut following = None;
+            for (header, value) in record.0.iter().rev() {
+                let has_value = is_used.entry(header).or_insert_with(|| {
+                    let position = headers.iter().position(|known| Some(*known) == following);
+                    headers.insert(position.unwrap_or(headers.len()), header);
+                    false
+                });
+                *has_value |= !matches!(value, Value::Empty);
+                following = Some(header.as_str());
+            }
+        }
+        headers.retain(|header| is_used[header]);
+        headers
+    }
+}
+
+impl Record {
+    pub fn text(&mut self, header: &str, text: &str) {
+        self.inked(header, (text, Ink::Plain));
+    }
+
+    pub fn inked(&mut self, header: &str, (text, ink): (&str, Ink)) {
+        self.0.push((header.into(), if text.is_empty() { Value::Empty } else { Value::Text(text.into(), ink) }));
+    }
+
+    pub fn number(&mut self, name: &str, unit: Unit, figure: impl Into<Option<f64>>) {
+        self.0.push((unit.header(name), figure.into().map_or(Value::Empty, |figure| unit.value(figure))));
+    }
+
+    /// `name` precedes `from` and `to` in the two headers.
+    pub fn range(&mut self, name: &str, unit: Unit, ends: Option<(f64, f64)>) {
+        let (low, high) = ends.unzip();
+        let (from, to) = if matches!(unit, Unit::Availability) { (high, low) } else { (low, high) };
+        self.number(&format!("{name} from"), unit, from);
+        self.number(&format!("{name} to"), unit, to);
+    }
+
+    pub fn clock(&mut self, header: &str, seconds: Option<f64>) {
+        if seconds.is_some_and(f64::is_infinite) {
+            self.text(header, "never");
+        } else {
+            self.0.push((header.into(), Value::Clock(seconds)));
+        }
+    }
+}
+
+impl<'a> Unit<'a> {
+    pub const DURATION: Self = Self::Minutes("no end");
+    pub const RECOVERY_TIME: Self = Self::Minutes("never");
+    pub const DATA_LOSS: Self = Self::Minutes("all data");
+    pub const LAG: Self = Self::Minutes("unbounded");
+
+    /// For the metrics that objectives limit.
+    pub fn of(metric: Metric, is_frequency: bool, is_unbounded_lag: bool) -> Self {
+        match metric {
+            _ if is_frequency => Self::PerYear,
+            _ if is_unbounded_lag => Self::LAG,
+            Metric::Unavailability => Self::Availability,
+            Metric::Utilization | Metric::Breach => Self::Percent,
+            Metric::DataLost | Metric::DisasterDataLoss => Self::DATA_LOSS,
+            Metric::TimeToRecover => Self::RECOVERY_TIME,
+            _ => Self::DURATION,
+        }
+    }
+
+    pub fn money(report: &'a Report) -> Self {
+        let cost = report.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
+        Self::Money(cost.map_or("", |cost| &cost.currency))
+    }
+
+    pub fn header(self, name: &str) -> String {
+        match self {
+            Self::Count => name.into(),
+            Self::Minutes(_) => format!("{name} (min)"),
+            Self::Percent | Self::Availability => format!("{name} (%)"),
+            Self::Downtime => format!("{name} (min/year)"),
+            Self::PerYear | Self::Money("") => format!("{name} (per year)"),
+            Self::Money(currency) => format!("{name} ({currency}/year)"),
+            Self::Other(unit) => format!("{name} ({unit})"),
+        }
+    }
+
+    fn value(self, figure: f64) -> Value {
+        let (value, usual_decimals) = match self {
+            Self::Count | Self::Money(_) => (figure, 0),
+            Self::Other(_) => (figure, usize::from(figure < 100.0 && figure.fract() != 0.0)),
+            Self::Minutes(_) => (figure / MINUTE, 1),
+            Self::Percent => (100.0 * figure, 1),
+            Self::Availability => (100.0 - 100.0 * figure, 4),
+            Self::Downtime => (figure * YEAR / MINUTE, 1),
+            Self::PerYear => (figure, 2),
+        };
+        // A spreadsheet has no infinity.
+        if !value.is_finite() {
+            let word = if let Self::Minutes(word) = self { word } else { "unbounded" };
+            return Value::Text(word.into(), Ink::Plain);
+        }
+        let shortfall = if matches!(self, Self::Availability) { 100.0 * figure } else { value.abs() };
+        Value::Number { value, decimals: decimals_to_show(shortfall, usual_decimals) }
+    }
+}
+
+/// Enough decimals that a small figure does not look like zero, unless it is only rounding error.
+fn decimals_to_show(figure: f64, usual: usize) -> usize {
+    const MOST: usize = 9;
+    (usual..=MOST).find(|&decimals| figure * 10_f64.powi(decimals as i32) >= 0.95).unwrap_or(usual)
+}

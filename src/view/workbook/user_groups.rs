@@ -1,0 +1,155 @@
+//! A row for each user group. Those of equal sites each get the figures of the first, so that the columns add up.
+
+use super::sheet::{Record, Sheet, Unit};
+use super::verdicts;
+use crate::format::table::Ink;
+use hadr_core::ordering::CollectTree;
+use hadr_results::failure::topology::{Caller, DependencyKind};
+use hadr_results::{Held, Metric, Report, Row, Scope, Verdict};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(super) struct UserGroup<'a> {
+    /// Its `of` is the name of the group.
+    pub size: &'a Row,
+    /// The service that it prefers to enter.
+    pub entry: Option<&'a str>,
+    /// A share of the elapsed time.
+    pub downtime: Option<f64>,
+    /// A share of the demand.
+    pub unavailability: Option<f64>,
+    /// Of its downtime, per year.
+    pub cost: Option<f64>,
+}
+
+impl<'a> UserGroup<'a> {
+    pub fn all(report: &'a Report) -> Vec<Self> {
+        let mut entries = BTreeMap::new();
+        for dependency in report.topology.iter().flat_map(|topology| &topology.dependencies) {
+            if let (Caller::Users(group), DependencyKind::Entry) = (&dependency.from, &dependency.kind) {
+                entries.extend(dependency.to.first().map(|service| (group, service.as_str())));
+            }
+        }
+        let weighted = annual_totals(&report.rows);
+        let elapsed = annual_totals(report.clock_time_rows());
+        let counterparts = report.repeated().annual_counterparts();
+        let mut groups = Vec::new();
+        for size in report.rows.iter().filter(|row| row.metric == Metric::Count && row.scope() == Scope::Normal) {
+            let first = counterparts.first(&size.of);
+            let unavailability = weighted.get(&*first).copied();
+            groups.push(Self {
+                size,
+                entry: entries.get(&size.of).copied(),
+                downtime: elapsed.get(&*first).copied().or(unavailability),
+                unavailability,
+                cost: report.downtime_costs().get(&*first).copied(),
+            });
+        }
+        groups
+    }
+}
+
+/// The unavailability of the whole service, by user group.
+fn annual_totals(rows: &[Row]) -> BTreeMap<&str, f64> {
+    let is_total = |row: &&Row| row.metric == Metric::Unavailability && row.because.is_none() && row.feature.is_none();
+    rows.iter().filter(is_total).map(|row| (&*row.of, row.value)).collect_tree()
+}
+
+pub(super) fn sheet(report: &Report, groups: &[UserGroup]) -> Sheet {
+    let mut sheet = Sheet::new(
+        "User groups",
+        "Downtime is the time without any service. Of several objectives for a group, this has the one with the \
+         worst verdict. An objective for several groups has a result only for the worst of them. The longest \
+         outage is that of any simulated failure or incident, with mean times.",
+    );
+    let cost = report.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref()?.downtime);
+    if cost.is_some() && report.downtime_costs().is_empty() {
+        sheet
+            .notes
+            .push("This result has only the total cost of downtime: run it again for that of each group.".into());
+    }
+    let kinds = [("RTO", Metric::TimeToRecover), ("SLO", Metric::Unavailability)].map(|(name, metric)| {
+        let is_of_users =
+            |objective: &&Verdict| objective.metric == metric && report.service_figures(objective).is_empty();
+        (name, Unit::of(metric, false, false), Vec::from_iter(report.objectives.iter().filter(is_of_users)))
+    });
+    let outages = longest_outages(report);
+    let labels: BTreeMap<&str, String> =
+        report.losses.iter().map(|failure| (&*failure.name, failure.label())).collect_tree();
+    let features: BTreeSet<(&str, &str)> =
+        report.rows.iter().filter_map(|row| Some((&*row.of, row.feature.as_deref()?))).collect_tree();
+    let counterparts = report.repeated().counterparts();
+    for group in groups {
+        let first = counterparts.first(&group.size.of);
+        let outage = outages.get(&*first);
+        let has_feature = |feature: &str| features.contains(&(&*first, feature));
+        let row = sheet.row();
+        row.text("user group", &group.size.of);
+        row.text("enters", group.entry.unwrap_or_default());
+        row.number("size", Unit::Other(&group.size.unit), group.size.value);
+        row.number("downtime", Unit::Downtime, group.downtime);
+        row.number("availability", Unit::Availability, group.unavailability);
+        row.number("cost of downtime", Unit::money(report), group.cost);
+        row.number("longest outage", Unit::RECOVERY_TIME, outage.map(|outage| outage.value));
+        row.text("its failure", outage.and_then(|outage| labels.get(&*outage.when)).map_or("", String::as_str));
+        for (name, unit, objectives) in &kinds {
+            let targets =
+                objectives.iter().filter_map(|objective| Target::new(objective, &group.size.of, &has_feature));
+            let worst = targets.reduce(|worst, next| if next.rank() < worst.rank() { next } else { worst });
+            add_target(row, report, name, *unit, worst);
+        }
+    }
+    sheet
+}
+
+/// By user group.
+fn longest_outages(report: &Report) -> BTreeMap<&str, &Row> {
+    let mut longest: BTreeMap<&str, &Row> = BTreeMap::new();
+    for row in report.rows.iter().filter(|row| row.metric == Metric::TimeToRecover && row.feature.is_none()) {
+        if row.value > longest.get(&*row.of).map_or(0.0, |known| known.value) {
+            longest.insert(&row.of, row);
+        }
+    }
+    longest
+}
+
+/// An objective that covers a user group.
+#[derive(Clone, Copy)]
+struct Target<'a> {
+    objective: &'a Verdict,
+    /// Whether the objective's figure is that of this group.
+    is_own: bool,
+}
+
+impl<'a> Target<'a> {
+    fn new(objective: &'a Verdict, group: &str, has_feature: &dyn Fn(&str) -> bool) -> Option<Self> {
+        let figure = objective.figure.as_ref().filter(|_| objective.verdict != Held::Untested)?;
+        let only = figure.measure.only.as_deref();
+        let is_own = figure.of.as_deref().or(only) == Some(group);
+        let without_place = group.split_once('@').map_or(group, |(name, _)| name);
+        let is_covered =
+            figure.measure.feature.as_deref().is_none_or(has_feature) && only.is_none_or(|only| only == without_place);
+        (is_own || is_covered).then_some(Self { objective, is_own })
+    }
+
+    /// A pass holds for all groups, but a miss says nothing of those that are not the worst.
+    fn verdict(self) -> Option<Held> {
+        (self.is_own || self.objective.verdict == Held::Met).then_some(self.objective.verdict)
+    }
+
+    /// Lowest for the worst verdict, and then for the strictest limit.
+    fn rank(self) -> (usize, f64) {
+        (self.verdict().unwrap_or(Held::Untested).rank(), self.objective.limit)
+    }
+}
+
+fn add_target(row: &mut Record, report: &Report, name: &str, unit: Unit, target: Option<Target>) {
+    let result = target.filter(|target| target.is_own).map(|target| target.objective.value);
+    let verdict = target.map(|target| match target.verdict() {
+        Some(verdict) => verdicts::status(report, target.objective, verdict),
+        None => ("not judged alone", Ink::Plain),
+    });
+    row.text(&format!("{name} objective"), target.map_or("", |target| &target.objective.name));
+    row.number(name, unit, target.map(|target| target.objective.limit));
+    row.number(&format!("{name} result"), unit, result);
+    row.inked(&format!("{name} verdict"), verdict.unwrap_or_default());
+}

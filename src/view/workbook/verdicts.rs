@@ -1,0 +1,57 @@
+//! A row for each objective.
+
+use super::sheet::{Sheet, Unit};
+use crate::format::table::Ink;
+use crate::format::terms;
+use crate::objective::objectives;
+use crate::objective::summary::Judgment;
+use hadr_results::objective::condition;
+use hadr_results::objective::note::Note;
+use hadr_results::{Held, Report, Verdict};
+
+pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
+    let mut sheet = Sheet::new("Verdicts", "Each objective, with what limits its verdict; misses come first.");
+    sheet.notes.extend(objectives::statistic(report).map(|statistic| format!("The {statistic}.")));
+    for Judgment { objective, caveats, .. } in judgments {
+        let unit = unit(objective);
+        let target = target(report, objective);
+        let row = sheet.row();
+        row.text("objective", &objective.name);
+        row.inked("verdict", status(report, objective, objective.verdict));
+        row.number("target", unit, target);
+        row.number("result", unit, (objective.verdict != Held::Untested).then_some(objective.value));
+        row.text("in words", &target.map(|_| objectives::result(report, objective)).unwrap_or_default());
+        row.text("worst case", &objectives::worst_case(report, objective).unwrap_or_default());
+        row.range("95% CI", unit, objective.interval);
+        // Rows get filtered and copied, so each also has the conditions that it shares.
+        let conditions = Vec::from_iter(report.conditions(objective).unwrap_or_default());
+        row.text("conditions", &condition::clauses(&conditions).join("; "));
+        row.text("note", &caveats.join("; "));
+    }
+    sheet
+}
+
+/// The verdict on an objective or on one of its subjects. Conditions are known only for the former.
+pub(super) fn status(report: &Report, objective: &Verdict, verdict: Held) -> (&'static str, Ink) {
+    qualified(verdict, verdict == objective.verdict && report.is_conditional(objective))
+}
+
+pub(super) fn qualified(verdict: Held, is_conditional: bool) -> (&'static str, Ink) {
+    let (word, ink) = terms::verdict(verdict);
+    match verdict {
+        Held::Met if is_conditional => ("PASS with conditions", ink),
+        Held::Missed if is_conditional => ("FAIL on guessed values", ink),
+        _ => (word, ink),
+    }
+}
+
+fn unit(objective: &Verdict) -> Unit<'static> {
+    let is_unbounded_lag = objective.judged(&[]).is_some_and(|figure| figure.is_unbounded_lag());
+    Unit::of(objective.metric, objective.is_frequency(), is_unbounded_lag)
+}
+
+/// None for a target that could not be read.
+pub(super) fn target(report: &Report, objective: &Verdict) -> Option<f64> {
+    let is_unknown = report.notes(objective).iter().any(|note| matches!(note, Note::UnknownLimit { .. }));
+    (!is_unknown).then_some(objective.limit)
+}
