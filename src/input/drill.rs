@@ -60,6 +60,19 @@ impl DrillSheet {
         Ok(sheet)
     }
 
+    /// Whether a file has a drill sheet with anything in its column `measured`. A hidden sheet counts, and so does a time
+    /// that is mistyped or struck through.
+    pub fn is_filled_in(name: &str, bytes: &[u8]) -> bool {
+        let Ok(document) = Document::open(name, bytes) else { return false };
+        let files = if document.has_parts() { document.parts() } else { vec![document.whole()] };
+        files.into_iter().filter(|file| Columns::find(*file, &[]).is_ok()).any(|file| {
+            let mut sheet = Self::default();
+            sheet.add(file, &[]).is_err()
+                || sheet.doubts.contains_key(NOT_MEASURED)
+                || sheet.steps.iter().any(|(_, time)| time.is_some())
+        })
+    }
+
     /// About the cells that may be misread.
     pub fn warnings(&self) -> Vec<String> {
         self.doubts.iter().map(|(warning, places)| format!("{warning}: {}", some_of(places, NAMED))).collect()

@@ -6,6 +6,8 @@ mod failure_modes;
 mod names;
 mod overwriting;
 #[cfg(feature = "charts")]
+mod saved_results;
+#[cfg(feature = "charts")]
 mod serve;
 mod widths;
 #[cfg(unix)]

@@ -49,6 +49,7 @@ mod topology;
 mod verdicts;
 mod whom;
 mod wording;
+mod workbook;
 
 use crate::support::{assert_snapshot, designs, read_text, run};
 use hadr::results::{Comparison, Kind, Loss, Metric, Report, Row};

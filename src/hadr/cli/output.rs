@@ -4,20 +4,20 @@ use super::console::{output_style, say};
 use super::end::Failure;
 use super::interrupt;
 use clap::Args;
-use hadr::view::TextStyle;
+use hadr::view::{DrillSheet, TextStyle, is_unedited_workbook};
 use hadr::{Report, SavedStudy};
 use std::ffi::OsStr;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf, absolute};
 
-/// What to do about a scenario that an output would replace.
+/// What to do about a scenario or a workbook that an output would replace.
 pub const REPLACE: &str = "choose another name, or replace it with `--force`";
 
-/// Whether an output may replace a scenario.
+/// Whether an output may replace a scenario or an edited workbook.
 #[derive(Args, Clone, Copy, Default)]
 pub struct Overwrite {
-    /// Let an output replace an existing scenario
+    /// Let an output replace a scenario, or a workbook that another program has saved
     #[arg(long, requires = "output")]
     pub force: bool,
 }
@@ -31,7 +31,7 @@ pub struct Output {
 impl Output {
     pub const STANDARD: Self = Self { file: None };
 
-    /// Checked before any work is done: it must be writable, and no input, filled-in drill or scenario.
+    /// Checked before any work is done: it must be writable, and no input, filled-in drill, scenario or edited workbook.
     pub fn new(path: Option<&Path>, inputs: &[impl AsRef<str>], overwrite: Overwrite) -> Result<Self, Failure> {
         Self::beside(path, inputs, overwrite, None)
     }
@@ -56,6 +56,9 @@ impl Output {
         }
         if !overwrite.force && holds_scenario(&file) {
             return Err(Failure::input_output(format!("`{told}` already exists, and is a scenario: {REPLACE}")));
+        }
+        if !overwrite.force && holds_edited_workbook(&file) {
+            return Err(Failure::input_output(format!("`{told}` was saved by another program: {REPLACE}")));
         }
         let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
         let work_dir = work_dir.and_then(|work_dir| absolute(work_dir).ok());
@@ -176,19 +179,36 @@ fn holds_scenario(file: &Path) -> bool {
     !is_markup && (has_key("hadr", "1") || is_unversioned_or_old)
 }
 
+/// One that is damaged or encrypted counts too, since it may hold a drill.
+fn holds_edited_workbook(file: &Path) -> bool {
+    let Some(bytes) = table_content(file) else { return false };
+    let is_workbook = suffix(file).as_deref() == Some("xlsx") || bytes.starts_with(b"PK\x03\x04");
+    is_workbook && !bytes.is_empty() && !is_unedited_workbook(&bytes)
+}
+
+/// The bytes of an existing file whose name is one for tables.
+fn table_content(file: &Path) -> Option<Vec<u8>> {
+    let is_table = suffix(file).is_none_or(|suffix| ["csv", "txt", "md", "xlsx"].contains(&&*suffix));
+    if is_table && file.is_file() { fs::read(file).ok() } else { None }
+}
+
 /// Why an existing file holds work that no output may replace.
 fn protected(file: &Path) -> Option<&'static str> {
-    let text = || Some(hadr::text::decode(&fs::read(Some(file).filter(|file| file.is_file())?).ok()?).into_owned());
     if file.ends_with(SavedStudy::FILE) {
         return file.parent().and_then(|folder| SavedStudy::open(folder).ok()).map(|_| "describes a saved study");
     }
-    let text = suffix(file).is_none_or(|suffix| suffix == "csv" || suffix == "txt").then(text)??;
-    // A sheet with a mistyped time is filled in too.
+    let bytes = table_content(file).filter(|bytes| !is_unedited_workbook(bytes))?;
+    let is_csv = suffix(file).is_none_or(|suffix| suffix == "csv" || suffix == "txt");
+    (DrillSheet::is_filled_in(&file.to_string_lossy(), &bytes) || is_csv && is_unreadable_drill(&bytes))
+        .then_some("holds the measured times of a drill")
+}
+
+/// Whether a text has the words of a drill's header, but cannot be read as one, so that it may be filled in.
+fn is_unreadable_drill(bytes: &[u8]) -> bool {
+    let text = hadr::text::decode(bytes);
     let has_header =
         text.lines().take(5).map(str::to_lowercase).any(|line| line.contains("what") && line.contains("measured"));
-    hadr::view::measured(&text)
-        .map_or(has_header, |steps| steps.iter().any(|(_, time)| time.is_some()))
-        .then_some("holds the measured times of a drill")
+    has_header && hadr::view::measured(&text).is_err()
 }
 
 /// A path as one shell word that is not taken for an option.

@@ -19,7 +19,7 @@ pub struct Plan {
     /// The failure, incident or sequence ("A, then B"); by default the deciding one, or that of the drill
     #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
-    /// The plan as .md, or its steps as .csv with a column to fill in at a drill. May be repeated
+    /// The plan as .md, its steps as .csv with a column to fill in at a drill, or both as .xlsx. May be repeated
     #[arg(short, long, value_name = "FILE", default_value = "-", hide_default_value = true)]
     output: Vec<PathBuf>,
     /// Also write the tasks of each person as .csv
@@ -49,6 +49,7 @@ pub struct Plan {
 
 enum Format {
     Plan,
+    Workbook,
     DrillSheet,
     Schedule,
     Targets,
@@ -67,7 +68,7 @@ impl Plan {
                 other => return Err(refused(other, ".csv")),
             }
         }
-        self.csv.check(outputs.iter().any(|(format, _)| !matches!(format, Format::Plan)))?;
+        self.csv.check(outputs.iter().any(|(format, _)| !matches!(format, Format::Plan | Format::Workbook)))?;
         let view::DrillSheet { steps: drill, expected, .. } = self.drill_sheet()?;
         let model = self.selection.load_one(&self.file, &read(&self.file)?)?;
         let study = || self.sampling.study(&model).without_annual_estimate();
@@ -91,15 +92,19 @@ impl Plan {
             report = analyze(study().only(&when), &Analysis::Run)?;
         }
         for (format, output) in outputs {
-            let text = match format {
-                Format::Plan if output.is_terminal() => output.style().plan(&report, Some(&when), &drill),
-                Format::Plan => view::plan(&report, Some(&when), &drill),
-                Format::Schedule => view::schedule_csv(&report, Some(&when)).map(|sheet| self.csv.encode(sheet)),
-                Format::Targets => Ok(self.csv.encode(view::targets_csv(&report))),
-                Format::DrillSheet => view::drill(&report, Some(&when)).map(|sheet| self.csv.encode(sheet)),
+            let csv = |sheet| self.csv.encode(sheet).into_bytes();
+            let bytes = match format {
+                Format::Plan if output.is_terminal() => {
+                    output.style().plan(&report, Some(&when), &drill).map(Vec::from)
+                }
+                Format::Plan => view::plan(&report, Some(&when), &drill).map(Vec::from),
+                Format::Workbook => view::plan_workbook(&report, Some(&when), &drill),
+                Format::Schedule => view::schedule_csv(&report, Some(&when)).map(csv),
+                Format::Targets => Ok(csv(view::targets_csv(&report))),
+                Format::DrillSheet => view::drill(&report, Some(&when)).map(csv),
             };
-            let text = text.map_err(|error| Failure::usage(error).or_limit(&report, None))?;
-            output.write_result(&report, text.as_bytes())?;
+            let bytes = bytes.map_err(|error| Failure::usage(error).or_limit(&report, None))?;
+            output.write_result(&report, &bytes)?;
         }
         Ok(End::without_verdict(&report))
     }
@@ -122,9 +127,12 @@ impl Plan {
         match &*suffix(path).unwrap_or_default() {
             _ if path == Path::new("-") => Ok(Format::Plan),
             "md" => Ok(Format::Plan),
+            "xlsx" => Ok(Format::Workbook),
             "csv" if self.measured.is_none() => Ok(Format::DrillSheet),
-            "csv" => Err(Failure::usage("drill times are compared with the whole plan: write a .md file")),
-            other => Err(refused(other, ".md or .csv")),
+            "csv" => {
+                Err(Failure::usage("drill times are compared with the whole plan: write a .md file or an .xlsx file"))
+            }
+            other => Err(refused(other, ".md, .xlsx or .csv")),
         }
     }
 }

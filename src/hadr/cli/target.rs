@@ -16,8 +16,8 @@ use std::path::{Path, PathBuf};
 /// Where the result goes.
 #[derive(Args)]
 pub struct Target {
-    /// Write a file: .txt, .md, .html (a report for a design review), .json, .csv, or a chart as .svg or .png. May be
-    /// repeated
+    /// Write a file: .txt, .md, .html (a report for a design review), .xlsx (a workbook), .json, .csv, or a chart as
+    /// .svg or .png. May be repeated
     #[arg(short, long, value_name = "FILE")]
     pub output: Vec<PathBuf>,
     #[command(flatten)]
@@ -45,6 +45,7 @@ pub enum Format {
     Html,
     Json,
     Csv,
+    Xlsx,
     #[cfg(feature = "charts")]
     Svg,
     #[cfg(feature = "charts")]
@@ -54,6 +55,9 @@ pub enum Format {
 /// What the text format shows.
 pub enum Screen {
     Results,
+    /// The results of whichever study was saved.
+    #[cfg(feature = "charts")]
+    Saved,
     Assumptions,
     /// The timeline of the named failure, or of the deciding one.
     Timeline(Option<String>),
@@ -88,19 +92,29 @@ impl Target {
 
     /// Checks all destinations before any work is done. The work directory need not exist yet.
     pub fn open(&self, inputs: &[impl AsRef<str>], work_dir: Option<&Path>) -> Result<Sinks, Failure> {
+        self.open_as(Format::Text, inputs, work_dir)
+    }
+
+    /// `open`, with the format of an output that has neither a suffix nor `--format`.
+    pub fn open_as(
+        &self,
+        usual: Format,
+        inputs: &[impl AsRef<str>],
+        work_dir: Option<&Path>,
+    ) -> Result<Sinks, Failure> {
         let paths = self.output.iter().map(PathBuf::as_path).chain(self.output.is_empty().then_some(Path::new("-")));
-        let outputs =
-            paths.map(|path| Ok((self.format(path)?, Output::beside(Some(path), inputs, self.overwrite, work_dir)?)));
+        let outputs = paths
+            .map(|path| Ok((self.format(path, usual)?, Output::beside(Some(path), inputs, self.overwrite, work_dir)?)));
         let outputs = outputs.collect::<Result<_, Failure>>()?;
         let sinks = Sinks { outputs, full: self.full, csv: self.csv, screen: Screen::Results, printed: String::new() };
         self.csv.check(sinks.has(Format::Csv))?;
         Ok(sinks)
     }
 
-    fn format(&self, path: &Path) -> Result<Format, Failure> {
-        let Some(suffix) = suffix(path) else { return Ok(self.format.unwrap_or(Format::Text)) };
+    fn format(&self, path: &Path, usual: Format) -> Result<Format, Failure> {
+        let Some(suffix) = suffix(path) else { return Ok(self.format.unwrap_or(usual)) };
         let implied = Format::from_str(&suffix, true)
-            .map_err(|_| refused(&suffix, ".txt, .md, .html, .json, .csv, .svg or .png"))?;
+            .map_err(|_| refused(&suffix, ".txt, .md, .html, .xlsx, .json, .csv, .svg or .png"))?;
         let is_for_another = self.output.iter().any(|other| other.extension().is_none());
         if self.format.is_some_and(|asked| asked != implied && !is_for_another) {
             return Err(Failure::usage(format!("`--format` contradicts `.{suffix}`: leave it out, or add `-o -`")));
@@ -134,7 +148,7 @@ impl Sinks {
     }
 
     /// A format that fails does not keep the others from being written.
-    pub fn write(&self, report: &Report, analysis: &Analysis) -> Result<(), Failure> {
+    pub fn write_outputs(&self, report: &Report, analysis: &Analysis) -> Result<(), Failure> {
         let when = if let Screen::Timeline(when) = &self.screen { when.as_deref() } else { None };
         let write = |(format, output): &(Format, Output)| {
             let bytes =
@@ -142,6 +156,12 @@ impl Sinks {
             output.write_result(report, bytes.strip_prefix(self.printed.as_bytes()).unwrap_or(&bytes))
         };
         let written = self.outputs.iter().map(write).collect::<Vec<_>>();
+        written.into_iter().collect()
+    }
+
+    /// Writes the outputs, and on the standard error the verdict and the warnings that the standard output lacks.
+    pub fn write(&self, report: &Report, analysis: &Analysis) -> Result<(), Failure> {
+        let written = self.write_outputs(report, analysis);
         let mut printed = self.outputs.iter().filter(|(_, output)| !output.is_file());
         let says_verdict = !self.prints();
         if says_verdict {
@@ -158,7 +178,7 @@ impl Sinks {
                 say(&format!("warning: {caveat}"));
             }
         }
-        written.into_iter().collect()
+        written
     }
 
     fn render(
@@ -173,6 +193,7 @@ impl Sinks {
             Format::Markdown => view::markdown(report).into(),
             Format::Json => view::json(report).into(),
             Format::Csv => self.csv.encode(view::csv(report)).into(),
+            Format::Xlsx => view::workbook(report).map_err(Failure::input_output)?,
             #[cfg(feature = "charts")]
             Format::Html => view::page(report).into(),
             #[cfg(feature = "charts")]
@@ -191,6 +212,8 @@ impl Sinks {
             }
             (Screen::Assumptions, _) => style.assumed(report),
             _ if self.full => style.full(report),
+            #[cfg(feature = "charts")]
+            (Screen::Saved, _) => style.saved(report),
             (_, Analysis::Stress) => style.stress(report),
             (_, Analysis::Capacity { .. }) => style.capacity(report),
             (_, Analysis::Optimize(_)) => style.optimization(report),
