@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from support import SHOP, command
+from support import ROOT, SHOP, command
 
 import hadr
 from hadr import _command
@@ -87,6 +87,41 @@ def test_no_output_replaces_the_times_of_a_drill(shop: hadr.Scenario) -> None:
         assert sheet.read_text(encoding) == blank + "2 min"
         sheet.write_text(blank, encoding)
         report.save(sheet)
+
+
+def test_no_output_replaces_a_drill_in_markdown(shop: hadr.Scenario) -> None:
+    report = shop.run(trials=5)
+    sheet = Path("drill.md")
+    blank = "| what | measured |\n|---|--:|\n| promote | "
+    sheet.write_text(blank + "2 min |")
+    with pytest.raises(hadr.UsageError, match="measured times of a drill"):
+        report.save(sheet)
+    sheet.write_text(blank + "|")
+    report.save(sheet)
+
+
+def test_no_output_replaces_a_drill_in_a_workbook(shop: hadr.Scenario) -> None:
+    drill = (ROOT / "tests/fixtures/import/workbooks/formatted.xlsx").read_bytes()
+    book = Path("drill.xlsx")
+    book.write_bytes(drill)
+    with pytest.raises(hadr.UsageError, match="measured times of a drill"):
+        shop.run(trials=5).save(book, force=True)
+    with pytest.raises(hadr.UsageError, match="measured times of a drill"):
+        shop.plan(output=book, force=True)
+    assert book.read_bytes() == drill
+
+
+def test_a_workbook_of_another_program_is_replaced_only_with_force(shop: hadr.Scenario) -> None:
+    report = shop.run(trials=5)
+    theirs = (ROOT / "tests/fixtures/import/workbooks/plan.xlsx").read_bytes()
+    book = Path("result.xlsx")
+    book.write_bytes(theirs)
+    with pytest.raises(hadr.FileError, match="saved by another program"):
+        report.save(book)
+    assert book.read_bytes() == theirs
+    report.save(book, force=True)
+    assert book.read_bytes() != theirs
+    report.save(book)
 
 
 def test_warnings_are_logged(caplog: pytest.LogCaptureFixture) -> None:

@@ -56,10 +56,10 @@ def test_a_study_equals_the_command(
     shop: hadr.Scenario, line: str, study: Callable[[hadr.Scenario], hadr.Report], verdict: str | None
 ) -> None:
     report = study(shop)
-    command(f"{line} -o command.json -o command.csv -o command.txt -o command.md -o command.html")
-    for suffix in ["json", "csv", "txt", "md", "html"]:
+    command(f"{line} -o command.json -o command.csv -o command.txt -o command.md -o command.html -o command.xlsx")
+    for suffix in ["json", "csv", "txt", "md", "html", "xlsx"]:
         report.save(f"module.{suffix}")
-    assert_same_files("json csv txt md html")
+    assert_same_files("json csv txt md html xlsx")
     assert report.verdict == verdict
     assert repr(report) == Path("command.txt").read_text(encoding="utf-8").rstrip()
 
@@ -179,3 +179,11 @@ def test_the_page_stays_inside_its_frame(shop: hadr.Scenario) -> None:
 def test_a_swept_duration_is_named_in_seconds(shop: hadr.Scenario) -> None:
     report = shop.sweep("services.web.mttr", [timedelta(minutes=5), timedelta(hours=1)], trials=1)
     assert [design["services.web.mttr"] for design in report.designs] == ["300 s", "3600 s"]
+
+
+def test_a_saved_result_gives_every_format() -> None:
+    command("run shop.yaml -o result.json -o command.txt -o command.md -o command.csv -o command.xlsx")
+    report = hadr.load_report("result.json")
+    for suffix in ["txt", "md", "csv", "xlsx"]:
+        report.save(f"module.{suffix}")
+    assert_same_files("txt md csv xlsx")

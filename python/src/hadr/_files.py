@@ -12,7 +12,7 @@ from ._errors import FileError, UsageError
 
 FilePath: TypeAlias = str | os.PathLike[str]
 
-_UNMEASURED = ("", "-", "\N{EN DASH}", "n/a", "measured")
+_UNMEASURED = ("", "\N{EN DASH}", "n/a", "measured")
 
 
 def absolute(path: FilePath) -> Path:
@@ -50,7 +50,7 @@ def write(path: FilePath, content: bytes) -> None:
 
 
 def _holds_drill_times(file: Path) -> bool:
-    if file.suffix.lower() not in ("", ".csv", ".txt") or not file.is_file():
+    if file.suffix.lower() not in ("", ".csv", ".txt", ".md") or not file.is_file():
         return False
     content = file.read_bytes()
     encoding = "utf-16" if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig"
@@ -62,5 +62,6 @@ def _holds_drill_times(file: Path) -> bool:
             for header in rows:
                 if "what" in header and "measured" in header:
                     column = header.index("measured")
-                    return any(len(row) > column and row[column] not in _UNMEASURED for row in rows)
+                    # Dashes and colons underline the header in Markdown.
+                    return any(len(row) > column and row[column].strip(":-") not in _UNMEASURED for row in rows)
     return False

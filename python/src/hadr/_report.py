@@ -101,17 +101,23 @@ class Report:
         """The HTML report for a design review."""
         return Page(self._render("report", "report.html").decode())
 
-    def save(self, path: FilePath) -> None:
-        """Writes .html, .json, .csv, .md or .txt. It replaces any file but an input or a filled-in drill sheet."""
+    def save(self, path: FilePath, *, force: bool = False) -> None:
+        """Writes .html, .xlsx, .json, .csv, .md or .txt.
+
+        It replaces no input and no filled-in drill sheet, and only with `force` a workbook that another program saved.
+        """
         check_output(path, self._inputs)
         suffix = Path(path).suffix.lower()
-        if suffix == ".html":
-            write(path, self.page().encode())
-        elif suffix in self._formats:
+        if suffix in self._formats:
             write(path, self._formats[suffix])
+        elif suffix == ".xlsx":
+            # Only the command can tell what an existing workbook holds.
+            options = flags({"output": path, "force": force}, self._inputs).words
+            execute("report", options, [_RESULT], {_RESULT: self._formats[".json"]})
+        elif suffix in (".html", ".csv", ".md", ".txt"):
+            write(path, self._render("report", "report" + suffix))
         else:
-            suffixes = ", ".join(sorted(self._formats))
-            raise UsageError(f"this result cannot be saved as `{path}`: use {suffixes} or .html")
+            raise UsageError(f"this result cannot be saved as `{path}`: use .html, .xlsx, .json, .csv, .md or .txt")
 
     def __repr__(self) -> str:
         """The command's summary."""

@@ -201,7 +201,7 @@ def _study(
     sources = [*(scenario._source for scenario in scenarios), *logs]
     given = flags(options, _files(sources))
     names, inputs = _inputs(sources)
-    # Only a running study can write these formats, and `fit` has no CSV.
+    # Options such as `full` and `bom` change these formats, and `fit` has no CSV.
     outputs = ["result.txt", "result.md"] if command == "fit" else ["result.txt", "result.md", "result.csv"]
     # With JSON on the standard output, the standard error has the warnings but not the verdict.
     print_json = ["--format=json"] if command == "fit" else ["--format=json", "--output=-"]
