@@ -12,7 +12,7 @@ use hadr_results::{Held, Report, Verdict};
 pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
     let mut sheet = Sheet::new("Verdicts", "Each objective, with what limits its verdict; misses come first.");
     sheet.notes.extend(objectives::statistic(report).map(|statistic| format!("The {statistic}.")));
-    for Judgment { objective, caveats, .. } in judgments {
+    for Judgment { objective, caveats, own_conditions } in judgments {
         let unit = unit(objective);
         let target = target(report, objective);
         let row = sheet.row();
@@ -26,7 +26,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
         // Rows get filtered and copied, so each also has the conditions that it shares.
         let conditions = Vec::from_iter(report.conditions(objective).unwrap_or_default());
         row.text("conditions", &condition::clauses(&conditions).join("; "));
-        row.text("note", &caveats.join("; "));
+        row.text("note", &caveats[*own_conditions..].join("; "));
     }
     sheet
 }
