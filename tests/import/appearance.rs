@@ -224,3 +224,14 @@ fn a_log_may_have_several_sheets_or_no_header() {
         assert_says(fitted.fits[0].guessed.as_ref().unwrap(), &["row 3"]);
     }
 }
+
+#[test]
+fn a_protection_may_state_its_period() {
+    let plain = sheet("Name,RPO,Protection,Lag,Backup interval\na,1 h,,5 min\nb,1 h,,15 min\nc,1 h,,,4 h\nd,1 h");
+    let described = sheet(
+        "Name,RPO,DR method\na,1 h,Replication (every 5 min)\nb,1 h,Replication (15 min)\n\
+         c,1 h,Backup every 4 hours\nd,1 h,Backup (30 days)",
+    );
+    assert_eq!(values(&described), body(&plain));
+    assert_warns(&described, "`Backup (30 days)`");
+}

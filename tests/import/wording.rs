@@ -159,7 +159,7 @@ fn nothing_is_dropped_silently() {
 #[test]
 fn the_verdict_names_what_it_does_not_judge_and_what_it_assumes() {
     let report = study(&sheet("Name,RTO,Recovery,Needs\nerp,8 h,1 h,Internet line\nwiki,,1 h"), "");
-    let gaps = ["No objective judges 1 of 2 applications: wiki.", "Assumed to stay up in a disaster: Internet line."];
+    let gaps = ["No objective judges 1 of 2 applications: wiki.", "Internet line is assumed to survive every site"];
     assert_says(&hadr::view::verdict(&report, false), &gaps);
     assert_says(&hadr::view::markdown(&report), &gaps);
     assert_eq!(recovery(&report, "disaster prod", "erp users"), (98.0 + 60.0) * 60.0);

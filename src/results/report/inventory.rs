@@ -217,8 +217,13 @@ impl Cost {
     /// `total` as it is shown.
     #[doc(hidden)]
     pub fn rounded_total(&self) -> f64 {
-        let expected = self.expected_parts().map(|(_, amount, interval)| rounded(amount, half_width(interval)));
-        self.infrastructure.round() + expected.sum::<f64>()
+        self.infrastructure.round() + self.rounded_parts().sum::<f64>()
+    }
+
+    /// The amounts of `expected_texts`.
+    #[doc(hidden)]
+    pub fn rounded_parts(&self) -> impl Iterator<Item = f64> {
+        self.expected_parts().map(|(_, amount, interval)| rounded(amount, half_width(interval)))
     }
 
     /// An amount in this currency: `$148,000`, `9,600 EUR`.

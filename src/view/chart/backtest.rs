@@ -12,7 +12,6 @@ use hadr_core::phrase::{cut, plural};
 use hadr_core::seconds::HOUR;
 use hadr_results::figure::amount::{count, percent};
 use hadr_results::studies::calibration::{Calibration, Fit, Prediction};
-use plotters::style::Color;
 
 /// A year of the log, or the next one. Downtime is in seconds.
 struct Column {
@@ -104,10 +103,9 @@ fn draw(area: &Area, axis: &str, columns: &[Column], mean: f64, before: Option<f
     let frame = Frame { left: BODY.left + 80, top: BODY.top + LINE, right, bottom: BODY.bottom - axis_height(&x) };
     let mut plot =
         Plot::new(area, frame, x, downtime_scale(columns, before.map_or(mean, |before| before.max(mean))), TEXT)?;
-    let half_width = (0.05 * columns.len() as f64).min(0.3);
     for (x, column) in positions(columns) {
         let Some(Prediction { interval: (low, high), .. }) = column.predicted else { continue };
-        plot.bar([(x - half_width, low / HOUR), (x + half_width, high / HOUR)], SKY.mix(0.5))?;
+        plot.whisker((x, low / HOUR), (x, high / HOUR), SKY)?;
     }
     let line = |name: &str, value: f64| Limit { value: value / HOUR, label: format!("{name}: {}", hours(value)) };
     let mut lines = vec![line("Mean", mean)];

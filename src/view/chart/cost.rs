@@ -91,7 +91,7 @@ impl Chart<'_> {
                 slide.legend.push((part.color, part.name.into()));
             }
         }
-        let end = 1.03 * shown.iter().map(|design| size(design, is_priced)).fold(1.0, f64::max);
+        let end = 1.03 * bars.iter().map(|parts| parts.iter().map(|part| part.amount).sum()).fold(1.0, f64::max);
         let label = |amount| currency.map_or_else(|| count(amount), |cost| cost.format(amount));
         let mut scale = Scale::linear(quantity, 0.0..end, label);
         scale.ticks.retain(|(value, _)| (value - value.round()).abs() < 1e-6);
@@ -161,8 +161,8 @@ fn parts(design: &Contender, is_priced: bool) -> Vec<Part> {
     let mut parts = vec![Part { name: "infrastructure", color: BLUE, amount, text: cost.format(amount) }];
     // In the order of `expected_texts`.
     let expected = [(cost.downtime, AMBER), (cost.data_loss, PURPLE), (cost.credits, SKY)];
-    let expected = expected.into_iter().filter_map(|(amount, color)| Some((amount?, color)));
-    for ((amount, color), (name, text)) in expected.zip(cost.expected_texts()) {
+    let colors = expected.into_iter().filter_map(|(amount, color)| amount.and(Some(color)));
+    for ((amount, color), (name, text)) in cost.rounded_parts().zip(colors).zip(cost.expected_texts()) {
         parts.push(Part { name, color, amount, text });
     }
     parts.retain(|part| part.amount > 0.0);

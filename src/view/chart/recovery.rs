@@ -35,6 +35,7 @@ struct Entry<'a> {
     recovery: &'a ServiceRecovery,
     objective: Option<&'a Verdict>,
     verdict: Option<Held>,
+    is_conditional: bool,
     /// The failure, without its time.
     failure: &'a str,
 }
@@ -69,6 +70,9 @@ impl Chart<'_> {
             slide.legend.push((VIOLET, "no recovery".into()));
         }
         slide.legend.push((INK, "RTO".into()));
+        if entries.iter().any(|entry| entry.is_conditional) {
+            slide.notes.push("* with conditions".into());
+        }
         if entries.iter().any(|entry| entry.verdict == Some(Held::Missed) && !entry.is_late()) {
             slide.notes.push("Verdicts are on random trials".into());
         }
@@ -103,7 +107,7 @@ impl<'a> Entry<'a> {
     fn new(recovery: &'a ServiceRecovery, schedule: &'a Schedule, report: &'a Report) -> Self {
         let objective = report.objectives.iter().find(|objective| recovery.objective.as_ref() == Some(&objective.name));
         let failure = FailureName(&schedule.when).usual();
-        let mut entry = Self { recovery, objective, verdict: None, failure };
+        let mut entry = Self { recovery, objective, verdict: None, is_conditional: false, failure };
         let Some(objective) = objective else { return entry };
         let of_failure = objective.failures.iter().find(|failure| failure.when == schedule.when);
         let of_service = report.service_figures(objective).iter().find(|figure| figure.service == recovery.service);
@@ -111,6 +115,7 @@ impl<'a> Entry<'a> {
         let verdicts =
             of_failure.map(|failure| failure.verdict).into_iter().chain(of_service.map(|figure| figure.verdict));
         entry.verdict = verdicts.max_by_key(|verdict| verdict.rank());
+        entry.is_conditional = report.is_conditional(objective);
         entry
     }
 
@@ -210,6 +215,9 @@ fn table(lines: &[Line]) -> Rows {
         let mut cell = Cell::verdict(Held::worst(line.entries.iter().filter_map(|entry| entry.verdict)));
         if let (count @ 1.., 2..) = (missed(&line.entries).len(), line.entries.len()) {
             cell.text = format!("{count} {}", cell.text);
+        }
+        if line.entries.iter().any(|entry| entry.verdict.is_some() && entry.is_conditional) {
+            cell.text.push('*');
         }
         cell
     };

@@ -36,9 +36,12 @@ impl Chart<'_> {
             None => "No input has a significant effect when halved or doubled".into(),
         };
         let mut slide = self.slide(title, "Each input halved and doubled, one at a time");
-        slide.legend = vec![(BLUE, "input halved".into()), (AMBER, "input doubled".into())];
+        slide.legend = vec![(BLUE, "input halved".into()), (AMBER, "input doubled".into()), (SLATE, "result".into())];
         slide.omit(swings.len() - shown.len());
         slide.explain_marks([series]);
+        if shown.iter().flat_map(|swing| swing.ends).flatten().any(|(end, _)| end.figure.value.is_infinite()) {
+            slide.notes.push("a bar that reaches the edge has no end".into());
+        }
         assert!(swings.len() <= study.inputs.len());
         let weak = study.inputs.len() - swings.len();
         if weak > 0 {
@@ -61,15 +64,18 @@ fn limit(report: &Report, series: &Series, baseline: &Point) -> Option<Limit> {
     Some(if series.measure.is_annual() { limit.per_year(&series.measure) } else { limit })
 }
 
-/// Up to the highest finite figure.
+/// Up to the highest finite figure, and well beyond it for an endless one.
 fn scale(series: &Series, baseline: &Point, swings: &[Swing], limit: Option<&Limit>) -> Scale {
     let mut points = vec![baseline];
     for swing in swings {
         points.extend(swing.ends.iter().flatten().map(|(point, _)| *point));
     }
     let values = points.into_iter().map(|point| series.measure.seconds(point.figure.value));
-    let most = values.filter(|value| value.is_finite()).fold(0.0, f64::max);
-    let end = axis_end(most, limit.map(|limit| limit.value));
+    let (finite, endless): (Vec<f64>, Vec<f64>) = values.partition(|value| value.is_finite());
+    let mut end = axis_end(finite.into_iter().fold(0.0, f64::max), limit.map(|limit| limit.value));
+    if !endless.is_empty() {
+        end *= 1.5;
+    }
     match series.measure.metric {
         Metric::Utilization | Metric::Breach => Scale::linear(&caption(series), 0.0..end.max(0.01), percent),
         _ if series.measure.is_frequency() => Scale::linear(&caption(series), 0.0..end.max(1e-18), frequency),
@@ -86,6 +92,9 @@ fn draw(plot: &mut Plot, series: &Series, baseline: &Point, swings: &[Swing]) ->
         for (end, edge, color) in [(halved, -0.32, BLUE), (doubled, 0.32, AMBER)] {
             let Some((point, _)) = end else { continue };
             plot.bar([(middle, y), (x(point), y + edge)], color)?;
+            if x(point).is_finite() {
+                plot.dot((x(point), y + edge / 2.0), SLATE)?;
+            }
         }
     }
     plot.curve(&[(middle, -0.5), (middle, ROWS as f64)], SLATE)?;

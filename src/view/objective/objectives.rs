@@ -20,7 +20,7 @@ pub(crate) fn has_saturated_link(report: &Report, objective: &Verdict) -> bool {
 
 /// For an availability that has no `window`: `missed in 16% of months`, from 1% on.
 pub(crate) fn bad_months(report: &Report, objective: &Verdict) -> Option<String> {
-    if report.contract(objective).is_some() {
+    if !objective.is_annual() || report.contract(objective).is_some() {
         return None;
     }
     let row = report.rows.iter().find(|row| row.scope() == Scope::Month && row.of == objective.name)?;

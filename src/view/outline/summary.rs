@@ -59,7 +59,11 @@ fn objective_table(report: &Report, summary: &Summary) -> Table {
         let (word, ink) = terms::verdict(objective.verdict);
         // The result and the caveats of an agreement say how often it is missed.
         let has_contract = report.contract(objective).is_some();
-        let missed_in = if has_contract { String::new() } else { objectives::breaches(report, &objective.name) };
+        let missed_in = if has_contract || !objective.is_annual() {
+            String::new()
+        } else {
+            objectives::breaches(report, &objective.name)
+        };
         let mut notes = caveats.clone();
         notes.extend(outages::in_hours(report, objective));
         table.row(vec![

@@ -1,8 +1,9 @@
 //! Judges the times of a drill by the RTOs that cover its failure.
 //!
 //! A drill measures steps, not the return of users. A recovery therefore ends with the step that ends it in the plan,
-//! plus any simulated time after that step. The plan does not say which other steps it needs, so the recovery time has
-//! two bounds: an RTO is missed by the lower one, and met only by the upper one.
+//! plus any simulated time after that step, and not before the services that it requires. The plan does not say which
+//! other steps it needs, so the recovery time has two bounds: an RTO is missed by the lower one, and met only by the
+//! upper one.
 
 use super::matching::Matching;
 use super::steps::takes_no_time;
@@ -12,6 +13,7 @@ use crate::failure::timeline::clock;
 use crate::format::terms;
 use hadr_core::phrase::{one_line, plural};
 use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::topology::{Caller, DependencyKind};
 use hadr_results::figure::amount::time;
 use hadr_results::objective::reason::{Arithmetic, WaitKind};
 use hadr_results::{Condition, Held, Metric, Report, Verdict};
@@ -160,7 +162,10 @@ impl<'a> Drill<'a> {
         let exceeds = |measured: f64| on_clock(measured) > objective.limit + ROUNDING;
 
         let earlier: Vec<&Step> = self.steps.iter().filter(|step| step.expected <= end + ROUNDING).collect();
-        let needed = needed_steps(&earlier, objective, interruption);
+        let mut needed = needed_steps(&earlier, objective, interruption);
+        for service in interruption.service.map(|service| required_by(service, self.report)).unwrap_or_default() {
+            needed.extend(earlier.iter().filter(|step| step.wording.recovers(service)));
+        }
         let lower = needed.iter().filter_map(|step| step.measured).reduce(f64::max);
         let Some(lower) = lower.filter(|measured| on_clock(*measured) >= 0.0) else {
             return unknown(Held::Undecided, "the end of the recovery was not measured");
@@ -181,8 +186,8 @@ impl<'a> Drill<'a> {
         } else if let Some((step, measured)) = upper.filter(|(_, measured)| exceeds(*measured)) {
             text += &format!("; it is missed if it needs “{}”, which ended at {}", one_line(step), clock(measured, 0));
             Held::Undecided
-        } else if has_work_before_decision(&earlier) {
-            text += "; but work ended before any decision: count every time from the failure";
+        } else if is_out_of_order(&earlier) {
+            text += "; but a step ended before one that must precede it: count every time from the failure";
             Held::Undecided
         } else {
             Held::Met
@@ -263,12 +268,37 @@ fn needed_steps<'s>(steps: &[&'s Step<'s>], objective: &Verdict, interruption: &
     work
 }
 
-/// A sign that the sheet has the duration of each step.
-fn has_work_before_decision(steps: &[&Step]) -> bool {
-    steps.iter().filter(|step| step.wording.is_work()).any(|work| {
-        let decisions = steps.iter().filter(|step| step.wording.is_decision() && step.expected <= work.expected);
-        let first = decisions.filter_map(|step| step.measured).reduce(f64::min);
-        work.measured.zip(first).is_some_and(|(ended, decided)| ended < decided)
+/// The services without which one is down, directly or through others.
+fn required_by<'a>(service: &'a str, report: &'a Report) -> Vec<&'a str> {
+    let mut all = vec![service];
+    let mut next = 0;
+    while let Some(&caller) = all.get(next) {
+        for dependency in report.topology.iter().flat_map(|topology| &topology.dependencies) {
+            if let (Caller::Service(from), [only]) = (&dependency.from, &dependency.to[..])
+                && from == caller
+                && dependency.kind == DependencyKind::Required
+                && dependency.places.is_empty()
+                && !all.contains(&only.as_str())
+            {
+                all.push(only);
+            }
+        }
+        next += 1;
+    }
+    all.split_off(1)
+}
+
+/// Whether work ended before any decision, or either before any notice: a sign that the sheet has the duration of each
+/// step.
+fn is_out_of_order(steps: &[&Step]) -> bool {
+    let precedes_all = |step: &Step, is_of_kind: &dyn Fn(&Wording) -> bool| {
+        let earlier = steps.iter().filter(|other| is_of_kind(&other.wording) && other.expected <= step.expected);
+        let first = earlier.filter_map(|other| other.measured).reduce(f64::min);
+        step.measured.zip(first).is_some_and(|(ended, first)| ended < first)
+    };
+    let is_notice = |wording: &Wording| !wording.is_work() && !wording.is_decision();
+    steps.iter().any(|step| {
+        precedes_all(step, &is_notice) || (step.wording.is_work() && precedes_all(step, &Wording::is_decision))
     })
 }
 

@@ -34,6 +34,11 @@ pub(super) fn sheets(report: &Report) -> Vec<Sheet> {
         None => "the design whose verdict is above",
     };
     table.notes.push(format!("The sheets without “Designs” in their name describe only {described}."));
+    table.notes.push(
+        "Expected costs leave out failures without a rate, such as a disaster. Texts and charts round each to the \
+         digits that are known."
+            .into(),
+    );
     vec![table, chart(&designs, &columns)]
 }
 

@@ -1,8 +1,10 @@
 //! The first sheet: the conclusion, what qualifies it, and how to read the other sheets.
 
 use super::sheet::Sheet;
+use crate::designs::recommendation::recommendation;
 use crate::format::block::Block;
 use crate::format::table::Ink;
+use crate::format::terms;
 use crate::objective::summary::Summary;
 use crate::outline::summary::opening;
 use crate::summary::title;
@@ -14,6 +16,12 @@ pub(super) type Line = (&'static str, String, Ink);
 /// The sentences with which the other documents open.
 pub(super) fn of_study(report: &Report, summary: &Summary) -> Vec<Line> {
     let mut lines = Vec::new();
+    if let Some(first) = report.comparison.iter().flat_map(|comparison| &comparison.designs).next()
+        && report.optimization.is_none()
+    {
+        lines.extend(recommendation(report).into_iter().take(1).map(|text| ("comparison", text, Ink::Heading)));
+        lines.push(("", format!("The result below is that of “{}”.", terms::design(&first.title)), Ink::Plain));
+    }
     for block in opening(report, summary) {
         match block {
             Block::Verdict { ink, headline, detail } if headline.is_empty() => lines.push(("note", detail, ink)),

@@ -57,7 +57,8 @@ fn an_incomplete_drill_never_passes() {
 #[test]
 fn times_out_of_order_do_not_pass() {
     // These may be the durations of the steps, which add up to 50 min.
-    assert_judged(PAIR, &["10 min", "25 min", "15 min"], "INCONCLUSIVE", "before any decision");
+    assert_judged(PAIR, &["10 min", "25 min", "15 min"], "INCONCLUSIVE", "must precede it");
+    assert_judged(PAIR, &["22 min", "5 min", "10 min"], "INCONCLUSIVE", "must precede it");
 }
 
 #[test]
@@ -95,6 +96,8 @@ objectives: {first: {rto: 10 min, after: site, of: a}, second: {rto: 1 h, after:
         "“first” of 0:10:00: FAIL, measured recovery time 0:11:00 (a)",
     );
     assert_judged(scenario, &["8 min", "2 h"], "FAIL", "missed 1 of 2 RTOs");
+    let dependent = scenario.must_replace("  b: {", "  b: {needs: a, ");
+    assert_judged(&dependent, &["2 h", "20 min"], "FAIL", "measured recovery time 2:00:00 (b)");
 }
 
 #[test]

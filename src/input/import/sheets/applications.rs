@@ -4,7 +4,7 @@ use super::descriptions::NOT_UNDERSTOOD;
 use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
 use super::names::{key, service_name};
-use super::protections::{Protection, is_continuous};
+use super::protections::{Protection, is_continuous, with_period};
 use super::remarks::{is_formula_error, is_none, is_plainly_stateless, is_stateless, without_note};
 use super::roles::Role;
 use super::sheet::{Sheet, Suspect};
@@ -210,7 +210,7 @@ impl<'r> RowReader<'r> {
     fn described_period(&self) -> Option<(Protection, Span)> {
         let (sheet, row) = self.source(Role::Protection);
         let mut cell = sheet.cell(row, Role::Protection)?;
-        let period = longest_period(cell.text)?;
+        let period = longest_period(cell.text).or_else(|| Some(with_period(cell.text)?.1))?;
         Some((cell.protection().ok()?, period))
     }
 

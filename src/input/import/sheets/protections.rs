@@ -3,6 +3,7 @@
 use super::remarks::without_note;
 use super::roles::is_among;
 use crate::cells::headings::words;
+use hadr_core::value::Span;
 
 /// How the data of an application reaches the recovery site.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -40,6 +41,17 @@ pub(super) fn by_description(text: &str) -> Option<Protection> {
         "dag" | "zerto" | "zertoreplication" => Some(Protection::Replication),
         key => named(key),
     }
+}
+
+/// The two parts of `Backup every 4 hours` or `Replica (15 min)`. A bare time after a backup could be its retention.
+pub(super) fn with_period(text: &str) -> Option<(&str, Span)> {
+    let text = text.trim_end_matches(')');
+    let (description, time) = match text.split_once("every ") {
+        Some(parts) => parts,
+        None => text.split_once('(').filter(|(name, _)| by_description(name) == Some(Protection::Replication))?,
+    };
+    let period: Span = time.trim().parse().ok()?;
+    (period.0 > 0.0).then_some((description.trim_end_matches(['(', ',', ' ']), period))
 }
 
 /// Whether a text speaks of replication or backups, in whatever sense.

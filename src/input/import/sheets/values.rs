@@ -96,10 +96,11 @@ impl<'c> Cell<'c> {
     }
 
     pub fn protection(&mut self) -> Reading<Protection> {
-        if let Some(protection) = protections::by_name(self.text) {
+        let text = protections::with_period(self.text).map_or(self.text, |(description, _)| description);
+        if let Some(protection) = protections::by_name(text) {
             return Ok(protection);
         }
-        let protection = protections::by_strategy(self.text).or_else(|| protections::by_description(self.text));
+        let protection = protections::by_strategy(text).or_else(|| protections::by_description(text));
         self.doubts.extend((protection == Some(Protection::Replication)).then_some(Doubt::Strategy));
         protection.ok_or("is not a known protection: write `replication`, `backup` or `none`")
     }

@@ -35,6 +35,8 @@ struct Curves<'a> {
     has_capacity: bool,
     /// Whether the first pool collapses. It then carries nothing, and its curve is the load that arrives.
     collapses: bool,
+    /// How long the first pool is overloaded, in seconds.
+    overloaded_for: f64,
 }
 
 impl Chart<'_> {
@@ -49,6 +51,7 @@ impl Chart<'_> {
         };
         let has_capacity = first.pools[0].stages.peak.utilization.is_some();
         let collapses = collapses(report, &load.when, &first.pools[0].pool);
+        let overloaded_for = overload_of(report, load, first).map_or(0.0, |overload| overload.duration);
         let mut moves = load.moves.iter();
         let inflow = moves.find(|moved| first.pools.iter().any(|pool| moved.to.split('/').next() == Some(&pool.pool)));
         let inflow = inflow.map(|moved| sentence(report, &load.when, moved));
@@ -64,7 +67,7 @@ impl Chart<'_> {
             let highest = highest.filter(|_| has_capacity).map(|share| format!(", the busiest at {}", percent(share)));
             slide.notes.push(format!("{} not shown{}", plural(others, "more pool"), highest.unwrap_or_default()));
         }
-        let curves = Curves { shown, has_capacity, collapses };
+        let curves = Curves { shown, has_capacity, collapses, overloaded_for };
         slide.render(self.format, |area| curves.draw(area, load.repaired_at))
     }
 }
@@ -104,13 +107,31 @@ fn outcome(report: &Report, load: &Redistribution, all: &[Series]) -> String {
     };
     let lead = if first.is_raised() { "" } else { "no load rises; " };
     let mut text = format!("{lead}{} {verb} {height}", cut(&pool.pool, 24));
-    let overloads = PoolOverload::all(report);
-    let own = overloads.iter().find(|overload| overload.when == load.when && overload.pool == pool.pool);
-    text.extend(own.and_then(overload::duration).map(|duration| format!("; {duration}")));
+    text.extend(
+        overload_of(report, load, first).as_ref().and_then(overload::duration).map(|duration| format!("; {duration}")),
+    );
     text
 }
 
+fn overload_of(report: &Report, load: &Redistribution, series: &Series) -> Option<PoolOverload> {
+    let mut all = PoolOverload::all(report).into_iter();
+    all.find(|overload| overload.when == load.when && overload.pool == series.pools[0].pool)
+}
+
 impl Curves<'_> {
+    /// The offered load while a pool is full: its peak, or in a collapse the curve with its retries.
+    fn offered(&self, series: &Series, window: &Window) -> Vec<(f64, f64)> {
+        let mut points = window.clip(&series.points);
+        if !self.collapses {
+            points.retain(|(_, load)| VISIBLE * load >= series.peak());
+            return points.into_iter().map(|(x, _)| (x, series.highest())).collect();
+        }
+        let Some(&(start, _)) = series.points.iter().find(|(_, load)| *load > FULL) else { return Vec::new() };
+        let collapse = window.x(start)..=window.x(start + VISIBLE * self.overloaded_for);
+        points.retain(|(x, _)| collapse.contains(x));
+        points.into_iter().map(|(x, load)| (x, load * series.highest() / series.peak())).collect()
+    }
+
     fn draw(&self, area: &Area, repair: Option<f64>) -> Drawn {
         let segments = self.shown.iter().flat_map(|series| series.points.windows(2));
         let changes = segments.filter(|ends| ends[0].1 != ends[1].1).map(|ends| ends[1].0).collect();
@@ -135,8 +156,8 @@ impl Curves<'_> {
             for (series, color) in self.shown.iter().zip(COLORS).rev() {
                 plot.curve(&window.clip(&series.points), color)?;
                 if series.is_most_offered {
-                    let ends = [from, to].map(|x| (x, series.highest()));
-                    plot.chart.draw_series(DashedLineSeries::new(ends, 7, 4, color.stroke_width(2)))?;
+                    let points = self.offered(series, window);
+                    plot.chart.draw_series(DashedLineSeries::new(points, 7, 4, color.stroke_width(2)))?;
                 }
             }
             if index == 0 {
@@ -174,7 +195,8 @@ impl Curves<'_> {
             if series.is_most_offered {
                 let retries = if collapses { ", with retries" } else { "" };
                 let text = format!("{} is offered up to {}{retries}", series.pools[0].pool, percent(series.highest()));
-                plot.curve_label(&text, &[((from + to) / 2.0, series.highest())], letters)?;
+                let x = anchors(series, window, series.peak()).first().map_or((from + to) / 2.0, |(x, _)| *x);
+                plot.curve_label(&text, &[(x, series.highest())], letters)?;
             }
             let (text, level) = if rank > 0 && series.falls() {
                 (series.fall_label(letters, LABEL), series.lowest())
