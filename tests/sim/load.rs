@@ -357,7 +357,7 @@ fn the_delay_of_autoscaling_counts_in_normal_operation() {
         objectives: {headroom: {utilization: 90 %}}";
     assert_says(
         &view::full(&run(text, &["services.web.failures={}"]), false),
-        &["headroom FAIL web at 125%, target 90%", "Overload: web at 125% in normal operation."],
+        &["headroom FAIL web at 125%, target 90%", "Overload: web at 125% in normal operation; over capacity for"],
     );
     // One of them may have failed a minute earlier.
     assert_says(&view::full(&run(text, &[]), false), &["headroom FAIL web at 250%", "instance web/1 at Mon 07:59"]);

@@ -124,7 +124,7 @@ fn a_standby_gets_a_higher_maximum_if_its_objectives_allow_that() {
         assert!((240.0..600.0).contains(&spare.scale_out_delay.unwrap()), "{spare:?}");
         assert_says(&view::capacity_summary(&report), &["min later than with all 17 running"]);
     }
-    for objectives in ["back: {rto: 3 min, after: site}", "back: {rto: 30 min, after: site}, room: {utilization: 100%}"]
+    for objectives in ["back: {rto: 3 min, after: site}", "back: {rto: 30 min, after: site}, room: {utilization: 100%, of: app@spare}"]
     {
         assert_eq!(pool(&capacity(&standby(objectives), 0.4), "app@spare").plan[3].instances, 17);
     }
@@ -137,4 +137,27 @@ fn a_margin_ends_where_normal_operation_runs_out_of_capacity() {
     let headroom = &report.capacity.as_ref().unwrap().objectives["back"];
     assert_near!(headroom.margin.unwrap(), 1.5, Absolute(0.001));
     assert_near!(headroom.month.unwrap(), 12.0 * 2.5_f64.ln() / 1.4_f64.ln(), Relative(0.001));
+}
+
+const TWO_TIERS: &str = "
+hadr: 1
+places: [us, eu]
+services:
+  web: {in_each: [us, eu], instances: 4, capacity_each: 1000 users, needs: api}
+  api: {like: web, instances: 3, needs: null}
+users: {staff: {count: 1500, enter: web@us}, others: {count: 100, enter: web@eu}}
+objectives: {room: {utilization: 80%, of: [web, api], after: instance}}
+";
+
+#[test]
+fn a_utilization_of_a_list_is_that_of_its_busiest_pool() {
+    let report = Study::new(&model(TWO_TIERS)).threads(1).without_annual_estimate().run().unwrap();
+    assert_near!(report.objectives[0].value, 1500.0 / 2000.0, Absolute(1e-6));
+}
+
+#[test]
+fn an_inherited_size_for_one_place_is_no_surprise() {
+    let warnings = |settings: &[&str]| format!("{:?}", crate::support::read(TWO_TIERS, settings).warnings);
+    assert_says(&warnings(&["services.web@us.instances=7"]), &["`instances` has no effect in `us`"]);
+    assert!(!warnings(&["services.web@us.instances=7", "services.api@us.instances=3"]).contains("no effect"));
 }

@@ -11,27 +11,6 @@ use hadr_scenario::{Design, Scenario, Setting, without_place};
 
 /// A cut set counts if it causes this share of an annual figure.
 const MAJOR_CAUSE: f64 = 0.05;
-/// Words in the name of a service that suggest data, although the scenario declares none.
-const DATA_WORDS: [&str; 18] = [
-    "db",
-    "database",
-    "sql",
-    "mysql",
-    "mssql",
-    "mariadb",
-    "postgres",
-    "postgresql",
-    "oracle",
-    "mongodb",
-    "store",
-    "storage",
-    "san",
-    "nas",
-    "nfs",
-    "files",
-    "queue",
-    "broker",
-];
 
 pub(crate) struct Clues<'a> {
     pub(super) design: &'a Design,
@@ -218,12 +197,10 @@ impl<'a> Clues<'a> {
             return true;
         }
         let base = without_place(name);
-        let has_data_name =
-            base.to_lowercase().split(|c: char| !c.is_alphabetic()).any(|word| DATA_WORDS.contains(&word));
         let mut needs = self.scenario.services.values().flat_map(|caller| &caller.needs);
         let is_required = needs.any(|(needed, need)| without_place(needed) == base && need.then.is_none());
         let is_back_end = is_required && service.needs.is_empty() && service.stateful.is_none();
-        service.stated() == 1 && (has_data_name || is_back_end)
+        service.stated() == 1 && (Scenario::has_data_name(name) || is_back_end)
     }
 }
 

@@ -128,6 +128,10 @@ pub enum Note {
     TakenAsStateless {
         services: Vec<String>,
     },
+    /// An RTO is met, and needs these services, which are named like data stores but have no `failover`.
+    TakenAsPool {
+        services: Vec<String>,
+    },
     /// An RTO is met because traffic takes no time to find another route around these links.
     InstantRerouting {
         links: Vec<String>,
@@ -272,10 +276,10 @@ pub fn with_conditions(notes: &[Note], conditions: &[VerdictCondition], verdict:
 pub fn clause(note: &Note, verdict: &Verdict) -> String {
     let text = note.text(verdict);
     match note {
-        Note::TooClose { trials: 1.., .. }
-        | Note::RepairTimesVary
-        | Note::MaintenanceNotCovered { .. }
-        | Note::WindowsMissed { .. } => format!("it is {text}"),
+        Note::TooClose { trials: 1.., .. } => format!("it is {text}, which is too close to tell"),
+        Note::RepairTimesVary | Note::MaintenanceNotCovered { .. } | Note::WindowsMissed { .. } => {
+            format!("it is {text}")
+        }
         Note::MissedBy { services, of } => {
             format!("it is missed by {} of {of} services: {}", services.len(), some_of(services, NAMED_SERVICES))
         }
@@ -418,6 +422,12 @@ impl Note {
             }
             Self::TakenAsStateless { services } => {
                 format!("destroyed, but taken to hold no data: {}; state `stateful`", some_of(services, NAMED))
+            }
+            Self::TakenAsPool { services } => {
+                format!(
+                    "any instance of {} is taken to serve any request; state `failover` or `stateful`",
+                    some_of(services, NAMED)
+                )
             }
             Self::InstantRerouting { links } => format!(
                 "the model reroutes traffic at once when a link fails ({}), but routers can take up to minutes",

@@ -118,10 +118,32 @@ pub fn resolve_likes<'t>(section: &mut Node<'t>, budget: &mut Budget, problems: 
                 continue;
             };
             budget.spend(entries[under].value.size(), entries[over].place, problems)?;
+            warn_of_inherited_exceptions(&entries[under], &overrides, problems);
             entries[over].value.kind = Kind::Map(merge(entries[under].value.entries(), overrides));
         }
     }
     Some(())
+}
+
+/// A value for one place of `in_each` takes precedence over one for all, even if only the former is inherited.
+fn warn_of_inherited_exceptions(parent: &Entry<'_>, own: &[Entry<'_>], problems: &mut Problems) {
+    let own_places = own.iter().find(|entry| entry.name == "in_each").map(|entry| &entry.value);
+    if own_places.is_some_and(|places| places.whole || places.entries().is_empty()) {
+        return;
+    }
+    for place in parent.value.get("in_each").into_iter().flat_map(Node::entries) {
+        let own_place = own_places.and_then(|places| places.get(&place.name));
+        for entry in own {
+            // Mappings are merged, so both may take effect.
+            let is_replaced = place.value.get(&entry.name).is_some_and(|value| !matches!(value.kind, Kind::Map(_)));
+            let is_restated = own_place.is_some_and(|own| own.kind == Kind::Null || own.get(&entry.name).is_some());
+            if is_replaced && !is_restated {
+                let [key, site, original] = [&entry.name, &place.name, &parent.name].map(|name| quote(name));
+                let message = format!("{key} has no effect in {site}, whose own value is inherited from {original}");
+                problems.warn(entry.place, message, format!("state it for {site} under `in_each` too"));
+            }
+        }
+    }
 }
 
 /// Adds implied entries: a site if there is none, a `restore` for services with backups or corruptions, the health

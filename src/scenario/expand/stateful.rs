@@ -7,7 +7,35 @@ use crate::syntax::tree::{self, Node};
 use hadr_core::ordering::CollectTree;
 use std::collections::BTreeSet;
 
+/// Words in the name of a service that suggest data, although the scenario declares none.
+const DATA_WORDS: [&str; 18] = [
+    "db",
+    "database",
+    "sql",
+    "mysql",
+    "mssql",
+    "mariadb",
+    "postgres",
+    "postgresql",
+    "oracle",
+    "mongodb",
+    "store",
+    "storage",
+    "san",
+    "nas",
+    "nfs",
+    "files",
+    "queue",
+    "broker",
+];
+
 impl Scenario {
+    /// Whether the name of a service suggests that it holds data.
+    #[doc(hidden)]
+    pub fn has_data_name(name: &str) -> bool {
+        without_place(name).to_lowercase().split(|c: char| !c.is_alphabetic()).any(|word| DATA_WORDS.contains(&word))
+    }
+
     /// Whether a service says that it holds data, protects any, or is the subject of an objective on data loss.
     #[doc(hidden)]
     pub fn holds_data(&self, name: &str) -> bool {

@@ -272,9 +272,9 @@ impl<'a> CapacityStudy<'a> {
         let at_factor = |factor, accuracy| ratio(Demand::scaled(factor), accuracy);
         let Some(end) = root::crossing(&at_factor, 1.0 + self.result.max_margin, Shape::Rising)? else { return Ok(()) };
         if headroom.margin.is_none_or(|margin| end.above < 1.0 + margin) {
-            headroom.margin = Some(end.within - 1.0);
             headroom.when = Some(ALWAYS.into());
         }
+        headroom.margin = Some(headroom.margin.unwrap_or(f64::INFINITY).min(end.within - 1.0));
         let month = self.month_of_limit(&ratio, Shape::Rising, Some(&end))?;
         headroom.month = headroom.month.into_iter().chain(month).reduce(f64::min);
         Ok(())

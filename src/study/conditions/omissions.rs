@@ -4,11 +4,14 @@ use super::evidence::{Evidence, fails_all_members};
 use crate::record::Goal;
 use crate::search::refine::exceeds;
 use hadr_results::objective::note::Note;
-use hadr_scenario::without_place;
+use hadr_scenario::{Scenario, without_place};
 use std::collections::BTreeSet;
 
 pub(super) fn note(goal: &Goal, evidence: &Evidence) -> Option<Note> {
-    if !goal.watches().is_empty() {
+    if goal.limits_recovery() {
+        let services = stores_without_failover(goal, evidence);
+        (!services.is_empty()).then_some(Note::TakenAsPool { services })
+    } else if !goal.watches().is_empty() {
         None
     } else if goal.limits_load() {
         let pools = pools_without_capacity(goal, evidence);
@@ -62,6 +65,21 @@ fn destroyed_back_ends(goal: &Goal, evidence: &Evidence) -> Vec<String> {
             && destructions.iter().any(|(case, _)| fails_all_members(service, case, system))
         {
             names.push(name.clone());
+        }
+    }
+    names
+}
+
+/// The needed services with the name of a data store and several instances, which say nothing of a primary or of data.
+fn stores_without_failover(goal: &Goal, evidence: &Evidence) -> Vec<String> {
+    let system = evidence.system();
+    let scenario = evidence.study.scenario;
+    let mut names = Vec::new();
+    for spec in goal.dependencies(system).services().map(|service| system.service(service)) {
+        let stated = &scenario.services[&spec.name];
+        let is_silent = stated.failover.is_none() && stated.stateful.is_none() && !scenario.holds_data(&spec.name);
+        if is_silent && spec.instances.len() > 1 && Scenario::has_data_name(&spec.name) && !names.contains(&spec.base) {
+            names.push(spec.base.clone());
         }
     }
     names

@@ -4,7 +4,7 @@ use hadr_core::numerals::with_unit;
 use hadr_core::ordering::SharedSort;
 use hadr_results::failure::topology::{Caller, DependencyKind};
 use hadr_results::figure::amount::{count, lasting, time};
-use hadr_results::{Metric, Report, Row};
+use hadr_results::{Curve, Metric, Report, Row};
 use hadr_scenario::without_place;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -61,6 +61,18 @@ impl<'a> Cohort<'a> {
         }
         all.reverse();
         all
+    }
+
+    /// Allows for the users who go down well after the others, as with a second failure.
+    pub(super) fn allow_for_late_users(&mut self, curves: &[Curve]) {
+        let Some(curve) = curves.iter().find(|curve| curve.of == self.slowest) else { return };
+        let peak = curve.points.iter().map(|[_, down, _]| *down).fold(0.0, f64::max);
+        let exceeds_at = |users: f64| curve.points.iter().find(|[_, down, _]| *down > users).map(|[at, ..]| *at);
+        let (Some(first), Some(last)) = (exceeds_at(0.0), exceeds_at(peak / SIMILAR)) else { return };
+        let remaining = self.longest - (last - first);
+        if remaining > 0.0 && SIMILAR * remaining < self.longest {
+            self.shortest = self.shortest.min(remaining);
+        }
     }
 
     /// `400 users`, `4 user groups`, or in place of `1 user group` its name.

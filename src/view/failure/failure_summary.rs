@@ -287,6 +287,10 @@ impl<'a> FailureSummary<'a> {
         let counts_groups = affected.contains_key(cohorts::GROUPS);
         let mut stages = partial_recovery(&affected, curves);
         let outages = with_metric(rows, Metric::TimeToRecover).filter(|row| row.feature.is_none());
+        let mut down = Cohort::all(rows, Metric::Out, outages, counts_groups);
+        for cohort in &mut down {
+            cohort.allow_for_late_users(curves);
+        }
         Self {
             failure,
             count: 1,
@@ -294,7 +298,7 @@ impl<'a> FailureSummary<'a> {
             shrinking: split_shrinking_stages(&mut stages, curves),
             stages,
             affected,
-            down: Cohort::all(rows, Metric::Out, outages, counts_groups),
+            down,
             degraded: Cohort::all(rows, Metric::Degraded, degradations(rows), counts_groups),
             recovery_time,
             worst_recovery_time,

@@ -30,6 +30,8 @@ pub enum Study {
     Whole,
     /// The whole report with mean times, for keys that are only shown.
     Output,
+    /// The conditions of the first objective, in a whole study.
+    Conditions,
 }
 
 pub struct Run {
@@ -108,21 +110,25 @@ impl Study {
             "annual" => Self::Annual,
             "whole" => Self::Whole,
             "output" => Self::Output,
+            "conditions" => Self::Conditions,
             _ => panic!("unknown study `{name}`"),
         }
     }
 
     pub fn result(self, mut design: Design) -> Value {
         design.guesses.clear();
-        if !matches!(self, Self::Annual | Self::Whole) {
+        if !matches!(self, Self::Annual | Self::Whole | Self::Conditions) {
             design.scenario.study.year.trials = Some(0);
         }
         let trials = match self {
             Self::Random => Some(12),
-            Self::Whole => None,
+            Self::Whole | Self::Conditions => None,
             Self::Mean | Self::Annual | Self::Output => Some(0),
         };
         let mut report = run(&design, &Asked { trials, threads: 1, ..Asked::default() });
+        if self == Self::Conditions {
+            return json!(report.conditions(&report.objectives[0]));
+        }
         if self != Self::Output {
             // `figures` reads none of these, and they take long to write.
             report = without_replay(report);

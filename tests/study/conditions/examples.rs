@@ -429,3 +429,22 @@ fn no_place_would_make_a_backup_newer() {
     settings.extend(["objectives.o.rpo=5 h", "services.files.backups.dump.in=hq"]);
     assert_eq!(field(&judge(BACKED_UP, &settings[1..]), "kind"), ["guessed"]);
 }
+
+#[test]
+fn a_pass_names_a_database_that_is_taken_as_a_pool() {
+    let text = two_sites("{app: {in_each: [east, west], instances: 2, needs: sql}, sql: {in: [east, west]}}");
+    assert_limit(&text, |note| matches!(note, Note::TakenAsPool { .. }), "services.sql.stateful=false");
+}
+
+#[test]
+fn a_second_failure_during_a_failover_counts_the_users_of_both() {
+    let text = "
+hadr: 1
+services: {dag: {instances: 6, failover: {like: exchange-dag, partitions: {count: 30, copies: 3}}}}
+users: {staff: {count: 6000, enter: dag}}
+incidents: {both: [{crash: dag/1, for: 1 h}, {at: 25 s, crash: dag/2, for: 1 h}]}
+objectives: {o: {rto: 2 min, after: both}}
+";
+    let answer = view::TextStyle::new(false).answer(&judge(text, &[]));
+    assert_says(&answer, &["2,000 users moved from dag/1-2 to dag/3-6", "down for up to 51 s"]);
+}

@@ -42,6 +42,12 @@ impl Periods {
         starts.extend([0.0, f64::INFINITY]);
         starts.shared_sort_by(f64::total_cmp);
         starts.dedup();
+        // A failure during a failover belongs to its step, or else the load that is on its way would be in no move.
+        let interrupts_failover = |start: f64| {
+            let served_at = recorder.end_of_failover(start - MARGIN_SECONDS);
+            served_at.is_some_and(|served_at| down.iter().all(|&(_, repaired_at)| repaired_at > served_at))
+        };
+        starts.retain(|&start| start == 0.0 || !interrupts_failover(start));
         let mut steps = Vec::new();
         for (&start, &next) in starts.iter().zip(&starts[1..]) {
             steps.push([start, reported_time(start..next).max(start)]);

@@ -161,7 +161,7 @@ impl Choice<'_> {
         self.show_if_higher(&worst_of_rows, |verdict| Score { severity: severity(verdict), value: verdict.value });
         self.show_if_higher(&tested, |verdict| Score { severity: 0, value: verdict.mean_times });
         self.show_if_higher(&tested, |verdict| Score { severity: severity(verdict), value: 0.0 });
-        if goal.has_list() {
+        if goal.has_list() && !goal.limits_load() {
             self.add_for_each_service(goal, &tested);
         }
     }
