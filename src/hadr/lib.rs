@@ -56,6 +56,9 @@ mod compat;
 mod facade;
 mod fix;
 pub mod import;
+#[cfg(feature = "charts")]
+#[doc(hidden)]
+pub mod live;
 pub mod results;
 pub mod scenario;
 pub mod study;
@@ -63,9 +66,8 @@ pub mod view;
 
 #[doc(hidden)]
 pub use compat::{legacy, phrase, sim, text};
-#[cfg(feature = "charts")]
 #[doc(hidden)]
-pub use facade::Live;
+pub use facade::is_result;
 pub use facade::{Analysis, Event, Fitted, Inquiry, Merged, Model, Parameter, SavedStudy, Study, read_report};
 pub use hadr_core::checkpoint::{Damage, Defect, Shard};
 pub use hadr_input::fit::FitOptions;

@@ -8,10 +8,10 @@ import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { drag, HADR, part, shows, withPage } from "./support.js";
+import { download, drag, HADR, part, press, savedBy, shows, withPage } from "./support.js";
 
 /** @import {Page} from "playwright-core" */
-/** @typedef {{directory: string, file: string, stop: () => void}} Served */
+/** @typedef {{file: string, stop: () => void}} Served */
 
 const SHOP = `hadr: 1
 title: A shop
@@ -50,7 +50,7 @@ function serverTest(title, scenario, check) {
     const server = spawn(HADR, ["serve", "shop.yaml"], { cwd: directory, stdio: ["ignore", "pipe", "ignore"] });
     try {
       const [address] = await once(createInterface(server.stdout), "line");
-      const served = { directory, file, stop: () => server.kill("SIGINT") };
+      const served = { file, stop: () => server.kill("SIGINT") };
       // The browser logs each request that is refused or superseded.
       await withPage(address, (page) => check(page, served), { expectedErrors: /status of (409|422)|net::ERR_/ });
     } finally {
@@ -138,11 +138,22 @@ serverTest("values are tried without a change to the file, and saved in a report
   await field.press("Enter");
   await shows(page.locator(".figures"), "30%");
 
-  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save report").click()]);
-  const report = `${served.directory}/${download.suggestedFilename()}`;
-  await download.saveAs(report);
+  const report = await download(page, "Report");
   await withPage(pathToFileURL(report).href, (saved) => part(saved, "web/7").waitFor());
   assert.equal(readFileSync(served.file, "utf8"), SHOP);
+});
+
+serverTest("a miss has its reason, a fix and charts", editedShop("1800", "2700"), async (page, { file }) => {
+  const before = readFileSync(file, "utf8");
+  await press(page, "Verdicts");
+  await shows(page.locator(".terms"), "services.web.capacity_each, line 4");
+  await press(page, "Find a fix");
+  await shows(page.locator(".fix ins"), "web: {instances: 5,");
+  assert.equal(await page.getByRole("button", { name: "Apply" }).count(), 0);
+  await press(page, "Charts");
+  const chart = await savedBy(page, () => press(page, "Save as PNG"));
+  assert.equal(readFileSync(chart, "latin1").slice(1, 4), "PNG");
+  assert.equal(readFileSync(file, "utf8"), before);
 });
 
 serverTest("a slider keeps the focus when a result arrives", SHOP, async (page, { file }) => {

@@ -1,6 +1,8 @@
 // Drives pages in Chromium. `.ci/report` writes them, and sets the variables that are read here.
 
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { after } from "node:test";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
@@ -14,6 +16,9 @@ const browser = chromium.launch({
   args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update"],
 });
 after(async () => (await browser).close());
+
+export const SCRATCH = mkdtempSync(`${tmpdir()}/hadr-`);
+after(() => rmSync(SCRATCH, { recursive: true }));
 
 /** @param {string} name That of a scenario. */
 export function address(name) {
@@ -36,7 +41,8 @@ export async function withPage(url, check, { expectedErrors, ...options } = {}) 
     if (message.type() === "error" && !expectedErrors?.test(message.text())) faults.push(message.text());
   });
   page.on("request", (request) => {
-    if (!request.isNavigationRequest() && !request.url().startsWith(url)) faults.push(`request to ${request.url()}`);
+    const isOwn = [url, "blob:"].some((start) => request.url().startsWith(start));
+    if (!request.isNavigationRequest() && !isOwn) faults.push(`request to ${request.url()}`);
   });
   try {
     await page.goto(url);
@@ -58,6 +64,36 @@ export async function shows(locator, words) {
   } catch {
     assert.fail(`no "${words}" in: ${await locator.allTextContents()}`);
   }
+}
+
+/**
+ * Presses a button with the keyboard, once it is enabled.
+ * @param {Page | Locator} scope
+ * @param {string | RegExp} name
+ */
+export function press(scope, name) {
+  return scope.getByRole("button", { name, exact: true, disabled: false }).first().press("Enter");
+}
+
+/**
+ * The path of the file that an action downloads.
+ * @param {Page} page
+ * @param {() => Promise<void>} action
+ */
+export async function savedBy(page, action) {
+  const [file] = await Promise.all([page.waitForEvent("download"), action()]);
+  const path = `${SCRATCH}/${file.suggestedFilename()}`;
+  await file.saveAs(path);
+  return path;
+}
+
+/**
+ * @param {Page} page
+ * @param {string} item Of the menu.
+ */
+export async function download(page, item) {
+  await press(page, "Download");
+  return savedBy(page, () => press(page.locator(".menu"), new RegExp(`^${item}`)));
 }
 
 /**

@@ -198,6 +198,82 @@ fn a_replay_does_not_wait_for_the_study_which_the_next_edit_cancels() {
 }
 
 #[test]
+fn a_stopped_study_ends_its_download_and_can_be_resumed() {
+    let server =
+        Server::start(&POOL.must_replace("year: {trials: 2}", "year: {trials: 100000000, precision: 0.0001%}"));
+    server.wait_for(|| server.get("study").json()["about"]["is_listed"] == true);
+    let mut download = server.connect();
+    download.write_all(server.request("result").as_bytes()).unwrap();
+    server.wait_for(|| server.status()["work"] == "Comparing the designs");
+
+    server.get("stop");
+    assert_eq!(Answer::read(download).status, 409);
+    server.get("study");
+    assert_eq!(server.status()["work"], Value::Null);
+    assert_eq!(server.status()["is_stopped"], true);
+    server.get("resume");
+    server.wait_for(|| server.status()["progress"]["text"] == "annual downtime");
+}
+
+#[test]
+fn reasons_fixes_and_downloads_have_the_lines_of_the_current_text() {
+    let (baseline, _) = POOL.split_once("what_if").unwrap();
+    let crowded = baseline.must_replace("1800", "2700");
+    let server = Server::start(POOL);
+    for (comment, line) in [("", 2), ("# A comment.\n", 3)] {
+        server.save(&format!("{comment}{crowded}"));
+        assert_eq!(server.tallies(""), "[[0,1]]");
+        assert_eq!(server.get("study").json()["about"]["lines"]["services.web.capacity_each"], line);
+        // At 80%, 2,700 users need four servers, and one more may fail.
+        let hunk = &server.get("fixes?objective=headroom").json()[0]["diff"][0];
+        assert_eq!(hunk["line"], line);
+        assert_eq!(hunk["added"][0], "services: {web: {instances: 5, capacity_each: 1000 users}}");
+        let printed = hadr_in(server.directory.path(), "run scenario.yaml --format json").exits_with_any(&[4]).stdout;
+        assert_eq!(server.get("result").body, printed);
+    }
+    assert_says(&server.get("fixes?objective=headrom").body, &["did you mean `headroom`?"]);
+}
+
+#[test]
+fn confirming_a_guess_renews_the_reasons() {
+    let server = Server::start(&POOL.must_replace("1000 users", "1000 users, guessed: [capacity_each]"));
+    let rests_on_guess = || {
+        server.tallies("");
+        let study = server.get("study").json();
+        let terms = study["explanation"]["objectives"][0]["terms"].as_array().expect("terms");
+        terms.iter().any(|term| term["path"] == "services.web.capacity_each" && term["is_assumed"] == true)
+    };
+    assert!(rests_on_guess());
+    server.save(POOL);
+    assert!(!rests_on_guess());
+}
+
+#[test]
+fn stating_a_default_repeats_the_study_since_it_can_settle_a_condition() {
+    let server = Server::start(&POOL.must_replace("utilization: 80%", "rto: 1 h"));
+    server.tallies("");
+    server.save(&POOL.must_replace("utilization: 80%", "rto: 1 h, level: limited"));
+    assert_eq!(server.get("study").json()["about"]["is_judged"], false);
+}
+
+#[test]
+fn charts_are_those_of_the_command() {
+    let server = Server::start(POOL);
+    let directory = server.directory.path();
+    hadr_in(directory, "run scenario.yaml -o result.json").exits_with_any(&[0]);
+    let charts = server.get("charts?designs=all").json();
+    let mut kinds = String::new();
+    for chart in charts.as_array().expect("charts") {
+        let kind = chart["kind"].as_str().expect("a kind");
+        hadr_in(directory, &format!("chart result.json {kind} -o {kind}.svg")).exits_with_any(&[0]);
+        assert_eq!(chart["svg"], read_text(directory.join(format!("{kind}.svg"))), "{kind}");
+        kinds += kind;
+    }
+    assert_says(&kinds, &["objectives", "designs", "load", "availability"]);
+    assert_says(&server.get("chart?kind=laod").body, &["no chart `laod`", "`load`"]);
+}
+
+#[test]
 fn the_command_of_a_view_reproduces_it() {
     let server = Server::start(POOL);
     let query = "variant=small&set=users.staff.count%3D700&when=web/3,+then+web/1+after+60+s";

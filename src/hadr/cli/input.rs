@@ -2,10 +2,9 @@
 
 use super::console::{color, say, say_verbatim};
 use super::end::Failure;
-use super::output::is_result;
 use hadr::results::FormatVersion;
 use hadr::scenario::Problems;
-use hadr::{Model, Report, legacy};
+use hadr::{Model, Report, is_result, legacy};
 use std::fs::File;
 use std::io::{self, Read};
 

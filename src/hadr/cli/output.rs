@@ -149,11 +149,6 @@ fn vacant_partial_name(file: &Path) -> PathBuf {
     names.find(|name| name.symlink_metadata().is_err()).expect("a folder has finitely many files")
 }
 
-/// Whether a text is a saved result of any release, even if it is damaged.
-pub fn is_result(text: &str) -> bool {
-    text.contains("\"losses\"") || text.contains("\"format_version\"") || hadr::legacy::is_result(text)
-}
-
 /// Whether a file is meant as a scenario, whatever its name. One with errors is the user's work too, so it is not
 /// parsed.
 fn holds_scenario(file: &Path) -> bool {
@@ -175,7 +170,7 @@ fn holds_scenario(file: &Path) -> bool {
         })
     };
     let has_services = ["{", "[", "\n", "\r", "#"].iter().any(|value| has_key("services", value));
-    let is_unversioned_or_old = !is_result(&text) && (has_services || has_key("schema", "\"hadr/"));
+    let is_unversioned_or_old = !hadr::is_result(&text) && (has_services || has_key("schema", "\"hadr/"));
     !is_markup && (has_key("hadr", "1") || is_unversioned_or_old)
 }
 

@@ -9,7 +9,7 @@ mod explain;
 mod failure_name;
 mod fit;
 #[cfg(feature = "charts")]
-mod live;
+pub(crate) mod live;
 mod model;
 mod optimize;
 mod parameter;
@@ -23,11 +23,9 @@ mod work_dir;
 pub use analysis::Analysis;
 pub use explain::Inquiry;
 pub use fit::Fitted;
-#[cfg(feature = "charts")]
-pub use live::Live;
 pub use model::Model;
 pub use parameter::Parameter;
-pub use saved_report::read_report;
+pub use saved_report::{is_result, read_report};
 pub use session::Event;
 pub use study::{Merged, Study};
 pub use work_dir::SavedStudy;

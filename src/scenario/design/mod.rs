@@ -30,7 +30,7 @@ use crate::syntax::problem::{Lines, Place, Problems};
 use crate::syntax::tree::Node;
 use hadr_core::hashing::SharedHashMap;
 use hadr_core::value::{Law, Span};
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 /// The baseline or one variant of a file, with all short forms and defaults expanded.
@@ -95,6 +95,12 @@ impl Design {
     #[doc(hidden)]
     pub fn states(&self, path: &str) -> bool {
         self.lines.contains_key(path)
+    }
+
+    /// All paths for which `states` holds, in alphabetical order.
+    #[doc(hidden)]
+    pub fn stated_paths(&self) -> BTreeSet<&str> {
+        self.lines.keys().map(String::as_str).collect()
     }
 
     /// The assumptions that the file itself states, and lists under `guessed`.

@@ -8,7 +8,7 @@ use hadr_results::{Report, Verdict};
 /// The most objectives that a shared condition names.
 const NAMED: usize = 4;
 
-pub(super) struct Conditions<'a>(Vec<Group<'a>>);
+pub(crate) struct Conditions<'a>(Vec<Group<'a>>);
 
 /// The conditions that exactly these objectives have.
 struct Group<'a> {

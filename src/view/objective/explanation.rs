@@ -119,14 +119,19 @@ fn figure_block(measured: &Report, figure: &ExplainedFigure, style: TextStyle) -
     format!("{}: {value}, with mean times\n{arithmetic}", figure.name)
 }
 
-fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &str, style: TextStyle) -> String {
+/// What a fix changes, and what it requires.
+pub(crate) fn proposal(fix: &Fix) -> String {
     let mut clauses = Vec::from_iter(fix.variant.iter().map(|name| format!("your variant \"{name}\" meets it")));
     clauses.extend(fix.changes.iter().cloned());
     if !fix.requirements.is_empty() {
         let then = if clauses.is_empty() { "" } else { "then " };
         clauses.push(format!("it {then}passes with {}", fix.requirements.join(", and ")));
     }
-    let mut text = style.paragraph(Ink::Plain, &format!("{opening}{}", clauses.join("; ")), HANG);
+    clauses.join("; ")
+}
+
+fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &str, style: TextStyle) -> String {
+    let mut text = style.paragraph(Ink::Plain, &format!("{opening}{}", proposal(fix)), HANG);
     text += &diff(explanation.file.as_deref().unwrap_or_default(), &fix.diff, style.color);
     text += &remark(style, &format!("verified: {}", outcome(&explanation.report, missed, fix)));
     text += &remark(style, &format!("cost: {}", cost(&explanation.report, fix)));
@@ -154,7 +159,7 @@ fn diff(file: &str, hunks: &[Hunk], color: bool) -> String {
 }
 
 /// The new figure, and what becomes of the other objectives.
-fn outcome(report: &Report, missed: &Verdict, fix: &Fix) -> String {
+pub(crate) fn outcome(report: &Report, missed: &Verdict, fix: &Fix) -> String {
     let fixed = fix.objectives.iter().find(|verdict| verdict.name == missed.name);
     let mut parts = Vec::from_iter(fixed.map(|verdict| objectives::result(report, verdict)));
     let met = |verdicts: &[Verdict]| verdicts.iter().filter(|verdict| verdict.verdict == Held::Met).count();
@@ -170,7 +175,7 @@ fn outcome(report: &Report, missed: &Verdict, fix: &Fix) -> String {
 }
 
 /// An unchanged total does not make a fix free: people and shorter times have no price.
-fn cost(report: &Report, fix: &Fix) -> String {
+pub(crate) fn cost(report: &Report, fix: &Fix) -> String {
     let mut text = match fix.inventory.cost.as_ref().zip(fix.added_cost) {
         Some((cost, added)) if added.round() != 0.0 => {
             let direction = if added > 0.0 { "more" } else { "less" };

@@ -3,7 +3,7 @@
 //! May use `format`, `failure` and `annual`.
 
 mod caveats;
-mod conditions;
+pub(crate) mod conditions;
 pub(crate) mod coverage;
 pub(crate) mod explanation;
 pub(crate) mod findings;

@@ -61,7 +61,7 @@ impl TextStyle {
 }
 
 /// The causes of annual downtime cannot show a primary that stays away, since its users then wait for a link or a site.
-fn missing_failback(report: &Report, verdict: &Verdict) -> Option<String> {
+pub(crate) fn missing_failback(report: &Report, verdict: &Verdict) -> Option<String> {
     let missing = report.missing_failback()?;
     let Arithmetic::Annual(causes) = &report.reason(&verdict.name)?.arithmetic else { return None };
     let gains = missing.groups.iter().any(|group| group.users == causes.subject && group.saved() > 0.0);
@@ -117,7 +117,7 @@ fn misses_of_other_designs(report: &Report) -> Vec<String> {
     items
 }
 
-fn absence(verdict: &Verdict) -> &'static str {
+pub(crate) fn absence(verdict: &Verdict) -> &'static str {
     if verdict.verdict == Held::Untested {
         "Nothing was measured, so there is nothing to explain."
     } else if verdict.value > 0.0 {
@@ -134,7 +134,7 @@ fn absence(verdict: &Verdict) -> &'static str {
 }
 
 /// Where the terms are from.
-fn source(verdict: &Verdict, reason: &Reason) -> String {
+pub(crate) fn source(verdict: &Verdict, reason: &Reason) -> String {
     if verdict.is_annual() {
         return format!("This is the mean of the simulated years: {}.", budget(verdict));
     }
@@ -154,7 +154,7 @@ fn source(verdict: &Verdict, reason: &Reason) -> String {
 }
 
 #[deny(clippy::wildcard_enum_match_arm)]
-fn table(verdict: &Verdict, reason: &Reason) -> Table {
+pub(crate) fn table(verdict: &Verdict, reason: &Reason) -> Table {
     match &reason.arithmetic {
         Arithmetic::Recovery(path) => path_table(path, reason.value),
         Arithmetic::Utilization(load) => load_table(load),

@@ -22,6 +22,16 @@ const MODULES: &[&str] = &[
     include_str!("player/lists.js"),
     include_str!("player/player.js"),
 ];
+/// What the page of `hadr serve` adds. `hadr.html` imports all but the last.
+const SERVED_MODULES: &[&str] = &[
+    include_str!("player/requests.js"),
+    include_str!("player/trying.js"),
+    include_str!("player/verdicts.js"),
+    include_str!("player/gallery.js"),
+    include_str!("player/frame.js"),
+    include_str!("player/live.js"),
+    include_str!("player/served.js"),
+];
 /// The type and the colors of the replay, and of the report around it.
 pub(super) const THEME: &str = include_str!("theme.css");
 const STYLES: &str = include_str!("player/player.css");
@@ -46,7 +56,7 @@ pub(super) fn embed(document: &Value) -> Markup {
 
 /// The page of `hadr serve`, which asks the server for all that it shows, and its content security policy.
 pub fn live_page() -> (String, String) {
-    let script = bundle(&[MODULES, &[include_str!("player/trying.js"), include_str!("player/live.js")]].concat());
+    let script = bundle(&[MODULES, SERVED_MODULES].concat());
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -55,7 +65,7 @@ pub fn live_page() -> (String, String) {
                 meta name="viewport" content="width=device-width";
                 link rel="icon" href="data:,";
                 title { "hadr" }
-                style { (PreEscaped(THEME)) (PreEscaped(STYLES)) }
+                style { (PreEscaped(THEME)) (PreEscaped(STYLES)) (PreEscaped(include_str!("player/live.css"))) }
             }
             body.live {
                 div #replay {}

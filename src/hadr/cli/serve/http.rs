@@ -30,20 +30,15 @@ pub enum Status {
     Redirect = 307,
     BadRequest = 400,
     Forbidden = 403,
-    NotFound = 404,
     MethodNotAllowed = 405,
     Timeout = 408,
-    /// A later request or an edit has ended the work.
-    Conflict = 409,
     TooLarge = 413,
-    /// The scenario cannot be simulated in this way.
-    Unprocessable = 422,
     HeadTooLarge = 431,
     Unavailable = 503,
 }
 
 pub struct Response {
-    pub status: Status,
+    pub status: u16,
     pub content_type: &'static str,
     /// What the content security policy allows, beyond nothing.
     pub allowed: String,
@@ -55,7 +50,7 @@ pub struct Response {
 pub enum Body {
     /// For the answer to `HEAD`.
     Omitted,
-    Text(String),
+    Bytes(Vec<u8>),
     /// A body that is sent piece by piece, until the client leaves.
     Stream(Box<dyn FnMut() -> String>),
 }
@@ -73,12 +68,12 @@ impl Request {
 
 impl Response {
     pub fn new(content_type: &'static str, body: Body) -> Self {
-        Self { status: Status::Ok, content_type, allowed: String::new(), headers: String::new(), body }
+        Self { status: Status::Ok as u16, content_type, allowed: String::new(), headers: String::new(), body }
     }
 
     /// `reason` is for people.
     pub fn error(status: Status, reason: impl Into<String>) -> Self {
-        Self { status, ..Self::new("text/plain", Body::Text(reason.into())) }
+        Self { status: status as u16, ..Self::new("text/plain", Body::Bytes(reason.into().into())) }
     }
 
     pub fn with_header(mut self, name: &str, value: &str) -> Self {
@@ -89,7 +84,7 @@ impl Response {
     fn send(self, stream: &mut TcpStream) -> io::Result<()> {
         let Self { status, content_type, allowed, headers, body } = self;
         let head = format!(
-            "HTTP/1.1 {} \r\n\
+            "HTTP/1.1 {status} \r\n\
              Content-Type: {content_type}; charset=utf-8\r\n\
              Content-Security-Policy: default-src 'none'; frame-ancestors 'none'; base-uri 'none'; \
              form-action 'none'; {allowed}\r\n\
@@ -97,16 +92,18 @@ impl Response {
              Referrer-Policy: no-referrer\r\n\
              X-Content-Type-Options: nosniff\r\n\
              Cross-Origin-Resource-Policy: same-origin\r\n\
-             Connection: close\r\n{headers}",
-            status as u16
+             Connection: close\r\n{headers}"
         );
         match body {
-            Body::Omitted => write(stream, &format!("{head}\r\n")),
-            Body::Text(text) => write(stream, &format!("{head}Content-Length: {}\r\n\r\n{text}", text.len())),
+            Body::Omitted => write(stream, format!("{head}\r\n")),
+            Body::Bytes(bytes) => {
+                let head = format!("{head}Content-Length: {}\r\n\r\n", bytes.len());
+                write(stream, [head.into_bytes(), bytes].concat())
+            }
             Body::Stream(mut next) => {
-                write(stream, &format!("{head}\r\n"))?;
+                write(stream, format!("{head}\r\n"))?;
                 loop {
-                    write(stream, &next())?;
+                    write(stream, next())?;
                 }
             }
         }
@@ -183,9 +180,9 @@ fn read(stream: &mut TcpStream, bytes: &mut [u8], deadline: Instant) -> io::Resu
     stream.read(bytes)
 }
 
-fn write(stream: &mut TcpStream, text: &str) -> io::Result<()> {
+fn write(stream: &mut TcpStream, bytes: impl AsRef<[u8]>) -> io::Result<()> {
     let deadline = Instant::now() + WRITE_TIME;
-    let mut rest = text.as_bytes();
+    let mut rest = bytes.as_ref();
     while !rest.is_empty() {
         stream.set_write_timeout(Some(time_until(deadline)?))?;
         rest = &rest[stream.write(rest)?..];

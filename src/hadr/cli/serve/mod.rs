@@ -1,14 +1,14 @@
 //! `hadr serve`: a local page that follows a scenario file.
 //!
-//! `watch.rs` reads the file, `workspace.rs` simulates it, and `routes.rs` answers the page. `http.rs` and `guard.rs`
+//! `watch.rs` reads the file, `host.rs` simulates it, and `routes.rs` answers the page. `http.rs` and `guard.rs`
 //! decide which requests get that far.
 
 mod browser;
 mod guard;
+mod host;
 mod http;
 mod routes;
 mod watch;
-mod workspace;
 
 use super::console::say;
 use super::end::{End, Failure};
@@ -16,7 +16,9 @@ use super::interrupt;
 use super::options::{Overrides, Threads};
 use clap::Args;
 use guard::Guard;
+use hadr::live::Workspace;
 use hadr::phrase::one_line;
+use host::Host;
 use routes::Routes;
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::net::{Ipv4Addr, TcpListener};
@@ -24,7 +26,6 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::SeqCst;
 use std::thread;
 use watch::Watcher;
-use workspace::Workspace;
 
 /// Replay failures in a browser, try changes, and follow the scenario as you edit it
 #[derive(Args)]
@@ -48,17 +49,19 @@ impl Serve {
         if self.file == "-" {
             return Err(Failure::usage("the standard input cannot be watched: name a file"));
         }
-        let workspace = Arc::new(Workspace::new(&self.file, self.threads.count()));
-        let mut watcher = Watcher::new(&self.file, &self.overrides.settings, &workspace)?;
+        let host = Arc::new(Host::new(&self.file, self.threads.count()));
+        let mut watcher = Watcher::new(&self.file, &self.overrides.settings, &host)?;
         let listener = self.listen()?;
         let port = listener.local_addr().map_err(|error| cannot_listen(self.port, &error))?.port();
         let guard = Guard::new(port)?;
         let address = guard.address();
 
-        let routes = Routes::new(guard, Arc::clone(&workspace));
+        let routes = Routes::new(guard, Arc::clone(&host));
         thread::spawn(move || http::serve(&listener, Arc::new(routes)));
-        let worker = Arc::clone(&workspace);
-        thread::spawn(move || worker.run_studies());
+        for lane in 0..Workspace::LANES {
+            let host = Arc::clone(&host);
+            thread::spawn(move || host.run_jobs(lane));
+        }
 
         interrupt::simulating(|stop| {
             // Nobody may be reading the output, which is no reason to stop serving.
@@ -69,8 +72,7 @@ impl Serve {
             }
             while !stop.load(SeqCst) {
                 thread::sleep(watch::INTERVAL);
-                watcher.check(&workspace);
-                workspace.end_slow_requests();
+                watcher.check(&host);
             }
         });
         say("Stopped. The page no longer follows the file.");

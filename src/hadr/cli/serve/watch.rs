@@ -1,9 +1,9 @@
 //! Notices when the scenario is saved. It compares the bytes, which works however an editor writes them.
 
-use super::workspace::Workspace;
+use super::host::Host;
 use crate::cli::console::{color, say};
 use crate::cli::end::Failure;
-use hadr::Live;
+use hadr::live::Live;
 use hadr::phrase::one_line;
 use hadr::scenario::Setting;
 use std::fs::{self, File};
@@ -28,14 +28,14 @@ pub struct Watcher<'a> {
 
 impl<'a> Watcher<'a> {
     /// The file must exist, but may have errors.
-    pub fn new(file: &'a str, settings: &'a [Setting], workspace: &Workspace) -> Result<Self, Failure> {
+    pub fn new(file: &'a str, settings: &'a [Setting], host: &Host) -> Result<Self, Failure> {
         let bytes = read(file).map_err(|error| Failure::input_output(unreadable(file, &error)))?;
         let watcher = Self { file, settings, content: Ok(bytes) };
-        watcher.publish(workspace);
+        watcher.publish(host);
         Ok(watcher)
     }
 
-    pub fn check(&mut self, workspace: &Workspace) {
+    pub fn check(&mut self, host: &Host) {
         let content = self.current();
         if content == self.content {
             return;
@@ -43,7 +43,7 @@ impl<'a> Watcher<'a> {
         thread::sleep(SETTLING_TIME);
         if self.current() == content {
             self.content = content;
-            self.publish(workspace);
+            self.publish(host);
         }
     }
 
@@ -56,16 +56,16 @@ impl<'a> Watcher<'a> {
         })
     }
 
-    fn publish(&self, workspace: &Workspace) {
+    fn publish(&self, host: &Host) {
         let opened = match &self.content {
             Ok(bytes) => Live::open(self.file, bytes, self.settings).map_err(Failure::from),
             Err(reason) => Err(Failure::input_output(reason)),
         };
         match opened {
-            Ok(scenario) => workspace.replace(scenario),
+            Ok(scenario) => host.update(|workspace| workspace.replace(scenario)),
             Err(failure) => {
                 say(&failure.render(color(&io::stderr())));
-                workspace.report_problem(failure.render(false));
+                host.update(|workspace| workspace.report_problem(failure.render(false)));
             }
         }
     }

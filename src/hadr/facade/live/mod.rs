@@ -1,79 +1,20 @@
-//! What `hadr serve` needs of the library.
+//! The answers of the interactive page, for both of its hosts: `hadr serve` and `hadr.html`.
+//!
+//! Nothing here has a thread, a clock or a file. A host passes each request to a [`Workspace`], runs the [`Job`]s that
+//! it asks for, and sends each [`Reply`] once that is ready.
 
+mod charts;
 mod controls;
+mod job;
+mod outcome;
+mod query;
+mod reply;
+mod routes;
+mod scenario;
+mod workspace;
 
-use super::model::Model;
-use hadr_core::phrase::{design_options, one_line, shell_option};
-use hadr_input::legacy;
-use hadr_results::Error;
-use hadr_results::Report;
-use hadr_scenario::model::serialize::scenario_digest;
-use hadr_scenario::{Problems, Setting, Severity};
-use serde_json::Value;
-
-/// A scenario that a server shows, or one design of it. It reads no file.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Live {
-    model: Model,
-}
-
-impl Live {
-    /// Refuses a scenario of 0.1, whose conversion would read the files that it names.
-    pub fn open(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Self, Error> {
-        let text = hadr_core::text::decode(bytes);
-        if legacy::is_marked(&text) {
-            let mut problems = Problems::of(name).about(&text);
-            let help =
-                "convert a scenario with `hadr import FILE -o scenario.yaml`, or open a result with `hadr report`";
-            problems.on_line(Severity::Error, 0, "a file of hadr 0.1 cannot be served", help);
-            return Err(problems.into());
-        }
-        Ok(Self { model: Model::parse_with(name, bytes, settings)? })
-    }
-
-    /// One design, as `--variant` and `-P` give it. The empty name is the baseline.
-    pub fn select(&self, variant: &str, settings: &[Setting]) -> Result<Self, Error> {
-        let model = self.model.variant(variant)?;
-        Ok(Self { model: if settings.is_empty() { model } else { model.set_all(settings)? } })
-    }
-
-    /// What to simulate.
-    pub fn model(&self) -> &Model {
-        &self.model
-    }
-
-    /// Equal for designs that have equal results.
-    pub fn digest(&self) -> String {
-        let design = self.model.design();
-        std::iter::once(&design.scenario).chain(&design.guesses).map(scenario_digest).collect()
-    }
-
-    /// The values to offer for a trial, as JSON.
-    pub fn controls(&self) -> Value {
-        controls::all(&self.model)
-    }
-
-    /// The command that prints the timeline of a failure of this design.
-    pub fn command(&self, when: &str) -> String {
-        let name = one_line(self.model.name());
-        let path = if name.starts_with('-') { format!("./{name}") } else { name };
-        let file = shlex::try_quote(&path).unwrap_or_default().into_owned();
-        let variant = Some(&*self.model.design().name).filter(|name| !name.is_empty());
-        let settings: Vec<(String, String)> =
-            self.model.settings().iter().map(|setting| (setting.path.clone(), setting.value.clone())).collect();
-        let options = design_options(variant, &settings);
-        let words = ["hadr run".into(), file].into_iter().chain(options).chain([shell_option("--timeline", when)]);
-        words.collect::<Vec<_>>().join(" ")
-    }
-
-    /// The replays of a report, for the script of the page. None if it has no failure.
-    pub fn document(report: &Report) -> Option<Value> {
-        hadr_view::replay::document(report)
-    }
-
-    /// The page, and the sources that its content security policy must allow.
-    pub fn page() -> (String, String) {
-        hadr_view::live_page()
-    }
-}
+pub use job::Job;
+pub use outcome::Outcome;
+pub use reply::{Answer, Reply};
+pub use scenario::Live;
+pub use workspace::Workspace;

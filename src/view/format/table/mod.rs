@@ -115,6 +115,12 @@ impl Table {
         self
     }
 
+    /// The headings, and then each row, without indentation.
+    pub fn texts(&self) -> Vec<Vec<&str>> {
+        let rows = std::iter::once(&self.head).chain(&self.rows);
+        rows.map(|row| row.iter().map(|cell| cell.text.trim()).collect()).collect()
+    }
+
     /// Its first heading, and the number of its rows.
     pub fn title_and_length(&self) -> (&str, usize) {
         (self.head[0].text.trim(), self.rows.len())

@@ -1,52 +1,62 @@
-// The page of `hadr serve`. It asks for the replay first, and for failures and verdicts as their studies end.
+// The interactive page, for `hadr serve` and for `hadr.html`. It asks for the replay first, and for failures and
+// verdicts as their studies end.
 
 import { button, element, setText } from "./dom.js";
+import { Frame } from "./frame.js";
+import { Gallery } from "./gallery.js";
 import { heading } from "./lists.js";
 import { BEFORE, decidingFailure, failureOf, Playback } from "./playback.js";
 import { Player } from "./player.js";
+import { Requests } from "./requests.js";
 import { TrialPanel } from "./trying.js";
+import { VerdictPane } from "./verdicts.js";
 
-/** @import {Control, Design, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
-/** @import {ServerStatus, StudyAnswer, Target} from "./types.js" */
+/** @import {Control, Design, Editing, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
+/** @import {StudyAnswer, Target, Transport, WorkspaceStatus} from "./types.js" */
 
-/** The server's answer when an edit or a later request has ended its work. */
-const SUPERSEDED = 409;
-const RETRY_MILLISECONDS = 300;
-const DISCONNECTED = "The server does not answer. If it was stopped, run hadr serve again, and open its new address.";
+const HAS_ERRORS = "Correct the errors in the scenario first.";
+/** The route, the suffix of the file, and the label. */
+const DOWNLOADS = /** @type {const} */ ([
+  ["report", ".html", "Report"],
+  ["workbook", "-result.xlsx", "Workbook"],
+  ["result", "-result.json", "Result"],
+]);
 
-class LiveHost {
-  /** @param {HTMLElement} root */
-  constructor(root) {
+export class LiveHost {
+  /**
+   * @param {HTMLElement} root
+   * @param {Transport} transport
+   * @param {Editing} [editing]
+   */
+  constructor(root, transport, editing) {
     this.player = new Player(root, this);
     this.trying = new TrialPanel(() => this.refresh());
-    this.watching = element("span", "watching");
-    this.problem = element("pre", "problem");
-    this.problem.role = "alert";
-    this.problem.hidden = true;
-    this.warnings = element("pre");
-    this.warningBox = element(
-      "details",
-      "warnings",
-      element("summary", "", "The scenario has warnings"),
-      this.warnings,
+    this.requests = new Requests(transport, () => ({ variant: this.variant, settings: this.trying.settings() }));
+    this.frame = new Frame(root, this.player, this);
+    this.verdicts = new VerdictPane(this.requests, this, editing);
+    this.gallery = new Gallery(this.requests, (suffix, content) =>
+      this.frame.save(suffix, this.status?.problem ? HAS_ERRORS : content),
     );
-    this.warningBox.hidden = true;
+    this.frame.addView("Verdicts", this.verdicts.node);
+    this.frame.addView("Replay");
+    this.frame.addView("Charts", this.gallery.node, () => this.gallery.load());
+    for (const [route, suffix, label] of DOWNLOADS) {
+      this.frame.addDownload(label, suffix, () => this.download(route, suffix));
+    }
+    /** @type {((answer: StudyAnswer) => void) | undefined} */
+    this.onVerdicts = undefined;
     this.command = element("code", "command");
     this.second = button("second", () => this.arm(!this.isArmed), "+ Second failure here");
-    this.save = button("save", () => this.saveReport(), "Save report");
     const copy = button("plain", () => navigator.clipboard.writeText(this.command.textContent ?? ""), "copy");
 
-    const { header, title, main, left, controls } = this.player;
-    title.after(this.watching);
-    header.append(this.save);
-    main.prepend(this.problem, this.warningBox);
+    const { left, controls } = this.player;
     left.append(this.trying.node, element("div", "", heading("As a command", copy), this.command));
     controls.append(this.second);
     root.addEventListener("keydown", ({ key }) => {
       if (key === "Escape") this.arm(false);
     });
 
-    /** @type {ServerStatus | undefined} */
+    /** @type {WorkspaceStatus | undefined} */
     this.status = undefined;
     this.variants = [""];
     this.variant = "";
@@ -70,34 +80,26 @@ class LiveHost {
       });
     }
     this.isArmed = false;
-    this.isConnected = true;
-    /** @type {Map<string, number>} By route: how often it was asked. Only the last answer counts. */
-    this.requests = new Map();
+    /** Why the workspace does not answer. */
+    this.lost = "";
+    /** Whether the editor has a text that the workspace has not checked yet. */
+    this.isEdited = false;
 
-    /** @type {EventSource | undefined} */
-    this.events = undefined;
-    document.addEventListener("visibilitychange", () => this.listenWhileVisible());
-    this.listenWhileVisible();
+    transport.listen(
+      (status) => this.receive(status),
+      (reason) => {
+        this.lost = reason;
+        this.showStatus();
+      },
+    );
   }
 
-  /** Browsers allow six connections to a host, so a hidden tab frees its own. A new stream begins with the status. */
-  listenWhileVisible() {
-    this.events?.close();
-    if (document.hidden) return;
-    this.events = new EventSource("events");
-    this.events.addEventListener("message", ({ data }) => this.receive(JSON.parse(data)));
-    this.events.addEventListener("error", () => {
-      this.isConnected = false;
-      this.showProblem();
-    });
-  }
-
-  /** @param {ServerStatus} status */
+  /** @param {WorkspaceStatus} status */
   receive(status) {
     const earlier = this.status;
     this.status = status;
-    this.isConnected = true;
-    this.showProblem();
+    this.lost = "";
+    this.showStatus();
     if (status.version === 0) return;
     if (status.version !== earlier?.version) this.refresh().then(() => this.loadControls());
     else if (status.finished !== earlier.finished) this.loadStudy();
@@ -159,13 +161,17 @@ class LiveHost {
   /** After a change of the file, the design or a tried value. */
   async refresh() {
     const { player } = this;
-    const turn = this.nextTurn("refresh");
-    this.nextTurn("study");
+    const turn = this.requests.nextTurn("refresh");
+    this.requests.nextTurn("study");
+    this.verdicts.expire();
+    this.gallery.expire();
+    this.frame.showTried(this.trying.settings());
+    player.main.ariaBusy = "true";
     this.listed = null;
     player.objectives.expire();
     player.failures.node.ariaBusy = "true";
     const refusal = this.when ? await this.loadReplay(this.when, player.time) : "";
-    if (this.requests.get("refresh") !== turn) return;
+    if (!this.requests.isCurrent("refresh", turn)) return;
     this.lacksFailure = refusal !== "";
     await this.loadStudy();
   }
@@ -179,10 +185,10 @@ class LiveHost {
     let source = this.listed;
     let failure = namedFailure(source, when);
     let doubts = "";
-    if (failure) this.nextTurn("replay");
+    if (failure) this.requests.nextTurn("replay");
     else {
       /** @type {ReplayAnswer | string | undefined} */
-      const answer = await this.ask("replay", when);
+      const answer = await this.requests.ask("replay", { when });
       if (typeof answer !== "object") return answer ?? "";
       source = answer.document;
       failure = namedFailure(source, when) ?? source.designs[0]?.failures[0];
@@ -193,9 +199,10 @@ class LiveHost {
     this.when = failure.caption.when;
     this.arm(false);
     this.player.show(new Playback(source, design, failure), time);
+    this.player.main.ariaBusy = "false";
     this.player.say(doubts);
     /** @type {{command: string} | string | undefined} */
-    const answer = await this.ask("command", this.when);
+    const answer = await this.requests.ask("command", { when: this.when });
     if (typeof answer === "object") setText(this.command, answer.command);
     return "";
   }
@@ -203,18 +210,17 @@ class LiveHost {
   async loadStudy() {
     const { player } = this;
     /** @type {StudyAnswer | string | undefined} */
-    const answer = await this.ask("study");
+    const answer = await this.requests.ask("study");
     if (answer === undefined) return;
     if (typeof answer === "string" && this.variant && this.trying.values.size === 0) return this.selectDesign(0);
     this.refusal = typeof answer === "string" ? answer : "";
-    this.showProblem();
+    this.showStatus();
     if (typeof answer === "string") return;
 
     const { about } = answer;
     document.title = about.title || (this.status?.file ?? "hadr");
     setText(player.title, document.title);
-    setText(this.warnings, about.warnings.trimEnd());
-    this.warningBox.hidden = about.warnings === "";
+    this.frame.showWarnings(about.warnings);
     this.variants = about.tabs.map(({ variant }) => variant);
     const tabs = about.tabs.map((tab) => ({ ...tab, title: tab.variant || "baseline" }));
     player.showTabs(tabs, this.variants.indexOf(this.variant));
@@ -229,11 +235,16 @@ class LiveHost {
     if (about.is_judged) {
       player.objectives.show(design, about.doubts, this.beforeChange(design));
       this.trying.suggest(design?.objectives ?? []);
+      this.verdicts.show(answer, this.beforeChange(design));
+      this.gallery.offer(design, tabs.length > 1 && this.trying.values.size === 0);
+      this.onVerdicts?.(answer);
     }
     const worst = design && decidingFailure(design);
-    if (!worst) {
+    if (!worst && this.status?.is_result) {
+      player.say("This result has no replay.");
+    } else if (!worst) {
       this.refusal = about.doubts.join("\n") || "Nothing in this design can fail.";
-      this.showProblem();
+      this.showStatus();
     } else if (this.isOpening) {
       this.isOpening = !about.is_judged;
       await this.loadReplay(worst.caption.when);
@@ -259,73 +270,49 @@ class LiveHost {
 
   async loadControls() {
     /** @type {Control[] | string | undefined} */
-    const answer = await this.ask("controls");
+    const answer = await this.requests.ask("controls");
     if (typeof answer === "object") this.trying.offer(answer);
   }
 
-  async saveReport() {
-    if (this.save.ariaBusy === "true") return;
-    this.save.ariaBusy = "true";
-    setText(this.save, "Simulating…");
-    const response = await fetch(this.address("report")).catch(() => undefined);
-    if (response?.ok) {
-      const link = element("a");
-      link.href = URL.createObjectURL(await response.blob());
-      link.download = `${this.status?.file.replace(/^.*[/\\]|\.\w+$/g, "") || "report"}.html`;
-      link.click();
-    } else {
-      this.player.say(`The report was not saved: ${(await response?.text()) ?? DISCONNECTED}`);
-    }
-    this.save.ariaBusy = "false";
-    setText(this.save, "Save report");
+  /** @param {string} when */
+  watch(when) {
+    this.frame.showView("Replay").focus();
+    this.choose(when);
   }
 
-  showProblem() {
-    const text = this.isConnected ? (this.status?.problem ?? this.refusal) : DISCONNECTED;
-    setText(this.problem, text.trimEnd());
-    this.problem.hidden = text === "";
-    setText(this.watching, `${this.isConnected ? "watching" : "not watching"} ${this.status?.file ?? ""}`);
-    this.watching.classList.toggle("broken", text !== "");
+  resetTrial() {
+    this.trying.change(() => this.trying.values.clear());
   }
 
-  /**
-   * The JSON of a route, or why there is none. Undefined if the route has been asked again meanwhile.
-   * @template Answer
-   * @param {string} route
-   * @param {string} [when]
-   * @returns {Promise<Answer | string | undefined>}
-   */
-  async ask(route, when) {
-    const turn = this.nextTurn(route);
-    const address = this.address(route, when);
-    // Two tabs cancel each other's replay until one waits long enough.
-    for (let pause = RETRY_MILLISECONDS; this.requests.get(route) === turn; pause *= 2) {
-      const response = await fetch(address).catch(() => undefined);
-      const text = (await response?.text().catch(() => undefined)) ?? "";
-      if (this.requests.get(route) !== turn) break;
-      if (!text) return DISCONNECTED;
-      if (response?.status !== SUPERSEDED) return response?.ok ? JSON.parse(text) : text;
-      await new Promise((resolve) => setTimeout(resolve, pause));
-    }
-    return undefined;
+  stop() {
+    this.requests.ask("stop");
   }
 
-  /** @param {string} route */
-  nextTurn(route) {
-    const turn = (this.requests.get(route) ?? 0) + 1;
-    this.requests.set(route, turn);
-    return turn;
+  async resume() {
+    await this.requests.ask("resume");
+    await this.refresh();
+  }
+
+  /** @param {boolean} isEdited */
+  markEdited(isEdited) {
+    this.isEdited = isEdited;
+    this.showStatus();
   }
 
   /**
    * @param {string} route
-   * @param {string} [when]
+   * @param {string} suffix
    */
-  address(route, when) {
-    const query = new URLSearchParams({ variant: this.variant });
-    for (const setting of this.trying.settings()) query.append("set", setting);
-    if (when !== undefined) query.set("when", when);
-    return `${route}?${query}`;
+  async download(route, suffix) {
+    if (this.status?.problem) return this.frame.save(suffix, HAS_ERRORS);
+    this.frame.say("Preparing the file…");
+    this.frame.save(suffix, await this.requests.file(route));
+  }
+
+  showStatus() {
+    const problem = this.lost || (this.status?.problem ?? this.refusal);
+    const isStale = this.isEdited || Boolean(this.lost || this.status?.problem);
+    this.frame.showStatus(this.status, { problem, isStale, isLost: this.lost !== "" });
   }
 }
 
@@ -337,5 +324,3 @@ class LiveHost {
 function namedFailure(source, when) {
   return source?.designs[0]?.failures.find(({ caption }) => caption.when === when);
 }
-
-new LiveHost(document.getElementById("replay") ?? document.body);

@@ -1,4 +1,5 @@
-// The JSON that Rust writes: `view/replay/document.rs`, `results/replay/` and `cli/serve/routes.rs`.
+// The JSON that Rust writes: `view/replay/document.rs`, `results/replay/`, `view/page/explained.rs` and
+// `facade/live/`.
 // Times are in seconds since the failure. This file has only types, and is not part of a page.
 
 /**
@@ -146,9 +147,36 @@
 /** @typedef {{served: TrackId, degraded: TrackId, down: TrackId}} Users */
 /** @typedef {{users: Users, lacking: Record<string, TrackId>}} Total */
 
-/** @typedef {{file: string, version: number, problem: string | null, finished: number}} ServerStatus */
+/**
+ * How the page reaches its workspace: over HTTP, or in a worker.
+ * @typedef {object} Transport
+ * @property {(route: string, query: URLSearchParams) => Promise<Response>} request Rejects with a reason for people.
+ * @property {(onStatus: (status: WorkspaceStatus) => void, onLost: (reason: string) => void) => void} listen
+ */
+
+/**
+ * What a page with an editor can do to the scenario.
+ * @typedef {object} Editing
+ * @property {(line: number) => void} showLine
+ * @property {(diff: Hunk[]) => void} applyFix
+ */
+
+/**
+ * @typedef {object} WorkspaceStatus
+ * @property {string} file
+ * @property {number} version Counts the valid versions of the file.
+ * @property {string | null} problem
+ * @property {number} finished Counts the studies.
+ * @property {string | null} work The title of the study that is running.
+ * @property {Progress | null} progress
+ * @property {boolean} is_stopped
+ * @property {boolean} is_result Whether the file is a saved result.
+ */
+
+/** @typedef {{text: string, share: number | null}} Progress */
 /** @typedef {{doubts: string[], document: ReplayDocument}} ReplayAnswer */
-/** @typedef {{about: About, document: ReplayDocument | null}} StudyAnswer */
+/** @typedef {{about: About, document: ReplayDocument | null, explanation: Explanation | null}} StudyAnswer */
+/** @typedef {{kind: string, label: string, svg: string}} Chart */
 /** @typedef {{group: string, path: string, label: string, value: string, values: string[]}} Control */
 
 /**
@@ -159,6 +187,45 @@
  * @property {boolean} is_listed
  * @property {boolean} is_judged
  * @property {string[]} doubts
+ * @property {Record<string, number>} lines By each path of the explanation: its line in the current text.
+ */
+
+/**
+ * @typedef {object} Explanation
+ * @property {Verdict | null} verdict
+ * @property {string | null} word
+ * @property {string} tally
+ * @property {ExplainedObjective[]} objectives
+ * @property {string[]} notes
+ */
+
+/**
+ * @typedef {object} ExplainedObjective
+ * @property {string} name
+ * @property {Verdict} verdict
+ * @property {string} word
+ * @property {string} result
+ * @property {string | null} when
+ * @property {string | null} worst_case
+ * @property {string} reason
+ * @property {string[]} caveats
+ * @property {boolean} is_conditional Whether a condition could reverse it.
+ * @property {{text: string, paths: string[]}[]} conditions Each with the keys that settle it.
+ * @property {Term[]} terms The first has the headings.
+ * @property {string} remark Where the terms are from.
+ */
+
+/** @typedef {{texts: string[], path: string, is_assumed: boolean}} Term */
+/** @typedef {{line: number, removed: string[], added: string[]}} Hunk */
+
+/**
+ * @typedef {object} Fix
+ * @property {string} proposal
+ * @property {string} verified
+ * @property {string} cost
+ * @property {string[]} caveats
+ * @property {string[]} settings
+ * @property {Hunk[]} diff Empty if the text cannot be edited exactly.
  */
 
 export {};

@@ -1,0 +1,110 @@
+//! Shares a workspace among threads: one for each request, one for the file, and one for each lane of jobs.
+
+use hadr::live::{Answer, Outcome, Workspace};
+use serde_json::Value;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+/// How long a request may wait for its job, and what it is told then.
+const REPLAY_LIMIT: (Duration, &str) =
+    (Duration::from_secs(60), "this replay takes more than a minute: use `hadr run`");
+/// All other studies wait for such a job, even if its page has been closed.
+const STUDY_LIMIT: (Duration, &str) =
+    (Duration::from_secs(600), "this study takes more than ten minutes: use `hadr run` or `hadr explain`");
+/// How often a page hears of the progress of a study.
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+
+pub struct Host {
+    threads: usize,
+    state: Mutex<State>,
+    changed: Condvar,
+}
+
+struct State {
+    workspace: Workspace,
+    /// By lane.
+    running: [Option<Running>; Workspace::LANES],
+}
+
+struct Running {
+    key: String,
+    stop: Arc<AtomicBool>,
+    progress: Value,
+}
+
+impl Host {
+    pub fn new(file: &str, threads: usize) -> Self {
+        let state = State { workspace: Workspace::new(file), running: Default::default() };
+        Self { threads, state: Mutex::new(state), changed: Condvar::new() }
+    }
+
+    /// Changes the workspace, and cancels the jobs that it no longer wants.
+    pub fn update<T>(&self, change: impl FnOnce(&mut Workspace) -> T) -> T {
+        let mut state = self.state();
+        let result = change(&mut state.workspace);
+        for (running, wanted) in state.running.iter().zip(state.workspace.jobs()) {
+            if let Some(running) = running
+                && wanted.is_none_or(|job| job.key() != running.key)
+            {
+                running.stop.store(true, SeqCst);
+            }
+        }
+        self.changed.notify_all();
+        result
+    }
+
+    pub fn answer(&self, route: &str, query: &str) -> Answer {
+        let (limit, reason) = if route == "replay" { REPLAY_LIMIT } else { STUDY_LIMIT };
+        let reply = self.update(|workspace| workspace.answer(route, query));
+        drop(self.changed.wait_timeout_while(self.state(), limit, |_| !reply.is_ready()));
+        if !reply.is_ready() {
+            self.update(|workspace| workspace.abandon(&reply, reason));
+        }
+        reply.render()
+    }
+
+    /// What the page must know to stay current. It waits up to `patience` for that to differ from `known`.
+    pub fn status(&self, known: &Value, patience: Duration) -> Value {
+        let describe = |state: &State, progress: &Value| {
+            let mut status = state.workspace.status();
+            status["progress"] = progress.clone();
+            status
+        };
+        let patience = if known["work"].is_null() { patience } else { PROGRESS_INTERVAL };
+        let is_known = |state: &mut State| describe(state, &known["progress"]) == *known;
+        let waited = self.changed.wait_timeout_while(self.state(), patience, is_known);
+        let (state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+        let [study, _] = &state.running;
+        describe(&state, study.as_ref().map_or(&Value::Null, |study| &study.progress))
+    }
+
+    /// Runs the jobs of a lane, and never returns.
+    pub fn run_jobs(&self, lane: usize) {
+        loop {
+            let is_idle = |state: &mut State| state.workspace.jobs()[lane].is_none();
+            let mut state = self.changed.wait_while(self.state(), is_idle).unwrap_or_else(PoisonError::into_inner);
+            let job = state.workspace.jobs()[lane].expect("the lane is not idle").clone();
+            let stop = Arc::default();
+            state.running[lane] = Some(Running { key: job.key(), stop: Arc::clone(&stop), progress: Value::Null });
+            drop(state);
+
+            let on_progress = |progress| {
+                if let Some(running) = &mut self.state().running[lane] {
+                    running.progress = progress;
+                }
+            };
+            // A defect that one design meets must not end the server.
+            let defect = |_| Some(Outcome::failed("hadr failed on this design: see its terminal, and report the file"));
+            let outcome = catch_unwind(AssertUnwindSafe(|| job.run(self.threads, &stop, &on_progress)));
+            self.state().running[lane] = None;
+            self.update(|workspace| workspace.finish(lane, &job.key(), outcome.unwrap_or_else(defect)));
+        }
+    }
+
+    /// No panic leaves the state half changed.
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

@@ -1,0 +1,147 @@
+//! One simulation that the page needs.
+
+use super::outcome::Outcome;
+use crate::facade::explain::Inquiry;
+use crate::facade::model::Model;
+use crate::facade::session::Event;
+use crate::facade::study::Study;
+use hadr_core::phrase::one_line;
+use hadr_results::{Error, Report};
+use hadr_scenario::model::serialize::scenario_digest;
+use hadr_study::{Phase, Progress};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
+use std::sync::{Mutex, PoisonError};
+
+/// It is serializable, so that a worker without shared memory can run it.
+#[derive(Clone, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Job {
+    model: Model,
+    digest: String,
+    extent: Extent,
+}
+
+/// How much of a design is simulated.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) enum Extent {
+    /// The failure of this name, with mean times.
+    Failure(String),
+    /// All failures, with mean times.
+    Failures,
+    /// The whole study.
+    Verdicts,
+    /// The search for changes that meet the objective of this name.
+    Fixes(String),
+}
+
+impl Job {
+    /// The whole study of a model.
+    pub(super) fn study(model: &Model) -> Self {
+        let mut inputs = String::new();
+        for design in model.designs() {
+            inputs.extend(std::iter::once(&design.scenario).chain(&design.guesses).map(scenario_digest));
+            // Confirming a guess or stating a default changes no figure, but it changes what a verdict rests on.
+            inputs += &json!([design.name, design.assumed, design.stated_paths()]).to_string();
+        }
+        Self { model: model.clone(), digest: digest(&inputs), extent: Extent::Verdicts }
+    }
+
+    /// A job whose outcome edits the text or cites its lines, and so holds only for that very text.
+    pub(super) fn for_text(model: &Model, extent: Extent) -> Self {
+        Self { model: model.clone(), digest: digest(&json!(model).to_string()), extent }
+    }
+
+    pub(super) fn text_digest(&self) -> String {
+        digest(&self.model.current_text().unwrap_or_default().1)
+    }
+
+    pub(super) fn with_extent(&self, extent: Extent) -> Self {
+        Self { extent, ..self.clone() }
+    }
+
+    /// Equal for jobs that have equal outcomes.
+    pub fn key(&self) -> String {
+        self.key_of(&self.extent)
+    }
+
+    pub(super) fn key_of(&self, extent: &Extent) -> String {
+        format!("{} {extent:?}", self.digest)
+    }
+
+    pub(super) fn is_replay(&self) -> bool {
+        matches!(self.extent, Extent::Failure(_))
+    }
+
+    /// What it does, for people.
+    pub(super) fn title(&self) -> String {
+        one_line(&match (&self.extent, self.model.designs()) {
+            (Extent::Fixes(objective), _) => format!("Finding a fix for {objective}"),
+            (_, [design]) if design.name.is_empty() => "Simulating".into(),
+            (_, [design]) => format!("Simulating {}", design.name),
+            _ => "Comparing the designs".into(),
+        })
+    }
+
+    /// None if `stop` has ended it. `on_progress` gets the `Progress` of `player/types.js`.
+    pub fn run(&self, threads: usize, stop: &AtomicBool, on_progress: &(dyn Fn(Value) + Sync)) -> Option<Outcome> {
+        let stage = Mutex::new(String::new());
+        let on_event = |event: Event| {
+            let mut stage = stage.lock().unwrap_or_else(PoisonError::into_inner);
+            match event {
+                Event::Design { number, of, .. } if of > 1 => *stage = format!("{number} of {of}, "),
+                Event::FixSearch { tried, .. } => *stage = format!("try {}, ", tried + 1),
+                Event::Progress(progress) => on_progress(describe(&stage, progress)),
+                _ => {}
+            }
+        };
+        let outcome = self.simulate(&|| Study::new(&self.model).threads(threads).cancel_on(stop).on_event(on_event));
+        (!stop.load(SeqCst)).then(|| outcome.unwrap_or_else(|error| Outcome::failed(&error.to_string())))
+    }
+
+    fn simulate<'a>(&self, study: &dyn Fn() -> Study<'a>) -> Result<Outcome, Error> {
+        let with_mean_times = || study().trials(0).without_annual_estimate();
+        Ok(match &self.extent {
+            Extent::Failure(name) => Outcome::of_failures(&replay(&with_mean_times, &self.model.failure_name(name))?),
+            Extent::Failures => Outcome::of_failures(&with_mean_times().run()?),
+            Extent::Verdicts => Outcome { text_digest: self.text_digest(), ..Outcome::of_study(&study().run()?) },
+            Extent::Fixes(objective) => {
+                let explanation = study().without_percentiles().explain(&Inquiry::default().objective(&**objective))?;
+                Outcome {
+                    explanation: Some(hadr_view::explained_fixes(&explanation).to_string()),
+                    ..Outcome::default()
+                }
+            }
+        })
+    }
+}
+
+fn digest(text: &str) -> String {
+    Sha256::digest(text).iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+/// Takes the names that `--timeline` takes. Only a stored one spares the trials of all other failures.
+fn replay<'a>(study: &dyn Fn() -> Study<'a>, when: &str) -> Result<Report, Error> {
+    let report = study().only(when).run()?;
+    if !report.losses.is_empty() || !report.exceeded_limits.is_empty() || report.interrupted {
+        return Ok(report);
+    }
+    match hadr_view::which(&study().run()?, Some(when)) {
+        Ok(name) => study().only(name).run(),
+        Err(_) => Ok(report),
+    }
+}
+
+fn describe(stage: &str, Progress { phase, done, expected, .. }: Progress) -> Value {
+    let name = match phase {
+        Phase::Failures => "single failures",
+        Phase::Pairs => "double failures",
+        Phase::Starts => "worst times",
+        Phase::Annual => "annual downtime",
+        _ => "rare failures",
+    };
+    let share = (expected > 0 && phase != Phase::Planning).then(|| done as f64 / expected as f64);
+    json!({"text": format!("{stage}{name}"), "share": share})
+}

@@ -1,0 +1,73 @@
+//! What a job leaves for the page. Its large parts are JSON already, so an answer only copies them.
+
+use hadr_results::{Held, Report};
+use serde::{Deserialize, Serialize};
+
+/// The result of a job. It is serializable, so that it can leave a worker.
+#[derive(Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Outcome {
+    /// The replays.
+    pub(super) document: Option<String>,
+    /// The names of the failures in `document`.
+    pub(super) failures: Vec<String>,
+    /// The objectives that are met, and all.
+    pub(super) tally: [usize; 2],
+    pub(super) is_overloaded: bool,
+    /// Why its figures are missing or doubtful.
+    pub(super) doubts: Vec<String>,
+    /// The verdicts with their reasons, or the fixes of an objective.
+    pub(super) explanation: Option<String>,
+    /// The saved result of a whole study.
+    pub(super) result: Option<String>,
+    /// The keys that `explanation` names.
+    pub(super) paths: Vec<String>,
+    /// The digest of the text whose lines `result` cites.
+    pub(super) text_digest: String,
+    pub(super) has_failed: bool,
+}
+
+impl Outcome {
+    /// That of a job which ended without a result. `reason` is for people.
+    pub fn failed(reason: &str) -> Self {
+        Self { doubts: vec![reason.into()], has_failed: true, ..Self::default() }
+    }
+
+    pub(super) fn of_failures(report: &Report) -> Self {
+        let document = hadr_view::replay::document(report).unwrap_or_default();
+        let failures = document["designs"][0]["failures"].as_array().into_iter().flatten();
+        let met = report.objectives.iter().filter(|objective| objective.verdict == Held::Met).count();
+        let unstable =
+            report.unsettled.iter().map(|what| format!("do not trust these figures: {what} did not stabilize"));
+        Self {
+            failures: failures.filter_map(|failure| failure["caption"]["when"].as_str()).map(Into::into).collect(),
+            document: Some(document.to_string()),
+            tally: [met, report.objectives.len()],
+            is_overloaded: document["designs"][0]["overload"].is_string(),
+            doubts: report.exceeded_limits.iter().cloned().chain(unstable).chain(hadr_view::caveats(report)).collect(),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn of_study(report: &Report) -> Self {
+        let (explanation, paths) = hadr_view::explained_verdicts(report);
+        Self {
+            explanation: Some(explanation.to_string()),
+            paths,
+            result: Some(hadr_view::json(report)),
+            ..Self::of_failures(report)
+        }
+    }
+
+    pub(super) fn result(&self) -> &str {
+        self.result.as_deref().expect("a whole study has a result")
+    }
+
+    pub(super) fn report(&self) -> Result<Report, String> {
+        hadr_results::from_json(self.result()).map_err(|error| error.to_string())
+    }
+
+    pub(super) fn bytes(&self) -> usize {
+        [&self.document, &self.explanation, &self.result].into_iter().flatten().map(String::len).sum()
+    }
+}

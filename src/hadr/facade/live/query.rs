@@ -1,0 +1,50 @@
+//! The parameters of a request.
+
+use hadr_core::phrase::quote;
+use hadr_scenario::Setting;
+
+/// A design of the scenario, with the values that are being tried.
+#[derive(Clone, Default)]
+pub(super) struct Choice {
+    pub variant: String,
+    pub settings: Vec<Setting>,
+}
+
+/// `variant=NAME&set=PATH=VALUE&when=FAILURE`, of which `set` can be repeated, and the parameters of single routes.
+#[derive(Default)]
+pub(super) struct Query {
+    pub choice: Choice,
+    pub when: String,
+    pub objective: String,
+    /// The kind of a chart.
+    pub kind: String,
+    /// `designs=all`: whether a chart compares the designs of the file.
+    pub compares_designs: bool,
+}
+
+impl Query {
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let mut query = Self::default();
+        for (key, value) in form_urlencoded::parse(text.as_bytes()) {
+            match &*key {
+                "variant" => query.choice.variant = value.into(),
+                "when" => query.when = value.into(),
+                "objective" => query.objective = value.into(),
+                "kind" => query.kind = value.into(),
+                "designs" if value == "all" => query.compares_designs = true,
+                "designs" => return Err("`designs` can only be `all`".into()),
+                "set" => {
+                    let invalid = |help| format!("{} is no setting: {help}", quote(&value));
+                    query.choice.settings.push(value.parse().map_err(invalid)?);
+                }
+                _ => return Err(format!("unknown parameter {}", quote(&key))),
+            }
+        }
+        Ok(query)
+    }
+
+    /// None for the deciding failure.
+    pub fn failure(&self) -> Option<&str> {
+        Some(&*self.when).filter(|name| !name.is_empty())
+    }
+}

@@ -1,0 +1,187 @@
+//! The fixed routes of the page, whose answers `player/types.js` describes. None names a file or takes a scenario.
+
+use super::charts;
+use super::job::{Extent, Job};
+use super::outcome::Outcome;
+use super::query::{Choice, Query};
+use super::reply::{Answer, Reply, Ticket, ready_ticket};
+use super::scenario::Live;
+use super::workspace::Workspace;
+use hadr_core::phrase::quote;
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+/// The number of designs that are studied in advance. A later design is studied only when it is selected.
+const STUDIED_DESIGNS: usize = 12;
+
+impl Workspace {
+    /// `query` is encoded as in a URL.
+    pub fn answer(&mut self, route: &str, query: &str) -> Reply {
+        let answer = match route {
+            "study" => study,
+            "replay" => replay,
+            "command" => command,
+            "controls" => controls,
+            "fixes" => fixes,
+            "charts" => all_charts,
+            "chart" => chart,
+            "report" => report,
+            "workbook" => workbook,
+            "result" => result,
+            "stop" => stop,
+            "resume" => resume,
+            _ => return Reply::now(|| Ok(Answer::not_found())),
+        };
+        Query::parse(query).and_then(|query| answer(self, query)).unwrap_or_else(|reason| Reply::now(|| Err(reason)))
+    }
+}
+
+/// The results of all designs so far. Plans the missing studies, beginning with the chosen design.
+fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    if let Some((title, outcome)) = &workspace.saved {
+        let about =
+            json!({"title": title, "warnings": "", "tabs": [tab("", Some(outcome))], "is_judged": true, "lines": {}});
+        return Ok(study_reply(about, Some(Arc::clone(outcome))));
+    }
+    let chosen = select(workspace, &query.choice)?;
+    let model = chosen.model();
+    let verdicts = Job::study(model);
+    let failures = verdicts.with_extent(Extent::Failures);
+    let mut studies = vec![(query.choice.clone(), failures.clone()), (query.choice, verdicts.clone())];
+    let mut tabs = Vec::new();
+    for variant in workspace.scenario()?.model().designs().iter().map(|design| &design.name) {
+        let mut key = verdicts.key();
+        if *variant != model.design().name {
+            let choice = Choice { variant: variant.clone(), settings: Vec::new() };
+            let job = Job::study(select(workspace, &choice)?.model());
+            key = job.key();
+            if tabs.len() < STUDIED_DESIGNS {
+                studies.push((choice, job));
+            }
+        }
+        tabs.push(tab(variant, workspace.outcome(&key).as_deref()));
+    }
+    workspace.plan(studies);
+
+    let judged = workspace.outcome(&verdicts.key());
+    let about = json!({
+        "title": model.design().scenario.title,
+        "warnings": model.warnings().render(false),
+        "tabs": tabs,
+        "is_judged": judged.is_some(),
+        "lines": chosen.lines(judged.as_ref().map_or(&[], |outcome| &outcome.paths)),
+    });
+    Ok(study_reply(about, judged.or_else(|| workspace.outcome(&failures.key()))))
+}
+
+fn tab(variant: &str, outcome: Option<&Outcome>) -> Value {
+    let (tally, is_overloaded) = outcome.map(|outcome| (outcome.tally, outcome.is_overloaded)).unzip();
+    json!({"variant": variant, "tally": tally, "is_overloaded": is_overloaded})
+}
+
+fn study_reply(mut about: Value, outcome: Option<Arc<Outcome>>) -> Reply {
+    Reply::now(move || {
+        about["is_listed"] = json!(outcome.is_some());
+        let outcome = outcome.unwrap_or_default();
+        about["doubts"] = json!(outcome.doubts);
+        let [document, explanation] = [&outcome.document, &outcome.explanation].map(or_null);
+        Ok(Answer::json(format!(r#"{{"about":{about},"document":{document},"explanation":{explanation}}}"#)))
+    })
+}
+
+fn replay(workspace: &mut Workspace, Query { choice, when, .. }: Query) -> Result<Reply, String> {
+    let job = Job::study(select(workspace, &choice)?.model());
+    let studied = [Extent::Verdicts, Extent::Failures].map(|extent| workspace.outcome(&job.key_of(&extent)));
+    let ticket = match studied.into_iter().flatten().find(|outcome| outcome.failures.contains(&when)) {
+        Some(outcome) => ready_ticket(outcome),
+        None => workspace.request(job.with_extent(Extent::Failure(when.clone())))?,
+    };
+    Ok(Reply::after(ticket, move |Outcome { failures, doubts, document, .. }| {
+        if failures.is_empty() {
+            let unknown = || format!("this design has no failure {}", quote(&when));
+            return Err(doubts.first().cloned().unwrap_or_else(unknown));
+        }
+        Ok(Answer::json(format!(r#"{{"doubts":{},"document":{}}}"#, json!(doubts), or_null(document))))
+    }))
+}
+
+fn command(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    let design = select(workspace, &query.choice)?;
+    Ok(Reply::now(move || Ok(Answer::json(json!({"command": design.command(&query.when)})))))
+}
+
+/// The controls of the design as the file has it.
+fn controls(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    let design = select(workspace, &Choice { settings: Vec::new(), ..query.choice })?;
+    Ok(Reply::now(move || Ok(Answer::json(design.controls()))))
+}
+
+fn fixes(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    let job = Job::for_text(select(workspace, &query.choice)?.model(), Extent::Fixes(query.objective));
+    Ok(Reply::after(workspace.request(job)?, |outcome| Ok(Answer::json(or_null(&outcome.explanation)))))
+}
+
+fn all_charts(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    let ticket = request_study(workspace, &query)?;
+    Ok(Reply::after(ticket, move |outcome| Ok(Answer::json(charts::all(&outcome.report()?, &query)))))
+}
+
+fn chart(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    let ticket = request_study(workspace, &query)?;
+    Ok(Reply::after(ticket, move |outcome| Ok(Answer::new("image/png", charts::png(&outcome.report()?, &query)?))))
+}
+
+fn report(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    download(workspace, query, |outcome| Ok(Answer::new("text/html", hadr_view::page(&outcome.report()?))))
+}
+
+fn workbook(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+    download(workspace, query, |outcome| Ok(Answer::new(XLSX, hadr_view::workbook(&outcome.report()?)?)))
+}
+
+fn result(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    download(workspace, query, |outcome| Ok(Answer::json(outcome.result())))
+}
+
+fn stop(workspace: &mut Workspace, _: Query) -> Result<Reply, String> {
+    workspace.stop();
+    Ok(Reply::now(|| Ok(Answer::json("{}"))))
+}
+
+fn resume(workspace: &mut Workspace, _: Query) -> Result<Reply, String> {
+    workspace.resume();
+    Ok(Reply::now(|| Ok(Answer::json("{}"))))
+}
+
+fn download(
+    workspace: &mut Workspace,
+    query: Query,
+    render: fn(&Outcome) -> Result<Answer, String>,
+) -> Result<Reply, String> {
+    Ok(Reply::after(request_study(workspace, &Query { compares_designs: true, ..query })?, render))
+}
+
+/// Values that are being tried belong to the chosen design, so their study has no other.
+fn request_study(workspace: &mut Workspace, query: &Query) -> Result<Ticket, String> {
+    if let Some((_, outcome)) = &workspace.saved {
+        return Ok(ready_ticket(Arc::clone(outcome)));
+    }
+    let is_of_file = query.compares_designs && query.choice.settings.is_empty();
+    let scenario = if is_of_file { workspace.scenario()? } else { select(workspace, &query.choice)? };
+    let job = Job::study(scenario.model());
+    let cites_this_text = workspace.outcome(&job.key()).is_some_and(|known| known.text_digest == job.text_digest());
+    // Unlike the charts of one design, a download has line numbers, which a mere comment can change.
+    if query.compares_designs && !cites_this_text {
+        return workspace.request(Job::for_text(scenario.model(), Extent::Verdicts));
+    }
+    workspace.request(job)
+}
+
+fn select(workspace: &Workspace, choice: &Choice) -> Result<Live, String> {
+    workspace.scenario()?.select(&choice.variant, &choice.settings).map_err(|error| error.to_string())
+}
+
+fn or_null(json: &Option<String>) -> &str {
+    json.as_deref().unwrap_or("null")
+}

@@ -1,0 +1,71 @@
+//! A checked scenario, or one design of it.
+
+use super::controls;
+use crate::facade::model::Model;
+use hadr_core::phrase::{design_options, one_line, shell_option};
+use hadr_input::legacy;
+use hadr_results::Error;
+use hadr_scenario::{Problems, Setting, Severity};
+use serde_json::Value;
+
+/// A scenario that a page shows, or one design of it. It reads no file.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Live {
+    model: Model,
+}
+
+impl Live {
+    /// Refuses a scenario of 0.1, whose conversion would read the files that it names.
+    pub fn open(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Self, Error> {
+        let text = hadr_core::text::decode(bytes);
+        if legacy::is_marked(&text) {
+            let mut problems = Problems::of(name).about(&text);
+            let help =
+                "convert a scenario with `hadr import FILE -o scenario.yaml`, or open a result with `hadr report`";
+            problems.on_line(Severity::Error, 0, "a file of hadr 0.1 cannot be served", help);
+            return Err(problems.into());
+        }
+        Ok(Self { model: Model::parse_with(name, bytes, settings)? })
+    }
+
+    /// One design, as `--variant` and `-P` give it. The empty name is the baseline.
+    pub(super) fn select(&self, variant: &str, settings: &[Setting]) -> Result<Self, Error> {
+        let model = self.model.variant(variant)?;
+        Ok(Self { model: if settings.is_empty() { model } else { model.set_all(settings)? } })
+    }
+
+    /// What to simulate.
+    pub fn model(&self) -> &Model {
+        &self.model
+    }
+
+    /// By path: the line that states it, or else that of the entry which would.
+    pub(super) fn lines(&self, paths: &[String]) -> Value {
+        let design = self.model.design();
+        paths.iter().filter_map(|path| Some((path, design.locate(path).line.or_else(|| design.line(path))?))).collect()
+    }
+
+    /// The values to offer for a trial, as JSON.
+    pub(super) fn controls(&self) -> Value {
+        controls::all(&self.model)
+    }
+
+    /// The command that prints the timeline of a failure of this design.
+    pub(super) fn command(&self, when: &str) -> String {
+        let name = one_line(self.model.name());
+        let path = if name.starts_with('-') { format!("./{name}") } else { name };
+        let file = shlex::try_quote(&path).unwrap_or_default().into_owned();
+        let variant = Some(&*self.model.design().name).filter(|name| !name.is_empty());
+        let settings: Vec<(String, String)> =
+            self.model.settings().iter().map(|setting| (setting.path.clone(), setting.value.clone())).collect();
+        let options = design_options(variant, &settings);
+        let words = ["hadr run".into(), file].into_iter().chain(options).chain([shell_option("--timeline", when)]);
+        words.collect::<Vec<_>>().join(" ")
+    }
+
+    /// The page, and the sources that its content security policy must allow.
+    pub fn page() -> (String, String) {
+        hadr_view::live_page()
+    }
+}

@@ -1,0 +1,205 @@
+//! The last valid scenario, the jobs that the page is waiting for, and the outcomes so far.
+//!
+//! Outcomes are kept under the key of their job, so an edit repeats only those that it changes.
+
+use super::job::{Extent, Job};
+use super::outcome::Outcome;
+use super::query::Choice;
+use super::reply::{Reply, Ticket, ready_ticket};
+use super::scenario::Live;
+use hadr_results::Report;
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+/// The oldest outcomes are dropped beyond either.
+const OUTCOMES: usize = 500;
+const OUTCOME_BYTES: usize = 100_000_000;
+/// The most studies and searches that requests can wait for. Each takes one of a browser's six connections.
+const REQUESTS: usize = 3;
+
+/// All that a host knows about one file.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Workspace {
+    file: String,
+    scenario: Option<Live>,
+    /// A saved result with its title, which is shown instead of a scenario.
+    pub(super) saved: Option<(String, Arc<Outcome>)>,
+    /// Counts the valid versions of the file.
+    version: u64,
+    /// Why the file is not the scenario.
+    problem: Option<String>,
+    /// The studies to run in the background, the most urgent first. They stay here when they are done.
+    planned: Vec<(Choice, Job)>,
+    /// Whether the user has stopped the planned studies.
+    is_stopped: bool,
+    /// The jobs that requests wait for, the oldest first. They go before the planned ones. At most one is a replay.
+    requested: Vec<(Job, Ticket)>,
+    /// With the keys of their jobs, the oldest first.
+    outcomes: Vec<(String, Arc<Outcome>)>,
+    /// Count the finished and the canceled jobs, other than replays.
+    finished: u64,
+    canceled: u64,
+}
+
+impl Workspace {
+    /// How many jobs run side by side: a study, and a replay that does not wait for it.
+    pub const LANES: usize = 2;
+
+    /// It has no scenario yet.
+    pub fn new(file: &str) -> Self {
+        Self { file: file.into(), ..Self::default() }
+    }
+
+    /// It shows a saved result, and has no jobs.
+    pub fn of_result(file: &str, report: &Report) -> Self {
+        let saved = (report.title.clone(), Arc::new(Outcome::of_study(report)));
+        Self { saved: Some(saved), version: 1, ..Self::new(file) }
+    }
+
+    /// Cancels all work, except a study of a design that is still the same.
+    pub fn replace(&mut self, scenario: Live) {
+        let is_same = |(choice, job): &&(Choice, Job)| {
+            let design = scenario.select(&choice.variant, &choice.settings);
+            design.is_ok_and(|design| Job::study(design.model()).key() == job.key_of(&Extent::Verdicts))
+        };
+        self.planned = Vec::from_iter(self.next_planned().filter(is_same).cloned());
+        self.end_requests(&|_, _| true, None);
+        self.scenario = Some(scenario);
+        self.version += 1;
+        self.problem = None;
+        self.is_stopped = false;
+    }
+
+    /// The last valid scenario stays.
+    pub fn report_problem(&mut self, text: String) {
+        self.problem = Some(text);
+    }
+
+    /// What the page must know to stay current.
+    pub fn status(&self) -> Value {
+        json!({
+            "file": self.file,
+            "version": self.version,
+            "problem": self.problem,
+            "finished": self.finished,
+            "canceled": self.canceled,
+            "work": self.next_study().map(Job::title),
+            "is_stopped": self.is_stopped && self.next_planned().is_some(),
+            "is_result": self.saved.is_some(),
+        })
+    }
+
+    /// By lane: the job that should be running now. The host cancels any other.
+    pub fn jobs(&self) -> [Option<&Job>; Self::LANES] {
+        [self.next_study(), self.requested_jobs().find(|job| job.is_replay())]
+    }
+
+    /// Takes the outcome of the job with this key, or none if it was canceled.
+    pub fn finish(&mut self, lane: usize, key: &str, outcome: Option<Outcome>) {
+        let is_study = lane == 0;
+        let Some(outcome) = outcome.map(Arc::new) else {
+            self.canceled += u64::from(is_study);
+            return;
+        };
+        self.finished += u64::from(is_study);
+        self.end_requests(&|job, _| job.key() == key, Some(&outcome));
+        // Repeating a request tries it again. A planned study would be tried forever.
+        if !outcome.has_failed || self.is_planned(key) {
+            self.store(key, outcome);
+        }
+    }
+
+    /// Cancels the job that a reply waits for, and makes the reply a refusal with this reason.
+    pub fn abandon(&mut self, reply: &Reply, reason: &str) {
+        if let Some(awaited) = &reply.awaited {
+            self.end_requests(&|_, ticket| Arc::ptr_eq(ticket, awaited), Some(&Arc::new(Outcome::failed(reason))));
+        }
+    }
+
+    pub(super) fn scenario(&self) -> Result<Live, String> {
+        let reason = if self.saved.is_some() {
+            "a saved result cannot be simulated further: open its scenario"
+        } else {
+            "the scenario has errors"
+        };
+        self.scenario.clone().ok_or_else(|| reason.into())
+    }
+
+    pub(super) fn outcome(&self, key: &str) -> Option<Arc<Outcome>> {
+        self.outcomes.iter().find(|(known, _)| known == key).map(|(_, outcome)| Arc::clone(outcome))
+    }
+
+    /// Replaces the studies to run, of which the first is the most urgent. Turning to another design resumes them.
+    pub(super) fn plan(&mut self, studies: Vec<(Choice, Job)>) {
+        let first_key = |studies: &[(Choice, Job)]| studies.first().map(|(_, job)| job.key());
+        self.is_stopped &= first_key(&studies) == first_key(&self.planned);
+        self.planned = studies;
+    }
+
+    /// A new replay ends any earlier one.
+    pub(super) fn request(&mut self, job: Job) -> Result<Ticket, String> {
+        let key = job.key();
+        if let Some(outcome) = self.outcome(&key) {
+            return Ok(ready_ticket(outcome));
+        }
+        if let Some((_, ticket)) = self.requested.iter().find(|(other, _)| other.key() == key) {
+            return Ok(Arc::clone(ticket));
+        }
+        if job.is_replay() {
+            self.end_requests(&|other, _| other.is_replay(), None);
+        } else if self.requested_jobs().filter(|other| !other.is_replay()).count() >= REQUESTS {
+            return Err("other work is waiting: try again when it is done, or stop it".into());
+        }
+        let ticket = Ticket::default();
+        self.requested.push((job, Arc::clone(&ticket)));
+        Ok(ticket)
+    }
+
+    pub(super) fn stop(&mut self) {
+        self.end_requests(&|job, _| !job.is_replay(), None);
+        self.is_stopped = true;
+    }
+
+    /// Also tries the failed studies again.
+    pub(super) fn resume(&mut self) {
+        self.outcomes.retain(|(_, outcome)| !outcome.has_failed);
+        self.is_stopped = false;
+    }
+
+    fn requested_jobs(&self) -> impl Iterator<Item = &Job> {
+        self.requested.iter().map(|(job, _)| job)
+    }
+
+    fn next_study(&self) -> Option<&Job> {
+        let planned = self.next_planned().filter(|_| !self.is_stopped).map(|(_, job)| job);
+        self.requested_jobs().find(|job| !job.is_replay()).or(planned)
+    }
+
+    fn next_planned(&self) -> Option<&(Choice, Job)> {
+        // A whole study includes all failures.
+        let is_done = |job: &Job| self.outcome(&job.key()).or(self.outcome(&job.key_of(&Extent::Verdicts))).is_some();
+        self.planned.iter().find(|(_, job)| !is_done(job))
+    }
+
+    fn is_planned(&self, key: &str) -> bool {
+        self.planned.iter().any(|(_, job)| job.key() == key)
+    }
+
+    fn end_requests(&mut self, is_ended: &dyn Fn(&Job, &Ticket) -> bool, outcome: Option<&Arc<Outcome>>) {
+        for (_, ticket) in self.requested.extract_if(.., |(job, ticket)| is_ended(job, ticket)) {
+            assert!(ticket.set(outcome.cloned()).is_ok(), "a request ends once");
+        }
+    }
+
+    /// The outcomes of planned studies are never dropped, since they would be computed again at once.
+    fn store(&mut self, key: &str, outcome: Arc<Outcome>) {
+        self.outcomes.push((key.into(), outcome));
+        let mut bytes: usize = self.outcomes.iter().map(|(_, outcome)| outcome.bytes()).sum();
+        while (self.outcomes.len() > OUTCOMES || bytes > OUTCOME_BYTES)
+            && let Some(oldest) = self.outcomes.iter().position(|(key, _)| !self.is_planned(key))
+        {
+            bytes -= self.outcomes.remove(oldest).1.bytes();
+        }
+    }
+}

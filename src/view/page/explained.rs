@@ -1,0 +1,114 @@
+//! Verdicts with their reasons, and fixes, as JSON for the interactive page. `player/types.js` describes both.
+//!
+//! They name keys but no lines, since a result outlives an edit that only moves lines.
+
+use crate::format::markup::Backticks;
+use crate::format::terms;
+use crate::objective::conditions::Conditions;
+use crate::objective::summary::{Judgment, Summary};
+use crate::objective::verdicts::sentence;
+use crate::objective::{explanation, objectives, reason, reason_lines};
+use hadr_results::objective::condition::{VerdictCondition, clauses};
+use hadr_results::objective::reason::Reason;
+use hadr_results::studies::explanation::Explanation;
+use hadr_results::{Report, Verdict};
+use serde_json::{Value, json};
+
+/// Also returns the paths of all keys that it names.
+pub fn explained_verdicts(report: &Report) -> (Value, Vec<String>) {
+    let summary = Summary::of(report);
+    let mut writer = Writer { report, backticks: Backticks::of(report), paths: Vec::new() };
+    let ordered: Vec<&Verdict> = summary.objectives.iter().map(|judgment| judgment.objective).collect();
+    let objectives: Vec<Value> = summary.objectives.iter().map(|judgment| writer.objective(judgment)).collect();
+    // Each objective lists all of its conditions, with their keys.
+    let shared = Conditions::of(report, &ordered).shared();
+    let notes = summary.notes.iter().map(|note| &note.text).filter(|text| !shared.contains(text));
+    let notes = notes.chain(&summary.downtime_doubts);
+    let verdicts = json!({
+        "verdict": summary.headline.verdict,
+        "word": summary.headline.verdict.map(|held| terms::verdict(held).0),
+        "tally": summary.headline.tally,
+        "objectives": objectives,
+        "notes": notes.map(|note| writer.backticks.to_quotes(note)).collect::<Vec<_>>(),
+    });
+    (verdicts, writer.paths)
+}
+
+pub fn explained_fixes(Explanation { report, objectives, .. }: &Explanation) -> Value {
+    let backticks = Backticks::of(report);
+    let mut fixes = Vec::new();
+    for objective in objectives {
+        for fix in &objective.fixes {
+            fixes.push(json!({
+                "proposal": backticks.to_quotes(&sentence(&explanation::proposal(fix))),
+                "verified": explanation::outcome(report, &objective.verdict, fix),
+                "cost": explanation::cost(report, fix),
+                "caveats": fix.caveats.iter().map(|caveat| backticks.to_quotes(caveat)).collect::<Vec<_>>(),
+                "settings": fix.settings.iter().map(ToString::to_string).collect::<Vec<_>>(),
+                "diff": fix.diff,
+            }));
+        }
+    }
+    fixes.into()
+}
+
+struct Writer<'a> {
+    report: &'a Report,
+    backticks: Backticks,
+    paths: Vec<String>,
+}
+
+impl Writer<'_> {
+    fn objective(&mut self, judgment: &Judgment) -> Value {
+        let Self { report, backticks, .. } = *self;
+        let verdict = judgment.objective;
+        let caveats = &judgment.caveats[judgment.own_conditions..];
+        let reason = report.reason(&verdict.name);
+        let mut remarks =
+            vec![reason.map_or(reason::absence(verdict).into(), |reason| reason::source(verdict, reason))];
+        remarks.extend(reason::missing_failback(report, verdict));
+        json!({
+            "name": verdict.name,
+            "verdict": verdict.verdict,
+            "word": terms::verdict(verdict.verdict).0,
+            "result": objectives::result(report, verdict),
+            "when": verdict.when,
+            "worst_case": objectives::worst_case(report, verdict),
+            "reason": reason_lines::for_slide(report, verdict),
+            "caveats": caveats.iter().map(|clause| backticks.to_quotes(&sentence(clause))).collect::<Vec<_>>(),
+            "is_conditional": report.is_conditional(verdict),
+            "conditions": self.conditions(verdict),
+            "terms": reason.map(|reason| self.terms(verdict, reason)).unwrap_or_default(),
+            "remark": backticks.to_quotes(&remarks.join(" ")),
+        })
+    }
+
+    /// Guesses share a sentence.
+    fn conditions(&mut self, verdict: &Verdict) -> Vec<Value> {
+        let all: Vec<&VerdictCondition> = self.report.conditions(verdict).unwrap_or_default().iter().collect();
+        let mut conditions = Vec::new();
+        for group in all.chunk_by(|a, b| a.is_guess() && b.is_guess()) {
+            let sentences: Vec<String> = clauses(group).iter().map(|clause| sentence(clause)).collect();
+            let paths: Vec<String> = group.iter().map(|condition| condition.key.clone()).collect();
+            conditions.push(json!({"text": self.backticks.to_quotes(&sentences.join(" ")), "paths": paths}));
+            self.paths.extend(paths);
+        }
+        conditions
+    }
+
+    /// The table of `hadr explain`, beginning with its headings.
+    fn terms(&mut self, verdict: &Verdict, reason: &Reason) -> Vec<Value> {
+        let table = reason::table(verdict, reason);
+        let mut reason = reason.clone();
+        let keys = reason.keys_mut();
+        self.paths.extend(keys.iter().map(|key| key.path.clone()));
+        let mut terms = Vec::new();
+        for row in table.texts() {
+            let [texts @ .., path, _line] = &row[..] else { unreachable!("each row ends with a key and its line") };
+            let texts: Vec<String> = texts.iter().map(|text| self.backticks.to_quotes(text)).collect();
+            let is_assumed = keys.iter().any(|key| key.path == *path && key.assumed);
+            terms.push(json!({"texts": texts, "path": path, "is_assumed": is_assumed}));
+        }
+        terms
+    }
+}

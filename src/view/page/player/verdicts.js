@@ -1,0 +1,180 @@
+// Each verdict with its reason, the lines that it rests on, and the search for a fix.
+
+import { button, element, labeled } from "./dom.js";
+
+/** @import {Requests} from "./requests.js" */
+/** @import {Design, Editing, ExplainedObjective, Fix, Hunk, StudyAnswer, Term} from "./types.js" */
+
+const NO_OBJECTIVES =
+  "The replay and the charts show what happens. For a verdict, add a line such as objectives: {recovery: {rto: 5 min}}";
+
+export class VerdictPane {
+  /**
+   * @param {Requests} requests
+   * @param {{watch: (when: string) => void, resume: () => void}} host
+   * @param {Editing} [editing]
+   */
+  constructor(requests, host, editing) {
+    this.requests = requests;
+    this.host = host;
+    this.editing = editing;
+    const waiting = element("p", "blank", "The verdicts appear when the study is done. The replay is ready sooner.");
+    this.content = element("fieldset", "figured", waiting);
+    this.node = labeled(element("section", "pane verdicts", this.content), "Verdicts");
+    /** @type {Map<string, boolean>} By objective: whether the user has opened or closed it. */
+    this.opened = new Map();
+    /** @type {Record<string, number>} */
+    this.lines = {};
+    this.expire();
+  }
+
+  /** Its lines and fixes belong to an earlier design, so they are disabled. */
+  expire() {
+    this.node.ariaBusy = "true";
+    this.content.disabled = true;
+  }
+
+  /**
+   * Current verdicts stay, with their fixes, when the study of another design ends.
+   * @param {StudyAnswer} answer
+   * @param {Design} [before] The same design before a change.
+   */
+  show({ about, document: source, explanation }, before) {
+    if (!this.content.disabled) return;
+    this.node.ariaBusy = "false";
+    this.content.disabled = false;
+    this.lines = about.lines;
+    if (!explanation) {
+      const retry = button("action", () => this.host.resume(), "Try again");
+      this.content.replaceChildren(element("p", "blank", "The study has no result. ", retry));
+      return;
+    }
+    const design = source?.designs[0];
+    const headline = element("h3", `overall ${explanation.verdict ?? ""}`, explanation.tally);
+    if (explanation.word) headline.prepend(element("span", "word", explanation.word));
+    headline.append(element("small", "", design?.inventory ?? ""));
+    const cards = explanation.objectives.map((objective, index) => {
+      const { name } = objective;
+      const summary = objectiveSummary(objective, design, before);
+      const card = element("details", "panel judged", summary, this.body(objective, design));
+      card.open = this.opened.get(name) ?? index === 0;
+      summary.addEventListener("click", () => this.opened.set(name, !card.open));
+      return card;
+    });
+    const notes = (/** @type {string[]} */ texts) => texts.map((text) => element("p", "caveat", text));
+    this.content.replaceChildren(headline, ...notes([...about.doubts, ...explanation.notes]), ...cards);
+    if (cards.length === 0) this.content.append(element("p", "blank", NO_OBJECTIVES));
+  }
+
+  /**
+   * @param {ExplainedObjective} objective
+   * @param {Design | undefined} design
+   */
+  body({ name, verdict, when, worst_case, reason, conditions, terms, remark }, design) {
+    const actions = element("div", "actions");
+    const fixes = element("div", "fixes");
+    fixes.ariaLive = "polite";
+    if (verdict === "missed")
+      actions.append(button("action primary find", () => this.findFixes(name, fixes), "Find a fix"));
+    if (when && design?.failures.some(({ caption }) => caption.when === when)) {
+      actions.append(button("action", () => this.host.watch(when), "Watch the worst case"));
+    }
+    if (worst_case) actions.append(element("span", "dim", worst_case));
+    return element(
+      "div",
+      "reasons",
+      element("p", "", reason),
+      actions,
+      fixes,
+      ...conditions.map(({ text, paths }) =>
+        element("div", "caveat condition", element("p", "", text), ...paths.map((path) => this.link(path))),
+      ),
+      this.table(terms),
+      element("p", "dim", remark),
+    );
+  }
+
+  /** @param {Term[]} terms */
+  table([head, ...rows]) {
+    if (!head) return "";
+    const table = element("table", "terms");
+    table.insertRow().append(...[...head.texts, head.path].map((text) => element("th", "", text)));
+    for (const { texts, path, is_assumed } of rows) {
+      const key = element("td", "", path && this.link(path));
+      if (is_assumed) key.append(" ", element("span", "assumed", "assumed"));
+      table.insertRow().append(...texts.map((text) => element("td", "", text)), key);
+    }
+    return table;
+  }
+
+  /** @param {string} path */
+  link(path) {
+    const { editing } = this;
+    const line = this.lines[path];
+    if (line === undefined) return element("code", "", path);
+    if (!editing) return element("code", "", `${path}, line ${line}`);
+    const link = button("plain", () => editing.showLine(line), element("code", "", path));
+    link.title = `Go to line ${line}`;
+    return link;
+  }
+
+  /**
+   * @param {string} objective
+   * @param {HTMLElement} list
+   */
+  async findFixes(objective, list) {
+    if (list.ariaBusy === "true") return;
+    const say = (/** @type {string} */ text) => list.replaceChildren(element("p", "dim", text));
+    say("Trying changes, and verifying each with a full run…");
+    list.ariaBusy = "true";
+    /** @type {Fix[] | string} */
+    const fixes = await this.requests.compute("fixes", { objective });
+    list.ariaBusy = "false";
+    if (typeof fixes === "string") say(fixes);
+    else if (fixes.length === 0) say("No fix was found among the counts, standard edits and shorter times.");
+    else list.replaceChildren(...fixes.map((fix) => this.fix(fix)));
+  }
+
+  /** @param {Fix} fix */
+  fix({ proposal, verified, cost, caveats, settings, diff }) {
+    const { editing } = this;
+    const head = element("div", "actions", element("b", "", proposal));
+    if (editing && diff.length > 0) head.append(button("action primary", () => editing.applyFix(diff), "Apply"));
+    return element(
+      "div",
+      "fix",
+      head,
+      element("pre", "diff", ...(diff.length > 0 ? diff.flatMap(hunkLines) : [settings.join("\n")])),
+      element("p", "verified", `Verified: ${verified}`),
+      element("p", "dim", `Cost: ${cost}`),
+      ...caveats.map((text) => element("p", "dim", `Check: ${text}`)),
+    );
+  }
+}
+
+/**
+ * What limits a verdict is shown even while its reason is folded.
+ * @param {ExplainedObjective} objective
+ * @param {Design | undefined} design
+ * @param {Design | undefined} before
+ */
+function objectiveSummary({ name, verdict, word, result, caveats, is_conditional }, design, before) {
+  const [now, earlier] = [design, before].map((one) => one?.objectives.find((other) => other.name === name));
+  const level = element("span");
+  level.style.width = `${100 * (now?.used ?? 0)}%`;
+  const figure = element("span", "", result);
+  if (now && earlier && (earlier.value !== now.value || earlier.word !== word)) {
+    figure.append(" ", element("small", "earlier-figure", `before: ${earlier.word} ${earlier.value}`));
+  }
+  if (is_conditional) figure.append(" ", element("span", "assumed", "with conditions"));
+  const parts = [element("span", "word", word), element("b", "", name), figure, element("span", "used", level)];
+  return element("summary", verdict, ...parts, ...caveats.map((text) => element("small", "", text)));
+}
+
+/** @param {Hunk} hunk */
+function hunkLines({ line, removed, added }) {
+  return [
+    ...removed.map((text, index) => element("del", "", `${line + index} - ${text}`)),
+    ...added.map((text, index) => element("ins", "", `${line + index} + ${text}`)),
+  ];
+}
