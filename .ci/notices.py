@@ -1,6 +1,6 @@
 """Prints the licenses of the crates that are linked into the program, which a release must carry.
 
-python3 .ci/notices.py TARGET
+python3 .ci/notices.py TARGET [PACKAGE]
 """
 
 import json
@@ -29,9 +29,9 @@ def _cargo(*arguments: str) -> str:
     return subprocess.run(["cargo", *arguments, "--locked"], stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
-def _linked_crates(target: str) -> list[_Crate]:
+def _linked_crates(target: str, package: str) -> list[_Crate]:
     # `cargo metadata` also resolves the features that only tests and build scripts enable.
-    tree = _cargo("tree", "--target", target, "--edges=normal,no-proc-macro", "--prefix=none")
+    tree = _cargo("tree", "--package", package, "--target", target, "--edges=normal,no-proc-macro", "--prefix=none")
     linked = {tuple(line.split()[:2]) for line in tree.splitlines()}
     packages = json.loads(_cargo("metadata", "--format-version=1", "--filter-platform", target))["packages"]
     return sorted(
@@ -41,8 +41,8 @@ def _linked_crates(target: str) -> list[_Crate]:
     )
 
 
-def _main(target: str) -> None:
-    crates = _linked_crates(target)
+def _main(target: str, package: str = "hadr") -> None:
+    crates = _linked_crates(target, package)
     print("hadr contains these Rust crates. The source of each is at https://crates.io/crates/NAME.\n")
     users: dict[str, list[str]] = {}
     for crate in crates:
@@ -56,4 +56,4 @@ def _main(target: str) -> None:
 
 
 if __name__ == "__main__":
-    _main(sys.argv[1])
+    _main(*sys.argv[1:])

@@ -28,6 +28,7 @@ use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::quote;
 use hadr_core::value::DataRate;
 use parse::BadLine;
+pub use sheets::survey;
 use sheets::{Choices, Mistakes, Remedy, Search};
 use std::collections::BTreeSet;
 use topology::Topology;

@@ -14,6 +14,7 @@
 //! | `dependencies`, `short_names`, `unlisted` | resolve the names of callees, among applications or among imported services |
 //! | `mistakes` | collects the mistakes, and the options that would get past them |
 //! | `account` | says how each table was understood |
+//! | `survey` | lists the tables and their columns, for a page in which to choose them |
 //! | `review` | warns of what the list leaves open |
 //! | `write` | writes the applications as a scenario with two sites |
 
@@ -36,6 +37,7 @@ mod search;
 mod servers;
 mod sheet;
 mod short_names;
+mod survey;
 mod tidy;
 mod tiers;
 mod times;
@@ -53,6 +55,7 @@ pub(super) use mistakes::{Mistakes, Remedy};
 pub(super) use search::Search;
 use sheet::Sheet;
 pub(super) use sheet::check_choices;
+pub use survey::survey;
 
 /// The scenario for lists of applications, and any tables of their dependencies.
 pub(super) fn import(

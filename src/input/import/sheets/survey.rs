@@ -1,0 +1,100 @@
+//! Lists the tables of the inputs and the role of each column, so that a page can offer other choices.
+
+use super::columns::Choices;
+use super::mistakes::Mistakes;
+use super::roles::{ROLES, Role};
+use super::search::Search;
+use super::sheet::Sheet;
+use super::tidy::tidy;
+use crate::import::Options;
+use crate::import::warnings::Warnings;
+use crate::tabular::{Document, File, Score, cell, find_header, has_suffix};
+use csv::StringRecord;
+use serde_json::{Value, json};
+
+const SAMPLE_ROWS: usize = 4;
+
+/// The `Survey` of `web/page/types.js`. It also has the tables of an import that fails, whose error says why.
+pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
+    let choices = Choices::new(&options.columns).unwrap_or(Choices(Vec::new()));
+    let search = Search { choices: &choices, sheets: &options.sheets, is_only_input: files.len() == 1 };
+    let warnings = &mut Warnings::default();
+    let mut tables = Vec::new();
+    for document in files.iter().filter_map(|(name, bytes)| Document::open(name, bytes).ok()) {
+        let mut sheets = search.read(&document, warnings).unwrap_or_default();
+        tidy(&mut sheets, &choices, &mut Mistakes::default(), warnings);
+        let mut parts = document.parts();
+        if parts.is_empty() && (!sheets.is_empty() || has_suffix(document.name, &[".csv", ".tsv"])) {
+            parts.push(document.whole());
+        }
+        for part in parts {
+            let sheet = sheets.iter().find(|sheet| sheet.file.title() == part.title());
+            tables.push(json!({
+                "file": document.name,
+                "sheet": document.has_parts().then(|| part.title()),
+                "is_read": sheet.is_some(),
+                "columns": sheet.map_or_else(|| likely_columns(part, &choices), read_columns),
+            }));
+        }
+    }
+    let roles =
+        ROLES.map(|(role, word, _)| json!({"word": word, "label": label(role), "repeats": role.is_dependency()}));
+    json!({"tables": tables, "roles": roles})
+}
+
+fn read_columns(sheet: &Sheet) -> Vec<Value> {
+    let rows: Vec<StringRecord> = sheet.rows.iter().take(SAMPLE_ROWS).map(|row| row.cells.clone()).collect();
+    columns(&sheet.header, &rows, &|column| match sheet.columns.role_of(column)? {
+        Role::Name if !sheet.is_list() => Some(Role::Caller),
+        Role::Needs if !sheet.is_list() => Some(Role::Callee),
+        role => Some(role),
+    })
+}
+
+/// Those below the likeliest header of a table that was not read.
+fn likely_columns(file: File, choices: &Choices) -> Vec<Value> {
+    let recognize = |names: &[String]| {
+        let stated = choices.roles(names).len();
+        (stated > 0 && names.len() > 1).then_some(Score { stated, is_preferred: true })
+    };
+    let Some(header) = find_header(file, &recognize) else { return Vec::new() };
+    let mut rows = Vec::new();
+    // The rows before a malformed one are a sample too.
+    _ = header.layout.rows(file, header.layout.body, &mut |cells, _| {
+        rows.push(cells.clone());
+        Ok(rows.len() < SAMPLE_ROWS)
+    });
+    let roles = choices.roles(&header.names);
+    columns(&header.names, &rows, &|column| roles.iter().find(|(_, at)| *at == column).map(|(role, _)| *role))
+}
+
+/// An option cannot name a column without a header.
+fn columns(header: &[String], rows: &[StringRecord], role_of: &dyn Fn(usize) -> Option<Role>) -> Vec<Value> {
+    let mut columns = Vec::new();
+    for (column, name) in header.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
+        let cells: Vec<&str> = rows.iter().map(|row| cell(row, column)).collect();
+        columns.push(json!({"name": name, "role": role_of(column).map(Role::word), "cells": cells}));
+    }
+    columns
+}
+
+fn label(role: Role) -> &'static str {
+    match role {
+        Role::Name => "Application",
+        Role::Tier => "Tier",
+        Role::Rto => "RTO",
+        Role::Rpo => "RPO",
+        Role::Recovery => "Work to recover",
+        Role::Memory => "Memory",
+        Role::DataSize => "Data size",
+        Role::Users => "Users",
+        Role::Protection => "Protection",
+        Role::Lag => "Replication lag",
+        Role::BackupInterval => "Backup interval",
+        Role::Needs => "Depends on",
+        Role::NeededBy => "Needed by",
+        Role::Caller => "Caller",
+        Role::Callee => "Callee",
+        Role::Relation => "Relation",
+    }
+}

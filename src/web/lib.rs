@@ -1,0 +1,23 @@
+//! The engine of `hadr.html`, as WebAssembly. `page/engine.d.ts` declares its exports, which exchange JSON.
+//!
+//! The answers that the page shares with `hadr serve` are those of `hadr::live`. This crate adds what only the page
+//! offers: opening files, importing, and help with editing.
+
+pub mod editing;
+pub mod files;
+mod guesses;
+pub mod session;
+
+use wasm_bindgen::prelude::wasm_bindgen;
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_name = reportPanic)]
+    fn report_panic(message: &str);
+}
+
+/// A panic aborts, and would otherwise lose its message.
+#[wasm_bindgen(start)]
+pub fn start() {
+    std::panic::set_hook(Box::new(|panic| report_panic(&panic.to_string())));
+}

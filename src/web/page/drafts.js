@@ -1,0 +1,79 @@
+// Keeps edited scenarios in the browser. Each has its own entry, so that opening a file never replaces another.
+
+/** @typedef {{id: string, name: string, text: string, time: number}} Draft */
+
+const PREFIX = "hadr.draft.";
+
+/** @type {Map<string, Draft>} Those that the browser refused to store. They last as long as the page. */
+const unstored = new Map();
+addEventListener("beforeunload", (event) => {
+  if (unstored.size > 0) event.preventDefault();
+});
+
+/**
+ * It is not kept yet.
+ * @param {string} name
+ * @param {string} text
+ * @returns {Draft}
+ */
+export function newDraft(name, text) {
+  return { id: crypto.getRandomValues(new Uint32Array(2)).join("-"), name, text, time: Date.now() };
+}
+
+/**
+ * Returns the draft with a new text. If another tab has changed it meanwhile, both versions are kept.
+ * @param {Draft} earlier
+ * @param {string} text
+ */
+export function keepDraft(earlier, text) {
+  const known = findDraft(earlier.id);
+  const draft = newDraft(earlier.name, text);
+  if (!known || known.text === earlier.text) draft.id = earlier.id;
+  unstored.set(draft.id, draft);
+  withStorage((storage) => {
+    storage.setItem(PREFIX + draft.id, JSON.stringify(draft));
+    unstored.delete(draft.id);
+  });
+  return draft;
+}
+
+/** @param {Draft} draft */
+export function isRefused({ id }) {
+  return unstored.has(id);
+}
+
+/**
+ * @param {string} id
+ * @returns {Draft | undefined}
+ */
+export function findDraft(id) {
+  return unstored.get(id) ?? withStorage((storage) => JSON.parse(storage.getItem(PREFIX + id) ?? "null")) ?? undefined;
+}
+
+/** The latest first. */
+export function allDrafts() {
+  const keys = withStorage((storage) => Object.keys(storage)) ?? [];
+  const ids = keys.filter((key) => key.startsWith(PREFIX)).map((key) => key.slice(PREFIX.length));
+  return [...new Set([...ids, ...unstored.keys()])]
+    .flatMap((id) => findDraft(id) ?? [])
+    .sort((a, b) => b.time - a.time);
+}
+
+/** @param {Draft} draft */
+export function discardDraft({ id }) {
+  unstored.delete(id);
+  withStorage((storage) => storage.removeItem(PREFIX + id));
+}
+
+/**
+ * Undefined if the storage is full, damaged, or forbidden by a policy.
+ * @template Value
+ * @param {(storage: Storage) => Value} use
+ */
+function withStorage(use) {
+  try {
+    return use(localStorage);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,191 @@
+// Shows how files were understood, and imports them again after each choice of a sheet or a column.
+
+import { button, element, labeled, setText } from "../../view/page/player/dom.js";
+import { reasonOf } from "../../view/page/player/requests.js";
+import { problemBox, screen } from "./screen.js";
+import { Thread } from "./thread.js";
+
+/** @import {Choices, Column, Imported, Input, Role, Survey, Table} from "./types.js" */
+
+export class ImportScreen {
+  /**
+   * @param {Input[]} files
+   * @param {{accept: (scenario: string) => void, cancel: () => void}} host
+   */
+  constructor(files, { accept, cancel }) {
+    this.files = files;
+    this.thread = new Thread("import");
+    this.choices = noChoices();
+    this.scenario = "";
+    this.tables = element("div", "tables");
+    this.account = element("div", "account");
+    this.headline = element("h2");
+    this.headline.ariaLive = "polite";
+    this.accept = button("action primary", () => accept(this.scenario), "Simulate");
+    const reset = button("action", () => this.choose(noChoices()), "Reset choices");
+    const bar = element(
+      "div",
+      "actions import-bar",
+      this.headline,
+      button("action", cancel, "Cancel"),
+      reset,
+      this.accept,
+    );
+    const title = `Import ${files.map(({ name }) => name).join(", ")}`;
+    this.node = screen(title, bar, element("main", "pane importing", this.tables, this.account));
+    this.choose({});
+  }
+
+  close() {
+    this.thread.end();
+  }
+
+  /** @param {Partial<Choices>} changed */
+  async choose(changed) {
+    this.choices = { ...this.choices, ...changed };
+    this.accept.disabled = true;
+    setText(this.headline, "Reading…");
+    this.thread.cancel();
+    const crashed = (/** @type {unknown} */ error) => ({ error: reasonOf(error), survey: { tables: [], roles: [] } });
+    this.show(await this.thread.call("import", this.files, this.choices).catch(crashed));
+  }
+
+  /** @param {Imported} imported */
+  show({ survey, error, scenario = "", notes = [], warnings = [] }) {
+    this.scenario = scenario;
+    this.accept.disabled = error !== undefined;
+    setText(this.headline, error ? "This cannot be imported yet" : "Check what hadr understood");
+    this.account.replaceChildren(error ? problemBox(error) : "");
+    if (warnings.length > 0) {
+      this.account.append(element("h3", "", "Warnings"), ...warnings.map((text) => element("p", "caveat", text)));
+    }
+    if (notes.length > 0)
+      this.account.append(element("h3", "", "How it was read"), element("pre", "dim", notes.join("\n")));
+
+    const focused = document.activeElement?.ariaLabel;
+    if (survey.tables.length > 0) this.showTables(survey);
+    else this.showEntries();
+    for (const control of this.tables.querySelectorAll(/** @type {"input"} */ ("input, select"))) {
+      if (control.ariaLabel === focused) control.focus();
+    }
+  }
+
+  /** @param {Survey} survey */
+  showTables({ tables, roles }) {
+    const chosen = tables.filter(
+      ({ sheet, is_read }) => sheet === null || is_read || this.choices.sheets.includes(sheet),
+    );
+    const sheets = chosen.flatMap(({ sheet }) => sheet ?? []);
+    const boxes = tables.flatMap(({ sheet }) => (sheet === null ? [] : this.sheetBox(sheet, sheets)));
+    this.tables.replaceChildren();
+    if (boxes.length > 0)
+      this.tables.append(optionHeading("Sheets to read", "--sheet"), element("div", "sheets", ...boxes));
+    const shown = chosen.length > 0 ? chosen : tables;
+    this.tables.append(
+      optionHeading("What each column means", "--column"),
+      ...shown.map((table) => this.table(table, roles)),
+      optionHeading("Bandwidth between the sites", "--bandwidth"),
+      field("Bandwidth", this.choices.bandwidth ?? "", "unlimited, or such as 1 Gbit/s", (text) =>
+        this.choose({ bandwidth: text || null }),
+      ),
+    );
+  }
+
+  /** For inputs without tables. */
+  showEntries() {
+    const { entries } = this.choices;
+    this.tables.replaceChildren();
+    if (!this.scenario && entries.length === 0) return;
+    const choose = (/** @type {string} */ text) => this.choose({ entries: text.split(/[\s,]+/).filter(Boolean) });
+    this.tables.append(
+      optionHeading("Where users enter", "--entry"),
+      field("Entry points", entries.join(", "), "all public services", choose),
+      element("pre", "panel sample", this.scenario),
+    );
+  }
+
+  /**
+   * @param {string} sheet
+   * @param {string[]} chosen
+   */
+  sheetBox(sheet, chosen) {
+    const box = labeled(element("input"), `Read the sheet ${sheet}`);
+    box.type = "checkbox";
+    box.checked = chosen.includes(sheet);
+    const others = chosen.filter((other) => other !== sheet);
+    box.addEventListener("change", () => this.choose({ sheets: box.checked ? [...others, sheet] : others }));
+    return element("label", "action", box, ` ${sheet}`);
+  }
+
+  /**
+   * @param {Table} table
+   * @param {Role[]} roles
+   */
+  table({ file, sheet, columns }, roles) {
+    const title = sheet ?? file;
+    const node = element("table");
+    node.insertRow().append(...["column", "read as", "first rows"].map((text) => element("th", "", text)));
+    for (const column of columns) {
+      const options = roles.map(({ word, label }) => new Option(label, word, false, word === column.role));
+      const select = labeled(
+        element("select", "", new Option("not read", ""), ...options),
+        `${column.name} in ${title}`,
+      );
+      select.addEventListener("change", () => this.assign(column, roles[select.selectedIndex - 1], columns));
+      const row = node.insertRow();
+      row.className = column.role ? "read" : "";
+      const sample = column.cells.map((cell) => cell || "–").join(" · ");
+      row.append(element("td", "", column.name), element("td", "", select), element("td", "dim", sample));
+    }
+    return element("section", "panel sample", element("b", "", title), node);
+  }
+
+  /**
+   * States all columns of the old and of the new role in this table. An empty name leaves a role without one.
+   * @param {Column} column
+   * @param {Role | undefined} role
+   * @param {Column[]} all
+   */
+  assign(column, role, all) {
+    let { columns } = this.choices;
+    /** @type {(word: string) => string[]} */
+    const others = (word) => all.filter((other) => other !== column && other.role === word).map(({ name }) => name);
+    /** @type {(word: string, names: string[]) => void} */
+    const state = (word, names) => {
+      columns = columns.filter(([known, name]) => known !== word || (name && !all.some((own) => own.name === name)));
+      for (const name of names.length > 0 ? names : [""]) columns.push([word, name]);
+    };
+    columns = columns.filter(([, name]) => name !== column.name);
+    if (column.role) state(column.role, others(column.role));
+    if (role) state(role.word, role.repeats ? [...others(role.word), column.name] : [column.name]);
+    this.choose({ columns });
+  }
+}
+
+/** @returns {Choices} */
+function noChoices() {
+  return { sheets: [], columns: [], entries: [], bandwidth: null };
+}
+
+/**
+ * Warnings name the options of `hadr import`, so each control shows the one that it stands for.
+ * @param {string} title
+ * @param {string} option
+ */
+function optionHeading(title, option) {
+  return element("h3", "", title, " ", element("code", "dim", option));
+}
+
+/**
+ * @param {string} label
+ * @param {string} value
+ * @param {string} placeholder
+ * @param {(text: string) => void} onChange
+ */
+function field(label, value, placeholder, onChange) {
+  const input = labeled(element("input"), label);
+  input.value = value;
+  input.placeholder = placeholder;
+  input.addEventListener("change", () => onChange(input.value.trim()));
+  return input;
+}

@@ -1,0 +1,21 @@
+// The layout of the screens that come before a file is shown.
+
+import { element } from "../../view/page/player/dom.js";
+
+/**
+ * @param {string} title
+ * @param {HTMLElement[]} parts
+ */
+export function screen(title, ...parts) {
+  const top = element("header", "top", element("b", "brand", "hadr"), element("h1", "", title));
+  const node = element("div", "", top, ...parts);
+  node.id = "screen";
+  return node;
+}
+
+/** @param {string} text */
+export function problemBox(text) {
+  const node = element("pre", "problem", text);
+  node.role = "alert";
+  return node;
+}

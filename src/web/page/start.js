@@ -1,0 +1,83 @@
+// The first screen: a place for files, the user's drafts, the templates and the examples.
+
+import { button, element, labeled } from "../../view/page/player/dom.js";
+import { allDrafts, discardDraft, newDraft } from "./drafts.js";
+import { problemBox, screen } from "./screen.js";
+
+/** @import {Draft} from "./drafts.js" */
+/** @import {Catalog, Example} from "./types.js" */
+/** @typedef {{openFiles: (files: File[]) => void, openDraft: (draft: Draft) => void}} Opener */
+
+/**
+ * @param {Catalog} catalog
+ * @param {Opener} opener
+ * @param {string} problem Why the last file did not open.
+ */
+export function startScreen({ version, templates, scenarios, notices }, opener, problem) {
+  const card = (/** @type {Example} */ { name, text, title, question }) => {
+    const open = () => opener.openDraft(newDraft(name, text));
+    return button("panel choice", open, element("b", "", title), element("span", "dim", question ?? name));
+  };
+  const examples = element("div", "choices", ...scenarios.map(card));
+  const filter = labeled(element("input"), "Search the examples");
+  filter.placeholder = "Search, such as Exchange";
+  filter.addEventListener("input", () => {
+    const words = filter.value.toLowerCase().split(" ");
+    const found = scenarios.filter(({ name, text }) =>
+      words.every((word) => (name + text).toLowerCase().includes(word)),
+    );
+    examples.replaceChildren(...found.map(card));
+    if (found.length === 0) examples.append(element("p", "dim", "No example has these words."));
+  });
+
+  const drafts = allDrafts().map((draft) => draftCard(draft, opener));
+  const page = element("main", "pane start", problem && problemBox(problem), dropZone(opener));
+  if (drafts.length > 0) page.append(element("h2", "", "Continue your work"), element("div", "choices", ...drafts));
+  page.append(
+    element("h2", "", "Start from a template"),
+    element("div", "choices", ...templates.map(card)),
+    element("div", "actions", element("h2", "", "Explore an example"), filter),
+    examples,
+    element("details", "dim", element("summary", "", `hadr ${version}: licenses`), element("pre", "", notices)),
+  );
+  return screen("Simulate failures, and see whether your design meets its RTO, RPO and availability", page);
+}
+
+/** @param {Opener} opener */
+function dropZone(opener) {
+  const picker = element("input");
+  picker.type = "file";
+  picker.multiple = true;
+  picker.hidden = true;
+  picker.addEventListener("change", () => opener.openFiles(Array.from(picker.files ?? [])));
+  return element(
+    "section",
+    "drop",
+    element("h2", "", "Drop your list of applications here"),
+    element("p", "", "A workbook or CSV file with columns such as Application, RTO, RPO and Depends on."),
+    button("action primary", () => picker.click(), "Choose a file"),
+    element(
+      "p",
+      "dim",
+      "Scenarios, saved results, Terraform JSON and Kubernetes manifests open too. Nothing leaves this computer.",
+    ),
+    picker,
+  );
+}
+
+/**
+ * @param {Draft} draft
+ * @param {Opener} opener
+ */
+function draftCard(draft, opener) {
+  const time = new Date(draft.time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
+  const about = [element("b", "", draft.name), element("span", "dim", `Kept in this browser, ${time}`)];
+  const discard = () => {
+    if (!confirm(`Remove ${draft.name} from this browser? Changes that you have not saved will be lost.`)) return;
+    discardDraft(draft);
+    card.remove();
+  };
+  const open = button("panel choice", () => opener.openDraft(draft), ...about);
+  const card = element("div", "draft", open, labeled(button("action", discard, "✕"), `Remove ${draft.name}`));
+  return card;
+}

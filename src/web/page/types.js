@@ -1,0 +1,57 @@
+// The JSON that the crate and `build.js` write. This file has only types.
+
+/** @import {Progress, WorkspaceStatus} from "../../view/page/player/types.js" */
+
+/** @typedef {{name: string, bytes: Uint8Array}} Input */
+/** @typedef {{kind: "scenario", text: string} | {kind: "result", note: string | null} | {kind: "import"}} Recognized */
+/** @typedef {{name: string, text: string, title: string, question: string | null}} Example */
+/** @typedef {{version: string, templates: Example[], scenarios: Example[], notices: string}} Catalog */
+
+/** @typedef {{from: number, to: number, severity: "error" | "warning", message: string, help: string}} Problem */
+/** @typedef {{path: string, label: string, line: number | null, value: string, heirs: string[]}} Guess */
+/** @typedef {{problems: Problem[], guesses: Guess[] | null}} Checked The guesses are null after an error. */
+
+/** @typedef {{key: string, input: string}} Job */
+/** @typedef {{status: Omit<WorkspaceStatus, "progress">, jobs: (Job | null)[]}} State */
+/** @typedef {{state?: State, progress?: Progress, crash?: string}} News What a worker sends unasked. */
+
+/**
+ * The options of `hadr import`.
+ * @typedef {object} Choices
+ * @property {string[]} sheets
+ * @property {[role: string, name: string][]} columns
+ * @property {string[]} entries
+ * @property {string | null} bandwidth
+ */
+
+/** @typedef {{name: string, role: string | null, cells: string[]}} Column */
+/** @typedef {{file: string, sheet: string | null, is_read: boolean, columns: Column[]}} Table */
+/** @typedef {{word: string, label: string, repeats: boolean}} Role */
+/** @typedef {{tables: Table[], roles: Role[]}} Survey */
+
+/**
+ * @typedef {object} Imported
+ * @property {Survey} survey
+ * @property {string} [error] In place of all that follows.
+ * @property {string} [scenario]
+ * @property {string[]} [notes]
+ * @property {string[]} [warnings]
+ */
+
+/**
+ * As much of JSON Schema as completion needs.
+ * @typedef {object} Schema
+ * @property {string} [$ref]
+ * @property {Record<string, Schema>} [$defs]
+ * @property {string} [description]
+ * @property {Record<string, Schema>} [properties]
+ * @property {Schema | boolean} [additionalProperties]
+ * @property {Schema} [items]
+ * @property {Schema[]} [anyOf]
+ * @property {Schema[]} [oneOf]
+ * @property {Schema[]} [allOf]
+ * @property {unknown[]} [enum]
+ * @property {unknown} [const]
+ */
+
+export {};

@@ -1,0 +1,106 @@
+//! A workspace in one worker, and its jobs in others.
+
+use crate::editing::diagnostics;
+use crate::guesses;
+use hadr::Error;
+use hadr::live::{self, Job, Live, Outcome, Workspace};
+use serde_json::json;
+use std::sync::atomic::AtomicBool;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_name = reportProgress)]
+    fn report_progress(json: &str);
+}
+
+#[wasm_bindgen]
+pub struct Session {
+    name: String,
+    workspace: Workspace,
+}
+
+#[wasm_bindgen]
+pub struct Reply(live::Reply);
+
+#[wasm_bindgen(getter_with_clone)]
+pub struct Answer {
+    pub status: u16,
+    pub content_type: String,
+    pub body: Vec<u8>,
+}
+
+#[wasm_bindgen]
+impl Session {
+    /// Without a saved result, it waits for the text of a scenario.
+    #[wasm_bindgen(constructor)]
+    pub fn new(name: String, result: Option<Vec<u8>>) -> Result<Self, String> {
+        let report = result.map(|bytes| hadr::read_report(&name, &bytes)).transpose();
+        let workspace = match report.map_err(|error| error.to_string())? {
+            Some(report) => Workspace::of_result(&name, &report),
+            None => Workspace::new(&name),
+        };
+        Ok(Self { name, workspace })
+    }
+
+    /// Takes a new version of the scenario, and returns its problems and its guesses.
+    pub fn edit(&mut self, text: &str) -> String {
+        match Live::open(&self.name, text.as_bytes(), &[]) {
+            Ok(scenario) => {
+                let model = scenario.model();
+                let checked =
+                    json!({"problems": diagnostics(model.warnings(), text), "guesses": guesses::list(model.design())});
+                self.workspace.replace(scenario);
+                checked.to_string()
+            }
+            Err(error) => {
+                self.workspace.report_problem(error.to_string());
+                let problems =
+                    if let Error::Scenario(problems) = &error { diagnostics(problems, text) } else { Vec::new() };
+                json!({"problems": problems, "guesses": null}).to_string()
+            }
+        }
+    }
+
+    pub fn answer(&mut self, route: &str, query: &str) -> Reply {
+        Reply(self.workspace.answer(route, query))
+    }
+
+    /// The status, and by lane the job that should be running.
+    pub fn state(&self) -> String {
+        let jobs =
+            self.workspace.jobs().map(|job| job.map(|job| json!({"key": job.key(), "input": json!(job).to_string()})));
+        json!({"status": self.workspace.status(), "jobs": jobs}).to_string()
+    }
+
+    /// `outcome` is from `run`.
+    pub fn finish(&mut self, lane: usize, key: &str, outcome: &str) {
+        self.workspace.finish(lane, key, Some(serde_json::from_str(outcome).expect("`run` has written it")));
+    }
+
+    /// For a job whose worker has crashed.
+    pub fn fail(&mut self, lane: usize, key: &str, reason: &str) {
+        self.workspace.finish(lane, key, Some(Outcome::failed(reason)));
+    }
+}
+
+#[wasm_bindgen]
+impl Reply {
+    #[wasm_bindgen(js_name = isReady)]
+    pub fn is_ready(&self) -> bool {
+        self.0.is_ready()
+    }
+
+    pub fn render(self) -> Answer {
+        let live::Answer { status, content_type, body, .. } = self.0.render();
+        Answer { status, content_type: content_type.into(), body }
+    }
+}
+
+/// Runs a job of `Session::state`. A page from a file has no shared memory, so only ending the worker stops it.
+#[wasm_bindgen]
+pub fn run(input: &str) -> String {
+    let job: Job = serde_json::from_str(input).expect("`state` has written it");
+    let outcome = job.run(1, &AtomicBool::new(false), &|progress| report_progress(&progress.to_string()));
+    json!(outcome.expect("nothing stops it")).to_string()
+}
