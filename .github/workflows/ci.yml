@@ -70,7 +70,7 @@ jobs:
           persist-credentials: false
       - name: Install Rust
         run: |
-          rustup toolchain install "$RUST" --profile minimal --no-self-update
+          rustup toolchain install "$RUST" --profile minimal --target wasm32-unknown-unknown --no-self-update
           rustup default "$RUST"
       - uses: Swatinem/rust-cache@v2
         with:
@@ -78,7 +78,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
-      - run: .ci/run integration slurm
+      - run: .ci/run integration slurm web
 
   minimum-rust:
     if: github.event_name == 'push' || github.event_name == 'pull_request'

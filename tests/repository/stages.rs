@@ -23,9 +23,9 @@ fn the_guide_describes_every_stage() {
 }
 
 #[test]
-fn a_plain_run_leaves_out_only_two_stages() {
+fn a_plain_run_leaves_out_only_three_stages() {
     let mut expected = stages("all_stages");
-    expected.retain(|stage| stage != "sampled" && stage != "slurm");
+    expected.retain(|stage| !["sampled", "slurm", "web"].contains(&&**stage));
     assert_eq!(stages("default_stages"), expected);
 }
 

@@ -1,0 +1,370 @@
+// `hadr.html`, from `file://`. `.ci/web` runs this, and the program gives the expected answers.
+
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { test } from "node:test";
+import { address, download, HADR, part, press, SCRATCH, savedBy, shows, withPage } from "./support.js";
+
+/** @import {Page} from "playwright-core" */
+
+const SHOP = /```yaml\r?\n(.*?)```/s.exec(readFileSync("README.md", "utf8"))?.[1] ?? "";
+const ENDLESS = `${SHOP}study: {year: {trials: 100000000, precision: 0.0001%}}\n`;
+const WORKBOOK = "tests/compat/v0.7/plan.xlsx";
+const COMPARED = process.env.HADR_FULL
+  ? readdirSync("scenarios").filter((name) => name.endsWith(".yaml"))
+  : ["one-pool.yaml", "sql-mirror.yaml", "lync-two-pools.yaml", "ransomware-drill.yaml"];
+const TOLERANCE = 1e-9;
+/** A development build on a busy machine is slow. */
+const STEP_MILLISECONDS = 120000;
+const STUDY_MILLISECONDS = 600000;
+
+/**
+ * @param {string} title
+ * @param {(page: Page) => Promise<void>} check
+ */
+function pageTest(title, check) {
+  const patiently = (/** @type {Page} */ page) => {
+    page.setDefaultTimeout(STEP_MILLISECONDS);
+    return check(page);
+  };
+  test(title, () => withPage(address("hadr"), patiently, { viewport: { width: 1366, height: 768 }, offline: true }));
+}
+
+/** @param {string[]} words */
+function hadr(...words) {
+  const { status, stdout, stderr } = spawnSync(HADR, words, { encoding: "utf8", maxBuffer: 1e9 });
+  assert.ok([0, 4, 5].includes(status ?? 1), stderr);
+  return stdout;
+}
+
+/**
+ * @param {Page} page
+ * @param {string} name
+ * @param {string | Buffer} content
+ */
+function open(page, name, content) {
+  const buffer = typeof content === "string" ? Buffer.from(content) : content;
+  return page.locator("input[type=file]").setInputFiles({ name, mimeType: "application/octet-stream", buffer });
+}
+
+/** @param {Page} page */
+function editor(page) {
+  return page.getByRole("textbox", { name: "Scenario" });
+}
+
+/**
+ * @param {Page} page
+ * @param {string} text
+ */
+async function retype(page, text) {
+  await editor(page).press("Control+a");
+  await page.keyboard.insertText(text);
+}
+
+/**
+ * The verdicts, once they are current.
+ * @param {Page} page
+ */
+function verdicts(page) {
+  return page.locator('#replay:not(.stale) .verdicts[aria-busy="false"]');
+}
+
+/** @param {Page} page */
+async function scenarioText(page) {
+  return readFileSync(await download(page, "Scenario"), "utf8");
+}
+
+/**
+ * @param {Page} page
+ * @param {RegExp} name
+ * @param {string} value
+ */
+async function settle(page, name, value) {
+  const field = page.locator(".guesses").getByRole("textbox", { name });
+  await field.fill(value);
+  await field.press("Enter");
+}
+
+/** @param {Page} page */
+async function assertFits(page) {
+  const overflowing = await page.evaluate(() => {
+    const root = document.documentElement;
+    const wide = [root, ...document.querySelectorAll(".pane, .top")].filter(
+      (node) => node.scrollWidth > node.clientWidth,
+    );
+    return [...wide, ...(root.scrollHeight > innerHeight ? [root] : [])].map((node) => node.className || node.tagName);
+  });
+  assert.deepEqual(overflowing, []);
+}
+
+pageTest("from a workbook to a slide, by keyboard", async (page) => {
+  await open(page, "plan.xlsx", readFileSync(WORKBOOK));
+  await shows(page.locator(".account"), /assumed to be always up: DNS.*Read 4 rows of applications/s);
+  await assertFits(page);
+  await press(page, "Simulate");
+  // 15 + 45 + 30 + 3 + 5 + 180 minutes.
+  await shows(verdicts(page), /FAILtier 1 \(rto\)recovery time 4\.6 h/);
+  await assertFits(page);
+
+  await press(page, "Review the guesses");
+  await settle(page, /manager.*decide/, "soon");
+  await shows(page.locator(".refusal"), "soon");
+  await settle(page, /manager.*decide/, "25 min");
+  await shows(editor(page), "manager: {decide: 25 min, guessed: [notice],");
+  await assertFits(page);
+  await press(page, "Verdicts");
+  await shows(verdicts(page), /recovery time 4\.3 h.*before: FAIL 4\.6 h/);
+  await press(page, "services.crm.restore.duration");
+  await shows(page.locator(".cm-activeLine"), "crm: {like: erp");
+
+  const unfixed = await scenarioText(page);
+  await press(page, "Find a fix");
+  await press(page, "Apply");
+  await shows(verdicts(page), "6 of 6 objectives met");
+  await page.keyboard.press("Enter");
+  await shows(verdicts(page), "1 of 6 objectives missed");
+  assert.equal(await scenarioText(page), unfixed);
+  await press(page, "Redo");
+  await shows(verdicts(page), "6 of 6 objectives met");
+  assert.match(hadr("run", await download(page, "Scenario")), /6 of 6 objectives met/);
+
+  const result = await download(page, "Result");
+  await press(page, "Charts");
+  await press(page, "Recovery");
+  await assertFits(page);
+  for (const format of ["png", "svg"]) {
+    const chart = await savedBy(page, () => press(page, `Save as ${format.toUpperCase()}`));
+    hadr("chart", result, "recovery", "-o", `${SCRATCH}/native.${format}`);
+    assert.ok(readFileSync(chart, "hex") === readFileSync(`${SCRATCH}/native.${format}`, "hex"), format);
+  }
+  assert.match(readFileSync(await download(page, "Report"), "utf8"), /6 of 6 objectives met/);
+  hadr("report", result, "-o", `${SCRATCH}/native.xlsx`);
+  const workbook = await download(page, "Workbook");
+  assert.ok(readFileSync(workbook, "hex") === readFileSync(`${SCRATCH}/native.xlsx`, "hex"), "xlsx");
+  await press(page, "Replay");
+  await assertFits(page);
+});
+
+pageTest("sheets and columns can be chosen", async (page) => {
+  await open(page, "plan.xlsx", readFileSync(WORKBOOK));
+  await page.getByLabel("Read the sheet Dependencies").uncheck();
+  await shows(page.locator(".caveat"), /not read.*Dependencies/);
+  await page.getByLabel("RPO in Applications").selectOption("not read");
+  await shows(page.locator(".account"), /ignored:.*`RPO`/);
+  await press(page, "Simulate");
+  const expected = hadr("import", WORKBOOK, "--sheet", "Applications", "--column", "rpo=");
+  assert.equal((await scenarioText(page)).split("hadr: 1")[1], expected.split("hadr: 1")[1]);
+
+  await press(page, "Open…");
+  await open(page, "odd.csv", "Thing,Keeper,Limit\nmail,Ann,9 h\n");
+  await shows(page.getByRole("alert"), "has no header");
+  await page.getByLabel("Thing in odd.csv").selectOption("Application");
+  await shows(page.locator(".read"), "Thing");
+  await page.getByLabel("Limit in odd.csv").selectOption("RTO");
+  await press(page, "Simulate");
+  await shows(verdicts(page), "target 9 h");
+});
+
+pageTest("settling a guess leaves the other guesses marked", async (page) => {
+  const heirs = "  api: {like: web, instances: 3}\n  cache: {like: web}\nusers:";
+  const scenario = SHOP.replace("needs: database", "guessed: [instances]").replace("users:", heirs);
+  await open(page, "shop.yaml", `${scenario}guessed: [users.customers.count]\n`);
+  await press(page, "Guesses 3");
+  await settle(page, /web/, "4");
+  await shows(page.locator(".guesses"), /2 values are guesses.*api.*customers/);
+  await settle(page, /customers/, "6000");
+  await shows(page.locator(".guesses"), /1 value is a guess.*api/);
+  assert.match(await scenarioText(page), /instances: 3, guessed: \[instances\].*count: 6000/s);
+});
+
+pageTest("the views follow an edit, and an error is marked where it is", async (page) => {
+  await open(page, "shop.yaml", SHOP.replaceAll("\n", "\r\n"));
+  await shows(verdicts(page), "125%");
+  await retype(page, `# Zürich 🏔\n${SHOP.replace("enter: web", "enter: wbe")}`);
+  await shows(page.locator(".cm-lintRange-error"), /^wbe$/);
+  await shows(page.getByRole("alert"), "did you mean `web`");
+  await shows(page.locator(".stale .verdicts"), "125%");
+  await retype(page, `# One\n# Two\n${SHOP}`);
+  await press(verdicts(page), "services.web.capacity_each");
+  await shows(page.locator(".cm-activeLine"), "web: {instances: 4");
+  await press(page, "Watch the worst case");
+  await retype(page, SHOP.replace("5000", "3000"));
+  await shows(page.locator(".figures"), "75%");
+  await part(page, "web/2").click();
+  await shows(page.locator(".figures"), "50%");
+});
+
+pageTest("a condition leads to its line, and stating its key settles it", async (page) => {
+  const scenario = SHOP.replace("  headroom: {utilization: 80%}\n", "");
+  await open(page, "shop.yaml", scenario);
+  await shows(verdicts(page), "1 with conditions");
+  await press(page.locator(".condition"), "services.web.overload");
+  await shows(page.locator(".cm-activeLine"), "web: {instances: 4");
+  await retype(page, scenario.replace("needs: database", "needs: database, overload: serve"));
+  await shows(verdicts(page), /1 of 1 objective met(?!,)/);
+});
+
+pageTest("keys are completed and described", async (page) => {
+  await open(page, "shop.yaml", SHOP);
+  await shows(verdicts(page), "FAIL");
+  for (const start of ["  cache:\n    ", "  cache: {instances: 2, "]) {
+    await retype(page, `hadr: 1\nusers: {staff: {count: 5, enter: cache}}\nservices:\n${start}`);
+    await page.keyboard.type("capacity_e");
+    await page.getByRole("option", { name: "capacity_each" }).click();
+    await shows(page.locator(".key-help"), /^capacity_each: \w+/);
+  }
+  await page.keyboard.type("5 users, failover: patr");
+  await page.getByRole("option", { name: "patroni", exact: true }).waitFor();
+});
+
+pageTest("unsaved text survives a reload and another file", async (page) => {
+  await press(page, /^A web application in three zones/);
+  await retype(page, "hadr: 1\nunfinished");
+  await page.reload();
+  await shows(editor(page), "unfinished");
+  const dataTransfer = await page.evaluateHandle((text) => {
+    const dropped = new DataTransfer();
+    dropped.items.add(new File([text], "web.yaml"));
+    return dropped;
+  }, SHOP);
+  await editor(page).dispatchEvent("drop", { dataTransfer });
+  await shows(verdicts(page), "125%");
+  await retype(page, "hadr: 1\nanother");
+  await press(page, "Open…");
+  await assertFits(page);
+  await page.locator(".draft .choice").nth(1).click();
+  assert.equal(await scenarioText(page), "hadr: 1\nunfinished");
+});
+
+pageTest("a full storage is reported, and the text stays in the page", async (page) => {
+  await open(page, "shop.yaml", SHOP);
+  await page.evaluate(() => {
+    Storage.prototype.setItem = () => {
+      throw new DOMException("full", "QuotaExceededError");
+    };
+  });
+  await retype(page, "hadr: 1\nunfinished");
+  await shows(page.locator(".source .caveat"), "does not keep your text");
+  await press(page, "Open…");
+  await press(page, /^shop\.yaml/);
+  await shows(editor(page), "unfinished");
+});
+
+for (const [name, remedy] of Object.entries({ workspace: "Restart", "lane 0": "Try again" })) {
+  pageTest(`work goes on after a crash of the worker "${name}"`, async (page) => {
+    await open(page, "shop.yaml", SHOP);
+    await shows(verdicts(page), "125%");
+    // Until the repair, that worker gets a call on which the engine panics.
+    await page.evaluate(
+      (call) => {
+        const { postMessage } = Worker.prototype;
+        Worker.prototype.postMessage = function (/** @type {{name: string}} */ message) {
+          postMessage.call(this, message.name === call ? { ...message, name: "run", values: ["no job"] } : message);
+        };
+        addEventListener("repair", () => Object.assign(Worker.prototype, { postMessage }));
+      },
+      name === "workspace" ? "edit" : "run",
+    );
+    await retype(page, SHOP.replace("5000", "3000"));
+    await shows(page.getByRole("alert"), /hadr failed on this file.*panicked/);
+    await page.getByRole("button", { name: remedy }).waitFor();
+    await page.dispatchEvent("body", "repair");
+    await press(page, remedy);
+    await shows(verdicts(page), "75%");
+  });
+}
+
+pageTest("long work shows its progress, and can be stopped", async (page) => {
+  await open(page, "shop.yaml", ENDLESS);
+  await shows(page.locator(".activity"), "Simulating: annual downtime");
+  await press(page, "Download");
+  await press(page, /^Report/);
+  await shows(page.locator(".activity"), "annual downtime");
+  const ended = Promise.any(page.workers().map((worker) => new Promise((resolve) => worker.on("close", resolve))));
+  await press(page, "Stop");
+  await ended;
+  await shows(page.locator(".message"), "shop.html was not saved");
+  await press(page, "Resume");
+  await shows(page.locator(".activity"), "annual downtime");
+  await retype(page, SHOP);
+  await shows(verdicts(page), "125%");
+});
+
+pageTest("damaged files are explained, and a whole result opens", async (page) => {
+  await open(page, "plan.xlsx", readFileSync(WORKBOOK).subarray(0, 2000));
+  await shows(page.getByRole("alert"), /plan\.xlsx.*damaged/);
+  assert.ok(await page.getByRole("button", { name: "Simulate" }).isDisabled());
+  await press(page, "Cancel");
+
+  writeFileSync(`${SCRATCH}/whole.yaml`, SHOP);
+  const result = hadr("run", `${SCRATCH}/whole.yaml`, "--format", "json");
+  await open(page, "cut.json", result.slice(0, result.length / 2));
+  await shows(page.getByRole("alert"), "cut.json");
+  await open(page, "whole.json", result);
+  await shows(verdicts(page), "125%");
+  await press(page, "Watch the worst case");
+  await shows(page.locator(".figures"), "125%");
+  await press(page, "Open…");
+  await open(page, "old.json", readFileSync("tests/compat/v0.2/run.json"));
+  await press(page, "Charts");
+  await press(page, "Availability");
+});
+
+pageTest("names stay text", async (page) => {
+  const markup = page.locator("#app :is(script, img:not([alt]), iframe, a, i, s, u, em, [onerror])");
+  await open(page, "<u>list.csv", "Application,RTO,<i>Owner\n<img src=x>,1 h,<s>Ann\n");
+  await shows(page.locator(".tables"), "<img src=x>");
+  assert.equal(await markup.count(), 0);
+  await press(page, "Simulate");
+  await shows(verdicts(page), "<img src=x>");
+  await press(page, "Charts");
+  await press(page, "Objectives");
+  assert.equal(await markup.count(), 0);
+  await press(page, "Open…");
+  await shows(page.locator(".draft"), "<u>list");
+});
+
+/**
+ * Where two values differ by more than the tolerance, or an empty text. Rows may be in any order, as tied ones are.
+ * @param {unknown} actual
+ * @param {unknown} expected
+ * @returns {string}
+ */
+function difference(actual, expected) {
+  if (typeof actual === "number" && typeof expected === "number") {
+    return Math.abs(actual - expected) <= TOLERANCE * Math.abs(expected) ? "" : `: ${actual}, not ${expected}`;
+  }
+  if (!(actual instanceof Object && expected instanceof Object)) {
+    return actual === expected ? "" : `: ${actual}, not ${expected}`;
+  }
+  if (Object.keys(actual).join() !== Object.keys(expected).join()) return ": other keys";
+  const unmatched = Object.values(actual);
+  for (const [key, value] of Object.entries(expected)) {
+    const found = difference(unmatched[0], value);
+    const isRow = Array.isArray(expected) && value instanceof Object;
+    if (found && !isRow) return `.${key}${found}`;
+    const position = found ? unmatched.findIndex((row) => !difference(row, value)) : 0;
+    if (position < 0) return `.${key}${found}`;
+    unmatched.splice(position, 1);
+  }
+  return "";
+}
+
+test("the comparison ignores only rounding and the order of rows", () => {
+  assert.equal(difference([{ a: 2 }, { a: 1 + 1e-12 }], [{ a: 1 }, { a: 2 }]), "");
+  assert.equal(difference([{ a: 1.00000001 }], [{ a: 1 }]), ".0.a: 1.00000001, not 1");
+  assert.equal(difference({ verdict: "met" }, { verdict: "missed" }), ".verdict: met, not missed");
+  assert.equal(difference([2, 1], [1, 2]), ".0: 2, not 1");
+});
+
+for (const name of COMPARED) {
+  pageTest(`${name} has the verdicts and figures of the program`, async (page) => {
+    page.setDefaultTimeout(STUDY_MILLISECONDS);
+    await open(page, name, readFileSync(`scenarios/${name}`));
+    await verdicts(page).waitFor();
+    await assertFits(page);
+    const result = JSON.parse(readFileSync(await download(page, "Result"), "utf8"));
+    assert.equal(difference(result, JSON.parse(hadr("run", `scenarios/${name}`, "--format", "json"))), "");
+  });
+}
