@@ -209,7 +209,7 @@ pageTest("keys are completed and described", async (page) => {
   await open(page, "shop.yaml", SHOP);
   await shows(verdicts(page), "FAIL");
   for (const start of ["  cache:\n    ", "  cache: {instances: 2, "]) {
-    await retype(page, `hadr: 1\nusers: {staff: {count: 5, enter: cache}}\nservices:\n${start}`);
+    await retype(page, `hadr: 1\nservices:\n${start}`);
     await page.keyboard.type("capacity_e");
     await page.getByRole("option", { name: "capacity_each" }).click();
     await shows(page.locator(".key-help"), /^capacity_each: \w+/);

@@ -124,8 +124,10 @@ fn a_standby_gets_a_higher_maximum_if_its_objectives_allow_that() {
         assert!((240.0..600.0).contains(&spare.scale_out_delay.unwrap()), "{spare:?}");
         assert_says(&view::capacity_summary(&report), &["min later than with all 17 running"]);
     }
-    for objectives in ["back: {rto: 3 min, after: site}", "back: {rto: 30 min, after: site}, room: {utilization: 100%, of: app@spare}"]
-    {
+    for objectives in [
+        "back: {rto: 3 min, after: site}",
+        "back: {rto: 30 min, after: site}, room: {utilization: 100%, of: app@spare}",
+    ] {
         assert_eq!(pool(&capacity(&standby(objectives), 0.4), "app@spare").plan[3].instances, 17);
     }
 }

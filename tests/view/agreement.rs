@@ -46,7 +46,8 @@ fn assert_same_verdict(report: &Report, page: &str, objective: &Value) {
     let row = page.split("<li ").find(|row| row.contains(&format!("<b>{name}</b>"))).expect("a row");
     assert_says(row.split("</li>").next().unwrap(), &[word, figure]);
     let slide = Svg::new(Chart::new(report, Format::Svg).of(name).objectives()).words();
-    assert_says(&slide, &[&format!("{word} {name} "), result, figure]);
+    let mark = if report.is_conditional(judged) { "*" } else { "" };
+    assert_says(&slide, &[&format!("{word}{mark} {name} "), result, figure]);
 }
 
 /// The summary states an availability as the downtime that it leaves, such as `19 min`, to at least two digits.

@@ -13,7 +13,7 @@ fn each_objective_has_its_own_verdict() {
     assert_says(
         &view::verdict(&report, false),
         &[
-            "FAIL: 1 of 3 objectives missed, 1 untested",
+            "FAIL: 1 of 3 objectives missed, 1 met with conditions, 1 untested",
             "PASS back recovery 15 min 1 h",
             "FAIL writes data loss 30 s 10 s ██████████ 3× The worst case is site dc1.",
             "UNTESTED sla availability 99.99%",

@@ -189,10 +189,9 @@ fn the_charts_of_each_shipped_scenario_draw_their_titles() {
         assert_draws_its_figures(&losses);
         if !report.objectives.is_empty() {
             let slide = Svg::new(chart(report).objectives());
-            let words = slide
-                .texts()
-                .into_iter()
-                .filter(|text| ["PASS", "FAIL", "UNTESTED", "INCONCLUSIVE"].contains(&&*text.content));
+            let words = slide.texts().into_iter().filter(|text| {
+                ["PASS", "FAIL", "UNTESTED", "INCONCLUSIVE"].contains(&text.content.trim_end_matches('*'))
+            });
             assert_eq!(words.count(), report.objectives.len());
         }
         // Durations are lengths on the axis of time.

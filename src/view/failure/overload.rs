@@ -21,7 +21,8 @@ pub(crate) fn notable(report: &Report) -> Vec<PoolOverload> {
         notable.push(highest.clone());
         let of_pool = all.iter().rev().filter(|other| other.pool == highest.pool);
         let longest = of_pool.max_by(|a, b| a.duration.total_cmp(&b.duration)).unwrap_or(highest);
-        if highest.duration > 0.0 && longest.duration > MUCH_LONGER * highest.duration {
+        // An overload of normal operation goes on in every failure, which is not its cause.
+        if highest.when != ALWAYS && highest.duration > 0.0 && longest.duration > MUCH_LONGER * highest.duration {
             notable.push(longest.clone());
         }
     }

@@ -291,7 +291,7 @@ export class Timeline {
         x: this.x(from) + inset,
         y: top,
         width: width - 2 * inset,
-        height: bottom - top + 1,
+        height: Math.max(0, bottom - top + 1),
         class: "fold",
       };
       this.chart.append(shape("rect", box, shape("title", {}, `${fold} without an event`)));
