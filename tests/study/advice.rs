@@ -59,7 +59,7 @@ objectives: {back: {rto: {at_most: 12.5 h, after: instance}}}
             announced.lock().unwrap().push(so_far.objectives[0].fixes.len());
         }
     };
-    let explanation = Study::new(&model).on_event(&on_event).explain(&Inquiry::default()).unwrap();
+    let explanation = Study::new(&model).on_event(on_event).explain(&Inquiry::default()).unwrap();
     assert_eq!(announced.lock().unwrap()[..2], [0, 1]);
     for fix in &explanation.objectives[0].fixes {
         let fixed = model.set_all(&fix.settings).unwrap();
@@ -162,4 +162,14 @@ fn an_inherited_size_for_one_place_is_no_surprise() {
     let warnings = |settings: &[&str]| format!("{:?}", crate::support::read(TWO_TIERS, settings).warnings);
     assert_says(&warnings(&["services.web@us.instances=7"]), &["`instances` has no effect in `us`"]);
     assert!(!warnings(&["services.web@us.instances=7", "services.api@us.instances=3"]).contains("no effect"));
+}
+
+/// The first server that passes its health check is offered all the load, however many there are.
+#[test]
+fn a_peak_that_no_size_removes_is_named() {
+    let text = standby("room: {utilization: 100%, of: app@main, after: site}").replace("instances: 3", "instances: 9");
+    let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.1, 1).unwrap();
+    assert_near!(report.objectives[0].value, 6.6, Relative(1e-3));
+    assert_says(&view::capacity_summary(&report), &["even the proposed design misses “room”", "leave out the peak"]);
+    assert_says(&view::verdict(&report, false), &["after the repair, servers pass their health check one by one"]);
 }

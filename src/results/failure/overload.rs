@@ -130,7 +130,7 @@ pub fn is_at_capacity(point: &LoadPoint) -> bool {
 }
 
 /// In seconds; infinite if the series ends at capacity.
-fn time_at_capacity(series: &[LoadPoint]) -> f64 {
+pub fn time_at_capacity(series: &[LoadPoint]) -> f64 {
     if series.last().is_some_and(is_at_capacity) {
         return f64::INFINITY;
     }

@@ -22,6 +22,8 @@ pub(super) enum Aspect {
     /// How old a backup is when it is needed.
     RecoveryPoint,
     RestoreTime,
+    /// How long data takes to copy, in a restore or to a server that returns.
+    CopyTime,
     /// Whether there is a backup to restore.
     Backup,
     Lag,
@@ -47,7 +49,8 @@ impl Aspect {
                 "mttr" | "repair" | "failures" => Self::Repair,
                 "every" | "logs_every" if is_in("backups") => Self::RecoveryPoint,
                 "noticed_after" if is_in("restore") || is_in("corruptions") => Self::RecoveryPoint,
-                "restore" | "data" => Self::RestoreTime,
+                "restore" => Self::RestoreTime,
+                "data" => Self::CopyTime,
                 "backups" | "corruptions" => Self::Backup,
                 _ if is_in("backups") || keys[0] == "people" => continue,
                 "lag" | "batches" => Self::Lag,
@@ -111,6 +114,8 @@ struct Involved {
     recovered: Entries,
     /// What is repaired while its clock runs.
     repaired: Entries,
+    /// The needed services that have a backup or a copy to restore.
+    restorable: Entries,
     damages_data: bool,
     /// Whether anything that fails comes back.
     has_return: bool,
@@ -151,6 +156,9 @@ impl Involved {
 
         for service in needed.services() {
             involved.needed.add("services", &system.service(service).name);
+            if system.service(service).data.as_ref().is_some_and(|data| !data.sources.is_empty()) {
+                involved.restorable.add("services", &system.service(service).name);
+            }
             if reaches_all || reaches.iter().any(|reach| reach.has_service(service)) {
                 involved.recovered.add("services", &system.service(service).name);
             }
@@ -206,7 +214,10 @@ impl Involved {
             Aspect::Repair if goal.is_annual() => is_needed,
             Aspect::Repair => is_on_time && self.repaired.contain(path),
             Aspect::RecoveryPoint => is_needed && self.damages_data && is_on_data,
-            Aspect::RestoreTime => is_needed && self.damages_data && (is_on_time || goal.is_annual()),
+            Aspect::CopyTime if !self.has_return && !self.restorable.contain(path) => false,
+            Aspect::RestoreTime | Aspect::CopyTime => {
+                is_needed && self.damages_data && (is_on_time || goal.is_annual())
+            }
             Aspect::Backup => is_needed && self.damages_data && !goal.limits_load(),
             Aspect::Lag => is_needed && is_on_data,
             Aspect::Load if is_on_data => false,

@@ -217,7 +217,7 @@ impl Peak<'_> {
             factors.extend(self.rise(load, trial));
         }
         if !is_imbalance_explained && !self.awaits_health_check(load, trial) {
-            factors.extend(self.imbalance(others));
+            factors.extend(self.imbalance(others, trial));
         }
         if !system.graph.profiled.is_empty() {
             factors.push(Factor::new(FactorKind::Demand, at_time("with the demand", time), None).into_remark());
@@ -374,6 +374,8 @@ impl Peak<'_> {
             (text.into(), setting.health_check_key(self.pool))
         } else if wants_more && load.classes.iter().all(|class| class.state != InstanceState::NotProvisioned) {
             ("the autoscaler is at its maximum".into(), self.path("autoscale.max"))
+        } else if trial.is_partly_admitted() || trial.was_partly_admitted() {
+            return None;
         } else {
             (format!("the autoscaler aims at {}", percent(autoscaler.target)), self.path("autoscale.target"))
         };
@@ -381,7 +383,7 @@ impl Peak<'_> {
     }
 
     /// Why the other instances that are up carry less than the busiest.
-    fn imbalance(&self, others: &[&ClassLoad]) -> Option<Factor> {
+    fn imbalance(&self, others: &[&ClassLoad], trial: &Trial) -> Option<Factor> {
         let up = others.iter().filter(|class| matches!(class.state, InstanceState::Serving | InstanceState::Idle));
         let most = up.clone().map(|class| class.load / class.capacity).reduce(f64::max)?;
         let system = self.study.context.system;
@@ -389,6 +391,9 @@ impl Peak<'_> {
             PoolKind::Primary(_) => ("only the primary serves", None),
             PoolKind::ReadReplicas(..) => ("reads and writes divide unevenly", Some("failover.read_from")),
             PoolKind::Partitioned => ("the partitions divide unevenly", Some("failover.partitions")),
+            _ if most == 0.0 && (trial.is_partly_admitted() || trial.was_partly_admitted()) => {
+                ("after the repair, servers pass their health check one by one", Some("health_check"))
+            }
             _ if most == 0.0 => ("callers do not use all instances", None),
             _ => ("the load is uneven", None),
         };

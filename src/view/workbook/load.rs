@@ -4,6 +4,7 @@ use super::sheet::{BARS, BarChart, Sheet, Unit};
 use crate::failure::failure_summary::FailureSummary;
 use crate::failure::load::loaded;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_results::failure::overload::{FULL, time_at_capacity};
 use hadr_results::{LoadStages, Loss, PoolRedistribution, Redistribution, Report};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -59,7 +60,10 @@ fn table(loads: &[PoolLoad]) -> Sheet {
             row.number(&format!("utilization {stage}"), Unit::Percent, point.utilization);
         }
         row.number("offered at peak", Unit::Percent, load.offered);
-        row.number("time over capacity", Unit::DURATION, peak.utilization.map(|_| *time_over_capacity));
+        // A pool that refuses the excess is never above its capacity, only full.
+        let is_refusing = *time_over_capacity == 0.0 && load.offered.is_some_and(|offered| offered > FULL);
+        let overloaded = if is_refusing { time_at_capacity(&load.pool.series) } else { *time_over_capacity };
+        row.number("time over capacity", Unit::DURATION, peak.utilization.map(|_| overloaded));
         for (stage, point) in stages {
             row.number(&format!("per server {stage}"), Unit::Other(load.unit()), point.load_per_server);
         }

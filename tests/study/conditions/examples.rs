@@ -391,7 +391,7 @@ services:
   web: {in: main, instances: 6, capacity_each: 2000 users, needs: [db, documents]}
   spare: {in: dr, instances: 2, needs: db}
   documents: {in: main, instances: 2}
-  db: {in: main, copies: dr}
+  db: {in: main, instances: 2, failover: patroni, copies: dr}
 users: {u: {count: 900, enter: web, fallback: spare}}
 ";
     assert_limit(
@@ -426,8 +426,8 @@ fn no_place_would_make_a_backup_newer() {
     let mut settings =
         vec!["objectives.o.rpo=1 h", "objectives.o.after=disaster", "guessed=services.files.backups.dump.in"];
     assert_eq!(field(&judge(BACKED_UP, &settings), "kind"), [""; 0]);
-    settings.extend(["objectives.o.rpo=5 h", "services.files.backups.dump.in=hq"]);
-    assert_eq!(field(&judge(BACKED_UP, &settings[1..]), "kind"), ["guessed"]);
+    settings.push("services.files.backups.dump.in=hq");
+    assert_eq!(field(&judge(BACKED_UP, &settings), "kind"), ["guessed"]);
 }
 
 #[test]
@@ -442,9 +442,20 @@ fn a_second_failure_during_a_failover_counts_the_users_of_both() {
 hadr: 1
 services: {dag: {instances: 6, failover: {like: exchange-dag, partitions: {count: 30, copies: 3}}}}
 users: {staff: {count: 6000, enter: dag}}
-incidents: {both: [{crash: dag/1, for: 1 h}, {at: 25 s, crash: dag/2, for: 1 h}]}
+incidents: {both: [{at: 0 s, crash: dag/1, for: 1 h}, {at: 25 s, crash: dag/2, for: 1 h}]}
 objectives: {o: {rto: 2 min, after: both}}
 ";
     let answer = view::TextStyle::new(false).answer(&judge(text, &[]));
     assert_says(&answer, &["2,000 users moved from dag/1-2 to dag/3-6", "down for up to 51 s"]);
+}
+
+#[test]
+fn the_speed_of_a_restore_matters_only_with_a_backup() {
+    let data = "services.files.data={size: 1 TB, throughput: 1 GB/s}";
+    let text = BACKED_UP.replace("rpo: 9 h, after: data", "rto: 9 h, after: disaster")
+        + "guessed: services.files.data.throughput";
+    assert_eq!(field(&judge(&text, &[data, "services.files.restore.to=dr"]), "kind"), ["guessed"]);
+    let mirror = "{in: [hq, dr], failover: {decided_by: on-call, replication: asynchronous}}";
+    let mirrored = text.replace("{in: hq, backups: {dump: {every: 4 h, in: dr}}}", mirror);
+    assert_eq!(field(&judge(&mirrored, &[data, "incidents=null"]), "kind"), [""; 0]);
 }

@@ -94,7 +94,7 @@ services:
     capacity_each: 3000 users
     failover: {{like: {product}, partitions: {{count: {count}, copies: {copies}}}}}
 users: {{staff: {{count: 6000, enter: db}}}}
-objectives: {{room: {{utilization: 200%, after: instance, then: instance}}}}
+objectives: {{room: {{utilization: 100%, after: instance, then: instance}}}}
 "
     )
 }
