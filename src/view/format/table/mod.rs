@@ -116,6 +116,7 @@ impl Table {
     }
 
     /// The headings, and then each row, without indentation.
+    #[cfg(feature = "charts")]
     pub fn texts(&self) -> Vec<Vec<&str>> {
         let rows = std::iter::once(&self.head).chain(&self.rows);
         rows.map(|row| row.iter().map(|cell| cell.text.trim()).collect()).collect()
