@@ -151,3 +151,10 @@ fn a_percentile_of_a_small_sample_is_marked_in_every_view() {
         assert_eq!(tables[1].contains("~ percentile of a small sample"), is_marked);
     }
 }
+
+#[test]
+fn the_timeline_of_an_estate_shows_its_outage() {
+    let report = mean_times(&read_text("scenarios/application-estate.yaml"));
+    let words = Svg::new(chart(&report).timeline(None)).words();
+    assert_says(&words, &["user groups affected", "Users served (%)", "up to 1,150 users down"]);
+}

@@ -9,7 +9,7 @@ use hadr_scenario::without_place;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The unit in which an estate counts who is affected, from `MANY_GROUPS` on.
-pub(super) const GROUPS: &str = "user groups";
+pub(crate) const GROUPS: &str = "user groups";
 pub(super) const MANY_GROUPS: usize = 3;
 /// Durations within this factor share a cohort.
 const SIMILAR: f64 = 1.25;
