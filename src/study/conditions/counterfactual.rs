@@ -6,21 +6,21 @@
 use super::evidence::{Evidence, counts_for};
 use crate::execution::context::Context;
 use crate::failures::case::Case;
+use crate::random_trials::run_test;
 use crate::record::baseline::Baseline;
 use crate::record::{Goal, TrialRecord};
 use crate::search::refine::exceeds;
 use crate::trial::control;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::seconds::{WEEK, YEAR};
-use hadr_results::figure::spread::Spread;
 use hadr_results::objective::condition::Otherwise;
 use hadr_scenario::Scenario;
 use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::{Deviation, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// About as many as a verdict has.
-const TRIALS: u32 = 135;
+/// The allowed share of violations is divided among so many durations, of which any may be the long one.
+const DURATIONS: f64 = 10.0;
 
 /// A failure as it would be, with the record of the one that was simulated.
 pub(super) type Changed<'a> = (&'a Case, &'a TrialRecord);
@@ -35,11 +35,7 @@ pub(super) struct Consequences {
 
 /// Simulates other failures in the same design. `objectives` are the numbers of those to judge.
 pub(super) fn of_failures(evidence: &Evidence, failures: &[Changed], objectives: &[usize]) -> Consequences {
-    let Context { system, goals, .. } = *evidence.study.context;
-    let work = |context: &Context| {
-        judge(&FailureStudy { context, unlimited: None, ..*evidence.study }, evidence, failures, objectives)
-    };
-    evidence.study.context.aside(|context| Some(context.with_part(system, goals, work))).unwrap_or_default()
+    evidence.aside(|study| judge(study, evidence, failures, objectives)).unwrap_or_default()
 }
 
 /// Simulates the same failures in another design, which must have the same components.
@@ -103,7 +99,7 @@ fn judge(study: &FailureStudy, evidence: &Evidence, failures: &[Changed], object
             let known = result.figures.get(&number).map(|figure| figure.value);
             let is_typical = value > goal.limit();
             if !is_typical && known.is_none() && evidence.is_sampled {
-                value = upper_quantile(goal, case, study, trial).unwrap_or(value);
+                value = upper_quantile(goal, case, after.attempt_risk, study, trial).unwrap_or(value);
             }
             if exceeds(value, known.unwrap_or(goal.limit())) {
                 let figure = goal.otherwise(value, Some(case.disruption.label()));
@@ -136,17 +132,16 @@ fn annual_effects(goal: &Goal, case: &Case, record: &TrialRecord, study: &Failur
     downtimes.into_iter().map(|downtime| goal.annual_effect(downtime, interval)).collect()
 }
 
-/// The value at the objective's confidence. None if the limit holds even when every duration is that long.
-fn upper_quantile(goal: &Goal, case: &Case, study: &FailureStudy, trial: &mut Trial) -> Option<f64> {
+/// The value at the objective's confidence. None if the limit holds even when every duration is long. `risk` is the
+/// probability of a failed attempt.
+fn upper_quantile(goal: &Goal, case: &Case, risk: f64, study: &FailureStudy, trial: &mut Trial) -> Option<f64> {
     let system = study.context.system;
-    let test = goal.test()?;
-    let slow = case.clone().with_deviation(Deviation::at_tail(test.allowed(), None));
-    if goal.measure(&study.mean_times(trial, &slow), system) <= goal.limit() {
-        return None;
+    let test = goal.test()?.stratified(risk);
+    if risk < test.allowed() {
+        let slow = case.clone().with_deviation(Deviation::at_tail((test.allowed() - risk) / DURATIONS, None));
+        if goal.measure(&study.mean_times(trial, &slow), system) <= goal.limit() {
+            return None;
+        }
     }
-    let mut values = Spread::default();
-    for number in 1..=TRIALS {
-        values.add(goal.measure(&study.replay(case, number), system));
-    }
-    Some(values.quantile(test.confidence()))
+    Some(run_test(test, case, &|record| goal.measure(record, system), study).quantile())
 }

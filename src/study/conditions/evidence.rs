@@ -1,5 +1,6 @@
 //! The trials from which conditions are derived.
 
+use crate::execution::context::Context;
 use crate::failures::case::Case;
 use crate::record::{Goal, Outcome, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
@@ -23,6 +24,13 @@ pub(crate) struct Evidence<'a> {
 impl<'a> Evidence<'a> {
     pub(super) fn system(&self) -> &'a System {
         self.study.context.system
+    }
+
+    /// Runs further trials in the same design. None if one of them goes wrong, which does not end the study.
+    pub(super) fn aside<T>(&self, work: impl FnOnce(&FailureStudy) -> T) -> Option<T> {
+        let Context { system, goals, .. } = *self.study.context;
+        let in_context = |context: &Context| work(&FailureStudy { context, unlimited: None, ..*self.study });
+        self.study.context.aside(|context| Some(context.with_part(system, goals, in_context)))
     }
 
     /// Each failure with its trial with mean times.

@@ -42,7 +42,7 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
         if passing.contains(&number) {
             conditions.extend(on_call::condition(goal, evidence));
             conditions.extend(voters::conditions(goal, evidence));
-            conditions.extend(missed_readings.conditions(number, goal, evidence.system()));
+            conditions.extend(missed_readings.conditions(number, goal, evidence));
             conditions.extend(backups::untested(goal, evidence));
             let mut notes = [report.notes(&report.objectives[number]), &model_limits::notes(goal, evidence)].concat();
             notes.extend(omissions::note(goal, evidence));

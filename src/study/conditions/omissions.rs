@@ -48,7 +48,7 @@ fn pools_without_capacity(goal: &Goal, evidence: &Evidence) -> Vec<String> {
     pools
 }
 
-/// The services that others need, that need nothing themselves, and of which a covered failure destroys every instance.
+/// The services that others need, and of which a covered failure destroys every instance.
 fn destroyed_back_ends(goal: &Goal, evidence: &Evidence) -> Vec<String> {
     let system = evidence.system();
     let scenario = evidence.study.scenario;
@@ -58,7 +58,7 @@ fn destroyed_back_ends(goal: &Goal, evidence: &Evidence) -> Vec<String> {
     let needed: BTreeSet<&String> = needs.collect();
     let mut names = Vec::new();
     for (service, (name, stated)) in (0..).zip(&scenario.services) {
-        let is_back_end = needed.contains(name) && stated.needs.is_empty() && stated.members.is_empty();
+        let is_back_end = needed.contains(name) && stated.members.is_empty();
         if is_back_end
             && stated.stateful.is_none()
             && !scenario.holds_data(name)

@@ -6,28 +6,66 @@ use super::evidence::Evidence;
 use crate::execution::context::Context;
 use crate::failures::case::Case;
 use crate::failures::modes::Failure;
-use crate::record::{Goal, Key, Outcome, Reading};
+use crate::random_trials::run_test;
+use crate::record::binomial::BinomialTest;
+use crate::record::{Goal, Key, Outcome, Reading, TrialRecord};
 use crate::search::refine::exceeds;
+use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
 use hadr_scenario::model::Accepted;
-use hadr_sim::system::{Component, System};
+use hadr_sim::system::Component;
 use std::collections::BTreeMap;
 
-/// By objective, then by position in `Goal::readings`: the worst figure above the limit.
 #[derive(Default)]
-pub(crate) struct MissedReadings(BTreeMap<usize, BTreeMap<u32, Otherwise>>);
+pub(crate) struct MissedReadings {
+    /// By objective, then by position in `Goal::readings`: the worst figure above the limit.
+    worst: BTreeMap<usize, BTreeMap<u32, Otherwise>>,
+    undecided: Vec<Undecided>,
+}
+
+/// A reading that the trials of the verdict leave open after a failure.
+struct Undecided {
+    objective: usize,
+    position: u32,
+    case: Case,
+    empty_test: BinomialTest,
+}
+
+impl Undecided {
+    /// Its figure, if more trials put that above the limit.
+    fn decide(&self, goal: &Goal, evidence: &Evidence) -> Option<Otherwise> {
+        let system = evidence.system();
+        let measure =
+            |record: &TrialRecord| goal.measure_reading(goal.readings[self.position as usize], record, system);
+        let value = evidence.aside(|study| run_test(self.empty_test.clone(), &self.case, &measure, study))?.quantile();
+        (value > goal.limit()).then(|| goal.otherwise(value, Some(self.case.disruption.label())))
+    }
+}
 
 impl MissedReadings {
     /// Only the first `listed` outcomes have a whole record. The others are variations.
-    pub fn find(context: &Context, outcomes: &[Outcome], listed: usize) -> Self {
+    pub fn find(study: &FailureStudy, outcomes: &[Outcome], listed: usize) -> Self {
+        let context = study.context;
         let mut all = Self::default();
         for (number, goal) in context.goals.iter().enumerate() {
             let key = Key::objective(number as u32);
-            let worst = all.0.entry(number).or_default();
+            let worst = all.worst.entry(number).or_default();
             for (index, outcome) in outcomes.iter().enumerate() {
                 let test = outcome.drawn.tests.get(&key).filter(|test| test.trials() > 0);
-                let mut missed = test.map(|test| test.missed_readings()).unwrap_or_default();
+                let mut missed = Vec::new();
+                if let Some(test) = test {
+                    missed = test.missed_readings();
+                    for position in test.undecided_readings() {
+                        let case = study.cases[index].clone();
+                        all.undecided.push(Undecided {
+                            objective: number,
+                            position,
+                            case,
+                            empty_test: test.without_trials(),
+                        });
+                    }
+                }
                 // As for the verdict itself, mean times suffice for a pair, which is timed for them.
                 let takes_mean_times = test.is_none() || outcome.disruption.is_sequence();
                 if takes_mean_times && index < listed && outcome.expected.contains_key(&key) {
@@ -43,9 +81,19 @@ impl MissedReadings {
         all
     }
 
-    pub(super) fn conditions(&self, number: usize, goal: &Goal, system: &System) -> Vec<VerdictCondition> {
+    pub(super) fn conditions(&self, number: usize, goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
+        let system = evidence.system();
+        let mut worst = self.worst.get(&number).cloned().unwrap_or_default();
+        for undecided in self.undecided.iter().filter(|undecided| undecided.objective == number) {
+            if !worst.contains_key(&undecided.position)
+                && let Some(otherwise) = undecided.decide(goal, evidence)
+            {
+                worst.insert(undecided.position, otherwise);
+            }
+        }
+
         let mut all = Vec::new();
-        for (&position, otherwise) in self.0.get(&number).into_iter().flatten() {
+        for (position, otherwise) in worst {
             let (kind, subject, key) = match goal.readings[position as usize] {
                 Reading::Feature(feature) => (ConditionKind::Features, Some(&system.feature(feature).name), "accepts"),
                 Reading::FullService => (ConditionKind::FullService, None, "level"),
@@ -57,12 +105,7 @@ impl MissedReadings {
                     (ConditionKind::DependencyData, Some(&system.service(service).name), "accepts")
                 }
             };
-            all.push(VerdictCondition::new(
-                kind,
-                Vec::from_iter(subject.cloned()),
-                goal.key(key),
-                Some(otherwise.clone()),
-            ));
+            all.push(VerdictCondition::new(kind, Vec::from_iter(subject.cloned()), goal.key(key), Some(otherwise)));
         }
         one_of_each_kind(all)
     }

@@ -1,6 +1,7 @@
 //! A failover between two sites that needs voters which the file does not describe.
 //!
 //! Voters in those two sites would lose their majority with one of them. With members in three sites, they would not.
+//! A cut link makes no difference: the primary keeps a majority in its own site, as it keeps a managed one.
 
 use super::evidence::{Evidence, promotions};
 use crate::record::Goal;

@@ -81,7 +81,7 @@ pub(super) fn run(
         results.missed_by_spread = random_trials::run(all, &mut results.outcomes, &leading, asked, count);
     }
 
-    results.missed_readings = MissedReadings::find(context, &results.outcomes, listed);
+    results.missed_readings = MissedReadings::find(all, &results.outcomes, listed);
 
     // Only the worst variations stay in the report.
     let (worst_cases, tested) = split_off_worst_variations(all, &mut results.outcomes, listed, &origins, normal);

@@ -5,6 +5,7 @@ mod counts;
 mod other_times;
 mod rounds;
 mod shared;
+mod single_test;
 mod stratified;
 mod unchanged;
 
@@ -21,6 +22,7 @@ use hadr_sim::system::Component;
 use other_times::OtherTimes;
 use rounds::{Look, Round};
 use shared::Sharing;
+pub(crate) use single_test::run_test;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 

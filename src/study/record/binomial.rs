@@ -119,10 +119,30 @@ impl BinomialTest {
         self.readings.entry(position).or_default().push((value, stratum));
     }
 
-    /// The position and the quantile of each reading that exceeds the limit in more than the allowed share of trials.
+    /// Whether these trials would decide a reading, were it an objective.
+    fn decides(&self, exceeded: &[(f64, Stratum)]) -> bool {
+        let sample = |stratum, trials| {
+            let violations = exceeded.iter().filter(|(_, of)| *of == stratum).count() as u32;
+            Sample { trials, violations, ..Sample::default() }
+        };
+        let common = sample(Stratum::Common, self.common.trials);
+        let rare = sample(Stratum::Rare, self.rare.trials);
+        Self { common, rare, ..self.without_trials() }.holds().is_some()
+    }
+
+    pub fn without_trials(&self) -> Self {
+        Self { rare_share: self.rare_share, ..Self::new(self.limit, self.confidence) }
+    }
+
+    /// The positions of the readings that need more trials.
+    pub fn undecided_readings(&self) -> impl Iterator<Item = u32> {
+        self.readings.iter().filter(|(_, values)| !self.decides(values)).map(|(&position, _)| position)
+    }
+
+    /// The position and the quantile of each reading that these trials show to be missed.
     pub fn missed_readings(&self) -> Vec<(u32, f64)> {
         let mut missed = Vec::new();
-        for (&position, values) in &self.readings {
+        for (&position, values) in self.readings.iter().filter(|(_, values)| self.decides(values)) {
             let mut descending = values.clone();
             descending.shared_sort_by(|a, b| b.0.total_cmp(&a.0));
             let mut share = 0.0;

@@ -2,8 +2,11 @@
 
 use super::{conditions, field, judge};
 use crate::support::Tolerance::Relative;
-use crate::support::{assert_near, assert_no_note, assert_says, files, hadr, hadr_in, read, run, temp_dir};
+use crate::support::{
+    assert_near, assert_no_note, assert_says, files, hadr, hadr_in, read, run, run_failures, temp_dir,
+};
 use hadr::results::Held;
+use hadr::study::Asked;
 use hadr::{Report, view};
 use hadr_results::objective::note::Note;
 
@@ -51,6 +54,29 @@ fn a_reading_is_judged_at_the_confidence_of_its_objective() {
     let kinds = |limit| field(&judge(FEATURE, &["services.mediation.mttr={exponential: 2 min}", limit]), "kind");
     assert_eq!(kinds("objectives.o.rto=3 min"), ["features"]);
     assert_eq!(kinds("objectives.o.rto=20 min"), [""; 0]);
+}
+
+/// The 95th percentile of an exponential time is ln 20 times its mean, here 3 h. The first of two repairs takes half as
+/// long as each. The limits are exceeded in 6.7% and 3.7% of the trials, which 135 of them cannot tell apart.
+#[test]
+fn a_condition_near_the_limit_does_not_depend_on_the_seed() {
+    let common_cause = "
+hadr: 1
+services: {web: {instances: 2, failures: {crash: {mtbf: 1 year, mttr: {exponential: 2 h}, beta: 20%}}}}
+users: {c: {count: 800, enter: web}}
+objectives: {o: {rto: 1 h}}
+";
+    let feature = FEATURE.replace("uniform: [8 h, 8 h]", "exponential: 1 h");
+    for (text, kind) in [(feature.as_str(), "features"), (common_cause, "common_cause")] {
+        for seed in 1..=6 {
+            let kinds = |limit| {
+                let asked = Asked { seed: Some(seed), trials: Some(1), threads: 1, ..Asked::default() };
+                field(&run_failures(read(text, &[limit]).designs.remove(0), &asked), "kind")
+            };
+            assert_eq!(kinds("objectives.o.rto=2.7 h"), [kind], "seed {seed}");
+            assert_eq!(kinds("objectives.o.rto=3.3 h"), [""; 0], "seed {seed}");
+        }
+    }
 }
 
 /// From Friday 17:00 to Monday 09:00 are 64 h.
@@ -380,6 +406,11 @@ fn a_consensus_store_that_survives_either_of_two_sites() {
     assert_condition(&text, "managed_voters", Some(10.0), &settling);
     let own = ["services.etcd={in: [east, west], instances: 3, failover: etcd}", "services.db.failover.voters=etcd"];
     assert_near!(judge(&text, &own).objectives[0].value, 10.0 * HOUR, Relative(0.02));
+
+    // A cut between the sites leaves the primary with its majority.
+    let cut = text.replace("[site, instance]", "link");
+    assert_eq!(judge(&cut, &own).objectives[0].verdict, Held::Met);
+    assert!(!field(&judge(&cut, &[]), "kind").contains(&"managed_voters".into()));
 }
 
 #[test]
@@ -390,7 +421,7 @@ places: [main, dr]
 services:
   web: {in: main, instances: 6, capacity_each: 2000 users, needs: [db, documents]}
   spare: {in: dr, instances: 2, needs: db}
-  documents: {in: main, instances: 2}
+  documents: {in: main, instances: 2, needs: db}
   db: {in: main, instances: 2, failover: patroni, copies: dr}
 users: {u: {count: 900, enter: web, fallback: spare}}
 ";

@@ -55,6 +55,7 @@ fn generate(random: &mut Random) -> Generated {
     } else {
         format!("rpo: {limit} min, of: {}", random.pick(&["files", "db"]))
     };
+    let voters = random.pick(&["", ", voters: managed"]);
     let guessed = GUESSES.map(|(path, _)| path).join(", ");
     let text = format!(
         "
@@ -68,7 +69,7 @@ services:
       needs: {{cache: {{}}, auth: {{}}, files: {{}}, pay: {{}}, search: {{then: limited}}}}}}
   cache: {{in_each: [east, west], instances: {caches}, failures: {{crash: {{{cache}{beta}}}}}}}
   auth: {{in: vault, instances: {auths}, {auth}}}
-  files: {{in: [east, west], needs: db, failover: {{like: patroni, voters: managed}}}}
+  files: {{in: [east, west], needs: db, failover: {{like: patroni{voters}}}}}
   db:
     {{in: [east, west], {db}, backups: {{dump: {{in: vault, every: 10 min}}}},
       failover: {{decided_by: dba, promotion: 1 min, replication: {{asynchronous: {{lag: {lag}}}}}}},
@@ -109,6 +110,10 @@ impl Generated {
         try_with("deep_check", &["assume.health_check.deep=false"]);
         if !self.text.contains("100%, in: vault") {
             try_with("managed_service", &["services.pay.in=east"]);
+        }
+        if !self.text.contains("voters") {
+            let etcd = "services.etcd={instances: {east: 2, west: 1}, failover: etcd}";
+            try_with("managed_voters", &[etcd, "services.files.failover.voters=etcd"]);
         }
         if self.after.contains("bad") {
             let rest = format!("objectives.o.rto={} min", self.limit.saturating_sub(self.noticed_after));
@@ -156,6 +161,6 @@ fn a_pass_lists_exactly_what_would_reverse_it_sampled() {
     });
     if cases.includes_first(FULL) {
         let kinds: BTreeSet<_> = seen.into_iter().flatten().collect();
-        assert_eq!(kinds.len(), 9, "{kinds:?}");
+        assert_eq!(kinds.len(), 10, "{kinds:?}");
     }
 }

@@ -106,20 +106,25 @@ impl Goal<'_> {
     pub(crate) fn exceeded_readings(&self, record: &TrialRecord, system: &System) -> Vec<(u32, f64)> {
         let mut all = Vec::new();
         for (position, &reading) in (0..).zip(&self.readings) {
-            let value = match (reading, self.objective) {
-                (Reading::DependencyData(service), _) => record.seconds_lost(service),
-                (_, Aim::Rto(rto)) => {
-                    let interruptions = self.interruptions_by(reading, rto, record, system);
-                    let timed = self.on_clock(interruptions, rto, record, system);
-                    Interruption::longest(timed).map_or(0.0, |longest| longest.duration())
-                }
-                _ => unreachable!("an RPO has no other readings"),
-            };
+            let value = self.measure_reading(reading, record, system);
             if value > self.limit() {
                 all.push((position, value));
             }
         }
         all
+    }
+
+    /// In seconds.
+    pub(crate) fn measure_reading(&self, reading: Reading, record: &TrialRecord, system: &System) -> f64 {
+        match (reading, self.objective) {
+            (Reading::DependencyData(service), _) => record.seconds_lost(service),
+            (_, Aim::Rto(rto)) => {
+                let interruptions = self.interruptions_by(reading, rto, record, system);
+                let timed = self.on_clock(interruptions, rto, record, system);
+                Interruption::longest(timed).map_or(0.0, |longest| longest.duration())
+            }
+            _ => unreachable!("an RPO has no other readings"),
+        }
     }
 
     fn interruptions_by(
