@@ -490,3 +490,23 @@ fn the_speed_of_a_restore_matters_only_with_a_backup() {
     let mirrored = text.replace("{in: hq, backups: {dump: {every: 4 h, in: dr}}}", mirror);
     assert_eq!(field(&judge(&mirrored, &[data, "incidents=null"]), "kind"), [""; 0]);
 }
+
+/// Depending on its time, the crash overloads the last server, or takes the quorum and with it all users.
+#[test]
+fn a_pair_without_a_time_shows_an_outage_rather_than_a_served_overload() {
+    let text = "
+hadr: 1
+places: [east, west]
+services:
+  registrar:
+    members: [fe@east, fe@west]
+    failover: {like: lync-pool-pairing, decided_by: on-call, promotion: 15 min}
+  fe: {in_each: [east, west], instances: 3, capacity_each: 6600 users, mttr: 3 h, failover: lync-front-end-pool}
+users: {staff: {count: 7000, enter: registrar}}
+maintenance: {patching: {of: fe@east, every: 1 month, at: Sat 22:00, duration: 40 min, drain: 5 min}}
+";
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), text).unwrap();
+    let output = hadr_in(directory.path(), "run s.yaml --timeline 'patching, then fe@east/2'").exits(0);
+    assert_says(&output.stdout, &["fe@east/2: 7,000 users affected"]);
+}
