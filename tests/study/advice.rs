@@ -130,6 +130,11 @@ fn a_standby_gets_a_higher_maximum_if_its_objectives_allow_that() {
     ] {
         assert_eq!(pool(&capacity(&standby(objectives), 0.4), "app@spare").plan[3].instances, 17);
     }
+
+    // The standby is still sized if the main pool misses the same objective by a brief peak.
+    let both = model(&standby("back: {rto: 30 min, after: site}, room: {utilization: 100%}"));
+    let report = Study::new(&both).without_annual_estimate().capacity(0.4, 3).unwrap();
+    assert_eq!((report.objectives[1].verdict, pool(&report, "app@spare").plan[3].instances), (Held::Missed, 17));
 }
 
 /// 15 servers hold 2.5 times the demand, which takes ln 2.5 / ln 1.4 years.
@@ -170,6 +175,22 @@ fn a_peak_that_no_size_removes_is_named() {
     let text = standby("room: {utilization: 100%, of: app@main, after: site}").replace("instances: 3", "instances: 9");
     let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.1, 1).unwrap();
     assert_near!(report.objectives[0].value, 6.6, Relative(1e-3));
-    assert_says(&view::capacity_summary(&report), &["even the proposed design misses “room”", "leave out the peak"]);
+    assert_says(
+        &view::capacity_summary(&report),
+        &["app@main has no headroom today", "More servers do not fix app@main"],
+    );
+    let headroom = pool(&report, "app@main").headroom.as_ref().unwrap();
+    assert_near!(headroom.value, 6.0, Relative(1e-3));
+    assert_near!(headroom.margin.unwrap(), 1.0 / 6.0 - 1.0, Absolute(1e-3));
     assert_says(&view::verdict(&report, false), &["after the repair, servers pass their health check one by one"]);
+}
+
+/// That peak counts only once it exceeds the 1,000 requests/s of one server, which is 25% above 800.
+#[test]
+fn a_margin_ends_where_a_brief_peak_begins_to_refuse_users() {
+    let text = standby("room: {utilization: 70%, of: app@main, after: site}").replace("6000", "800");
+    let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.1, 1).unwrap();
+    let headroom = pool(&report, "app@main").headroom.as_ref().unwrap();
+    assert_eq!((report.objectives[0].verdict, &headroom.shortfall), (Held::Met, &None));
+    assert_near!(headroom.margin.unwrap(), 0.25, Absolute(1e-3));
 }

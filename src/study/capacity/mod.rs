@@ -152,8 +152,9 @@ impl<'a> CapacityStudy<'a> {
             if corrections == CORRECTIONS {
                 return Ok(report);
             }
-            let is_corrected = self.allow_for_chance(&report, &plan);
-            if !is_corrected {
+            let corrects_loads = self.probe.allow_for_loads(design, &report)?;
+            let corrects_times = self.allow_for_chance(&report, &plan);
+            if !corrects_loads && !corrects_times {
                 return Ok(report);
             }
             corrections += 1;
@@ -181,10 +182,10 @@ impl<'a> CapacityStudy<'a> {
         Ok(())
     }
 
-    /// Corrects what the search has assumed where the random trials of the last design contradict it. Returns whether
-    /// they do.
+    /// Corrects the times that the search has assumed where the random trials of the last design contradict them.
+    /// Returns whether they do.
     fn allow_for_chance(&mut self, report: &Report, plan: &Plan) -> bool {
-        let mut is_corrected = self.probe.allow_for_loads(report);
+        let mut is_corrected = false;
         for gauge in self.probe.gauges.clone() {
             let Gauge::Recovery(name) = gauge else { continue };
             let Some(verdict) = report.objectives.iter().find(|verdict| verdict.name == name) else { continue };
@@ -206,7 +207,17 @@ impl<'a> CapacityStudy<'a> {
         let pools = &self.probe.pools;
         let mut all = BTreeMap::<Gauge, Headroom>::new();
         for &gauge in &self.probe.gauges {
-            let mut headroom = self.headroom(gauge)?;
+            if let Gauge::JudgedLoad(pool) = gauge {
+                // It is costly and never below the load, so it is searched only if it refutes the margin of that.
+                let of_load = all.get_mut(&Gauge::Load(pool)).expect("the load of a pool comes first");
+                let is_always_over = of_load.margin.is_none() && of_load.month == Some(0.0);
+                let end = 1.0 + of_load.margin.unwrap_or(self.result.max_margin);
+                if !is_always_over && is_over(self.ratio(gauge, Demand::scaled(end), Accuracy::Exact)?) {
+                    *of_load = self.headroom(gauge, end)?;
+                }
+                continue;
+            }
+            let mut headroom = self.headroom(gauge, 1.0 + self.result.max_margin)?;
             if let Gauge::Recovery(name) = gauge {
                 self.end_with_normal_capacity(name, &mut headroom, system)?;
             }
@@ -237,18 +248,20 @@ impl<'a> CapacityStudy<'a> {
         Ok(())
     }
 
-    fn headroom(&self, gauge: Gauge<'a>) -> Step<Headroom> {
+    /// The margin is searched up to `end` times today's demand.
+    fn headroom(&self, gauge: Gauge<'a>, end: f64) -> Step<Headroom> {
         let at_factor = |factor, accuracy| self.ratio(gauge, Demand::scaled(factor), accuracy);
         let crossing = match self.below_today.get(&gauge) {
             Some(&crossing) => crossing,
-            None => root::crossing(&at_factor, 1.0 + self.result.max_margin, self.probe.shape(gauge))?,
+            None => root::crossing(&at_factor, end, self.probe.shape(gauge))?,
         };
         let ratio = |demand, accuracy| self.ratio(gauge, demand, accuracy);
         let month = self.month_of_limit(&ratio, self.probe.shape(gauge), crossing.as_ref())?;
         let today = self.read(gauge, Demand::TODAY, Accuracy::Exact)?;
 
         let when = self.first_failure_over_limit(gauge, crossing.as_ref())?.or(today.when);
-        let curve = if let Gauge::Load(_) = gauge { self.curve(gauge, today.limit, month)? } else { Vec::new() };
+        let has_curve = matches!(gauge, Gauge::Load(_) | Gauge::JudgedLoad(_));
+        let curve = if has_curve { self.curve(gauge, today.limit, month)? } else { Vec::new() };
         let margin = crossing.map(|crossing| crossing.within - 1.0);
         Ok(HeadroomFields { value: today.value, limit: today.limit, when, margin, month, curve, shortfall: None }
             .build())
@@ -361,7 +374,9 @@ impl<'a> CapacityStudy<'a> {
     fn ratio(&self, gauge: Gauge<'a>, demand: Demand, accuracy: Accuracy) -> Step<f64> {
         match gauge {
             Gauge::Slots(_) => self.slots_ratio(gauge, demand),
-            Gauge::Load(_) | Gauge::Recovery(_) => Ok(self.read(gauge, demand, accuracy)?.ratio()),
+            Gauge::Load(_) | Gauge::JudgedLoad(_) | Gauge::Recovery(_) => {
+                Ok(self.read(gauge, demand, accuracy)?.ratio())
+            }
         }
     }
 
@@ -436,7 +451,7 @@ impl<'a> CapacityStudy<'a> {
         }
         for (gauge, obstacle) in plan.shortfalls {
             let headroom = match gauge {
-                Gauge::Load(pool) | Gauge::Slots(pool) => pools[pool].headroom.as_mut(),
+                Gauge::Load(pool) | Gauge::JudgedLoad(pool) | Gauge::Slots(pool) => pools[pool].headroom.as_mut(),
                 Gauge::Recovery(name) => objectives.get_mut(name),
             };
             if let Some(headroom) = headroom {

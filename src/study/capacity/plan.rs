@@ -101,7 +101,8 @@ impl<'a> Planner<'_, 'a> {
         let is_plain = |pool: Pool| !pools.is_host(pool) && pools.hosts[pool].is_empty() && before[pool].max.is_none();
         let enlarged: Vec<Pool> =
             pools.all().filter(|&pool| is_plain(pool) && plan.sizes[pool] != before[pool]).collect();
-        if enlarged.len() < 2 || !plan.shortfalls.is_empty() {
+        let lacks_servers = plan.shortfalls.keys().any(|gauge| !matches!(gauge, Gauge::JudgedLoad(_)));
+        if enlarged.len() < 2 || lacks_servers {
             return Ok(plan);
         }
 
@@ -124,6 +125,7 @@ impl<'a> Planner<'_, 'a> {
     /// 1. The load of an autoscaled pool, by a higher maximum. This is tried once for each pool.
     /// 2. Any load, by more instances.
     /// 3. The slots of hosts, by more hosts.
+    /// 4. Any load as a run judges it, by more instances. If they do not help, the pool keeps the size from step 2.
     fn meet_utilization(self, mut plan: Plan<'a>) -> Step<Plan<'a>> {
         let mut raised = Vec::new();
         // Each round meets or gives up a limit, and sizes only grow.
@@ -138,7 +140,7 @@ impl<'a> Planner<'_, 'a> {
                 continue;
             }
 
-            let mut over = self.exceeded_loads_or_else_slots(&plan)?;
+            let mut over = self.first_exceeded_kind(&plan)?;
             if over.is_empty() {
                 return Ok(plan);
             }
@@ -150,12 +152,17 @@ impl<'a> Planner<'_, 'a> {
     }
 
     /// Slots count only once all loads are met, since the guests that those add need slots too.
-    fn exceeded_loads_or_else_slots(self, plan: &Plan<'a>) -> Step<Vec<Excess<'a>>> {
+    fn first_exceeded_kind(self, plan: &Plan<'a>) -> Step<Vec<Excess<'a>>> {
         let loads = self.exceeded(plan, |gauge| matches!(gauge, Gauge::Load(_)))?;
-        if loads.is_empty() && self.adds_slots {
-            return self.exceeded(plan, |gauge| matches!(gauge, Gauge::Slots(_)));
+        if !loads.is_empty() || !self.adds_slots {
+            return Ok(loads);
         }
-        Ok(loads)
+        let slots = self.exceeded(plan, |gauge| matches!(gauge, Gauge::Slots(_)))?;
+        if !slots.is_empty() {
+            return Ok(slots);
+        }
+        let is_sized = |pool| !plan.shortfalls.contains_key(&Gauge::Load(pool));
+        self.exceeded(plan, |gauge| matches!(gauge, Gauge::JudgedLoad(pool) if is_sized(pool)))
     }
 
     /// Pools that spill over relieve each other, so they grow one at a time, the preferred one first.

@@ -53,6 +53,8 @@ impl Demand {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Gauge<'a> {
     Load(Pool),
+    /// The load as a run judges it. Where pools refuse users, that includes retries and the brief peaks of random trials.
+    JudgedLoad(Pool),
     Slots(Pool),
     /// The RTO or the delay of this name.
     Recovery(&'a str),
@@ -60,7 +62,7 @@ pub(super) enum Gauge<'a> {
 
 impl Gauge<'_> {
     pub fn pool(self) -> Option<Pool> {
-        if let Self::Load(pool) | Self::Slots(pool) = self { Some(pool) } else { None }
+        if let Self::Load(pool) | Self::JudgedLoad(pool) | Self::Slots(pool) = self { Some(pool) } else { None }
     }
 }
 
@@ -70,8 +72,16 @@ enum Mode {
     /// No pool refuses or crashes, so each one shows all the load that it would get if the others were large enough.
     Offered,
     Actual,
+    /// As `Actual`, with random trials unless the study has none.
+    Judged,
     /// As `Offered`, and again with enough slots on every host.
     Slots,
+}
+
+impl Mode {
+    fn serves_all_users(self) -> bool {
+        matches!(self, Self::Offered | Self::Slots)
+    }
 }
 
 /// Identifies a run in the caches of readings.
@@ -138,6 +148,9 @@ impl<'a> Probe<'a> {
         for pool in pools.all() {
             if has_capacity(pool) && !queued.contains(&pool) {
                 gauges.push(if pools.is_host(pool) { Gauge::Slots(pool) } else { Gauge::Load(pool) });
+            }
+            if gauges.contains(&Gauge::Load(pool)) && limits[pool].len() > 1 && scenario.has_overload_limits() {
+                gauges.push(Gauge::JudgedLoad(pool));
             }
         }
         for (name, objective) in &scenario.objectives {
@@ -229,11 +242,11 @@ impl<'a> Probe<'a> {
         if asked.trials == Some(0) || !design.scenario.has_objectives() {
             return Ok(());
         }
-        let report = self.judge(design, Accuracy::Exact)?;
+        let report = self.judge(design.clone(), Accuracy::Exact)?;
         for verdict in report.objectives.iter().filter(|verdict| verdict.metric != Metric::Utilization) {
             self.allow_for(verdict);
         }
-        self.allow_for_loads(&report);
+        self.allow_for_loads(design, &report)?;
         Ok(())
     }
 
@@ -259,16 +272,21 @@ impl<'a> Probe<'a> {
         if report.interrupted { Err(Stopped) } else { Ok(report) }
     }
 
-    /// Returns whether this is the first report whose random trials raise a utilization. That discards the readings.
-    pub fn allow_for_loads(&mut self, report: &Report) -> bool {
-        let of_loads = report.objectives.iter().filter(|verdict| verdict.metric == Metric::Utilization);
-        let mut worst_cases = of_loads.filter_map(Verdict::worst_case);
-        let is_first = !self.samples_loads && worst_cases.any(|worst| worst.value > DISTINCT_LOADS * worst.mean_times);
-        if is_first {
-            self.samples_loads = true;
-            self.discard_readings();
+    /// Returns whether this is the first design whose random trials raise an offered load. That discards the readings.
+    pub fn allow_for_loads(&mut self, mut design: Design, report: &Report) -> Step<bool> {
+        if self.samples_loads || !has_random_loads(report) {
+            return Ok(false);
         }
-        is_first
+        if self.has_refusals {
+            // What refusals add is left to `Gauge::JudgedLoad`, which needs far fewer runs.
+            design.scenario.serve_all_users();
+            if !has_random_loads(&self.judge(design, Accuracy::Exact)?) {
+                return Ok(false);
+            }
+        }
+        self.samples_loads = true;
+        self.discard_readings();
+        Ok(true)
     }
 
     /// The value of an RTO that its mean times and the earlier random trials suggest.
@@ -324,7 +342,7 @@ impl<'a> Probe<'a> {
         let (checked, mut design) = self.latest.borrow().clone().expect("`check` keeps a valid design");
         debug_assert!(checked == *sizes);
         design.scenario.scale_demand((demand.factor, demand.years));
-        if mode != Mode::Actual {
+        if mode.serves_all_users() {
             design.scenario.serve_all_users();
         }
         if mode == Mode::Offered {
@@ -369,7 +387,7 @@ impl<'a> Probe<'a> {
         for gauge in gauges {
             let reading = match gauge {
                 Gauge::Recovery(name) => Some(self.recovery(verdicts[name], &report)),
-                Gauge::Load(pool) | Gauge::Slots(pool) => self.load(pool, &verdicts),
+                Gauge::Load(pool) | Gauge::JudgedLoad(pool) | Gauge::Slots(pool) => self.load(pool, &verdicts),
             };
             let Some(reading) = reading else { return Ok(None) };
             readings.insert(gauge, reading);
@@ -383,6 +401,7 @@ impl<'a> Probe<'a> {
     fn mode_of(&self, gauge: Gauge) -> Mode {
         match gauge {
             Gauge::Slots(_) => Mode::Slots,
+            Gauge::JudgedLoad(_) => Mode::Judged,
             Gauge::Recovery(_) if self.has_refusals || self.samples_loads || !self.standbys.is_empty() => Mode::Actual,
             Gauge::Load(_) | Gauge::Recovery(_) => Mode::Offered,
         }
@@ -392,7 +411,7 @@ impl<'a> Probe<'a> {
     fn objectives_of(&self, gauge: Gauge<'a>) -> Vec<&str> {
         match gauge {
             Gauge::Recovery(name) => vec![name],
-            Gauge::Load(pool) | Gauge::Slots(pool) => {
+            Gauge::Load(pool) | Gauge::JudgedLoad(pool) | Gauge::Slots(pool) => {
                 let limits = &self.limits[pool];
                 let skips_default = limits.len() > 1 && !self.needs_all_defaults.get();
                 limits.iter().skip(usize::from(skips_default)).map(|(name, _)| name.as_str()).collect()
@@ -492,7 +511,11 @@ impl<'a> Probe<'a> {
     }
 
     fn run(&self, design: &Design, mode: Mode, request: Request) -> Step<Report> {
-        let is_sampled = self.samples_loads && mode == Mode::Offered;
+        let is_sampled = match mode {
+            Mode::Offered => self.samples_loads,
+            Mode::Judged => self.asked.trials != Some(0),
+            Mode::Actual | Mode::Slots => false,
+        };
         let asked = Asked { trials: Some(is_sampled.into()), ..self.asked.clone() };
         let report = Runner { skips_year: true, request, ..Runner::new(self.runner.stop) }.run(design, &asked);
         let expected = self.expected_runs;
@@ -501,7 +524,7 @@ impl<'a> Probe<'a> {
         self.finished_runs.set(done);
         (self.runner.on_progress)(Progress::new(Phase::Failures, done * trials, expected.max(done + 1) * trials));
         // Beyond its capacity, a pool that crashes may never settle. That only means that users do not recover.
-        if mode != Mode::Actual {
+        if mode.serves_all_users() {
             self.unsettled.borrow_mut().extend(report.unsettled.iter().cloned());
             self.exceeded_limits.borrow_mut().extend(report.exceeded());
         }
@@ -513,6 +536,12 @@ impl<'a> Probe<'a> {
         }
         if report.interrupted || !self.exceeded_limits.borrow().is_empty() { Err(Stopped) } else { Ok(report) }
     }
+}
+
+/// Whether random trials give a higher utilization than mean times do.
+fn has_random_loads(report: &Report) -> bool {
+    let of_loads = report.objectives.iter().filter(|verdict| verdict.metric == Metric::Utilization);
+    of_loads.filter_map(Verdict::worst_case).any(|worst| worst.value > DISTINCT_LOADS * worst.mean_times)
 }
 
 /// Whether a goal that covers a failure limits the recovery of a guest. The guest then needs room, as after a disaster.

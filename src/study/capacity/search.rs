@@ -31,6 +31,7 @@ pub(super) struct Search<'a> {
     most: u32,
     /// For a failover group, the lowest ratio so far. Its partitions fall unevenly on some sizes, so each is tried.
     lowest: Option<f64>,
+    latest_ratio: f64,
 }
 
 /// The fewest added instances that are enough, or that give an error.
@@ -56,7 +57,17 @@ impl<'a> Search<'a> {
         let most = (AMPLE * f64::from(largest) * ratio.min(MAX_RATIO)) as u32;
 
         // The present size is the first try, with 0 added.
-        let mut search = Self { gauge, levers, size, too_few: 0, upper: None, next: Some(0), most, lowest };
+        let mut search = Self {
+            gauge,
+            levers,
+            size,
+            too_few: 0,
+            upper: None,
+            next: Some(0),
+            most,
+            lowest,
+            latest_ratio: f64::INFINITY,
+        };
         search.record(ratio);
         search
     }
@@ -97,8 +108,16 @@ impl<'a> Search<'a> {
             *lowest = ratio;
             self.most = self.too_few + PATIENCE;
         }
+        let has_improved = self.too_few == 0 || ratio < IMPROVEMENT * self.latest_ratio;
+        self.latest_ratio = ratio;
         self.next = match &self.upper {
             Some(upper) => self.above_too_few(self.too_few.midpoint(upper.added)),
+            // A brief peak is rarely in proportion to the size, and its random trials are slow in a large pool. So the
+            // pool doubles only as long as that helps.
+            None if matches!(self.gauge, Gauge::JudgedLoad(_)) => {
+                let doubled = (self.size + 2 * self.too_few).max(1);
+                (has_improved && doubled <= self.most).then_some(doubled)
+            }
             None => {
                 let guess = self.guess(ratio);
                 (guess <= self.most).then_some(guess)

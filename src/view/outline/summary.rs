@@ -92,7 +92,7 @@ pub fn capacity_result(report: &Report) -> Vec<Block> {
     let mut blocks = Vec::new();
     if let Some(result) = &report.capacity {
         let headline = capacity::headline(report, result) + ".";
-        blocks.push(Block::Verdict { ink: Ink::Plain, headline, detail: capacity::notes(report, result).join(" ") });
+        blocks.push(Block::Verdict { ink: Ink::Plain, headline, detail: capacity::notes(result).join(" ") });
         if !result.settings.is_empty() {
             blocks.push(Block::Heading(capacity::proposal(report)));
         }

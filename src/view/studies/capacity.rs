@@ -9,7 +9,7 @@ use hadr_core::phrase::{cut, design_options, one_line, plural, some_of};
 use hadr_core::value::Share;
 use hadr_results::figure::amount::{beside, count, data_rate, percent, time};
 use hadr_results::objective::note::Note;
-use hadr_results::{Capacity, Headroom, Held, LinkCapacity, Metric, PoolCapacity, PoolSize, Report, Row, Verdict};
+use hadr_results::{Capacity, Headroom, Held, LinkCapacity, Metric, PoolCapacity, PoolSize, Report, Row};
 use std::cmp::Ordering;
 
 /// The pools in a table on a screen.
@@ -21,23 +21,13 @@ const NAMES: usize = 8;
 pub(crate) fn blocks(report: &Report, result: &Capacity, detail: Detail) -> Vec<Block> {
     let mut blocks = vec![Block::Paragraph(Ink::Heading, headline(report, result) + ".")];
     blocks.extend(tables(report, result, detail.rows(ROWS)).into_iter().map(Block::Table));
-    blocks.extend(notes(report, result).into_iter().map(Block::Warning));
+    blocks.extend(notes(result).into_iter().map(Block::Warning));
     if let Some(options) = options(report) {
         let usage = if detail.is_screen() { " (options of `hadr run`)" } else { "" };
         blocks.push(Block::Paragraph(Ink::Heading, format!("{}{usage}:", proposal(report))));
         blocks.push(detail.run_command(options));
     }
     blocks
-}
-
-/// Whether a utilization is missed although its pool has the size that the search asked for. The search lets pools
-/// serve any load, so it does not see a brief peak that counts only because users are refused.
-fn is_beyond_margins(verdict: &Verdict, result: &Capacity) -> bool {
-    let subject = verdict.figure.as_ref().and_then(|figure| figure.of.as_ref());
-    let is_sized = |pool: &PoolCapacity| {
-        subject == Some(&pool.name) && pool.headroom.as_ref().is_some_and(|headroom| headroom.shortfall.is_none())
-    };
-    verdict.metric == Metric::Utilization && verdict.verdict == Held::Missed && result.pools.iter().any(is_sized)
 }
 
 /// The pools of one service that have equal figures in all their places.
@@ -131,7 +121,7 @@ pub(crate) fn headline(report: &Report, result: &Capacity) -> String {
         let fills_link = report.notes(verdict).iter().any(|note| matches!(note, Note::SaturatedLink { .. }));
         let has_margin =
             fills_link || verdict.metric == Metric::Utilization || result.objectives.contains_key(&verdict.name);
-        is_beyond_margins(verdict, result) || (verdict.verdict == Held::Missed && !(has_margin && runs_out.is_some()))
+        verdict.verdict == Held::Missed && !(has_margin && runs_out.is_some())
     });
     let is_delay_known =
         report.objectives.iter().all(|verdict| verdict.metric != Metric::DoneAfter || verdict.verdict == Held::Met);
@@ -324,7 +314,7 @@ fn purchases(result: &Capacity, max_rows: usize) -> Table {
 }
 
 /// What servers do not fix, and what the proposed design is warned of.
-pub(crate) fn notes(report: &Report, result: &Capacity) -> Vec<String> {
+pub(crate) fn notes(result: &Capacity) -> Vec<String> {
     let from = |headroom: &Headroom, year: u32| match (headroom.margin, headroom.month) {
         _ if year == 0 => "today".to_owned(),
         // Servers may have put off what today's figures show.
@@ -340,8 +330,10 @@ pub(crate) fn notes(report: &Report, result: &Capacity) -> Vec<String> {
             Some(error) => format!("a larger pool is invalid: {error}"),
             None => "it needs more capacity per instance, or another design".into(),
         };
+        let grows_later = line.pool.plan.get(shortfall.year as usize) != line.pool.plan.last();
+        let purpose = if grows_later { " Its planned sizes leave that peak out." } else { "" };
         Some(format!(
-            "More servers do not fix {}, over its limit {}: {remedy}.",
+            "More servers do not fix {}, over its limit {}: {remedy}.{purpose}",
             line.name,
             from(headroom, shortfall.year)
         ))
@@ -378,20 +370,13 @@ pub(crate) fn notes(report: &Report, result: &Capacity) -> Vec<String> {
         ))
     });
     let warnings = result.warnings.iter().map(|warning| format!("In the proposed design, {warning}."));
-    let mut notes: Vec<String> = of_pools
+    of_pools
         .chain(of_links)
         .chain(of_objectives)
         .chain(of_standbys)
         .chain(warnings)
         .map(|note| one_line(&note))
-        .collect();
-    for verdict in report.objectives.iter().filter(|verdict| is_beyond_margins(verdict, result)) {
-        notes.push(format!(
-            "The margins and sizes leave out the peak by which “{}” is missed, and today's design may miss it too.",
-            one_line(&verdict.name)
-        ));
-    }
-    notes
+        .collect()
 }
 
 /// `The proposed design with the demand of year 3`.
@@ -409,10 +394,8 @@ pub(crate) fn options(report: &Report) -> Option<String> {
 /// The headline and the notes, for a result that goes to a file.
 #[doc(hidden)]
 pub fn capacity_summary(report: &Report) -> String {
-    let lines = report
-        .capacity
-        .iter()
-        .flat_map(|result| std::iter::once(headline(report, result) + ".").chain(notes(report, result)));
+    let lines =
+        report.capacity.iter().flat_map(|result| std::iter::once(headline(report, result) + ".").chain(notes(result)));
     let verdicts = options(report).map(|_| format!("{}:\n{}", proposal(report), TextStyle::new(false).verdict(report)));
     lines.chain(verdicts).collect::<Vec<_>>().join("\n")
 }
