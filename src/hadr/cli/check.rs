@@ -9,7 +9,7 @@ use hadr::phrase::plural;
 use hadr::scenario::Problems;
 use serde_json::{Value, json};
 
-/// Validate scenarios without simulating them
+/// List the errors and warnings of scenarios without simulating them
 #[derive(Args)]
 pub struct Check {
     /// The scenarios; `-` is the standard input

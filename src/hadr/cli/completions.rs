@@ -9,6 +9,7 @@ use clap_complete::Shell;
   hadr completions bash > ~/.local/share/bash-completion/completions/hadr
   hadr completions fish > ~/.config/fish/completions/hadr.fish")]
 pub struct Completions {
+    /// The shell
     #[arg(value_enum, ignore_case = true)]
     shell: Shell,
 }

@@ -14,8 +14,10 @@ use std::path::{Path, PathBuf};
 /// Check a scenario against incident logs, and fit its outages and failure rates to them
 #[derive(Args)]
 #[command(after_help = "Examples:
-  hadr fit shop.yaml incidents.csv --map Storefront=web --where impact=major,critical -o fitted.yaml
-  hadr fit shop.yaml repairs.csv --map 'srv-*=node/*' --fleet node=400 -o backtest.png")]
+  hadr fit shop.yaml incidents.csv --map Storefront=web \\
+    --where impact=major,critical -o fitted.yaml
+  hadr fit shop.yaml repairs.csv --map 'srv-*=node/*' --fleet node=400 \\
+    -o backtest.png")]
 pub struct Fit {
     /// The scenario
     file: String,

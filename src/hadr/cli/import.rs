@@ -15,7 +15,8 @@ use std::path::{Path, PathBuf};
   hadr import plan.xlsx --sheet Applications -o scenario.yaml
   hadr import applications.csv dependencies.csv -o scenario.yaml
   terraform show -json | hadr import - -o scenario.yaml
-  kubectl get nodes,all,ingress,configmap,pdb,pvc,pv,sc -A -o json | hadr import - -o scenario.yaml
+  kubectl get nodes,all,ingress,configmap,pdb,pvc,pv,sc -A -o json \\
+    | hadr import - -o scenario.yaml
   helm template ./chart | hadr import - --entry web -o scenario.yaml")]
 pub struct Import {
     /// The inputs, recognized by their content; `-` is the standard input

@@ -52,7 +52,7 @@ use std::process::ExitCode;
 const START: &str = "\
 Start with `hadr init`, which writes a commented scenario for `hadr run`.
 `hadr help COMMAND` lists the options of a command.
-The language reference is docs/language.md in the source; `hadr schema` describes every key.";
+`hadr schema` describes every key, as does docs/reference in the source.";
 
 /// Simulate failures and failover in an HA/DR design: downtime, data loss and load redistribution
 #[derive(Parser)]

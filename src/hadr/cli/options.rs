@@ -11,10 +11,11 @@ use std::path::PathBuf;
 /// One design of a scenario file.
 #[derive(Args)]
 pub struct Selection {
-    /// Use only this `what_if` variant, or only the `baseline`
+    /// Use only this `what_if` variant, or only the `baseline`. If the name begins with `-`, write `--variant=NAME`
     #[arg(long, value_name = "NAME")]
     pub variant: Option<String>,
-    /// Change a value of the baseline, or with `--variant` of that variant: `-P services.web.instances=5`
+    /// Change a value of the baseline, or with `--variant` of that variant: `-P services.web.instances=5`. May be
+    /// repeated
     #[arg(short = 'P', value_name = "PATH=VALUE")]
     pub settings: Vec<Setting>,
 }
@@ -49,7 +50,7 @@ impl Selection {
 /// Changes to whole scenarios, for the commands that select no variant.
 #[derive(Args)]
 pub struct Overrides {
-    /// Change a value of each scenario, but not its file: `-P services.web.instances=5`
+    /// Change a value of each scenario, but not its file: `-P services.web.instances=5`. May be repeated
     #[arg(short = 'P', value_name = "PATH=VALUE")]
     pub settings: Vec<Setting>,
 }
@@ -73,7 +74,7 @@ pub struct Grid {
     /// Values to try: `-P services.web.instances=3,4,5`, `=2..12` or `="10..60:10 s"`. Repeat for all combinations
     #[arg(short = 'P', value_name = "PATH=VALUES")]
     pub parameters: Vec<Parameter>,
-    /// Use only this `what_if` variant, or only the `baseline`
+    /// Use only this `what_if` variant, or only the `baseline`. If the name begins with `-`, write `--variant=NAME`
     #[arg(long, value_name = "NAME")]
     pub variant: Option<String>,
 }
@@ -104,7 +105,7 @@ impl Threads {
 /// The Monte Carlo settings.
 #[derive(Args)]
 pub struct Sampling {
-    /// The random seed: the same seed gives the same result
+    /// The random seed, as in `study.seed`: the same seed gives the same result
     #[arg(long)]
     seed: Option<u64>,
     /// Monte Carlo trials of each incident or the worst failure; other failures get at most 50, and verdicts run more

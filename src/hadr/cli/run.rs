@@ -15,13 +15,14 @@ pub struct Run {
     /// The scenario, in YAML or JSON; `-` is the standard input
     #[arg(required_unless_present = "timeline")]
     file: Option<String>,
-    /// Print the timeline of a failure, incident or sequence ("A, then B"), from detection to failback; the deciding one by default
+    /// Print the events and load redistribution of a failure, incident or sequence ("A, then B"); the deciding one by
+    /// default. Objectives still decide the exit code, and a saved result is complete
     #[arg(long, value_name = "FAILURE", num_args = 0..=1, default_missing_value = "")]
     timeline: Option<String>,
-    /// Print the assumptions and defaults used
+    /// Print the assumptions and defaults used, each with its source and key
     #[arg(long, conflicts_with_all = ["full", "timeline"])]
     assumed: bool,
-    /// Run this one random trial, and print its timeline
+    /// Print the timeline of this random trial of the deciding failure, or of the one that `--timeline` names
     #[arg(long, value_name = "N")]
     trial: Option<u32>,
     #[command(flatten)]
@@ -29,7 +30,8 @@ pub struct Run {
     /// Also judge the objectives of an OpenSLO file
     #[arg(long, value_name = "FILE")]
     slo: Option<String>,
-    /// Compare with an earlier version of the scenario, and list new single points of failure
+    /// Compare with an earlier version of the scenario, and list new single points of failure. A deleted objective is
+    /// named with the verdict that it would get, but does not affect the exit code
     #[arg(long, value_name = "FILE", conflicts_with_all = ["timeline", "trial", "assumed"])]
     against: Option<String>,
     #[command(flatten)]

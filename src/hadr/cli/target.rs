@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 #[derive(Args)]
 pub struct Target {
     /// Write a file: .txt, .md, .html (a report for a design review), .xlsx (a workbook), .json, .csv, or a chart as
-    /// .svg or .png. May be repeated
+    /// .svg or .png. The verdict then goes to the standard error. May be repeated
     #[arg(short, long, value_name = "FILE")]
     pub output: Vec<PathBuf>,
     #[command(flatten)]

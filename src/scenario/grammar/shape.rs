@@ -306,27 +306,32 @@ fn shorthands(name: &str, all: &Types) -> Vec<Field> {
     let mut fields = Vec::new();
     if ["Place", "Link", "Service"].contains(&name) {
         let distribution = || Shape::Choice(all.object("Law"));
-        let mtbf = Field::optional("mtbf", "Instead of `failures`: the mean time between failures.", distribution());
-        fields.push(Field { positive: true, ..mtbf });
-        fields.push(Field::optional("mttr", "Instead of `failures`: the mean time to repair.", distribution()));
+        let description = "Instead of `failures`: the mean time between failures. Default: that in `assume`.";
+        fields.push(Field { positive: true, ..Field::optional("mtbf", description, distribution()) });
+        let description = "Instead of `failures`: the mean time to repair. Default: that in `assume`.";
+        fields.push(Field::optional("mttr", description, distribution()));
     }
     if ["Place", "Link"].contains(&name) {
-        let description = "Instead of `mtbf`: the availability, from which and `mttr` the failure rate follows.";
+        let description = "Instead of `mtbf`: the availability. With an `mttr` of 1 h, 99.9% means about one failure \
+            in 1,000 h.";
         fields.push(Field::optional("sla", description, all.text("Share")));
     }
     if ["Place", "Link", "Service", "Rates"].contains(&name) {
-        let description = "Instead of `mtbf`: the failures per year of operation, as a percentage.";
+        let description = "Instead of `mtbf`: the annualized failure rate. 12% is 12 failures in 100 years of \
+            operation.";
         fields.push(Field::optional("afr", description, text("Afr", schemars::schema_for!(Afr).as_value())));
     }
     if ["Scenario", "Place", "Link", "Service", "Users", "Feature", "Person", "Maintenance"].contains(&name) {
         fields.push(guessed());
     }
     if name == "Place" {
-        let description = "Repeats the site, with the services, links and users in it, as `NAME-1` and so on.";
+        let description = "Repeats the site, with the services, links and users in it, as `NAME-1` and so on. \
+            Default: one site.";
         fields.push(Field::optional("count", description, Shape::Integer(1)));
     }
     if name == "Users" {
-        let description = "Makes a separate user group in each of these places, such as `staff@lisbon`.";
+        let description = "Instead of `in`: makes a separate user group in each of these places, such as \
+            `staff@lisbon`. Each place can override keys of the group.";
         fields.push(Field::optional("in_each", description, Shape::Names(Box::new(Shape::Overrides("users".into())))));
     }
     if name == "Instances" {
@@ -345,7 +350,8 @@ fn guessed() -> Field {
         like: None,
         any_of: Vec::new(),
     };
-    let description = "Keys or paths below this one whose values are guesses. They are listed as assumptions.";
+    let description = "Keys or paths below this one whose values are guesses. `--assumed` lists them, each with \
+        its `source`.";
     Field::optional("guessed", description, Shape::Names(Box::new(Shape::Object(Arc::new(guess)))))
 }
 

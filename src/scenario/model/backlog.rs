@@ -11,9 +11,9 @@ use serde::{Deserialize, Serialize};
 #[schemars(extend("x-bare" = "limit", "x-positive" = ["drain"]))]
 #[non_exhaustive]
 pub struct Backlog {
-    /// The most work that can wait; by default, any amount. Further work is rejected, which is downtime.
+    /// The most work that can wait. Further work is rejected, which is downtime. Default: `unlimited`.
     pub limit: Option<QueueLimit>,
-    /// The highest rate at which work is taken from it; by default, all the spare capacity of the entry point.
+    /// The highest rate at which work is taken from it. Default: all the spare capacity of the entry point.
     pub drain: Option<Amount>,
 }
 
@@ -22,13 +22,14 @@ pub struct Backlog {
 #[schemars(extend("x-bare" = "at_most", "x-positive" = ["confidence"]))]
 #[non_exhaustive]
 pub struct BacklogDelay {
-    /// The longest acceptable wait.
+    /// The longest acceptable wait, in normal operation or after a failure.
     pub at_most: Span,
     /// Only for these failures: a kind such as `site`, a name such as `site east` or that of an incident, or a list.
+    /// Default: single failures and incidents.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub after: Option<Kind>,
-    /// A user group; by default, all that have a backlog.
+    /// A user group. Default: all that have a backlog.
     pub of: Option<AnyName>,
-    /// The share of each failure's trials in which it must hold.
+    /// The share of each failure's trials that must meet the objective.
     pub confidence: Share,
 }

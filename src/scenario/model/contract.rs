@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["missed_at_most"]))]
 pub struct AvailabilityExtension {
-    /// The share of the windows that may miss the target. It is then judged in place of the annual mean.
+    /// The share of the windows that may miss the target, in clock time. It is then judged in place of the annual mean.
     pub missed_at_most: Option<Share>,
     /// What a window with a low availability costs. Only the lowest tier that applies is paid.
     #[serde(default)]
@@ -21,7 +21,7 @@ pub struct AvailabilityExtension {
 /// One tier of the service credits of an agreement.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Credit {
-    /// It applies to a window whose availability is below this.
+    /// The credit applies to a window whose availability is below this.
     pub below: Share,
     /// The amount for one such window and user group.
     pub cost: Money,

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 pub struct Corruption {
     /// Mean time between corruptions of the whole service. A plain time is the mean of an exponential distribution.
     pub mtbf: Law,
-    /// The time to detect it; by default, `restore.noticed_after`.
+    /// The time to detect the corruption. Default: `restore.noticed_after`.
     pub noticed_after: Option<Law>,
 }
 
@@ -36,7 +36,7 @@ pub struct DataLossCost {
 pub struct TotalLoss {
     /// The highest acceptable frequency for any one service.
     pub at_most: FailureRate,
-    /// A service; by default, all that hold data.
+    /// A service. Default: all that hold data.
     pub of: Option<AnyName>,
 }
 
@@ -47,9 +47,9 @@ pub struct TotalLoss {
 pub struct WriteLoss {
     /// The highest acceptable frequency for any one service.
     pub at_most: FailureRate,
-    /// Only losses of more than this period of writes count; by default, of more than the service's longest RPO, or 0.
+    /// Only losses of more than this period of writes count. Default: the service's longest RPO, or 0 s without one.
     pub beyond: Option<Span>,
-    /// A service; by default, all that hold data.
+    /// A service. Default: all that hold data.
     pub of: Option<AnyName>,
 }
 

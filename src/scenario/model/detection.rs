@@ -12,7 +12,8 @@ pub struct HealthCheck {
     pub interval: Span,
     /// Whether the next interval counts from the start of a check or from its end.
     pub interval_from: From,
-    /// Whether it is a probe that dies with the host of the instance, under a scheduler with `runs_probes`.
+    /// Whether it is a probe that dies with the host of the instance, under a scheduler with `runs_probes`. It is true
+    /// unless a profile other than `kubernetes` is named.
     #[serde(default)]
     pub on_host: bool,
     /// How long a check waits for a response.
@@ -25,7 +26,8 @@ pub struct HealthCheck {
     pub healthy_threshold: u32,
     /// The detection time, instead of an interval and thresholds.
     pub noticed_after: Option<Law>,
-    /// Whether all instances receive requests while none is healthy. True unless a named product fails closed.
+    /// Whether all instances receive requests while none is healthy. Naming `haproxy`, `kubernetes` or
+    /// `azure-application-gateway` makes it false. It has no effect in `via` or `detect`.
     pub fail_open: Option<bool>,
 }
 
@@ -65,7 +67,7 @@ pub struct Heartbeat {
     pub interval: Span,
     /// Time without a response until the primary is considered failed.
     pub timeout: Span,
-    /// How often the timeout is checked.
+    /// How often the timeout is checked. `0 s` means continuously.
     pub poll: Span,
     /// Whether a connection reset reveals a dead process at once.
     pub reset: bool,
@@ -84,7 +86,7 @@ pub struct Lease {
     pub ttl: Span,
     /// Time between renewals.
     pub renew: Span,
-    /// How often expiry is checked.
+    /// How often expiry is checked. `0 s` means continuously.
     pub poll: Span,
 }
 
@@ -98,7 +100,7 @@ pub struct Election {
     pub timeout: Span,
     /// The maximum random addition to the timeout. Default: `timeout`.
     pub spread: Option<Span>,
-    /// The resolution of the timer.
+    /// The resolution of the timer. With `0 s`, it is exact.
     pub tick: Span,
     /// Whether voters also wait for the random addition before they grant votes.
     pub sticky: bool,

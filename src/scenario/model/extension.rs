@@ -95,18 +95,18 @@ pub(crate) struct ServiceExtension {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["start_empty"], "x-or-never" = ["start_empty"]))]
 pub(crate) struct RestoreExtension {
-    /// The time to start again with empty data if no copy is left; by default, never. It ends only annual downtime,
-    /// and delays the restores onto a storage.
+    /// The time to start again with empty data if no copy is left. It ends only annual downtime, and delays the
+    /// restores onto a storage. Default: `never`.
     pub start_empty: Option<Law>,
-    /// The backup or copy to restore from; by default, the one whose expected duration plus data loss is least.
+    /// The backup or copy to restore from. Default: the one whose expected duration plus data loss is least.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct HealthCheckExtension {
-    /// Whether it also fails while a dependency of the instance is down. By default it does, if the instances or their
-    /// alternatives can lose a dependency separately.
+    /// Whether the check also fails while a dependency of the instance is down. It has no effect in `via` or `detect`.
+    /// Default: true if the instances or their alternatives can lose a dependency separately (assumed).
     pub deep: Option<bool>,
 }
 
@@ -127,18 +127,19 @@ impl NeedExtension {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct UsersExtension {
-    /// Their work waits in a queue while the entry point is down or too slow.
+    /// The group's work waits in a queue while the entry point is down or too slow. Without it, unserved work fails.
     pub backlog: Option<Backlog>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct EventExtension {
-    /// Demand is multiplied by this factor.
+    /// Demand is multiplied by this factor, until the end of `for`.
     pub demand: Option<Factor>,
-    /// The user groups whose `demand` changes; by default, all.
+    /// The user groups whose `demand` changes. Default: all.
     #[serde(default)]
     pub of: Vec<AnyName>,
-    /// With `false` on any of its events, the incident is only a question: no objective covers it without naming it.
+    /// With `false` on any of its events, the incident is only a question. It is simulated and shown, but no objective
+    /// covers it without naming it, and no design is chosen by it. Default: `true`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub judged: Option<bool>,
 }
@@ -147,8 +148,8 @@ pub(crate) struct EventExtension {
 pub(crate) struct FailoverExtension {
     /// The window in which the first member becomes primary again. It implies an automatic `failback`.
     pub failback_at: Option<WorkWindow>,
-    /// Whether a replica catches up in the order of the writes, and so gains data before the end. By default it does,
-    /// unless the service is the storage of a `stored_on`.
+    /// Whether a replica catches up in the order of the writes, and so gains data before the end. Default: `true`, but
+    /// false for the storage of a `stored_on`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resync_in_order: Option<bool>,
     /// Asynchronous replicas also leave the in-sync set when they fail, and are not promoted until they rejoin it.
@@ -157,7 +158,8 @@ pub(crate) struct FailoverExtension {
     /// A primary that has dropped every replica from the in-sync set needs no quorum, since none can replace it.
     #[serde(default)]
     pub continues_alone: bool,
-    /// How long an automatic promotion waits for the status of a former primary that is unresponsive; by default, 0 s.
+    /// How long an automatic promotion waits for the status of a former primary whose server is down or unreachable.
+    /// Default: `0 s`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status_timeout: Option<Span>,
     #[serde(default)]
@@ -176,29 +178,31 @@ pub(crate) struct PartitionsExtension {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct PersonExtension {
-    /// The wait from a call until they begin, as a support contract states it. They are free meanwhile.
+    /// The wait from each call until the person begins, as a support contract states it. They are free meanwhile. It
+    /// applies to repairs too, and cannot be combined with `call_in`.
     pub response: Option<Response>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RunbookExtension {
-    /// The window for which it waits once it is decided; by default, it begins at once.
+    /// The window for which the runbook waits once it is decided, as for a planned failback. Default: it begins at
+    /// once.
     pub at: Option<WorkWindow>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct MaintenanceExtension {
-    /// The window for which each round waits; by default, it begins at any time of the week.
+    /// The window for which each round waits. Default: any time of the week.
     pub at: Option<WorkWindow>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["logs_every"]))]
 pub(crate) struct BackupExtension {
-    /// The time between two log backups, which are stored with this backup and roll it forward; by default, none.
+    /// The time between two log backups, which are stored with this backup and roll it forward. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub logs_every: Option<Span>,
-    /// The probability that one backup can be restored; by default, 100%. After a failure, the next older one is tried.
+    /// The probability that one backup can be restored. After a failure, the next older one is tried. Default: `100%`.
     pub success: Option<Share>,
 }
 
@@ -250,9 +254,10 @@ impl ObjectiveExtension {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RtoExtension {
-    /// Only for failures that start in these hours; by default, at any time.
+    /// Only for failures and incidents that start in these hours. The recovery time keeps running after hours. Default:
+    /// any time.
     pub hours: Option<Hours>,
-    /// Why the limit is not known yet. The objective is then untested, whatever `at_most` says.
+    /// Why the limit is not known yet. The verdict is then UNTESTED with this reason, whatever `at_most` says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub untested: Option<String>,
     /// The kinds of condition that are intended, and so are not listed with its verdict.
@@ -262,9 +267,9 @@ pub(crate) struct RtoExtension {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct RpoExtension {
-    /// Only for failures that start in these hours; by default, at any time.
+    /// Only for failures and incidents that start in these hours. Default: any time.
     pub hours: Option<Hours>,
-    /// Why the limit is not known yet. The objective is then untested, whatever `at_most` says.
+    /// Why the limit is not known yet. The verdict is then UNTESTED with this reason, whatever `at_most` says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub untested: Option<String>,
     /// The kinds of condition that are intended, and so are not listed with its verdict.

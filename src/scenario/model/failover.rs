@@ -11,24 +11,25 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-like" = "failover", "x-bare" = "like", "x-positive" = ["write_rate", "failback_check"]))]
 pub struct Failover {
-    /// A service, or one instance such as `sql/1`, that votes with the members. `managed` never fails.
+    /// A service, or one instance such as `sql/1`, that votes with the members. `managed` never fails. Naming a place
+    /// adds a server `SERVICE-witness` there.
     pub witness: Option<ServiceName>,
-    /// A service that votes instead of the members. `managed` never fails.
+    /// A service or instance that votes instead of the members. `managed` never fails. Default: the members.
     pub voters: Option<ServiceName>,
-    /// The person or runbook that orders a manual failover.
+    /// The person or runbook that orders a manual failover. Default: a vote decides.
     pub decided_by: Option<DeciderName>,
-    /// The person who forces a failover when no automatic one happens.
+    /// The person who forces a failover when no automatic one happens, as without quorum. Default: nobody.
     pub forced_by: Option<PersonName>,
-    /// The time to promote a replica.
+    /// The time to promote a member, and the least time to promote one of the `copies`.
     pub promotion: Promotion,
-    /// How writes reach the replicas. By default, the service has no data.
+    /// How writes reach the replicas. Default: the service has no data.
     pub replication: Option<Replication>,
     /// Which members accept writes.
     pub writers: Writers,
-    /// Which instances serve reads.
+    /// Which instances serve reads. Default: `primary`.
     #[serde(default)]
     pub read_from: ReadFrom,
-    /// Data partitions, each with its own primary.
+    /// Shards with a primary each, such as mailbox databases or topic partitions.
     pub partitions: Partitions,
     /// What a standby serves while there is no primary.
     pub standby_serves: StandbyServes,
@@ -40,18 +41,20 @@ pub struct Failover {
     pub detect: Detect,
     /// The votes needed to become and remain primary.
     pub quorum: Enough,
-    /// How many members vote, from the first; a witness then votes only if that number is even. Default: all. A list
-    /// gives the value for one member, two, and so on; its last entry also applies to larger groups.
+    /// How many members vote, from the first; with this key, a witness votes only if that number is even. A list gives
+    /// the value for one member, two, and so on; its last entry also applies to larger groups. Default: all.
     #[schemars(inner(range(min = 1)))]
     pub voting_members: Vec<u32>,
-    /// The members needed to restart a stopped group. Default: a quorum. May be a list, like `voting_members`.
+    /// The members needed to restart a stopped group. A list has a value for each group size: `[1, 2, 2]` means 1 in a
+    /// group of one member, and 2 in any larger group. Default: a quorum.
     #[schemars(inner(range(min = 1)))]
     pub start_with: Vec<u32>,
     /// How many voters must detect the failure. Default: `quorum`.
     pub agree: Option<Enough>,
     /// Removes the votes of failed nodes and keeps the total odd, so that one last node can have quorum.
     pub dynamic_quorum: bool,
-    /// How long a primary continues without quorum.
+    /// How long a primary continues without quorum. Default: the detection time; `never` if `voters` is set and
+    /// `detect` is not a `lease`.
     pub step_down: Option<OrNever>,
     /// How long an agent tries to restart a dead primary process before failing over.
     pub restart_first: Span,
@@ -59,29 +62,32 @@ pub struct Failover {
     pub fencing: Option<Fencing>,
     /// What happens to writes that only a former primary has.
     pub diverged: Diverged,
-    /// A replica with more lag is not promoted automatically.
+    /// A replica with more lag is not promoted automatically. `0 s` rules out any replica that may lack a write.
+    /// Default: no limit.
     pub max_lag: Option<Span>,
-    /// A rate limit on automatic failovers.
+    /// At most `count` automatic failovers in any period of `within`. The next one waits, unless an operator orders it.
+    /// Default: no limit.
     pub max_failovers: Option<MaxFailovers>,
     /// How long the primary must be reachable before a degraded standby sends users back.
     pub returns_after: Span,
     /// A replica's catch-up time for each hour that it missed.
     pub resync_per_hour: Span,
-    /// The volume of writes, which each replica receives over the links on its path.
+    /// The write volume of the whole service at its usual peak, which each replica receives over the links on its path.
     pub write_rate: Option<DataRate>,
-    /// Which failovers are automatic. `decided_by`, `forced_by` or else `on-call` orders the others.
+    /// Which failovers are automatic. `decided_by`, `forced_by` or else `on-call` orders the others. Default:
+    /// `anywhere`.
     #[serde(default)]
     pub automatic: Automatic,
-    /// Promotes a replica in the failed primary's site ahead of those in other sites.
+    /// Promotes a replica in the failed primary's site ahead of those in other sites. It does not apply to elections.
     #[serde(default)]
     pub prefer_local: bool,
-    /// What the witness does.
+    /// What the witness does. Default: `voter`.
     #[serde(default)]
     pub witness_role: WitnessRole,
-    /// Which voters count toward quorum.
+    /// Which voters count toward quorum. Default: `fixed`.
     #[serde(default)]
     pub membership: Membership,
-    /// What the group needs in order to restart after it has stopped.
+    /// What the group needs in order to restart after it has stopped. Default: `quorum`.
     #[serde(default)]
     pub bootstrap: Bootstrap,
     /// Nodes forward cluster traffic for nodes that cannot reach each other.
@@ -90,9 +96,9 @@ pub struct Failover {
     /// Members in one site share a volume, so `replication` applies only between sites.
     #[serde(default)]
     pub shared_storage: bool,
-    /// Automatic failback waits for the next check at this interval.
+    /// Automatic failback waits for the next check at this interval. Default: no wait.
     pub failback_check: Option<Span>,
-    /// What `wait_for: majority` is a majority of.
+    /// What `wait_for: majority` is a majority of. Default: `replicas`, but `voters` in `mongodb`.
     #[serde(default)]
     pub write_majority: WriteMajority,
 }
@@ -127,14 +133,14 @@ pub fn by_size(list: &[u32], members: usize) -> Option<u32> {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "duration"))]
 pub struct Promotion {
-    /// The promotion time.
+    /// The promotion time. Its default is 0 s if `detect` is `election` or `advertisement`.
     pub duration: Law,
-    /// The probability that it succeeds.
+    /// The probability that a promotion succeeds.
     pub success: Share,
-    /// The time for a manual promotion if it fails.
+    /// The time for a manual recovery if the promotion fails.
     #[serde(rename = "else")]
     pub otherwise: Option<Law>,
-    /// The promotion time in another site than the last primary's. Default: `duration`.
+    /// The promotion time of a member or copy in another site than the last primary's. Default: `duration`.
     pub cross_site: Option<Law>,
 }
 
@@ -144,7 +150,7 @@ pub struct Promotion {
 pub enum Writers {
     /// The primary.
     One,
-    /// Every member that is in sync.
+    /// Every member that is in sync. They share the load.
     All,
 }
 
@@ -198,27 +204,29 @@ pub struct MaxFailovers {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Replication {
-    /// After replicas have it.
+    /// A write is acknowledged once replicas have it.
     Synchronous(Synchronous),
-    /// After the primary has it.
+    /// A write is acknowledged once the primary has it.
     Asynchronous(Asynchronous),
-    /// After the primary has it. Replicas receive periodic batches.
+    /// A write is acknowledged once the primary has it, and replicas receive periodic batches, as in log shipping.
     Batches(Batches),
 }
 
 /// Synchronous replication.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Synchronous {
-    /// How many replicas must acknowledge a write.
+    /// How many replicas must acknowledge a write. `majority` counts the members, including the primary.
     pub wait_for: Enough,
     /// Writes stop with fewer connected copies, including the primary.
     #[schemars(range(min = 1))]
     pub at_least: u32,
-    /// How long writes wait for an unresponsive replica. Default: the detection time.
+    /// How long writes wait for an unresponsive replica. The primary normally needs quorum to go on without it.
+    /// Default: the detection time.
     pub drop_after: Option<Span>,
-    /// The same for a replica that still reaches a quorum. Default: `drop_after`.
+    /// How long writes wait for an unresponsive replica that still reaches a quorum. Default: `drop_after`.
     pub drop_lagging_after: Option<Law>,
-    /// Whether a connection reset ends the wait at once. Default: the heartbeat's `reset`, or else true.
+    /// Whether a connection reset ends the wait of `drop_after` at once. Default: the heartbeat's `reset`, or else
+    /// true.
     pub drop_on_reset: Option<bool>,
 }
 
@@ -272,7 +280,7 @@ pub enum StandbyServes {
 pub enum Standby {
     /// Running, and aging like the primary.
     Hot,
-    /// Aging at this fraction of the primary's rate.
+    /// The standby ages toward its next failure at this share of the primary's rate.
     Warm(Share),
     /// Off. It does not age, and takes its `start` time at failover.
     Cold,
@@ -363,10 +371,10 @@ pub struct Partitions {
     /// The number of partitions. A list gives it for one member, two, and so on; its last number applies to more.
     #[schemars(inner(range(min = 1)))]
     pub count: Vec<u32>,
-    /// The replication factor. By default, every member has a copy of each partition.
+    /// The replication factor: how many members hold each partition. Default: all.
     #[schemars(range(min = 1))]
     pub copies: Option<u32>,
-    /// The time until a lost copy is rebuilt on another member. By default, it never is.
+    /// The time until a lost copy is rebuilt on another member. Default: `never`.
     pub replaced_after: Option<Span>,
 }
 

@@ -10,20 +10,24 @@ use serde::{Deserialize, Serialize};
 #[schemars(extend("x-positive" = ["mtbf", "tested", "fails"]))]
 #[doc(alias = "FailureMode")]
 pub struct Rates {
-    /// Mean time between failures. A plain time is the mean of an exponential distribution.
+    /// Mean time between failures. A plain time is the mean of an exponential distribution. Default: that of the
+    /// component's kind in `assume`.
     pub mtbf: Option<Law>,
-    /// Mean time to repair. A plain time is the mean of an exponential distribution.
+    /// Mean time to repair. A plain time is the mean of an exponential distribution. Default: that of the component's
+    /// kind in `assume`.
     pub mttr: Option<Law>,
-    /// The share of these failures that have a common cause and hit all instances at once.
+    /// The share of these failures that have a common cause and hit all instances at once. Default: `0%`.
     pub beta: Option<Share>,
-    /// A gray failure: this share of requests fails while health checks pass.
+    /// A gray failure: this share of requests fails while health checks pass. Default: the instance is down.
     pub fails: Option<Share>,
-    /// A hidden failure: it is detected by a test at this interval, or when users report it.
+    /// A hidden failure: it is detected by a test at this interval, or when users report it. Default: the failure is
+    /// visible.
     pub tested: Option<OrNever>,
-    /// The failure destroys the stored data, so the instance or place returns empty.
+    /// The failure destroys the stored data, so the instance or place returns empty. It cannot be combined with `fails`
+    /// or `sla`, and a link cannot have it.
     #[serde(default)]
     pub destroys: bool,
-    /// The crew and spare parts for the repair; by default, those of the service.
+    /// The crew and spare parts for the repair. Default: those of the service.
     pub repair: Option<Repair>,
 }
 
@@ -32,7 +36,7 @@ pub struct Rates {
 #[schemars(extend("x-positive" = ["mtbf", "fails"]))]
 #[non_exhaustive]
 pub struct Outage {
-    /// Mean time between outages. A plain time is the mean of an exponential distribution.
+    /// The time from the end of one outage to the next. A plain time is the mean of an exponential distribution.
     pub mtbf: Law,
     /// The duration of an outage. A plain time is the mean of an exponential distribution.
     pub mttr: Law,
@@ -55,11 +59,11 @@ pub enum OrNever {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "by"))]
 pub struct Repair {
-    /// The people who can do the repair; by default, someone is always available.
+    /// The people who can do the repair. Default: someone is always available.
     pub by: Vec<PersonName>,
-    /// The spare part that the repair consumes; by default, none.
+    /// The spare part that the repair consumes. Default: none.
     pub spares: Option<SparesName>,
-    /// A lower number goes first, and preempts other repairs.
+    /// A lower number goes first, and preempts other repairs. Default: last.
     #[schemars(range(min = 0))]
     pub priority: Option<u32>,
 }

@@ -10,18 +10,20 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["for"], "x-any-of" = ["crash", "kill", "outage", "destroy", "cut", "corrupt", "fail_over", "fail_back", "remove_witness", "repoint", "maintain", "release", "start", "demand"]))]
 pub struct Event {
-    /// The time since the start, or a time of the week.
+    /// The time since the start of the trial, or a time of the week. The default is the same for every event of a list.
     pub at: Moment,
-    /// The duration of the failure or of the change in demand; by default, until the repair.
+    /// The duration of the failure or of the change in `demand`; not with `corrupt`. Default: until the repair, and
+    /// forever for `demand`.
     #[serde(rename = "for")]
     pub lasts: Option<Span>,
-    /// A server fails and stops responding.
+    /// A server fails and stops responding. The name of a service means all its instances, except its `copies`.
     pub crash: Vec<InstanceName>,
-    /// A process dies, and its server refuses connections.
+    /// Only the process dies, so its server refuses connections at once.
     pub kill: Vec<InstanceName>,
     /// A site or zone is down, and returns with its data.
     pub outage: Vec<PlaceName>,
-    /// A site, zone or instance is lost with its data and backups. It returns empty after `for`.
+    /// A site, zone, instance or service is lost with its data and backups. It returns empty after `for`. A place takes
+    /// precedence over a service of the same name.
     #[serde(default)]
     pub destroy: Vec<TargetName>,
     /// A link is cut.

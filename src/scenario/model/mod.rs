@@ -1,5 +1,6 @@
 //! The types of the scenario language. They define the file format, the JSON Schema and the Rust API, and their doc
-//! comments are the descriptions in the schema.
+//! comments are the descriptions in the schema and in `docs/reference`. A comment ends with "Default: ..." if the
+//! default is not in `defaults.yaml`, or with "Required." if the type does not show that.
 //!
 //! Short forms, `like`, `in_each`, product profiles and defaults are expanded before these types are deserialized, so a
 //! field with a default always has a value. Times are in seconds, and shares are fractions from 0 to 1.
@@ -59,17 +60,17 @@ pub use users::*;
 pub struct Scenario {
     /// The language version: 1.
     pub hadr: u32,
-    /// The title of the report; by default, the file name.
+    /// The title of the report. Default: the file name.
     pub title: Option<String>,
     /// The question that the scenario answers.
     pub question: Option<String>,
-    /// The sources of the input values, listed in the report.
+    /// The sources of the input values, which the report lists with `--full`.
     pub sources: Vec<String>,
     /// Overrides of the built-in defaults.
     pub assume: Assume,
-    /// Sites, with their zones, rooms or racks.
+    /// Sites, with their zones, rooms or racks. A list of names declares sites without zones. Default: one site.
     pub places: Map<Place>,
-    /// Network links between sites.
+    /// Network links between sites. A site that no link names has an implied link to every other site.
     pub links: Map<Link>,
     /// Services, their placement and their dependencies.
     pub services: Map<Service>,
@@ -77,17 +78,18 @@ pub struct Scenario {
     pub users: Map<Users>,
     /// Features whose availability is reported separately.
     pub features: Map<Feature>,
-    /// Operators and their response times.
+    /// Operators and their response times. The person `on-call` always exists; declare it to change its times.
     pub people: Map<Person>,
     /// Manual procedures that follow a failure or a recovery.
     pub runbooks: Map<Runbook>,
     /// Spare parts that repairs consume.
     pub spares: Map<Spares>,
-    /// Planned maintenance.
+    /// Rolling maintenance of one or more services.
     pub maintenance: Map<Maintenance>,
-    /// Faulty releases and their rollback.
+    /// Faulty deployments. Each is a gray failure of the instances that have it, until it is rolled back.
     pub bad_releases: Map<BadRelease>,
-    /// Scripted incidents, in addition to the single failures that are always simulated.
+    /// Scripted incidents, in addition to the single failures that are always simulated. Each is one event, or a list
+    /// of them.
     pub incidents: Map<Vec<Event>>,
     /// Targets for recovery time, data loss, availability and utilization.
     pub objectives: Map<Objective>,
@@ -114,13 +116,13 @@ pub struct Assume {
     pub site: Rates,
     /// Failure and repair times of a link.
     pub link: Rates,
-    /// The outage duration of a managed service with an `sla`.
+    /// The outage duration of a managed service with an `sla`. It fails so often that the SLA is just met.
     pub sla: Rates,
-    /// The default staff and spare parts for repairing instances.
+    /// The people and spare parts for services that state no `repair`.
     pub repair: Option<Repair>,
-    /// The time to promote a replica listed under `copies`.
+    /// The least time to promote a replica listed under `copies`.
     pub promotion: Law,
-    /// The default health check of services.
+    /// The health check of services that state none. Default: the times of `kubernetes`.
     pub health_check: Option<HealthCheck>,
     /// Client-side failover, used where there is no health check.
     pub client: Client,

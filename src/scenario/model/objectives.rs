@@ -10,13 +10,13 @@ use std::fmt;
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Objective {
-    /// Recovery time objective: how long a failure may interrupt service.
+    /// Recovery time objective: how long a failure may interrupt service. Outages without a failure do not count.
     Rto(Rto),
     /// Recovery point objective: how much time's worth of acknowledged writes a failure may lose.
     Rpo(Rpo),
-    /// The share of the time in which users must be served.
+    /// The mean share of the time in which a user must be served.
     Availability(Availability),
-    /// The share of its capacity that any server may have to carry.
+    /// The load that any server may be offered, refused users included, as a share of its capacity.
     Utilization(Utilization),
 }
 
@@ -88,26 +88,28 @@ pub enum During {
 #[schemars(extend("x-bare" = "at_most", "x-positive" = ["at_most", "confidence"]))]
 #[non_exhaustive]
 pub struct Utilization {
-    /// The highest utilization before, during and after a failure.
+    /// The highest utilization before, during and after a failure; at most 100%.
     pub at_most: Share,
     /// Only for these failures: a kind such as `site`, a name such as `site east` or that of an incident, or a list.
+    /// Default: single failures and incidents.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub after: Option<Kind>,
-    /// With 2, it must also hold for a second failure before the first is over.
+    /// With 2, it must also hold for a second failure before the first is over. Default: `1`.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
     /// Only for these second failures, written as in `after`. Implies `failures: 2`.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
-    /// It must hold for a failure in this period.
+    /// The objective must hold for a failure in this period.
     pub during: Option<During>,
-    /// Of this service or list of services, with their members; by default, of all with a capacity.
+    /// The service that is judged with its members, or a list of services that must all meet it. Default: all with a
+    /// capacity.
     #[schemars(with = "Option<Vec<AnyName>>")]
     pub of: Option<AnyName>,
-    /// Only load in these hours counts; by default, load at any time.
+    /// Only load in these hours counts. Default: load at any time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hours: Option<Hours>,
-    /// The share of each failure's trials in which it must hold.
+    /// The share of each failure's trials that must meet the objective.
     pub confidence: Share,
 }
 
@@ -138,26 +140,30 @@ pub struct Rto {
     /// The longest acceptable interruption.
     pub at_most: Span,
     /// Only for these failures: a kind such as `site`, a name such as `site east` or that of an incident, or a list.
+    /// Default: single failures and incidents.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub after: Option<Kind>,
-    /// With 2, it must also hold for a second failure before the first is over.
+    /// With 2, it must also hold for a second failure before the first is over. Default: `1`.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
     /// Only for these second failures, written as in `after`. Implies `failures: 2`.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
-    /// It must hold for a failure in this period.
+    /// The objective must hold for a failure in this period.
     pub during: Option<During>,
-    /// A user group, feature, service or list of services; by default, all users.
+    /// The user group, feature or service that is judged, or a list of services that must all meet it. Default: all
+    /// users.
     #[schemars(with = "Option<Vec<AnyName>>")]
     pub of: Option<AnyName>,
-    /// Whether degraded service (`limited`) counts as available.
+    /// Whether degraded service (`then: limited`) counts as available. The outage of a single feature through its own
+    /// `needs` is not downtime at either level; name the feature in `of` to judge it.
     pub level: ServedAt,
     /// When the clock starts.
     pub since: Since,
-    /// The share of users, or of a service's requests, that must be served for the clock to stop.
+    /// The share of users, or of a service's requests, that must be served for the clock to stop, such as
+    /// `90% of users` or `all users`. With `service`, it stops when the service works for the first user.
     pub until: Until,
-    /// The share of each failure's trials in which it must hold.
+    /// The share of each failure's trials that must meet the objective.
     pub confidence: Share,
 }
 
@@ -165,23 +171,24 @@ pub struct Rto {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "at_most", "x-positive" = ["confidence"]))]
 pub struct Rpo {
-    /// The longest period of acknowledged writes that may be lost.
+    /// The longest period of acknowledged writes that may be lost. `0 s` allows no loss.
     pub at_most: Span,
     /// Only for these failures: a kind such as `site`, a name such as `site east` or that of an incident, or a list.
+    /// Default: single failures and incidents.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub after: Option<Kind>,
-    /// With 2, it must also hold for a second failure before the first is over.
+    /// With 2, it must also hold for a second failure before the first is over. Default: `1`.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
     /// Only for these second failures, written as in `after`. Implies `failures: 2`.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
-    /// It must hold for a failure in this period.
+    /// The objective must hold for a failure in this period.
     pub during: Option<During>,
-    /// A service or a list of services; by default, all that hold data.
+    /// The service that is judged, or a list of services that must all meet it. Default: all that hold data.
     #[schemars(with = "Option<Vec<AnyName>>")]
     pub of: Option<AnyName>,
-    /// The share of each failure's trials in which it must hold.
+    /// The share of each failure's trials that must meet the objective.
     pub confidence: Share,
 }
 
@@ -191,11 +198,12 @@ pub struct Rpo {
 pub struct Availability {
     /// The minimum share of the time.
     pub at_least: Share,
-    /// A user group or feature; by default, all users.
+    /// The user group or feature that is judged; it cannot be a service. Default: all users.
     pub of: Option<AnyName>,
-    /// Whether degraded service (`limited`) counts as available.
+    /// Whether degraded service (`then: limited`) counts as available. The outage of a single feature through its own
+    /// `needs` is not downtime at either level; name the feature in `of` to judge it.
     pub level: ServedAt,
-    /// The service hours; by default, around the clock.
+    /// The service hours; only these count. Default: around the clock.
     pub hours: Option<Hours>,
     /// Whether downtime for planned maintenance counts.
     pub planned: Planned,

@@ -11,18 +11,18 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[doc(alias = "Operator")]
 pub struct Person {
-    /// How many tasks they can work on at once. Default: unlimited.
+    /// The size of the team; each person does one task at a time. Default: unlimited.
     #[schemars(range(min = 1))]
     pub count: Option<u32>,
-    /// Time to notice an incident.
+    /// Time to notice an incident. It does not apply to a repair.
     pub notice: Law,
-    /// Time to decide what to do.
+    /// Time to decide what to do. It does not apply to a repair.
     pub decide: Law,
-    /// Time to carry out the decision.
+    /// Time to carry out the decision. It does not apply to a repair.
     pub act: Law,
     /// Duty hours. Default: always.
     pub hours: Option<Hours>,
-    /// The time to come in outside duty hours, which is added to `notice`. By default, work waits for the next shift.
+    /// The time to come in outside duty hours, which is added to `notice`. Default: work waits for the next shift.
     pub call_in: Option<Law>,
 }
 
@@ -55,13 +55,13 @@ impl Response {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["every"]))]
 pub struct Maintenance {
-    /// The services whose instances are maintained.
+    /// The services whose instances are maintained. Required.
     pub of: Vec<ServiceName>,
-    /// The interval between rounds. By default, a round runs only when ordered.
+    /// The time from the start of one round to the next. Default: only `maintain` starts a round.
     pub every: Option<Span>,
-    /// How long one instance is down.
+    /// How long one instance is down, before its `start`.
     pub duration: Law,
-    /// Time to drain an instance before it goes down.
+    /// Users move away this long before an instance goes down, and a primary switches over.
     pub drain: Span,
     /// How many instances are maintained at once.
     #[schemars(range(min = 1))]
@@ -84,15 +84,15 @@ pub enum OnlyIf {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["mtbf", "fails"]))]
 pub struct BadRelease {
-    /// The services to which it is deployed.
+    /// The services to which it is deployed. Required.
     pub of: Vec<ServiceName>,
-    /// Mean time between bad releases. By default, one happens only when ordered.
+    /// Mean time between such releases, for the annual estimate. Default: only `release` deploys it.
     pub mtbf: Option<Law>,
     /// The share of requests that fail on an affected instance.
     pub fails: Share,
     /// The detection time.
     pub noticed_after: Law,
-    /// The rollback time.
+    /// The time from the detection until no instance has the release.
     pub rollback: Law,
     /// Deployment in waves. Default: all instances at once.
     pub rollout: Option<Rollout>,
@@ -112,11 +112,11 @@ pub struct Rollout {
 /// A recovery procedure.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Runbook {
-    /// Its trigger.
+    /// What starts the runbook. Required.
     pub when: When,
-    /// The person who runs it.
+    /// The person who carries out the runbook.
     pub by: PersonName,
-    /// Its steps, in order.
+    /// The actions of the runbook, in order. Required.
     pub steps: Vec<Step>,
 }
 
@@ -124,9 +124,10 @@ pub struct Runbook {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-any-of" = ["lost", "back"]))]
 pub struct When {
-    /// One of these services is down.
+    /// The runbook starts when one of these services is down, or is cut off from its users.
     pub lost: Vec<ServiceName>,
-    /// One of these services has fully recovered from an outage.
+    /// Instead of `lost`: the runbook starts when one of these services has fully recovered from an outage, including
+    /// the member that the runbook fails back to.
     pub back: Vec<ServiceName>,
     /// How long the condition must hold.
     #[serde(rename = "for")]
@@ -140,18 +141,19 @@ pub struct Step {
     /// The commands that the step carries out.
     #[serde(flatten)]
     pub orders: Orders,
-    /// How long it takes.
+    /// How long the step takes.
     pub duration: Duration,
     /// Preconditions. The step fails unless they hold.
     pub requires: Conditions,
     /// The step is skipped if these conditions hold.
     pub unless: Conditions,
-    /// The probability that it succeeds.
+    /// The probability that the step succeeds.
     pub success: Share,
-    /// The maximum number of retries.
+    /// The most further attempts after the step fails.
     #[schemars(range(min = 0))]
     pub retries: u32,
-    /// The command takes effect at once, and service is degraded until the step ends.
+    /// The command takes effect at once, and service is degraded until the step ends. Default: it takes effect at the
+    /// end.
     pub users_meanwhile: Option<Then>,
 }
 
@@ -159,7 +161,7 @@ pub struct Step {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "base"))]
 pub struct Duration {
-    /// The fixed part.
+    /// The fixed part of a step's duration.
     pub base: Law,
     /// Additional time per 1,000 users of the service.
     pub per_1000_users: Span,
@@ -170,28 +172,29 @@ pub struct Duration {
 pub struct Conditions {
     /// These services are up, possibly degraded.
     pub up: Vec<ServiceName>,
-    /// These services are fully available.
+    /// These services are up, and not degraded.
     pub full: Vec<ServiceName>,
-    /// No service depends on these.
+    /// These services have no dependents.
     pub nothing_needs: Vec<ServiceName>,
 }
 
 /// Commands in a runbook or an incident.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Orders {
-    /// Fails these services over to another member.
+    /// Fails these services over to another member, or to a copy.
     pub fail_over: Vec<ServiceName>,
     /// Fails these services back to their first member.
     pub fail_back: Vec<ServiceName>,
-    /// Removes the witness, so that only members vote.
+    /// Removes the witness, so that only members vote. In a group of two, the primary can then continue alone, and
+    /// failover is manual.
     pub remove_witness: Vec<ServiceName>,
     /// Starts planned maintenance.
     pub maintain: Vec<MaintenanceName>,
     /// Deploys a bad release.
     pub release: Vec<ReleaseName>,
-    /// Starts instances without waiting for their startup dependencies.
+    /// Starts instances as soon as possible, without their `only: start` dependencies.
     pub start: Vec<InstanceName>,
-    /// Redirects the dependents of one service to another.
+    /// Redirects every dependency that currently points at one service to another.
     pub repoint: Option<Repoint>,
 }
 
@@ -203,6 +206,7 @@ pub struct Repoint {
     pub from: Option<ServiceName>,
     /// The new dependency.
     pub to: Option<ServiceName>,
-    /// Instead of `from` and `to`: reverts the repointing done by this runbook.
+    /// Instead of `from` and `to`: reverts the `repoint` steps of this runbook. Every dependency that was moved away
+    /// from one of their `from` services points at it again.
     pub undo: Option<RunbookName>,
 }

@@ -9,17 +9,18 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Placement {
-    /// The initial host of each instance, such as `[node/1, node/1, node/3]`. By default, instances are spread evenly.
+    /// The initial host of each instance, such as `[node/1, node/1, node/3]`. Default: instances are spread evenly.
     pub hosts: Vec<InstanceName>,
     /// At most one instance runs in each of these failure domains.
     pub anti_affinity: Option<FailureDomain>,
     /// Its instances never share a host with those of these services.
     pub apart_from: Vec<ServiceName>,
-    /// When the scheduler of its hosts moves an instance.
+    /// When the scheduler of its hosts moves an instance. Default: set by the scheduler.
     pub reschedule: Option<ReschedulePolicy>,
-    /// Where a rescheduled or replaced instance may go. Its storage is available throughout that area.
+    /// Where a rescheduled or replaced instance may go. Its storage is available throughout that area. Default:
+    /// anywhere that `in` and its data allow.
     pub within: Option<Locality>,
-    /// Overrides the `evict_after` of the scheduler for this service.
+    /// Overrides the `evict_after` of the scheduler for this service. Default: the scheduler's.
     pub evict_after: Option<Span>,
 }
 

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[doc(alias = "Site")]
 pub struct Place {
-    /// Zones, rooms or racks of a site: their names, or their number.
+    /// Zones, rooms or racks of a site: their names, or their number. `3` creates `SITE-a` to `SITE-c`.
     pub zones: Option<Zones>,
-    /// Failure modes by name; with `{}`, the site never fails.
+    /// Failure modes by name; with `{}`, the site never fails. Default: the rates of `assume.site`.
     pub failures: Option<Map<Rates>>,
     /// The fixed cost of the site, without its servers.
     pub cost: Option<Price>,
@@ -37,11 +37,11 @@ pub struct Link {
     pub between: [PlaceName; 2],
     /// One-way latency, which adds to replication lag.
     pub latency: Span,
-    /// Bandwidth per direction, shared by replication, rebuilds and restores; unlimited by default.
+    /// Bandwidth per direction, shared by replication, rebuilds and restores. Default: unlimited.
     pub bandwidth: Option<DataRate>,
-    /// Whether it carries transit traffic of other sites.
+    /// Whether the link also carries the traffic of other sites than its ends. An implied link does not.
     pub transit: bool,
-    /// Failure modes by name; with `{}`, the link never fails.
+    /// Failure modes by name; with `{}`, the link never fails. Default: the rates of `assume.link`.
     pub failures: Option<Map<Rates>>,
     /// The cost of the link.
     pub cost: Option<Price>,

@@ -9,17 +9,18 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[doc(alias = "Replica")]
 pub struct Copy {
-    /// Its place; by default, the place of the same name or the only site.
+    /// The place of the copy. Default: the place of the same name, or the only site.
     #[serde(rename = "in")]
     pub place: Option<PlaceName>,
-    /// The replication lag; by default, at least what `failover.replication` states.
+    /// The replication lag. Its default is at least what `failover.replication` states.
     pub lag: Law,
     /// A delayed replica applies changes this much later, so that corruption can be undone.
     pub delay: Span,
-    /// The person or runbook that promotes it, or `nobody`; by default, the `decided_by` or `forced_by` of `failover`.
+    /// The person or runbook that promotes the copy, or `nobody`. The `decided_by` or `forced_by` of `failover`
+    /// replaces the default.
     pub promoted_by: PromoterName,
-    /// The time to restore from this replica; by default, the service's `restore.duration`. With a `delay`, also the
-    /// time to replay its log before a promotion.
+    /// The time to restore from this replica. With a `delay`, also the time to replay its log before a promotion.
+    /// Default: the service's `restore.duration`.
     pub restore: Option<Law>,
     /// It receives the log synchronously, and has no database. A replica fetches what it lacks from it when promoted.
     #[serde(default)]
@@ -32,7 +33,7 @@ pub struct Copy {
 pub struct Backup {
     /// The time between the starts of two backups.
     pub every: Span,
-    /// The start time of one backup; by default, random.
+    /// The start time of one backup. Default: backups may run at any time.
     pub at: Option<Moment>,
     /// The time to complete a backup.
     pub duration: Span,
@@ -40,7 +41,7 @@ pub struct Backup {
     pub keep: Span,
     /// The cost of making and storing these backups.
     pub cost: Option<Price>,
-    /// Where the backups are stored; by default, in the place of the first instance.
+    /// Where the backups are stored. Default: the place of the first instance.
     #[serde(rename = "in")]
     pub place: Option<PlaceName>,
 }
@@ -53,8 +54,9 @@ pub struct Restore {
     pub noticed_after: Law,
     /// The person who starts the restore.
     pub decided_by: PersonName,
-    /// The time to restore the data onto a working server.
+    /// The time to restore a backup onto a working server. With `data`, the time to copy the data is added, and the
+    /// default is 0 s.
     pub duration: Law,
-    /// Where it gets new servers or hosts if its place or its array is destroyed; by default, nowhere.
+    /// Where it gets new servers or hosts if its place or its array is destroyed. Default: nowhere.
     pub to: Option<PlaceName>,
 }

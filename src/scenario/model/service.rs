@@ -17,19 +17,21 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["capacity_each", "sign_in_rate_each", "warm_up"], "x-like" = "services", "x-or-never" = ["replaced_after", "restart"]))]
 pub struct Service {
-    /// The sites or zones of its instances, which are assigned round-robin.
+    /// The sites or zones of one service. Its instances are assigned round-robin to these places and their zones.
+    /// Default: the only site.
     #[serde(rename = "in")]
     pub places: Vec<PlaceName>,
-    /// Makes a separate service in each of these places, such as `web@lisbon`.
+    /// Makes a separate service in each of these places, such as `web@lisbon`. Each place can override keys of the
+    /// service, and `like` inherits those overrides too.
     pub in_each: Map<serde_json::Value>,
     /// The first of `host_pools`.
     #[serde(skip_deserializing)]
     #[schemars(skip)]
     pub runs_on: Option<ServiceName>,
-    /// The host pools that its instances run on. By default, each instance has its own server.
+    /// The host pools that its instances run on. Default: each instance has its own server.
     #[serde(rename = "runs_on", default)]
     pub host_pools: Vec<ServiceName>,
-    /// The room that one instance takes on a host, in the unit of the host's `capacity_each`.
+    /// The room that one instance takes on a host, in the unit of the host's `capacity_each`. Default: one instance.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) size_each: Option<Amount>,
     /// On a host pool whose guests have sizes: their unit.
@@ -37,63 +39,74 @@ pub struct Service {
     #[schemars(skip)]
     #[doc(hidden)]
     pub size_unit: Option<String>,
-    /// People, links and hosts serve the lowest tier first, with all that it needs. A service without one comes last.
+    /// Its urgency in a recovery: people, links and hosts serve the lowest tier first, with all that it needs. Default:
+    /// last.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[doc(hidden)]
     pub tier: Option<u32>,
-    /// Rules for where its instances run, and for when they move.
+    /// Rules for where its instances run, and for when they move. Default: instances are spread evenly.
     #[serde(default)]
     pub placement: Placement,
-    /// The platform replaces a failed instance after this time, in another zone if its own is down.
+    /// The platform replaces a failed instance after this time, in another zone if its own is down. It cannot be
+    /// combined with `runs_on`, `members` or `sla`. Default: `never`, except in cloud profiles.
     pub replaced_after: Option<Law>,
-    /// A dead process is restarted in place after this time.
+    /// A dead process is restarted in place after this time. Default: `never`.
     pub restart: Option<Law>,
-    /// On a host pool: the scheduler that starts the guests of a failed host on other hosts.
+    /// On a host pool: the scheduler that starts the guests of a failed host on other hosts. Default: guests wait for
+    /// their host.
     pub reschedule: Option<Reschedule>,
     /// The services that it consists of, in order of priority.
     pub members: Vec<ServiceName>,
     /// Instead of `members`: services that share the traffic by weight.
     #[serde(default)]
     pub split: Map<f64>,
-    /// When a member passes part of its traffic to the next one.
+    /// When a member passes part of its traffic to the next one. Default: when the member is down.
     pub spill_over: Option<SpillOver>,
-    /// The number of instances.
+    /// The number of instances, or their number in each place, as in `{dc1: 4, dc2: 2}`. They are then numbered in the
+    /// order of `in`, or else as written here, and the first place has the primary. Default: one for each place of
+    /// `in`, or 1.
     pub instances: Option<Instances>,
     /// The service is down with fewer working instances or members.
     #[schemars(range(min = 1))]
     pub min_available: u32,
-    /// Erasure coding: each instance stores one piece of the data, and this many are needed to read it.
+    /// Erasure coding: each instance stores one piece of the data, and this many are needed to read it. `min_available`
+    /// is at least this. It cannot be combined with `failover`.
     #[schemars(range(min = 1))]
     pub pieces_needed: Option<u32>,
-    /// The capacity of one instance.
+    /// The capacity of one instance. On a host pool, it is the most guests on one host, in `instances`, `pods` or
+    /// `VMs`; with `size_each`, it is the room of a host, such as `512 GB`. Default: unlimited.
     pub capacity_each: Option<Amount>,
     /// Instead of `capacity_each`: the capacity of each instance in turn. Load is balanced by capacity.
     #[serde(default)]
     pub capacities: Vec<Amount>,
-    /// Adds instances under load, and removes them again.
+    /// Adds instances under load, and removes them again. `instances` is the minimum. Default: a fixed size.
     pub autoscale: Option<Autoscale>,
     /// Sessions stay on their instance, and are not rebalanced when another one returns.
     #[serde(default)]
     pub sticky: bool,
-    /// How fast one instance accepts reconnecting users, in users per second.
+    /// How fast one instance accepts reconnecting users, in users per second. Default: unlimited.
     pub sign_in_rate_each: Option<Amount>,
-    /// What an instance does above its capacity.
+    /// What an instance does above its capacity. If the capacity is a rate, leaving this out can make an RTO
+    /// inconclusive.
     pub overload: Overload,
     /// Whether its capacity is a rate, and the file does not say what happens above that.
     #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(skip)]
     pub(crate) omits_overload: bool,
-    /// Above its capacity, requests queue beyond their timeout: all fail until the load and its retries fit again.
+    /// Above its capacity, requests queue beyond their timeout: all fail until the load and its retries fit again. It
+    /// takes the place of `refuse` or `crash` in `overload`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub collapses: bool,
-    /// How often a failed request is retried on other instances.
+    /// How often a failed request is retried on other instances. In an overload, retries add load.
     pub retries: u32,
-    /// For a cache: the time in which an empty instance, or those that take over its keys, become warm.
+    /// For a cache: the time in which an empty instance, or those that take over its keys, become warm. Default: warm
+    /// at once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub warm_up: Option<Span>,
-    /// The dependencies of each instance.
+    /// The dependencies of each instance, which needs all of them.
     pub needs: Map<Need>,
-    /// How callers detect a failed instance. With `none`, each client waits for its own timeout.
+    /// How callers detect a failed instance. With `none`, each client finds another instance itself, after the times in
+    /// `assume.client`. Default: `assume.health_check`, or else the times of `kubernetes`.
     pub health_check: Option<HealthCheck>,
     /// Whether the file states a health check. Callers then also find a new primary through it.
     #[serde(default)]
@@ -107,43 +120,48 @@ pub struct Service {
     #[serde(skip_deserializing, skip_serializing_if = "RecoveryKeys::is_empty")]
     #[schemars(skip)]
     pub(crate) recovery_keys: RecoveryKeys,
-    /// One instance is the primary, and another takes over when it fails.
+    /// One instance is the primary, and another takes over when it fails. A product profile in `like` replaces the
+    /// defaults of its keys. Default: all instances serve.
     pub failover: Option<Failover>,
-    /// Replicas that are never promoted automatically.
+    /// DR replicas of a service with `failover`, which only an operator promotes.
     pub copies: Map<Copy>,
     /// Periodic backups, by name.
     pub backups: Map<Backup>,
-    /// How corrupt or destroyed data is detected and restored.
+    /// How corrupt or destroyed data is detected and restored. Default: the defaults of its keys.
     pub restore: Option<Restore>,
     /// The size of its data, and how fast that is restored and rebuilt.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub data: Option<Data>,
-    /// Whether it holds data that a disaster can destroy; by default, if it has replication, backups or an RPO.
+    /// Whether it holds data that a disaster can destroy. With `false`, it can start empty. Default: inferred, as from
+    /// replication, backups or an RPO.
     pub stateful: Option<bool>,
-    /// The service that stores its data, such as a disk array, or one in each site; or `local`.
+    /// The service that stores its data, such as a disk array, or one in each site. `local` states that it holds data
+    /// on its own servers. Default: its own servers, if it holds data.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stored_on: Option<ServiceName>,
     /// Whether any service shares its data set through `stored_on`.
     #[serde(skip)]
     #[schemars(skip)]
     pub(crate) is_storage: bool,
-    /// The failure modes of one instance, by name. With `{}`, it never fails.
+    /// The failure modes of one instance, by name. With `{}` or `none`, it has no failures of its own. Default: the
+    /// rates of `assume.server`.
     pub failures: Option<Map<Rates>>,
     /// Outages of the whole service, by name. They count only toward annual downtime.
     #[serde(default)]
     pub outages: Map<Outage>,
-    /// Causes of corrupt data that strike at random, by name.
+    /// Causes of corrupt data that strike at random, such as ransomware, by name.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub corruptions: Map<Corruption>,
-    /// The probability that it fails to start as a cold standby.
+    /// The probability that a spare or a cold standby does not start.
     pub fails_to_start: Share,
-    /// The time until affected users report a hidden failure.
+    /// The time until affected users report a gray or hidden failure. Default: `0 s`.
     pub reported_after: Option<Law>,
-    /// Who repairs its instances, and with which spares.
+    /// Who repairs its instances, and with which spares. Default: `assume.repair`, or else a repair never waits.
     pub repair: Option<Repair>,
     /// The availability of a managed service whose internals are unknown. Its `mttr` is the duration of an outage.
     pub sla: Option<Share>,
-    /// The start time of an instance.
+    /// The start time of an instance after a failure or maintenance, or of a spare. Default: `0 s`, or the scheduler's
+    /// for a guest.
     pub start: Option<Law>,
     /// The cost of one instance, and of each of its `copies`.
     pub cost_each: Option<Price>,
@@ -202,9 +220,11 @@ pub struct Reschedule {
     pub start: Law,
     /// The dependencies of the scheduler, such as its control plane.
     pub needs: Vec<ServiceName>,
-    /// Whether each host runs the `on_host` health checks of its guests, so that only the scheduler detects its failure.
+    /// Whether each host runs the `on_host` health checks of its guests, so that only the scheduler detects its
+    /// failure. It is false in `vmware-ha`.
     pub runs_probes: bool,
-    /// Whether a guest with `failover` or `stateful: true` leaves a failed host. Otherwise it moves only on a drain.
+    /// Whether a guest with `failover` or `stateful: true` leaves a failed host. Otherwise it moves only on a drain. It
+    /// is true in `vmware-ha`.
     pub moves_stateful: bool,
 }
 
@@ -224,13 +244,15 @@ pub enum Overload {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[doc(alias = "Dependency")]
 pub struct Need {
-    /// With `start`, a running instance works without it. With `sign_in`, users who have a session do.
+    /// When the dependency is needed. With `start`, a running instance works without it. With `sign_in`, in the `needs`
+    /// of users, users with a session do. Default: always.
     pub only: Option<Only>,
-    /// How long the caller works without it.
+    /// How long the caller works without the dependency.
     pub tolerate: Span,
-    /// With `limited`, the caller is degraded without it rather than down.
+    /// The state of the caller when `tolerate` runs out. Default: down.
     pub then: Option<Then>,
-    /// The load that the caller puts on it: a share of its own, or an amount per request, job or user.
+    /// The load that the caller puts on the dependency: a share of its own, or an amount per request, job or user. The
+    /// caller can also be a user group or a feature. Default: the caller's own load.
     pub load: Option<Load>,
 }
 

@@ -11,13 +11,13 @@ use serde::{Deserialize, Serialize};
 pub struct Data {
     /// The size of one complete copy.
     pub size: DataSize,
-    /// How fast it is restored, or copied to an empty server.
+    /// How fast the data is restored, or copied to an empty server.
     pub throughput: DataRate,
-    /// How fast it is copied to an empty server; by default, `throughput`.
+    /// How fast an empty server copies the data from the other servers. Default: `throughput`.
     pub rebuild_throughput: Option<DataRate>,
-    /// The growth of the size per year; by default, that of the study, or else of the fastest user group.
+    /// The growth of the size per year. Default: `study.growth`, or else that of the fastest-growing user group.
     pub growth: Option<Growth>,
-    /// The write volume at the usual peak, for log backups and replication, also without a `failover`.
+    /// The same as `failover.write_rate`, also for a service without `failover`. It sets the volume of log backups.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_rate: Option<DataRate>,
 }

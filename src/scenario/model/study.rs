@@ -13,16 +13,16 @@ pub struct Study {
     pub incidents: Horizon,
     /// Settings for the annual availability estimate.
     pub year: Year,
-    /// The most trials in the search for double failures; by default, 100,000.
+    /// The most trials in the search for double failures. Default: 100,000.
     #[schemars(range(min = 1))]
     pub max_pair_trials: Option<u32>,
-    /// Multiplies the `count` or `rate` of every user group.
+    /// Multiplies the `count` or `rate` of every user group. Default: `1`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub demand: Option<Factor>,
-    /// The growth per year of the user groups that state none.
+    /// The growth per year of the user groups that state none. `--growth` replaces it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub growth: Option<Growth>,
-    /// Simulates the demand after this much growth.
+    /// Simulates the demand after this much growth. Default: today's demand.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub after: Option<Span>,
 }
@@ -31,9 +31,10 @@ pub struct Study {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["horizon"]))]
 pub struct Horizon {
-    /// The simulated time per incident; by default, until the system is stable.
+    /// How long a failure or incident is simulated. For a corruption that is detected only after this time, it counts
+    /// from the detection. Default: until the system is stable.
     pub horizon: Option<Span>,
-    /// The number of random trials of each failure.
+    /// The number of random trials, like `--trials`. If it is not stated, as many run as are needed, up to the default.
     #[schemars(range(min = 1))]
     pub trials: u32,
 }
@@ -42,14 +43,14 @@ pub struct Horizon {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["horizon"]))]
 pub struct Year {
-    /// The simulated time per trial.
+    /// The simulated time of each trial of the annual estimate.
     pub horizon: Span,
-    /// The number of trials; by default, as many as `precision` requires.
+    /// The number of trials of the annual estimate. Default: as many as `precision` requires.
     #[schemars(range(min = 1))]
     pub trials: Option<u32>,
     /// Whether components start out `new`, or with steady-state ages (`settled`).
     pub start: Start,
-    /// Target half-width of the 95% confidence interval, relative to the estimate.
+    /// The half-width of the 95% confidence intervals at which a run stops, relative to the estimate.
     pub precision: Share,
     /// How failures are sampled.
     #[serde(default)]

@@ -28,26 +28,27 @@ pub struct Users {
     pub rate: Option<Amount>,
     /// The percentage of requests that are writes.
     pub writes: Share,
-    /// The service that is their entry point.
+    /// The entry point of the user group, unless it has a `split`.
     pub enter: ServiceName,
     /// Instead of `enter`: services that share these users by weight.
     #[serde(default)]
     pub split: Map<f64>,
-    /// How demand varies over the day and week; constant by default.
+    /// How demand varies over the day and week, relative to the peak that `count` or `rate` states. Default: constant.
     pub demand: Option<Demand>,
-    /// Its growth per year, for `hadr capacity` and `study.after`; by default, that of `study`.
+    /// The compound growth of the group, for `hadr capacity` and `study.after`. It is per year unless it has a period,
+    /// as in `5%/month`. Default: `study.growth`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub growth: Option<Growth>,
-    /// Alternative entry points, in order of preference.
+    /// The entry points to use if `enter` fails, in order of preference.
     pub fallback: Vec<ServiceName>,
-    /// How they fail over between entry points.
+    /// How the users fail over between entry points.
     pub via: Via,
-    /// Their own site or zone, with which they go down; by default they are external and reach every site.
+    /// The site or zone of the users, with which they go down. Default: they are external, and reach every site.
     #[serde(rename = "in")]
     pub place: Option<PlaceName>,
     /// Services on the path to the entry point. With `only: sign_in`, one is needed only to open a session there.
     pub needs: Map<Need>,
-    /// The features that they use; all by default.
+    /// The features that the group uses. Default: all.
     pub features: Option<Vec<FeatureName>>,
     /// The cost of downtime while all of these users are affected at peak demand. It falls with their `demand`.
     pub downtime_cost: Option<Price>,
@@ -59,7 +60,7 @@ pub struct Users {
 pub struct Demand {
     /// The level outside all periods.
     pub base: Share,
-    /// Where periods overlap, the later one applies.
+    /// Recurring hours with their own level of demand. Where periods overlap, the later one applies.
     pub periods: Vec<Period>,
 }
 
@@ -68,7 +69,7 @@ pub struct Demand {
 #[schemars(extend("x-bare" = "hours"))]
 #[non_exhaustive]
 pub struct Period {
-    /// When it applies.
+    /// When the period applies.
     pub hours: Hours,
     /// Demand relative to the peak.
     pub level: Share,
@@ -82,7 +83,7 @@ pub enum Via {
     Dns(Dns),
     /// A load balancer moves all users once it detects the failure.
     LoadBalancer(LoadBalancer),
-    /// Each client tries the next entry point after a timeout.
+    /// Each client tries the next entry point, after the times in `assume.client`.
     Client,
 }
 
@@ -100,14 +101,14 @@ pub struct Dns {
 /// Failover by a load balancer in front of the entry points.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct LoadBalancer {
-    /// The health check that detects a failed entry point.
+    /// The health check that detects a failed entry point. Default: the times of `kubernetes`.
     pub health_check: HealthCheck,
 }
 
 /// A feature of the system, as users see it.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Feature {
-    /// Its dependencies, resolved from the place where its users are served.
+    /// The dependencies of the feature, resolved from the place where its users are served.
     pub needs: Map<Need>,
     /// Whether it remains available while service is degraded.
     pub works_in_limited_mode: bool,

@@ -15,9 +15,10 @@ use std::fs;
 use std::num::NonZeroU32;
 
 /// Write a Slurm array or a Kubernetes Indexed Job that runs a study in shards
-///
-/// Example: hadr batch slurm --shards 16 sweep shop.yaml -P services.web.instances=2..99 --work-dir study
 #[derive(Args)]
+#[command(after_help = "Examples:
+  hadr batch slurm --shards 16 sweep shop.yaml --work-dir study \\
+    -P services.web.instances=2..99")]
 pub struct Batch {
     #[command(subcommand)]
     scheduler: Scheduler,
