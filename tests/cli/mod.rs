@@ -1,6 +1,8 @@
 //! The program as a user runs it.
 
 mod arguments;
+#[cfg(feature = "charts")]
+mod docs;
 mod explain;
 mod failure_modes;
 mod names;

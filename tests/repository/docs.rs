@@ -8,7 +8,7 @@
 //!   identified by its first word.
 
 use crate::support::{self, files, hadr_in, read_text, temp_dir};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -62,13 +62,16 @@ fn complete_scenarios_in_the_manual_are_valid() {
 #[test]
 fn relative_links_have_targets() {
     let mut broken = Vec::new();
+    let mut anchors_by_page = BTreeMap::new();
     for page in pages() {
         let text = prose(&page);
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         for link in links.filter(|link| !link.contains("://")) {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
-            if !(target.exists() && (anchor.is_empty() || anchors(&target).contains(anchor))) {
+            let mut has_anchor =
+                || anchors_by_page.entry(target.clone()).or_insert_with(|| anchors(&target)).contains(anchor);
+            if !(target.exists() && (anchor.is_empty() || has_anchor())) {
                 broken.push(format!("{}: {link}", page.display()));
             }
         }
@@ -77,47 +80,12 @@ fn relative_links_have_targets() {
 }
 
 #[test]
-fn every_command_and_flag_is_documented() {
-    let mut pending = vec![String::new()];
-    let mut names = BTreeSet::new();
-    while let Some(command) = pending.pop() {
-        let help = hadr(Path::new("."), &format!("{command} -h"));
-        let listed = help.lines().take_while(|line| !["Arguments:", "Options:"].contains(line));
-        let listed = listed.filter(|line| indent(line) == 2).filter_map(|line| line.split_whitespace().next());
-        pending.extend(listed.filter(|name| *name != "help").map(|name| format!("{command} {name}")));
-        let flags = help.lines().flat_map(|line| line.split_whitespace().take_while(|word| word.starts_with('-')));
-        names.extend(flags.map(|flag| flag.trim_end_matches(',').to_owned()));
-        // The studies below `batch SCHEDULER` are the top-level commands again.
-        names.insert(format!("hadr{command}").split(' ').take(3).collect::<Vec<_>>().join(" "));
-    }
-    assert!(names.contains("hadr batch slurm") && names.contains("--sbatch"), "the help was misread: {names:?}");
-    assert_mentions(&code_spans("docs/cli.md"), names);
-}
-
-#[test]
-fn every_scenario_key_is_documented() {
-    let schema = hadr(Path::new("."), "schema");
-    let mut path = Vec::new();
-    let mut keys = BTreeSet::new();
-    // The schema is printed with one key per line, and two spaces per level.
-    for line in schema.lines() {
-        let key = line.split('"').nth(1).unwrap_or_default();
-        path.truncate(indent(line) / 2);
-        if path.last() == Some(&"properties") && !key.is_empty() {
-            keys.insert(key.to_owned());
-        }
-        path.push(key);
-    }
-    assert!(keys.contains("capacity_each"), "the schema was misread: {keys:?}");
-    assert_mentions(&code_spans("docs/language.md"), keys);
-}
-
-#[test]
 fn every_scenario_and_page_is_listed() {
     for (index, directory, suffix) in [
         ("scenarios/README.md", "scenarios", ".yaml"),
         ("docs/README.md", "docs", ".md"),
         ("docs/README.md", "docs/methods", ".md"),
+        ("docs/README.md", "docs/reference", ".md"),
     ] {
         let names = files(directory, suffix).iter().map(|file| file_name(file)).collect();
         assert_mentions(&read_text(index), names);
@@ -204,22 +172,15 @@ fn anchors(page: &Path) -> BTreeSet<String> {
     prose(page).lines().filter(|line| line.starts_with('#')).map(|line| anchor(line.trim_matches(['#', ' ']))).collect()
 }
 
-fn code_spans(page: &str) -> String {
-    prose(Path::new(page)).split('`').skip(1).step_by(2).collect::<Vec<_>>().join("\n")
-}
-
 /// A page without its fenced blocks.
 fn prose(page: &Path) -> String {
     read_text(page).split(FENCE).step_by(2).collect()
 }
 
-fn indent(line: &str) -> usize {
-    line.len() - line.trim_start().len()
-}
-
 fn pages() -> Vec<PathBuf> {
-    let manual =
-        ["docs", "docs/methods", "scenarios", "tests"].into_iter().flat_map(|directory| files(directory, ".md"));
+    let manual = ["docs", "docs/methods", "docs/reference", "scenarios", "tests"]
+        .into_iter()
+        .flat_map(|directory| files(directory, ".md"));
     manual.chain(["README.md".into(), "CONTRIBUTING.md".into()]).collect()
 }
 

@@ -8,5 +8,5 @@ pub(crate) mod hint;
 mod lint;
 pub(crate) mod normalize;
 pub(crate) mod path;
-pub(crate) mod shape;
+pub mod shape;
 pub(crate) mod shared_options;

@@ -1,6 +1,7 @@
 //! A stated value counts, or gets a warning. A default is listed only if it counts.
 
 mod defaults;
+mod docs;
 mod document;
 mod schema;
 mod table;

@@ -75,10 +75,19 @@ impl Entry {
         Ok([self.run(&self.values[0])?, self.run(&self.values[1])?])
     }
 
-    fn run(&self, value: &str) -> Result<Run, String> {
+    /// The scenario with the second value. The first is often the default.
+    pub fn example(&self) -> Value {
+        self.scenario_with(&self.values[1])
+    }
+
+    fn scenario_with(&self, value: &str) -> Value {
         let mut scenario = self.scenario.clone();
         set(&mut scenario, &self.path, value);
-        let mut document = try_read(&scenario.to_string(), &[]).map_err(|problems| {
+        scenario
+    }
+
+    pub fn run(&self, value: &str) -> Result<Run, String> {
+        let mut document = try_read(&self.scenario_with(value).to_string(), &[]).map_err(|problems| {
             problems.iter().map(|problem| format!("{} ({})", problem.message, problem.help)).collect::<String>()
         })?;
         let warnings = document.warnings.iter().map(|warning| warning.message.clone()).collect();
