@@ -237,7 +237,7 @@ fn with_description(mut schema: Value, field: &Field) -> Value {
 
 /// The keys that a file must state: the required fields without a default.
 fn required(object: &Object) -> impl Iterator<Item = &str> {
-    let defaults = data::defaults(&object.name);
+    let defaults = data::defaults(&object.name).or_else(|| data::defaults("assume")?.get(&object.name));
     let like = defaults.and_then(|defaults| defaults.get("like")?.text());
     let default_product = like.and_then(|like| data::product(&object.name, like));
     let is_known =

@@ -17,7 +17,7 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("place", &["azs", "availability_zones", "racks", "rooms"], "zones"),
     ("place", &["availability", "uptime"], "sla"),
     ("link", &["availability", "uptime"], "sla"),
-    ("service", &["replicas", "count", "servers", "nodes", "size"], "instances"),
+    ("service", &["replicas", "count", "servers", "nodes"], "instances"),
     ("service", &["cost", "price"], "cost_each"),
     ("service", &["capacity"], "capacity_each"),
     ("service", &["availability", "uptime"], "sla"),
@@ -78,6 +78,8 @@ fn advice(object: &Object, owner: &Node<'_>, entry: &Entry<'_>) -> Option<String
         ("when" | "step", "at") => "move it to the runbook, beside `when` and `steps`".into(),
         (_, "when") if object.field("at_most").and(object.field("after")).is_some() => AFTER.into(),
         ("service", "managed") => "remove it: a service with an `sla` is a managed one".into(),
+        ("service", "size") if value::is_good("DataSize", &value) => format!("write `data: {{size: {value}}}`"),
+        ("service", "size") => format!("write `instances: {value}`"),
         ("service", "backup") => "write it like `backups: {nightly: {every: 1 day}}`".into(),
         ("service", "paired_with") => format!(
             "remove it, and give its users `fallback: {value}`; to model a pool failover, \

@@ -168,3 +168,11 @@ fn an_unknown_product_suggests_those_with_its_words() {
         assert!(message.contains("did you mean") && message.contains(meant) && !message.contains("kafka"), "{message}");
     }
 }
+
+#[test]
+fn the_size_of_a_service_is_its_data_or_its_instances() {
+    for (size, meant) in [("8 TB", "`data: {size: 8 TB}`"), ("8", "`instances: 8`")] {
+        let text = format!("services: {{db: {{size: {size}}}}}\nusers: {{staff: {{count: 1, enter: db}}}}");
+        assert_matches(&problems(&text, &[]), meant);
+    }
+}
