@@ -23,6 +23,8 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     assert_says(&timeline, &["full service after 97 min", "degraded for 2.9 h in all, with the failback"]);
 
     let text = view::answer(&report, false);
+    let first_lines = Vec::from_iter(text.lines().take(5)).join("\n");
+    assert!(read_text("README.md").contains(&first_lines), "the README should show:\n{first_lines}");
     assert!(text.lines().all(|line| !line.trim_start().trim_start_matches('…').contains('…')), "{text}");
     let availability = text.split("\nDOWNTIME A YEAR").nth(1).expect(&text).split("\n\n").next().unwrap();
     for feature in ["calls", "phone calls", "presence", "conferences"] {
