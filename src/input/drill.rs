@@ -1,5 +1,6 @@
 //! Reads the times measured in a drill, from any kind of table.
 
+use crate::cells::durations::Format;
 use crate::cells::headings::{named, position};
 use crate::tabular::{
     Candidate, Document, File, Flag, Score, UNCHECKED, UNREAD_ROWS, cell, find_header, titles, without_header,
@@ -197,9 +198,18 @@ impl Columns {
     }
 }
 
-/// `0:14:30`, or a duration as in a scenario. `14:30` is refused: it may be hours or minutes.
+/// `0:14:30`, or a duration as in a scenario or a list. `14:30` is refused: it may be hours or minutes.
 fn seconds(text: &str) -> Option<f64> {
-    clock(text).or_else(|| since_midnight(text)).or_else(|| text.parse().ok().map(|Span(seconds)| seconds))
+    let as_in_scenario = || text.parse().ok().map(|Span(seconds)| seconds);
+    clock(text).or_else(|| since_midnight(text)).or_else(as_in_scenario).or_else(|| whole_units(text))
+}
+
+/// `1h30`. Without a sign or a mark in its numbers, it has only one reading.
+fn whole_units(text: &str) -> Option<f64> {
+    if !text.chars().all(|c| c.is_alphanumeric() || c == ' ') {
+        return None;
+    }
+    Format::default().read(text, &mut |number, _| Ok(number)).ok().map(|duration| duration.seconds)
 }
 
 /// A spreadsheet in US English saves `0:07:30` as `12:07:30 AM`.

@@ -23,6 +23,7 @@ mod scheduling;
 mod sheets;
 mod storage;
 mod support;
+mod tables;
 mod terraform;
 mod untested;
 mod wording;

@@ -74,6 +74,11 @@ impl Import {
         options.columns.clone_from(&self.columns);
         options.sheets.clone_from(&self.sheets);
         options.bandwidth.clone_from(&self.bandwidth);
+        if let Some(path) = self.output.as_ref().map(|path| path.display().to_string()) {
+            let is_like_option = path.starts_with('-') && path != "-";
+            options.other_arguments = vec!["-o".into(), if is_like_option { format!("./{path}") } else { path }];
+        }
+        options.other_arguments.extend(self.force.then(|| "--force".into()));
         import_with(&files, &options)
             .map_err(|error| Failure { end: End::Invalid, ..Failure::usage(error.to_string()) })
     }

@@ -131,6 +131,32 @@ impl Half {
     }
 }
 
+/// Whether a text is like `Total` or `Grand total 2024`.
+pub(crate) fn is_total_label(text: &str) -> bool {
+    /// The words that a label may have beside one such as `total`. `Total outage` describes an incident.
+    const QUALIFIERS: [&str; 16] = [
+        "grand",
+        "sub",
+        "overall",
+        "annual",
+        "year",
+        "month",
+        "q",
+        "downtime",
+        "minutes",
+        "hours",
+        "tier",
+        "all",
+        "applications",
+        "ram",
+        "gb",
+        "users",
+    ];
+    let words = || text.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty());
+    let qualifies = |word: &str| QUALIFIERS.iter().any(|qualifier| qualifier.eq_ignore_ascii_case(word));
+    words().any(is_total) && words().all(|word| is_total(word) || qualifies(word))
+}
+
 /// Whether a word heads a row of totals.
 pub(crate) fn is_total(word: &str) -> bool {
     let word = word.to_lowercase();

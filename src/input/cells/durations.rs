@@ -178,12 +178,23 @@ fn terms(text: &str, settle: Settle) -> Result<Duration, Unreadable> {
         let unit = unit.filter(|unit| *unit < last_unit).ok_or(Unreadable::Invalid)?;
         let number = Number::read(digits).ok_or(Unreadable::Invalid)?;
         sum = sum.plus(Duration::of(settle(number, unit)?, unit));
+        if let Some(part) = sixtieths(after.trim_start(), unit).filter(|_| is_digits(digits.trim())) {
+            return Ok(sum.plus(part));
+        }
         last_unit = unit;
         let after = ["(s)", "(n)", "(e)"].iter().find_map(|plural| after.strip_prefix(plural)).unwrap_or(after);
         rest = after.strip_prefix('.').unwrap_or(after).trim_start_matches(|c: char| c == ',' || c.is_whitespace());
         rest = CONJUNCTIONS.iter().find_map(|word| rest.strip_prefix(word)).unwrap_or(rest).trim_start();
     }
     Ok(sum)
+}
+
+/// The `30` of `1h30` or `2 min 30`. It needs two digits, since `1h5` may be 1.5 h.
+fn sixtieths(text: &str, unit: f64) -> Option<Duration> {
+    if text.len() != 2 || !is_digits(text) || ![HOUR, MINUTE].contains(&unit) {
+        return None;
+    }
+    sum_of_fields(&["0", text], &[unit, unit / 60.0])
 }
 
 #[cfg(test)]

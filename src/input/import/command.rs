@@ -12,5 +12,9 @@ pub(super) fn command<'n>(files: impl Iterator<Item = &'n str>, options: &Option
     words.extend(options.columns.iter().map(|(role, name)| shell_option("--column", &format!("{role}={name}"))));
     words.extend(options.entries.iter().map(|entry| shell_option("--entry", entry)));
     words.extend(options.bandwidth.iter().map(|rate| shell_option("--bandwidth", rate)));
+    for argument in &options.other_arguments {
+        let is_flag = argument.starts_with('-') && argument.chars().all(|c| c == '-' || c.is_ascii_alphabetic());
+        words.push(if is_flag { argument.clone() } else { shell_word(argument) });
+    }
     words.join(" ")
 }

@@ -51,6 +51,8 @@ pub struct Options {
     /// The bandwidth between the two sites of a list of applications, such as `1 Gbit/s`, which restores
     /// share. By default, unlimited.
     pub bandwidth: Option<String>,
+    /// The other arguments of the command line, such as `-o` and its file. A suggested command repeats them.
+    pub other_arguments: Vec<String>,
 }
 
 /// A scenario, and an account of the input.

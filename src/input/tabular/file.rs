@@ -109,11 +109,17 @@ impl<'t> File<'t> {
         lines.map(|line| format!("{}, line {line}", quote(self.name))).collect()
     }
 
-    /// A formula without a value would pass for an empty cell. This checks some columns from a byte offset on.
-    pub fn check_formulas(&self, from: usize, columns: &[usize]) -> Result<(), String> {
+    /// A formula without a value would pass for an empty cell. This checks some columns from a byte offset on, in
+    /// the rows whose `line` is read.
+    pub fn check_formulas(
+        &self,
+        from: usize,
+        columns: &[usize],
+        is_read: &dyn Fn(usize) -> bool,
+    ) -> Result<(), String> {
         let Some(part) = self.part else { return Ok(()) };
         for (&(row, column), flags) in part.flags.range((part.number(from), 0)..) {
-            if flags.contains(&Flag::Unsaved) && columns.contains(&column) {
+            if flags.contains(&Flag::Unsaved) && columns.contains(&column) && is_read(row) {
                 let help = "open the workbook in a spreadsheet program, and save it again";
                 let place = part.place(row, Some(column));
                 return Err(format!("{}, {place}: the formula has no saved value: {help}", quote(self.name)));

@@ -1,6 +1,7 @@
 //! A log as a header and a stream of rows, so that memory does not grow with its columns.
 
 use super::json::{self, Found, List};
+use crate::cells::date_words::is_total_label;
 use crate::cells::dates::is_time;
 use crate::cells::headings::position;
 use crate::fit::options::{FitError, FitOptions};
@@ -100,9 +101,25 @@ impl<'t> Table<'t> {
         layout.has_header().then(|| self.file.line(layout.header))
     }
 
+    /// A row with nothing but a label such as `Total` is no outage, and needs no values.
     pub fn check_formulas(&self, columns: &[usize]) -> Result<(), FitError> {
         let Format::Csv(layout) = &self.format else { return Ok(()) };
-        self.file.check_formulas(layout.header, columns).map_err(FitError::Input)
+        if self.file.check_formulas(layout.header, columns, &|_| true).is_ok() {
+            return Ok(());
+        }
+        let mut totals = Vec::new();
+        let mut note = |row: &StringRecord, at| {
+            let filled: Vec<&str> = row.iter().filter(|text| !text.is_empty()).collect();
+            if let [label] = filled[..]
+                && is_total_label(label)
+            {
+                totals.push(self.file.line(at));
+            }
+            Ok(true)
+        };
+        layout.rows(self.file, layout.body, &mut note).map_err(FitError::Input)?;
+        let is_read = |line| totals.binary_search(&line).is_err();
+        self.file.check_formulas(layout.header, columns, &is_read).map_err(FitError::Input)
     }
 
     /// The path of the rows of a JSON file. It is empty if they are at the top.

@@ -2,16 +2,13 @@
 
 use super::incident::{Incident, Use};
 use super::table::Table;
-use crate::cells::date_words::is_total;
+use crate::cells::date_words::is_total_label;
 use crate::tabular::cell;
 use hadr_core::phrase::plural;
 use hadr_results::figure::amount::time;
 
 /// The share by which rounding may have changed a sum.
 const ROUNDING: f64 = 0.01;
-/// The words that a label may have beside one such as `total`. `Total outage` describes an incident.
-const QUALIFIERS: [&str; 10] =
-    ["grand", "sub", "overall", "annual", "year", "month", "q", "downtime", "minutes", "hours"];
 
 /// What `leave_out` has found in one file.
 #[derive(Default)]
@@ -109,9 +106,7 @@ fn is_labeled(table: &Table, at: usize) -> bool {
     let row = table.row_at(at, &columns);
     columns.iter().any(|&column| {
         let text = cell(&row, column);
-        let words = || text.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty());
-        let qualifies = |word: &str| QUALIFIERS.iter().any(|qualifier| qualifier.eq_ignore_ascii_case(word));
         let is_usual = || 3 * table.sampled(column).filter(|value| *value == text).count() > table.sample.len();
-        words().any(is_total) && words().all(|word| is_total(word) || qualifies(word)) && !is_usual()
+        is_total_label(text) && !is_usual()
     })
 }

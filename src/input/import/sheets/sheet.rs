@@ -5,6 +5,7 @@ use super::mistakes::Mistakes;
 use super::remarks::{is_none, is_unknown};
 use super::roles::Role;
 use super::values::Cell;
+use crate::cells::date_words::is_total_label;
 use crate::cells::headings::{position, words};
 use crate::import::warnings::Warnings;
 use crate::tabular::{Candidate, File, cell, find_header, without_header};
@@ -108,7 +109,8 @@ impl<'t> Sheet<'t> {
         let Header { file, columns, row: Candidate { layout, names, .. }, is_only_input } = header;
         // A target without a value becomes an untested objective.
         let needs_value = |column: &usize| columns.role_of(*column).is_some_and(|role| !role.is_target());
-        file.check_formulas(layout.header, &Vec::from_iter((0..names.len()).filter(needs_value)))?;
+        let with_values: Vec<usize> = (0..names.len()).filter(needs_value).collect();
+        file.check_formulas(layout.header, columns.first(Role::Name).as_slice(), &|_| true)?;
         columns.check_unique(&names, &file.locate(layout.header))?;
         let mut sheet = Self {
             file,
@@ -150,6 +152,9 @@ impl<'t> Sheet<'t> {
             }
             Ok(true)
         })?;
+        let lines: BTreeSet<usize> =
+            sheet.rows.iter().filter(|_| file.is_sheet()).map(|row| file.line(row.at)).collect();
+        file.check_formulas(layout.header, &with_values, &|line| lines.contains(&line))?;
         if sheet.rows.is_empty() {
             let place = file.locate(layout.header);
             return Err(format!("{place}: no row follows this header: check that the export is complete").into());
@@ -187,7 +192,10 @@ impl<'t> Sheet<'t> {
     fn add(&mut self, row: Row, warnings: &mut Warnings) -> Result<(), &'static str> {
         let filled = || (0..row.cells.len()).filter(|column| !cell(&row.cells, *column).is_empty());
         let name = self.text(&row, Role::Name);
-        let is_total = self.is_list() && TOTALS.contains(&&*words(name).concat());
+        // `tidy` knows a `Total tier 1` by its sums, but only if they are calculated.
+        let mut flags = (0..self.header.len()).flat_map(|column| self.file.flags(row.at, column));
+        let is_uncalculated_total = flags.any(|flag| flag.is_uncalculated()) && is_total_label(name);
+        let is_total = self.is_list() && (is_uncalculated_total || TOTALS.contains(&&*words(name).concat()));
         let is_note = row.cells.len() == 1 && name.starts_with(['#', '`']) || self.file.is_banner(row.at);
         if is_total || is_note || !filled().any(|column| self.columns.is_read(column)) {
             warnings.add(LEFT_OUT, format!("{} {name}", self.file.locate(row.at)).trim_end());

@@ -68,6 +68,7 @@ impl Cell<'_> {
     pub fn interval(&mut self) -> Reading<Option<Span>> {
         match self.time(Use::Ability) {
             Ok(Some(Span(0.0))) => Err("is no interval: write a time above zero, or `none`"),
+            Ok(_) if is_like_time_of_day(self.text) => Err("may be a time of day: write `daily`, or a time like `2 h`"),
             Err(_) if is_continuous(self.text) => {
                 self.doubts.push(Doubt::NoFigure);
                 Ok(None)
@@ -135,6 +136,8 @@ impl Cell<'_> {
         let (low, high) = (low.trim(), high.trim());
         let is_bare = Number::split(low).1.is_empty();
         let unit = if is_bare { Number::split(high).1 } else { "" };
+        // `1-1h30` begins at 1 h.
+        let unit = unit.split(|c: char| c.is_ascii_digit()).next().unwrap_or(unit);
         let ends = [self.exact(format!("{low} {unit}").trim()).ok()?, self.exact(high).ok()?];
         (!low.is_empty() && ends[0].0 <= ends[1].0).then_some(ends)
     }
@@ -176,6 +179,12 @@ impl Cell<'_> {
             _ => Err(INVALID),
         }
     }
+}
+
+/// `02h00` or `2h00`, as French schedules state the start of a backup.
+fn is_like_time_of_day(text: &str) -> bool {
+    let Some((hours, minutes)) = text.split_once(['h', 'H']) else { return false };
+    [hours, minutes].iter().all(|field| field.trim().parse::<u8>().is_ok())
 }
 
 fn without_bound(mut text: &str) -> &str {
