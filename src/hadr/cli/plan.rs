@@ -77,7 +77,9 @@ impl Plan {
         // Mean times identify a failure, but only the verdicts say which one decides.
         let mut report = analyze(study().trials(0).replay(asked), &Analysis::Run)?;
         if asked.is_none() && !report.objectives.is_empty() && End::without_verdict(&report) == End::Fine {
-            report = analyze(for_verdicts(self.sampling.study(&model).without_percentiles(), &report), &Analysis::Run)?;
+            // The steps of a drill identify its failure. Verdicts only break a tie, which is worth no annual estimate.
+            let judging = if drill.is_empty() { for_verdicts(self.sampling.study(&model), &report) } else { study() };
+            report = analyze(judging.without_percentiles(), &Analysis::Run)?;
         }
         let choice = match asked {
             Some(_) => view::which(&report, asked).map(|when| (when, None)),

@@ -195,3 +195,22 @@ fn a_shared_decision_may_have_a_row_for_each_runbook() {
         assert_says(&plan, &["matches 5 of 5 rows", "| 0:02:10 | as expected |", "| 0:04:10 | as expected |"]);
     }
 }
+
+/// The warning appears only while the annual objective is untested.
+#[test]
+fn a_drill_needs_no_annual_estimate_and_names_the_tie_that_this_leaves() {
+    let scenario = "
+hadr: 1
+places: [east, west]
+services: {db: {in: [east, west], failover: {decided_by: dba}}}
+people: {dba: {notice: 2 min, decide: 3 min}}
+users: {staff: {count: 10, enter: db}}
+objectives:
+  site: {rto: {at_most: 1 h, after: site}}
+  server: {rto: {at_most: 2 h, after: primary}}
+";
+    let sheet = "what,measured\ndba decides,0:06:00\ndba fails over db,0:09:00";
+    assert_eq!(command(scenario, sheet, "", 0).1, "");
+    let with_annual = format!("{scenario}  sla: {{availability: 99%}}");
+    assert_says(&command(&with_annual, sheet, "", 0).1, &["which has another RTO", "`--when`"]);
+}
