@@ -48,8 +48,8 @@ fn designs_are_a_decade_apart_and_one_is_on_the_target() {
     assert_near!((bars[0][2] - bars[0][0]) / 10.0, bars[1][2] - bars[1][0], PIXELS);
     assert_near!(bars[1][2], svg.limit().0, PIXELS);
     assert_near!(bars[1][2], svg.text("Target 99.99%").x, PIXELS);
-    assert_near!((bars[2][1] + bars[2][3]) / 2.0, svg.text("web=5").y, PIXELS);
-    svg.text("Smallest design that meets all objectives: web=5");
+    assert_near!((bars[2][1] + bars[2][3]) / 2.0, svg.text("5 web servers").y, PIXELS);
+    svg.text("Smallest design that meets all objectives: 5 web servers");
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn the_bars_of_designs_are_to_scale() {
         assert_near!(bar[2] - bar[0], utilization * full, PIXELS);
     }
     assert_near!(svg.limit().0, bars[1][0] + 0.8 * full, PIXELS);
-    assert_near!(svg.text("web=5").y, svg.text("75%").y, PIXELS);
+    assert_near!(svg.text("5 web servers").y, svg.text("75%").y, PIXELS);
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn two_parameters_make_a_grid_with_the_best_cell_outlined() {
     assert_near!((left + right) / 2.0, svg.text("5").x, PIXELS);
     assert_near!((top + bottom) / 2.0, svg.text("1 h").y, PIXELS);
     assert_near!(svg.text("FAIL: headroom").x, svg.text("4").x, PIXELS);
-    svg.text("Smallest design that meets all objectives: web instances = 5, server MTTR = 1 h");
+    svg.text("Smallest design that meets all objectives: 5 web servers, server MTTR 1 h");
 }
 
 #[test]
@@ -221,7 +221,8 @@ fn extreme_results_stay_readable() {
     );
     let charts = all(&report);
     assert_eq!(charts.len(), 9);
-    let [passes, misses] = [PASS, FAIL].map(|color| charts[0].shapes(color));
+    // All designs miss their RPO, so those within the plotted limit are gray.
+    let [passes, misses] = ["fill=\"#647082\"", FAIL].map(|color| charts[0].shapes(color));
     assert_eq!([passes.len(), misses.len()], [23, 7]);
     assert!(passes.iter().all(|bar| bar[2] + 300.0 < misses[0][2]));
     assert_eq!(charts[0].texts().iter().filter(|text| text.content.starts_with("a <very>")).count(), 30);

@@ -129,7 +129,7 @@ fn an_overload_has_the_color_of_an_inconclusive_verdict_in_tables_and_charts() {
     let report = against(pool(2700, 3, RECOVERY), inconclusive);
     assert_says(
         &view::designs(&report, true),
-        &["\x1b[33mweb 135%", "\x1b[32mPASS, but web at 135%", "\x1b[33mINCONCLUSIVE"],
+        &["\x1b[33mweb 135%", "\x1b[33mPASS, but web at 135%", "\x1b[33mINCONCLUSIVE"],
     );
     let svg = super::svg::Svg::new(view::chart::designs(&report, view::chart::Format::Svg));
     let (before, _) = svg.0.split_once("\nINCONCLUSIVE").expect("a verdict");

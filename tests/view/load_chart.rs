@@ -69,7 +69,7 @@ fn an_rto_shows_the_recovery_that_it_judges() {
     ]));
     let lines = svg.shapes("stroke=\"#222222\" stroke-width=\"2\"");
     for (label, color, is_met) in
-        [("quick · RTO 2 min: PASS, 1 min", "#0A7350", true), ("found · RTO 3 min: FAIL, 14 h", "#D55E00", false)]
+        [("quick · RTO 2 min: PASS*, 1 min", "#0A7350", true), ("found · RTO 3 min: FAIL, 14 h", "#D55E00", false)]
     {
         let y = svg.text(label).y;
         let in_row = |shape: &&[f64; 4]| (y..y + 20.0).contains(&shape[1]);
@@ -89,7 +89,8 @@ fn a_verdict_that_the_plotted_trial_contradicts_says_so() {
     ];
     let asked = Asked { only: Some("site east".into()), trials: Some(20), ..Asked::default() };
     let report = run_failures(read(TIERS, &settings).designs.remove(0), &asked);
-    timeline(&report).text("quick · RTO 80 s: FAIL over random trials; 1 min in this one");
+    let judged = hadr::results::amount::time(report.objectives[0].value);
+    timeline(&report).text(&format!("quick · RTO 80 s: FAIL, {judged} (95th percentile); 1 min in this trial"));
 }
 
 #[test]

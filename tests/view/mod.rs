@@ -7,6 +7,8 @@ mod agreement;
 #[cfg(feature = "charts")]
 mod capacity_chart;
 #[cfg(feature = "charts")]
+mod chart_verdicts;
+#[cfg(feature = "charts")]
 mod charts;
 mod comparisons;
 #[cfg(feature = "charts")]

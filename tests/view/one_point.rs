@@ -128,10 +128,10 @@ incidents: {twice: [{at: 0 s, crash: web, for: 20 min}, {at: 21 min, crash: web,
 fn no_label_is_a_key() {
     for name in ["sensitivity", "sweep", "optimize"] {
         for svg in all(&saved(&format!("tests/compat/v0.7/{name}.json"))) {
-            assert_omits(&svg.words(), &["services.", "assume.", "users.", "_"]);
+            assert_omits(&svg.words(), &["services.", "assume.", "users.", "_", "="]);
         }
     }
-    Svg::new(chart(&saved("tests/compat/v0.7/sensitivity.json")).designs()).text("web crash MTTR=20 h");
+    Svg::new(chart(&saved("tests/compat/v0.7/sensitivity.json")).designs()).text("web crash MTTR 20 h");
 }
 
 #[test]

@@ -96,8 +96,9 @@ fn the_cost_chart_counts_servers_without_prices_and_has_the_figure_asked_for() {
     let report =
         Study::new(&model(POOL)).trials(0).without_annual_estimate().sweep("services.web.instances", 2..=14).unwrap();
     let svg = Svg::new(chart(&report).of("headroom").cost());
-    assert_near!(svg.text("web=3").y, svg.text("75%").y, PIXELS);
-    assert_near!(svg.text("web=2").y, svg.text("FAIL: headroom (150%)").y, PIXELS);
+    assert!(svg.words().contains("Against 2 web servers: 1 server more"));
+    assert_near!(svg.text("3 web servers").y, svg.text("75%").y, PIXELS);
+    assert_near!(svg.text("2 web servers").y, svg.text("FAIL: headroom (150%)").y, PIXELS);
     assert_near!(svg.shapes("fill=\"#0072B2\"")[2][2], svg.text("4").x, PIXELS);
 }
 

@@ -117,7 +117,7 @@ fn the_offered_load_and_the_whole_outage_are_drawn() {
     let svg = Svg::new(chart(&report).timeline(None));
     assert_draws(&svg, &["4.6 h"]);
     let hour = svg.text("2").x - svg.text("1").x;
-    let repair = svg.shapes("fill=\"#AAB0BA\"").into_iter().map(|bar| bar[2] - bar[0]).fold(0.0, f64::max);
+    let repair = svg.shapes("fill=\"#BEA08C\"").into_iter().map(|bar| bar[2] - bar[0]).fold(0.0, f64::max);
     assert!((repair / hour - (6.0 - 5000.0 / 3600.0)).abs() < 0.05, "{repair} pixels, {hour} for an hour");
     assert_even_ticks(&svg);
 }
@@ -277,7 +277,7 @@ fn comparisons_state_the_range_of_the_figure_that_they_draw() {
     assert_says(&title(&svg), &["Downtime per year ranges from"]);
     assert_draws_its_figures(&svg);
     assert_even_ticks(&svg);
-    assert_says(&Svg::new(chart.cost()).words(), &["Fewest servers: web=3", "8.8 h"]);
+    assert_says(&Svg::new(chart.cost()).words(), &["Fewest servers: 3 web servers", "8.8 h"]);
     // The points of a sweep have availabilities, and its axis has their downtime.
     let sweep = Svg::new(chart.sweep());
     assert_says(&title(&sweep), &["Downtime per year ranges from"]);
@@ -357,7 +357,7 @@ fn a_pass_has_a_check_mark_or_its_word() {
     for svg in [chart.designs(), chart.losses()].map(Svg::new) {
         assert!(svg.dots_in(PASS).is_empty(), "a dot beside a bar would look like data");
     }
-    Svg::new(chart.losses()).text("PASS");
+    Svg::new(chart.losses()).text("PASS*");
     let svg = Svg::new(chart.sweep());
     let checks = svg.shapes("stroke=\"#FFFFFF\"");
     let dots = svg.dots_in(PASS);

@@ -1,7 +1,8 @@
 //! The availability chart of an objective that limits the share of periods below a target.
 
 use super::bars;
-use super::contender::{Contender, cards, figures, passing, shortlist};
+use super::conditions::verdict_word;
+use super::contender::{Contender, cards, conditional, figures, passing, shortlist};
 use super::request::Chart;
 use super::rows::{self, Cell, Rows};
 use crate::format::terms;
@@ -37,8 +38,10 @@ impl Chart<'_> {
         let periods = series.measure.periods();
         let name = cut(&objective.name, 40);
         let allowed = Share(objective.limit);
+        let marks =
+            if count == 1 { vec![self.report.is_conditional(objective)] } else { conditional(&designs, series) };
         let (title, table) = if let [Some(only)] = &series.points[..] {
-            let (word, _) = terms::verdict(objective.verdict);
+            let word = verdict_word(objective.verdict, marks[0]);
             let title = format!("{word} {name}: {} miss {target}, and at most {allowed} may", how_many(&only.figure));
             (title, Rows::new([terms::subject_of(&only.figure.id)]))
         } else {
@@ -47,6 +50,7 @@ impl Chart<'_> {
         };
         let axis = format!("Share of {periods} below {target} availability");
         let mut slide = self.slide(title, &format!("{axis}, with 95% confidence intervals"));
+        slide.explain_conditions(marks.contains(&true));
         slide.omit(count - designs.len());
         let others = judged.iter().filter(|other| fails(other) && !std::ptr::eq(*other, series));
         let others: Vec<&str> = others.filter_map(|other| Some(&*other.objective()?.name)).collect();
@@ -56,8 +60,9 @@ impl Chart<'_> {
         if count == 1 {
             slide.notes.extend(self.contract_note());
         }
-        let verdicts =
-            series.points.iter().map(|point| Cell::verdict(point.as_ref().and_then(|point| point.verdict())));
+        let verdicts = series.points.iter().zip(marks).map(|(point, is_conditional)| {
+            Cell::verdict(point.as_ref().and_then(|point| point.verdict()), is_conditional)
+        });
         let table = table.column(&format!("Share of\n{periods}"), figures(series)).column("", verdicts);
         let bars = bars::of_series(self.report, series);
         let scale = bars::scale(series, &axis, bars::end(&bars));

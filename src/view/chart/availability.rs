@@ -1,7 +1,8 @@
 //! Annual downtime against its targets: of each design, or of each user group and feature.
 
 use super::bars::{self, Bar, fine_percent};
-use super::contender::{Contender, caption, cards, headline, label, passing, range_of, shortlist};
+use super::conditions::verdict_word;
+use super::contender::{Contender, caption, cards, conditional, headline, label, passing, range_of, shortlist};
 use super::limits::Limit;
 use super::request::Chart;
 use super::rows::{self, Cell, Rows, positions};
@@ -59,7 +60,7 @@ impl Chart<'_> {
                 let title = largest_change(&designs, &series, comparison.matters);
                 let mut slide =
                     slide(title, "Downtime per year, of the user group with the most; each panel has its own scale");
-                slide.legend = panels::colors(&series);
+                panels::explain(&mut slide, &designs, &series);
                 if !hidden.is_empty() {
                     slide.notes.push(format!("{} not shown", plural(hidden.len(), "more panel")));
                 }
@@ -68,10 +69,12 @@ impl Chart<'_> {
         }
     }
 
-    fn one_series(&self, slide: Slide, designs: &[Contender], series: &Series) -> Result<Vec<u8>, String> {
+    fn one_series(&self, mut slide: Slide, designs: &[Contender], series: &Series) -> Result<Vec<u8>, String> {
         let entries: Vec<_> =
             series.points.iter().map(|point| point.as_ref().map(|point| (&point.figure, point.verdict()))).collect();
-        let table = table(designs.iter().map(|design| design.title.clone()), &entries);
+        let marks = conditional(designs, series);
+        slide.explain_conditions(marks.contains(&true));
+        let table = table(designs.iter().map(|design| design.title.clone()), &entries, &marks);
         let bars = bars::of_series(self.report, series);
         let scale = bars::scale(series, &caption(series), bars::end(&bars));
         slide.render(self.format, |area| bars::draw(&mut table.plot(area, scale)?, &bars))
@@ -108,7 +111,10 @@ impl Chart<'_> {
             Scale::linear("Unavailability", 0.0..bars::end(&bars).max(1e-9), fine_percent)
         };
         let figures: Vec<_> = entries.iter().map(|entry| Some((&entry.figure, entry.verdict()))).collect();
-        let table = table(entries.iter().map(|entry| entry.name.clone()), &figures);
+        let is_conditional = |entry: &Entry| entry.objective.is_some_and(|objective| report.is_conditional(objective));
+        let marks: Vec<bool> = entries.iter().map(is_conditional).collect();
+        slide.explain_conditions(marks.contains(&true));
+        let table = table(entries.iter().map(|entry| entry.name.clone()), &figures, &marks);
         let table = table.highlight(entries.iter().position(|entry| std::ptr::eq(entry, subject)));
         slide.render(self.format, |area| bars::draw(&mut table.plot(area, scale)?, &bars))
     }
@@ -232,7 +238,8 @@ fn title<'a>(report: &Report, entries: &'a [Entry<'a>], decisive: &Figure) -> Op
     let tightest =
         judged.min_by(|a, b| a.2.rank().cmp(&b.2.rank()).then(margin(a.0, a.1).total_cmp(&margin(b.0, b.1))));
     if let Some((entry, objective, held)) = tightest {
-        let [word, name] = [terms::verdict(held).0, &cut(&objective.name, 40)].map(String::from);
+        let word = verdict_word(held, report.is_conditional(objective));
+        let name = cut(&objective.name, 40);
         let target = report.target_of(objective);
         return Some((entry, format!("{word} {name}: availability {}, target {target}", label(&entry.figure))));
     }
@@ -250,11 +257,13 @@ fn title<'a>(report: &Report, entries: &'a [Entry<'a>], decisive: &Figure) -> Op
     Some((entry, title))
 }
 
-fn table(names: impl Iterator<Item = String>, entries: &[Option<(&Figure, Option<Held>)>]) -> Rows {
+/// `marks` says for each entry whether its verdict has conditions.
+fn table(names: impl Iterator<Item = String>, entries: &[Option<(&Figure, Option<Held>)>], marks: &[bool]) -> Rows {
     let texts = |text: fn(&Figure) -> String| {
         entries.iter().map(move |entry| entry.map(|(figure, _)| text(figure)).unwrap_or_default())
     };
-    let verdicts = entries.iter().map(|entry| Cell::verdict(entry.and_then(|(_, verdict)| verdict)));
+    let verdicts =
+        entries.iter().zip(marks).map(|(entry, mark)| Cell::verdict(entry.and_then(|(_, verdict)| verdict), *mark));
     if entries.iter().flatten().any(|(figure, _)| figure.id.is_weighted) {
         return Rows::new(names)
             .column("Availability,\nby demand", texts(label))

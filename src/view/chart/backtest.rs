@@ -57,7 +57,11 @@ fn downtime_before(calibration: &Calibration, fit: &Fit) -> Option<f64> {
 
 /// The result, and what is plotted.
 fn titles(calibration: &Calibration, fit: &Fit, before: Option<f64>) -> (String, String) {
-    let mut title = format!("{} of downtime a year", hours(fit.observed));
+    let mut title = if fit.observed > 0.0 {
+        format!("{} of downtime a year", hours(fit.observed))
+    } else {
+        "No downtime logged".into()
+    };
     let mut about = format!("Logged downtime of {}", cut(&downtime_subject(fit), 60));
     if fit.fleet.is_some() {
         title += " for the average instance";
@@ -81,7 +85,9 @@ fn columns(fit: &Fit) -> Vec<Column> {
     if columns.is_empty() {
         columns.push(Column { label: "the period, per year".into(), observed: Some(fit.observed), predicted: None });
     }
-    columns.push(Column { label: "next\nyear".into(), observed: None, predicted: fit.next_year });
+    if fit.next_year.is_some() {
+        columns.push(Column { label: "next\nyear".into(), observed: None, predicted: fit.next_year });
+    }
     columns
 }
 

@@ -36,6 +36,7 @@ impl Chart<'_> {
             None if total > 0.0 => format!("{} of downtime per year", time(total)),
             None => "No downtime was observed".into(),
         };
+        let top_row = (!causes.is_empty()).then_some(1);
         let bars = with_total(causes, total);
         let objective = decisive.objective.as_ref();
         let limit = objective.map(|objective| Limit::of(report, objective).per_year(&subject.measure));
@@ -50,10 +51,13 @@ impl Chart<'_> {
         slide.notes.extend(worse_feature(report, &decisive.figure));
         let end = axis_end(total, limit.as_ref().map(|limit| limit.value));
         let verdict = objective.map(|objective| objective.verdict);
+        let is_conditional = objective.is_some_and(|objective| report.is_conditional(objective));
+        slide.explain_conditions(is_conditional);
         let total_color = palette::of_verdict(verdict);
         slide.render(self.format, |area| {
-            let mut plot =
-                table(&bars, total, verdict).plot(area, Scale::seconds("Downtime per user per year", end))?;
+            let mut plot = table(&bars, total, verdict, is_conditional)
+                .highlight(top_row)
+                .plot(area, Scale::seconds("Downtime per user per year", end))?;
             for (y, bar) in positions(&bars) {
                 plot.bar([(0.0, y - 0.3), (bar.downtime, y + 0.3)], if y == 0.0 { total_color } else { SKY })?;
             }
@@ -91,11 +95,11 @@ fn with_total(causes: Vec<Bar>, total: f64) -> Vec<Bar> {
 }
 
 /// `verdict` is that on the total, which is the first bar.
-fn table(bars: &[Bar], total: f64, verdict: Option<Held>) -> Rows {
+fn table(bars: &[Bar], total: f64, verdict: Option<Held>, is_conditional: bool) -> Rows {
     let names = bars.iter().map(|bar| bar.name.clone());
     let table = Rows::new(names).column("Downtime\nper year", bars.iter().map(|bar| time(bar.downtime)));
     let shares = bars.iter().map(|bar| if total > 0.0 { percent(bar.downtime / total) } else { String::new() });
-    let verdicts = (0..bars.len()).map(|row| Cell::verdict(if row == 0 { verdict } else { None }));
+    let verdicts = (0..bars.len()).map(|row| Cell::verdict(if row == 0 { verdict } else { None }, is_conditional));
     table.column("Share", shares).column("", verdicts)
 }
 

@@ -4,6 +4,7 @@ use super::palette::{self, SLATE};
 use super::rows::Cell;
 use super::scale::Scale;
 use crate::designs::{recommendation, scorecards};
+use crate::format::table::Ink;
 use crate::format::terms;
 use crate::objective::objectives::{is_rough, rough_mark};
 use crate::objective::reason_lines;
@@ -43,7 +44,7 @@ impl<'a> Contender<'a> {
         let swept = comparison.varies();
         let contender = |(design, card): (&'a Summary, Scorecard)| {
             let contender = Self::new(
-                &title(design, &swept),
+                &terms::swept_design(design, &swept),
                 &design.settings,
                 card,
                 best.is_some_and(|best| std::ptr::eq(best, design)),
@@ -62,6 +63,23 @@ impl<'a> Contender<'a> {
     pub fn status(&self) -> (&'static str, RGBColor) {
         let status = scorecards::status(&self.card).or(self.verdict.map(terms::verdict));
         status.map_or(("", SLATE), |(word, ink)| (word, palette::of_ink(ink)))
+    }
+
+    /// As `status`, for a legend, in which two colors cannot have one name.
+    pub fn legend_entry(&self) -> (&'static str, RGBColor) {
+        let (word, color) = self.status();
+        (if scorecards::passes_with_overload(&self.card) { "pass with overload" } else { word }, color)
+    }
+
+    /// The legend's entry for the only bar of its row, which must not be green if something else rules the design out.
+    pub fn status_of(&self, point: &Point) -> (&'static str, RGBColor) {
+        let (word, ink) = terms::status(point);
+        let color = palette::of_ink(ink);
+        if ink == Ink::Good && self.status().1 != color {
+            ("meets this limit, but not all", SLATE)
+        } else {
+            (word, color)
+        }
     }
 
     /// `FAIL: headroom (150%) and 1 more`, or a pass with the overload that rules it out.
@@ -98,26 +116,32 @@ impl<'a> Contender<'a> {
     }
 }
 
-/// A sweep titles its designs with bare values, such as `5, 2`. This names them: `web=5, db=2`.
-fn title(design: &Summary, swept: &[&str]) -> String {
-    let settings = || design.settings.iter().filter(|(path, _)| swept.contains(&&**path));
-    if settings().map(|(_, value)| &**value).collect::<Vec<_>>().join(", ") != design.title {
-        return design.title.clone();
-    }
-    let named =
-        settings().map(|(path, value)| format!("{}={value}", terms::parameter(path.trim_end_matches(".instances"))));
-    named.collect::<Vec<_>>().join(", ")
-}
-
 /// A search and a sensitivity analysis title a design with its settings, whose keys a slide must not show.
 fn in_words(title: &str, settings: &[(String, String)]) -> String {
     let part_in_words = |part: &str| match part.split_once('=') {
         Some((key, value)) if settings.iter().any(|(_, set)| set.starts_with(value)) => {
-            format!("{}={value}", terms::parameter(key))
+            let mut paths = settings.iter().map(|(path, _)| path.as_str());
+            terms::setting(paths.find(|path| is_short_for(key, path)).unwrap_or(key), value)
         }
         _ => part.to_owned(),
     };
     title.split(", ").map(part_in_words).collect::<Vec<_>>().join(", ")
+}
+
+/// A search writes `app@west` for `services.app.in_each.west.instances`.
+fn is_short_for(key: &str, path: &str) -> bool {
+    let Some((_section, rest)) = path.split_once('.') else { return false };
+    rest.trim_end_matches(".instances") == key.replace('@', ".in_each.")
+}
+
+/// By design: whether its verdict in a series has conditions.
+pub(super) fn conditional(designs: &[Contender], series: &Series) -> Vec<bool> {
+    let mut marks = Vec::new();
+    for (design, point) in designs.iter().zip(&series.points) {
+        let objective = point.as_ref().and_then(|point| point.objective.as_ref());
+        marks.push(objective.is_some_and(|objective| design.card.standing.conditional.contains(&objective.name)));
+    }
+    marks
 }
 
 /// The figure of a design, with a `~` if it is rough.

@@ -1,6 +1,6 @@
 //! Designs side by side with their verdicts: what each costs, or else the figure that decides between them.
 
-use super::contender::{Contender, ONE_DESIGN, caption, cards, figures, headline, range_of, shortlist};
+use super::contender::{Contender, ONE_DESIGN, caption, cards, figures, headline, legend, range_of, shortlist};
 use super::cost::shared_currency;
 use super::request::Chart;
 use super::rows::{self, Rows};
@@ -35,7 +35,7 @@ impl Chart<'_> {
         let series = self.deciding_series(&designs)?;
         if self.is_in_report && designs.len() <= FEW && !series.is_empty() {
             let mut slide = self.slide(range_of(&series[0]), ABOUT);
-            slide.legend = panels::colors(&series);
+            panels::explain(&mut slide, &designs, &series);
             slide.explain_marks(&series);
             return slide.render(self.format, |area| panels::draw(area, BODY, &designs, &series, self.report));
         }
@@ -77,7 +77,13 @@ impl Chart<'_> {
     }
 
     fn figure_bars(&self, mut slide: Slide, designs: &[Contender], series: &Series) -> Result<Vec<u8>, String> {
-        slide.legend = panels::colors(std::slice::from_ref(series));
+        let mut bars = bars::of_series(self.report, series);
+        let drawn = designs.iter().zip(&series.points).filter_map(|(design, point)| Some((design, point.as_ref()?)));
+        let statuses: Vec<_> = drawn.map(|(design, point)| design.status_of(point)).collect();
+        for (bar, (_, color)) in bars.iter_mut().zip(&statuses) {
+            bar.color = *color;
+        }
+        slide.legend = legend(statuses.into_iter());
         slide
             .notes
             .extend(series.objective().map(|objective| format!("Bars are for “{}” alone", cut(&objective.name, 40))));
@@ -89,7 +95,6 @@ impl Chart<'_> {
             .column(if series.is_weighted() { "Availability" } else { "Result" }, figures(series))
             .column(size, designs.iter().map(|design| design.size().unwrap_or_default()))
             .column("All objectives", designs.iter().map(Contender::verdict_cell));
-        let bars = bars::of_series(self.report, series);
         let scale = bars::scale(series, &caption(series), bars::end(&bars));
         slide.render(self.format, |area| bars::draw(&mut table.plot(area, scale)?, &bars))
     }

@@ -1,5 +1,6 @@
 //! The distribution of downtime over years, or over the windows of an agreement, and the chance of missing the target.
 
+use super::conditions::verdict_word;
 use super::letters::{INK, Letters};
 use super::limits::Limit;
 use super::palette::BLUE;
@@ -8,7 +9,6 @@ use super::request::Chart;
 use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, TEXT};
 use super::subject::{Downtime, label};
-use crate::format::terms;
 use crate::objective::objectives::breaches;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Share;
@@ -115,7 +115,9 @@ impl Chart<'_> {
         if let Some(objective) = objectives.find(|objective| objective.name == contract.objective)
             && objective.metric == Metric::Breach
         {
-            let (word, _) = terms::verdict(objective.verdict);
+            let is_conditional = self.report.is_conditional(objective);
+            slide.explain_conditions(is_conditional);
+            let word = verdict_word(objective.verdict, is_conditional);
             slide.notes.push(format!("{word}: {} of {periods} may miss it", Share(objective.limit)));
         }
         slide

@@ -61,13 +61,13 @@ impl Letters {
     /// Wraps a text into at most `most` lines of `max_width` pixels, and truncates the last.
     pub fn lines(&self, text: &str, max_width: f64, most: usize) -> Vec<String> {
         let mut lines = vec![String::new()];
-        for word in text.split_whitespace() {
+        for word in unbreakable(text) {
             let last = lines.len() - 1;
-            let longer = if lines[last].is_empty() { word.to_owned() } else { format!("{} {word}", lines[last]) };
+            let longer = if lines[last].is_empty() { word.clone() } else { format!("{} {word}", lines[last]) };
             if lines[last].is_empty() || self.width(&longer) <= max_width || lines.len() == most {
                 lines[last] = longer;
             } else {
-                lines.push(word.to_owned());
+                lines.push(word);
             }
         }
         lines.iter().map(|line| self.fit(line, max_width)).collect()
@@ -162,4 +162,17 @@ pub(super) fn pixels(
         });
     }
     pixels
+}
+
+/// The words of a text, in which a number and its unit of time are one.
+fn unbreakable(text: &str) -> Vec<String> {
+    let mut words: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        let is_unit = ["ms", "s", "min", "h", "days"].contains(&word.trim_end_matches(|c: char| !c.is_alphanumeric()));
+        match words.last_mut() {
+            Some(number) if is_unit && number.ends_with(|c: char| c.is_ascii_digit()) => *number += &format!(" {word}"),
+            _ => words.push(word.into()),
+        }
+    }
+    words
 }

@@ -9,6 +9,7 @@ mod bars;
 mod canvas;
 mod capacity;
 mod causes;
+mod conditions;
 mod contender;
 mod cost;
 mod designs;

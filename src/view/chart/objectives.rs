@@ -1,5 +1,6 @@
 //! The first slide: each objective as a bar against its limit, with the reason for a miss.
 
+use super::conditions::verdict_word;
 use super::limit_bars::{Entry, Layout, MOST};
 use super::palette::{self, OCHER};
 use super::request::Chart;
@@ -34,9 +35,7 @@ impl Chart<'_> {
         }
         let mut entries = self.objective_entries(&summary)?;
         let mut slide = self.slide(summary.headline.text(), "Each result against its limit");
-        if report.objectives.iter().any(|objective| report.is_conditional(objective)) {
-            slide.notes.push("* with conditions".into());
-        }
+        slide.explain_conditions(report.objectives.iter().any(|objective| report.is_conditional(objective)));
         let hidden = entries.split_off(entries.len().min(MOST));
         let hidden: Vec<&str> = hidden.iter().map(|entry| entry.word.trim_end_matches('*')).collect();
         for same in hidden.chunk_by(|a, b| a == b) {
@@ -108,13 +107,8 @@ impl Entry {
         if objective.verdict == Held::Missed {
             remarks.extend(how_often::of_objectives(report, &[objective]));
         }
-        let word = match objective.verdict {
-            Held::Met if report.is_conditional(objective) => "PASS*",
-            Held::Missed if report.is_conditional(objective) => "FAIL*",
-            held => terms::verdict(held).0,
-        };
         Self {
-            word,
+            word: verdict_word(objective.verdict, report.is_conditional(objective)),
             color: palette::of_verdict(Some(objective.verdict)),
             name: one_line(&objective.name),
             result,

@@ -22,6 +22,17 @@ const PASS: RGBColor = RGBColor(10, 115, 80);
 const FAIL: RGBColor = RGBColor(213, 94, 0);
 /// Harm that is no verdict, such as users who are down.
 pub(super) const VIOLET: RGBColor = RGBColor(116, 70, 163);
+/// For the phases of a recovery. None is that of a verdict, or of users who are down or degraded.
+pub(super) const PHASES: [RGBColor; 8] = [
+    RGBColor(190, 160, 140),
+    RGBColor(240, 170, 200),
+    RGBColor(150, 225, 235),
+    RGBColor(110, 170, 220),
+    RGBColor(135, 145, 165),
+    RGBColor(205, 110, 165),
+    RGBColor(50, 175, 195),
+    RGBColor(130, 140, 245),
+];
 /// The background beyond a limit, and behind the row that a title names.
 pub(super) const SHADE: RGBColor = RGBColor(241, 243, 246);
 pub(super) const GRID: RGBColor = RGBColor(228, 228, 228);

@@ -1,14 +1,15 @@
 //! Small multiples: one panel of bars for each series, with a row for each design and a scale of its own.
 
 use super::bars::{self, fine_percent};
-use super::contender::{Contender, legend, marked, percentile, quantity};
+use super::conditions::verdict_word;
+use super::contender::{Contender, conditional, legend, marked, percentile, quantity};
 use super::letters::Letters;
 use super::limits::{Limit, axis_end};
 use super::palette;
 use super::plot::{LINE, Plot, axis_height};
 use super::rows::positions;
 use super::scale::Scale;
-use super::slide::{Area, Drawn, Frame, NOTE, TEXT, widest, write};
+use super::slide::{Area, Drawn, Frame, NOTE, Slide, TEXT, widest, write};
 use crate::format::terms;
 use hadr_core::phrase::one_line;
 use hadr_results::comparison::series::{Point, Series};
@@ -38,10 +39,17 @@ pub(super) fn draw(area: &Area, frame: Frame, designs: &[Contender], all: &[Seri
         let panel = Frame { left: left + index * width, right: left + (index + 1) * width - GAP, ..frame };
         let rows = Scale::categories("", names.iter().cloned()).reversed();
         let rows = if index == 0 { rows } else { rows.unlabeled() };
-        Panel { report, series, heading: heading(series, all), letters, has_two_lines, heading_lines }
+        let marks = conditional(designs, series);
+        Panel { report, series, marks, heading: heading(series, all), letters, has_two_lines, heading_lines }
             .draw(area, panel, rows)?;
     }
     Ok(())
+}
+
+/// Adds the legend and the footnote that the panels need.
+pub(super) fn explain(slide: &mut Slide, designs: &[Contender], all: &[Series]) {
+    slide.legend = colors(all);
+    slide.explain_conditions(all.iter().any(|series| conditional(designs, series).contains(&true)));
 }
 
 /// The colors of the verdicts that occur in these series.
@@ -73,6 +81,8 @@ fn heading(series: &Series, all: &[Series]) -> String {
 struct Panel<'a> {
     report: &'a Report,
     series: &'a Series,
+    /// By design: whether its verdict has conditions.
+    marks: Vec<bool>,
     heading: String,
     letters: Letters,
     /// Whether a downtime has room for its availability below it.
@@ -91,7 +101,7 @@ impl Panel<'_> {
         // An infinite bar is longer than any other, and crosses its limit.
         let longest =
             if ends().any(f64::is_infinite) { 1.25 * limits().fold(finite.max(1.0), f64::max) } else { finite };
-        let width_of = |point: &Point| widest(&self.label(point), self.letters);
+        let width_of = |point: &Point| widest(&self.label(point, self.marks.contains(&true)), self.letters);
         let label_width = series.known().map(width_of).fold(0.0, f64::max) + 14.0;
         let end = axis_end(longest, limits()) / 1.08 / (1.0 - label_width / frame.width()).max(0.3);
         let scale = bars::scale(series, quantity(series), end);
@@ -110,7 +120,8 @@ impl Panel<'_> {
         for (number, line) in (1..).zip(&lines) {
             write(area, line, (frame.left, frame.top + 12 + number * LINE), HPos::Left, NOTE)?;
         }
-        for (y, point) in positions(&series.points).filter_map(|(y, point)| Some((y, point.as_ref()?))) {
+        for (y, (point, &is_conditional)) in positions(series.points.iter().zip(&self.marks)) {
+            let Some(point) = point else { continue };
             let [value, low, high] = point.figure.extent().map(|value| x(value).min(longest));
             plot.bar([(0.0, y - 0.28), (value, y + 0.28)], palette::of_point(point))?;
             if series.measure.is_estimated() && plot.pixel((high, y)).0 - plot.pixel((low, y)).0 > 4 {
@@ -122,19 +133,19 @@ impl Panel<'_> {
                 let line = plot.pixel((limit, y)).0;
                 left = if (left - 6..left + label_width as i32 - 10).contains(&line) { line + 7 } else { left };
             }
-            let label = self.label(point);
+            let label = self.label(point, is_conditional);
             let middle = plot.pixel((0.0, y)).1;
             write(area, &label, (left, middle), HPos::Left, self.letters)?;
         }
         Ok(())
     }
 
-    fn label(&self, point: &Point) -> String {
+    fn label(&self, point: &Point, is_conditional: bool) -> String {
         let figure = &point.figure;
         let mut label = if figure.id.is_weighted { fine_percent(figure.value) } else { marked(self.series, point) };
         // A bar can be too short to show its color.
         if let Some(held @ (Held::Met | Held::Missed)) = point.objective.as_ref().map(|objective| objective.verdict) {
-            label += &format!(" {}", terms::verdict(held).0);
+            label += &format!(" {}", verdict_word(held, is_conditional));
         }
         if self.has_two_lines && figure.id.measure.is_annual() {
             label += &format!("\n{}", yearly(figure.value, figure.interval).availability);

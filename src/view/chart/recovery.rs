@@ -70,9 +70,7 @@ impl Chart<'_> {
             slide.legend.push((VIOLET, "no recovery".into()));
         }
         slide.legend.push((INK, "RTO".into()));
-        if entries.iter().any(|entry| entry.is_conditional) {
-            slide.notes.push("* with conditions".into());
-        }
+        slide.explain_conditions(entries.iter().any(|entry| entry.is_conditional));
         if entries.iter().any(|entry| entry.verdict == Some(Held::Missed) && !entry.is_late()) {
             slide.notes.push("Verdicts are on random trials".into());
         }
@@ -212,16 +210,16 @@ fn table(lines: &[Line]) -> Rows {
         _ => String::new(),
     };
     let verdict = |line: &Line| {
-        let mut cell = Cell::verdict(Held::worst(line.entries.iter().filter_map(|entry| entry.verdict)));
+        let is_conditional = line.entries.iter().any(|entry| entry.verdict.is_some() && entry.is_conditional);
+        let mut cell =
+            Cell::verdict(Held::worst(line.entries.iter().filter_map(|entry| entry.verdict)), is_conditional);
         if let (count @ 1.., 2..) = (missed(&line.entries).len(), line.entries.len()) {
             cell.text = format!("{count} {}", cell.text);
-        }
-        if line.entries.iter().any(|entry| entry.verdict.is_some() && entry.is_conditional) {
-            cell.text.push('*');
         }
         cell
     };
     Rows::new(lines.iter().map(|line| line.name.clone()))
+        .highlight((0..lines.len()).filter(|&row| !missed(&lines[row].entries).is_empty()))
         .column("Longest\nwait for", lines.iter().map(|line| last(line).waited_for.unwrap_or_default()))
         .column("Back after\n(h:mm:ss)", lines.iter().map(|line| clock(last(line).to, 0)))
         .column("The RTO\ncounts", lines.iter().map(counted))

@@ -1,11 +1,11 @@
 //! The layout of charts with one row per item: names, a plot, and columns of figures.
 
+use super::conditions::verdict_word;
 use super::letters::{INK, Letters};
 use super::palette::{self, SHADE};
 use super::plot::{LINE, Plot, axis_height};
 use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT, widest, write};
-use crate::format::terms;
 use hadr_core::phrase::one_line;
 use hadr_results::Held;
 use plotters::prelude::{Color, RGBColor, Rectangle};
@@ -29,8 +29,8 @@ pub(super) struct Cell {
 
 impl Cell {
     /// Empty without a verdict.
-    pub fn verdict(verdict: Option<Held>) -> Self {
-        let text = verdict.map_or("", |held| terms::verdict(held).0).into();
+    pub fn verdict(verdict: Option<Held>, is_conditional: bool) -> Self {
+        let text = verdict.map_or("", |held| verdict_word(held, is_conditional)).into();
         Self { text, color: palette::of_verdict(verdict), bold: true }
     }
 }
@@ -44,17 +44,17 @@ impl From<String> for Cell {
 pub(super) struct Rows {
     names: Vec<String>,
     columns: Vec<(String, Vec<Cell>)>,
-    highlighted: Option<usize>,
+    highlighted: Vec<usize>,
 }
 
 impl Rows {
     pub fn new(names: impl IntoIterator<Item = String>) -> Self {
-        Self { names: names.into_iter().collect(), columns: Vec::new(), highlighted: None }
+        Self { names: names.into_iter().collect(), columns: Vec::new(), highlighted: Vec::new() }
     }
 
-    /// Shades the row that the title names.
-    pub fn highlight(self, row: Option<usize>) -> Self {
-        Self { highlighted: row.filter(|_| self.names.len() > 1), ..self }
+    /// Shades the rows that the title names.
+    pub fn highlight(self, rows: impl IntoIterator<Item = usize>) -> Self {
+        Self { highlighted: rows.into_iter().filter(|_| self.names.len() > 1).collect(), ..self }
     }
 
     /// Adds a column, unless all its cells are empty. The heading may have two lines.
@@ -75,7 +75,7 @@ impl Rows {
         let figures: f64 = columns.iter().sum();
         let names = names.min(BODY.width() - PLOT - figures).max(120.0);
         let frame = Frame { left: BODY.left + names as i32 + 14, right: BODY.right - figures as i32, ..frame };
-        if let Some(row) = self.highlighted {
+        for &row in &self.highlighted {
             let [top, bottom] = [row, row + 1].map(|edge| frame.top + (edge as f64 * height) as i32);
             area.draw(&Rectangle::new([(BODY.left - 8, top), (BODY.right + 8, bottom)], SHADE.filled()))?;
         }
@@ -145,6 +145,13 @@ fn wrapped(text: &str, letters: Letters, width: f64, height: f64) -> Option<Stri
     let text = one_line(text);
     let room = (height / (letters.size + 4.0)) as usize;
     let needed = letters.lines(&text, width, room.clamp(1, MOST_LINES)).len();
+    // A name of two parts reads best with one on each line.
+    for (at, _) in text.match_indices(", ").chain(text.match_indices(": “")).filter(|_| needed == 2) {
+        let lines = [&text[..=at], &text[at + 2..]];
+        if lines.iter().all(|line| letters.width(line) <= width) {
+            return Some(lines.join("\n"));
+        }
+    }
     // Lines of a similar length leave no unit alone on the last.
     let mut narrowest_first = (5..=10).map(|tenths| letters.lines(&text, width * f64::from(tenths) / 10.0, needed));
     narrowest_first.find(|lines| lines.join(" ") == text).map(|lines| lines.join("\n"))

@@ -2,6 +2,7 @@
 
 use super::Format;
 use super::canvas::{Canvas, SLIDE, font};
+use super::conditions::FOOTNOTE;
 use super::letters::{INK, Letters, SOFT};
 use super::paper::Paper;
 use crate::designs::scorecards::mark_meaning;
@@ -81,6 +82,13 @@ impl Slide {
     pub fn omit(&mut self, hidden: usize) {
         if hidden > 0 {
             self.notes.push(format!("{hidden} more not shown"));
+        }
+    }
+
+    /// Notes what `*` means. That comes first, since a long footer is cut at its end.
+    pub fn explain_conditions(&mut self, is_any_conditional: bool) {
+        if is_any_conditional {
+            self.notes.insert(0, FOOTNOTE.into());
         }
     }
 

@@ -87,9 +87,11 @@ fn scale(series: &Series, baseline: &Point, swings: &[Swing], limit: Option<&Lim
 fn draw(plot: &mut Plot, series: &Series, baseline: &Point, swings: &[Swing]) -> Drawn {
     let x = |point: &Point| series.measure.seconds(point.figure.value);
     let middle = x(baseline);
+    // With few rows, a bar would grow into a block.
+    let height = 0.08 * swings.len().min(4) as f64;
     for (y, swing) in positions(swings) {
         let [halved, doubled] = swing.ends;
-        for (end, edge, color) in [(halved, -0.32, BLUE), (doubled, 0.32, AMBER)] {
+        for (end, edge, color) in [(halved, -height, BLUE), (doubled, height, AMBER)] {
             let Some((point, _)) = end else { continue };
             plot.bar([(middle, y), (x(point), y + edge)], color)?;
             if x(point).is_finite() {

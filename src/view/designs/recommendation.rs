@@ -238,7 +238,7 @@ fn tradeoff_in(comparison: &Comparison) -> Option<String> {
             comparison.changes.iter().filter(|change| change.design == best.title && change.judged() == Judged::Worse);
         given_up.extend(worse.map(|change| with_occasion(change, comparison.is_weighted())));
     }
-    let first = &comparison.designs[0].title;
+    let first = &terms::swept_design(&comparison.designs[0], &comparison.varies());
     let name = if terms::is_baseline(first) { "the baseline" } else { first };
     Some(against(name, baseline, design, &given_up))
 }

@@ -318,7 +318,13 @@ pub(crate) fn cost(scorecard: &Scorecard) -> Option<&Cost> {
 
 /// The verdict on a design in a word, and its color; none without objectives.
 pub(crate) fn status(scorecard: &Scorecard) -> Option<(&'static str, Ink)> {
-    scorecard.verdict().map(terms::verdict)
+    let (word, ink) = terms::verdict(scorecard.verdict()?);
+    Some((word, if passes_with_overload(scorecard) { Ink::Doubtful } else { ink }))
+}
+
+/// Such a design is not recommended, and so has the color of an overload instead of that of a pass.
+pub(crate) fn passes_with_overload(scorecard: &Scorecard) -> bool {
+    scorecard.verdict() == Some(Held::Met) && scorecard.unjudged_overload().is_some()
 }
 
 fn verdict(scorecard: &Scorecard) -> Cell {

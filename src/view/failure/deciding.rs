@@ -80,6 +80,10 @@ pub(crate) fn moment(report: &Report, when: &str) -> Option<Moment> {
         let subject = objective.figure.as_ref().and_then(|id| id.of.as_deref());
         let moment = match objective.metric {
             Metric::TimeToRecover => deadline(load, &objective.name),
+            // Only random trials miss it, and the report shows none of those.
+            Metric::Utilization if objective.worst_case().is_some_and(|case| case.mean_times <= objective.limit) => {
+                None
+            }
             Metric::Utilization => subject.and_then(|pool| peak_load(load, pool)),
             Metric::DoneAfter => peak_backlog(report, when, subject),
             _ => None,
@@ -162,11 +166,14 @@ fn deadline(load: &Redistribution, objective: &str) -> Option<Moment> {
 }
 
 /// When the pool first stays at its peak. A brief peak, which no objective counts, is passed over for a
-/// lasting rise.
+/// lasting rise. None if its load never rises above the usual one.
 fn peak_load(load: &Redistribution, pool: &str) -> Option<Moment> {
     let pool = load.pools.iter().find(|candidate| candidate.pool == pool)?;
     let has_lasting_rise = pool.stages.during.pressure() > pool.stages.before.pressure();
     let peak = if pool.stages.peak_is_brief && has_lasting_rise { pool.stages.during } else { pool.stages.peak };
+    if NEAR_PEAK * peak.pressure() <= pool.stages.before.pressure() {
+        return None;
+    }
     // Of several points with one time, only the last lasts.
     let mut lasting = pool.series.chunk_by(|a, b| a.at == b.at).map(|step| step[step.len() - 1]);
     let first = lasting.find(|point| point.at >= 0.0 && point.pressure() >= NEAR_PEAK * peak.pressure());

@@ -1,9 +1,8 @@
 //! The phases of a recovery, as charts and the replay draw them.
 
 use crate::format::terms;
+use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
-use hadr_core::variants::unmatched_variant;
-use hadr_core::wait_reason::WaitReason;
 use hadr_results::objective::reason::WaitKind;
 use hadr_results::{Bottleneck, Redistribution, Report};
 
@@ -13,11 +12,15 @@ const NEGLIGIBLE: f64 = 1e-4;
 /// Times are in seconds since the failure.
 pub(crate) struct Phase<'a> {
     pub name: &'a str,
-    /// The phase of `waiting` rows whose color it has. None for a phase of release 0.1.
-    #[cfg_attr(not(feature = "charts"), expect(dead_code, reason = "it selects a color"))]
-    pub class: Option<WaitReason>,
     pub from: f64,
     pub to: f64,
+}
+
+impl Phase<'_> {
+    /// Whether the next phase belongs to the same interruption.
+    pub fn adjoins(&self, next: &Self) -> bool {
+        next.from <= self.to + NEGLIGIBLE
+    }
 }
 
 /// That of the user group which takes longest to recover from a failure.
@@ -34,7 +37,7 @@ pub(crate) fn phases<'a>(report: &'a Report, load: &'a Redistribution) -> Vec<Ph
     for &(from, to, kind) in path {
         match phases.last_mut() {
             Some(Phase { name, to: end, .. }) if *name == kind.label() => *end = to,
-            _ => phases.push(Phase { name: kind.label(), class: Some(class(kind)), from, to }),
+            _ => phases.push(Phase { name: kind.label(), from, to }),
         }
     }
 
@@ -45,27 +48,31 @@ pub(crate) fn phases<'a>(report: &'a Report, load: &'a Redistribution) -> Vec<Ph
         let name = missing.unwrap_or(terms::phase(&phase.reason));
         for (from, to) in [(phase.from, phase.to.min(start)), (phase.from.max(end), phase.to)] {
             if from + NEGLIGIBLE < to {
-                phases.push(Phase { name, class: WaitReason::from_word(&phase.reason), from, to });
+                phases.push(Phase { name, from, to });
             }
         }
     }
     phases.shared_sort_by(|a, b| a.from.total_cmp(&b.from));
+    name_planned_moves(&mut phases, report, load);
     phases
 }
 
-#[deny(clippy::wildcard_enum_match_arm)]
-fn class(kind: WaitKind) -> WaitReason {
-    match kind {
-        WaitKind::Detection | WaitKind::Notice | WaitKind::Tolerance => WaitReason::Undetected,
-        WaitKind::Decision | WaitKind::Eviction | WaitKind::Window => WaitReason::Deciding,
-        WaitKind::Failover | WaitKind::Promotion | WaitKind::Scaling => WaitReason::Switching,
-        WaitKind::Step | WaitKind::Start | WaitKind::WarmUp | WaitKind::Rerouting => WaitReason::FindingLeader,
-        WaitKind::SignIn => WaitReason::SigningIn,
-        // People and spare parts are capacity too.
-        WaitKind::Demand | WaitKind::BusyTeam | WaitKind::Response | WaitKind::SparePart => WaitReason::NoRoom,
-        WaitKind::Restore | WaitKind::CatchUp => WaitReason::Restoring,
-        WaitKind::Repair | WaitKind::NextEvent => WaitReason::Repair,
-        WaitKind::Maintenance => WaitReason::PlannedWork,
-        _ => unmatched_variant(),
+/// A trial records every change of the primary as a failover, also one that no failure forces.
+fn name_planned_moves(phases: &mut [Phase], report: &Report, load: &Redistribution) {
+    let timeline = report.timelines.iter().find(|timeline| timeline.when == load.when);
+    let mut switchovers = timeline.map(|timeline| report.events(timeline)).unwrap_or_default();
+    switchovers.retain(|entry| matches!(entry.event.kind, EventKind::SwitchedOver { .. }));
+    for interruption in phases.chunk_by_mut(Phase::adjoins) {
+        let start = interruption[0].from;
+        let name = if start > 0.0 && load.repaired_at.is_some_and(|repair| repair <= start + NEGLIGIBLE) {
+            "failback"
+        } else if switchovers.iter().any(|entry| (entry.at - start).abs() <= NEGLIGIBLE) {
+            "switchover"
+        } else {
+            continue;
+        };
+        for phase in interruption.iter_mut().filter(|phase| phase.name == WaitKind::Failover.label()) {
+            phase.name = name;
+        }
     }
 }

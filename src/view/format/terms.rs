@@ -3,6 +3,7 @@
 //! Each function knows which field it reads, so names that users chose pass through unchanged.
 
 use super::table::Ink;
+use hadr_core::phrase::plural;
 use hadr_core::variants::unmatched_variant;
 use hadr_results::annual::data_risk::estimate_text;
 use hadr_results::failure::label::BASELINE;
@@ -11,7 +12,7 @@ use hadr_results::objective::contract::share_text;
 
 use hadr_results::comparison::series::{Point, Series};
 pub(crate) use hadr_results::failure::label::{failure, failure_with_time, occasion, phase, worst_case};
-use hadr_results::{FULL_SERVICE, Figure, Held, Judged, Metric, OmittedCause, Report, Row};
+use hadr_results::{FULL_SERVICE, Figure, Held, Judged, Metric, OmittedCause, Report, Row, Summary};
 
 /// The title of a compared design.
 pub fn design(title: &str) -> &str {
@@ -185,10 +186,33 @@ pub(crate) fn cause(report: &Report, cut_set: &str) -> String {
     report.cause_label(cut_set)
 }
 
+/// A sweep titles its designs with bare values, such as `5, 2`. This names them: `5 web servers, 2 db servers`.
+pub(crate) fn swept_design(design: &Summary, swept: &[&str]) -> String {
+    let settings = || design.settings.iter().filter(|(path, _)| swept.contains(&&**path));
+    if settings().map(|(_, value)| &**value).collect::<Vec<_>>().join(", ") != design.title {
+        return design.title.clone();
+    }
+    let named = settings().map(|(path, value)| setting(path, value));
+    named.collect::<Vec<_>>().join(", ")
+}
+
+/// `7 app servers in west`, or `web MTTR 2 h`.
+pub(crate) fn setting(path: &str, value: &str) -> String {
+    let keys: Vec<&str> = path.split('.').collect();
+    let servers = |count, service: &str| plural(count, &format!("{service} server"));
+    match (&keys[..], value.parse()) {
+        (["services", service, "instances"], Ok(count)) => servers(count, service),
+        (["services", service, "in_each", place, "instances"], Ok(count)) => {
+            format!("{} in {place}", servers(count, service))
+        }
+        _ => format!("{} {value}", parameter(path)),
+    }
+}
+
 /// A scenario path in words: `web health check interval` for `services.web.health_check.interval`.
 pub fn parameter(path: &str) -> String {
     /// The keys whose entries users name.
-    const MAPS: [&str; 16] = [
+    const MAPS: [&str; 15] = [
         "services",
         "users",
         "people",
@@ -202,15 +226,19 @@ pub fn parameter(path: &str) -> String {
         "failures",
         "outages",
         "corruptions",
-        "in_each",
         "copies",
         "backups",
     ];
     let mut words = Vec::new();
+    let mut place = None;
     let mut keys = path.split('.');
     while let Some(key) = keys.next() {
         words.push(match key {
             "assume" | "via" => continue,
+            "in_each" => {
+                place = Some(format!("in {}", keys.next().unwrap_or("each")));
+                continue;
+            }
             "tolerate" if path.contains(".needs.") => continue,
             "needs" if path.ends_with(".tolerate") => "running time without".into(),
             _ if MAPS.contains(&key) => keys.next().unwrap_or(key).into(),
@@ -224,6 +252,7 @@ pub fn parameter(path: &str) -> String {
             _ => key.replace('_', " "),
         });
     }
+    words.extend(place);
     words.join(" ")
 }
 

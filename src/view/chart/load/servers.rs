@@ -1,10 +1,11 @@
 //! The load chart: the pool that a failure loads most, and the one that the load comes from.
 
 use super::pools::{Series, VISIBLE, series};
+use super::targets::Target;
 use super::title::basis;
 use super::window::{TimeAxis, Window};
 use crate::chart::letters::Letters;
-use crate::chart::palette::{BLUE, PURPLE, SLATE, VIOLET};
+use crate::chart::palette::{self, BLUE, PURPLE, SLATE, VIOLET};
 use crate::chart::plot::{Plot, axis_height};
 use crate::chart::request::Chart;
 use crate::chart::scale::Scale;
@@ -20,17 +21,20 @@ use hadr_results::{Redistribution, Report};
 use hadr_scenario::without_place;
 use plotters::prelude::{Color, DashedLineSeries, RGBColor};
 
-/// One for each curve. Those after the second are for overloads, and for the pools that `of` names.
+/// One for each curve. Those after the second are for misses, overloads, and for the pools that `of` names.
 const COLORS: [RGBColor; 4] = [BLUE, SLATE, VIOLET, PURPLE];
 /// In pixels: the labels of the vertical axis, the window of the repair with the gap before it, and the widest label.
 const AXIS: i32 = 100;
 const REPAIR: i32 = 270;
 const GAP: i32 = 36;
 const LABEL: f64 = 520.0;
+/// The most objectives that get a line.
+const TARGETS: usize = 3;
 
 struct Curves<'a> {
     /// That of the title comes first.
     shown: Vec<Series<'a>>,
+    targets: Vec<Target<'a>>,
     /// Without any capacity, the chart shows load per server.
     has_capacity: bool,
     /// Whether the first pool collapses. It then carries nothing, and its curve is the load that arrives.
@@ -58,7 +62,13 @@ impl Chart<'_> {
         let about = basis(report).into_iter().chain(inflow).collect::<Vec<_>>().join(" · ");
         let mut slide = self.slide(format!("{failure}: {}", outcome(report, load, &shown)), &about);
 
-        let is_wanted = |series: &&Series| self.of.is_some() || has_capacity && series.highest() > FULL;
+        let mut targets = if has_capacity { Target::all(report, summary.failure) } else { Vec::new() };
+        let misses = |series: &Series| targets.iter().any(|target| target.is_missed_by(series));
+        if let Some(further) = shown.get_mut(2..) {
+            further.shared_sort_by_key(|series| !misses(series));
+        }
+        let is_wanted =
+            |series: &&Series| self.of.is_some() || misses(series) || has_capacity && series.highest() > FULL;
         let wanted = 2 + shown.iter().skip(2).take_while(is_wanted).count();
         let hidden = shown.split_off(wanted.min(COLORS.len()).min(shown.len()));
         let others = load.pools.len() - shown.iter().map(|series| series.pools.len()).sum::<usize>();
@@ -67,7 +77,15 @@ impl Chart<'_> {
             let highest = highest.filter(|_| has_capacity).map(|share| format!(", the busiest at {}", percent(share)));
             slide.notes.push(format!("{} not shown{}", plural(others, "more pool"), highest.unwrap_or_default()));
         }
-        let curves = Curves { shown, has_capacity, collapses, overloaded_for };
+        targets.retain(|target| shown.iter().any(|series| target.applies_to(series)));
+        if targets.len() > TARGETS {
+            slide.notes.push(format!("{} not shown", plural(targets.len() - TARGETS, "more limit")));
+            targets.truncate(TARGETS);
+        }
+        slide.explain_conditions(
+            targets.iter().any(|target| target.verdict.is_some() && report.is_conditional(target.objective)),
+        );
+        let curves = Curves { shown, targets, has_capacity, collapses, overloaded_for };
         slide.render(self.format, |area| curves.draw(area, load.repaired_at))
     }
 }
@@ -139,7 +157,8 @@ impl Curves<'_> {
         let first = &self.shown[0];
         let is_unbroken = self.collapses || first.is_most_offered && is_at_capacity(&first.pools[0].stages.during);
         let windows = TimeAxis { changes, repair, objectives: &[], is_unbroken }.windows();
-        let top = 1.18 * self.shown.iter().map(Series::highest).fold(1.0, f64::max);
+        let limits = || self.targets.iter().map(|target| target.objective.limit);
+        let top = 1.18 * self.shown.iter().map(Series::highest).chain(limits()).fold(1.0, f64::max);
         let y = Scale::linear(self.quantity(), 0.0..top, if self.has_capacity { percent } else { count });
         let split = if windows.len() > 1 { BODY.right - REPAIR - GAP } else { BODY.right };
         let columns = [(BODY.left + AXIS, split, y.clone()), (split + GAP, BODY.right, y.unlabeled())];
@@ -147,11 +166,15 @@ impl Curves<'_> {
             let [from, to] = [window.from, window.to].map(|time| window.x(time));
             let mut x = Scale::linear(&window.label, from..to, count);
             x.ticks.retain(|(time, _)| *time >= 0.0);
+            let x = x.thinned((right - left).into(), |label| TEXT.width(label) + 24.0);
             let frame = Frame { left, right, top: BODY.top + 10, bottom: BODY.bottom - axis_height(&x) };
             let mut plot = Plot::new(area, frame, x, y, TEXT)?;
             if self.has_capacity {
                 plot.shade([(from, 1.0), (to, top)])?;
                 plot.dashed((from, 1.0), (to, 1.0))?;
+            }
+            for limit in limits() {
+                plot.dashed((from, limit), (to, limit))?;
             }
             for (series, color) in self.shown.iter().zip(COLORS).rev() {
                 plot.curve(&window.clip(&series.points), color)?;
@@ -188,6 +211,11 @@ impl Curves<'_> {
         let [from, to] = [window.from, window.to].map(|time| window.x(time));
         if self.has_capacity {
             plot.curve_label("capacity", &[(from, 1.0), (to, 1.0)], TEXT)?;
+        }
+        for target in &self.targets {
+            let color = if target.verdict.is_some() { palette::of_verdict(target.verdict) } else { TEXT.color };
+            let along = [0.0, 0.25, 0.5, 0.75, 1.0].map(|share| (from + share * (to - from), target.objective.limit));
+            plot.curve_label(&target.label, &along, Letters { color, ..TEXT })?;
         }
         for (rank, (series, color)) in self.shown.iter().zip(COLORS).enumerate() {
             let collapses = self.collapses && rank == 0;

@@ -1,38 +1,26 @@
 //! The timeline chart: the phases of a recovery, what was down, the RTOs, and the users who are served.
 
 use super::content::Content;
+use super::judged;
+use super::legend::Legend;
 use super::window::Window;
 use crate::chart::canvas::{Canvas, font};
+use crate::chart::conditions::verdict_word;
 use crate::chart::letters::{INK, Letters, SOFT};
-use crate::chart::palette::{self, AMBER, BLUE, OCHER, PURPLE, SKY, SLATE, VIOLET};
+use crate::chart::palette::{self, AMBER, BLUE, OCHER, PURPLE, VIOLET};
 use crate::chart::request;
 use crate::chart::scale::Clamped;
 use crate::chart::slide::{Area, Drawn, TEXT};
 use crate::failure::phases::{phases, slowest};
-use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line, plural};
-use hadr_core::wait_reason::WaitReason;
 use hadr_results::failure::replay::caption::BacklogCurve;
 use hadr_results::figure::amount::{count, time, times_beside};
-use hadr_results::{Held, Report, RtoMark};
+use hadr_results::{Held, RtoMark};
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
 type Chart<'a, 'p> = ChartContext<'a, Canvas<'p>, Cartesian2d<Clamped, Clamped>>;
-
-const PHASES: [(WaitReason, RGBColor); 10] = [
-    (WaitReason::Undetected, AMBER),
-    (WaitReason::Deciding, PURPLE),
-    (WaitReason::Switching, BLUE),
-    (WaitReason::FindingLeader, SKY),
-    (WaitReason::SigningIn, OCHER),
-    (WaitReason::NoRoom, VIOLET),
-    (WaitReason::Restoring, OCHER),
-    (WaitReason::Repair, SLATE),
-    (WaitReason::PlannedWork, SLATE),
-    (WaitReason::OwnPlace, SLATE),
-];
 
 /// In pixels: the slide's margin, and the room for the labels of the vertical axes.
 const MARGIN: i32 = 40;
@@ -52,6 +40,7 @@ impl request::Chart<'_> {
         {
             slide.notes.push(format!("▲ at {}, {}", time(moment.at), moment.text));
         }
+        slide.explain_conditions(content.objectives.iter().any(|rto| content.is_conditional(rto)));
         let hidden = content.load.rto.len() - content.objectives.len();
         if hidden > 0 {
             slide.notes.push(format!("{} not shown", plural(hidden, "more RTO")));
@@ -62,7 +51,9 @@ impl request::Chart<'_> {
 
 fn draw(content: &Content, slide: &Area) -> Drawn {
     let rows = slide.margin(20, 8, MARGIN, MARGIN).split_by_breakpoints([0; 0], [98, 98 + PANELS]);
-    phase_legend(content, &rows[0])?;
+    let legend = Legend::new(phases(content.report, content.load), rows[0].dim_in_pixel().0 as i32 - LABELS);
+    let obstacle = slowest(content.report, &content.load.when).and_then(|slowest| slowest.obstacle.as_ref());
+    legend.draw(&rows[0], (LABELS, 78), obstacle.map(|obstacle| &*obstacle.text))?;
     let windows = content.windows();
     let columns = rows[1].split_by_breakpoints(&[900][..windows.len() - 1], [0; 0]);
     let height = |rows: usize, each: i32| each * rows as i32 + 6 * i32::from(rows > 0);
@@ -72,7 +63,7 @@ fn draw(content: &Content, slide: &Area) -> Drawn {
     for (index, (window, column)) in windows.iter().zip(&columns).enumerate() {
         let panels = column.split_by_breakpoints([0; 0], [PHASE_BAR, tracks, objectives, above]);
         let column = Column { content, window, is_first: index == 0 };
-        column.phases(&panels[0])?;
+        column.phases(&panels[0], &legend)?;
         if !content.tracks.is_empty() {
             column.tracks(&panels[1])?;
         }
@@ -130,20 +121,14 @@ impl Column<'_> {
             .draw()
     }
 
-    fn phases(&self, area: &Area) -> Drawn {
+    fn phases(&self, area: &Area, legend: &Legend) -> Drawn {
         let mut chart = self.chart(area, 1.0, 0)?;
-        let mut previous = None;
-        for phase in phases(self.content.report, self.content.load) {
+        for phase in &legend.phases {
             let [left, right] = [phase.from, phase.to].map(|time| self.window.x(time));
-            let Some((_, color)) = PHASES.iter().find(|(why, ..)| Some(*why) == phase.class && left < right) else {
+            if left >= right {
                 continue;
-            };
-            chart.draw_series([Rectangle::new([(left, 0.0), (right, 1.0)], color.mix(0.55).filled())])?;
-            // Phases of one class share a color.
-            if previous == phase.class {
-                chart.draw_series([PathElement::new([(left, 0.0), (left, 1.0)], WHITE.stroke_width(2))])?;
             }
-            previous = phase.class;
+            chart.draw_series([Rectangle::new([(left, 0.0), (right, 1.0)], legend.color(phase).filled())])?;
             let name = phase.name;
             if pixels(&chart, left, right) > TEXT.width(name) + 8.0 {
                 label(&mut chart, name, ((left + right) / 2.0, 0.5), HPos::Center, TEXT)?;
@@ -205,7 +190,7 @@ impl Column<'_> {
         if self.is_first {
             self.impact_labels(&mut chart)?;
             if let Some(&(_, before)) = full.first().filter(|(_, share)| *share >= 50.0) {
-                let letters = Letters { size: 14.0, color: BLUE, bold: true };
+                let letters = Letters { size: 12.0, color: BLUE, bold: true };
                 label(&mut chart, "served", (left, before - 8.0), HPos::Left, letters)?;
             }
         }
@@ -253,6 +238,16 @@ impl Column<'_> {
             let due = rto.from + rto.limit;
             let [left, mark, right] = [rto.from, due, rto.from + took.unwrap_or(0.0)].map(|time| self.window.x(time));
             let color = palette::of_verdict(Some(rto.verdict));
+            // A bar in the color of a miss must not seem to end within its limit.
+            if rto.verdict == Held::Missed
+                && right <= mark
+                && let Some(objective) = self.content.objective(rto)
+                && let Some(case) = judged::case(objective, &self.content.load.when)
+            {
+                let end = self.window.x(rto.from + case.value);
+                let beyond = Rectangle::new([(right, y + 0.08), (end, y + 0.28)], color.mix(0.4).filled());
+                chart.draw_series((right < end).then_some(beyond))?;
+            }
             if left < mark {
                 chart.draw_series([PathElement::new([(left, y + 0.18), (mark, y + 0.18)], SOFT)])?;
             }
@@ -264,7 +259,7 @@ impl Column<'_> {
             }
             let home = windows.iter().find(|window| window.contains(rto.from)).unwrap_or(&windows[0]);
             if std::ptr::eq(home, self.window) {
-                self.label_from(&mut chart, &caption(rto, took, windows, self.content.report), (left, y + 0.68))?;
+                self.label_from(&mut chart, &caption(rto, took, windows, self.content), (left, y + 0.68))?;
             }
         }
         Ok(())
@@ -286,27 +281,28 @@ impl Column<'_> {
 }
 
 /// `took` is the recovery time in the plotted trial. The verdict is that of all trials, and says so where they differ.
-fn caption(rto: &RtoMark, took: Option<f64>, windows: &[Window], report: &Report) -> String {
+fn caption(rto: &RtoMark, took: Option<f64>, windows: &[Window], content: &Content) -> String {
     let is_visible = windows.iter().any(|window| window.contains(rto.from + rto.limit));
-    let here = took.map(|took| {
-        let recovery = if took.is_finite() { times_beside(took, rto.limit) } else { "no recovery".into() };
-        match (rto.verdict, took <= rto.limit) {
-            (Held::Met, true) | (Held::Missed, false) => format!(", {recovery}"),
-            _ => format!(" over random trials; {recovery} in this one"),
-        }
-    });
-    let objective = report.objectives.iter().find(|objective| objective.name == rto.objective);
-    let elsewhere = objective.filter(|objective| objective.verdict.rank() < rto.verdict.rank());
-    format!(
-        "{} · RTO {}{}: {}{}{}",
-        cut(&rto.objective, 44),
-        time(rto.limit),
-        if is_visible { "" } else { " (off the axis)" },
-        terms::verdict(rto.verdict).0,
-        here.unwrap_or_default(),
-        elsewhere
-            .map_or(String::new(), |objective| format!("; {} in a worse case", terms::verdict(objective.verdict).0))
-    )
+    let place = if is_visible { "" } else { " (off the axis)" };
+    let word = |held| verdict_word(held, content.is_conditional(rto));
+    let recovery =
+        |seconds: f64| if seconds.is_finite() { times_beside(seconds, rto.limit) } else { "no recovery".into() };
+    let mut text = format!("{} · RTO {}{place}: {}", cut(&rto.objective, 44), time(rto.limit), word(rto.verdict));
+    let objective = content.objective(rto);
+    if let Some(took) = took {
+        let case = objective.and_then(|objective| judged::case(objective, &content.load.when));
+        text += &match (rto.verdict, took <= rto.limit, objective.zip(case)) {
+            (Held::Met, true, _) | (Held::Missed, false, _) => format!(", {}", recovery(took)),
+            (.., Some((objective, case))) => {
+                format!(", {}; {} in this trial", judged::figure(objective, case), recovery(took))
+            }
+            _ => format!(" over random trials; {} in this one", recovery(took)),
+        };
+    }
+    if let Some(worse) = objective.filter(|objective| objective.verdict.rank() < rto.verdict.rank()) {
+        text += &format!("; {} in a worse case ({})", word(worse.verdict), recovery(worse.value));
+    }
+    text
 }
 
 fn pixels(chart: &Chart, left: f64, right: f64) -> f64 {
@@ -322,44 +318,4 @@ fn label(chart: &mut Chart, text: &str, at: (f64, f64), anchor: HPos, letters: L
     };
     let text = Text::new(one_line(text), (gap, 0), font(letters).pos(Pos::new(anchor, VPos::Center)));
     chart.draw_series([EmptyElement::at(at) + text]).map(drop)
-}
-
-/// Each phase with its longest stretch, because short ones have no room for a label; then what is missing.
-fn phase_legend(content: &Content, area: &Area) -> Drawn {
-    const SWATCH: i32 = 20;
-    const GAP: i32 = 24;
-    const LEGIBLE: f64 = 12.0;
-    let phases = phases(content.report, content.load);
-    let mut entries = Vec::new();
-    for phase in &phases {
-        let Some(&(_, color)) = PHASES.iter().find(|(why, _)| Some(*why) == phase.class) else { continue };
-        let same = phases.iter().filter(|other| other.name == phase.name);
-        let length = same.clone().map(|other| other.to - other.from).fold(0.0, f64::max);
-        let qualifier = if same.count() > 1 { " up to" } else { "" };
-        let text =
-            if length.is_finite() { format!("{}{qualifier} {}", phase.name, time(length)) } else { phase.name.into() };
-        if entries.iter().all(|(known, _)| *known != text) {
-            entries.push((text, color));
-        }
-    }
-
-    let width = area.dim_in_pixel().0 as i32;
-    let room = width - LABELS - (SWATCH + GAP) * entries.len() as i32;
-    let needed: f64 = entries.iter().map(|(text, _)| TEXT.width(text)).sum();
-    let letters = Letters { size: TEXT.size * (f64::from(room) / needed).min(1.0), ..TEXT };
-    let mut x = LABELS;
-    for (text, color) in entries {
-        area.draw(&Rectangle::new([(x, 78), (x + 14, 92)], color.mix(0.55).filled()))?;
-        area.draw_text(&text, &font(letters), (x + SWATCH, 78))?;
-        x += letters.width(&text) as i32 + SWATCH + GAP;
-    }
-    let obstacle = slowest(content.report, &content.load.when).and_then(|slowest| slowest.obstacle.as_ref());
-    if let Some(obstacle) = obstacle {
-        let cause = one_line(&obstacle.text);
-        let size = letters.size * (f64::from(width - x) / letters.width(&cause)).min(1.0);
-        if size >= LEGIBLE {
-            area.draw_text(&cause, &font(Letters { size, ..letters }), (x, 78))?;
-        }
-    }
-    Ok(())
 }

@@ -34,6 +34,7 @@ pub(super) fn draw(
         let frame = Frame { left: BODY.left + 120, top: top + GAP, right: BODY.right - 130, bottom: top + height };
         let x = if index + 1 == series.len() { scale.clone() } else { scale.unlabeled() };
         let (heading, y) = contender::panel_axis(curve);
+        let y = y.thinned(frame.height(), |_| 1.5 * TEXT.size);
         let mut plot = Plot::new(area, frame, x, y, TEXT)?;
         plot.heading(&heading)?;
         plot.y_limits_of(curve, &xs.iter().copied().map(Some).collect::<Vec<_>>(), report)?;

@@ -20,12 +20,14 @@ pub(super) fn draw(area: &Area, parameters: [&Parameter; 2], designs: &[Contende
     let width = frame.width() / x.ticks.len() as f64;
     let height = frame.height() / y.ticks.len() as f64;
     let mut plot = Plot::new(area, frame, x, y, TEXT)?;
+    let is_roomy = width >= 260.0 && height >= 120.0;
+    let size = if is_roomy { 19.0 } else { NOTE.size };
     let corners = |index: usize| [-0.5, 0.5].map(|half| (xs[index] + half, ys[index] + half));
     for (index, design) in designs.iter().enumerate() {
         let (_, color) = design.status();
         plot.bar(corners(index), color.mix(0.25))?;
         plot.chart.draw_series([Rectangle::new(corners(index), WHITE.stroke_width(2))])?;
-        let letters = Letters { bold: design.is_cheapest(), color: INK, ..NOTE };
+        let letters = Letters { bold: design.is_cheapest(), color: INK, size };
         let lines =
             cell(design, series, series.points[index].as_ref(), letters, width - 6.0, height as usize / LINE as usize);
         write(area, &lines.join("\n"), plot.pixel((xs[index], ys[index])), HPos::Center, letters)?;

@@ -10,7 +10,7 @@ use super::request::Chart;
 use super::slide::Slide;
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::cut;
+use hadr_core::phrase::cut_middle;
 use hadr_results::comparison::series::Series;
 
 /// The most panels on a slide.
@@ -27,7 +27,7 @@ impl Chart<'_> {
         let parameters = parameters.unwrap_or_default();
         let settings = |design: &Contender| {
             let each = parameters.iter().filter_map(|parameter| {
-                Some(format!("{} = {}", cut(&parameter.name, 36), value_in(design, parameter.path)?))
+                Some(cut_middle(&terms::setting(parameter.path, value_in(design, parameter.path)?), 50))
             });
             each.collect::<Vec<_>>().join(", ")
         };
@@ -48,7 +48,7 @@ impl Chart<'_> {
                     Limit::shared(self.report, first).map(|limit| format!(" ({})", limit.label)).unwrap_or_default();
                 let slide =
                     slide(&format!("{}{limit}, or the figure of the objective that a cell names", caption(first)));
-                Slide { legend: legend(all.iter().map(Contender::status)), ..slide }
+                Slide { legend: legend(all.iter().map(Contender::legend_entry)), ..slide }
                     .render(self.format, |area| grid::draw(area, [across, down], &all, first))
             }
             _ => self.designs(),
