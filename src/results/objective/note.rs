@@ -132,6 +132,12 @@ pub enum Note {
     TakenAsPool {
         services: Vec<String>,
     },
+    /// An RTO without `until` is met, but with mean times its last users are down for `seconds`, which is above its limit.
+    LastUsers {
+        when: String,
+        /// None if they do not recover.
+        seconds: Option<f64>,
+    },
     /// An RTO is met because traffic takes no time to find another route around these links.
     InstantRerouting {
         links: Vec<String>,
@@ -423,6 +429,10 @@ impl Note {
             Self::TakenAsStateless { services } => {
                 format!("destroyed, but taken to hold no data: {}; state `stateful`", some_of(services, NAMED))
             }
+            Self::LastUsers { when, seconds } => format!(
+                "the clock stops when 99% of the users are served; the last are down {} ({when}); state `until`",
+                seconds.map_or("indefinitely".into(), |seconds| format!("for {}", time(seconds)))
+            ),
             Self::TakenAsPool { services } => {
                 format!(
                     "any instance of {} is taken to serve any request; state `failover` or `stateful`",
@@ -473,7 +483,9 @@ impl Note {
             }
             Self::NoCapacity => "no pool that it covers has a `capacity_each`".into(),
             Self::UnknownLimit { reason } => format!("its limit is not known: {reason}"),
-            Self::NoDataProtection => "no replication or backup is defined".into(),
+            Self::NoDataProtection => {
+                "no replication or backup is defined; state `failover.replication` or `backups`".into()
+            }
             Self::NoRandomLoss => {
                 "no random failure can cause such data loss: add `corruptions`, or a failure mode with `destroys`"
                     .into()

@@ -46,6 +46,10 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
             conditions.extend(backups::untested(goal, evidence));
             let mut notes = [report.notes(&report.objectives[number]), &model_limits::notes(goal, evidence)].concat();
             notes.extend(omissions::note(goal, evidence));
+            // Writes that fail are such users too, and their condition names the same key.
+            if conditions.iter().all(|condition| condition.kind != ConditionKind::Writes) {
+                notes.extend(omissions::last_users(goal, evidence));
+            }
             report.set_notes(number, notes);
         }
         report.set_conditions(number, conditions);

@@ -1,4 +1,4 @@
-//! Notes on the services that a pass leaves out, because the file says nothing of their capacity or their data.
+//! Notes on what a pass leaves out because the file is silent: the capacity or the data of services, and the last users.
 
 use super::evidence::{Evidence, fails_all_members};
 use crate::record::Goal;
@@ -22,6 +22,27 @@ pub(super) fn note(goal: &Goal, evidence: &Evidence) -> Option<Note> {
     } else {
         None
     }
+}
+
+/// The failure after which the users whom an RTO leaves out by default are down longest, if that exceeds its limit.
+pub(super) fn last_users(goal: &Goal, evidence: &Evidence) -> Option<Note> {
+    if !goal.limits_recovery() || evidence.design.states(&goal.key("until")) {
+        return None;
+    }
+    let system = evidence.system();
+    let mut longest = goal.limit();
+    let mut note = None;
+    for (case, record) in evidence.covered_by(goal) {
+        if let Some(seconds) = goal.until_last_user(record, system)
+            && exceeds(seconds, longest)
+            && exceeds(seconds, goal.measure(record, system))
+        {
+            longest = seconds;
+            let seconds = seconds.is_finite().then_some(seconds);
+            note = Some(Note::LastUsers { when: case.disruption.label(), seconds });
+        }
+    }
+    note
 }
 
 /// The entries of users, and the idle pools, whose servers take on more load after a covered failure.

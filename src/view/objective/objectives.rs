@@ -188,7 +188,7 @@ pub(crate) fn note(report: &Report, objective: &Verdict) -> Option<String> {
 pub(crate) fn standard_note(objective: &Verdict) -> Option<String> {
     let standard = match objective.verdict {
         Held::Untested if objective.is_annual() => Some("no year was simulated"),
-        Held::Untested => Some("it covers none of the simulated failures"),
+        Held::Untested => Some("it covers none of the simulated failures; change its `after`, or add an incident"),
         Held::Undecided if objective.is_annual() => Some("the 95% confidence interval includes the target"),
         _ => None,
     };

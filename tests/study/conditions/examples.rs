@@ -510,3 +510,18 @@ maintenance: {patching: {of: fe@east, every: 1 month, at: Sat 22:00, duration: 4
     let output = hadr_in(directory.path(), "run s.yaml --timeline 'patching, then fe@east/2'").exits(0);
     assert_says(&output.stdout, &["fe@east/2: 7,000 users affected"]);
 }
+
+/// Four servers refuse 30 of 4,030 users, which is under 1%, until the fifth is repaired.
+#[test]
+fn a_pass_names_the_last_users_if_they_miss_its_limit() {
+    let text = "
+hadr: 1
+services: {web: {instances: 5, capacity_each: 1000 users, overload: refuse, mttr: 4 h}}
+users: {staff: {count: 4030, enter: web}}
+objectives: {o: {rto: 2 min}}
+";
+    assert_says(&summary(&judge(text, &[])), &["the last are down for 4 h"]);
+    for setting in ["objectives.o.until=99% of users", "users.staff.count=3900"] {
+        assert_limit(text, |note| matches!(note, Note::LastUsers { .. }), setting);
+    }
+}

@@ -6,6 +6,7 @@ use crate::record::critical_path::{Dependencies, Interruption};
 use crate::record::scope::UserScope;
 use crate::record::{Key, Outcome, TrialRecord};
 use hadr_core::event::EventKind;
+use hadr_core::value::Until;
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, RtoMark, RtoMarkFields, Verdict};
 use hadr_scenario::model::{Rto, ServedAt, Since};
@@ -128,6 +129,13 @@ impl Goal<'_> {
     pub(crate) fn longest_interruption(&self, record: &TrialRecord, system: &System) -> Option<Interruption> {
         let Aim::Rto(rto) = self.objective else { return None };
         Interruption::longest(self.timed_interruptions(rto, record, system))
+    }
+
+    /// The value of an RTO in a trial if its clock ran until all users are served.
+    pub(crate) fn until_last_user(&self, record: &TrialRecord, system: &System) -> Option<f64> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let for_all = Rto { until: Until(1.0), ..rto.clone() };
+        Interruption::longest(self.timed_interruptions(&for_all, record, system)).map(|longest| longest.duration())
     }
 
     /// The interruptions that an RTO covers, each from when its clock starts to when it stops.
