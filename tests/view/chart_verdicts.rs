@@ -160,3 +160,14 @@ objectives: {room: {utilization: 100%}}
     assert_says(&words, &["7 app servers in west, app MTTR in west 1 h"]);
     assert_omits(&words, &["="]);
 }
+
+/// The one server takes 1 h to repair today, while its load of 80% reaches the limit only in month 15.
+#[test]
+fn the_title_of_capacity_names_a_limit_that_comes_before_its_curves() {
+    let text = SERVER
+        .must_replace("90 min", "5 min")
+        .must_replace("{mtbf", "{capacity_each: 125 users, mtbf")
+        .must_replace("count: 10", "count: 100");
+    let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.2, 2).unwrap();
+    assert_says(&Svg::new(chart(&report).capacity()).0, &["month 15;"]);
+}

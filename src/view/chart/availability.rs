@@ -13,7 +13,7 @@ use super::{palette, panels};
 use crate::annual::year::{by_feature, downtimes};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{cut, plural};
+use hadr_core::phrase::{cut, one_line, plural, some_of};
 use hadr_core::seconds::YEAR;
 use hadr_results::comparison::series::Series;
 use hadr_results::{Figure, Held, Judged, Metric, Report, Verdict};
@@ -37,8 +37,14 @@ impl Chart<'_> {
         let count = all.len();
         let designs = shortlist(all, rows::MOST);
         let mut series = self.select(Series::downtime(&cards(&designs), None), &cards(&designs))?;
+        let is_hidden_miss = |objective: &Verdict| objective.verdict == Held::Missed && !objective.is_annual();
+        let missing = designs.iter().filter(|design| design.card.objectives.iter().any(is_hidden_miss));
+        let missing: Vec<String> = missing.map(|design| one_line(&cut(&design.title, 30))).collect();
         let slide = |title, about: &str| {
             let mut slide = Slide { notes: Vec::from_iter(recommendation.clone()), ..self.slide(title, about) };
+            if !missing.is_empty() {
+                slide.notes.push(format!("Other objectives are missed by {}", some_of(&missing, 3)));
+            }
             slide.omit(count - designs.len());
             slide.notes.extend(self.contract_note().map(|title| format!("In the baseline, {title}")));
             slide

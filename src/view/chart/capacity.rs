@@ -52,12 +52,18 @@ impl Chart<'_> {
         let end = result.months();
         let mut curves = curves(&self.wanted_lines(&all)?, end);
         let hidden = curves.split_off(curves.len().min(CURVES)).len();
-        let mut slide =
-            self.slide(title(result, &curves), "Highest utilization in a covered failure, with today's servers");
+        let mut title = title(result, &curves);
+        let mut others = other_limits(result, &all);
+        let first_crossing = curves.iter().find_map(|curve| curve.runs_out).unwrap_or(end);
+        if self.of.is_none() && others.first().is_some_and(|(month, _)| month.round() <= first_crossing.round()) {
+            let (_, earliest) = others.remove(0);
+            title += &format!("; {}", cut(&earliest, 70));
+        }
+        let mut slide = self.slide(title, "Highest utilization in a covered failure, with today's servers");
         slide.omit(hidden);
         let missed = self.report.objectives.iter().filter(|objective| objective.verdict == Held::Missed);
         let missed: Vec<String> = missed.map(|objective| format!("“{}”", cut(&objective.name, 40))).collect();
-        slide.notes.extend(other_limits(result, &all));
+        slide.notes.extend(others.into_iter().map(|(_, text)| text));
         if !missed.is_empty() {
             slide.notes.push(format!("even the proposed design misses {}", some_of(missed, 2)));
         }
@@ -204,19 +210,22 @@ fn curves<'a>(lines: &[&Line<'a>], end: f64) -> Vec<Curve<'a>> {
     all
 }
 
-/// The hosts and RTOs that run out: they have no curve.
-fn other_limits(result: &Capacity, lines: &[Line]) -> Vec<String> {
+/// (month, text) of the hosts, links and RTOs that run out, the earliest first. They have no curve.
+fn other_limits(result: &Capacity, lines: &[Line]) -> Vec<(f64, String)> {
     let hosts = lines.iter().filter(|line| line.pool.is_host);
     let hosts = hosts.filter_map(|line| Some((format!("{} is full", line.name), line.pool.headroom.as_ref()?)));
     let links = result.links.iter().map(|link| (format!("{} is too slow", link.name), &link.headroom));
     let all = hosts
         .chain(links)
         .chain(result.objectives.iter().map(|(name, headroom)| (format!("“{name}” is missed"), headroom)));
-    let note = |(what, headroom): (String, &Headroom)| match headroom.month.filter(|month| *month < result.months())? {
-        0.0 => Some(one_line(&format!("{what} today"))),
-        month => Some(one_line(&format!("{what} from month {}", months(month)))),
-    };
-    all.filter_map(note).collect()
+    let mut limits = Vec::new();
+    for (what, headroom) in all {
+        let Some(month) = headroom.month.filter(|month| *month < result.months()) else { continue };
+        let when = if month > 0.0 { format!("from month {}", months(month)) } else { "today".into() };
+        limits.push((month, one_line(&format!("{what} {when}"))));
+    }
+    limits.shared_sort_by(|(a, _), (b, _)| a.total_cmp(b));
+    limits
 }
 
 /// The (index, height) of labels near the wanted heights, a line apart and within the frame.

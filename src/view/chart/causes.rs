@@ -31,8 +31,12 @@ impl Chart<'_> {
         let subject = &decisive.figure.id;
         let total = subject.measure.seconds(decisive.figure.value);
         let causes = top_causes(report, &decisive);
+        let worse = worse_feature(report, &decisive.figure);
+        let scope = if worse.is_some() { format!(" ({})", label(&decisive.figure, 40)) } else { String::new() };
         let title = match causes.first() {
-            Some(top) => format!("Top cause of downtime: {} ({})", cut(&top.name, 60), percent(top.downtime / total)),
+            Some(top) => {
+                format!("Top cause of downtime{scope}: {} ({})", cut(&top.name, 60), percent(top.downtime / total))
+            }
             None if total > 0.0 => format!("{} of downtime per year", time(total)),
             None => "No downtime was observed".into(),
         };
@@ -48,7 +52,7 @@ impl Chart<'_> {
         if subject.of.as_ref().is_some_and(|group| report.is_weighted(group)) {
             slide.notes.push("Elapsed time; an availability weighs it by demand".into());
         }
-        slide.notes.extend(worse_feature(report, &decisive.figure));
+        slide.notes.extend(worse);
         let end = axis_end(total, limit.as_ref().map(|limit| limit.value));
         let verdict = objective.map(|objective| objective.verdict);
         let is_conditional = objective.is_some_and(|objective| report.is_conditional(objective));

@@ -12,7 +12,7 @@ use super::subject::{Downtime, label};
 use crate::objective::objectives::breaches;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Share;
-use hadr_results::figure::amount::{availability, time};
+use hadr_results::figure::amount::{availability, percent, time};
 use hadr_results::objective::contract::{Contract, how_many, share_text};
 use hadr_results::{Figure, LIMITS, Metric, Report, Row, Scope, Verdict};
 
@@ -39,6 +39,16 @@ impl Chance {
 
     fn text(&self) -> String {
         share_text(self.share, self.interval)
+    }
+
+    /// With its interval, if that spans more than a factor of two.
+    fn text_for_title(&self) -> String {
+        let [share, low, high] = self.extent();
+        if share > 0.0 && high > 2.0 * low {
+            format!("{} (possibly {} to {})", self.text(), percent(low), percent(high))
+        } else {
+            self.text()
+        }
     }
 }
 
@@ -79,7 +89,14 @@ impl Chart<'_> {
                 if report.contract(objective).is_none() {
                     notes.push(format!("The target is missed in {}", breaches(report, &objective.name)));
                 }
-                (format!("Chance of missing {} in a year: {}", availability(objective.limit), target.text()), None)
+                (
+                    format!(
+                        "Chance of missing {} in a year: {}",
+                        availability(objective.limit),
+                        target.text_for_title()
+                    ),
+                    None,
+                )
             }
             None => typical_year(decisive.rows, &subject),
         };
@@ -210,6 +227,9 @@ impl Distribution {
             let point = (chance.downtime, if share > 0.0 { share } else { bound });
             if chance.is_target {
                 plot.main_label(&chance.text(), point, letters)?;
+            } else if share == 0.0 {
+                // Its bound can exceed the estimate for a shorter downtime, and would be read as a rise.
+                plot.label("none observed", point, letters)?;
             } else {
                 plot.label(&chance.text(), point, letters)?;
             }
