@@ -11,6 +11,7 @@ pub mod numerals;
 pub mod ordering;
 pub mod phrase;
 pub mod seconds;
+pub mod shell;
 pub mod spelling;
 pub mod text;
 pub mod value;

@@ -57,36 +57,6 @@ pub fn quote(text: &str) -> String {
     format!("`{}`", cut(&one_line(text), 60))
 }
 
-/// A name on one line, in the quotes that a shell needs.
-pub fn shell_word(name: &str) -> String {
-    let name = one_line(name);
-    match name.contains(['"', '$', '`', '\\', '!']) {
-        true => format!("'{}'", name.replace('\'', r"'\''")),
-        false => format!("\"{name}\""),
-    }
-}
-
-/// An option and its value, for a shell.
-pub fn shell_option(option: &str, value: &str) -> String {
-    format!("{option}{}{}", separator(value), shell_word(value))
-}
-
-/// The options of `hadr run` that select a variant and change its values, for a shell.
-pub fn design_options(variant: Option<&str>, settings: &[(String, String)]) -> Vec<String> {
-    let is_percentage =
-        |text: &str| text.ends_with('%') && text.chars().all(|c| c.is_ascii_digit() || "-.%".contains(c));
-    let quoted = |text: &str| shlex::try_quote(&one_line(text)).unwrap_or_default().into_owned();
-    let word = |text: &str| if is_percentage(text) { text.into() } else { quoted(text) };
-    let variant = variant.map(|name| format!("--variant{}{}", separator(name), word(name)));
-    let settings = settings.iter().map(|(path, value)| format!("-P {}={}", word(path), word(value)));
-    variant.into_iter().chain(settings).collect()
-}
-
-/// What stands between an option and its value. A value that begins with `-` would be taken for another option.
-fn separator(value: &str) -> char {
-    if value.starts_with('-') { '=' } else { ' ' }
-}
-
 /// Quoted alternatives: "`a`, `b` or `c`".
 pub fn either(words: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     quoted_list(words, "or")

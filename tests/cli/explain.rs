@@ -50,7 +50,7 @@ fn the_printed_command_keeps_the_options_and_passes() {
         hadr_in(directory.path(), "explain 'my shop.yaml' --variant=-busy --seed 7 -P study.demand=2").exits(0).stdout;
     let command = crate::support::command_after(&printed, "   = try: ");
     // 2,800 users need 8 servers at 90 %.
-    assert_says(command, &["--variant=-busy", "-P study.demand=2", "=9 --seed 7"]);
+    assert_says(command, &["--variant=-busy", "-P study.demand=2", "=9' --seed 7"]);
     assert_says(&crate::support::shell(directory.path(), command).exits(0).stdout, &["2 of 2 objectives met"]);
     assert_eq!(fs::read_to_string(file).unwrap(), text);
     assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
@@ -130,7 +130,7 @@ study: {year: {trials: 1}}";
     fs::write(directory.path().join("a.yaml"), text).unwrap();
     let command = "optimize a.yaml -P services.app.instances=2..3";
     let printed = hadr_in(directory.path(), command).exits(4).stdout;
-    let option = printed.lines().find(|line| line.contains("-P objectives.")).expect(&printed);
+    let option = printed.lines().find(|line| line.contains("-P \"objectives.")).expect(&printed);
     assert_says(
         &crate::support::shell(directory.path(), &format!("hadr {command} {option}")).exits(0).stdout,
         &["app=3"],

@@ -5,10 +5,13 @@ mod explain;
 mod failure_modes;
 mod names;
 mod overwriting;
+mod quoting;
 #[cfg(feature = "charts")]
 mod saved_results;
 #[cfg(feature = "charts")]
 mod serve;
+#[cfg(unix)]
+mod unwritable;
 mod widths;
 #[cfg(unix)]
 mod work_dir;

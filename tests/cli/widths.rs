@@ -4,6 +4,7 @@ use crate::support::{MustReplace, assert_says, command_after, hadr_in, model, te
 use hadr::Study;
 use hadr::phrase::length;
 use hadr::view::TextStyle;
+use hadr_core::shell::Shell;
 
 const SHOP: &str = "
 hadr: 1
@@ -60,21 +61,22 @@ fn every_command_fits_80_columns() {
         let outcome = hadr_in(directory.path(), arguments).exits_with_any(&[0, 4, 5]);
         // A diff quotes the lines of the scenario.
         let is_quoted = |line: &&str| matches!(line.split_whitespace().nth(1), Some("+" | "-"));
-        // The name of a pair is not broken, so that it can be copied.
-        let is_one_option = |line: &&str| line.starts_with("  --timeline \"");
-        let mut lines = outcome.stdout.lines().filter(|line| !is_quoted(line) && !is_one_option(line));
+        // A command is never wrapped, so that it can be copied.
+        let leads = ["= try: hadr ", "to replay one: hadr ", "-P ", "--variant ", "--timeline \""];
+        let is_command = |line: &&str| leads.iter().any(|lead| line.trim_start().starts_with(lead));
+        let mut lines = outcome.stdout.lines().filter(|line| !is_quoted(line) && !is_command(line));
         assert!(!outcome.stdout.is_empty() && lines.all(|line| length(line) <= 80), "{arguments}\n{}", outcome.stdout);
     }
 }
 
 #[test]
-fn the_options_of_a_capacity_plan_can_be_copied_from_several_lines() {
+fn the_options_of_a_capacity_plan_stay_on_one_line() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("shop.yaml"), SHOP).unwrap();
     let text = hadr_in(directory.path(), "capacity shop.yaml --growth 20%").stdout;
     let options = command_after(&text, "`hadr run`):\n");
-    assert!(options.contains(" \\\n"), "{text}");
-    let summary = hadr_in(directory.path(), &format!("run shop.yaml {}", options.replace(" \\\n", " "))).stdout;
+    assert!(length(options) > 80, "{text}");
+    let summary = hadr_in(directory.path(), &format!("run shop.yaml {options}")).stdout;
     assert_says(&summary, &["PASS room for the loss of one server"]);
 }
 
@@ -87,5 +89,15 @@ fn a_plan_and_a_message_fit_a_terminal() {
         assert_says(&plan, &["Recovery plan: site frankfurt-central", "User impact", "Expected timeline"]);
         let message = style.message(&format!("warning: {}", report.title.repeat(2)));
         assert!(plan.lines().chain(message.lines()).all(|line| length(line) <= width), "{plan}{message}");
+    }
+}
+
+#[test]
+fn a_quoted_option_in_a_sentence_stays_on_one_line() {
+    for words in ["a long name, ", "it's $5, ", "a 19\" rack, "] {
+        let option = format!("--timeline {} --trial 3", Shell::Posix.quoted(&words.repeat(9)));
+        let text = TextStyle::new(false).message(&format!("To replay it, add {option}. {}", "More text. ".repeat(20)));
+        let wide: Vec<&str> = text.lines().filter(|line| length(line) > 80).map(str::trim).collect();
+        assert_eq!(wide, [format!("{option}.")]);
     }
 }

@@ -133,7 +133,7 @@ fn the_tip_for_a_value_with_a_leading_hyphen_works() {
     fs::write(folder.path().join("s.yaml"), format!("{baseline}\nwhat_if: {{'-1 server': {{title: Fewer}}}}\n"))
         .unwrap();
     for (line, tip) in [
-        ("run s.yaml --variant '-1 server'", "--variant='-1 server'"),
+        ("run s.yaml --variant '-1 server'", "--variant=\"-1 server\""),
         ("show s.yaml --when -web/1", "--when=-web/1"),
         ("run s.yaml --timeline -web/1", "--timeline=-web/1"),
     ] {

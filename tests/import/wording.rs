@@ -108,16 +108,16 @@ fn a_column_without_any_value_is_free_text() {
 #[test]
 fn a_refusal_lists_the_headers_and_a_command_that_works() {
     let error = try_import(&["Plan\nWhat,Owner,Back within\nerp,Kim,4 h"], &[]).unwrap_err();
-    let command = r#"run: hadr import "a.csv" --column "name=What" --column "rto=Back within""#;
+    let command = r#"run: hadr import a.csv --column "name=What" --column "rto=Back within""#;
     assert_says(&error, &["line 2: the headers are `What`, `Owner`, `Back within`", command]);
     let error = try_import(&["Name,RTO,Recovery strategy\na,1 h,Cold site\nb,1 h,Backup"], &[]).unwrap_err();
-    assert_says(&error, &[r#"run: hadr import "a.csv" --column "protection=""#]);
+    assert_says(&error, &[r#"run: hadr import a.csv --column "protection=""#]);
     let error = try_import(&["Name,Lag,Users\na,soon,all"], &[]).unwrap_err();
     assert!(!error.contains("run:"), "{error}");
     let error = try_import(&["Name,RTO,Loss\na,1 h,last run"], &[("lag", "Loss")]).unwrap_err();
-    assert_says(&error, &[r#"run: hadr import "a.csv" --column "lag=""#]);
+    assert_says(&error, &[r#"run: hadr import a.csv --column "lag=""#]);
     let error = try_import(&["Name,RTO,Needs\nledger,1 h\nb,1 h,ledgre"], &[]).unwrap_err();
-    assert_says(&error, &[r#"run: hadr import "a.csv" --column "needs=""#]);
+    assert_says(&error, &[r#"run: hadr import a.csv --column "needs=""#]);
 }
 
 #[test]

@@ -67,7 +67,7 @@ fn the_user_chooses_between_lists_that_fit() {
     let forms = |sheets| read("forms.xlsx", &bytes("forms.xlsx"), sheets);
     assert_warns(&forms(&[]).unwrap(), "reads only one: Broken, Date, Units, Unsaved");
     let rivals = "# A\n|App|RTO|\n|-|-|\n|a|1 h|\n# B\n|System|RPO|\n|-|-|\n|b|1 h|";
-    let command = r#"run: hadr import "p.md" --sheet "A""#;
+    let command = r#"run: hadr import p.md --sheet "A""#;
     assert_says(&read("p.md", rivals.as_bytes(), &[]).unwrap_err(), &["fit: `A`, `B`: choose", command]);
     assert_says(&forms(&["Unit"]).unwrap_err(), &["no input has the sheet or Markdown table `Unit`: there are"]);
     assert_says(&forms(&["1", "old"]).unwrap().scenario, &["of: [units], rto: 30 min", "of: [old], rto: 9 h"]);

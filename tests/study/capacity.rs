@@ -262,7 +262,7 @@ fn the_options_of_the_proposed_design_include_those_of_todays() {
     let model = model.variant("small").unwrap().set("services.web.instances", 3).unwrap().set("study.demand", 1.5);
     let report = study(&model.unwrap(), 1.0, 1);
     assert_eq!(result(&report).warnings, [""; 0]);
-    let options = "--variant small -P study.demand=1.5 -P study.growth=100% -P study.after='1 year' \
+    let options = "--variant small -P study.demand=1.5 -P study.growth=100% -P \"study.after=1 year\" \
                    -P services.web.instances=7";
     assert_says(&view::capacity(&report, false, false), &[options]);
 }

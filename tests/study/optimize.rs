@@ -84,7 +84,7 @@ fn the_search_agrees_with_an_exhaustive_sweep_sampled() {
 fn the_answer_names_the_variant_and_what_blocks_the_next_cheaper_design() {
     let (_, text) = search(&model(SHOP), &["services.web.instances=2..7"]);
     assert_says(&text, &["objectives: large servers, web=3 (6 servers, $3,184 per year)"]);
-    assert!(text.contains("--variant 'large servers' -P services.web.instances=3"), "{text}");
+    assert!(text.contains("--variant \"large servers\" -P services.web.instances=3"), "{text}");
     assert!(
         text.contains("Next cheaper design: web=5 (8 servers, $3,100 per year)\n  FAIL headroom: web at 100%"),
         "{text}"

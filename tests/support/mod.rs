@@ -45,7 +45,7 @@ impl Says for str {
     #[track_caller]
     fn says(&self, phrase: &str) -> bool {
         assert!(!phrase.contains(['\n', '\t']) && !phrase.contains("  "), "no text can say {phrase:?}");
-        self.replace(" \\\n", " ").split_whitespace().collect::<Vec<_>>().join(" ").contains(phrase)
+        self.split_whitespace().collect::<Vec<_>>().join(" ").contains(phrase)
     }
 }
 
@@ -64,12 +64,11 @@ pub fn assert_omits(text: &str, phrases: &[&str]) {
     }
 }
 
-/// The command that follows `lead`, as a user would copy it: with the lines that a backslash continues.
+/// The command that follows `lead` on its line.
 #[track_caller]
 pub fn command_after<'a>(text: &'a str, lead: &str) -> &'a str {
     let (_, rest) = text.split_once(lead).unwrap_or_else(|| panic!("no `{lead}` in:\n{text}"));
-    let mut ends = rest.match_indices('\n').map(|(at, _)| &rest[..at]);
-    ends.find(|command| !command.ends_with(" \\")).unwrap_or(rest)
+    rest.lines().next().unwrap_or_default()
 }
 
 #[test]

@@ -1,7 +1,7 @@
 use super::end::{End, Failure};
 use super::input::{read, saved_result};
 use super::options::{Grid, Sampling, Selection};
-use super::output::{Output, Overwrite, suffix};
+use super::output::{Output, Overwrite, suffix, write_each};
 use super::picture::Kind;
 use super::supervise::analyze;
 use super::target::say_verdict;
@@ -62,12 +62,12 @@ impl Chart {
             }
         };
         let kind = self.chart.unwrap_or(Kind::default_for(&report, self.full || self.of.is_some()));
-        for (format, output) in outputs {
+        write_each(outputs, |(format, output)| {
             let chart = chart::Chart::new(&report, format).title(self.title.as_deref()).of(self.of.as_deref());
             let when = when.as_deref();
             let picture = kind.draw(chart, when, self.full).map_err(|failure| or_limit(failure, &report, when))?;
-            output.write_result(&report, &picture)?;
-        }
+            output.write_result(&report, &picture)
+        })?;
         Ok(end)
     }
 

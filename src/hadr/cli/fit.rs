@@ -3,7 +3,7 @@ use super::end::{End, Failure};
 use super::input::{read, warn};
 use super::new_scenario::{announce, check_vacant, save};
 use super::options::{Overrides, Sampling};
-use super::output::{Output, Overwrite, refused, suffix};
+use super::output::{Output, Overwrite, refused, suffix, write_each};
 use super::parse::pair;
 use super::supervise::{supervise, warn_unstable};
 use clap::{Args, ValueEnum};
@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 #[derive(Args)]
 #[command(after_help = "Examples:
   hadr fit shop.yaml incidents.csv --map Storefront=web --where impact=major,critical -o fitted.yaml
-  hadr fit shop.yaml repairs.csv --map 'srv-*=node/*' --fleet node=400 -o backtest.png")]
+  hadr fit shop.yaml repairs.csv --map \"srv-*=node/*\" --fleet node=400 -o backtest.png")]
 pub struct Fit {
     /// The scenario
     file: String,
@@ -118,7 +118,7 @@ impl Fit {
             return Ok(End::Interrupted);
         }
         warn_unstable(report);
-        Output::STANDARD.write(self.render(report, self.format, Output::STANDARD.style()).as_bytes())?;
+        let printed = Output::STANDARD.write(self.render(report, self.format, Output::STANDARD.style()).as_bytes());
         // The text already has these warnings.
         if let (Format::Json, Some(calibration)) = (self.format, &report.calibration) {
             for warning in &calibration.warnings {
@@ -131,25 +131,30 @@ impl Fit {
         if fitted.model.warnings().warnings() > model.warnings().warnings() {
             warn(fitted.model.warnings());
         }
-        for (path, content, output) in outputs {
+        write_each(outputs, |(path, content, output)| {
             match content {
                 Content::Scenario => {
-                    save(path, &output, &fitted.scenario, self.overwrite.force)?;
+                    save(path, &output, &fitted.scenario, self.overwrite.force)
+                        .inspect_err(|_| output.rescue(fitted.scenario.as_bytes()))?;
                     announce(path);
                     if !self.overrides.settings.is_empty() {
                         say("note: the values of `-P` are not in that file: repeat them for the same figures");
                     }
                 }
-                Content::Result(format) => output.write(self.render(report, format, output.style()).as_bytes())?,
-                Content::Document(write) => output.write(write(report).as_bytes())?,
+                Content::Result(format) => {
+                    output.write_result(report, self.render(report, format, output.style()).as_bytes())?
+                }
+                Content::Document(write) => output.write_result(report, write(report).as_bytes())?,
                 #[cfg(feature = "charts")]
                 Content::Chart(format) => {
                     let chart = view::chart::Chart::new(report, format);
                     let picture = super::picture::Kind::Backtest.draw(chart, None, false);
-                    output.write(&picture.map_err(|failure| failure.or_limit(report, None))?)?;
+                    output.write_result(report, &picture.map_err(|failure| failure.or_limit(report, None))?)?;
                 }
             }
-        }
+            Ok(())
+        })?;
+        printed?;
         Ok(End::without_verdict(report))
     }
 

@@ -2,6 +2,7 @@
 
 use super::console::{color, say, say_verbatim};
 use super::end::Failure;
+use super::wildcards;
 use hadr::results::FormatVersion;
 use hadr::scenario::Problems;
 use hadr::{Model, Report, is_result, legacy};
@@ -15,6 +16,9 @@ const HEAD: u64 = 4096;
 
 /// Reads a file, or for `-` the standard input.
 pub fn read(path: &str) -> Result<Vec<u8>, Failure> {
+    if wildcards::is_pattern(path) {
+        return Err(Failure::input_output(format!("cannot read `{path}`: no file matches")));
+    }
     let read = || {
         let too_large = || io::Error::other("it is larger than 250 MB");
         if path != "-" && std::fs::metadata(path)?.len() > LARGEST {

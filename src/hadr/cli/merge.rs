@@ -6,6 +6,7 @@ use super::supervise::{supervise, warn_unstable};
 use super::target::Target;
 use clap::Args;
 use hadr::{Defect, Error, Merged, SavedStudy, Shard, Study};
+use hadr_core::shell::Shell;
 use std::path::PathBuf;
 
 /// Combine the shards in a work directory into the result that one process would give
@@ -53,6 +54,10 @@ impl Merge {
         let local = match shards {
             [] => return format!("  {resume}"),
             [shard] => format!("{resume} --shard {shard}"),
+            // cmd and PowerShell have no loop in common.
+            _ if Shell::NATIVE == Shell::Windows => {
+                shards.iter().map(|shard| format!("{resume} --shard {shard}")).collect::<Vec<_>>().join("\n  ")
+            }
             [.., last] if shards.len() == last.count() as usize => {
                 format!("for i in $(seq 0 {}); do {resume} --shard $i/{}; done", last.index(), last.count())
             }

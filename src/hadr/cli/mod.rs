@@ -25,6 +25,7 @@ mod old_flags;
 mod optimize;
 mod options;
 mod output;
+mod output_file;
 mod parse;
 #[cfg(feature = "charts")]
 mod picture;
@@ -45,6 +46,7 @@ mod studies;
 mod supervise;
 mod sweep;
 mod target;
+mod wildcards;
 
 use clap::{CommandFactory, Parser, Subcommand};
 use std::process::ExitCode;

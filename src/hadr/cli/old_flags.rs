@@ -1,5 +1,6 @@
 //! Applies `hadr::legacy`'s translation of the command line, and keeps its process-wide settings.
 
+use super::wildcards;
 use hadr::legacy::{Arguments, Error, translate_arguments};
 use std::sync::OnceLock;
 
@@ -7,7 +8,7 @@ static ARGUMENTS: OnceLock<Arguments> = OnceLock::new();
 
 /// Call this once, before anything is printed.
 pub fn read() -> Result<&'static Arguments, Error> {
-    let arguments = translate_arguments(std::env::args_os().skip(1))?;
+    let arguments = translate_arguments(std::env::args_os().skip(1).flat_map(wildcards::expand))?;
     Ok(ARGUMENTS.get_or_init(|| arguments))
 }
 

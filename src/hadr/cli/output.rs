@@ -1,15 +1,17 @@
-//! Writes results to files or the standard output. Files are replaced atomically.
+//! Writes results to files or the standard output. No output replaces the user's own work.
 
-use super::console::{output_style, say};
+use super::console::output_style;
 use super::end::Failure;
 use super::interrupt;
+use super::output_file::OutputFile;
 use clap::Args;
 use hadr::view::{DrillSheet, TextStyle, is_unedited_workbook};
 use hadr::{Report, SavedStudy};
+use hadr_core::shell::Shell;
 use std::ffi::OsStr;
-use std::fs::{self, File, OpenOptions};
+use std::fs;
 use std::io::{self, ErrorKind, IsTerminal, Write};
-use std::path::{Path, PathBuf, absolute};
+use std::path::{Path, absolute};
 
 /// What to do about a scenario or a workbook that an output would replace.
 pub const REPLACE: &str = "choose another name, or replace it with `--force`";
@@ -25,7 +27,7 @@ pub struct Overwrite {
 /// A file, or the standard output.
 #[derive(Debug)]
 pub struct Output {
-    file: Option<PathBuf>,
+    file: Option<OutputFile>,
 }
 
 impl Output {
@@ -47,7 +49,6 @@ impl Output {
             return Ok(Self::STANDARD);
         };
         let told = path.display();
-        // Resolve symbolic links, so that the target is replaced and the link is kept.
         let file = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
         let mut inputs = inputs.iter().map(|input| if input.as_ref() == "-" { "/dev/stdin" } else { input.as_ref() });
         let is_input = file.is_file() && inputs.any(|input| fs::canonicalize(input).is_ok_and(|input| input == file));
@@ -73,7 +74,11 @@ impl Output {
         if is_folder(&file) || folder.is_some_and(|folder| !is_folder(folder)) {
             return Err(Failure::input_output(format!("cannot write `{told}`: name a file in a folder that exists")));
         }
-        Ok(Self { file: Some(file) })
+        let output = OutputFile::new(path);
+        if folder.is_none_or(Path::is_dir) {
+            output.check()?;
+        }
+        Ok(Self { file: Some(output) })
     }
 
     pub fn is_file(&self) -> bool {
@@ -91,26 +96,39 @@ impl Output {
     /// Writes a view of a report. That of a study which has just been interrupted goes beside an existing file.
     pub fn write_result(&self, report: &Report, bytes: &[u8]) -> Result<(), Failure> {
         let is_partial = report.interrupted && interrupt::was_received();
-        let has_content = |file: &&PathBuf| file.metadata().is_ok_and(|old| old.is_file() && old.len() > 0);
-        if !is_partial {
-            return self.write(bytes);
-        }
-        let Some(file) = self.file.as_ref().filter(has_content) else {
-            return self.write(bytes);
+        let written = match &self.file {
+            Some(file) if is_partial => file.save_partial(bytes),
+            _ => self.write(bytes),
         };
-        let partial = vacant_partial_name(file);
-        Self { file: Some(partial.clone()) }.write(bytes)?;
-        say(&format!("note: `{}` is kept, and the partial result is in `{}`", file.display(), partial.display()));
-        Ok(())
+        written.inspect_err(|_| self.rescue(bytes))
     }
 
     pub fn write(&self, bytes: &[u8]) -> Result<(), Failure> {
-        let (written, told) = match &self.file {
-            Some(file) => (save(file, bytes), format!("`{}`", file.display())),
-            None => (print(bytes), "the standard output".into()),
-        };
-        written.map_err(|error| Failure::input_output(format!("cannot write {told}: {error}")))
+        match &self.file {
+            Some(file) => file.save(bytes),
+            None => print(bytes)
+                .map_err(|error| Failure::input_output(format!("cannot write the standard output: {error}"))),
+        }
     }
+
+    /// Keeps a result that could not be written to its file.
+    pub fn rescue(&self, bytes: &[u8]) {
+        if let Some(file) = &self.file {
+            file.rescue(bytes);
+        }
+    }
+}
+
+/// An output that fails does not keep the others from being written. Returns the first failure.
+pub fn write_each<T>(
+    outputs: impl IntoIterator<Item = T>,
+    write: impl Fn(T) -> Result<(), Failure>,
+) -> Result<(), Failure> {
+    let mut written = Ok(());
+    for output in outputs {
+        written = written.and(write(output));
+    }
+    written
 }
 
 /// The file extension in lower case, without the dot.
@@ -125,28 +143,6 @@ fn print(bytes: &[u8]) -> io::Result<()> {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         written => written,
     }
-}
-
-fn save(file: &Path, bytes: &[u8]) -> io::Result<()> {
-    let old = fs::metadata(file).ok();
-    if old.as_ref().is_some_and(|old| !old.is_file()) {
-        // A device or a pipe cannot be replaced.
-        return OpenOptions::new().write(true).open(file)?.write_all(bytes);
-    }
-    let mut temporary =
-        tempfile::Builder::new().make_in(file.parent().unwrap_or(file), |path| File::create_new(path))?;
-    old.map_or(Ok(()), |old| temporary.as_file().set_permissions(old.permissions()))?;
-    temporary.write_all(bytes)?;
-    temporary.persist(file)?;
-    Ok(())
-}
-
-/// `result.partial.json` for `result.json`, or if that exists, `result.partial-2.json` and so on.
-fn vacant_partial_name(file: &Path) -> PathBuf {
-    let suffix = file.extension().map(|suffix| format!(".{}", suffix.to_string_lossy())).unwrap_or_default();
-    let numbered = (2..).map(|number: u32| format!("partial-{number}"));
-    let mut names = ["partial".to_owned()].into_iter().chain(numbered).map(|mark| file.with_extension(mark + &suffix));
-    names.find(|name| name.symlink_metadata().is_err()).expect("a folder has finitely many files")
 }
 
 /// Whether a file is meant as a scenario, whatever its name. One with errors is the user's work too, so it is not
@@ -208,9 +204,7 @@ fn is_unreadable_drill(bytes: &[u8]) -> bool {
 
 /// A path as one shell word that is not taken for an option.
 pub fn quoted(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    let text = if text.starts_with('-') { format!("./{text}") } else { text.into() };
-    shlex::try_quote(&text).expect("arguments hold no NUL").into()
+    Shell::NATIVE.file(&path.to_string_lossy())
 }
 
 /// The usage error for an unsupported file extension. `known` lists the supported ones.

@@ -2,7 +2,7 @@
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, FromArgMatches};
-use hadr::phrase::one_line;
+use hadr_core::shell::shell_word;
 use std::ffi::OsString;
 
 /// Exits after a usage error, or after printing the help.
@@ -31,9 +31,7 @@ fn attached(error: &clap::Error, words: &[OsString], command: &Command) -> Optio
     words.windows(2).find_map(|pair| {
         let option = pair[0].to_str()?;
         let value = pair[1].to_str().filter(|value| value.starts_with(flag.as_str()))?;
-        let line = one_line(value);
-        let quoted = shlex::try_quote(&line).ok()?;
-        takes_value(command, option.strip_prefix("--")?).then(|| format!("{option}={quoted}"))
+        takes_value(command, option.strip_prefix("--")?).then(|| format!("{option}={}", shell_word(value)))
     })
 }
 

@@ -4,7 +4,7 @@ use super::end::{End, Failure};
 use super::input::read;
 use super::job::for_verdicts;
 use super::options::{Sampling, Selection};
-use super::output::{Output, Overwrite, refused, suffix};
+use super::output::{Output, Overwrite, refused, suffix, write_each};
 use super::parse::pair;
 use super::supervise::analyze;
 use clap::Args;
@@ -91,7 +91,7 @@ impl Plan {
         if !report.interrupted && report.exceeded_limits.is_empty() {
             report = analyze(study().only(&when), &Analysis::Run)?;
         }
-        for (format, output) in outputs {
+        write_each(outputs, |(format, output)| {
             let csv = |sheet| self.csv.encode(sheet).into_bytes();
             let bytes = match format {
                 Format::Plan if output.is_terminal() => {
@@ -104,8 +104,8 @@ impl Plan {
                 Format::DrillSheet => view::drill(&report, Some(&when)).map(csv),
             };
             let bytes = bytes.map_err(|error| Failure::usage(error).or_limit(&report, None))?;
-            output.write_result(&report, &bytes)?;
-        }
+            output.write_result(&report, &bytes)
+        })?;
         Ok(End::without_verdict(&report))
     }
 

@@ -2,7 +2,7 @@ use super::console::say;
 use super::end::{End, Failure};
 use super::input::{read, saved_result};
 use super::options::{Selection, Threads};
-use super::output::{Output, Overwrite, refused, suffix};
+use super::output::{Output, Overwrite, refused, suffix, write_each};
 use super::supervise::analyze;
 use clap::Args;
 use hadr::{Analysis, Model, Report, Study, view};
@@ -60,7 +60,7 @@ impl Show {
             }
         };
         let when = when.as_deref();
-        for (format, output) in outputs {
+        write_each(outputs, |(format, output)| {
             let content = match format {
                 Format::Text => output.style().topology(&report, when).map(String::into_bytes),
                 Format::Mermaid => view::mermaid(&report, when).map(|diagram| {
@@ -76,8 +76,11 @@ impl Show {
                     }
                 }),
             };
-            output.write(&content.map_err(|error| or_limit(Failure::usage(error.to_string()), &report, when))?)?;
-        }
+            output.write_result(
+                &report,
+                &content.map_err(|error| or_limit(Failure::usage(error.to_string()), &report, when))?,
+            )
+        })?;
         Ok(end)
     }
 

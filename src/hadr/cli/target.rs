@@ -3,7 +3,7 @@
 use super::console::{color, error_style, say, say_verbatim};
 use super::csv::CsvEncoding;
 use super::end::{End, Failure};
-use super::output::{Output, Overwrite, refused, suffix};
+use super::output::{Output, Overwrite, refused, suffix, write_each};
 use clap::{Args, ValueEnum};
 use hadr::results::Held;
 use hadr::view::TextStyle;
@@ -147,16 +147,13 @@ impl Sinks {
         Ok(())
     }
 
-    /// A format that fails does not keep the others from being written.
     pub fn write_outputs(&self, report: &Report, analysis: &Analysis) -> Result<(), Failure> {
         let when = if let Screen::Timeline(when) = &self.screen { when.as_deref() } else { None };
-        let write = |(format, output): &(Format, Output)| {
+        write_each(&self.outputs, |(format, output)| {
             let bytes =
                 self.render(*format, report, analysis, output.style()).map_err(|error| error.or_limit(report, when))?;
             output.write_result(report, bytes.strip_prefix(self.printed.as_bytes()).unwrap_or(&bytes))
-        };
-        let written = self.outputs.iter().map(write).collect::<Vec<_>>();
-        written.into_iter().collect()
+        })
     }
 
     /// Writes the outputs, and on the standard error the verdict and the warnings that the standard output lacks.

@@ -1,24 +1,24 @@
 //! Writes the options and commands that messages suggest, so that a shell passes them on as they are meant.
 
 use super::options::FitOptions;
-use hadr_core::phrase::shell_word;
+use hadr_core::phrase::one_line;
+use hadr_core::shell::{Shell, shell_file, shell_word};
 
 /// An option and its value. Every option of `fit` that takes a name accepts one that begins with `-`.
 pub(super) fn option(flag: &str, value: &str) -> String {
-    format!("{flag} {}", word(value))
+    format!("{flag} {}", shell_word(value))
 }
 
 /// A `--map` option. Its value is always in quotes, since users often add a `*`.
 pub(super) fn map(pattern: &str, target: &str) -> String {
-    format!("--map {}", shell_word(&format!("{pattern}={target}")))
+    format!("--map {}", Shell::NATIVE.quoted(&one_line(&format!("{pattern}={target}"))))
 }
 
 /// The command that fits logs to a scenario with these options.
 pub(super) fn command(scenario: &str, logs: &[&str], options: &FitOptions) -> String {
-    let file = |name: &str| if name.starts_with('-') && name != "-" { word(&format!("./{name}")) } else { word(name) };
     let pair = |flag: &str, name: &str, value: &str| option(flag, &format!("{name}={value}"));
-    let mut words = vec!["hadr fit".into(), file(scenario)];
-    words.extend(logs.iter().map(|name| file(name)));
+    let mut words = vec!["hadr fit".into(), shell_file(scenario)];
+    words.extend(logs.iter().map(|name| shell_file(name)));
     words.extend(options.columns.iter().map(|(role, name)| pair("--column", role, name)));
     words.extend(options.maps.iter().map(|(pattern, target)| map(pattern, target)));
     words.extend(options.only.iter().map(|(column, values)| pair("--where", column, &values.join(","))));
@@ -35,11 +35,6 @@ pub(super) fn command(scenario: &str, logs: &[&str], options: &FitOptions) -> St
         ("--affected", &options.affected.map(|share| share.to_string())),
     ];
     words.extend(single.into_iter().filter_map(|(flag, value)| Some(option(flag, value.as_ref()?))));
-    words.extend(options.other_arguments.iter().map(|argument| word(argument)));
+    words.extend(options.other_arguments.iter().map(|argument| shell_word(argument)));
     words.join(" ")
-}
-
-fn word(text: &str) -> String {
-    let is_plain = !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "-_./=:,+@%".contains(c));
-    if is_plain { text.into() } else { shell_word(text) }
 }

@@ -1,13 +1,11 @@
 //! Writes the command line that imports files with certain options.
 
 use super::Options;
-use hadr_core::phrase::{shell_option, shell_word};
+use hadr_core::shell::{shell_file, shell_option};
 
 pub(super) fn command<'n>(files: impl Iterator<Item = &'n str>, options: &Options) -> String {
     let mut words = vec!["hadr import".to_owned()];
-    for name in files {
-        words.push(shell_word(&if name.starts_with('-') && name != "-" { format!("./{name}") } else { name.into() }));
-    }
+    words.extend(files.map(shell_file));
     words.extend(options.sheets.iter().map(|sheet| shell_option("--sheet", sheet)));
     words.extend(options.columns.iter().map(|(role, name)| shell_option("--column", &format!("{role}={name}"))));
     words.extend(options.entries.iter().map(|entry| shell_option("--entry", entry)));

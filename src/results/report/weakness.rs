@@ -13,7 +13,8 @@ use crate::objective::saturation::Saturation;
 use hadr_core::event::{Subject, TimelineEvent};
 use hadr_core::numerals::endless;
 use hadr_core::numerals::with_unit;
-use hadr_core::phrase::{plural, shell_option, some_of};
+use hadr_core::phrase::{plural, some_of};
+use hadr_core::shell::shell_option;
 use serde::{Deserialize, Serialize};
 
 /// The unreached services that a finding names, and the guesses that it names after its first.

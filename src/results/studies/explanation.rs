@@ -76,7 +76,7 @@ pub struct Fix {
     pub settings: Vec<Setting>,
     /// The same as an edit of the file. Empty for a variant, and where the text cannot be edited exactly.
     pub diff: Vec<Hunk>,
-    /// The `hadr run` that simulates the fixed design, for a POSIX shell.
+    /// The `hadr run` that simulates the fixed design, for the shells of the platform.
     pub command: String,
     /// The verdicts on all objectives with the fix, each with only its worst case.
     pub objectives: Vec<Verdict>,

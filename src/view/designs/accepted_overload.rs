@@ -4,7 +4,7 @@ use crate::format::block::Block;
 use crate::format::table::Ink;
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
-use hadr_core::phrase::design_options;
+use hadr_core::shell::design_options;
 use hadr_results::failure::overload::overloads;
 use hadr_results::{Held, Kind, Loss, Optimization, Report, Scope};
 use hadr_scenario::syntax::draft::scalar;

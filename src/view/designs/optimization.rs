@@ -6,7 +6,8 @@ use super::scorecards;
 use crate::format::block::{Block, Detail, Picture};
 use crate::format::table::{Ink, Table};
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{design_options, plural};
+use hadr_core::phrase::plural;
+use hadr_core::shell::design_options;
 use hadr_results::{Evaluation, Optimization, Report};
 
 /// The candidates on a screen.

@@ -17,7 +17,7 @@ pub(crate) enum Block {
     Warning(String),
     List(Vec<String>),
     Settings(Vec<Setting>),
-    /// A line to copy, which a terminal breaks only as a shell allows.
+    /// A line to copy, which is never wrapped.
     Command {
         purpose: Option<&'static str>,
         line: String,

@@ -1,7 +1,8 @@
 //! The width and the colors of text.
 
 use super::table::{Ink, Table};
-use super::wrap::{command, wrap};
+use super::wrap::wrap;
+use hadr_core::phrase::one_line;
 
 /// In columns: the width of redirected output, and of the narrowest terminal that text is fitted to.
 pub(crate) const WIDTH: usize = 80;
@@ -39,9 +40,9 @@ impl TextStyle {
         self.table(&table)
     }
 
-    /// A command line that can be copied, after the words `lead`. Its further lines are indented by `hang`.
-    pub(crate) fn command(self, ink: Ink, lead: &str, line: &str, hang: usize) -> String {
-        command(lead, line, self.width, hang).iter().map(|line| ink.paint(line, self.color) + "\n").collect()
+    /// A command after the words `lead`. It is never wrapped, because each shell continues a line differently.
+    pub(crate) fn command(self, ink: Ink, lead: &str, line: &str) -> String {
+        ink.paint(&format!("{lead}{}", one_line(line)), self.color) + "\n"
     }
 
     pub(crate) fn warning(self, text: &str) -> String {

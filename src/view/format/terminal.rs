@@ -70,8 +70,8 @@ impl Terminal {
             Block::Command { purpose, line } => {
                 self.start(Kind::Prose);
                 self.text += &match purpose {
-                    Some(purpose) => self.style.command(Ink::Faint, &format!("{purpose}: "), line, INDENT),
-                    None => self.style.command(Ink::Plain, &" ".repeat(INDENT), line, INDENT),
+                    Some(purpose) => self.style.command(Ink::Faint, &format!("{purpose}: "), line),
+                    None => self.style.command(Ink::Plain, &" ".repeat(INDENT), line),
                 };
             }
             Block::Table(table) => {

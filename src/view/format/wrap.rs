@@ -3,11 +3,13 @@
 use hadr_core::numerals::is_time_unit;
 use hadr_core::phrase::{length, one_line, prefix};
 
-/// Wraps a paragraph to `width` columns, and indents all lines but the first by `indent`.
+/// Wraps a paragraph to `width` columns, and indents all lines but the first by `indent`. Only an option with a quoted
+/// value can be wider.
 pub(crate) fn wrap(text: &str, width: usize, indent: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     for word in words(text, width.saturating_sub(indent)) {
-        for (number, piece) in pieces(&word, width.saturating_sub(indent)).enumerate() {
+        let room = if quoted_value(&word).is_some() { usize::MAX } else { width.saturating_sub(indent) };
+        for (number, piece) in pieces(&word, room).enumerate() {
             let line = lines.last_mut().expect("there is a first line");
             if line.is_empty() {
                 line.push_str(piece);
@@ -31,8 +33,9 @@ pub(crate) fn longest_word(text: &str) -> usize {
 fn words(text: &str, width: usize) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     for word in one_line(text).split_whitespace() {
+        let has_room = |last: &str| length(last) + length(word) < width || quoted_value(last).is_some();
         match words.last_mut() {
-            Some(last) if belong_together(last, word) && length(last) + length(word) < width => {
+            Some(last) if belong_together(last, word) && has_room(last) => {
                 last.push(' ');
                 last.push_str(word);
             }
@@ -50,57 +53,21 @@ fn belong_together(before: &str, next: &str) -> bool {
     let is_time = ends_in_digit && is_time_unit(next.trim_end_matches(|letter: char| letter.is_ascii_punctuation()));
     let is_line = last.trim_start_matches('(') == "line" && next.starts_with(|letter: char| letter.is_ascii_digit());
     let count = |mark: char| before.matches(mark).count();
-    let is_quoted = count('“') > count('”') || count('"') % 2 == 1 || count('`') % 2 == 1;
+    let is_quoted = match quoted_value(before) {
+        Some(value) if value.starts_with('\'') => value.replace(r"'\''", "").matches('\'').count() % 2 == 1,
+        Some(_) => count('"') % 2 == 1,
+        None => count('“') > count('”') || count('"') % 2 == 1 || count('`') % 2 == 1,
+    };
     let is_option = |word: &str| word == "-P" || word.starts_with("--");
     let continues_options = is_option(last) || before.starts_with('-') && is_option(next);
     let ends_clause = last.ends_with([',', '.', ';', ':']);
     is_number || is_time || is_line || is_quoted || last == "→" || next == "→" || continues_options && !ends_clause
 }
 
-/// A command line after the words `lead`, so that it can still be copied into a shell: it is broken only between its
-/// options, with a backslash. Further lines are indented by `indent`.
-pub(crate) fn command(lead: &str, line: &str, width: usize, indent: usize) -> Vec<String> {
-    const CONTINUES: &str = " \\";
-    let line = one_line(line);
-    let margin = " ".repeat(indent);
-    if length(lead) + length(&line) <= width {
-        return vec![format!("{lead}{line}")];
-    }
-    let mut options = options(&line).into_iter();
-    let mut lines = vec![format!("{lead}{}", options.next().unwrap_or_default())];
-    for option in options {
-        let last = lines.last_mut().expect("there is a first line");
-        if length(last) + 1 + length(option) + CONTINUES.len() <= width {
-            last.push(' ');
-            last.push_str(option);
-        } else {
-            last.push_str(CONTINUES);
-            lines.push(format!("{margin}{option}"));
-        }
-    }
-    lines
-}
-
-/// Splits a command line before each option that is not in quotes.
-fn options(line: &str) -> Vec<&str> {
-    let mut options = Vec::new();
-    let mut start = 0;
-    let mut quote = None;
-    let mut letters = line.char_indices();
-    while let Some((at, letter)) = letters.next() {
-        match (letter, quote) {
-            ('\\', None | Some('"')) => _ = letters.next(),
-            ('"' | '\'', None) => quote = Some(letter),
-            (' ', None) if line[at + 1..].starts_with('-') => {
-                options.push(&line[start..at]);
-                start = at + 1;
-            }
-            _ if quote == Some(letter) => quote = None,
-            _ => {}
-        }
-    }
-    options.push(&line[start..]);
-    options
+/// What follows the option that a word begins with, if that is in quotes. A shell would not join its lines.
+fn quoted_value(word: &str) -> Option<&str> {
+    let (_, value) = word.strip_prefix("--")?.split_once([' ', '='])?;
+    value.starts_with(['"', '\'']).then_some(value)
 }
 
 /// Splits a word that is wider than a line: a scenario path or an address after one of its parts, if possible.

@@ -138,7 +138,7 @@ fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &s
     for caveat in &fix.caveats {
         text += &remark(style, &format!("check: {caveat}"));
     }
-    text + &style.command(Ink::Plain, "   = try: ", &fix.command, HANG + 4)
+    text + &style.command(Ink::Plain, "   = try: ", &fix.command)
 }
 
 fn diff(file: &str, hunks: &[Hunk], color: bool) -> String {

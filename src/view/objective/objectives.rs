@@ -5,7 +5,7 @@ use crate::failure::alike::and_like_it;
 use crate::failure::{how_often, scope};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
-use hadr_core::phrase::shell_option;
+use hadr_core::shell::shell_option;
 use hadr_core::value::Share;
 use hadr_results::annual::data_risk::estimate_text;
 use hadr_results::figure::amount::{availability, beside, count, figure, percent};

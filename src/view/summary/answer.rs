@@ -9,7 +9,8 @@ use crate::format::table::Ink;
 use crate::format::terms;
 use crate::objective::summary::Summary;
 use crate::objective::{objectives, verdicts};
-use hadr_core::phrase::{length, shell_option};
+use hadr_core::phrase::length;
+use hadr_core::shell::shell_option;
 use hadr_results::{Held, Report};
 
 /// A summary that fills so many lines does without the blank one above its footer.

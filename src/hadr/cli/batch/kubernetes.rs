@@ -7,6 +7,7 @@ use crate::cli::output::quoted;
 use crate::cli::target::Target;
 use clap::Args;
 use hadr::SavedStudy;
+use hadr_core::shell::Shell;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use std::num::NonZeroU32;
@@ -96,11 +97,17 @@ impl Kubernetes {
         let files = [("configmap.json", config), ("shards-job.json", array), ("merge-job.json", merge)];
         let [config, array, merge] = files.each_ref().map(|(file, _)| quoted(&work_dir.join(file)));
         // `kubectl wait` takes one condition. After a failure the merge still runs, and names what is missing.
+        let wait = match Shell::NATIVE {
+            Shell::Posix => format!(
+                "  while state=$(kubectl get job/{name} -o jsonpath='{{.status.conditions[?(@.status==\"True\")].type}}') &&
+    ! echo \"$state\" | grep -Eqw 'Complete|Failed'; do sleep 10; done"
+            ),
+            Shell::Windows => format!("When `kubectl get job/{name}` shows that it is complete or has failed, run:"),
+        };
         let instructions = format!(
             "Submit the study with:
   kubectl create -f {config} -f {array}
-  while state=$(kubectl get job/{name} -o jsonpath='{{.status.conditions[?(@.status==\"True\")].type}}') &&
-    ! echo \"$state\" | grep -Eqw 'Complete|Failed'; do sleep 10; done
+{wait}
   kubectl create -f {merge}
 The result will be {name}/result.json on the volume."
         );

@@ -6,6 +6,7 @@ use crate::cli::end::Failure;
 use crate::cli::output::quoted;
 use crate::cli::target::Target;
 use clap::Args;
+use hadr_core::shell::Shell;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
@@ -36,6 +37,7 @@ impl Slurm {
     ) -> Result<JobFiles, Failure> {
         let unknown = |error| Failure::input_output(format!("cannot find an absolute path: {error}"));
         let absolute = |path: &Path| std::path::absolute(path).map_err(unknown);
+        let in_script = |path: &Path| Shell::Posix.file(&path.to_string_lossy());
         let program = match &self.program {
             Some(name) if name.components().count() == 1 => name.clone(),
             Some(path) => absolute(path)?,
@@ -43,7 +45,7 @@ impl Slurm {
         };
         let outputs = target.output.iter().filter(|path| *path != Path::new("-"));
         let mut outputs: String =
-            outputs.map(|path| Ok(format!(" -o {}", quoted(&absolute(path)?)))).collect::<Result<_, Failure>>()?;
+            outputs.map(|path| Ok(format!(" -o {}", in_script(&absolute(path)?)))).collect::<Result<_, Failure>>()?;
         outputs.extend(target.options().map(|option| format!(" {option}")));
         let options = words(self.sbatch.iter());
         let merge_options = words(without_array(&self.sbatch));
@@ -53,7 +55,7 @@ impl Slurm {
                  {MAX_ARRAY_SIZE}: see `scontrol show config`, or use fewer shards"
             ));
         }
-        let program = quoted(&program);
+        let program = in_script(&program);
         let last = shards.get() - 1;
         let submit = format!(
             "#!/bin/sh
@@ -94,7 +96,7 @@ exec {program} merge \"$PWD\" -o result.json{outputs} > merge.log 2>&1
 
 /// Each option as a shell word, after a space.
 fn words<'o>(options: impl Iterator<Item = &'o String>) -> String {
-    options.flat_map(|option| shlex::try_quote(option)).map(|word| format!(" {word}")).collect()
+    options.map(|option| format!(" {}", Shell::Posix.word(option))).collect()
 }
 
 /// The options other than `--array` or `-a` and its value, which would repeat the merge.

@@ -7,7 +7,8 @@ use crate::facade::baseline::{Baseline, omissions};
 use crate::facade::model::{Model, is_same};
 use crate::fix::{Means, Plan, assumed_values, changes_premises, hunks};
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{design_options, one_line, some_of};
+use hadr_core::phrase::some_of;
+use hadr_core::shell::{design_options, shell_file};
 use hadr_results::objective::reason::Reason;
 use hadr_results::studies::explanation::{Fix, FixFields, Hunk};
 use hadr_results::{Held, Inventory, Report, Verdict};
@@ -290,13 +291,9 @@ impl<'a> Fixer<'a> {
             "" if fixed.variant("baseline").is_ok_and(|selected| selected.design().name.is_empty()) => Some("baseline"),
             name => Some(name),
         };
-        let file = match one_line(self.model.name()) {
-            name if name.len() > 1 && name.starts_with('-') => format!("./{name}"),
-            name => name,
-        };
         let pairs: Vec<_> =
             fixed.settings().iter().map(|setting| (setting.path.clone(), setting.value.clone())).collect();
-        let mut words = vec!["hadr run".into(), shlex::try_quote(&file).expect("one line holds no NUL").into_owned()];
+        let mut words = vec!["hadr run".into(), shell_file(self.model.name())];
         words.extend(design_options(variant, &pairs));
         words.extend(self.simulator.asked.seed.map(|seed| format!("--seed {seed}")));
         words.extend(

@@ -2,7 +2,7 @@
 
 use super::controls;
 use crate::facade::model::Model;
-use hadr_core::phrase::{design_options, one_line, shell_option};
+use hadr_core::shell::{design_options, shell_file, shell_option};
 use hadr_input::legacy;
 use hadr_results::Error;
 use hadr_scenario::{Problems, Setting, Severity};
@@ -30,7 +30,7 @@ impl Live {
     }
 
     /// One design, as `--variant` and `-P` give it. The empty name is the baseline.
-    pub(super) fn select(&self, variant: &str, settings: &[Setting]) -> Result<Self, Error> {
+    pub(crate) fn select(&self, variant: &str, settings: &[Setting]) -> Result<Self, Error> {
         let model = self.model.variant(variant)?;
         Ok(Self { model: if settings.is_empty() { model } else { model.set_all(settings)? } })
     }
@@ -47,15 +47,13 @@ impl Live {
     }
 
     /// The values to offer for a trial, as JSON.
-    pub(super) fn controls(&self) -> Value {
+    pub(crate) fn controls(&self) -> Value {
         controls::all(&self.model)
     }
 
     /// The command that prints the timeline of a failure of this design.
-    pub(super) fn command(&self, when: &str) -> String {
-        let name = one_line(self.model.name());
-        let path = if name.starts_with('-') { format!("./{name}") } else { name };
-        let file = shlex::try_quote(&path).unwrap_or_default().into_owned();
+    pub(crate) fn command(&self, when: &str) -> String {
+        let file = shell_file(self.model.name());
         let variant = Some(&*self.model.design().name).filter(|name| !name.is_empty());
         let settings: Vec<(String, String)> =
             self.model.settings().iter().map(|setting| (setting.path.clone(), setting.value.clone())).collect();

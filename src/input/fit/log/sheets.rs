@@ -3,7 +3,8 @@
 use super::columns::Header;
 use crate::fit::options::{FitError, FitOptions};
 use crate::tabular::{Document, File, find_header, titles};
-use hadr_core::phrase::{quote, shell_option};
+use hadr_core::phrase::quote;
+use hadr_core::shell::shell_option;
 
 /// The text to read of each document.
 pub(in crate::fit) fn choose_sheets<'d>(

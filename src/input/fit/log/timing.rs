@@ -329,7 +329,7 @@ impl<'t> Timing<'t> {
                 }
                 dates::Unreadable::Invalid => {
                     "is not a date from 1971 to 2199: correct it, or state the format, \
-                     such as `--date-format '%d.%m.%Y %H:%M'`"
+                     such as `--date-format \"%d.%m.%Y %H:%M\"`"
                 }
             };
             self.refuse(&text, column.time, reason)

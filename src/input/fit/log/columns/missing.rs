@@ -43,7 +43,7 @@ pub(super) fn refusal(table: &Table, header: &Header, start: Option<TimeColumn>)
     }
     let has_header = !table.header.iter().any(|name| is_time(name));
     if !has_header {
-        message += ". Without a header, give positions, as in `--column 'start=#1' --column 'end=#2'`";
+        message += ". Without a header, give positions, as in `--column \"start=#1\" --column \"end=#2\"`";
     }
     let times = if has_header { Times::of(table, header) } else { Times::default() };
     let timed: Vec<&String> = times.dated.iter().chain(&times.of_day).map(|&column| &table.header[column]).collect();

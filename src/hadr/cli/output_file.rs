@@ -1,0 +1,131 @@
+//! Replaces a file atomically, and keeps the new content elsewhere if that fails.
+
+use super::console::say_verbatim;
+use super::end::Failure;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
+use tempfile::NamedTempFile;
+
+#[derive(Debug)]
+pub struct OutputFile {
+    /// The path as the user typed it, for messages.
+    name: PathBuf,
+    /// The same, or the target of a symbolic link, so that the link is kept.
+    path: PathBuf,
+}
+
+impl OutputFile {
+    pub fn new(name: &Path) -> Self {
+        let target = if name.is_symlink() { fs::canonicalize(name).ok() } else { None };
+        Self { name: name.into(), path: target.unwrap_or_else(|| name.into()) }
+    }
+
+    /// Fails if `save` would, as far as that shows without changing the file.
+    pub fn check(&self) -> Result<(), Failure> {
+        self.probe().map_err(|error| self.failure(&error))
+    }
+
+    pub fn save(&self, bytes: &[u8]) -> Result<(), Failure> {
+        self.replace(bytes).map_err(|error| self.failure(&error))
+    }
+
+    /// Saves beside the file if that has content: `result.partial.json`, then `result.partial-2.json` and so on.
+    pub fn save_partial(&self, bytes: &[u8]) -> Result<(), Failure> {
+        if !self.path.metadata().is_ok_and(|old| old.is_file() && old.len() > 0) {
+            return self.save(bytes);
+        }
+        let marks = ["partial".to_owned()].into_iter().chain((2..).map(|number: u32| format!("partial-{number}")));
+        let mut names = marks.map(|mark| self.path.with_extension(mark + &self.dotted_suffix()));
+        let partial = names.find(|name| name.symlink_metadata().is_err()).expect("a folder has finitely many files");
+        Self::new(&partial).save(bytes)?;
+        let name = self.name.display();
+        say_verbatim(&format!("note: `{name}` is kept, and the partial result is in `{}`", partial.display()));
+        Ok(())
+    }
+
+    /// Saves under a new name in the first folder that takes it, and says where.
+    pub fn rescue(&self, bytes: &[u8]) {
+        if self.is_stream() {
+            return;
+        }
+        let suffix = self.dotted_suffix();
+        let save_in = |folder: &Path| -> io::Result<PathBuf> {
+            let mut file = tempfile::Builder::new().prefix("hadr-rescued-").suffix(&suffix).tempfile_in(folder)?;
+            file.write_all(bytes)?;
+            Ok(file.keep()?.1)
+        };
+        let folders = [self.folder(), Path::new(""), &std::env::temp_dir()];
+        let name = self.name.display();
+        match folders.into_iter().find_map(|folder| save_in(folder).ok()) {
+            Some(path) => say_verbatim(&format!("note: the result for `{name}` is in `{}` instead", path.display())),
+            None => say_verbatim(&format!("note: the result for `{name}` could not be saved in another folder either")),
+        }
+    }
+
+    fn probe(&self) -> io::Result<()> {
+        // Opening a pipe would wait for its reader, and closing it would end the reader's input.
+        if self.is_stream() {
+            return Ok(());
+        }
+        match self.path.symlink_metadata() {
+            Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
+            // Windows replaces no file that is read-only, or that another program keeps from being deleted.
+            Ok(old) if cfg!(windows) && old.permissions().readonly() => {
+                return Err(io::Error::other("it is read-only"));
+            }
+            #[cfg(windows)]
+            Ok(old) if old.is_file() => {
+                use std::os::windows::fs::OpenOptionsExt;
+                const FILE_WRITE_DATA: u32 = 0x2;
+                const DELETE: u32 = 0x1_0000;
+                OpenOptions::new().write(true).access_mode(FILE_WRITE_DATA | DELETE).open(&self.path)?;
+            }
+            _ => {}
+        }
+        // A full disk may still take an empty file.
+        self.temporary()?.as_file().write_all(b"\n")
+    }
+
+    fn replace(&self, bytes: &[u8]) -> io::Result<()> {
+        if self.is_stream() {
+            return OpenOptions::new().write(true).open(&self.path)?.write_all(bytes);
+        }
+        let temporary = self.temporary()?;
+        // The only permission on Windows is read-only, with which the temporary file could not be removed.
+        if let Ok(old) = self.path.metadata()
+            && cfg!(unix)
+        {
+            temporary.as_file().set_permissions(old.permissions())?;
+        }
+        temporary.as_file().write_all(bytes)?;
+        temporary.persist(&self.path)?;
+        Ok(())
+    }
+
+    /// Whether it is a device or a pipe, which cannot be replaced.
+    fn is_stream(&self) -> bool {
+        self.path.metadata().is_ok_and(|old| !old.is_file() && !old.is_dir())
+    }
+
+    fn temporary(&self) -> io::Result<NamedTempFile> {
+        tempfile::Builder::new().make_in(self.folder(), |path| File::create_new(path))
+    }
+
+    fn folder(&self) -> &Path {
+        self.path.parent().unwrap_or(&self.path)
+    }
+
+    fn dotted_suffix(&self) -> String {
+        self.path.extension().map(|suffix| format!(".{}", suffix.to_string_lossy())).unwrap_or_default()
+    }
+
+    fn failure(&self, error: &io::Error) -> Failure {
+        let help = if cfg!(windows) && self.path.metadata().is_ok_and(|old| !old.permissions().readonly()) {
+            "close it if another program has it open, or choose another name"
+        } else {
+            "choose another name or folder"
+        };
+        Failure::input_output(format!("cannot write `{}`: {error}: {help}", self.name.display()))
+    }
+}
