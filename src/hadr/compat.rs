@@ -66,3 +66,63 @@ pub mod cases {
 pub mod losses {
     pub use hadr_study::compat::losses::{Case, drill, incidents, single_failures};
 }
+
+#[cfg(feature = "charts")]
+pub(crate) mod live {
+    use crate::facade::{Model, live};
+    use hadr_results::{Error, Report};
+    use hadr_scenario::Setting;
+    use hadr_scenario::model::serialize::scenario_digest;
+    use serde_json::Value;
+
+    /// A scenario that a server shows, or one design of it. It reads no file.
+    #[deprecated(note = "use `Model` and `Study`")]
+    #[derive(Clone, Debug)]
+    #[non_exhaustive]
+    pub struct Live {
+        scenario: live::Live,
+    }
+
+    impl Live {
+        /// Refuses a scenario of 0.1.
+        pub fn open(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Self, Error> {
+            Ok(Self { scenario: live::Live::open(name, bytes, settings)? })
+        }
+
+        /// One design, as `--variant` and `-P` give it. The empty name is the baseline.
+        pub fn select(&self, variant: &str, settings: &[Setting]) -> Result<Self, Error> {
+            Ok(Self { scenario: self.scenario.select(variant, settings)? })
+        }
+
+        /// What to simulate.
+        pub fn model(&self) -> &Model {
+            self.scenario.model()
+        }
+
+        /// Equal for designs that have equal results.
+        pub fn digest(&self) -> String {
+            let design = self.model().design();
+            std::iter::once(&design.scenario).chain(&design.guesses).map(scenario_digest).collect()
+        }
+
+        /// The values to offer for a trial, as JSON.
+        pub fn controls(&self) -> Value {
+            self.scenario.controls()
+        }
+
+        /// The command that prints the timeline of a failure of this design.
+        pub fn command(&self, when: &str) -> String {
+            self.scenario.command(when)
+        }
+
+        /// The replays of a report, for the script of the page. None if it has no failure.
+        pub fn document(report: &Report) -> Option<Value> {
+            hadr_view::replay::document(report)
+        }
+
+        /// The page, and the sources that its content security policy must allow.
+        pub fn page() -> (String, String) {
+            live::Live::page()
+        }
+    }
+}

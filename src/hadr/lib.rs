@@ -64,6 +64,10 @@ pub mod scenario;
 pub mod study;
 pub mod view;
 
+#[cfg(feature = "charts")]
+#[doc(hidden)]
+#[allow(deprecated, reason = "released names stay")]
+pub use compat::live::Live;
 #[doc(hidden)]
 pub use compat::{legacy, phrase, sim, text};
 #[doc(hidden)]

@@ -22,6 +22,8 @@ mod facade_0_5;
 mod facade_0_6;
 mod facade_0_7;
 mod formats;
+#[cfg(feature = "charts")]
+mod live;
 mod paths;
 #[cfg(feature = "charts")]
 mod serve;
