@@ -26,7 +26,7 @@ class _Crate:
 
 
 def _cargo(*arguments: str) -> str:
-    return subprocess.run(["cargo", *arguments, "--locked"], stdout=subprocess.PIPE, text=True, check=True).stdout
+    return subprocess.check_output(["cargo", *arguments, "--locked"], encoding="utf-8")
 
 
 def _linked_crates(target: str, package: str) -> list[_Crate]:

@@ -1,4 +1,7 @@
-"""Puts the native program into the wheel: the one that `HADR_PROGRAM` names, or else a new release build."""
+"""Puts the native program into the wheel: the one that `HADR_PROGRAM` names, or else a new release build.
+
+`HADR_PLATFORM`, such as `win_amd64`, is the platform tag of that program, which may be for another system.
+"""
 
 import json
 import os
@@ -18,14 +21,26 @@ class ProgramHook(BuildHookInterface[Any]):
         if self.target_name == "sdist":
             raise SystemExit("a source archive of hadr would lack the Rust source: use `python -m build --wheel`")
         prebuilt = os.environ.get("HADR_PROGRAM")
+        platform = os.environ.get("HADR_PLATFORM")
+        if platform and not prebuilt:
+            raise SystemExit("HADR_PLATFORM needs HADR_PROGRAM, the program that was built for that platform")
         program = Path(prebuilt) if prebuilt else _compile()
-        _check_version(program, self.metadata.version)
+        if not (program.is_absolute() and program.is_file()):
+            raise SystemExit(f"`{program}` is not the absolute path of a program: correct HADR_PROGRAM")
 
-        # The most specific tag of this machine. Only auditwheel can show that a portable Linux tag holds.
-        platform = next(tag for tag in platform_tags() if not tag.startswith(("manylinux", "musllinux")))
+        native = list(platform_tags())
+        if not platform:
+            # The most specific tag of this machine. Only auditwheel can show that a portable Linux tag holds.
+            platform = next(tag for tag in native if not tag.startswith(("manylinux", "musllinux")))
+        is_for_windows = platform.startswith(("win", "mingw"))
+        if is_for_windows != (program.suffix.lower() == ".exe"):
+            raise SystemExit(f"`{program}` is no program for {platform}: correct HADR_PROGRAM or HADR_PLATFORM")
+        if platform in native:
+            _check_version(program, self.metadata.version)
+
         build_data["tag"] = f"py3-none-{platform}"
         build_data["pure_python"] = False
-        build_data["shared_scripts"][str(program)] = "hadr.exe" if os.name == "nt" else "hadr"
+        build_data["shared_scripts"][str(program)] = "hadr.exe" if is_for_windows else "hadr"
 
 
 def _compile() -> Path:
@@ -39,8 +54,6 @@ def _compile() -> Path:
 
 
 def _check_version(program: Path, version: str) -> None:
-    if not (program.is_absolute() and program.is_file()):
-        raise SystemExit(f"`{program}` is not the absolute path of a program: correct HADR_PROGRAM")
     printed = subprocess.run([program, "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
     if printed.split() != ["hadr", version]:
         raise SystemExit(f"`{program}` is {printed.strip()}, but the wheel needs hadr {version}")

@@ -80,6 +80,25 @@ jobs:
           node-version: 20
       - run: .ci/run integration slurm web
 
+  windows:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    # This stage installs Debian's Wine and MinGW, as root.
+    container:
+      image: rust:1-bookworm
+      options: --init
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Install Rust
+        run: |
+          rustup toolchain install "$RUST" --profile minimal --target x86_64-pc-windows-gnu --no-self-update
+          rustup default "$RUST"
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run windows
+
   minimum-rust:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04

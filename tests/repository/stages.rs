@@ -23,9 +23,9 @@ fn the_guide_describes_every_stage() {
 }
 
 #[test]
-fn a_plain_run_leaves_out_only_three_stages() {
+fn a_plain_run_leaves_out_only_four_stages() {
     let mut expected = stages("all_stages");
-    expected.retain(|stage| !["sampled", "slurm", "web"].contains(&&**stage));
+    expected.retain(|stage| !["sampled", "slurm", "web", "windows"].contains(&&**stage));
     assert_eq!(stages("default_stages"), expected);
 }
 
