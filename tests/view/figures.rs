@@ -227,7 +227,8 @@ fn a_chart_takes_a_title_and_a_subject() {
     let causes = |name| Svg::new(chart.of(name).causes()).0;
     assert!(causes("checkout").contains("payments") && causes("guests").contains("Downtime by cause (guests)"));
     assert!(causes("guests").contains("Not included: checkout"));
-    assert!(causes("guests").contains("Top cause of downtime (guests)"));
+    let untitled = Svg::new(Chart::new(&report, Format::Svg).of("guests").causes()).0;
+    assert!(untitled.contains("Top cause of downtime (guests)"));
     assert!(chart.of("chekout").designs().is_err_and(|error| error.contains("did you mean `checkout`")));
     assert!(chart.of("staff").losses().is_err_and(|error| error.contains("`back`")));
 }
