@@ -1,6 +1,7 @@
 //! All rows and verdicts as CSV. The column order is stable: new columns are appended.
 
 use crate::annual::data_risk;
+use crate::objective::objectives;
 use hadr_core::phrase::one_line;
 use hadr_results::failure::repeated::SiteTotal;
 use hadr_results::{Change, Drawn, Metric, Report, Row, Scorecard, Verdict};
@@ -18,7 +19,7 @@ pub fn csv(report: &Report) -> String {
         records.push(fields(variant, row, None, None));
     }
     for objective in &report.objectives {
-        records.push(fields(variant, &row(objective), Some(objective), None));
+        records.push(fields(variant, &row(objective), Some(judged(report, objective)), None));
     }
     for compared in report.comparison.iter().flat_map(|comparison| &comparison.rows) {
         if compared.change.is_some() {
@@ -73,17 +74,17 @@ fn scorecards(report: &Report) -> Vec<Vec<String>> {
     let mut records = Vec::new();
     for design in report.comparison.iter().flat_map(|comparison| &comparison.designs) {
         if let Some(card) = &design.scorecard {
-            records.extend(scorecard(&design.title, card));
+            records.extend(scorecard(report, &design.title, card));
         }
     }
     for candidate in report.optimization.iter().flat_map(|search| &search.candidates) {
-        records.extend(scorecard(&candidate.title, &candidate.scorecard));
+        records.extend(scorecard(report, &candidate.title, &candidate.scorecard));
     }
     records
 }
 
 /// These rows have `design` in `when`, and their worst failure in `because`, so that they repeat no other row's key.
-fn scorecard(title: &str, card: &Scorecard) -> Vec<Vec<String>> {
+fn scorecard(report: &Report, title: &str, card: &Scorecard) -> Vec<Vec<String>> {
     let servers = card.inventory.iter().map(|size| Row::new("", "", Metric::Servers, size.servers.into(), "servers"));
     let cost = card.inventory.iter().flat_map(|size| &size.cost);
     let cost = cost.map(|cost| Row {
@@ -92,9 +93,9 @@ fn scorecard(title: &str, card: &Scorecard) -> Vec<Vec<String>> {
     });
     let worst = [&card.unavailability, &card.recovery, &card.data_loss, &card.disaster_data_loss, &card.utilization];
     let figures = servers.chain(cost).chain(worst.into_iter().flatten().cloned()).map(|row| (row, None));
-    let all = figures.chain(card.objectives.iter().map(|objective| (row(objective), Some(objective))));
+    let all = figures.chain(card.objectives.iter().map(|objective| (row(objective), Some(judged(report, objective)))));
     let of_design = |row: Row| Row { when: "design".into(), because: Some(row.when), ..row };
-    let mut records: Vec<_> = all.map(|(row, objective)| fields(title, &of_design(row), objective, None)).collect();
+    let mut records: Vec<_> = all.map(|(row, judged)| fields(title, &of_design(row), judged, None)).collect();
     for (metric, row) in data_risk::rows(&card.data_risks) {
         records.push(with_metric(metric, title, &of_design(row)));
     }
@@ -117,14 +118,19 @@ fn row(objective: &Verdict) -> Row {
     Row::new(when, &objective.name, objective.metric, objective.value, &objective.unit)
 }
 
+/// The fields `limit` and `verdict`.
+fn judged(report: &Report, objective: &Verdict) -> [String; 2] {
+    let limit = objectives::limit(report, objective).map(|limit| limit.to_string());
+    [limit.unwrap_or_default(), objective.verdict.to_string()]
+}
+
 /// The fields of one record. Infinity is written as `inf`, which spreadsheets and pandas read.
-fn fields(variant: &str, row: &Row, objective: Option<&Verdict>, change: Option<Change>) -> Vec<String> {
+fn fields(variant: &str, row: &Row, judged: Option<[String; 2]>, change: Option<Change>) -> Vec<String> {
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
     let ends = |ends: Option<(f64, f64)>| ends.map(|(low, high)| [low, high].map(|end| end.to_string()));
     let drawn = row.drawn.map(|Drawn { trials, p5, median, p95, worst }| {
         [f64::from(trials), p5, median, p95, worst].map(|figure| figure.to_string())
     });
-    let judged = objective.map(|objective| [objective.limit.to_string(), objective.verdict.to_string()]);
     let compared = change.map(|change| [change.before.to_string(), change.is.to_string()]);
     let when = row.when.clone();
     let of = row.of.clone();

@@ -15,6 +15,7 @@ mod old_results;
 mod old_scenarios;
 mod operators;
 mod quorums;
+mod registers;
 mod replicas;
 mod robustness;
 mod roles;

@@ -1,6 +1,7 @@
 //! Where users enter, if the caller names it or the input has no public entry point.
 
 use super::graph::edges;
+use super::hints::Hints;
 use super::topology::{Address, Entry, Origin, Role, ServiceId, Topology, identifier};
 use super::warnings::label;
 use hadr_core::ordering::CollectTree;
@@ -85,7 +86,7 @@ pub(super) fn is_missing(topology: &Topology) -> bool {
 }
 
 /// Prefers an application, then one with an address, one that nothing calls, and one with many dependencies.
-pub(super) fn guess(topology: &mut Topology) {
+pub(super) fn guess(topology: &mut Topology, hints: &Hints) {
     let used: HashSet<ServiceId> = topology.services.iter().flat_map(edges).collect();
     let addressed: Entries = topology.addresses.iter().map(|one| (one.service, one.balancer)).collect_tree();
     let rank = |id: &ServiceId| {
@@ -95,10 +96,9 @@ pub(super) fn guess(topology: &mut Topology) {
         (service.role, !addressed.contains_key(id), used.contains(id), Reverse(needs.len()))
     };
     let Some(top) = workloads(topology).min_by_key(rank) else { return };
-    let origin = Origin::Guessed("no public entry point was found; `hadr import --entry` names one");
+    let origin = Origin::Guessed(hints.no_entry_comment);
     enter(topology, top, addressed.get(&top).copied().flatten(), "guessed", origin);
-    topology
-        .warn_about("no public entry point was found (name one with `--entry`), so users are assumed to enter", top);
+    topology.warn_about(hints.no_entry_warning, top);
 }
 
 fn enter<'t>(

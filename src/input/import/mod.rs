@@ -8,6 +8,7 @@ mod document;
 mod entry;
 mod failback;
 mod graph;
+mod hints;
 mod images;
 mod kubernetes;
 mod links;
@@ -27,6 +28,7 @@ use entry::UnknownEntry;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::quote;
 use hadr_core::value::DataRate;
+use hints::Hints;
 use parse::BadLine;
 pub use sheets::survey;
 use sheets::{Choices, Mistakes, Remedy, Search};
@@ -164,16 +166,10 @@ pub fn import(files: &[(&str, &[u8])]) -> Result<Imported, Error> {
 
 /// Like [`import`], with options.
 pub fn import_with(files: &[(&str, &[u8])], options: &Options) -> Result<Imported, Error> {
-    if files.iter().map(|(_, bytes)| bytes.len()).sum::<usize>() > MAX_BYTES {
-        return Err(Error::TooLarge);
-    }
-    let inputs = files.iter().map(|(name, bytes)| Document::open(name, bytes)).collect::<Result<Vec<_>, _>>();
-    let inputs = inputs.map_err(|problem| table_error(problem).error)?;
-    convert(&inputs, options).map_err(|Refusal { mut error, remedies, mut losses }| {
-        if let Error::Table { mistakes } = &mut error
-            && let Some(options) = working_options(&inputs, options.clone(), remedies, &mut losses)
-        {
-            let command = command::command(inputs.iter().map(|input| input.name), &options);
+    attempt(files, options, &hints::COMMAND).map_err(|refused| {
+        let Refused { mut error, remedy, losses } = *refused;
+        if let (Error::Table { mistakes }, Some(options)) = (&mut error, remedy) {
+            let command = command::command(files.iter().map(|(name, _)| *name), &options);
             mistakes.extend(losses.iter().map(|loss| format!("the command below drops {loss}")));
             mistakes.push(format!("if these options are right, run: {command}"));
         }
@@ -181,10 +177,39 @@ pub fn import_with(files: &[(&str, &[u8])], options: &Options) -> Result<Importe
     })
 }
 
+/// Like [`import_with`], with messages that name the controls of `hadr.html`.
+pub fn import_in_page(files: &[(&str, &[u8])], options: &Options) -> Result<Imported, Box<Refused>> {
+    attempt(files, options, &hints::PAGE)
+}
+
+/// An error, and a way past it that has been tried.
+pub struct Refused {
+    /// It suggests no command.
+    pub error: Error,
+    /// The options with which the import succeeds.
+    pub remedy: Option<Options>,
+    /// What they leave out of the input, for people.
+    pub losses: Vec<String>,
+}
+
+fn attempt(files: &[(&str, &[u8])], options: &Options, hints: &Hints) -> Result<Imported, Box<Refused>> {
+    let without_remedy = |error| Box::new(Refused { error, remedy: None, losses: Vec::new() });
+    if files.iter().map(|(_, bytes)| bytes.len()).sum::<usize>() > MAX_BYTES {
+        return Err(without_remedy(Error::TooLarge));
+    }
+    let inputs = files.iter().map(|(name, bytes)| Document::open(name, bytes)).collect::<Result<Vec<_>, _>>();
+    let inputs = inputs.map_err(|problem| without_remedy(table_error(problem).error))?;
+    convert(&inputs, options, hints).map_err(|Refusal { error, remedies, mut losses }| {
+        let remedy = working_options(&inputs, options.clone(), hints, remedies, &mut losses);
+        Box::new(Refused { error, remedy, losses })
+    })
+}
+
 /// Adds the remedies of each refusal, and what they lose, until the import succeeds.
 fn working_options(
     inputs: &[Document],
     mut options: Options,
+    hints: &Hints,
     mut remedies: Vec<Remedy>,
     losses: &mut Vec<String>,
 ) -> Option<Options> {
@@ -203,25 +228,24 @@ fn working_options(
                 Remedy::Sheet(name) => options.sheets.push(name),
             }
         }
-        let Err(refusal) = convert(inputs, &options) else { return Some(options) };
+        let Err(refusal) = convert(inputs, &options, hints) else { return Some(options) };
         remedies = refusal.remedies;
         losses.extend(refusal.losses);
     }
     None
 }
 
-fn convert(inputs: &[Document], options: &Options) -> Result<Imported, Refusal> {
-    let choices = Choices::new(&options.columns).map_err(table_error)?;
+fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Imported, Refusal> {
+    let choices = Choices::new(&options.columns, hints).map_err(table_error)?;
     let search = Search { choices: &choices, sheets: &options.sheets, is_only_input: inputs.len() == 1 };
     search.check_sheets(inputs).map_err(table_error)?;
     let bandwidth = options.bandwidth.as_deref().map(checked_bandwidth).transpose().map_err(table_error)?;
-    let no_list = || table_error(String::from("`--bandwidth` is only for a list of applications: leave it out"));
+    let no_list = || table_error(String::from("a bandwidth is only for a list of applications: leave it out"));
     if let [Document { name, text, .. }] = inputs
         && let Some(converted) = legacy::convert_scenario(name, text, &[])
     {
         if !options.entries.is_empty() {
-            let help = "a hadr 0.1 scenario states its own entry points; leave out `--entry`";
-            return Err(Error::Format { name: (*name).into(), help }.into());
+            return Err(Error::Format { name: (*name).into(), help: hints.own_entries }.into());
         } else if bandwidth.is_some() {
             return Err(no_list());
         }
@@ -252,10 +276,7 @@ fn convert(inputs: &[Document], options: &Options) -> Result<Imported, Refusal> 
     if let Some(list) = tables.iter().find(|table| table.is_list()) {
         let refuse = |help| Err(Error::Format { name: list.file.name.into(), help }.into());
         if !parsed.is_empty() {
-            return refuse(
-                "beside Terraform or Kubernetes files, a table gives only dependencies; name its columns with \
-                `--column caller=NAME --column callee=NAME`, or import it alone",
-            );
+            return refuse(hints.only_dependencies);
         } else if !options.entries.is_empty() {
             return refuse("users enter every application of a list; leave out `--entry`");
         }
@@ -276,13 +297,12 @@ fn convert(inputs: &[Document], options: &Options) -> Result<Imported, Refusal> 
         (_, true) => "Imported from Terraform",
         _ => "Imported from Terraform and Kubernetes",
     };
-    Ok(finish(topology, title, notes, options)?)
+    Ok(finish(topology, title, notes, options, hints)?)
 }
 
 fn checked_bandwidth(text: &str) -> Result<&str, String> {
     let rate = text.parse().ok().filter(|DataRate(rate)| *rate > 0.0 && rate.is_finite());
-    rate.map(|_| text.trim())
-        .ok_or_else(|| format!("{} is no bandwidth: write `--bandwidth` like `1 Gbit/s`", quote(text)))
+    rate.map(|_| text.trim()).ok_or_else(|| format!("{} is no bandwidth: write it like `1 Gbit/s`", quote(text)))
 }
 
 fn documents<'t>(name: &str, text: &'t str) -> Result<Vec<Json<'t>>, Error> {
@@ -345,7 +365,13 @@ fn advice(not_understood: &BTreeSet<String>) -> &'static str {
     }
 }
 
-fn finish(mut topology: Topology, title: &str, notes: Vec<String>, options: &Options) -> Result<Imported, Error> {
+fn finish(
+    mut topology: Topology,
+    title: &str,
+    notes: Vec<String>,
+    options: &Options,
+    hints: &Hints,
+) -> Result<Imported, Error> {
     let not_understood = std::mem::take(&mut topology.not_understood);
     if entry::workloads(&topology).next().is_none() {
         return Err(Error::Empty { not_understood: not_understood.into_iter().collect_tree() });
@@ -354,7 +380,7 @@ fn finish(mut topology: Topology, title: &str, notes: Vec<String>, options: &Opt
         entry::choose(&mut topology, &options.entries)
             .map_err(|UnknownEntry { name, help }| Error::UnknownEntry { name, help })?;
     } else if entry::is_missing(&topology) {
-        entry::guess(&mut topology);
+        entry::guess(&mut topology, hints);
     }
     graph::follow_forwarding(&mut topology);
     graph::break_cycles(&mut topology);

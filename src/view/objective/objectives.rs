@@ -67,6 +67,17 @@ pub(crate) fn value(objective: &Verdict) -> String {
     format!("{}{figure}", rough_mark(objective))
 }
 
+/// None for a target that could not be read, whose stored limit is a placeholder.
+pub(crate) fn limit(report: &Report, objective: &Verdict) -> Option<f64> {
+    let is_unknown = report.notes(objective).iter().any(|note| matches!(note, Note::UnknownLimit { .. }));
+    (!is_unknown).then_some(objective.limit)
+}
+
+/// `15 min`, or `unknown`.
+pub(crate) fn target(report: &Report, objective: &Verdict) -> String {
+    if limit(report, objective).is_some() { report.target_of(objective) } else { "unknown".into() }
+}
+
 /// `recovery time 15.1 min, target 15 min`.
 pub(crate) fn result(report: &Report, objective: &Verdict) -> String {
     if let Some(lost) = report.limited_losses(objective) {
@@ -75,7 +86,7 @@ pub(crate) fn result(report: &Report, objective: &Verdict) -> String {
     if objective.metric == Metric::Breach {
         return missed_windows(objective);
     }
-    let target = report.target_of(objective);
+    let target = target(report, objective);
     let metric = match objective.metric {
         Metric::Unavailability => "availability".into(),
         Metric::DoneAfter => "longest delay".into(),

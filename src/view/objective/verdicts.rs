@@ -133,7 +133,7 @@ fn bar(objective: &Verdict) -> String {
 /// What is measured, its value, and the limit in the same unit.
 fn figures(report: &Report, objective: &Verdict) -> [String; 3] {
     let &Verdict { metric, value, limit, interval, .. } = objective;
-    let target = report.target_of(objective);
+    let target = objectives::target(report, objective);
     if let Some(lost) = report.limited_losses(objective) {
         return [lost.name().into(), estimate_text(value, interval), target];
     }

@@ -4,6 +4,7 @@ use super::sheet::{Record, Sheet, Unit};
 use super::user_groups::UserGroup;
 use super::verdicts;
 use crate::objective::coverage::guests;
+use crate::objective::objectives;
 use crate::plan::schedule::{Targets, has_unbounded_lag, targets};
 use hadr_core::ordering::CollectTree;
 use hadr_results::{Held, Report};
@@ -65,7 +66,7 @@ fn add_targets(row: &mut Record, report: &Report, [rto, rpo]: Targets) {
     {
         let (objective, figure) = target.unzip();
         let tested = figure.filter(|figure| figure.verdict != Held::Untested);
-        row.number(name, unit, objective.and_then(|objective| verdicts::target(report, objective)));
+        row.number(name, unit, objective.and_then(|objective| objectives::limit(report, objective)));
         row.number(result, unit, tested.map(|figure| figure.value));
         let status = target.map(|(objective, figure)| verdicts::status(report, objective, figure.verdict));
         row.inked(&format!("{name} verdict"), status.unwrap_or_default());

@@ -3,6 +3,7 @@
 use super::sheet::{Record, Sheet, Unit};
 use super::verdicts;
 use crate::format::table::Ink;
+use crate::objective::objectives;
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::topology::{Caller, DependencyKind};
 use hadr_results::{Held, Metric, Report, Row, Scope, Verdict};
@@ -149,7 +150,7 @@ fn add_target(row: &mut Record, report: &Report, name: &str, unit: Unit, target:
         None => ("not judged alone", Ink::Plain),
     });
     row.text(&format!("{name} objective"), target.map_or("", |target| &target.objective.name));
-    row.number(name, unit, target.map(|target| target.objective.limit));
+    row.number(name, unit, target.and_then(|target| objectives::limit(report, target.objective)));
     row.number(&format!("{name} result"), unit, result);
     row.inked(&format!("{name} verdict"), verdict.unwrap_or_default());
 }

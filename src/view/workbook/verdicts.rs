@@ -3,10 +3,8 @@
 use super::sheet::{Sheet, Unit};
 use crate::format::table::Ink;
 use crate::format::terms;
-use crate::objective::objectives;
 use crate::objective::summary::Judgment;
-use hadr_results::objective::condition;
-use hadr_results::objective::note::Note;
+use crate::objective::{conditions, objectives};
 use hadr_results::{Held, Report, Verdict};
 
 pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
@@ -14,7 +12,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
     sheet.notes.extend(objectives::statistic(report).map(|statistic| format!("The {statistic}.")));
     for Judgment { objective, caveats, own_conditions } in judgments {
         let unit = unit(objective);
-        let target = target(report, objective);
+        let target = objectives::limit(report, objective);
         let row = sheet.row();
         row.text("objective", &objective.name);
         row.inked("verdict", status(report, objective, objective.verdict));
@@ -25,7 +23,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
         row.range("95% CI", unit, objective.interval);
         // Rows get filtered and copied, so each also has the conditions that it shares.
         let conditions = Vec::from_iter(report.conditions(objective).unwrap_or_default());
-        row.text("conditions", &condition::clauses(&conditions).join("; "));
+        row.text("conditions", &conditions::clauses(report, &conditions).join("; "));
         row.text("note", &caveats[*own_conditions..].join("; "));
     }
     sheet
@@ -48,10 +46,4 @@ pub(super) fn qualified(verdict: Held, is_conditional: bool) -> (&'static str, I
 fn unit(objective: &Verdict) -> Unit<'static> {
     let is_unbounded_lag = objective.judged(&[]).is_some_and(|figure| figure.is_unbounded_lag());
     Unit::of(objective.metric, objective.is_frequency(), is_unbounded_lag)
-}
-
-/// None for a target that could not be read.
-pub(super) fn target(report: &Report, objective: &Verdict) -> Option<f64> {
-    let is_unknown = report.notes(objective).iter().any(|note| matches!(note, Note::UnknownLimit { .. }));
-    (!is_unknown).then_some(objective.limit)
 }

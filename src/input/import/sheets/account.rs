@@ -31,7 +31,7 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
                 }
             } else if sheet.rows.iter().any(|row| !cell(&row.cells, column).is_empty()) {
                 let name = if name.is_empty() { &format!("column {}", column + 1) } else { name };
-                warnings.add("these columns were not read; `--column ROLE=NAME` gives one a role", name);
+                warnings.add(format!("these columns were not read; {}", choices.hints.give_role), name);
                 ignored.push(quote(name));
             }
         }
@@ -60,7 +60,7 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
     };
     let detail = match role {
         Role::Tier => Some(named_tiers(sheet, warnings)),
-        Role::Rto | Role::Rpo | Role::Recovery | Role::Lag | Role::BackupInterval => {
+        Role::Rto | Role::Rpo | Role::Recovery | Role::Failover | Role::Lag | Role::BackupInterval => {
             let unit = UNITS.iter().find(|unit| Some(unit.seconds) == duration_format(name).unit);
             unit.map(|unit| format!("numbers in {}", unit.role))
         }
@@ -68,6 +68,7 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
         Role::Users => (factor(name) > 1.0).then(|| format!("times {}", factor(name))),
         Role::Needs | Role::NeededBy => example(sheet, role, column),
         Role::Name | Role::Protection | Role::Caller | Role::Callee | Role::Relation => None,
+        Role::Site | Role::RecoverySite | Role::BackupSite => None,
     };
     detail.map_or(word.into(), |detail| format!("{word}, {detail}"))
 }
@@ -114,8 +115,8 @@ fn warn_of_direction(sheet: &Sheet, choices: &Choices, warnings: &mut Warnings) 
     let is_vague = is_among(&words(&sheet.header[column]).concat(), "to target destination child");
     let is_stated = |row| direction(sheet.text(row, Role::Relation)) != Direction::Unstated;
     if is_vague && !choices.has(Role::Callee) && !sheet.rows.iter().all(is_stated) {
-        let message = "these headers do not say who needs whom; if it is the other way round, exchange them with \
-            `--column caller=NAME --column callee=NAME`";
+        let help = choices.hints.exchange_columns;
+        let message = format!("these headers do not say who needs whom; if it is the other way round, {help}");
         let caller = sheet.columns.first(Role::Name).expect("a table has names");
         let example = example(sheet, Role::Needs, column).unwrap_or_default();
         warnings

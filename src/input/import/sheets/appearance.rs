@@ -17,7 +17,7 @@ pub(in crate::import) fn check_appearance(sheets: &mut [Sheet], warnings: &mut W
             warnings.add(UNREAD_ROWS, place);
         }
         // A missing application would compete with all others for the team.
-        of_table.extend(unread.into_iter().next().map(|place| Suspect { role: Role::Name, place }));
+        of_table.extend(unread.into_iter().next().map(|place| Suspect::misread(Role::Name, &place)));
         for position in 0..sheet.rows.len() {
             let own = suspects(sheet, sheet.rows[position].at, warnings);
             sheet.rows[position].suspects.extend(own.into_iter().chain(of_table.iter().cloned()));
@@ -41,7 +41,7 @@ fn suspects(sheet: &Sheet, at: usize, warnings: &mut Warnings) -> Vec<Suspect> {
             if !is_harmless {
                 let place = sheet.file.locate_flag(flag, at, column);
                 warnings.add(flag.warning(), &place);
-                suspects.push(Suspect { role, place });
+                suspects.push(Suspect::misread(role, &place));
             }
         }
     }

@@ -4,10 +4,12 @@ use super::descriptions::NOT_UNDERSTOOD;
 use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
 use super::names::{key, service_name};
-use super::protections::{Protection, is_continuous, with_period};
-use super::remarks::{is_formula_error, is_none, is_plainly_stateless, is_stateless, without_note};
+use super::protections::{Protection, is_about_replication, is_continuous, is_synchronous, with_period};
+use super::remarks::{is_denial, is_formula_error, is_none, is_plainly_stateless, is_stateless, without_note};
 use super::roles::Role;
 use super::sheet::{Sheet, Suspect};
+use super::sites::{self, Name, Sites};
+use super::supplements::DOUBTFUL;
 use super::times::longest_period;
 use super::values::{Cell, Doubt, Reading};
 use crate::cells::headings::words;
@@ -19,6 +21,7 @@ use std::collections::{BTreeSet, HashMap};
 
 /// Leaves room in the language's limit for the name of a user group.
 const MAX_NAME: usize = 200;
+const CONTRADICTS: &str = "contradicts its row, and counts as empty";
 const RESERVED: [&str; 3] = ["local", "managed", "<<"];
 
 pub(super) struct Application {
@@ -35,6 +38,8 @@ pub(super) struct Application {
     pub users: Option<u32>,
     pub protection: Option<Protection>,
     pub lag: Option<Span>,
+    pub is_synchronous: bool,
+    pub sites: Sites,
     pub backup_interval: Option<Span>,
     /// Positions among the applications.
     pub needs: BTreeSet<usize>,
@@ -48,6 +53,16 @@ pub(super) struct Application {
 impl Application {
     pub fn is_unread(&self, target: Role) -> bool {
         self.unread_targets.iter().any(|(role, _)| *role == target)
+    }
+
+    pub fn has_failover(&self) -> bool {
+        matches!(self.protection, Some(Protection::Replication | Protection::Stateless))
+    }
+
+    /// Whether it is replicated to the recovery site, with nothing known about how.
+    pub fn is_on_shared_storage(&self) -> bool {
+        let has_own_replication = self.lag.is_some() || self.is_synchronous;
+        self.protection == Some(Protection::Replication) && !has_own_replication && self.sites.has_recovery_site
     }
 
     /// Whether it has backups, stated or guessed.
@@ -67,6 +82,7 @@ impl Application {
 
 pub(super) fn read(sheets: &[Sheet], mistakes: &mut Mistakes, warnings: &mut Warnings) -> Vec<Application> {
     let mut applications = Vec::new();
+    let main_site = sites::main_site(sheets);
     for rows in rows_by_application(sheets, mistakes, warnings) {
         let (sheet, row) = rows[0];
         let name = sheet.text(row, Role::Name);
@@ -81,7 +97,7 @@ pub(super) fn read(sheets: &[Sheet], mistakes: &mut Mistakes, warnings: &mut War
         }
         applications.push(
             RowReader { rows: &rows, mistakes, warnings, unread_targets: Vec::new(), suspects: Vec::new() }
-                .application(),
+                .application(&main_site),
         );
     }
     add_suspects(sheets, &mut applications);
@@ -96,6 +112,28 @@ fn add_suspects(sheets: &[Sheet], applications: &mut [Application]) {
         for row in sheet.rows.iter().filter(|row| !row.suspects.is_empty()) {
             if let Some(application) = by_name.get_mut(&key(sheet.text(row, Role::Name))) {
                 application.suspects.extend_from_slice(&row.suspects);
+            }
+        }
+    }
+}
+
+/// A doubt about the sites of an application also concerns all that need it, directly or not.
+pub(super) fn share_site_doubts(applications: &mut [Application]) {
+    let site_doubt = |one: &Application| {
+        one.suspects
+            .iter()
+            .find(|suspect| matches!(suspect.role, Role::Site | Role::RecoverySite | Role::BackupSite))
+            .cloned()
+    };
+    let mut is_changed = true;
+    while std::mem::take(&mut is_changed) {
+        for position in 0..applications.len() {
+            if site_doubt(&applications[position]).is_none()
+                && let Some(doubt) =
+                    applications[position].needs.iter().find_map(|need| site_doubt(&applications[*need]))
+            {
+                applications[position].suspects.push(doubt);
+                is_changed = true;
             }
         }
     }
@@ -124,12 +162,14 @@ struct RowReader<'r> {
 }
 
 impl<'r> RowReader<'r> {
-    fn application(&mut self) -> Application {
+    fn application(&mut self, main_site: &Name) -> Application {
         let lag = self.value(Role::Lag, Cell::duration).flatten();
         let is_replicated = self.is_replicated_by_frequency();
         let backup_interval =
             if is_replicated { None } else { self.value(Role::BackupInterval, Cell::interval).flatten() };
         let replication = (lag.is_some() || is_replicated).then_some(Protection::Replication);
+        let protection = self.protection(replication.or(backup_interval.map(|_| Protection::Backup)));
+        let sites = self.sites(main_site, protection);
         let mut application = Application {
             name: service_name(self.text(Role::Name)),
             tier: self.value(Role::Tier, Cell::tier).or_else(|| self.rows.iter().find_map(|(sheet, _)| sheet.tier)),
@@ -140,7 +180,9 @@ impl<'r> RowReader<'r> {
             memory: self.size(Role::Memory),
             data_size: self.size(Role::DataSize),
             users: self.value(Role::Users, Cell::count),
-            protection: self.protection(replication.or(backup_interval.map(|_| Protection::Backup))),
+            protection,
+            is_synchronous: false,
+            sites,
             lag,
             backup_interval,
             needs: BTreeSet::new(),
@@ -154,9 +196,8 @@ impl<'r> RowReader<'r> {
             Some((_, period)) => application.backup_interval = backup_interval.or(Some(period)),
             None => {}
         }
-        if application.has_standby_and_backups() && self.is_time_to_restore() {
-            application.restore = application.recovery.take();
-        }
+        application.is_synchronous =
+            application.lag.is_none_or(|lag| lag.0 == 0.0) && is_synchronous(self.text(Role::Protection));
         let has_data = replication.is_some() || backup_interval.is_some() || application.data_size.is_some();
         let roles = [Role::Rpo, Role::Protection, Role::BackupInterval, Role::Lag, Role::DataSize];
         let is_stated = roles.into_iter().any(|role| is_stateless(self.text(role)));
@@ -173,7 +214,35 @@ impl<'r> RowReader<'r> {
                 self.warnings.add(Doubt::Remark.warning(), &format!("{} under {}", quote(text), quote(heading)));
             }
         }
+        self.separate_failover(&mut application);
         application
+    }
+
+    fn sites(&mut self, main: &Name, protection: Option<Protection>) -> Sites {
+        let (sites, suspects) =
+            sites::read(&|role| self.source(role), main, protection == Some(Protection::Replication));
+        for suspect in suspects {
+            self.warnings.add(DOUBTFUL, &suspect.doubt);
+            self.suspects.push(suspect);
+        }
+        sites
+    }
+
+    /// Decides which of the stated times is that of a failover, and which that of a restore.
+    fn separate_failover(&mut self, application: &mut Application) {
+        let failover = self.value(Role::Failover, Cell::duration).flatten();
+        if application.has_standby_and_backups() && (self.is_time_to_restore() || failover.is_some()) {
+            application.restore = application.recovery.take();
+        }
+        let Some(failover) = failover else { return };
+        if !application.has_failover() {
+            let (sheet, row) = self.source(Role::Failover);
+            let suspect = sheet.suspect(row, Role::Failover, "is not used, since no replication is stated");
+            self.warnings.add(DOUBTFUL, &suspect.doubt);
+            application.suspects.push(suspect);
+        } else if self.is_time_to_restore() || application.recovery.is_none_or(|work| work.0 < failover.0) {
+            application.recovery = Some(failover);
+        }
     }
 
     /// One that cannot be read is no mistake, and is added to `unread_targets`.
@@ -260,13 +329,23 @@ impl<'r> RowReader<'r> {
             (!text.is_empty() && is_none(text) && !is_stateless(text)).then_some(Protection::None)
         };
         let implied = implied.or(denied(Role::BackupInterval));
+        let (sheet, row) = self.source(Role::Protection);
+        let heading = sheet.columns.first(Role::Protection).map_or("", |column| sheet.header[column].as_str());
+        // No replication does not mean no backup.
+        if is_about_replication(heading) && is_denial(self.text(Role::Protection)) {
+            if implied == Some(Protection::Replication) {
+                let suspect = sheet.suspect(row, Role::Protection, CONTRADICTS);
+                self.warnings.add(DOUBTFUL, &suspect.doubt);
+                self.suspects.push(suspect);
+            }
+            return implied;
+        }
         let stated = denied(Role::Protection).or_else(|| self.value(Role::Protection, Cell::protection));
         if stated.zip(implied).is_some_and(|(stated, implied)| stated != implied && stated != Protection::Replication) {
-            let (sheet, row) = self.source(Role::Protection);
             if sheet.has_descriptions {
                 let place = sheet.file.locate_cell(row.at, sheet.columns.first(Role::Protection));
                 self.warnings.add(NOT_UNDERSTOOD, &format!("{} in {place}", quote(self.text(Role::Protection))));
-                self.suspects.push(Suspect { role: Role::Protection, place });
+                self.suspects.push(sheet.suspect(row, Role::Protection, CONTRADICTS));
                 return implied;
             }
             self.mistakes.suggest_column(Role::Protection, "");
@@ -284,9 +363,7 @@ impl<'r> RowReader<'r> {
         let subject = || format!("{} under {}", quote(cell.text), quote(cell.heading));
         if let Err(reason) = value {
             self.mistakes.suggest_column(role, "");
-            sheet.report(self.mistakes, (row, sheet.columns.first(role)), || {
-                format!("{} {reason}; `--column {}=` ignores the whole column", subject(), role.word())
-            });
+            sheet.report(self.mistakes, (row, sheet.columns.first(role)), || format!("{} {reason}", subject()));
         }
         for doubt in &cell.doubts {
             self.warnings.add(doubt.warning(), &subject());

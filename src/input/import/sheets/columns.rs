@@ -4,14 +4,18 @@ use super::mistakes::Mistakes;
 use super::roles::{Heading, ROLES, Role};
 use super::values::Cell;
 use crate::cells::headings::{self, position, words};
+use crate::import::hints::Hints;
 use crate::tabular::Score;
 use hadr_core::phrase::{all, instead, quote};
 
-/// The names of columns that the user has given a role.
-pub(in crate::import) struct Choices<'o>(pub(super) Vec<(Role, &'o str)>);
+/// The names of columns that the user has given a role, and how to make further choices.
+pub(in crate::import) struct Choices<'o> {
+    pub(super) names: Vec<(Role, &'o str)>,
+    pub(super) hints: &'o Hints,
+}
 
 impl<'o> Choices<'o> {
-    pub fn new(options: &'o [(String, String)]) -> Result<Self, String> {
+    pub fn new(options: &'o [(String, String)], hints: &'o Hints) -> Result<Self, String> {
         let mut choices = Vec::new();
         for (word, name) in options {
             let Some((role, ..)) = ROLES.iter().find(|(_, known, _)| known.eq_ignore_ascii_case(word)) else {
@@ -20,27 +24,27 @@ impl<'o> Choices<'o> {
             };
             choices.push((*role, name.as_str()));
         }
-        Ok(Self(choices))
+        Ok(Self { names: choices, hints })
     }
 
     pub(super) fn has_positions(&self) -> bool {
-        self.0.iter().any(|(_, name)| position(name).is_some())
+        self.names.iter().any(|(_, name)| position(name).is_some())
     }
 
     pub(super) fn has(&self, role: Role) -> bool {
-        self.0.iter().any(|(chosen, _)| *chosen == role)
+        self.names.iter().any(|(chosen, _)| *chosen == role)
     }
 
     /// The columns of each role: those that the user has named, or else those with its best usual name.
     pub(super) fn roles(&self, header: &[String]) -> Vec<(Role, usize)> {
         let mut usual: Vec<_> = header.iter().map(|name| Heading::read(name)).collect();
-        for column in self.0.iter().flat_map(|(_, name)| named(header, name)) {
+        for column in self.names.iter().flat_map(|(_, name)| named(header, name)) {
             usual[column] = None;
         }
         let mut roles = Vec::new();
-        for (role, ..) in ROLES {
+        for (role, ..) in ROLES.into_iter().filter(|(role, ..)| !role.is_supplement()) {
             let mut columns = self.columns(role, header);
-            if columns.is_empty() && !self.0.contains(&(role, "")) {
+            if columns.is_empty() && !self.names.contains(&(role, "")) {
                 let rank = |column: usize| usual[column].as_ref().filter(|one| one.role == role).map(|one| one.rank);
                 let best = (0..header.len()).filter_map(rank).min();
                 let is_used = |at: &usize| rank(*at).is_some_and(|rank| role.is_dependency() || Some(rank) == best);
@@ -51,8 +55,8 @@ impl<'o> Choices<'o> {
         roles
     }
 
-    fn columns(&self, role: Role, header: &[String]) -> Vec<usize> {
-        self.0.iter().filter(|(chosen, _)| *chosen == role).flat_map(|(_, name)| named(header, name)).collect()
+    pub(super) fn columns(&self, role: Role, header: &[String]) -> Vec<usize> {
+        self.names.iter().filter(|(chosen, _)| *chosen == role).flat_map(|(_, name)| named(header, name)).collect()
     }
 }
 
@@ -130,11 +134,11 @@ impl Columns {
     }
 
     /// Only dependencies may be in several columns. `place` is that of the header.
-    pub fn check_unique(&self, header: &[String], place: &str) -> Result<(), Mistakes> {
+    pub fn check_unique(&self, header: &[String], place: &str, hints: &Hints) -> Result<(), Mistakes> {
         let is_repeated = |role: &Role| !role.is_dependency() && self.all(*role).count() > 1;
         let Some(role) = self.roles().find(is_repeated) else { return Ok(()) };
         let names: Vec<&String> = self.all(role).map(|column| &header[column]).collect();
-        let help = format!("choose one with `--column {}=NAME`, or rename one", role.word());
+        let help = hints.choose_column;
         let mut mistakes = Mistakes::from(format!("{place}: {} have the same role: {help}", all(&names)));
         mistakes.suggest_column(role, names[0]);
         Err(mistakes)

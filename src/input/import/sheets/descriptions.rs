@@ -1,9 +1,10 @@
 //! Reads what it can of a column that describes protections in free text, and names the cells that it cannot read.
 
 use super::names::key;
-use super::protections::is_mentioned;
+use super::protections::{is_about_replication, is_mentioned, is_mode};
+use super::remarks::is_denial;
 use super::roles::{Role, is_among};
-use super::sheet::{Sheet, Suspect};
+use super::sheet::Sheet;
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::cell;
@@ -13,16 +14,18 @@ use std::collections::{HashMap, HashSet};
 
 /// Headers whose cells are usually sentences. Unlike that of a role, they do not make a table a list.
 const HEADERS: &str = "backup backups backupstrategy backupmethod backuptype backupsolution replication \
-    replicationmethod replicationstrategy replicationtype backupreplication drsolution";
+    replicationmethod replicationstrategy replicationtype replicationmode replicated backupreplication drsolution";
 pub(super) const NOT_UNDERSTOOD: &str = "these protections are not understood, or contradict other cells, so they \
     count as empty; write `replication`, `backup` or `none`";
 
 /// Gives a list without a column of protections the only one that describes them.
 pub(super) fn find_column(sheet: &mut Sheet) {
     let describes = |column: &usize| {
+        let is_telling =
+            |text: &str| is_mentioned(text) || is_about_replication(&sheet.header[*column]) && is_mode(text);
         !sheet.columns.is_read(*column)
             && is_among(&words(&sheet.header[*column]).concat(), HEADERS)
-            && sheet.rows.iter().any(|row| is_mentioned(cell(&row.cells, *column)))
+            && sheet.rows.iter().any(|row| is_telling(cell(&row.cells, *column)))
     };
     if let [column] = Vec::from_iter((0..sheet.header.len()).filter(describes))[..]
         && sheet.columns.first(Role::Protection).is_none()
@@ -48,19 +51,20 @@ pub(super) fn clear_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
     }
     for sheet in sheets.iter_mut().filter(|sheet| sheet.has_descriptions) {
         let column = sheet.columns.first(Role::Protection).expect("descriptions are in a column");
-        // No replication does not mean no backup.
-        let is_only_replication = words(&sheet.header[column]).first().is_some_and(|word| word == "replication");
+        let is_only_replication = is_about_replication(&sheet.header[column]);
         for position in 0..sheet.rows.len() {
             let row = &sheet.rows[position];
             let text = sheet.text(row, Role::Protection);
-            let is_unclear =
-                sheet.cell(row, Role::Protection).map_or(is_only_replication, |mut cell| cell.protection().is_err());
+            let is_denied = is_only_replication && is_denial(text);
+            let is_unclear = !is_denied
+                && sheet.cell(row, Role::Protection).map_or(is_only_replication, |mut cell| cell.protection().is_err());
             let is_disputed = texts[&key(sheet.text(row, Role::Name))].len() > 1;
             if !text.is_empty() && (is_unclear || is_disputed) {
                 let place = sheet.file.locate_cell(row.at, Some(column));
                 warnings.add(NOT_UNDERSTOOD, &format!("{} in {place}", quote(text)));
+                let suspect = sheet.suspect(row, Role::Protection, "is unclear, and counts as empty");
                 sheet.rows[position].set(column, "");
-                sheet.rows[position].suspects.push(Suspect { role: Role::Protection, place });
+                sheet.rows[position].suspects.push(suspect);
             }
         }
     }

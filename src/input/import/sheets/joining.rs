@@ -104,7 +104,7 @@ pub(super) fn rows_by_application<'s>(
 /// Rows of one table may differ only in their dependencies, as where a name is merged over one row for each. Rows of
 /// two tables may also fill each other's empty cells.
 fn conflicts(one: Source, other: Source) -> bool {
-    let mut roles = ROLES.iter().map(|(role, ..)| *role).filter(|role| !role.is_dependency());
+    let mut roles = ROLES.iter().map(|(role, ..)| *role).filter(|role| !role.is_dependency() && !role.is_supplement());
     if std::ptr::eq(one.0, other.0) {
         return roles.any(|role| folded(one.0.text(one.1, role)) != folded(other.0.text(other.1, role)));
     }

@@ -8,6 +8,7 @@
 //! | `sheet` | reads the rows of a table |
 //! | `tidy` | leaves out totals and columns of free text |
 //! | `servers`, `descriptions` | add the sizes of servers, and keep what is clear of protections in free text |
+//! | `supplements`, `sites` | find the columns of sites and failover times, and tell what lies in an application's own site |
 //! | `appearance` | warns of cells that are hidden, struck through or not calculated |
 //! | `values`, `times`, `tiers`, `protections`, `relations`, `remarks` | read one cell |
 //! | `applications` | turns rows into applications |
@@ -37,6 +38,8 @@ mod search;
 mod servers;
 mod sheet;
 mod short_names;
+mod sites;
+mod supplements;
 mod survey;
 mod tidy;
 mod tiers;
@@ -76,6 +79,7 @@ pub(super) fn import(
     dependencies::connect_applications(sheets, &mut applications, &mut mistakes, &mut warnings);
     mistakes.count_losses(sheets);
     mistakes.into_result()?;
+    applications::share_site_doubts(&mut applications);
     review::add_warnings(&applications, bandwidth, &mut warnings);
     Ok(Imported {
         scenario: write::scenario(&applications, bandwidth, &warnings),

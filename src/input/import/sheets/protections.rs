@@ -15,7 +15,7 @@ pub(super) enum Protection {
     Stateless,
 }
 
-const QUALIFIERS: &str = "san storage async asynchronous offsite and from only";
+const QUALIFIERS: &str = "san storage sync synchronous async asynchronous offsite and from only";
 /// These may also accompany a strategy.
 const MANNERS: &str = "manual automatic automated auto multi cross region regional site geo dr database db streaming \
     continuous failover to with";
@@ -43,12 +43,32 @@ pub(super) fn by_description(text: &str) -> Option<Protection> {
     }
 }
 
+/// Whether a column is about replication alone, so that its cells need not repeat the word.
+pub(super) fn is_about_replication(heading: &str) -> bool {
+    words(heading).first().is_some_and(|word| is_among(word, "replication replicated"))
+}
+
+/// `Sync`, `Async` or `Yes`. Under another heading, `Sync` may be a nightly copy of files.
+pub(super) fn is_mode(text: &str) -> bool {
+    const MODES: &str = "sync synchronous async asynchronous yes y true";
+    let text = text.to_lowercase();
+    words(&text).iter().any(|word| is_among(word, MODES)) && key(&text, &[MODES, QUALIFIERS, MANNERS]).is_empty()
+}
+
+/// Of a text that is known to describe a replication.
+pub(super) fn is_synchronous(text: &str) -> bool {
+    let has = |list| words(&text.to_lowercase()).iter().any(|word| is_among(word, list));
+    has("sync synchronous") && !has("a async asynchronous")
+}
+
 /// The two parts of `Backup every 4 hours` or `Replica (15 min)`. A bare time after a backup could be its retention.
 pub(super) fn with_period(text: &str) -> Option<(&str, Span)> {
     let text = text.trim_end_matches(')');
     let (description, time) = match text.split_once("every ") {
         Some(parts) => parts,
-        None => text.split_once('(').filter(|(name, _)| by_description(name) == Some(Protection::Replication))?,
+        None => text
+            .split_once('(')
+            .filter(|(name, _)| is_mode(name) || by_description(name) == Some(Protection::Replication))?,
     };
     let period: Span = time.trim().parse().ok()?;
     (period.0 > 0.0).then_some((description.trim_end_matches(['(', ',', ' ']), period))

@@ -12,6 +12,11 @@ pub(super) fn is_none(text: &str) -> bool {
     is_one_of(text, &NONE) || is_stateless(text)
 }
 
+/// `No`, `None` or a dash, but not an empty cell.
+pub(super) fn is_denial(text: &str) -> bool {
+    !text.is_empty() && (is_one_of(text, &NONE) || is_one_of(text, &["no", "n", "false", "not replicated"]))
+}
+
 /// `None (stateless)`, which is clear in any column. There, `N/A (no data)` may mean that the value is not known.
 pub(super) fn is_plainly_stateless(text: &str) -> bool {
     is_stateless(text) && is_one_of(text, &NONE) && text.to_lowercase().contains("stateless")

@@ -8,27 +8,32 @@ use crate::import::warnings::Warnings;
 type Test = fn(&Application) -> bool;
 
 /// Each warning, and the applications that it concerns.
-const GAPS: [(&str, Test); 11] = [
+const GAPS: [(&str, Test); 13] = [
     (
         "a daily backup in `dr` is guessed, whatever the RPO; a column `Protection` can say `replication`, `backup` or `none`",
-        |one| one.protection.is_none(),
+        |one| one.protection.is_none() && one.sites.has_offsite_backups,
     ),
     ("a guessed daily backup decides the data loss; add a column `Backup interval`", |one| {
         one.protection == Some(Protection::Backup) && one.backup_interval.is_none()
     }),
-    ("the guessed lag of the storage decides the data loss; correct it, or add a column `Lag`", |one| {
-        one.protection == Some(Protection::Replication) && one.lag.is_none()
+    (
+        "the guessed lag of the storage decides the data loss; correct it, or add a column `Lag`",
+        Application::is_on_shared_storage,
+    ),
+    ("these have no DR site, so they do not recover from the loss of `prod`", |one| !one.sites.has_recovery_site),
+    ("the backups of these are in their own site, and are lost with it", |one| {
+        one.has_backups() && !one.sites.has_offsite_backups
     }),
     ("the work to recover these is guessed; state it in a column `Recovery`", |one| {
         one.recovery.or(one.restore).is_none() && one.protection != Some(Protection::None)
     }),
     (
         "the time to fail these over is guessed, since the list states that of a restore; correct `failover.promotion`",
-        |one| one.restore.is_some(),
+        |one| one.restore.is_some() && one.recovery.is_none(),
     ),
     (
         "the time to restore these is guessed, since that of the list is taken for a failover; correct `restore.duration`",
-        |one| one.has_standby_and_backups() && one.recovery.is_some(),
+        |one| one.has_standby_and_backups() && one.recovery.is_some() && one.restore.is_none(),
     ),
     ("these hold no data, so they lose none, and no RPO judges them", |one| {
         one.protection == Some(Protection::Stateless)

@@ -16,6 +16,10 @@ pub(super) enum Role {
     Protection,
     Lag,
     BackupInterval,
+    Failover,
+    Site,
+    RecoverySite,
+    BackupSite,
     Needs,
     NeededBy,
     Caller,
@@ -25,7 +29,7 @@ pub(super) enum Role {
 }
 
 /// Each role, its word in `--column`, and the usual names of its column, of which the first one present is used.
-pub(super) const ROLES: [(Role, &str, &str); 16] = [
+pub(super) const ROLES: [(Role, &str, &str); 20] = [
     (
         Role::Name,
         "name",
@@ -57,6 +61,11 @@ pub(super) const ROLES: [(Role, &str, &str); 16] = [
     (Role::Protection, "protection", "protection dataprotection drmethod recoverymethod drstrategy recoverystrategy"),
     (Role::Lag, "lag", "replicationlag lag"),
     (Role::BackupInterval, "backup-interval", "backupinterval backupfrequency backupcadence"),
+    // `supplements` knows the names of these four.
+    (Role::Failover, "failover", ""),
+    (Role::Site, "site", ""),
+    (Role::RecoverySite, "dr-site", ""),
+    (Role::BackupSite, "backup-site", ""),
     (
         Role::Needs,
         "needs",
@@ -81,7 +90,7 @@ const FILLERS: &str = "in of the or and level max maximum total approx approxima
 const WISHES: &str = "required target targets desired proposed planned goal objective agreed approved requested \
     committed acceptable tolerable allowable future sla";
 /// These make a figure a description of today.
-const FACTS: &str = "current currently actual actuals achieved achievable attained tested test measured observed \
+pub(super) const FACTS: &str = "current currently actual actuals achieved achievable attained tested test measured observed \
     estimated estimate expected last today existing capability drill";
 /// What a requirement on the figure is called in plain words.
 const TARGETS: [(Role, &str); 2] = [
@@ -109,6 +118,11 @@ impl Role {
 
     pub fn is_target(self) -> bool {
         matches!(self, Self::Rto | Self::Rpo)
+    }
+
+    /// Whether its column neither makes a table a list, nor can refuse one.
+    pub fn is_supplement(self) -> bool {
+        matches!(self, Self::Failover | Self::Site | Self::RecoverySite | Self::BackupSite)
     }
 
     /// Whether its cells name other applications. Only such a role may have several columns.
@@ -173,7 +187,7 @@ pub(super) fn is_among(word: &str, list: &str) -> bool {
 }
 
 /// The words without units.
-fn significant_words(text: &str) -> Vec<String> {
+pub(super) fn significant_words(text: &str) -> Vec<String> {
     let mut words = words(&text.replace("iB", "ib"));
     words.retain(|word| !is_among(word, "in of hh mm ss") && Unit::of(word).is_none() && size_unit(word).is_none());
     words
@@ -185,7 +199,7 @@ fn usual(words: &[String]) -> Option<(Role, usize)> {
     ROLES.into_iter().find_map(|(role, _, names)| {
         // As in `Dependency 2`.
         let key = key.trim_end_matches(|c: char| role.is_dependency() && c.is_ascii_digit());
-        Some((role, names.split(' ').position(|known| known == key)?))
+        Some((role, names.split_whitespace().position(|known| known == key)?))
     })
 }
 

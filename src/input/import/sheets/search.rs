@@ -12,9 +12,9 @@ use hadr_core::text::is_binary_document;
 use std::collections::HashSet;
 
 const TABLE_SUFFIXES: [&str; 8] = [".csv", ".tsv", ".md", ".markdown", ".xls", ".xlsx", ".ods", ".html"];
-const NOT_READ: &str = "these sheets or tables were not read; `--sheet NAME`, which can be repeated, chooses them";
+const NOT_READ: &str = "these sheets or tables were not read";
 const INFERRED: &str = "these columns were taken for the names, since no other can hold them";
-const JOINED: &str = "these sheets or tables were read as one list; `--sheet NAME` reads only one";
+const JOINED: &str = "these sheets or tables were read as one list";
 
 pub(in crate::import) struct Search<'o> {
     pub choices: &'o Choices<'o>,
@@ -49,7 +49,7 @@ impl Search<'_> {
                 Err(format!("{} is a web page or XML: {help}", quote(file.name)).into())
             }
             None if may_be_manifest => Ok(Vec::new()),
-            None if is_named_so || self.is_only_input && !self.choices.0.is_empty() => Err(self.no_header(&[file])),
+            None if is_named_so || self.is_only_input && !self.choices.names.is_empty() => Err(self.no_header(&[file])),
             None => Ok(Vec::new()),
         }
     }
@@ -77,7 +77,7 @@ impl Search<'_> {
         }
         for part in document.parts() {
             if !sheets.iter().any(|sheet| sheet.file.title() == part.title()) {
-                warnings.add(NOT_READ, part.title());
+                warnings.add(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
             }
         }
         Ok(sheets)
@@ -111,7 +111,7 @@ impl Search<'_> {
         let is_joined = rivals.len() > 1;
         for header in rivals {
             if is_joined {
-                warnings.add(JOINED, header.file.title());
+                warnings.add(format!("{JOINED}; {}", self.choices.hints.keep_one_sheet), header.file.title());
             }
             sheets.push(Sheet::read(header, self.choices, warnings)?);
         }
@@ -139,15 +139,18 @@ impl Search<'_> {
             Sheet::read(header.clone(), self.choices, &mut Warnings::default()).ok().filter(Sheet::is_list)
         };
         let tables: Option<Vec<Sheet>> = rivals.iter().map(read).collect();
-        let members = tables.and_then(|tables| joining::one_list(&tables)).ok_or_else(|| several(&rivals))?;
+        let members = tables
+            .and_then(|tables| joining::one_list(&tables))
+            .ok_or_else(|| several(&rivals, self.choices.hints.choose_sheets))?;
         Ok(rivals.into_iter().enumerate().filter(|(at, _)| members.contains(at)).map(|(_, header)| header).collect())
     }
 
     /// Lists the likeliest header of each file, and suggests roles for the first that has some.
     fn no_header(&self, files: &[File]) -> Mistakes {
         let problem = "has no header with an application and its tier, RTO or other details, or with a caller and a \
-            callee: name the columns, as in `--column name=System --column rto=Deadline`";
-        let mut mistakes = Mistakes::from(format!("{} {problem}", quote(files[0].name)));
+            callee";
+        let mut mistakes =
+            Mistakes::from(format!("{} {problem}: {}", quote(files[0].name), self.choices.hints.name_columns));
         let recognize = |names: &[String]| {
             let stated = self.choices.roles(names).len();
             (stated > 0 && names.len() > 1).then_some(Score { stated, is_preferred: true })
@@ -179,13 +182,9 @@ impl Search<'_> {
     }
 }
 
-fn several(rivals: &[Header]) -> Mistakes {
+fn several(rivals: &[Header], help: &str) -> Mistakes {
     let files: Vec<File> = rivals.iter().map(|header| header.file).collect();
-    let message = format!(
-        "{} has several sheets or tables that fit: {}: choose with `--sheet NAME`, and repeat it to join several",
-        quote(files[0].name),
-        titles(&files)
-    );
-    let loss = format!("all of {}; a further `--sheet` for each keeps them", titles(&files[1..]));
+    let message = format!("{} has several sheets or tables that fit: {}: {help}", quote(files[0].name), titles(&files));
+    let loss = format!("all of {}; choosing them too keeps them", titles(&files[1..]));
     Mistakes { messages: vec![message], remedies: vec![Remedy::Sheet(files[0].title().into())], losses: vec![loss] }
 }

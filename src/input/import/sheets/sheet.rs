@@ -46,7 +46,14 @@ pub(super) struct Row {
 #[derive(Clone)]
 pub(super) struct Suspect {
     pub role: Role,
-    pub place: String,
+    /// A clause that names the cell.
+    pub doubt: String,
+}
+
+impl Suspect {
+    pub fn misread(role: Role, place: &str) -> Self {
+        Self { role, doubt: format!("the list may be misread in {place}") }
+    }
 }
 
 impl Row {
@@ -111,7 +118,7 @@ impl<'t> Sheet<'t> {
         let needs_value = |column: &usize| columns.role_of(*column).is_some_and(|role| !role.is_target());
         let with_values: Vec<usize> = (0..names.len()).filter(needs_value).collect();
         file.check_formulas(layout.header, columns.first(Role::Name).as_slice(), &|_| true)?;
-        columns.check_unique(&names, &file.locate(layout.header))?;
+        columns.check_unique(&names, &file.locate(layout.header), choices.hints)?;
         let mut sheet = Self {
             file,
             header: names,
@@ -179,6 +186,15 @@ impl<'t> Sheet<'t> {
         (!is_none(text) && !is_unknown(text)).then_some(cell)
     }
 
+    /// `problem` completes a sentence about the cell, whose column must exist.
+    pub(super) fn suspect(&self, row: &Row, role: Role, problem: &str) -> Suspect {
+        let column = self.columns.first(role).expect("the cell has been read");
+        let text = cell(&row.cells, column);
+        let text = if text.is_empty() { "the empty cell".into() } else { quote(text) };
+        let place = self.file.locate_cell(row.at, Some(column));
+        Suspect { role, doubt: format!("{text} under {} ({place}) {problem}", quote(&self.header[column])) }
+    }
+
     /// Records a mistake in the cell of a column, or else in the row.
     pub(super) fn report(
         &self,
@@ -219,7 +235,8 @@ fn is_number(text: &str) -> bool {
 /// Each `--column` must name a column of some table.
 pub(in crate::import) fn check_choices(choices: &Choices, sheets: &[Sheet]) -> Result<(), String> {
     let names: Vec<String> = sheets.iter().flat_map(|sheet| &sheet.header).cloned().collect();
-    let Some((_, name)) = choices.0.iter().find(|(_, name)| !name.is_empty() && named(&names, name).is_empty()) else {
+    let Some((_, name)) = choices.names.iter().find(|(_, name)| !name.is_empty() && named(&names, name).is_empty())
+    else {
         return Ok(());
     };
     if position(name).is_some() && sheets.iter().all(|sheet| sheet.has_header) {

@@ -7,6 +7,7 @@ use super::search::Search;
 use super::sheet::Sheet;
 use super::tidy::tidy;
 use crate::import::Options;
+use crate::import::hints::PAGE;
 use crate::import::warnings::Warnings;
 use crate::tabular::{Document, File, Score, cell, find_header, has_suffix};
 use csv::StringRecord;
@@ -16,7 +17,7 @@ const SAMPLE_ROWS: usize = 4;
 
 /// The `Survey` of `web/page/types.js`. It also has the tables of an import that fails, whose error says why.
 pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
-    let choices = Choices::new(&options.columns).unwrap_or(Choices(Vec::new()));
+    let choices = Choices::new(&options.columns, &PAGE).unwrap_or(Choices { names: Vec::new(), hints: &PAGE });
     let search = Search { choices: &choices, sheets: &options.sheets, is_only_input: files.len() == 1 };
     let warnings = &mut Warnings::default();
     let mut tables = Vec::new();
@@ -91,6 +92,10 @@ fn label(role: Role) -> &'static str {
         Role::Protection => "Protection",
         Role::Lag => "Replication lag",
         Role::BackupInterval => "Backup interval",
+        Role::Failover => "Failover time",
+        Role::Site => "Primary site",
+        Role::RecoverySite => "DR site",
+        Role::BackupSite => "Backup location",
         Role::Needs => "Depends on",
         Role::NeededBy => "Needed by",
         Role::Caller => "Caller",

@@ -6,7 +6,7 @@ use super::names::key;
 use super::roles::{Role, is_among};
 use super::sheet::{LEFT_OUT, Row, Sheet, TOTALS};
 use super::values::Cell;
-use super::{appearance, descriptions, protections, servers, tiers};
+use super::{appearance, descriptions, protections, servers, supplements, tiers};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::{cell, has_digit};
@@ -49,10 +49,12 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, mistakes: &mut Mista
         sheet.rows.retain(|row| !totals.contains(&row.at));
         check_merged_targets(sheet, mistakes);
         servers::add_sizes(sheet, warnings);
+        supplements::find_columns(sheet, choices);
         if !choices.has(Role::Protection) {
             descriptions::find_column(sheet);
         }
     }
+    supplements::doubt_unclear(sheets, warnings);
     descriptions::clear_unclear(sheets, warnings);
 }
 

@@ -99,6 +99,8 @@ impl<'c> Cell<'c> {
         let text = protections::with_period(self.text).map_or(self.text, |(description, _)| description);
         if let Some(protection) = protections::by_name(text) {
             return Ok(protection);
+        } else if protections::is_about_replication(self.heading) && protections::is_mode(text) {
+            return Ok(Protection::Replication);
         }
         let protection = protections::by_strategy(text).or_else(|| protections::by_description(text));
         self.doubts.extend((protection == Some(Protection::Replication)).then_some(Doubt::Strategy));

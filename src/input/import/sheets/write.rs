@@ -5,8 +5,8 @@
 use super::applications::Application;
 use super::protections::Protection;
 use super::roles::Role;
-use super::sheet::Suspect;
 use crate::import::warnings::Warnings;
+use hadr_core::phrase::some_of;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
 use hadr_scenario::syntax::draft::Draft;
@@ -18,8 +18,10 @@ const SITES: [&str; 2] = ["prod", "dr"];
 const VAULT: &str = "vault";
 const GUESSED_RECOVERY: Span = Span(4.0 * HOUR);
 const GUESSED_BACKUP_INTERVAL: Span = Span(DAY);
+const GUESSED_LAG: Span = Span(HOUR);
 const GUESSED_THROUGHPUT: &str = "1 Gbit/s";
 const GUESSED_USERS: u32 = 100;
+const NAMED_DOUBTS: usize = 5;
 
 /// The keys of an entry, in the order in which they are written. A null value is left out.
 type Settings = Vec<(&'static str, Value)>;
@@ -51,7 +53,7 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
     }
     people(&mut draft);
     section(&mut draft, "services");
-    platform.write(&mut draft, applications.iter().any(is_on_shared_storage));
+    platform.write(&mut draft, applications);
     for name in unlisted {
         draft.inline(1, name, &json!({"sla": "100%", "guessed": ["sla"]}), "has no row");
     }
@@ -62,8 +64,8 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
     if !doubted.is_empty() {
         section(&mut draft, "guessed");
     }
-    for (path, Suspect { place, .. }) in doubted {
-        draft.inline(1, &path, &json!(format!("the list may be misread in {place}")), "");
+    for (path, doubts) in doubted {
+        draft.inline(1, &path, &json!(some_of(doubts, NAMED_DOUBTS)), "");
     }
     draft.finish()
 }
@@ -95,12 +97,15 @@ struct Platform {
 }
 
 impl Platform {
-    fn write(&self, draft: &mut Draft, holds_data: bool) {
+    fn write(&self, draft: &mut Draft, applications: &[Application]) {
+        let holds_data = applications.iter().any(Application::is_on_shared_storage);
+        // Hosts that can have no guest would be an error.
+        let host_sites = sites(applications.iter().any(|one| one.sites.has_recovery_site));
         let failover = json!({
             "decided_by": "manager",
             "promotion": "30 min",
             "failback": "immediate",
-            "replication": holds_data.then(|| replication(Span(HOUR))),
+            "replication": holds_data.then(|| replication(GUESSED_LAG)),
         });
         let mut guessed = vec!["mtbf", "failover.failback", "failover.promotion.duration"];
         guessed.extend(holds_data.then_some("failover.replication.asynchronous.lag"));
@@ -112,7 +117,7 @@ impl Platform {
         ];
         block(draft, &self.storage, &storage, "nothing starts in `dr` until this has failed over");
         let hosts = vec![
-            ("in_each", json!(SITES)),
+            ("in_each", json!(host_sites)),
             ("instances", json!(2)),
             ("reschedule", json!("vmware-ha")),
             ("needs", json!(self.storage)),
@@ -122,8 +127,8 @@ impl Platform {
     }
 }
 
-fn is_on_shared_storage(application: &Application) -> bool {
-    application.protection == Some(Protection::Replication) && application.lag.is_none()
+fn sites(has_recovery_site: bool) -> &'static [&'static str] {
+    if has_recovery_site { &SITES } else { &SITES[..1] }
 }
 
 /// The first application of each kind is written in full, and the others are `like` it.
@@ -138,13 +143,15 @@ fn services(draft: &mut Draft, applications: &[Application], platform: &Platform
             ("size_each", json!(memory)),
             ("needs", json!(needs)),
             ("runs_on", json!(platform.hosts)),
-            ("in", json!(SITES)),
+            ("in", json!(sites(application.sites.has_recovery_site))),
         ];
         settings.extend(recovery_settings(application, platform));
         // Applications of one kind have the same keys and guesses, so none inherits a value that its row lacks.
         let kind = (
             tier,
             protection,
+            application.sites,
+            application.is_synchronous,
             [memory, data_size].map(Option::is_some),
             [recovery, &application.restore, lag, backup_interval].map(Option::is_some),
         );
@@ -163,55 +170,80 @@ fn services(draft: &mut Draft, applications: &[Application], platform: &Platform
 
 /// Where the data of an application is, and how it comes back.
 fn recovery_settings(application: &Application, platform: &Platform) -> Settings {
-    let Application { protection, recovery, restore, lag, backup_interval, .. } = *application;
-    let has_failover = matches!(protection, Some(Protection::Replication | Protection::Stateless));
-    let mut guessed = Vec::from_iter(has_failover.then_some("failover.failback"));
-    let mut or_guess = |stated: Option<Span>, guess: Span, key: &'static str| {
-        guessed.extend(stated.is_none().then_some(key));
-        stated.unwrap_or(guess).to_string()
-    };
-    let protection = protection.unwrap_or(Protection::Backup);
-    let mut settings = if protection == Protection::Replication {
-        let promotion = or_guess(recovery, GUESSED_RECOVERY, "failover.promotion.duration");
-        let replication = lag.map(replication);
-        vec![
-            ("placement", json!({"within": "site"})),
-            ("stored_on", json!(if is_on_shared_storage(application) { &platform.storage } else { "local" })),
-            (
-                "failover",
-                json!({"decided_by": "team", "promotion": promotion, "failback": "immediate", "replication": replication}),
-            ),
-        ]
-    } else if protection == Protection::Stateless {
-        let promotion = or_guess(recovery, GUESSED_RECOVERY, "failover.promotion.duration");
-        vec![
-            ("placement", json!({"within": "site"})),
-            ("failover", json!({"decided_by": "team", "promotion": promotion, "failback": "immediate"})),
-        ]
+    let mut guessed = Vec::new();
+    let mut settings = if application.has_failover() {
+        failover_settings(application, platform, &mut guessed)
     } else {
         vec![("instances", json!(1)), ("stored_on", json!("local"))]
     };
-    if protection == Protection::None {
+    if application.protection == Some(Protection::None) {
         settings.push(("stateful", json!(true)));
     } else if application.has_backups() {
-        let every = or_guess(backup_interval, GUESSED_BACKUP_INTERVAL, "backups.offsite.every");
-        let place = if platform.bandwidth.is_some() && application.copies_data() { VAULT } else { SITES[1] };
-        let duration = or_guess(
-            if protection == Protection::Backup { recovery } else { restore },
-            GUESSED_RECOVERY,
-            "restore.duration",
-        );
-        settings.push(("backups", json!({"offsite": {"every": every, "in": place}})));
-        settings.push(("restore", json!({"decided_by": "team", "duration": duration})));
-        guessed.push("backups.offsite.in");
+        settings.extend(backup_settings(application, platform, &mut guessed));
     }
     if let Some(size) = &application.data_size {
         let throughput = platform.bandwidth.as_deref().unwrap_or(GUESSED_THROUGHPUT);
         settings.push(("data", json!({"size": size, "throughput": throughput})));
-        guessed.push("data.throughput");
+        guessed.push("data.throughput".into());
     }
     settings.push(("guessed", json!((!guessed.is_empty()).then_some(guessed))));
     settings
+}
+
+fn failover_settings(application: &Application, platform: &Platform, guessed: &mut Vec<String>) -> Settings {
+    guessed.push("failover.failback".into());
+    let promotion = or_guess(application.recovery, GUESSED_RECOVERY, "failover.promotion.duration", guessed);
+    let mut failover = json!({"decided_by": "team", "promotion": promotion.to_string(), "failback": "immediate"});
+    let mut settings = vec![("placement", json!({"within": "site"}))];
+    if !application.sites.has_recovery_site {
+        settings.push(("instances", json!(2)));
+        guessed.push("instances".into());
+    }
+    if application.is_on_shared_storage() {
+        settings.push(("stored_on", json!(platform.storage)));
+    } else if application.protection == Some(Protection::Replication) {
+        settings.push(("stored_on", json!("local")));
+        failover["replication"] = if application.is_synchronous {
+            json!("synchronous")
+        } else {
+            replication(or_guess(application.lag, GUESSED_LAG, "failover.replication.asynchronous.lag", guessed))
+        };
+    }
+    settings.push(("failover", failover));
+    settings
+}
+
+fn backup_settings(application: &Application, platform: &Platform, guessed: &mut Vec<String>) -> Settings {
+    let name = backup_name(application);
+    let every =
+        or_guess(application.backup_interval, GUESSED_BACKUP_INTERVAL, &format!("backups.{name}.every"), guessed);
+    let work = if application.has_failover() { application.restore } else { application.recovery };
+    let duration = or_guess(work, GUESSED_RECOVERY, "restore.duration", guessed);
+    let place = if !application.sites.has_offsite_backups {
+        SITES[0]
+    } else if platform.bandwidth.is_some() && application.copies_data() {
+        VAULT
+    } else {
+        SITES[1]
+    };
+    if place == VAULT || !application.sites.is_backup_site_stated {
+        guessed.push(format!("backups.{name}.in"));
+    }
+    vec![
+        ("backups", json!({name: {"every": every.to_string(), "in": place}})),
+        ("restore", json!({"decided_by": "team", "duration": duration.to_string()})),
+    ]
+}
+
+fn backup_name(application: &Application) -> &'static str {
+    if application.sites.has_offsite_backups { "offsite" } else { "onsite" }
+}
+
+fn or_guess(stated: Option<Span>, guess: Span, key: &str, guessed: &mut Vec<String>) -> Span {
+    if stated.is_none() {
+        guessed.push(key.into());
+    }
+    stated.unwrap_or(guess)
 }
 
 fn replication(lag: Span) -> Value {
@@ -236,26 +268,29 @@ fn users(draft: &mut Draft, applications: &[Application], names: &mut Names) {
     }
 }
 
-/// The first cell that casts doubt on a value, by the path of that value. The marks are written at the top level,
+/// The doubts about a value, by the path of that value. The marks are written at the top level,
 /// where no service inherits them through `like`.
-type Doubted<'a> = BTreeMap<String, &'a Suspect>;
+type Doubted<'a> = BTreeMap<String, BTreeSet<&'a str>>;
 
 /// The stated times and sizes that may be misread. They also concern the applications that wait for these.
 fn doubted_values(applications: &[Application]) -> Doubted<'_> {
     let mut doubted = Doubted::new();
     for one in applications {
-        let has_failover = matches!(one.protection, Some(Protection::Replication | Protection::Stateless));
+        let interval = format!("backups.{}.every", backup_name(one));
         for suspect in &one.suspects {
             let key = match suspect.role {
-                Role::Recovery if has_failover && one.recovery.is_some() => "failover.promotion.duration",
-                Role::Recovery if one.has_backups() && one.recovery.or(one.restore).is_some() => "restore.duration",
-                Role::Lag if one.lag.is_some() => "failover.replication.asynchronous.lag",
-                Role::BackupInterval if one.backup_interval.is_some() => "backups.offsite.every",
+                Role::Recovery if one.restore.is_some() => "restore.duration",
+                Role::Recovery | Role::Failover if one.has_failover() && one.recovery.is_some() => {
+                    "failover.promotion.duration"
+                }
+                Role::Recovery if one.has_backups() && one.recovery.is_some() => "restore.duration",
+                Role::Lag if one.lag.is_some() && !one.is_synchronous => "failover.replication.asynchronous.lag",
+                Role::BackupInterval if one.backup_interval.is_some() => &interval,
                 Role::DataSize if one.data_size.is_some() => "data.size",
                 Role::Memory if one.memory.is_some() => "size_each",
                 _ => continue,
             };
-            doubted.entry(format!("services.{}.{key}", one.name)).or_insert(suspect);
+            doubted.entry(format!("services.{}.{key}", one.name)).or_default().insert(&suspect.doubt);
         }
     }
     doubted
@@ -275,14 +310,9 @@ fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &
     }
     section(draft, "objectives");
     for (tier, groups) in &tiers {
-        let tier = tier.map_or("no tier".into(), |tier| format!("tier {tier}"));
-        for (([rto, rpo], members), number) in groups.iter().zip(1..) {
+        for ([rto, rpo], members) in groups {
             let names: Vec<&String> = members.iter().map(|one| &one.name).collect();
-            let name = match names[..] {
-                _ if groups.len() == 1 => tier.clone(),
-                [only] => format!("{tier} - {only}"),
-                _ => format!("{tier} group {number}"),
-            };
+            let name = objective_name(*tier, &names);
             draft.inline(1, &name, &json!({"rto": rto, "rpo": rpo, "after": "disaster", "of": names}), "");
             doubt_limits(&name, members, doubted);
         }
@@ -296,18 +326,25 @@ fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &
     }
 }
 
+/// `tier 1 - erp and 4 more`. No two objectives have the same first application.
+fn objective_name(tier: Option<u32>, applications: &[&String]) -> String {
+    const MAX_LISTED_BYTES: usize = 32;
+    let all = some_of(applications, applications.len());
+    let names = if all.len() <= MAX_LISTED_BYTES { all } else { some_of(applications, 1) };
+    let tier = tier.map_or("no tier".into(), |tier| format!("tier {tier}"));
+    format!("{tier} - {names}")
+}
+
 /// A doubt about a name, a dependency or a protection has no value of its own, so every doubt also marks the limits
 /// that it can decide.
 fn doubt_limits<'a>(objective: &str, members: &[&'a Application], doubted: &mut Doubted<'a>) {
     let Application { rto, rpo, .. } = members[0];
     for (kind, limit, unrelated) in [("rto", rto, [Role::Rpo, Role::Lag]), ("rpo", rpo, [Role::Rto, Role::Recovery])] {
-        let mut suspects = members.iter().flat_map(|one| &one.suspects);
-        if let Some(suspect) = suspects.find(|suspect| !unrelated.contains(&suspect.role))
-            && limit.is_some()
-        {
+        let suspects = members.iter().flat_map(|one| &one.suspects);
+        for suspect in suspects.filter(|suspect| limit.is_some() && !unrelated.contains(&suspect.role)) {
             // An entry with both targets is read as two objectives.
             let name = if rto.is_some() && rpo.is_some() { &format!("{objective} ({kind})") } else { objective };
-            doubted.insert(format!("objectives.{name}.{kind}.at_most"), suspect);
+            doubted.entry(format!("objectives.{name}.{kind}.at_most")).or_default().insert(&suspect.doubt);
         }
     }
 }

@@ -1,0 +1,46 @@
+//! How messages tell the user to make a choice: with an option of the command, or with a control of the page.
+
+/// Each is the part of a message that says what to do.
+pub(super) struct Hints {
+    pub give_role: &'static str,
+    pub choose_column: &'static str,
+    pub name_columns: &'static str,
+    pub exchange_columns: &'static str,
+    pub add_sheets: &'static str,
+    pub keep_one_sheet: &'static str,
+    pub choose_sheets: &'static str,
+    pub only_dependencies: &'static str,
+    pub own_entries: &'static str,
+    pub no_entry_warning: &'static str,
+    pub no_entry_comment: &'static str,
+}
+
+pub(super) const COMMAND: Hints = Hints {
+    give_role: "`--column ROLE=NAME` gives one a role",
+    choose_column: "choose one with `--column ROLE=NAME`, or rename one",
+    name_columns: "name the columns, as in `--column name=System --column rto=Deadline`",
+    exchange_columns: "exchange them with `--column caller=NAME --column callee=NAME`",
+    add_sheets: "`--sheet NAME`, which can be repeated, chooses them",
+    keep_one_sheet: "`--sheet NAME` reads only one",
+    choose_sheets: "choose with `--sheet NAME`, and repeat it to join several",
+    only_dependencies: "beside Terraform or Kubernetes files, a table gives only dependencies; name its columns with \
+        `--column caller=NAME --column callee=NAME`, or import it alone",
+    own_entries: "a hadr 0.1 scenario states its own entry points; leave out `--entry`",
+    no_entry_warning: "no public entry point was found (name one with `--entry`), so users are assumed to enter",
+    no_entry_comment: "no public entry point was found; `hadr import --entry` names one",
+};
+
+pub(super) const PAGE: Hints = Hints {
+    give_role: "to use one, choose what it is “read as”",
+    choose_column: "set all but one to “not read”",
+    name_columns: "choose what each column is “read as”",
+    exchange_columns: "exchange “Caller” and “Callee” under “read as”",
+    add_sheets: "to use one, select it under “Sheets to read”",
+    keep_one_sheet: "to leave one out, clear it under “Sheets to read”",
+    choose_sheets: "select one or more under “Sheets to read”",
+    only_dependencies: "beside Terraform or Kubernetes files, a table gives only dependencies; read its columns as \
+        “Caller” and “Callee”, or import it alone",
+    own_entries: "a hadr 0.1 scenario states its own entry points; clear “Where users enter”",
+    no_entry_warning: "no public entry point was found (name one under “Where users enter”), so users are assumed to enter",
+    no_entry_comment: "no public entry point was found",
+};

@@ -1,0 +1,112 @@
+//! Tells whether an application has a recovery site, and whether its backups leave its own site.
+//!
+//! The scenario has one production site, so this only compares names. What remains open is a doubt.
+
+use super::joining::Source;
+use super::remarks::{is_denial, is_unknown};
+use super::roles::{Role, is_among};
+use super::sheet::{Sheet, Suspect};
+use crate::cells::headings::words;
+use hadr_core::ordering::CollectTree;
+use std::collections::{BTreeSet, HashMap};
+
+const OWN_SITE: &str = "local locally onsite onprem onpremise onpremises same";
+
+/// The words of a site's name. Empty if none is stated.
+pub(super) type Name = BTreeSet<String>;
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct Sites {
+    pub has_recovery_site: bool,
+    pub has_offsite_backups: bool,
+    /// Whether the list puts the backups in one of the two sites of the scenario.
+    pub is_backup_site_stated: bool,
+}
+
+/// Where a cell puts something, relative to the site of its application.
+#[derive(Clone, Copy, PartialEq)]
+enum Place {
+    Unstated,
+    /// Or nowhere.
+    Own,
+    /// `London NAS` beside `London`.
+    PerhapsOwn,
+    Other,
+}
+
+/// The primary site of most rows, which `prod` stands for. The first wins a tie.
+pub(super) fn main_site(sheets: &[Sheet]) -> Name {
+    let rows = sheets.iter().flat_map(|sheet| sheet.rows.iter().map(move |row| (sheet, row)));
+    let names: Vec<Name> = rows.map(|row| name(row, Role::Site)).filter(|name| !name.is_empty()).collect();
+    let mut counts: HashMap<&Name, usize> = HashMap::new();
+    for name in &names {
+        *counts.entry(name).or_default() += 1;
+    }
+    names.iter().rev().max_by_key(|name| counts[*name]).cloned().unwrap_or_default()
+}
+
+/// `source` gives the row that states a role.
+pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_replicated: bool) -> (Sites, Vec<Suspect>) {
+    let mut suspects = Vec::new();
+    let mut doubt = |role, problem: &str| {
+        let (sheet, row) = source(role);
+        suspects.extend(sheet.columns.first(role).map(|_| sheet.suspect(row, role, problem)));
+    };
+    let named = |role| name(source(role), role);
+    let stated = named(Role::Site);
+    let own = if stated.is_empty() { main } else { &stated };
+    if own != main {
+        doubt(Role::Site, "is another primary site, but is simulated as `prod`");
+    }
+    let recovery = place(source(Role::RecoverySite), Role::RecoverySite, own);
+    match recovery {
+        Place::Unstated => doubt(Role::RecoverySite, "names no site, but `dr` is assumed"),
+        Place::Own if is_replicated => doubt(Role::RecoverySite, "leaves the replica in the primary site"),
+        Place::PerhapsOwn => doubt(Role::RecoverySite, "is taken for the primary site"),
+        Place::Own | Place::Other => {}
+    }
+    let backup = place(source(Role::BackupSite), Role::BackupSite, own);
+    // As in `London and Leeds`.
+    let is_in_recovery_site = recovery == Place::Other && named(Role::RecoverySite).is_subset(&named(Role::BackupSite));
+    if backup == Place::PerhapsOwn && !is_in_recovery_site {
+        doubt(Role::BackupSite, "is taken for the primary site");
+    }
+    let has_recovery_site = matches!(recovery, Place::Unstated | Place::Other);
+    let has_offsite_backups = match backup {
+        Place::Unstated => has_recovery_site,
+        Place::Own | Place::PerhapsOwn => is_in_recovery_site,
+        Place::Other => true,
+    };
+    let is_backup_site_stated = is_in_recovery_site || backup == Place::Own;
+    (Sites { has_recovery_site, has_offsite_backups, is_backup_site_stated }, suspects)
+}
+
+fn place((sheet, row): Source, role: Role, own: &Name) -> Place {
+    let text = sheet.text(row, role);
+    let name = name((sheet, row), role);
+    let is_own_word = |word: &String| is_among(word, OWN_SITE) || is_among(word, "primary production prod no not none");
+    if is_unknown(text) {
+        Place::Unstated
+    } else if is_denial(text) || name == *own || name.iter().all(|word| is_own_word(word) || word == "site") {
+        Place::Own
+    } else if name.iter().any(is_own_word) || !own.is_empty() && (own.is_subset(&name) || name.is_subset(own)) {
+        Place::PerhapsOwn
+    } else {
+        Place::Other
+    }
+}
+
+/// `DC-1` is `dc1`, and `On site` is `onsite`.
+fn name((sheet, row): Source, role: Role) -> Name {
+    let text = sheet.cell(row, role).map_or("", |cell| cell.text);
+    let mut parts: Vec<String> = Vec::new();
+    for word in words(&text.to_lowercase()) {
+        match parts.last_mut() {
+            Some(last) if word.starts_with(char::is_numeric) || is_among(&format!("{last}{word}"), OWN_SITE) => {
+                *last += &word
+            }
+            _ => parts.push(word),
+        }
+    }
+    parts.into_iter().collect_tree()
+}

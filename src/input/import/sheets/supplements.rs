@@ -1,0 +1,71 @@
+//! Finds the columns of sites and of the failover time. What is unclear in them is a doubt, never a mistake.
+
+use super::columns::Choices;
+use super::names::key;
+use super::roles::{FACTS, Role, is_among, significant_words};
+use super::sheet::Sheet;
+use crate::import::warnings::Warnings;
+use hadr_core::spelling::folded;
+use std::collections::HashMap;
+
+pub(super) const DOUBTFUL: &str = "these cells put verdicts in doubt";
+
+const PLACES: &str = "site location datacenter datacentre center centre dc region";
+/// A header has a word of each list, and no other words than these, `EXTRAS` and `FACTS`.
+const HEADERS: [(Role, &[&str]); 7] = [
+    (Role::Failover, &["failover switchover", "time duration"]),
+    (Role::Site, &["primary production prod main home hosting active", PLACES]),
+    (Role::Site, &[PLACES]),
+    (Role::RecoverySite, &["dr disaster recovery secondary standby failover alternate", PLACES]),
+    (Role::BackupSite, &["offsite", "offsite backup backups copy location"]),
+    (Role::BackupSite, &["backup backups", PLACES]),
+    (Role::BackupSite, &["backup backups", "target destination repository stored"]),
+];
+const EXTRAS: &str = "data storage name to at";
+
+pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
+    for (role, lists) in HEADERS {
+        let mut columns = choices.columns(role, &sheet.header);
+        if !choices.has(role) {
+            columns.extend((0..sheet.header.len()).filter(|column| fits(&sheet.header[*column], lists)));
+            columns.retain(|column| choices.names.iter().all(|(_, name)| sheet.header[*column] != *name));
+        }
+        if let Some(column) = columns.into_iter().find(|column| !sheet.columns.is_read(*column))
+            && sheet.columns.first(role).is_none()
+        {
+            sheet.columns.add(role, column);
+        }
+    }
+}
+
+fn fits(header: &str, lists: &[&str]) -> bool {
+    let words = significant_words(&header.replace("ff-site", "ffsite"));
+    lists.iter().all(|list| words.iter().any(|word| is_among(word, list)))
+        && words.iter().all(|word| lists.iter().chain(&[EXTRAS, FACTS]).any(|list| is_among(word, list)))
+}
+
+/// Empties the cells that cannot be read, or that differ from an earlier row of their application.
+pub(super) fn doubt_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
+    let mut firsts = HashMap::new();
+    for sheet in sheets {
+        for column in 0..sheet.header.len() {
+            let Some(role) = sheet.columns.role_of(column).filter(|role| role.is_supplement()) else { continue };
+            for position in 0..sheet.rows.len() {
+                let row = &sheet.rows[position];
+                let text = folded(sheet.text(row, role));
+                if text.is_empty() {
+                    continue;
+                }
+                let first = firsts.entry((key(sheet.text(row, Role::Name)), role.word())).or_insert(text.clone());
+                let time = sheet.cell(row, role).filter(|_| role == Role::Failover);
+                let unreadable = time.and_then(|mut cell| cell.duration().err());
+                if let Some(problem) = unreadable.or((*first != text).then_some("differs from an earlier row")) {
+                    let suspect = sheet.suspect(row, role, problem);
+                    warnings.add(DOUBTFUL, &suspect.doubt);
+                    sheet.rows[position].set(column, "");
+                    sheet.rows[position].suspects.push(suspect);
+                }
+            }
+        }
+    }
+}

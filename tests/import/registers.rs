@@ -1,0 +1,114 @@
+//! Lists that state sites, the mode of a replication, and the time of a failover.
+
+use super::support::{assert_entry, model, recovery, sheet, study};
+use crate::support::{assert_omits, assert_says, hadr_in, temp_dir};
+use hadr::import::{Imported, Options};
+use hadr::results::Held;
+
+/// The paths of the limits that are in doubt, each with its reason.
+fn doubts(imported: &Imported) -> Vec<String> {
+    let model = model(imported);
+    assert_omits(&model.warnings().to_string(), &["marked as guessed"]);
+    let limits = model.design().guessed().filter(|guess| guess.path.starts_with("objectives."));
+    limits.map(|guess| format!("{}: {}", guess.path, guess.source)).collect()
+}
+
+#[test]
+fn only_what_leaves_the_site_survives_it() {
+    let header = "Application,RTO,RPO,Backup frequency,Primary Site,DR Site,Backup Location,Replication";
+    // Whether it recovers, keeps its data, and is in doubt.
+    for (cells, expected) in [
+        ("London,Leeds,Leeds", [true, true, false]),
+        ("London,Leeds,AWS S3", [true, true, false]),
+        ("London,Leeds,London and Leeds", [true, true, false]),
+        ("London DC1,London DC2,London DC2", [true, true, false]),
+        ("London,Leeds,london ", [false, false, false]),
+        ("DC1,DC2,DC-1", [false, false, false]),
+        (",Leeds,On-site", [false, false, false]),
+        ("London,Leeds,London NAS", [false, false, true]),
+        ("London,None,London", [false, false, false]),
+        ("London,No,", [false, false, false]),
+        ("London,-,Leeds", [false, true, false]),
+        ("London,TBD,", [true, true, true]),
+        ("London,Leeds,London,Sync", [true, true, false]),
+        ("London,London,London,Sync", [false, false, true]),
+        ("London,None,London,Yes", [false, false, true]),
+    ] {
+        let imported = sheet(&format!("{header}\npay,2 days,2 days,daily,{cells}"));
+        let report = study(&imported, "");
+        let is_met = |name| report.objectives.iter().find(|one| one.name == name).unwrap().verdict == Held::Met;
+        let found = [is_met("no tier - pay (rto)"), is_met("no tier - pay (rpo)"), !doubts(&imported).is_empty()];
+        assert_eq!(found, expected, "{cells}");
+    }
+}
+
+#[test]
+fn another_primary_site_is_a_doubt_of_all_that_need_it() {
+    let list = "Name,RTO,Site,Needs\nshop 2.0,2 days,London,erp\nerp,,London,db\ndb,,Leeds\nhr,3 days,London";
+    let imported = sheet(list);
+    let cell = "`Leeds` under `Site` (`a.csv`, line 4) is another primary site";
+    assert_eq!(doubts(&imported).len(), 1);
+    assert_says(&doubts(&imported)[0], &["no tier - shop 2.0", cell]);
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), imported.scenario).unwrap();
+    assert_says(&hadr_in(directory.path(), "run s.yaml -P study.year.trials=2").exits(0).stdout, &[cell]);
+}
+
+#[test]
+fn the_mode_of_a_replication_decides_the_loss_and_the_work() {
+    // The storage is ready after 90 min. In minutes: the loss, and the work that follows.
+    for (cells, loss, work) in [
+        ("Sync,10 min", 0.0, 10.0),
+        ("Synchronous replication,10 min", 0.0, 10.0),
+        ("Async (5 min),20 min", 5.0, 20.0),
+        ("Sync every 4 h,20 min", 240.0, 20.0),
+        ("Yes,20 min", 60.0, 20.0),
+        ("No,", 1440.0, 180.0),
+        ("None,n/a", 1440.0, 180.0),
+    ] {
+        let header = "Name,RPO,Backup frequency,Restore time,Replication,Failover time";
+        let imported = sheet(&format!("{header}\na,1 h,daily,3 h,{cells}\nb,,,,Async,1 min"));
+        assert!(doubts(&imported).is_empty(), "{cells}");
+        let report = study(&imported, "");
+        assert_eq!((report.objectives[0].value / 60.0).round(), loss, "{cells}");
+        // A start takes 3 min, and the team reacts in 5.
+        let waiting = recovery(&report, "disaster prod", "a users") / 60.0 - work;
+        assert!((90.0..99.0).contains(&waiting), "{cells}: {waiting}");
+    }
+}
+
+#[test]
+fn an_unclear_site_or_failover_time_is_a_doubt_and_no_mistake() {
+    for (list, doubt) in [
+        ("Name,RTO,Lag,Failover time\na,1 h,1 s,quick", "`quick` under `Failover time`"),
+        ("Name,RTO,Failover time\na,1 h,5 min", "no replication is stated"),
+        ("Name,RTO,Site\na,1 h,York\na,1 h,Hull", "`Hull` under `Site` (`a.csv`, line 3) differs"),
+        ("Name,RTO,Replication\na,1 h,Semi-sync\nb,,Sync", "`Semi-sync` under `Replication`"),
+        ("Name,RTO,Replication,Lag\na,1 h,No,1 s\nb,,Sync", "contradicts its row"),
+    ] {
+        assert_says(&doubts(&sheet(list)).concat(), &[doubt]);
+    }
+    assert_entry(&sheet("Name,Lag,Target failover time\na,1 s,5 min"), "a", &["promotion: 4 h"]);
+}
+
+#[test]
+fn the_page_is_told_of_no_option() {
+    for (name, text) in [
+        ("a.csv", "Name,RTO,Owner\na,1 h,Kim"),
+        ("a.csv", "Name,RTO,Lag\na,1 h,soon"),
+        ("a.csv", "Name,RTO (east),RTO (west)\na,1 h,2 h"),
+        ("a.csv", "Thing,Keeper,Limit\nmail,Ann,9 h"),
+        ("a.md", "# A\n|Name|RTO|\n|-|-|\n|a|1 h|\n\n# B\n|System|RPO|\n|-|-|\n|b|1 h|"),
+        (
+            "a.md",
+            "# A\n|Name|RTO|\n|-|-|\n|a|1 h|\n|b|1 h|\n\n# B\n|From|To|\n|-|-|\n|a|b|\n\n# C\n|x|y|\n|-|-|\n|1|2|",
+        ),
+    ] {
+        let import = |options: &Options| hadr_input::import::import_in_page(&[(name, text.as_bytes())], options);
+        let imported = import(&Options::default()).unwrap_or_else(|refused| {
+            assert_omits(&format!("{} {:?}", refused.error, refused.losses), &["--", "hadr import"]);
+            import(&refused.remedy.expect(text)).ok().expect(text)
+        });
+        assert_omits(&imported.scenario, &["--"]);
+    }
+}
