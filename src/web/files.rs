@@ -1,8 +1,9 @@
 //! Recognizes the files that a user opens, and imports those of other programs.
 
-use hadr::import::{Options, import_with};
+use hadr::import::Options;
 use hadr::results::FormatVersion;
 use hadr::{Model, legacy};
+use hadr_input::import::{Refused, import_in_page};
 use serde::Deserialize;
 use serde_json::json;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -69,11 +70,15 @@ impl Import {
         options.entries = choices.entries;
         options.bandwidth = choices.bandwidth;
         let files: Vec<(&str, &[u8])> = self.files.iter().map(|(name, bytes)| (&**name, &**bytes)).collect();
-        let mut answer = match import_with(&files, &options) {
+        let mut answer = match import_in_page(&files, &options) {
             Ok(done) => {
                 json!({"scenario": done.scenario, "notes": done.notes, "warnings": done.warnings})
             }
-            Err(error) => json!({"error": error.to_string()}),
+            Err(refused) => {
+                let Refused { error, remedy, losses } = *refused;
+                let remedy = remedy.map(|options| json!({"sheets": options.sheets, "columns": options.columns}));
+                json!({"error": error.to_string(), "remedy": remedy, "losses": losses})
+            }
         };
         answer["survey"] = hadr_input::import::survey(&files, &options);
         answer.to_string()

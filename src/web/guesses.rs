@@ -16,20 +16,26 @@ pub(crate) fn list(design: &Design) -> Vec<Value> {
     let mut by_location = BTreeMap::new();
     for guess in design.guessed() {
         let location = design.locate(&guess.path);
-        let heir = (location.path != guess.path).then(|| terms::parameter(&guess.path));
-        by_location.entry((location.line, location.path)).or_insert((&guess.value, Vec::new())).1.extend(heir);
+        let is_inherited = location.path != guess.path;
+        let heir = is_inherited.then(|| json!({"path": guess.path, "label": terms::parameter(&guess.path)}));
+        by_location.entry((location.line, location.path)).or_insert((guess, Vec::new())).1.extend(heir);
     }
     let mut guesses = Vec::new();
-    for ((line, path), (value, heirs)) in by_location {
-        guesses.push(
-            json!({"label": terms::parameter(&path), "path": path, "line": line, "value": value, "heirs": heirs}),
-        );
+    for ((line, path), (guess, heirs)) in by_location {
+        guesses.push(json!({
+            "label": terms::parameter(&path),
+            "path": path,
+            "line": line,
+            "value": guess.value,
+            "reason": terms::guess_reason(guess),
+            "heirs": heirs,
+        }));
     }
     guesses
 }
 
-/// `path` is one of `list`. All other guesses stay marked.
-pub(crate) fn settle(name: &str, text: &str, path: &str, value: &str) -> Result<String, String> {
+/// `path` is that of a guess or an heir in `list`. All other guesses stay marked.
+pub(crate) fn settle(name: &str, text: &str, path: &str, value: &str, with_heirs: bool) -> Result<String, String> {
     if hadr_scenario::is_json(name, text) {
         return Err(BY_HAND.into());
     } else if value.trim().is_empty() {
@@ -37,28 +43,68 @@ pub(crate) fn settle(name: &str, text: &str, path: &str, value: &str) -> Result<
     }
     let mut source = Source::new(name, text);
     let before = baseline(&source)?;
-    let (settled, others): (Vec<_>, Vec<_>) =
-        before.guessed().partition(|guess| before.locate(&guess.path).path == path);
-    if settled.first().ok_or(BY_HAND)?.value != value {
-        let setting = Setting { path: path.into(), value: value.into() };
-        // Written into the text, `1,000` would be two entries, so the value is first read on its own.
-        let changed = hadr::Model::parse_with(name, text.as_bytes(), std::slice::from_ref(&setting));
-        let changed = changed.map_err(|error| match error {
-            hadr::Error::Scenario(problems) => first_error(&problems),
-            other => other.to_string(),
-        })?;
-        let wanted = scenario_digest(&changed.design().scenario);
-        let is_right =
-            |edited: &Source| baseline(edited).is_ok_and(|design| scenario_digest(&design.scenario) == wanted);
-        let quoted = Setting { value: scalar(value), ..setting.clone() };
-        source =
-            [setting, quoted].iter().filter_map(|one| source.with_setting("", one)).find(is_right).ok_or(BY_HAND)?;
+    let entry = Entry::of(&source, path);
+    let is_chosen = |other: &str| with_heirs || entry.as_ref().is_none_or(|entry| other.starts_with(&entry.prefix()));
+    let (settled, others): (Vec<_>, Vec<_>) = before
+        .guessed()
+        .partition(|guess| guess.path == path || is_chosen(&guess.path) && before.locate(&guess.path).path == path);
+    let guessed = &settled.first().ok_or(BY_HAND)?.value;
+    // A confirmed value that stayed inherited would change with its parent.
+    if guessed != value || before.locate(path).path != path {
+        source = with_value(name, source, path, value)?;
+    }
+    if guessed != value && !with_heirs {
+        for heir in heirs(&source, path)? {
+            source = with_value(name, source, &heir, guessed)?;
+        }
     }
     for guess in settled {
         source = source.without_name(&[KEY], &guess.path).unwrap_or(source);
     }
     let wanted = others.iter().map(|guess| guess.path.clone()).collect();
     Ok(with_marks(source, path, &wanted).ok_or(BY_HAND)?.into_text())
+}
+
+/// The entry of a section in which a path lies. Its name may have dots.
+struct Entry<'p> {
+    section: &'p str,
+    name: String,
+}
+
+impl<'p> Entry<'p> {
+    fn of(source: &Source, path: &'p str) -> Option<Self> {
+        let (section, _) = path.split_once('.')?;
+        let entries = source.names(&[section]).into_iter().map(|name| Self { section, name });
+        entries.filter(|entry| path.starts_with(&entry.prefix())).max_by_key(|entry| entry.name.len())
+    }
+
+    fn prefix(&self) -> String {
+        format!("{}.{}.", self.section, self.name)
+    }
+}
+
+/// The paths that inherit the value at a path, whether they are guessed or not.
+fn heirs(source: &Source, path: &str) -> Result<Vec<String>, String> {
+    let Some(entry) = Entry::of(source, path) else { return Ok(Vec::new()) };
+    let design = baseline(source)?;
+    let key = &path[entry.prefix().len()..];
+    let paths = source.names(&[entry.section]).into_iter().map(|name| format!("{}.{name}.{key}", entry.section));
+    Ok(paths.filter(|other| other != path && design.locate(other).path == path).collect())
+}
+
+fn with_value(name: &str, source: Source, path: &str, value: &str) -> Result<Source, String> {
+    let setting = Setting { path: path.into(), value: value.into() };
+    let quoted = Setting { value: scalar(value), ..setting.clone() };
+    let edits = [&setting, &quoted].map(|one| source.with_setting("", one));
+    // Written into the text, `1,000` would be two entries, so the value is first read on its own.
+    let changed = hadr::Model::parse_with(name, source.into_text().as_bytes(), &[setting]);
+    let changed = changed.map_err(|error| match error {
+        hadr::Error::Scenario(problems) => first_error(&problems),
+        other => other.to_string(),
+    })?;
+    let wanted = scenario_digest(&changed.design().scenario);
+    let is_right = |edited: &Source| baseline(edited).is_ok_and(|design| scenario_digest(&design.scenario) == wanted);
+    Ok(edits.into_iter().flatten().find(is_right).ok_or(BY_HAND)?)
 }
 
 /// Corrects the marks of one entry after another, beginning at `first`, since each passes them on to those `like` it.
@@ -72,11 +118,9 @@ fn with_marks(mut source: Source, first: &str, wanted: &BTreeSet<String>) -> Opt
         if !corrected.insert(wrong.clone()) {
             return None;
         }
-        let (section, rest) = wrong.split_once('.')?;
-        let entries = source.names(&[section]).into_iter();
-        let entry = entries.filter(|entry| rest.starts_with(&format!("{entry}."))).max_by_key(String::len)?;
-        let prefix = format!("{section}.{entry}.");
-        let list = [section, &entry, KEY];
+        let entry = Entry::of(&source, wrong)?;
+        let prefix = entry.prefix();
+        let list = [entry.section, &entry.name, KEY];
         let marks: Vec<String> = wanted.iter().filter_map(|path| path.strip_prefix(&prefix)).map(scalar).collect();
         source = source.with_aliases_written_out(&list);
         // Removing one name keeps the reasons of the others.

@@ -104,7 +104,7 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
   await assertFits(page);
   await press(page, "Simulate");
   // 15 + 45 + 30 + 3 + 5 + 180 minutes.
-  await shows(verdicts(page), /FAILtier 1 \(rto\)recovery time 4\.6 h/);
+  await shows(verdicts(page), /FAILtier 1 - erp, crm \(rto\)recovery time 4\.6 h/);
   await assertFits(page);
 
   await press(page, "Review the guesses");
@@ -126,6 +126,11 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
   await shows(verdicts(page), "1 of 6 objectives missed");
   assert.equal(await scenarioText(page), unfixed);
   await press(page, "Redo");
+  const fixedLine = await page.locator(".cm-activeLine").innerText();
+  assert.ok(!unfixed.split("\n").includes(fixedLine), fixedLine);
+  await page.keyboard.press("Control+z");
+  assert.equal(await scenarioText(page), unfixed);
+  await page.keyboard.press("Control+y");
   await shows(verdicts(page), "6 of 6 objectives met");
   assert.match(hadr("run", await download(page, "Scenario")), /6 of 6 objectives met/);
 
@@ -171,11 +176,63 @@ pageTest("settling a guess leaves the other guesses marked", async (page) => {
   const scenario = SHOP.replace("needs: database", "guessed: [instances]").replace("users:", heirs);
   await open(page, "shop.yaml", `${scenario}guessed: [users.customers.count]\n`);
   await press(page, "Guesses 3");
+  await page.getByLabel(/What to set with web/).selectOption("Set all 2 that share this value");
   await settle(page, /web/, "4");
   await shows(page.locator(".guesses"), /2 values are guesses.*api.*customers/);
   await settle(page, /customers/, "6000");
   await shows(page.locator(".guesses"), /1 value is a guess.*api/);
   assert.match(await scenarioText(page), /instances: 3, guessed: \[instances\].*count: 6000/s);
+});
+
+pageTest("one application's guess is set alone", async (page) => {
+  await open(page, "list.csv", "Name,RPO\npay,30 h\nfiles,31 h\nwiki,32 h\nmail,33 h\n");
+  await press(page, "Simulate");
+  await verdicts(page).waitFor();
+  await press(page, "Review the guesses");
+  await shows(page.locator(".guess").first(), /^pay offsite.*Affects/);
+  await page.getByLabel("What to set with pay offsite every").selectOption("Set only wiki offsite every");
+  await settle(page, /pay offsite every/, "6 h");
+  await shows(page.locator(".guesses"), "Shared with 2 more");
+  await settle(page, /pay offsite every/, "12 h");
+  await page.getByRole("textbox", { name: "files offsite every" }).waitFor();
+  await press(page, "Verdicts");
+  for (const [name, hours] of Object.entries({ pay: 12, files: 24, wiki: 6, mail: 24 })) {
+    await shows(verdicts(page), `${name}data loss ${hours} h`);
+  }
+});
+
+pageTest("a faulty list can be imported in part, and its doubts name their cells", async (page) => {
+  await open(page, "list.csv", "Name,RTO,Site,Lag\npay,24,York,1 s\nwiki,1 h,Hull,vendor\n");
+  await shows(page.locator(".account"), "This drops all 2 values under `Lag`");
+  assert.doesNotMatch(await page.locator("#app").innerText(), /--|hadr import/);
+  await press(page, "Import without these");
+  await shows(page.locator(".account"), "Warnings");
+  await press(page, "Simulate");
+  await shows(verdicts(page), /Hull. under .Site.*line 3.*recovery time target unknown/);
+  assert.doesNotMatch(await verdicts(page).innerText(), /--/);
+  await press(page, "Review the guesses");
+  await shows(page.locator(".guesses"), /Check first: `Hull` under `Site`.*line 3/);
+});
+
+pageTest("links follow their lines while the text has errors", async (page) => {
+  await open(page, "shop.yaml", SHOP);
+  await shows(verdicts(page), "125%");
+  assert.doesNotMatch((await page.locator(".objectives").textContent()) ?? "", /line \d/);
+  await editor(page).press("Control+Home");
+  await page.keyboard.insertText("# One\n# Two\nunknown: 1\n");
+  await shows(page.getByRole("alert"), "unknown");
+  await press(page, "services.web.capacity_each");
+  await shows(page.locator(".cm-activeLine"), "web: {instances: 4");
+});
+
+pageTest("close RTOs share a label, the legend fits, and a tab counts misses", async (page) => {
+  writeFileSync(`${SCRATCH}/close.csv`, "Name,RTO\npay,60 min\nfiles,61 min\n");
+  const variant = "what_if: {larger: {people: {team: {count: 3}}}}\n";
+  await open(page, "close.yaml", hadr("import", `${SCRATCH}/close.csv`) + variant);
+  await shows(page.locator(".tabs"), "baseline2 missed");
+  await press(page, "Watch the worst case");
+  await shows(page.locator(".slider text"), "2 RTOs, 2 ✕");
+  assert.ok(await page.locator(".legend").evaluate((node) => node.scrollWidth <= node.clientWidth));
 });
 
 pageTest("the views follow an edit, and an error is marked where it is", async (page) => {
@@ -216,6 +273,9 @@ pageTest("keys are completed and described", async (page) => {
   }
   await page.keyboard.type("5 users, failover: patr");
   await page.getByRole("option", { name: "patroni", exact: true }).waitFor();
+  await retype(page, "hadr: 1\nservices:\n  records: {instances: 2}\n  portal:\n    needs: rec");
+  await page.keyboard.press("Control+Space");
+  await page.getByRole("option", { name: /^records/ }).waitFor();
 });
 
 pageTest("unsaved text survives a reload and another file", async (page) => {
@@ -231,7 +291,8 @@ pageTest("unsaved text survives a reload and another file", async (page) => {
   await editor(page).dispatchEvent("drop", { dataTransfer });
   await shows(verdicts(page), "125%");
   await retype(page, "hadr: 1\nanother");
-  await press(page, "Open…");
+  await press(page, /^hadr$/);
+  await shows(page.locator(".start"), /Last edit: another.*Last edit: unfinished/);
   await assertFits(page);
   await page.locator(".draft .choice").nth(1).click();
   assert.equal(await scenarioText(page), "hadr: 1\nunfinished");

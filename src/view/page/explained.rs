@@ -4,11 +4,11 @@
 
 use crate::format::markup::Backticks;
 use crate::format::terms;
-use crate::objective::conditions::Conditions;
+use crate::objective::conditions::{Conditions, doubt};
 use crate::objective::summary::{Judgment, Summary};
 use crate::objective::verdicts::sentence;
 use crate::objective::{explanation, objectives, reason, reason_lines};
-use hadr_results::objective::condition::{VerdictCondition, clauses};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::reason::Reason;
 use hadr_results::studies::explanation::Explanation;
 use hadr_results::{Report, Verdict};
@@ -83,14 +83,30 @@ impl Writer<'_> {
         })
     }
 
-    /// Guesses share a sentence.
+    /// Doubts come first. Guesses share a sentence, and the page lists them with their values.
     fn conditions(&mut self, verdict: &Verdict) -> Vec<Value> {
-        let all: Vec<&VerdictCondition> = self.report.conditions(verdict).unwrap_or_default().iter().collect();
+        let report = self.report;
+        let all = report.conditions(verdict).unwrap_or_default().iter();
+        let (doubts, others): (Vec<&VerdictCondition>, Vec<_>) = all.partition(|one| doubt(report, one).is_some());
         let mut conditions = Vec::new();
-        for group in all.chunk_by(|a, b| a.is_guess() && b.is_guess()) {
-            let sentences: Vec<String> = clauses(group).iter().map(|clause| sentence(clause)).collect();
+        for group in doubts.chunks(1).chain(others.chunk_by(|a, b| a.is_guess() && b.is_guess())) {
+            let text = if let Some(doubt) = doubt(report, group[0]) {
+                sentence(doubt)
+            } else if !group[0].is_guess() {
+                sentence(&group[0].clause())
+            } else if group.iter().any(|guess| guess.is_decisive()) {
+                "The verdict rests on what is guessed here:".into()
+            } else {
+                "The stated values alone exceed the limit, but the result includes what is guessed here:".into()
+            };
             let paths: Vec<String> = group.iter().map(|condition| condition.key.clone()).collect();
-            conditions.push(json!({"text": self.backticks.to_quotes(&sentences.join(" ")), "paths": paths}));
+            let mut values = Vec::new();
+            for condition in group {
+                if let ConditionKind::Guessed { value, .. } = &condition.kind {
+                    values.push(value);
+                }
+            }
+            conditions.push(json!({"text": self.backticks.to_quotes(&text), "paths": paths, "values": values}));
             self.paths.extend(paths);
         }
         conditions

@@ -1,6 +1,6 @@
 // Keeps edited scenarios in the browser. Each has its own entry, so that opening a file never replaces another.
 
-/** @typedef {{id: string, name: string, text: string, time: number}} Draft */
+/** @typedef {{id: string, name: string, text: string, time: number, editedLine?: string}} Draft */
 
 const PREFIX = "hadr.draft.";
 
@@ -28,6 +28,8 @@ export function newDraft(name, text) {
 export function keepDraft(earlier, text) {
   const known = findDraft(earlier.id);
   const draft = newDraft(earlier.name, text);
+  const oldLines = new Set(earlier.text.split(/\r?\n/));
+  draft.editedLine = text.split("\n").find((line) => line.trim() && !oldLines.has(line)) ?? earlier.editedLine;
   if (!known || known.text === earlier.text) draft.id = earlier.id;
   unstored.set(draft.id, draft);
   withStorage((storage) => {

@@ -12,8 +12,10 @@ import { classHighlighter } from "@lezer/highlight";
 import { element, setText } from "../../view/page/player/dom.js";
 import { describeKey, keyHelp } from "./keys.js";
 
+/** @import {ChangeDesc, StateCommand, Text} from "@codemirror/state" */
 /** @import {Hunk} from "../../view/page/player/types.js" */
 /** @import {Problem, Schema} from "./types.js" */
+/** @typedef {{doc: Text, edits: number}} Version A text, and the number of edits that led to it. */
 
 const HINT = "Ctrl+Space lists the keys that fit, and F8 goes to the next problem.";
 
@@ -24,6 +26,8 @@ export class Editor {
    */
   constructor(text, onChange) {
     this.help = element("p", "key-help dim", HINT);
+    /** @type {ChangeDesc[]} */
+    this.edits = [];
     // An import begins with a screen of comments, which the user has just read as warnings.
     const lines = text.replaceAll("\r\n", "\n");
     const anchor = Math.max(0, lines.search(/^[^#\n]/m));
@@ -36,8 +40,10 @@ export class Editor {
         [lineNumbers(), lintGutter(), highlightActiveLine(), EditorView.lineWrapping],
         keymap.of([...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap, ...searchKeymap, ...lintKeymap]),
         EditorView.contentAttributes.of({ "aria-label": "Scenario" }),
-        EditorView.updateListener.of(({ docChanged }) => {
-          if (docChanged) onChange();
+        EditorView.updateListener.of(({ docChanged, changes }) => {
+          if (!docChanged) return;
+          this.edits.push(changes.desc);
+          onChange();
         }),
       ],
     });
@@ -45,6 +51,11 @@ export class Editor {
 
   get text() {
     return this.view.state.doc.toString();
+  }
+
+  /** @returns {Version} */
+  get version() {
+    return { doc: this.view.state.doc, edits: this.edits.length };
   }
 
   /** @param {Schema} schema */
@@ -61,11 +72,16 @@ export class Editor {
     this.view.dispatch(setDiagnostics(this.view.state, diagnostics));
   }
 
-  /** @param {number} number */
-  showLine(number) {
-    const { doc } = this.view.state;
+  /**
+   * Goes to where a line of an earlier version is now.
+   * @param {number} number
+   * @param {Version} version
+   */
+  showLine(number, { doc, edits }) {
     const line = doc.line(Math.min(number, doc.lines));
-    this.view.dispatch(cursorAt(line.to - line.text.trimStart().length));
+    let position = line.to - line.text.trimStart().length;
+    for (const edit of this.edits.slice(edits)) position = edit.mapPos(position, 1);
+    this.view.dispatch(cursorAt(position));
     this.view.focus();
   }
 
@@ -74,14 +90,10 @@ export class Editor {
    * @param {string} text
    */
   replace(text) {
-    const old = this.text;
-    let from = 0;
-    while (from < old.length && old[from] === text[from]) from++;
-    this.view.dispatch({
-      changes: { from, to: old.length, insert: text.slice(from) },
-      annotations: isolateHistory.of("full"),
-      ...cursorAt(from),
-    });
+    const changes = difference(this.text, text);
+    // Undoing returns to the cursor before the change.
+    this.view.dispatch({ selection: { anchor: changes.from } });
+    this.view.dispatch({ changes, annotations: isolateHistory.of("full"), ...cursorAt(changes.from) });
   }
 
   /** @param {Hunk[]} diff Of the current text. */
@@ -92,12 +104,32 @@ export class Editor {
   }
 
   undo() {
-    undo(this.view);
+    this.showChange(undo);
   }
 
   redo() {
-    redo(this.view);
+    this.showChange(redo);
   }
+
+  /** @param {StateCommand} command */
+  showChange(command) {
+    const old = this.text;
+    if (command(this.view)) this.view.dispatch(cursorAt(difference(old, this.text).from));
+  }
+}
+
+/**
+ * The shortest single change from one text to another.
+ * @param {string} old
+ * @param {string} text
+ */
+function difference(old, text) {
+  const shorter = Math.min(old.length, text.length);
+  let from = 0;
+  while (from < shorter && old[from] === text[from]) from++;
+  let kept = 0;
+  while (from + kept < shorter && old.at(-1 - kept) === text.at(-1 - kept)) kept++;
+  return { from, to: old.length - kept, insert: text.slice(from, text.length - kept) };
 }
 
 /** @param {number} anchor */

@@ -4,19 +4,24 @@ import { button, element, labeled, setText } from "../../view/page/player/dom.js
 import { reasonOf } from "../../view/page/player/requests.js";
 
 /** @import {ExplainedObjective} from "../../view/page/player/types.js" */
-/** @import {Guess} from "./types.js" */
+/** @import {Guess, Key} from "./types.js" */
+/** @typedef {{form: HTMLElement, input: HTMLInputElement, scope: HTMLSelectElement, uses: HTMLElement}} Row */
 
-const ADVICE = "Enter the real value, or confirm the guess. Begin with those that a verdict rests on.";
+const ADVICE = "Enter the real value, or confirm the guess. Those that most verdicts rest on come first.";
 
 export class GuessPane {
-  /** @param {{settle: (guess: Guess, value: string) => Promise<void>, showLine: (line: number) => void}} host */
+  /**
+   * @param {object} host
+   * @param {(guess: Key, value: string, withHeirs: boolean) => Promise<void>} host.settle
+   * @param {(line: number) => void} host.showLine
+   */
   constructor(host) {
     this.host = host;
     this.title = element("h3", "overall");
     this.title.tabIndex = -1;
     this.list = element("div", "panel figured");
     this.node = element("section", "pane guesses", this.title, element("p", "dim", ADVICE), this.list);
-    /** @type {Map<string, {input: HTMLInputElement, uses: HTMLElement}>} By path. */
+    /** @type {Map<string, Row>} By path, in the order of the file. */
     this.rows = new Map();
     /** @type {ExplainedObjective[]} */
     this.objectives = [];
@@ -31,46 +36,60 @@ export class GuessPane {
     const focused = [...this.list.children].findIndex((row) => row.contains(document.activeElement));
     this.rows = new Map();
     setText(this.title, guessCount(guesses));
-    this.list.replaceChildren(...guesses.map((guess) => this.row(guess, earlier.get(guess.path)?.input)));
+    this.list.replaceChildren(...guesses.map((guess) => this.row(guess, earlier.get(guess.path))));
     this.showUses(this.objectives);
-    if (focused >= 0) ([...this.rows.values()][focused]?.input ?? this.title).focus();
+    if (focused >= 0) (this.list.children[focused]?.querySelector("input") ?? this.title).focus();
   }
 
   /** @param {ExplainedObjective[]} objectives */
   showUses(objectives) {
     this.objectives = objectives;
-    for (const [path, { uses }] of this.rows) {
+    const ranked = [];
+    for (const [path, { form, uses }] of this.rows) {
       const resting = objectives.filter(
         ({ terms, conditions }) =>
           terms.some((term) => term.path === path) || conditions.some(({ paths }) => paths.includes(path)),
       );
       setText(uses, resting.length > 0 ? `Affects ${resting.map(({ name }) => name).join(", ")}` : "");
+      ranked.push({ form, verdicts: resting.length });
     }
+    const forms = ranked.sort((a, b) => b.verdicts - a.verdicts).map(({ form }) => form);
+    if (forms.every((form, index) => form === this.list.children[index])) return;
+    const focused = document.activeElement;
+    this.list.replaceChildren(...forms);
+    if (focused instanceof HTMLElement && this.list.contains(focused)) focused.focus();
   }
 
   /**
    * @param {Guess} guess
-   * @param {HTMLInputElement} [earlier]
+   * @param {Row} [earlier]
    */
   row(guess, earlier) {
-    const { path, label, line, value, heirs } = guess;
+    const { path, label, line, value, reason, heirs } = guess;
     const input = labeled(element("input"), label);
     input.defaultValue = value;
     input.spellcheck = false;
-    if (earlier?.defaultValue === value) input.value = earlier.value;
+    if (earlier?.input.defaultValue === value) input.value = earlier.input.value;
+    const keys = [guess, ...heirs];
+    const options = keys.map((key) => new Option(`Set only ${key.label}`));
+    options.push(new Option(`Set all ${keys.length} that share this value`));
+    const scope = labeled(element("select", "", ...options), `What to set with ${label}`);
+    if (earlier?.scope.length === scope.length) scope.selectedIndex = earlier.scope.selectedIndex;
     const uses = element("small", "uses");
     const refusal = element("small", "refusal");
     refusal.ariaLive = "polite";
     const about = element("div", "", element("b", "", label), " ");
     if (line) about.append(button("plain", () => this.host.showLine(line), `line ${line}`));
-    if (heirs.length > 0) about.append(element("small", "dim", `Also sets ${heirs.join(", ")}`));
+    if (reason) about.append(element("p", "caveat", `Check first: ${reason}.`));
+    if (heirs.length > 0) about.append(element("small", "dim", `Shared with ${heirs.length} more`), scope);
     about.append(uses, refusal);
     const form = element("form", "guess", about, input, element("button", "action", "Confirm"));
     form.addEventListener("submit", (event) => {
       event.preventDefault();
-      this.host.settle(guess, input.value.trim()).catch((error) => setText(refusal, reasonOf(error)));
+      const only = keys[scope.selectedIndex];
+      this.host.settle(only ?? guess, input.value.trim(), !only).catch((error) => setText(refusal, reasonOf(error)));
     });
-    this.rows.set(path, { input, uses });
+    this.rows.set(path, { form, input, scope, uses });
     return form;
   }
 }

@@ -2,7 +2,7 @@
 
 import { button, element, labeled, setText } from "../../view/page/player/dom.js";
 import { reasonOf } from "../../view/page/player/requests.js";
-import { problemBox, screen } from "./screen.js";
+import { linkLogo, problemBox, screen } from "./screen.js";
 import { Thread } from "./thread.js";
 
 /** @import {Choices, Column, Imported, Input, Role, Survey, Table} from "./types.js" */
@@ -33,6 +33,7 @@ export class ImportScreen {
     );
     const title = `Import ${files.map(({ name }) => name).join(", ")}`;
     this.node = screen(title, bar, element("main", "pane importing", this.tables, this.account));
+    linkLogo(this.node, cancel);
     this.choose({});
   }
 
@@ -51,11 +52,21 @@ export class ImportScreen {
   }
 
   /** @param {Imported} imported */
-  show({ survey, error, scenario = "", notes = [], warnings = [] }) {
+  show({ survey, error, remedy, losses = [], scenario = "", notes = [], warnings = [] }) {
     this.scenario = scenario;
     this.accept.disabled = error !== undefined;
     setText(this.headline, error ? "This cannot be imported yet" : "Check what hadr understood");
     this.account.replaceChildren(error ? problemBox(error) : "");
+    if (error) this.account.append(element("p", "", "After you correct the file, drop it on this page again."));
+    if (remedy) {
+      const label = losses.length > 0 ? "Import without these" : "Use the likeliest sheets and columns";
+      const accept = button("action", () => this.choose(remedy), label);
+      this.account.append(
+        element("h3", "", "Or go on with this file"),
+        ...losses.map((loss) => element("p", "caveat", `This drops ${loss}.`)),
+        element("div", "actions", accept),
+      );
+    }
     if (warnings.length > 0) {
       this.account.append(element("h3", "", "Warnings"), ...warnings.map((text) => element("p", "caveat", text)));
     }
@@ -78,13 +89,12 @@ export class ImportScreen {
     const sheets = chosen.flatMap(({ sheet }) => sheet ?? []);
     const boxes = tables.flatMap(({ sheet }) => (sheet === null ? [] : this.sheetBox(sheet, sheets)));
     this.tables.replaceChildren();
-    if (boxes.length > 0)
-      this.tables.append(optionHeading("Sheets to read", "--sheet"), element("div", "sheets", ...boxes));
+    if (boxes.length > 0) this.tables.append(element("h3", "", "Sheets to read"), element("div", "sheets", ...boxes));
     const shown = chosen.length > 0 ? chosen : tables;
     this.tables.append(
-      optionHeading("What each column means", "--column"),
+      element("h3", "", "What each column means"),
       ...shown.map((table) => this.table(table, roles)),
-      optionHeading("Bandwidth between the sites", "--bandwidth"),
+      element("h3", "", "Bandwidth between the sites"),
       field("Bandwidth", this.choices.bandwidth ?? "", "unlimited, or such as 1 Gbit/s", (text) =>
         this.choose({ bandwidth: text || null }),
       ),
@@ -98,7 +108,7 @@ export class ImportScreen {
     if (!this.scenario && entries.length === 0) return;
     const choose = (/** @type {string} */ text) => this.choose({ entries: text.split(/[\s,]+/).filter(Boolean) });
     this.tables.append(
-      optionHeading("Where users enter", "--entry"),
+      element("h3", "", "Where users enter"),
       field("Entry points", entries.join(", "), "all public services", choose),
       element("pre", "panel sample", this.scenario),
     );
@@ -165,15 +175,6 @@ export class ImportScreen {
 /** @returns {Choices} */
 function noChoices() {
   return { sheets: [], columns: [], entries: [], bandwidth: null };
-}
-
-/**
- * Warnings name the options of `hadr import`, so each control shows the one that it stands for.
- * @param {string} title
- * @param {string} option
- */
-function optionHeading(title, option) {
-  return element("h3", "", title, " ", element("code", "dim", option));
 }
 
 /**

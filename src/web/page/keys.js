@@ -1,7 +1,7 @@
 // Completes and describes keys, from the JSON Schema that the engine gives.
 
 import { autocompletion } from "@codemirror/autocomplete";
-import { syntaxTree } from "@codemirror/language";
+import { ensureSyntaxTree, syntaxTree } from "@codemirror/language";
 import { hoverTooltip } from "@codemirror/view";
 import { element } from "../../view/page/player/dom.js";
 
@@ -11,6 +11,8 @@ import { element } from "../../view/page/player/dom.js";
 
 /** The indentation of a line, including the dashes of list items, and its key if it has one. */
 const BLOCK_KEY = /^([ -]*)(?:("[^"]*"|'[^']*'|[^#{[]+?):(?: |$))?/;
+/** The sections to whose entries other keys refer. */
+const NAMING = ["places", "people", "services", "users", "links", "runbooks"];
 
 /** @param {Schema} schema */
 export function keyHelp(schema) {
@@ -49,7 +51,11 @@ function complete(schema, context) {
   const isValue = /(: |- |[[,])\s*$/.test(before);
   /** @type {Map<string, Completion>} */
   const options = new Map();
-  for (const form of formsAt(schema, pathAt(state, from))) {
+  const path = pathAt(state, from);
+  const forms = formsAt(schema, path);
+  const takesName = path.length > 1 && forms.some(({ type, pattern }) => type?.includes("string") && !pattern);
+  for (const name of isValue && takesName ? names(state) : []) options.set(name.label, name);
+  for (const form of forms) {
     for (const label of isValue ? (form.enum ?? [form.const]) : []) {
       if (typeof label === "string") options.set(label, { label, info: form.description });
     }
@@ -59,6 +65,25 @@ function complete(schema, context) {
     }
   }
   return { from, options: [...options.values()], validFor: /^[\w-]*$/ };
+}
+
+/**
+ * The names that the text defines, as it writes them, each with its section.
+ * @param {EditorState} state
+ */
+function names(state) {
+  /** @type {Completion[]} */
+  const found = [];
+  const tree = ensureSyntaxTree(state, state.doc.length) ?? syntaxTree(state);
+  for (const section of tree.topNode.getChild("Document")?.getChild("BlockMapping")?.getChildren("Pair") ?? []) {
+    const detail = state.sliceDoc(section.from, section.firstChild?.to);
+    if (!NAMING.includes(detail)) continue;
+    for (const entry of ["Pair", "Item"].flatMap((kind) => section.lastChild?.getChildren(kind) ?? [])) {
+      const { from, to } = entry.getChild("Key") ?? entry;
+      found.push({ label: state.sliceDoc(from, to), detail });
+    }
+  }
+  return found;
 }
 
 /**

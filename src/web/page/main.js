@@ -12,7 +12,7 @@ import { Workbench } from "./workbench.js";
 
 /** @import {Draft} from "./drafts.js" */
 /** @import {Catalog, Input} from "./types.js" */
-/** @typedef {{node: HTMLElement, close?: () => void, save?: () => void}} Screen */
+/** @typedef {{node: HTMLElement, close?: () => void, shortcut?: (event: KeyboardEvent) => void}} Screen */
 
 class App {
   /** @param {HTMLElement} root */
@@ -26,9 +26,7 @@ class App {
     for (const type of /** @type {const} */ (["dragover", "drop"]))
       addEventListener(type, (event) => this.drag(event), true);
     addEventListener("keydown", (event) => {
-      if (event.key !== "s" || !(event.ctrlKey || event.metaKey) || !this.screen?.save) return;
-      event.preventDefault();
-      this.screen.save();
+      if ((event.ctrlKey || event.metaKey) && !event.altKey && !event.defaultPrevented) this.screen?.shortcut?.(event);
     });
     const draft = findDraft(location.hash.slice(1));
     if (draft) this.openDraft(draft);

@@ -1,6 +1,6 @@
 // The layout of the screens that come before a file is shown.
 
-import { element } from "../../view/page/player/dom.js";
+import { button, element } from "../../view/page/player/dom.js";
 
 /**
  * @param {string} title
@@ -11,6 +11,16 @@ export function screen(title, ...parts) {
   const node = element("div", "", top, ...parts);
   node.id = "screen";
   return node;
+}
+
+/**
+ * @param {HTMLElement} node A screen.
+ * @param {() => void} goHome
+ */
+export function linkLogo(node, goHome) {
+  const link = button("home", goHome, "hadr");
+  link.title = "Go to the first screen";
+  node.querySelector(".brand")?.replaceChildren(link);
 }
 
 /** @param {string} text */

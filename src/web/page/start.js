@@ -70,8 +70,13 @@ function dropZone(opener) {
  * @param {Opener} opener
  */
 function draftCard(draft, opener) {
-  const time = new Date(draft.time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
-  const about = [element("b", "", draft.name), element("span", "dim", `Kept in this browser, ${time}`)];
+  const time = new Date(draft.time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" });
+  const title = /^title: *(.+)/m.exec(draft.text)?.[1];
+  const about = [
+    element("b", "", title ? `${draft.name}: ${title}` : draft.name),
+    element("span", "dim", `Kept in this browser, ${time}`),
+  ];
+  if (draft.editedLine) about.push(element("span", "dim", "Last edit: ", element("code", "", draft.editedLine)));
   const discard = () => {
     if (!confirm(`Remove ${draft.name} from this browser? Changes that you have not saved will be lost.`)) return;
     discardDraft(draft);

@@ -8,7 +8,8 @@
 /** @typedef {{version: string, templates: Example[], scenarios: Example[], notices: string}} Catalog */
 
 /** @typedef {{from: number, to: number, severity: "error" | "warning", message: string, help: string}} Problem */
-/** @typedef {{path: string, label: string, line: number | null, value: string, heirs: string[]}} Guess */
+/** @typedef {{path: string, label: string}} Key */
+/** @typedef {Key & {line: number | null, value: string, reason: string | null, heirs: Key[]}} Guess */
 /** @typedef {{problems: Problem[], guesses: Guess[] | null}} Checked The guesses are null after an error. */
 
 /** @typedef {{key: string, input: string}} Job */
@@ -32,7 +33,9 @@
 /**
  * @typedef {object} Imported
  * @property {Survey} survey
- * @property {string} [error] In place of all that follows.
+ * @property {string} [error] In place of the scenario.
+ * @property {Partial<Choices> | null} [remedy] Choices that get past the error.
+ * @property {string[]} [losses] What they leave out.
  * @property {string} [scenario]
  * @property {string[]} [notes]
  * @property {string[]} [warnings]
@@ -50,6 +53,8 @@
  * @property {Schema[]} [anyOf]
  * @property {Schema[]} [oneOf]
  * @property {Schema[]} [allOf]
+ * @property {string | string[]} [type]
+ * @property {string} [pattern]
  * @property {unknown[]} [enum]
  * @property {unknown} [const]
  */

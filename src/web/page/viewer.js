@@ -2,6 +2,7 @@
 
 import { button, element } from "../../view/page/player/dom.js";
 import { LiveHost } from "../../view/page/player/live.js";
+import { linkLogo } from "./screen.js";
 import { WorkerTransport } from "./transport.js";
 
 /** @import {Editing} from "../../view/page/player/types.js" */
@@ -20,6 +21,7 @@ export class Viewer {
     this.transport = new WorkerTransport(name, result, onCrash);
     this.host = new LiveHost(this.node, this.transport, editing);
     this.host.frame.commands.prepend(button("save", goHome, "Open…"));
+    linkLogo(this.node, goHome);
     this.host.frame.showView("Verdicts");
   }
 

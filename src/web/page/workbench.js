@@ -9,7 +9,7 @@ import { Viewer } from "./viewer.js";
 
 /** @import {Hunk} from "../../view/page/player/types.js" */
 /** @import {Draft} from "./drafts.js" */
-/** @import {Guess} from "./types.js" */
+/** @import {Guess, Key} from "./types.js" */
 
 /** The pause in typing after which the text is checked. */
 const TYPING_MILLISECONDS = 150;
@@ -27,8 +27,8 @@ export class Workbench {
     this.guesses = new GuessPane(this);
     this.tools = new Thread("editing");
     this.timer = 0;
-    /** @type {string | undefined} The last valid text, which the views describe. */
-    this.validText = undefined;
+    /** The last valid version, which the views describe. */
+    this.described = this.editor.version;
 
     this.unkept = element("p", "caveat", "This browser does not keep your text. Save it before you close the page.");
     this.unkept.hidden = !isRefused(draft);
@@ -95,13 +95,15 @@ export class Workbench {
   }
 
   async check() {
-    const { text } = this.editor;
+    const { text, version } = this.editor;
     const checked = await this.viewer.transport.edit(text);
-    if (checked?.guesses) this.validText = text;
+    if (checked?.guesses) {
+      this.described = version;
+      this.showGuesses(checked.guesses);
+    }
     if (!checked || text !== this.editor.text) return;
     this.viewer.host.markEdited(false);
     this.editor.showProblems(checked.problems);
-    if (checked.guesses) this.showGuesses(checked.guesses);
   }
 
   /** @param {Guess[]} guesses */
@@ -122,23 +124,25 @@ export class Workbench {
   /** @param {number} line */
   showLine(line) {
     this.showEditor(true);
-    this.editor.showLine(line);
+    this.editor.showLine(line, this.described);
   }
 
   /** @param {Hunk[]} diff */
   applyFix(diff) {
-    if (this.editor.text !== this.validText) return this.viewer.host.frame.say(OUTDATED);
+    if (this.editor.text !== this.described.doc.toString()) return this.viewer.host.frame.say(OUTDATED);
+    this.showEditor(true);
     this.editor.apply(diff);
     this.offerUndo("The fix is applied.").focus();
   }
 
   /**
-   * @param {Guess} guess
+   * @param {Key} guess
    * @param {string} value
+   * @param {boolean} withHeirs
    */
-  async settle({ path, label }, value) {
+  async settle({ path, label }, value, withHeirs) {
     const { text } = this.editor;
-    const settled = await this.tools.call("settle", this.draft.name, text, path, value);
+    const settled = await this.tools.call("settle", this.draft.name, text, path, value, withHeirs);
     if (text !== this.editor.text) throw new Error(OUTDATED);
     this.editor.replace(settled);
     this.offerUndo(`Confirmed: ${label} is ${value}.`);
@@ -156,6 +160,19 @@ export class Workbench {
     const offer = button("plain", undo, "Undo");
     this.viewer.host.frame.say(text, offer);
     return offer;
+  }
+
+  /** @param {KeyboardEvent} event A key with Ctrl that the editor has not taken. */
+  shortcut(event) {
+    const { target, shiftKey } = event;
+    const key = event.key.toLowerCase();
+    // A field undoes its own typing.
+    const isTyping = target instanceof HTMLInputElement && target.value !== target.defaultValue;
+    if (key === "s") this.save();
+    else if (isTyping || !["y", "z"].includes(key)) return;
+    else if (key === "y" || shiftKey) this.editor.redo();
+    else this.editor.undo();
+    event.preventDefault();
   }
 
   save() {

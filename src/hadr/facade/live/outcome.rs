@@ -1,6 +1,6 @@
 //! What a job leaves for the page. Its large parts are JSON already, so an answer only copies them.
 
-use hadr_results::{Held, Report};
+use hadr_results::{Held, Report, ReportBuilder};
 use serde::{Deserialize, Serialize};
 
 /// The result of a job. It is serializable, so that it can leave a worker.
@@ -13,6 +13,7 @@ pub struct Outcome {
     pub(super) failures: Vec<String>,
     /// The objectives that are met, and all.
     pub(super) tally: [usize; 2],
+    pub(super) missed: usize,
     pub(super) is_overloaded: bool,
     /// Why its figures are missing or doubtful.
     pub(super) doubts: Vec<String>,
@@ -34,15 +35,20 @@ impl Outcome {
     }
 
     pub(super) fn of_failures(report: &Report) -> Self {
+        Self::with_replays(&without_lines(report))
+    }
+
+    fn with_replays(report: &Report) -> Self {
         let document = hadr_view::replay::document(report).unwrap_or_default();
         let failures = document["designs"][0]["failures"].as_array().into_iter().flatten();
-        let met = report.objectives.iter().filter(|objective| objective.verdict == Held::Met).count();
+        let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
         let unstable =
             report.unsettled.iter().map(|what| format!("do not trust these figures: {what} did not stabilize"));
         Self {
             failures: failures.filter_map(|failure| failure["caption"]["when"].as_str()).map(Into::into).collect(),
             document: Some(document.to_string()),
-            tally: [met, report.objectives.len()],
+            tally: [count(Held::Met), report.objectives.len()],
+            missed: count(Held::Missed),
             is_overloaded: document["designs"][0]["overload"].is_string(),
             doubts: report.exceeded_limits.iter().cloned().chain(unstable).chain(hadr_view::caveats(report)).collect(),
             ..Self::default()
@@ -50,12 +56,13 @@ impl Outcome {
     }
 
     pub(super) fn of_study(report: &Report) -> Self {
-        let (explanation, paths) = hadr_view::explained_verdicts(report);
+        let shown = without_lines(report);
+        let (explanation, paths) = hadr_view::explained_verdicts(&shown);
         Self {
             explanation: Some(explanation.to_string()),
             paths,
             result: Some(hadr_view::json(report)),
-            ..Self::of_failures(report)
+            ..Self::with_replays(&shown)
         }
     }
 
@@ -70,4 +77,16 @@ impl Outcome {
     pub(super) fn bytes(&self) -> usize {
         [&self.document, &self.explanation, &self.result].into_iter().flatten().map(String::len).sum()
     }
+}
+
+/// An outcome outlives an edit that only moves lines, so its texts cite none.
+fn without_lines(report: &Report) -> Report {
+    let Some(mut report) = ReportBuilder::resume(report.clone()) else { return report.clone() };
+    for key in report.reasons_mut().flat_map(|reason| reason.keys_mut()) {
+        key.line = None;
+    }
+    for finding in &mut report.findings {
+        finding.line = None;
+    }
+    report.finish()
 }

@@ -76,7 +76,8 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
 
 fn tab(variant: &str, outcome: Option<&Outcome>) -> Value {
     let (tally, is_overloaded) = outcome.map(|outcome| (outcome.tally, outcome.is_overloaded)).unzip();
-    json!({"variant": variant, "tally": tally, "is_overloaded": is_overloaded})
+    let missed = outcome.map_or(0, |outcome| outcome.missed);
+    json!({"variant": variant, "tally": tally, "missed": missed, "is_overloaded": is_overloaded})
 }
 
 fn study_reply(mut about: Value, outcome: Option<Arc<Outcome>>) -> Reply {

@@ -6,7 +6,7 @@ import { EventList, FailureList, ObjectiveList } from "./lists.js";
 import { BEFORE } from "./playback.js";
 import { Timeline } from "./timeline.js";
 
-/** @import {Target} from "./types.js" */
+/** @import {Standing, Target} from "./types.js" */
 /** @import {Axis} from "./axis.js" */
 /** @import {Playback} from "./playback.js" */
 
@@ -17,7 +17,7 @@ import { Timeline } from "./timeline.js";
  * @property {(index: number) => void} selectDesign
  */
 
-/** @typedef {{title: string, tally: [met: number, all: number] | null, is_overloaded: boolean | null}} Tab */
+/** @typedef {{title: string} & Standing} Tab */
 
 /** From end to end of the axis. */
 const PLAYING_MILLISECONDS = 20000;
@@ -90,10 +90,11 @@ export class Player {
    */
   showTabs(tabs, selected) {
     const hadFocus = this.tabs.contains(document.activeElement);
-    const nodes = tabs.map(({ title, tally, is_overloaded }, index) => {
+    const nodes = tabs.map(({ title, tally, missed, is_overloaded }, index) => {
       const node = button("", () => this.host.selectDesign(index), title);
       if (!tally) node.append(element("small", "", "…"));
-      else if (tally[1] > 0) node.append(element("small", tally[0] < tally[1] ? "unmet" : "met", tally.join("/")));
+      else if (missed > 0) node.append(element("small", "unmet", `${missed} missed`));
+      else if (tally[1] > 0) node.append(element("small", tally[0] < tally[1] ? "" : "met", `${tally.join("/")} met`));
       if (is_overloaded) node.append(element("small", "overload", "▲ overload"));
       node.ariaPressed = String(index === selected);
       return node;

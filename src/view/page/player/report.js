@@ -31,7 +31,8 @@ class ReportHost {
     const tabs = source.designs.map(({ title, objectives, overload }) => {
       const met = objectives.filter(({ verdict }) => verdict === "met");
       const tally = /** @type {[number, number]} */ ([met.length, objectives.length]);
-      return { title, tally, is_overloaded: overload !== null };
+      const missed = objectives.filter(({ verdict }) => verdict === "missed").length;
+      return { title, tally, missed, is_overloaded: overload !== null };
     });
     player.showTabs(tabs, index);
     player.failures.show(design);

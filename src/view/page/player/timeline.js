@@ -307,19 +307,34 @@ export class Timeline {
    */
   deadlines({ failure }, axis, top, bottom) {
     const within = failure.caption.deadlines.filter(([at]) => at <= axis.end).sort((a, b) => a[0] - b[0]);
-    const rows = [bottom - 4, bottom - 17].map((y) => ({ y, free: GUTTER }));
+    /** @type {{first: number, last: number, missed: number, texts: string[]}[]} Lines that share a label. */
+    const groups = [];
+    /** @type {(group: (typeof groups)[number]) => string} */
+    const label = ({ texts, missed }) =>
+      texts.length === 1 ? texts.join() : `${texts.length} RTOs${missed > 0 ? `, ${missed} ✕` : ""}`;
+    /** @type {(group: (typeof groups)[number]) => number} */
+    const room = (group) => LETTER * label(group).length + 8;
     for (const [at, objective, verdict] of within) {
       const x = this.x(at);
       const text = `RTO: ${objective}${verdict === "missed" ? " ✕" : ""}`;
-      const width = LETTER * text.length;
-      const left = x + 4 + width > this.width ? x - 4 - width : x + 4;
       const line = { x1: x, x2: x, y1: top, y2: bottom, class: "deadline" };
       this.chart.append(shape("line", line, shape("title", {}, text)));
-      const row = rows.find(({ y, free }) => free <= left && y > top + 8);
-      if (!row) continue;
-      if (left < x) this.text(text, x - 4, row.y, "end strong haloed");
-      else this.text(text, left, row.y, "strong haloed");
-      row.free = left + width;
+      let group = groups.at(-1);
+      if (!group || group.last + room(group) <= x) {
+        group = { first: x, last: x, missed: 0, texts: [] };
+        groups.push(group);
+      }
+      group.last = x;
+      group.missed += Number(verdict === "missed");
+      group.texts.push(text);
+    }
+    let free = GUTTER;
+    for (const group of groups) {
+      const end = group.last + room(group);
+      if (end <= this.width) this.text(label(group), group.last + 4, bottom - 4, "strong haloed");
+      else if (group.first - room(group) >= free)
+        this.text(label(group), group.first - 4, bottom - 4, "end strong haloed");
+      free = end;
     }
   }
 

@@ -154,6 +154,8 @@
  * @property {(onStatus: (status: WorkspaceStatus) => void, onLost: (reason: string) => void) => void} listen
  */
 
+/** @typedef {{tally: [met: number, all: number] | null, missed: number, is_overloaded: boolean | null}} Standing */
+
 /**
  * What a page with an editor can do to the scenario.
  * @typedef {object} Editing
@@ -183,7 +185,7 @@
  * @typedef {object} About
  * @property {string | null} title
  * @property {string} warnings
- * @property {{variant: string, tally: [met: number, all: number] | null, is_overloaded: boolean | null}[]} tabs
+ * @property {({variant: string} & Standing)[]} tabs
  * @property {boolean} is_listed
  * @property {boolean} is_judged
  * @property {string[]} doubts
@@ -210,7 +212,7 @@
  * @property {string} reason
  * @property {string[]} caveats
  * @property {boolean} is_conditional Whether a condition could reverse it.
- * @property {{text: string, paths: string[]}[]} conditions Each with the keys that settle it.
+ * @property {{text: string, paths: string[], values: string[]}[]} conditions Each with its keys, and guessed values.
  * @property {Term[]} terms The first has the headings.
  * @property {string} remark Where the terms are from.
  */

@@ -62,7 +62,9 @@ export class VerdictPane {
       return card;
     });
     const notes = (/** @type {string[]} */ texts) => texts.map((text) => element("p", "caveat", text));
-    this.content.replaceChildren(headline, ...notes([...about.doubts, ...explanation.notes]), ...cards);
+    const remarks = notes(explanation.notes);
+    const parts = explanation.verdict === "missed" ? [...cards, ...remarks] : [...remarks, ...cards];
+    this.content.replaceChildren(headline, ...notes(about.doubts), ...parts);
     if (cards.length === 0) this.content.append(element("p", "blank", NO_OBJECTIVES));
   }
 
@@ -70,7 +72,7 @@ export class VerdictPane {
    * @param {ExplainedObjective} objective
    * @param {Design | undefined} design
    */
-  body({ name, verdict, when, worst_case, reason, conditions, terms, remark }, design) {
+  body({ name, verdict, when, worst_case, reason, caveats, conditions, terms, remark }, design) {
     const actions = element("div", "actions");
     const fixes = element("div", "fixes");
     fixes.ariaLive = "polite";
@@ -86,12 +88,17 @@ export class VerdictPane {
       element("p", "", reason),
       actions,
       fixes,
-      ...conditions.map(({ text, paths }) =>
-        element("div", "caveat condition", element("p", "", text), ...paths.map((path) => this.link(path))),
-      ),
+      ...conditions.map((condition) => this.condition(condition)),
       this.table(terms),
+      ...(verdict === "missed" ? caveats.map((text) => element("p", "caveat", text)) : []),
       element("p", "dim", remark),
     );
+  }
+
+  /** @param {ExplainedObjective["conditions"][number]} condition */
+  condition({ text, paths, values }) {
+    const keys = paths.map((path, at) => element("span", "", this.link(path), values[at] ? ` (${values[at]})` : ""));
+    return element("div", "caveat condition", element("p", "", text), ...keys);
   }
 
   /** @param {Term[]} terms */
@@ -153,7 +160,7 @@ export class VerdictPane {
 }
 
 /**
- * What limits a verdict is shown even while its reason is folded.
+ * What limits a verdict is shown even while its reason is folded. A miss shows its cause first.
  * @param {ExplainedObjective} objective
  * @param {Design | undefined} design
  * @param {Design | undefined} before
@@ -168,7 +175,8 @@ function objectiveSummary({ name, verdict, word, result, caveats, is_conditional
   }
   if (is_conditional) figure.append(" ", element("span", "assumed", "with conditions"));
   const parts = [element("span", "word", word), element("b", "", name), figure, element("span", "used", level)];
-  return element("summary", verdict, ...parts, ...caveats.map((text) => element("small", "", text)));
+  if (verdict !== "missed") parts.push(...caveats.map((text) => element("small", "", text)));
+  return element("summary", verdict, ...parts);
 }
 
 /** @param {Hunk} hunk */
