@@ -51,12 +51,11 @@ pub(crate) fn settle(name: &str, text: &str, path: &str, value: &str, with_heirs
     let guessed = &settled.first().ok_or(BY_HAND)?.value;
     // A confirmed value that stayed inherited would change with its parent.
     if guessed != value || before.locate(path).path != path {
-        source = with_value(name, source, path, value)?;
+        source = with_value(name, source, &[path.into()], value)?;
     }
-    if guessed != value && !with_heirs {
-        for heir in heirs(&source, path)? {
-            source = with_value(name, source, &heir, guessed)?;
-        }
+    if !with_heirs {
+        let heirs = heirs(&source, path)?;
+        source = with_value(name, source, &heirs, guessed)?;
     }
     for guess in settled {
         source = source.without_name(&[KEY], &guess.path).unwrap_or(source);
@@ -92,19 +91,25 @@ fn heirs(source: &Source, path: &str) -> Result<Vec<String>, String> {
     Ok(paths.filter(|other| other != path && design.locate(other).path == path).collect())
 }
 
-fn with_value(name: &str, source: Source, path: &str, value: &str) -> Result<Source, String> {
-    let setting = Setting { path: path.into(), value: value.into() };
-    let quoted = Setting { value: scalar(value), ..setting.clone() };
-    let edits = [&setting, &quoted].map(|one| source.with_setting("", one));
+fn with_value(name: &str, source: Source, paths: &[String], value: &str) -> Result<Source, String> {
+    if paths.is_empty() {
+        return Ok(source);
+    }
+    let text = source.into_text();
+    let settings =
+        |value: &str| Vec::from_iter(paths.iter().map(|path| Setting { path: path.clone(), value: value.into() }));
     // Written into the text, `1,000` would be two entries, so the value is first read on its own.
-    let changed = hadr::Model::parse_with(name, source.into_text().as_bytes(), &[setting]);
+    let changed = hadr::Model::parse_with(name, text.as_bytes(), &settings(value));
     let changed = changed.map_err(|error| match error {
         hadr::Error::Scenario(problems) => first_error(&problems),
         other => other.to_string(),
     })?;
     let wanted = scenario_digest(&changed.design().scenario);
     let is_right = |edited: &Source| baseline(edited).is_ok_and(|design| scenario_digest(&design.scenario) == wanted);
-    Ok(edits.into_iter().flatten().find(is_right).ok_or(BY_HAND)?)
+    let edit = |value: &str| {
+        settings(value).iter().try_fold(Source::new(name, &text), |source, one| source.with_setting("", one))
+    };
+    Ok([value, &scalar(value)].into_iter().filter_map(edit).find(is_right).ok_or(BY_HAND)?)
 }
 
 /// Corrects the marks of one entry after another, beginning at `first`, since each passes them on to those `like` it.

@@ -195,6 +195,8 @@ pageTest("one application's guess is set alone", async (page) => {
   await shows(page.locator(".guesses"), "Shared with 2 more");
   await settle(page, /pay offsite every/, "12 h");
   await page.getByRole("textbox", { name: "files offsite every" }).waitFor();
+  await settle(page, /pay offsite in/, "dr");
+  await page.getByRole("textbox", { name: "files offsite in" }).waitFor();
   await press(page, "Verdicts");
   for (const [name, hours] of Object.entries({ pay: 12, files: 24, wiki: 6, mail: 24 })) {
     await shows(verdicts(page), `${name}data loss ${hours} h`);

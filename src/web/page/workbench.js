@@ -142,7 +142,10 @@ export class Workbench {
    */
   async settle({ path, label }, value, withHeirs) {
     const { text } = this.editor;
-    const settled = await this.tools.call("settle", this.draft.name, text, path, value, withHeirs);
+    const { frame } = this.viewer.host;
+    frame.say(`Setting ${label}…`);
+    const settling = this.tools.call("settle", this.draft.name, text, path, value, withHeirs);
+    const settled = await settling.finally(() => frame.say(""));
     if (text !== this.editor.text) throw new Error(OUTDATED);
     this.editor.replace(settled);
     this.offerUndo(`Confirmed: ${label} is ${value}.`);
