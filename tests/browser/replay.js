@@ -297,7 +297,7 @@ test("a pool that refuses users is overloaded, and so is its design", async () =
     await shows(page.locator("text.label"), "shop, offered up to 113%, carries 100%");
     await shows(page.locator(".failure[aria-current=true]"), "shop at 113%");
     await page.goto(address("dr-strategies"));
-    await page.getByRole("button", { name: /warm standby ?(\d)\/\1 ?▲ overload/ }).click();
+    await page.getByRole("button", { name: /warm standby ?(\d)\/\1 met ?▲ overload/ }).click();
     await shows(page.locator(".objectives .overload"), "300%");
   });
 });

@@ -228,12 +228,12 @@ pageTest("links follow their lines while the text has errors", async (page) => {
 });
 
 pageTest("close RTOs share a label, the legend fits, and a tab counts misses", async (page) => {
-  writeFileSync(`${SCRATCH}/close.csv`, "Name,RTO\npay,60 min\nfiles,61 min\n");
+  writeFileSync(`${SCRATCH}/close.csv`, "Name,RTO\npay,60 min\nfiles,61 min\nwiki,62 min\n");
   const variant = "what_if: {larger: {people: {team: {count: 3}}}}\n";
   await open(page, "close.yaml", hadr("import", `${SCRATCH}/close.csv`) + variant);
-  await shows(page.locator(".tabs"), "baseline2 missed");
+  await shows(page.locator(".tabs"), "baseline3 missed");
   await press(page, "Watch the worst case");
-  await shows(page.locator(".slider text"), "2 RTOs, 2 ✕");
+  await shows(page.locator(".slider text"), "3 RTOs, 3 ✕");
   assert.ok(await page.locator(".legend").evaluate((node) => node.scrollWidth <= node.clientWidth));
 });
 

@@ -307,34 +307,32 @@ export class Timeline {
    */
   deadlines({ failure }, axis, top, bottom) {
     const within = failure.caption.deadlines.filter(([at]) => at <= axis.end).sort((a, b) => a[0] - b[0]);
-    /** @type {{first: number, last: number, missed: number, texts: string[]}[]} Lines that share a label. */
-    const groups = [];
-    /** @type {(group: (typeof groups)[number]) => string} */
-    const label = ({ texts, missed }) =>
-      texts.length === 1 ? texts.join() : `${texts.length} RTOs${missed > 0 ? `, ${missed} ✕` : ""}`;
-    /** @type {(group: (typeof groups)[number]) => number} */
-    const room = (group) => LETTER * label(group).length + 8;
+    const rows = [bottom - 4, bottom - 18].map((y) => ({ y, free: GUTTER }));
+    /** @type {(text: string, x: number) => boolean} */
+    const fitsRight = (text, x) => x + 4 + LETTER * text.length <= this.width;
+    let labels = [];
+    let x = 0;
     for (const [at, objective, verdict] of within) {
-      const x = this.x(at);
+      x = this.x(at);
       const text = `RTO: ${objective}${verdict === "missed" ? " ✕" : ""}`;
+      const width = LETTER * text.length;
+      const left = fitsRight(text, x) ? x + 4 : x - 4 - width;
       const line = { x1: x, x2: x, y1: top, y2: bottom, class: "deadline" };
       this.chart.append(shape("line", line, shape("title", {}, text)));
-      let group = groups.at(-1);
-      if (!group || group.last + room(group) <= x) {
-        group = { first: x, last: x, missed: 0, texts: [] };
-        groups.push(group);
-      }
-      group.last = x;
-      group.missed += Number(verdict === "missed");
-      group.texts.push(text);
+      const row = rows.find(({ y, free }) => free <= left && y > top + 8);
+      if (!row) continue;
+      labels.push({ text, x, y: row.y });
+      row.free = left + width;
     }
-    let free = GUTTER;
-    for (const group of groups) {
-      const end = group.last + room(group);
-      if (end <= this.width) this.text(label(group), group.last + 4, bottom - 4, "strong haloed");
-      else if (group.first - room(group) >= free)
-        this.text(label(group), group.first - 4, bottom - 4, "end strong haloed");
-      free = end;
+    // Among lines without a label, a name could belong to any of them.
+    if (within.length > 1 && labels.length < within.length) {
+      const missed = within.filter(([, , verdict]) => verdict === "missed").length;
+      labels = [{ text: `${within.length} RTOs${missed > 0 ? `, ${missed} ✕` : ""}`, x, y: bottom - 4 }];
+    }
+    // They are drawn last, so that no line crosses them.
+    for (const { text, x, y } of labels) {
+      if (fitsRight(text, x)) this.text(text, x + 4, y, "strong haloed");
+      else this.text(text, x - 4, y, "end strong haloed");
     }
   }
 
