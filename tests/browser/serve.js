@@ -191,7 +191,7 @@ serverTest(
   editedShop("utilization: 80%", "rto: 1 day"),
   async (page, { file }) => {
     writeFileSync(file, readFileSync(file, "utf8").replace("1800", "3120"));
-    await shows(page.locator(".tabs [aria-pressed=true]"), /(\d)\/\1\s*▲ overload/);
+    await shows(page.locator(".tabs [aria-pressed=true]"), /(\d)\/\1 met\s*▲ overload/);
     for (const list of [".objectives", ".failures"]) await shows(page.locator(`${list} .overload`), "web at 104%");
   },
 );
