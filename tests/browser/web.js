@@ -104,7 +104,7 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
   await assertFits(page);
   await press(page, "Simulate");
   // 15 + 45 + 30 + 3 + 5 + 180 minutes.
-  await shows(verdicts(page), /FAILtier 1 - erp, crm \(rto\)recovery time 4\.6 h/);
+  await shows(verdicts(page), /FAILtier 1 \(rto\)recovery time 4\.6 h/);
   await assertFits(page);
 
   await press(page, "Review the guesses");

@@ -10,7 +10,7 @@ use std::io::Cursor;
 const BOOKS: [&str; 2] = ["formatted.xlsx", "formatted.ods"];
 const PLAIN: &str = "Application,RTO,Recovery\nerp,4 h,6 h";
 const PAGE: &str = "| Application | RTO | Recovery |\n|-|-|-|\n| erp | 4 h | 6 h |\n";
-const LIMIT: &str = "objectives.no tier - erp.rto.at_most";
+const LIMIT: &str = "objectives.no tier.rto.at_most";
 const WORK: &str = "services.erp.restore.duration";
 
 fn bytes(name: &str) -> Vec<u8> {
@@ -178,7 +178,7 @@ fn a_described_protection_is_read_or_named() {
             ));
             assert_eq!(values(&imported), body(&plain), "{unclear}");
             assert_warns(&imported, &format!("`{unclear}` in `a.csv`, line 5"));
-            assert_eq!(doubted(&imported, "line 5"), ["objectives.no tier - a, b, c, d.rpo.at_most"]);
+            assert_eq!(doubted(&imported, "line 5"), ["objectives.no tier.rpo.at_most"]);
         }
     }
 }

@@ -22,4 +22,7 @@ fn a_list_with_an_unreadable_target_does_not_exit_with_0() {
     assert_says(&run.stdout, &["1 untested", "At next docking", "data loss unknown"]);
     let csv = hadr_in(directory.path(), "run s.yaml -P study.year.trials=2 --format csv").exits(5);
     assert_says(&csv.stdout, &[",,untested,"]);
+    let chart = hadr_in(directory.path(), "chart s.yaml objectives -P study.year.trials=2 -o o.svg");
+    let svg = std::fs::read_to_string(directory.path().join("o.svg")).expect(&chart.stderr);
+    assert_says(&svg, &["unknown"]);
 }

@@ -310,9 +310,15 @@ fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &
     }
     section(draft, "objectives");
     for (tier, groups) in &tiers {
-        for ([rto, rpo], members) in groups {
+        // Scripts and `--against` refer to these names, so they must not change whenever a tier gains an application.
+        let tier = tier.map_or("no tier".into(), |tier| format!("tier {tier}"));
+        for (([rto, rpo], members), number) in groups.iter().zip(1..) {
             let names: Vec<&String> = members.iter().map(|one| &one.name).collect();
-            let name = objective_name(*tier, &names);
+            let name = match names[..] {
+                _ if groups.len() == 1 => tier.clone(),
+                [only] => format!("{tier} - {only}"),
+                _ => format!("{tier} group {number}"),
+            };
             draft.inline(1, &name, &json!({"rto": rto, "rpo": rpo, "after": "disaster", "of": names}), "");
             doubt_limits(&name, members, doubted);
         }
@@ -324,15 +330,6 @@ fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &
             draft.inline(1, &format!("{} of {name}", role.word()), &json!({role.word(): target}), help);
         }
     }
-}
-
-/// `tier 1 - erp and 4 more`. No two objectives have the same first application.
-fn objective_name(tier: Option<u32>, applications: &[&String]) -> String {
-    const MAX_LISTED_BYTES: usize = 32;
-    let all = some_of(applications, applications.len());
-    let names = if all.len() <= MAX_LISTED_BYTES { all } else { some_of(applications, 1) };
-    let tier = tier.map_or("no tier".into(), |tier| format!("tier {tier}"));
-    format!("{tier} - {names}")
 }
 
 /// A doubt about a name, a dependency or a protection has no value of its own, so every doubt also marks the limits
