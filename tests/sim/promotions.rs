@@ -309,3 +309,35 @@ fn a_schedule_names_the_dependency_on_which_an_operator_works() {
     let last = &json["schedules"][0]["services"][1];
     assert_eq!((last["service"].as_str(), last["waited_for"].as_str()), (Some("app"), Some("db")));
 }
+
+/// Two people decide for 10 min. One then promotes `db` for 2 h, while the other restores `files` in 1 h.
+#[test]
+fn a_team_does_not_restore_what_it_fails_over() {
+    let text = "
+hadr: 1
+places: [prod, dr]
+people: {team: {count: 2, notice: 0 s, decide: 10 min}}
+services:
+  db:
+    in: prod
+    tier: 1
+    copies: dr
+    failover: {decided_by: team, promotion: 2 h}
+    backups: {dump: {every: 1 day, in: dr}}
+    restore: {decided_by: team, duration: 9 h, to: dr}
+  files: {in: prod, tier: 2, backups: {dump: {every: 1 day, in: dr}}, restore: {decided_by: team, duration: 1 h, to: dr}}
+users: {staff: {count: 900, enter: db}, clerks: {count: 9, enter: files}}
+incidents: {it: {destroy: prod}}
+";
+    assert_recovery(text, &[], 130.0 * MINUTE, 1.0);
+    let of_files = figure(&report(text, &[]), "it", "clerks", Metric::TimeToRecover);
+    assert_near!(of_files, 70.0 * MINUTE, Absolute(0.01));
+
+    // It does restore what others fail over, and the reason of `files` names that canceled work.
+    let others = [
+        "services.db.failover.decided_by=on-call",
+        "people.team.count=1",
+        "objectives.o={rto: 2 h, of: files, after: it}",
+    ];
+    assert_says(&hadr::view::verdict(&report(text, &others), false), &["The work ahead of it is db."]);
+}

@@ -1,28 +1,33 @@
 //! Where the file names nobody, `on-call` recovers a service. That default gives way to a recovery that the file states.
+//! A team of limited size likewise spends nobody on the restore of a service that it fails over.
 
 use super::People;
 use super::steps::RunbookContext;
-use crate::system::{Group, Purpose, Runbook, Service, StepSpec, System, When};
+use crate::system::{Group, Person, Purpose, Runbook, Service, StepSpec, System, When};
 
 impl People {
-    /// Whether it is a default runbook whose job another one is about to do. Its trigger must hold.
+    /// Whether it is an implied runbook whose job another one is about to do. Its trigger must hold.
     pub(super) fn is_superseded(&self, context: &RunbookContext) -> bool {
         let system = context.system;
-        if !system.default_runbooks.contains(&context.runbook) {
-            return false;
-        }
-        match context.spec().when {
-            When::Leaderless(group, _) => {
+        let spec = context.spec();
+        let is_default = system.default_runbooks.contains(&context.runbook);
+        match spec.when {
+            When::Leaderless(group, _) if is_default => {
                 let mut others = self.about_to_fail_over(group, context);
                 others.any(|other| matches!(system.runbook(other).when, When::Lost(_)))
             }
-            When::Bad(service) => self.is_failover_on_its_way(service, context),
-            When::Lost(_) | When::Back(_) | When::Apart(_) | When::Misled(_) => false,
+            When::Bad(service) if is_default => self.is_failover_on_its_way(service, None, context),
+            When::Bad(service) if spec.name.is_none() && Self::has_queue(spec.by, system) => {
+                self.is_failover_on_its_way(service, Some(spec.by), context)
+            }
+            When::Leaderless(..) | When::Bad(_) | When::Lost(_) | When::Back(_) | When::Apart(_) | When::Misled(_) => {
+                false
+            }
         }
     }
 
-    /// Whether somebody is going to promote a surviving replica in each partition that a restore would restart.
-    fn is_failover_on_its_way(&self, service: Service, context: &RunbookContext) -> bool {
+    /// Whether this `team`, or else anybody, is going to promote a replica in each partition that a restore would restart.
+    fn is_failover_on_its_way(&self, service: Service, team: Option<Person>, context: &RunbookContext) -> bool {
         let RunbookContext { system, stages, .. } = *context;
         let mut lost =
             system.partitions_of(service).filter(|&group| context.partition(group).primaries().is_empty()).peekable();
@@ -31,7 +36,9 @@ impl People {
                 // No node is ready while the data is known to be corrupt.
                 let candidates = stages.serve.replacements(group, system, stages.health);
                 candidates.intersects(context.partition(group).ready())
-                    && self.about_to_fail_over(group, context).next().is_some()
+                    && self
+                        .about_to_fail_over(group, context)
+                        .any(|other| team.is_none_or(|team| system.runbook(other).by == team))
             })
     }
 

@@ -379,7 +379,8 @@ impl Setting<'_> {
                 (WaitKind::Step, text, of_runbook(&format!("steps.{}.duration", index + 1)))
             }
         };
-        Term::new(it, term)
+        let is_implied_step = runbook.is_none() && matches!(wait, TaskWait::Step(_));
+        Term::new(if is_implied_step { &work } else { it }, term)
     }
 
     fn of_maintenance(&self, key: u64, wait: MaintenanceWait) -> Term {

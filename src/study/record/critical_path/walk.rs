@@ -389,7 +389,19 @@ impl<'a> Walk<'a> {
             ..*self.timers
         };
         let label = Label::Task(assignment.task, assignment.team, TaskWait::Act);
-        Walk { timers, ..self }.trace(Effect { label: Some(label), nodes: nodes_of(label, self.system) }, period)
+        let steps =
+            Walk { timers, ..self }.trace(Effect { label: Some(label), nodes: nodes_of(label, self.system) }, period);
+        // The journal has no timer for work that was canceled, such as a restore that a failover has overtaken.
+        if steps.first().is_some_and(|first| matches!(first.label, Label::NextEvent)) {
+            let is_implied =
+                matches!(assignment.task, Task::Runbook(runbook) if self.system.runbook(runbook).name.is_none());
+            let work = if is_implied { TaskWait::Step(0) } else { TaskWait::Act };
+            return vec![Step::new(
+                assignment.start..assignment.end,
+                Label::Task(assignment.task, assignment.team, work),
+            )];
+        }
+        steps
     }
 }
 
