@@ -28,7 +28,10 @@ fn only_what_leaves_the_site_survives_it() {
         ("London,Leeds,London NAS", [false, false, true]),
         ("London,None,London", [false, false, false]),
         ("London,No,", [false, false, false]),
-        ("London,-,Leeds", [false, true, false]),
+        ("London,-,Off-site", [false, true, false]),
+        ("London,-,Leeds", [false, true, true]),
+        ("London,Leeds,Server room NAS", [true, true, true]),
+        ("London,Leeds,Tape sent to Leeds weekly", [true, true, true]),
         ("London,TBD,", [true, true, true]),
         ("London,Leeds,London,Sync", [true, true, false]),
         ("London,London,London,Sync", [false, false, true]),
@@ -62,6 +65,7 @@ fn the_mode_of_a_replication_decides_the_loss_and_the_work() {
         ("Synchronous replication,10 min", 0.0, 10.0),
         ("Async (5 min),20 min", 5.0, 20.0),
         ("Sync every 4 h,20 min", 240.0, 20.0),
+        ("Log shipping,20 min", 1440.0, 20.0),
         ("Yes,20 min", 60.0, 20.0),
         ("No,", 1440.0, 180.0),
         ("None,n/a", 1440.0, 180.0),
@@ -81,6 +85,7 @@ fn the_mode_of_a_replication_decides_the_loss_and_the_work() {
 fn an_unclear_site_or_failover_time_is_a_doubt_and_no_mistake() {
     for (list, doubt) in [
         ("Name,RTO,Lag,Failover time\na,1 h,1 s,quick", "`quick` under `Failover time`"),
+        ("Name,RPO,Backup frequency\na,24 h,Daily (Mon-Fri)", "has a remark that is not read"),
         ("Name,RTO,Failover time\na,1 h,5 min", "no replication is stated"),
         ("Name,RTO,Site\na,1 h,York\na,1 h,Hull", "`Hull` under `Site` (`a.csv`, line 3) differs"),
         ("Name,RTO,Replication\na,1 h,Semi-sync\nb,,Sync", "`Semi-sync` under `Replication`"),

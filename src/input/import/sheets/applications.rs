@@ -5,7 +5,9 @@ use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
 use super::names::{key, service_name};
 use super::protections::{Protection, is_about_replication, is_continuous, is_synchronous, with_period};
-use super::remarks::{is_denial, is_formula_error, is_none, is_plainly_stateless, is_stateless, without_note};
+use super::remarks::{
+    is_denial, is_formula_error, is_none, is_plainly_stateless, is_stateless, names_only_method, without_note,
+};
 use super::roles::Role;
 use super::sheet::{Sheet, Suspect};
 use super::sites::{self, Name, Sites};
@@ -188,13 +190,18 @@ impl<'r> RowReader<'r> {
             needs: BTreeSet::new(),
             unlisted_needs: BTreeSet::new(),
             unread_targets: std::mem::take(&mut self.unread_targets),
-            suspects: std::mem::take(&mut self.suspects),
+            suspects: Vec::new(),
         };
         match self.described_period() {
             Some((described, _)) if Some(described) != application.protection => {}
             Some((Protection::Replication, period)) => application.lag = lag.or(Some(period)),
             Some((_, period)) => application.backup_interval = backup_interval.or(Some(period)),
             None => {}
+        }
+        // Log shipping restores the backups, so its standby is no newer than they are.
+        if application.has_standby_and_backups() && words(self.text(Role::Protection)).concat().contains("logshipping")
+        {
+            application.lag = application.lag.or(backup_interval);
         }
         application.is_synchronous =
             application.lag.is_none_or(|lag| lag.0 == 0.0) && is_synchronous(self.text(Role::Protection));
@@ -215,6 +222,7 @@ impl<'r> RowReader<'r> {
             }
         }
         self.separate_failover(&mut application);
+        application.suspects.append(&mut self.suspects);
         application
     }
 
@@ -367,6 +375,11 @@ impl<'r> RowReader<'r> {
         }
         for doubt in &cell.doubts {
             self.warnings.add(doubt.warning(), &subject());
+            // As in `Daily (Mon-Fri)`, a remark can make a time much longer.
+            let is_time = matches!(role, Role::BackupInterval | Role::Lag | Role::Recovery | Role::Failover);
+            if is_time && matches!(doubt, Doubt::Remark) && !names_only_method(cell.text) {
+                self.suspects.push(sheet.suspect(row, role, "has a remark that is not read"));
+            }
         }
         value.ok()
     }

@@ -53,6 +53,13 @@ pub(super) fn without_note(text: &str) -> &str {
     if value.is_empty() { text } else { value }
 }
 
+/// Whether a cell has a remark that says how, and not when, as `Daily (snapshot)` does.
+pub(super) fn names_only_method(text: &str) -> bool {
+    const METHODS: &str = "snapshot snapshots dump full incremental differential tested measured";
+    let remark = words(text.strip_prefix(without_note(text)).unwrap_or_default());
+    !remark.is_empty() && remark.iter().all(|word| is_among(word, METHODS))
+}
+
 fn is_one_of(text: &str, words: &[&str]) -> bool {
     words.iter().any(|word| without_note(text).eq_ignore_ascii_case(word))
 }

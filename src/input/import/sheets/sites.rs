@@ -11,6 +11,7 @@ use hadr_core::ordering::CollectTree;
 use std::collections::{BTreeSet, HashMap};
 
 const OWN_SITE: &str = "local locally onsite onprem onpremise onpremises same";
+const OFF_SITE: &str = "off site offsite remote dr cloud aws s3 azure blob gcp gcs";
 
 /// The words of a site's name. Empty if none is stated.
 pub(super) type Name = BTreeSet<String>;
@@ -70,6 +71,12 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
     let is_in_recovery_site = recovery == Place::Other && named(Role::RecoverySite).is_subset(&named(Role::BackupSite));
     if backup == Place::PerhapsOwn && !is_in_recovery_site {
         doubt(Role::BackupSite, "is taken for the primary site");
+    }
+    let is_clear = |word: &String| {
+        is_among(word, OFF_SITE) || word == "and" || own.contains(word) || named(Role::RecoverySite).contains(word)
+    };
+    if (backup == Place::Other || is_in_recovery_site) && !named(Role::BackupSite).iter().all(is_clear) {
+        doubt(Role::BackupSite, "is taken for another site, which gets each backup at once");
     }
     let has_recovery_site = matches!(recovery, Place::Unstated | Place::Other);
     let has_offsite_backups = match backup {
