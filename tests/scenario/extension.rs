@@ -52,7 +52,8 @@ fn new_keys_are_in_the_schema_of_their_released_type() {
     let definitions = &schema()["$defs"];
     assert_eq!(
         definitions["rto"]["properties"]["hours"]["description"],
-        "Only for failures that start in these hours; by default, at any time."
+        "Only for failures and incidents that start in these hours. The recovery time keeps running after hours. \
+         Default:\nany time."
     );
     assert_eq!(
         definitions["objective"]["properties"]["total_loss"]["description"],

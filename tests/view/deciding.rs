@@ -158,7 +158,7 @@ objectives: {urgent: {rto: 90 min, after: disaster, of: erp}}
     );
     assert_eq!(opening(&report), ("disaster prod".into(), Some(5400.0)));
     assert_says(&view::timeline(&report, None, false, false).unwrap(), &["At 1:30:00, the RTO of “urgent” expires"]);
-    assert_says(&Svg::new(Chart::new(&report, Format::Svg).timeline(None)).words(), &["▲ at 90 min, the RTO"]);
+    assert_says(&Svg::new(Chart::new(&report, Format::Svg).timeline(None)).words(), &["Triangle: at 90 min, the RTO"]);
 }
 
 /// The users reach the small pool only when the health check reacts, after 10 min.

@@ -26,6 +26,8 @@ impl Svg {
         assert_eq!(attribute(&svg.0, "viewBox"), "0 0 1280 720");
         assert!(!svg.0.contains("NaN") && !svg.0.contains(|letter: char| letter.is_control() && letter != '\n'));
         assert!(svg.elements("text").all(|text| number(text, "font-size") > 11.9));
+        // The built-in font lacks the symbols of the terminal, and `hadr.html` has no other font for a PNG.
+        assert!(!svg.0.contains(|letter| ('─'..='◿').contains(&letter)));
         let texts = svg.texts();
         let grid = svg.shapes("stroke=\"#E4E4E4\"");
         for (index, text) in texts.iter().enumerate() {

@@ -38,7 +38,7 @@ impl request::Chart<'_> {
         if let Some(moment) = &content.moment
             && content.windows().iter().any(|window| window.contains(moment.at))
         {
-            slide.notes.push(format!("▲ at {}, {}", time(moment.at), moment.text));
+            slide.notes.push(format!("Triangle: at {}, {}", time(moment.at), moment.text));
         }
         slide.explain_conditions(content.objectives.iter().any(|rto| content.is_conditional(rto)));
         let hidden = content.load.rto.len() - content.objectives.len();
