@@ -32,6 +32,12 @@ fn only_what_leaves_the_site_survives_it() {
         ("London,-,Leeds", [false, true, true]),
         ("London,Leeds,Server room NAS", [true, true, true]),
         ("London,Leeds,Tape sent to Leeds weekly", [true, true, true]),
+        ("London,Planned,", [true, true, true]),
+        ("London,✓,", [true, true, true]),
+        ("London,Leeds,✓", [true, true, true]),
+        ("London,0,", [false, false, false]),
+        ("London,London DR,", [true, true, false]),
+        ("Azure,Leeds,Azure", [false, false, true]),
         ("London,TBD,", [true, true, true]),
         ("London,Leeds,London,Sync", [true, true, false]),
         ("London,London,London,Sync", [false, false, true]),
@@ -86,6 +92,9 @@ fn an_unclear_site_or_failover_time_is_a_doubt_and_no_mistake() {
     for (list, doubt) in [
         ("Name,RTO,Lag,Failover time\na,1 h,1 s,quick", "`quick` under `Failover time`"),
         ("Name,RPO,Backup frequency\na,24 h,Daily (Mon-Fri)", "has a remark that is not read"),
+        ("Name,RPO,Replication\na,0,Manual sync\nb,,Sync", "`Manual sync` under `Replication`"),
+        ("Name,RPO,Protection\na,0,Sync replication\nb,1 h,Veeam", "`Veeam` under `Protection`"),
+        ("Name,RPO,Backup,Replication\na,1 h,Weekly backup,Yes", "`Yes` under `Replication`"),
         ("Name,RTO,Failover time\na,1 h,5 min", "no replication is stated"),
         ("Name,RTO,Site\na,1 h,York\na,1 h,Hull", "`Hull` under `Site` (`a.csv`, line 3) differs"),
         ("Name,RTO,Replication\na,1 h,Semi-sync\nb,,Sync", "`Semi-sync` under `Replication`"),
@@ -93,6 +102,8 @@ fn an_unclear_site_or_failover_time_is_a_doubt_and_no_mistake() {
     ] {
         assert_says(&doubts(&sheet(list)).concat(), &[doubt]);
     }
+    assert_entry(&sheet("Name,RPO,Backup,Replication\na,1 h,Weekly backup,Yes"), "a", &["every: 1 week"]);
+    assert_omits(&sheet("Name,Protection\na,Replication (manual sync)").scenario, &[": synchronous"]);
     assert_entry(&sheet("Name,Lag,Target failover time\na,1 s,5 min"), "a", &["promotion: 4 h"]);
 }
 

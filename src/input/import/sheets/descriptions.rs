@@ -4,7 +4,7 @@ use super::names::key;
 use super::protections::{is_about_replication, is_mentioned, is_mode};
 use super::remarks::is_denial;
 use super::roles::{Role, is_among};
-use super::sheet::Sheet;
+use super::sheet::{Sheet, Suspect};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::cell;
@@ -18,20 +18,39 @@ const HEADERS: &str = "backup backups backupstrategy backupmethod backuptype bac
 pub(super) const NOT_UNDERSTOOD: &str = "these protections are not understood, or contradict other cells, so they \
     count as empty; write `replication`, `backup` or `none`";
 
-/// Gives a list without a column of protections the only one that describes them.
+/// Gives a list without a column of protections the only one that names them, or else the only one with modes of
+/// replication. What the others say is a doubt.
 pub(super) fn find_column(sheet: &mut Sheet) {
-    let describes = |column: &usize| {
-        let is_telling =
-            |text: &str| is_mentioned(text) || is_about_replication(&sheet.header[*column]) && is_mode(text);
-        !sheet.columns.is_read(*column)
-            && is_among(&words(&sheet.header[*column]).concat(), HEADERS)
-            && sheet.rows.iter().any(|row| is_telling(cell(&row.cells, *column)))
-    };
-    if let [column] = Vec::from_iter((0..sheet.header.len()).filter(describes))[..]
-        && sheet.columns.first(Role::Protection).is_none()
-    {
+    if sheet.columns.first(Role::Protection).is_some() {
+        return;
+    }
+    let mut naming = Vec::new();
+    let mut with_modes = Vec::new();
+    for (column, heading) in sheet.header.iter().enumerate() {
+        if sheet.columns.is_read(column) || !is_among(&words(heading).concat(), HEADERS) {
+            continue;
+        }
+        let cells = || sheet.rows.iter().map(|row| cell(&row.cells, column));
+        if cells().any(is_mentioned) {
+            naming.push(column);
+        } else if is_about_replication(heading) && cells().any(is_mode) {
+            with_modes.push(column);
+        }
+    }
+    if let (&[column], _) | ([], &[column]) = (&naming[..], &with_modes[..]) {
         sheet.columns.add(Role::Protection, column);
         sheet.has_descriptions = true;
+    }
+
+    for column in naming.into_iter().chain(with_modes).filter(|&column| !sheet.columns.is_read(column)) {
+        for row in &mut sheet.rows {
+            let text = cell(&row.cells, column);
+            if !text.is_empty() && !is_denial(text) {
+                let place = sheet.file.locate_cell(row.at, Some(column));
+                let doubt = format!("{} under {} ({place}) is not read", quote(text), quote(&sheet.header[column]));
+                row.suspects.push(Suspect { role: Role::Protection, doubt });
+            }
+        }
     }
 }
 

@@ -15,7 +15,7 @@ pub(super) enum Protection {
     Stateless,
 }
 
-const QUALIFIERS: &str = "san storage sync synchronous async asynchronous offsite and from only";
+const QUALIFIERS: &str = "san storage async asynchronous offsite and from only";
 /// These may also accompany a strategy.
 const MANNERS: &str = "manual automatic automated auto multi cross region regional site geo dr database db streaming \
     continuous failover to with";
@@ -38,6 +38,9 @@ pub(super) fn by_description(text: &str) -> Option<Protection> {
         monthly full incremental log logs wal a the second secondary another remote";
     match &*key(&text.to_lowercase(), &[QUALIFIERS, MANNERS, DETAILS]) {
         "" if words(text).iter().any(|word| word == "streaming") => Some(Protection::Replication),
+        _ if is_synchronous(text) && words(text).iter().any(|word| named(word).is_some()) => {
+            Some(Protection::Replication)
+        }
         "dag" | "zerto" | "zertoreplication" => Some(Protection::Replication),
         key => named(key),
     }
@@ -50,15 +53,19 @@ pub(super) fn is_about_replication(heading: &str) -> bool {
 
 /// `Sync`, `Async` or `Yes`. Under another heading, `Sync` may be a nightly copy of files.
 pub(super) fn is_mode(text: &str) -> bool {
-    const MODES: &str = "sync synchronous async asynchronous yes y true";
+    const MODES: &str = "async asynchronous yes y true";
     let text = text.to_lowercase();
-    words(&text).iter().any(|word| is_among(word, MODES)) && key(&text, &[MODES, QUALIFIERS, MANNERS]).is_empty()
+    let has_mode = words(&text).iter().any(|word| is_among(word, MODES));
+    is_synchronous(&text) || (has_mode && key(&text, &[MODES, QUALIFIERS, MANNERS]).is_empty())
 }
 
-/// Of a text that is known to describe a replication.
+/// `Sync` or `Synchronous mirror`. In `Manual sync` or `Offsite sync`, the word only means a copy.
 pub(super) fn is_synchronous(text: &str) -> bool {
-    let has = |list| words(&text.to_lowercase()).iter().any(|word| is_among(word, list));
-    has("sync synchronous") && !has("a async asynchronous")
+    const SYNCHRONOUS: &str = "sync synchronous";
+    let text = text.to_lowercase();
+    let rest = key(&text, &[SYNCHRONOUS, "yes san storage database db sql"]);
+    words(&text).iter().any(|word| is_among(word, SYNCHRONOUS))
+        && (rest.is_empty() || named(&rest) == Some(Protection::Replication))
 }
 
 /// The two parts of `Backup every 4 hours` or `Replica (15 min)`. A bare time after a backup could be its retention.

@@ -11,7 +11,9 @@ use hadr_core::ordering::CollectTree;
 use std::collections::{BTreeSet, HashMap};
 
 const OWN_SITE: &str = "local locally onsite onprem onpremise onpremises same";
-const OFF_SITE: &str = "off site offsite remote dr cloud aws s3 azure blob gcp gcs";
+const OFF_SITE: &str = "off site offsite remote dr yes";
+const CLOUDS: &str = "cloud aws s3 azure blob gcp gcs";
+const NOT_YET: &str = "planned pending proposed future partial progress";
 
 /// The words of a site's name. Empty if none is stated.
 pub(super) type Name = BTreeSet<String>;
@@ -28,6 +30,8 @@ pub(super) struct Sites {
 #[derive(Clone, Copy, PartialEq)]
 enum Place {
     Unstated,
+    /// `Planned`, or a mark.
+    Unclear,
     /// Or nowhere.
     Own,
     /// `London NAS` beside `London`.
@@ -61,7 +65,7 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
     }
     let recovery = place(source(Role::RecoverySite), Role::RecoverySite, own);
     match recovery {
-        Place::Unstated => doubt(Role::RecoverySite, "names no site, but `dr` is assumed"),
+        Place::Unstated | Place::Unclear => doubt(Role::RecoverySite, "names no site, but `dr` is assumed"),
         Place::Own if is_replicated => doubt(Role::RecoverySite, "leaves the replica in the primary site"),
         Place::PerhapsOwn => doubt(Role::RecoverySite, "is taken for the primary site"),
         Place::Own | Place::Other => {}
@@ -73,16 +77,21 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
         doubt(Role::BackupSite, "is taken for the primary site");
     }
     let is_clear = |word: &String| {
-        is_among(word, OFF_SITE) || word == "and" || own.contains(word) || named(Role::RecoverySite).contains(word)
+        is_among(word, OFF_SITE)
+            || is_among(word, CLOUDS)
+            || word == "and"
+            || own.contains(word)
+            || named(Role::RecoverySite).contains(word)
     };
-    if (backup == Place::Other || is_in_recovery_site) && !named(Role::BackupSite).iter().all(is_clear) {
+    let is_elsewhere = backup == Place::Other || is_in_recovery_site;
+    if backup == Place::Unclear || (is_elsewhere && !named(Role::BackupSite).iter().all(is_clear)) {
         doubt(Role::BackupSite, "is taken for another site, which gets each backup at once");
     }
-    let has_recovery_site = matches!(recovery, Place::Unstated | Place::Other);
+    let has_recovery_site = matches!(recovery, Place::Unstated | Place::Unclear | Place::Other);
     let has_offsite_backups = match backup {
         Place::Unstated => has_recovery_site,
         Place::Own | Place::PerhapsOwn => is_in_recovery_site,
-        Place::Other => true,
+        Place::Unclear | Place::Other => true,
     };
     let is_backup_site_stated = is_in_recovery_site || backup == Place::Own;
     (Sites { has_recovery_site, has_offsite_backups, is_backup_site_stated }, suspects)
@@ -91,11 +100,21 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
 fn place((sheet, row): Source, role: Role, own: &Name) -> Place {
     let text = sheet.text(row, role);
     let name = name((sheet, row), role);
-    let is_own_word = |word: &String| is_among(word, OWN_SITE) || is_among(word, "primary production prod no not none");
+    let is_own_word =
+        |word: &String| is_among(word, OWN_SITE) || is_among(word, "primary production prod no not none nein non 0");
     if is_unknown(text) {
         Place::Unstated
-    } else if is_denial(text) || name == *own || name.iter().all(|word| is_own_word(word) || word == "site") {
+    } else if is_denial(text) {
         Place::Own
+    } else if name.is_empty() || name.iter().any(|word| is_among(word, NOT_YET)) {
+        Place::Unclear
+    } else if name == *own && name.iter().all(|word| is_among(word, CLOUDS)) {
+        // A cloud has many sites.
+        Place::PerhapsOwn
+    } else if name == *own || name.iter().all(|word| is_own_word(word) || word == "site") {
+        Place::Own
+    } else if name.difference(own).eq(["dr"]) {
+        Place::Other
     } else if name.iter().any(is_own_word) || !own.is_empty() && (own.is_subset(&name) || name.is_subset(own)) {
         Place::PerhapsOwn
     } else {
