@@ -3,7 +3,7 @@
 use super::support::{assert_entry, model, recovery, sheet, study};
 use crate::support::{assert_omits, assert_says, hadr_in, temp_dir};
 use hadr::import::{Imported, Options};
-use hadr::results::Held;
+use hadr::results::{Held, Metric};
 
 /// The paths of the limits that are in doubt, each with its reason.
 fn doubts(imported: &Imported) -> Vec<String> {
@@ -103,7 +103,7 @@ fn an_unclear_site_or_failover_time_is_a_doubt_and_no_mistake() {
         assert_says(&doubts(&sheet(list)).concat(), &[doubt]);
     }
     assert_entry(&sheet("Name,RPO,Backup,Replication\na,1 h,Weekly backup,Yes"), "a", &["every: 1 week"]);
-    assert_omits(&sheet("Name,Protection\na,Replication (manual sync)").scenario, &[": synchronous"]);
+    assert_omits(&sheet("Name,RPO,Replication\na,0,Replication (manual sync)").scenario, &[": synchronous"]);
     assert_entry(&sheet("Name,Lag,Target failover time\na,1 s,5 min"), "a", &["promotion: 4 h"]);
 }
 
@@ -127,4 +127,15 @@ fn the_page_is_told_of_no_option() {
         });
         assert_omits(&imported.scenario, &["--"]);
     }
+}
+
+/// Nothing is repaired after a disaster. The storage is promoted in 30 min, and the guest then starts in 3 min.
+#[test]
+fn an_evicted_guest_waits_for_the_failover_of_the_storage() {
+    let report = study(&sheet("Name,RTO,Protection\na,1 day,backup"), "");
+    let minutes_per_user = |phase| {
+        let mut waits = report.rows.iter().filter(|row| row.when == "disaster prod" && row.metric == Metric::Waiting);
+        waits.find(|row| row.because.as_deref() == Some(phase)).map(|row| (row.value / 100.0 / 60.0).round())
+    };
+    assert_eq!([minutes_per_user("until repaired"), minutes_per_user("switching")], [None, Some(33.0)]);
 }
