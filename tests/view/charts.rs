@@ -50,7 +50,7 @@ fn designs_are_a_decade_apart_and_one_is_on_the_target() {
     assert_near!(bars[1][2], svg.text("Target 99.99%").x, PIXELS);
     assert_near!((bars[2][1] + bars[2][3]) / 2.0, svg.text("5 web servers").y, PIXELS);
     svg.text(
-        "Smallest design that meets all objectives: 5 web servers · Other objectives are missed by 3 web servers, \
+        "Smallest design that meets all objectives: 5 web servers · Missing other objectives: 3 web servers, \
          4 web servers",
     );
 }

@@ -43,7 +43,7 @@ impl Chart<'_> {
         let slide = |title, about: &str| {
             let mut slide = Slide { notes: Vec::from_iter(recommendation.clone()), ..self.slide(title, about) };
             if !missing.is_empty() {
-                slide.notes.push(format!("Other objectives are missed by {}", some_of(&missing, 3)));
+                slide.notes.push(format!("Missing other objectives: {}", some_of(&missing, 3)));
             }
             slide.omit(count - designs.len());
             slide.notes.extend(self.contract_note().map(|title| format!("In the baseline, {title}")));
