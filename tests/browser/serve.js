@@ -230,7 +230,7 @@ serverTest("a change shows the cost and the figures from before it", PRICED, asy
 serverTest("a name with = works in the sliders and the field", SHOP.replaceAll("web", "app=web"), async (page) => {
   const path = 'services."app=web".instances';
   await page.getByRole("slider", { name: path }).press("Home");
-  await shows(page.locator(".command"), "=1 --timeline");
+  await shows(page.locator(".command"), "=1' --timeline");
   const field = page.getByPlaceholder("PATH=VALUE");
   await field.fill(`${path}=7`);
   await field.press("Enter");
