@@ -1,7 +1,7 @@
 //! Lists that state sites, the mode of a replication, and the time of a failover.
 
 use super::support::{assert_entry, model, recovery, sheet, study};
-use crate::support::{assert_omits, assert_says, hadr_in, temp_dir};
+use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
 use hadr::import::{Imported, Options};
 use hadr::results::{Held, Metric};
 
@@ -138,4 +138,79 @@ fn an_evicted_guest_waits_for_the_failover_of_the_storage() {
         waits.find(|row| row.because.as_deref() == Some(phase)).map(|row| (row.value / 100.0 / 60.0).round())
     };
     assert_eq!([minutes_per_user("until repaired"), minutes_per_user("switching")], [None, Some(33.0)]);
+}
+
+#[test]
+fn what_a_provider_runs_is_untested_and_waits_only_for_what_it_needs() {
+    for site in ["SaaS", "SaaS (Microsoft)", "Vendor-hosted", "Third party", "Microsoft 365"] {
+        let imported = sheet(&format!(
+            "Name,RTO,RPO,Primary site,DR site,Backup frequency,Recovery,Needs
+mail,1 h,,{site},n/a,Vendor managed,,
+crm,9 h,2 days,{site},n/a,weekly,48 h,login
+login,9 h,2 days,London,Leeds,daily,not tested,mail"
+        ));
+        assert_eq!(doubts(&imported), [""; 0]);
+        let report = study(&imported, "");
+        assert_eq!(report.objectives.len(), 5);
+        for objective in &report.objectives {
+            let is_hosted = ["rto of mail", "rto of crm", "rpo of crm"].contains(&&*objective.name);
+            assert_eq!(objective.verdict, if is_hosted { Held::Untested } else { Held::Met }, "{}", objective.name);
+        }
+        // 90 min for the storage, and the guessed restore of 4 h.
+        let half_hours = |users| (recovery(&report, "disaster prod", users) / 1800.0).round();
+        assert_eq!(["crm users", "login users"].map(half_hours), [11.0; 2]);
+        assert_eq!(report.failure("disaster prod").unwrap().recovery_time("mail users"), None);
+    }
+    for site in ["Azure", "Non-SaaS", "SaaS (planned)", "Moving to SaaS", "Provider DC1"] {
+        assert_omits(&sheet(&format!("Name,RTO,Site\na,1 h,{site}")).scenario, &["run by a provider"]);
+    }
+}
+
+#[test]
+fn an_automatic_failover_waits_for_nobody() {
+    for (cells, minutes) in [
+        ("Active/Active,Leeds,2 h,10 min", 10.0),
+        ("Multi-region active-active,Leeds,2 h,", 5.0),
+        ("Replica with automatic failover,Leeds,,2 min", 2.0),
+        ("Active-active with manual failover,Leeds,,10 min", 100.0),
+        ("Active/Active,None,,10 min", f64::INFINITY),
+    ] {
+        for other_row in ["", "b,9 h,8 GB,backup,Leeds", "b,9 h,8 GB,backup,None"] {
+            let header = "Name,RTO,RAM,DR method,DR site,Restore time,Failover time";
+            let imported = sheet(&format!("{header}\na,1 h,8 GB,{cells}\n{other_row}"));
+            let found = recovery(&study(&imported, ""), "disaster prod", "a users") / 60.0;
+            // Detection takes seconds. A guest also starts in 3 min, and the team reacts in 5.
+            let overhead = if minutes < 90.0 { 1.0 } else { 9.0 };
+            assert!((minutes..=minutes + overhead).contains(&found), "{cells}: {found}");
+            assert_eq!(doubts(&imported).concat().contains("fail over by themselves"), minutes < 90.0);
+        }
+    }
+}
+
+#[test]
+fn only_a_stated_replication_fails_over_by_itself() {
+    for cells in [
+        "Replication,Lag\na,No (active-active planned),1 min",
+        "Replication,RTO\na,No (no automatic failover),1 h",
+        "Protection,RPO\na,None (no automatic failover),stateless",
+        "Protection\na,Backup with automatic failover",
+    ] {
+        assert_entry(&sheet(&format!("Name,{cells}")), "a", &["runs_on: hosts"]);
+    }
+}
+
+#[test]
+fn a_list_without_guests_is_a_scenario_without_warnings() {
+    for cells in ["London,Active-active,", "London,Active-active,daily", "SaaS,,"] {
+        let imported = sheet(&format!("Name,Tier,RTO,RPO,Site,DR method,Backup frequency\na,1,1 h,1 h,{cells}"));
+        assert_eq!(model(&imported).warnings().to_string(), "", "{cells}");
+    }
+}
+
+#[test]
+fn the_chart_of_annual_downtime_says_that_it_rests_on_guesses() {
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), sheet("Name,RTO,Protection\na,9 h,replication").scenario).unwrap();
+    hadr_in(directory.path(), "chart s.yaml availability -P study.year.trials=20 -o a.svg").exits(0);
+    assert_says(&read_text(directory.path().join("a.svg")), &["at partly assumed failure rates"]);
 }

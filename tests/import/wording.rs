@@ -251,7 +251,7 @@ fn a_row_for_the_whole_is_no_application() {
 #[test]
 fn a_strategy_with_one_meaning_is_a_protection() {
     let list = |protection| format!("Name,DR strategy\na,{protection}");
-    for written in ["Active-Active", "Active/Passive", "Hot standby", "Multi-region active-active", "Pilot light"] {
+    for written in ["Active/Passive", "Hot standby", "Pilot light", "Active-active storage", "Automatic replication"] {
         assert_warns(&assert_same(&[&list(written)], &list("replication")), "copy of the data in `dr`");
     }
     assert_same(&[&list("Manual restore")], &list("backup"));

@@ -178,7 +178,9 @@ fn terms(text: &str, settle: Settle) -> Result<Duration, Unreadable> {
         let unit = unit.filter(|unit| *unit < last_unit).ok_or(Unreadable::Invalid)?;
         let number = Number::read(digits).ok_or(Unreadable::Invalid)?;
         sum = sum.plus(Duration::of(settle(number, unit)?, unit));
-        if let Some(part) = sixtieths(after.trim_start(), unit).filter(|_| is_digits(digits.trim())) {
+        if is_digits(digits.trim())
+            && let Some(part) = sixtieths(after.trim_start(), unit)
+        {
             return Ok(sum.plus(part));
         }
         last_unit = unit;

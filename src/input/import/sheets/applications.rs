@@ -4,7 +4,9 @@ use super::descriptions::NOT_UNDERSTOOD;
 use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
 use super::names::{key, service_name};
-use super::protections::{Protection, is_about_replication, is_continuous, is_synchronous, with_period};
+use super::protections::{
+    Protection, fails_over_automatically, is_about_replication, is_continuous, is_synchronous, with_period,
+};
 use super::remarks::{
     is_denial, is_formula_error, is_none, is_plainly_stateless, is_stateless, names_only_method, without_note,
 };
@@ -26,6 +28,7 @@ const MAX_NAME: usize = 200;
 const CONTRADICTS: &str = "contradicts its row, and counts as empty";
 const RESERVED: [&str; 3] = ["local", "managed", "<<"];
 
+#[derive(Default)]
 pub(super) struct Application {
     pub name: String,
     pub tier: Option<u32>,
@@ -41,20 +44,39 @@ pub(super) struct Application {
     pub protection: Option<Protection>,
     pub lag: Option<Span>,
     pub is_synchronous: bool,
+    /// Whether it already runs in both sites, and fails over without anyone's decision.
+    pub is_automatic: bool,
     pub sites: Sites,
     pub backup_interval: Option<Span>,
     /// Positions among the applications.
     pub needs: BTreeSet<usize>,
     /// The names of its dependencies that have no row.
     pub unlisted_needs: BTreeSet<String>,
-    /// The targets that cannot be read, each with a text that quotes its cell.
-    pub unread_targets: Vec<(Role, String)>,
+    pub untested_targets: Vec<UntestedTarget>,
     pub suspects: Vec<Suspect>,
+}
+
+/// An RTO or RPO that cannot be judged.
+pub(super) struct UntestedTarget {
+    pub role: Role,
+    /// None if it cannot be read.
+    pub limit: Option<Span>,
+    /// It quotes a cell.
+    pub reason: String,
 }
 
 impl Application {
     pub fn is_unread(&self, target: Role) -> bool {
-        self.unread_targets.iter().any(|(role, _)| *role == target)
+        self.untested_targets.iter().any(|one| one.role == target && one.limit.is_none())
+    }
+
+    pub fn is_hosted(&self) -> bool {
+        self.protection == Some(Protection::Hosted)
+    }
+
+    /// Whether it runs on the shared hosts, which start nothing in the recovery site until the storage is there.
+    pub fn is_guest(&self) -> bool {
+        !self.is_hosted() && !self.is_automatic
     }
 
     pub fn has_failover(&self) -> bool {
@@ -63,7 +85,7 @@ impl Application {
 
     /// Whether it is replicated to the recovery site, with nothing known about how.
     pub fn is_on_shared_storage(&self) -> bool {
-        let has_own_replication = self.lag.is_some() || self.is_synchronous;
+        let has_own_replication = self.lag.is_some() || self.is_synchronous || self.is_automatic;
         self.protection == Some(Protection::Replication) && !has_own_replication && self.sites.has_recovery_site
     }
 
@@ -98,7 +120,7 @@ pub(super) fn read(sheets: &[Sheet], mistakes: &mut Mistakes, warnings: &mut War
             warnings.add("these rows have only a name; delete those that are titles or notes", name);
         }
         applications.push(
-            RowReader { rows: &rows, mistakes, warnings, unread_targets: Vec::new(), suspects: Vec::new() }
+            RowReader { rows: &rows, mistakes, warnings, untested_targets: Vec::new(), suspects: Vec::new() }
                 .application(&main_site),
         );
     }
@@ -159,12 +181,48 @@ struct RowReader<'r> {
     rows: &'r [Source<'r>],
     mistakes: &'r mut Mistakes,
     warnings: &'r mut Warnings,
-    unread_targets: Vec<(Role, String)>,
+    untested_targets: Vec<UntestedTarget>,
     suspects: Vec<Suspect>,
 }
 
 impl<'r> RowReader<'r> {
     fn application(&mut self, main_site: &Name) -> Application {
+        let mut application = Application {
+            name: service_name(self.text(Role::Name)),
+            tier: self.value(Role::Tier, Cell::tier).or_else(|| self.rows.iter().find_map(|(sheet, _)| sheet.tier)),
+            rto: self.target(Role::Rto),
+            rpo: self.target(Role::Rpo),
+            users: self.value(Role::Users, Cell::count),
+            untested_targets: std::mem::take(&mut self.untested_targets),
+            ..Application::default()
+        };
+        if sites::is_hosted(self.source(Role::Site)) {
+            application.protection = Some(Protection::Hosted);
+            let (sheet, row) = self.source(Role::Site);
+            let reason =
+                sheet.suspect(row, Role::Site, "is taken for a provider, whose recovery is not simulated").doubt;
+            self.warnings.add("the objectives of these are untested, and their protection is not read", &reason);
+            for (role, limit) in [(Role::Rto, application.rto), (Role::Rpo, application.rpo)] {
+                if limit.is_some() {
+                    application.untested_targets.push(UntestedTarget { role, limit, reason: reason.clone() });
+                }
+            }
+        } else {
+            application = self.with_recovery(application, main_site);
+        }
+        application.suspects.append(&mut self.suspects);
+        application
+    }
+
+    fn doubt(&mut self, role: Role, problem: &str) {
+        let (sheet, row) = self.source(role);
+        let suspect = sheet.suspect(row, role, problem);
+        self.warnings.add(DOUBTFUL, &suspect.doubt);
+        self.suspects.push(suspect);
+    }
+
+    /// Adds the sizes, the sites and the protection of an application.
+    fn with_recovery(&mut self, application: Application, main_site: &Name) -> Application {
         let lag = self.value(Role::Lag, Cell::duration).flatten();
         let is_replicated = self.is_replicated_by_frequency();
         let backup_interval =
@@ -173,25 +231,19 @@ impl<'r> RowReader<'r> {
         let protection = self.protection(replication.or(backup_interval.map(|_| Protection::Backup)));
         let sites = self.sites(main_site, protection);
         let mut application = Application {
-            name: service_name(self.text(Role::Name)),
-            tier: self.value(Role::Tier, Cell::tier).or_else(|| self.rows.iter().find_map(|(sheet, _)| sheet.tier)),
-            rto: self.target(Role::Rto),
-            rpo: self.target(Role::Rpo),
             recovery: self.value(Role::Recovery, Cell::duration).flatten(),
-            restore: None,
             memory: self.size(Role::Memory),
             data_size: self.size(Role::DataSize),
-            users: self.value(Role::Users, Cell::count),
             protection,
-            is_synchronous: false,
+            is_automatic: sites.has_recovery_site && fails_over_automatically(self.text(Role::Protection)),
             sites,
             lag,
             backup_interval,
-            needs: BTreeSet::new(),
-            unlisted_needs: BTreeSet::new(),
-            unread_targets: std::mem::take(&mut self.unread_targets),
-            suspects: Vec::new(),
+            ..application
         };
+        if application.is_automatic {
+            self.doubt(Role::Protection, "is taken for running servers in both sites, which fail over by themselves");
+        }
         match self.described_period() {
             Some((described, _)) if Some(described) != application.protection => {}
             Some((Protection::Replication, period)) => application.lag = lag.or(Some(period)),
@@ -222,7 +274,6 @@ impl<'r> RowReader<'r> {
             }
         }
         self.separate_failover(&mut application);
-        application.suspects.append(&mut self.suspects);
         application
     }
 
@@ -241,19 +292,19 @@ impl<'r> RowReader<'r> {
         let failover = self.value(Role::Failover, Cell::duration).flatten();
         if application.has_standby_and_backups() && (self.is_time_to_restore() || failover.is_some()) {
             application.restore = application.recovery.take();
+        } else if application.is_automatic && self.is_time_to_restore() && application.recovery.is_some() {
+            self.doubt(Role::Recovery, "is not used, since no backup is stated");
+            application.recovery = None;
         }
         let Some(failover) = failover else { return };
         if !application.has_failover() {
-            let (sheet, row) = self.source(Role::Failover);
-            let suspect = sheet.suspect(row, Role::Failover, "is not used, since no replication is stated");
-            self.warnings.add(DOUBTFUL, &suspect.doubt);
-            application.suspects.push(suspect);
+            self.doubt(Role::Failover, "is not used, since no replication is stated");
         } else if self.is_time_to_restore() || application.recovery.is_none_or(|work| work.0 < failover.0) {
             application.recovery = Some(failover);
         }
     }
 
-    /// One that cannot be read is no mistake, and is added to `unread_targets`.
+    /// One that cannot be read is no mistake, and is added to `untested_targets`.
     fn target(&mut self, role: Role) -> Option<Span> {
         let is_uncalculated = |(sheet, row): &&Source| {
             sheet
@@ -272,7 +323,7 @@ impl<'r> RowReader<'r> {
         };
         let text = format!("{}: {problem}", sheet.file.locate_cell(row.at, sheet.columns.first(role)));
         self.warnings.add("these targets cannot be read, so their objectives are untested", &text);
-        self.unread_targets.push((role, text));
+        self.untested_targets.push(UntestedTarget { role, limit: None, reason: text });
         None
     }
 
@@ -342,9 +393,7 @@ impl<'r> RowReader<'r> {
         // No replication does not mean no backup.
         if is_about_replication(heading) && is_denial(self.text(Role::Protection)) {
             if implied == Some(Protection::Replication) {
-                let suspect = sheet.suspect(row, Role::Protection, CONTRADICTS);
-                self.warnings.add(DOUBTFUL, &suspect.doubt);
-                self.suspects.push(suspect);
+                self.doubt(Role::Protection, CONTRADICTS);
             }
             return implied;
         }

@@ -13,6 +13,8 @@ pub(super) enum Protection {
     None,
     /// It has no data to protect.
     Stateless,
+    /// A provider runs it outside both sites, and answers for its data.
+    Hosted,
 }
 
 const QUALIFIERS: &str = "san storage async asynchronous offsite and from only";
@@ -66,6 +68,18 @@ pub(super) fn is_synchronous(text: &str) -> bool {
     let rest = key(&text, &[SYNCHRONOUS, "yes san storage database db sql"]);
     words(&text).iter().any(|word| is_among(word, SYNCHRONOUS))
         && (rest.is_empty() || named(&rest) == Some(Protection::Replication))
+}
+
+/// `Active-active` or `Replica with automatic failover`. In `Automatic replication`, only the copying is automatic.
+pub(super) fn fails_over_automatically(text: &str) -> bool {
+    const PHRASES: [&str; 4] = ["activeactive", "automaticfailover", "automatedfailover", "autofailover"];
+    let key = key(text, &[]);
+    // Active-active storage says nothing about the servers.
+    let is_qualified = words(text).iter().any(|word| is_among(word, "manual san storage"));
+    let description = with_period(text).map_or(text, |(description, _)| description);
+    let is_replication =
+        by_strategy(description).or_else(|| by_description(description)) == Some(Protection::Replication);
+    is_replication && !is_qualified && PHRASES.iter().any(|phrase| key.contains(phrase))
 }
 
 /// The two parts of `Backup every 4 hours` or `Replica (15 min)`. A bare time after a backup could be its retention.

@@ -8,7 +8,7 @@ use crate::import::warnings::Warnings;
 type Test = fn(&Application) -> bool;
 
 /// Each warning, and the applications that it concerns.
-const GAPS: [(&str, Test); 13] = [
+const GAPS: [(&str, Test); 15] = [
     (
         "a daily backup in `dr` is guessed, whatever the RPO; a column `Protection` can say `replication`, `backup` or `none`",
         |one| one.protection.is_none() && one.sites.has_offsite_backups,
@@ -20,12 +20,20 @@ const GAPS: [(&str, Test); 13] = [
         "the guessed lag of the storage decides the data loss; correct it, or add a column `Lag`",
         Application::is_on_shared_storage,
     ),
-    ("these have no DR site, so they do not recover from the loss of `prod`", |one| !one.sites.has_recovery_site),
+    ("a guessed lag decides the data loss; add a column `Lag`", |one| {
+        one.is_automatic && one.protection == Some(Protection::Replication) && one.lag.is_none()
+    }),
+    ("these have servers of their own, so their memory takes no room on a host", |one| {
+        one.is_automatic && one.memory.is_some()
+    }),
+    ("these have no DR site, so they do not recover from the loss of `prod`", |one| {
+        !one.sites.has_recovery_site && !one.is_hosted()
+    }),
     ("the backups of these are in their own site, and are lost with it", |one| {
         one.has_backups() && !one.sites.has_offsite_backups
     }),
     ("the work to recover these is guessed; state it in a column `Recovery`", |one| {
-        one.recovery.or(one.restore).is_none() && one.protection != Some(Protection::None)
+        one.recovery.or(one.restore).is_none() && !matches!(one.protection, Some(Protection::None | Protection::Hosted))
     }),
     (
         "the time to fail these over is guessed, since the list states that of a restore; correct `failover.promotion`",
@@ -49,15 +57,17 @@ const GAPS: [(&str, Test); 13] = [
 ];
 
 pub(super) fn add_warnings(applications: &[Application], bandwidth: Option<&str>, warnings: &mut Warnings) {
-    warnings.add("the people, the storage and the hosts are guessed, and every recovery time depends on them", "");
-    warnings.add("everything fits on the hosts until you give them a `capacity_each`, such as `512 GB`", "");
+    if applications.iter().any(Application::is_guest) {
+        warnings.add("the people, the storage and the hosts are guessed, and every recovery time depends on them", "");
+        warnings.add("everything fits on the hosts until you give them a `capacity_each`, such as `512 GB`", "");
+    }
     for (message, concerns) in GAPS {
         for application in applications.iter().filter(|one| concerns(one)) {
             warnings.add(message, &application.name);
         }
     }
     if applications.iter().any(|one| one.memory.is_some()) {
-        for application in applications.iter().filter(|one| one.memory.is_none()) {
+        for application in applications.iter().filter(|one| one.is_guest() && one.memory.is_none()) {
             warnings.add("these have no memory size, so they take no room on a host", &application.name);
         }
     }

@@ -18,7 +18,7 @@ const NOT_YET: &str = "planned pending proposed future partial progress";
 /// The words of a site's name. Empty if none is stated.
 pub(super) type Name = BTreeSet<String>;
 
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub(super) struct Sites {
     pub has_recovery_site: bool,
     pub has_offsite_backups: bool,
@@ -42,12 +42,25 @@ enum Place {
 /// The primary site of most rows, which `prod` stands for. The first wins a tie.
 pub(super) fn main_site(sheets: &[Sheet]) -> Name {
     let rows = sheets.iter().flat_map(|sheet| sheet.rows.iter().map(move |row| (sheet, row)));
-    let names: Vec<Name> = rows.map(|row| name(row, Role::Site)).filter(|name| !name.is_empty()).collect();
+    let names: Vec<Name> =
+        rows.filter(|row| !is_hosted(*row)).map(|row| name(row, Role::Site)).filter(|name| !name.is_empty()).collect();
     let mut counts: HashMap<&Name, usize> = HashMap::new();
     for name in &names {
         *counts.entry(name).or_default() += 1;
     }
     names.iter().rev().max_by_key(|name| counts[*name]).cloned().unwrap_or_default()
+}
+
+/// Whether the primary site is that of a provider, as in `SaaS` or `Vendor hosted`. A cloud alone may hold own servers.
+pub(super) fn is_hosted(row: Source) -> bool {
+    const PROVIDERS: &str = "vendor provider supplier party externally m365 o365 microsoft365 office365";
+    const DETAILS: &str = "third 3rd hosted managed cloud external by at the";
+    let name = name(row, Role::Site);
+    let has = |list| name.iter().any(|word| is_among(word, list));
+    if has("saas") {
+        return !has(NOT_YET) && !has(OWN_SITE) && !has("no non not to hybrid");
+    }
+    has(PROVIDERS) && name.iter().all(|word| is_among(word, PROVIDERS) || is_among(word, DETAILS))
 }
 
 /// `source` gives the row that states a role.
@@ -59,18 +72,18 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
     };
     let named = |role| name(source(role), role);
     let stated = named(Role::Site);
-    let own = if stated.is_empty() { main } else { &stated };
-    if own != main {
+    let primary = if stated.is_empty() { main } else { &stated };
+    if primary != main {
         doubt(Role::Site, "is another primary site, but is simulated as `prod`");
     }
-    let recovery = place(source(Role::RecoverySite), Role::RecoverySite, own);
+    let recovery = place(source(Role::RecoverySite), Role::RecoverySite, primary);
     match recovery {
         Place::Unstated | Place::Unclear => doubt(Role::RecoverySite, "names no site, but `dr` is assumed"),
         Place::Own if is_replicated => doubt(Role::RecoverySite, "leaves the replica in the primary site"),
         Place::PerhapsOwn => doubt(Role::RecoverySite, "is taken for the primary site"),
         Place::Own | Place::Other => {}
     }
-    let backup = place(source(Role::BackupSite), Role::BackupSite, own);
+    let backup = place(source(Role::BackupSite), Role::BackupSite, primary);
     // As in `London and Leeds`.
     let is_in_recovery_site = recovery == Place::Other && named(Role::RecoverySite).is_subset(&named(Role::BackupSite));
     if backup == Place::PerhapsOwn && !is_in_recovery_site {
@@ -80,7 +93,7 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
         is_among(word, OFF_SITE)
             || is_among(word, CLOUDS)
             || word == "and"
-            || own.contains(word)
+            || primary.contains(word)
             || named(Role::RecoverySite).contains(word)
     };
     let is_elsewhere = backup == Place::Other || is_in_recovery_site;
@@ -97,7 +110,7 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
     (Sites { has_recovery_site, has_offsite_backups, is_backup_site_stated }, suspects)
 }
 
-fn place((sheet, row): Source, role: Role, own: &Name) -> Place {
+fn place((sheet, row): Source, role: Role, primary: &Name) -> Place {
     let text = sheet.text(row, role);
     let name = name((sheet, row), role);
     let is_own_word =
@@ -108,14 +121,16 @@ fn place((sheet, row): Source, role: Role, own: &Name) -> Place {
         Place::Own
     } else if name.is_empty() || name.iter().any(|word| is_among(word, NOT_YET)) {
         Place::Unclear
-    } else if name == *own && name.iter().all(|word| is_among(word, CLOUDS)) {
+    } else if name == *primary && name.iter().all(|word| is_among(word, CLOUDS)) {
         // A cloud has many sites.
         Place::PerhapsOwn
-    } else if name == *own || name.iter().all(|word| is_own_word(word) || word == "site") {
+    } else if name == *primary || name.iter().all(|word| is_own_word(word) || word == "site") {
         Place::Own
-    } else if name.difference(own).eq(["dr"]) {
+    } else if name.difference(primary).eq(["dr"]) {
         Place::Other
-    } else if name.iter().any(is_own_word) || !own.is_empty() && (own.is_subset(&name) || name.is_subset(own)) {
+    } else if name.iter().any(is_own_word)
+        || !primary.is_empty() && (primary.is_subset(&name) || name.is_subset(primary))
+    {
         Place::PerhapsOwn
     } else {
         Place::Other

@@ -45,6 +45,7 @@ const FREQUENCIES: [(&str, f64); 4] =
 const ZERO: &str = "zero nodataloss zerodataloss noloss nodowntime zerodowntime";
 const NEARLY_ZERO: &str =
     "nearzero near0 immediate immediately instant realtime nearrealtime continuous continuously synchronous";
+const NOT_MEASURED: &str = "nottested notyettested nevertested untested notmeasured notknown";
 const NO_TARGET: &str = "besteffort bestefforts notarget notdefined undefined notrequired notset asneeded deferred";
 
 /// What a time stands for, which decides the safe end of a range.
@@ -115,6 +116,8 @@ impl Cell<'_> {
             return Ok(Some(Span(0.0)));
         } else if is_among(&key, NEARLY_ZERO) {
             if is_target { (Some(Span(0.0)), Doubt::Strictest) } else { (None, Doubt::NoFigure) }
+        } else if !is_target && is_among(&key, NOT_MEASURED) {
+            (None, Doubt::NoFigure)
         } else if is_target && is_among(&key, NO_TARGET) {
             (None, Doubt::NoTarget)
         } else if let Some([low, high]) = self.range(text) {

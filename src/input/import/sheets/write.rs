@@ -2,7 +2,7 @@
 //!
 //! Every guess is a constant. One that followed from an RTO or an RPO would make that objective pass.
 
-use super::applications::Application;
+use super::applications::{Application, UntestedTarget};
 use super::protections::Protection;
 use super::roles::Role;
 use crate::import::warnings::Warnings;
@@ -17,9 +17,11 @@ const SITES: [&str; 2] = ["prod", "dr"];
 /// Holds the backups whose restore crosses a link.
 const VAULT: &str = "vault";
 const GUESSED_RECOVERY: Span = Span(4.0 * HOUR);
+const GUESSED_AUTOMATIC_FAILOVER: Span = Span(300.0);
 const GUESSED_BACKUP_INTERVAL: Span = Span(DAY);
 const GUESSED_LAG: Span = Span(HOUR);
 const GUESSED_THROUGHPUT: &str = "1 Gbit/s";
+const GUESSED_SLA: &str = "99.9%";
 const GUESSED_USERS: u32 = 100;
 const NAMED_DOUBTS: usize = 5;
 
@@ -35,7 +37,12 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
     draft.entry(0, "title", &"Imported from a list of applications".into());
     let has_vault = bandwidth.is_some() && applications.iter().any(Application::copies_data);
     let places: Vec<&str> = SITES.into_iter().chain(has_vault.then_some(VAULT)).collect();
-    draft.entry(0, "places", &json!(places));
+    if applications.iter().all(Application::is_hosted) {
+        // A managed service is in the only site, whose failures its SLA already includes.
+        draft.entry(0, "places", &json!({"providers": {"failures": "none"}}));
+    } else {
+        draft.entry(0, "places", &json!(places));
+    }
     let unlisted: BTreeSet<&String> = applications.iter().flat_map(|one| &one.unlisted_needs).collect();
     let mut names = Names(applications.iter().map(|one| &one.name).chain(unlisted.iter().copied()).cloned().collect());
     let platform = Platform {
@@ -43,7 +50,9 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
         hosts: names.unused("hosts"),
         bandwidth: bandwidth.map(String::from),
     };
-    if let Some(bandwidth) = bandwidth {
+    if let Some(bandwidth) = bandwidth
+        && !applications.iter().all(Application::is_hosted)
+    {
         section(&mut draft, "links");
         draft.inline(1, &names.unused("wan"), &json!({"between": SITES, "bandwidth": bandwidth}), "");
         if has_vault {
@@ -51,9 +60,11 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
             draft.inline(1, &names.unused("restores"), &link, "");
         }
     }
-    people(&mut draft);
+    people(&mut draft, applications);
     section(&mut draft, "services");
-    platform.write(&mut draft, applications);
+    if applications.iter().any(Application::is_guest) {
+        platform.write(&mut draft, applications);
+    }
     for name in unlisted {
         draft.inline(1, name, &json!({"sla": "100%", "guessed": ["sla"]}), "has no row");
     }
@@ -80,10 +91,16 @@ impl Names {
     }
 }
 
-fn people(draft: &mut Draft) {
+fn people(draft: &mut Draft, applications: &[Application]) {
+    let has_guests = applications.iter().any(Application::is_guest);
+    if !has_guests && !applications.iter().any(Application::has_backups) {
+        return;
+    }
     section(draft, "people");
-    let manager = json!({"notice": "15 min", "decide": "45 min", "guessed": ["notice", "decide"]});
-    draft.inline(1, "manager", &manager, "declares the disaster");
+    if has_guests {
+        let manager = json!({"notice": "15 min", "decide": "45 min", "guessed": ["notice", "decide"]});
+        draft.inline(1, "manager", &manager, "declares the disaster");
+    }
     // A guest restarts on another host before the team would fail it over.
     let team = json!({"count": 2, "notice": "5 min", "decide": "0 s", "guessed": ["count", "notice", "decide"]});
     draft.inline(1, "team", &team, "one application each at a time");
@@ -100,7 +117,7 @@ impl Platform {
     fn write(&self, draft: &mut Draft, applications: &[Application]) {
         let holds_data = applications.iter().any(Application::is_on_shared_storage);
         // Hosts that can have no guest would be an error.
-        let host_sites = sites(applications.iter().any(|one| one.sites.has_recovery_site));
+        let host_sites = sites(applications.iter().any(|one| one.is_guest() && one.sites.has_recovery_site));
         let failover = json!({
             "decided_by": "manager",
             "promotion": "30 min",
@@ -135,14 +152,26 @@ fn sites(has_recovery_site: bool) -> &'static [&'static str] {
 fn services(draft: &mut Draft, applications: &[Application], platform: &Platform) {
     let mut firsts: HashMap<_, (&str, Settings)> = HashMap::new();
     for application in applications {
-        let Application { name, tier, memory, data_size, protection, recovery, lag, backup_interval, .. } = application;
+        let Application { name, tier, data_size, protection, recovery, lag, backup_interval, .. } = application;
         let listed = application.needs.iter().map(|need| &applications[*need].name);
         let needs: Vec<&String> = listed.chain(&application.unlisted_needs).collect();
+        if application.is_hosted() {
+            draft.inline(
+                1,
+                name,
+                &json!({"sla": GUESSED_SLA, "needs": needs, "guessed": ["sla"]}),
+                "run by a provider",
+            );
+            continue;
+        }
+        let memory = if application.is_guest() { &application.memory } else { &None };
+        // A tier only orders those that wait for people or hosts.
+        let tier = if application.is_guest() || application.has_backups() { *tier } else { None };
         let mut settings = vec![
             ("tier", json!(tier)),
             ("size_each", json!(memory)),
             ("needs", json!(needs)),
-            ("runs_on", json!(platform.hosts)),
+            ("runs_on", json!(application.is_guest().then_some(&platform.hosts))),
             ("in", json!(sites(application.sites.has_recovery_site))),
         ];
         settings.extend(recovery_settings(application, platform));
@@ -151,7 +180,7 @@ fn services(draft: &mut Draft, applications: &[Application], platform: &Platform
             tier,
             protection,
             application.sites,
-            application.is_synchronous,
+            [application.is_synchronous, application.is_automatic],
             [memory, data_size].map(Option::is_some),
             [recovery, &application.restore, lag, backup_interval].map(Option::is_some),
         );
@@ -192,9 +221,17 @@ fn recovery_settings(application: &Application, platform: &Platform) -> Settings
 
 fn failover_settings(application: &Application, platform: &Platform, guessed: &mut Vec<String>) -> Settings {
     guessed.push("failover.failback".into());
-    let promotion = or_guess(application.recovery, GUESSED_RECOVERY, "failover.promotion.duration", guessed);
-    let mut failover = json!({"decided_by": "team", "promotion": promotion.to_string(), "failback": "immediate"});
-    let mut settings = vec![("placement", json!({"within": "site"}))];
+    let guess = if application.is_automatic { GUESSED_AUTOMATIC_FAILOVER } else { GUESSED_RECOVERY };
+    let promotion = or_guess(application.recovery, guess, "failover.promotion.duration", guessed);
+    let mut failover = json!({"promotion": promotion.to_string(), "failback": "immediate"});
+    let mut settings = Settings::new();
+    if application.is_automatic {
+        failover["witness"] = json!("managed");
+        guessed.push("failover.witness".into());
+    } else {
+        failover["decided_by"] = json!("team");
+        settings.push(("placement", json!({"within": "site"})));
+    }
     if !application.sites.has_recovery_site {
         settings.push(("instances", json!(2)));
         guessed.push("instances".into());
@@ -202,7 +239,7 @@ fn failover_settings(application: &Application, platform: &Platform, guessed: &m
     if application.is_on_shared_storage() {
         settings.push(("stored_on", json!(platform.storage)));
     } else if application.protection == Some(Protection::Replication) {
-        settings.push(("stored_on", json!("local")));
+        settings.push(("stored_on", json!(application.is_guest().then_some("local"))));
         failover["replication"] = if application.is_synchronous {
             json!("synchronous")
         } else {
@@ -287,7 +324,7 @@ fn doubted_values(applications: &[Application]) -> Doubted<'_> {
                 Role::Lag if one.lag.is_some() && !one.is_synchronous => "failover.replication.asynchronous.lag",
                 Role::BackupInterval if one.backup_interval.is_some() => &interval,
                 Role::DataSize if one.data_size.is_some() => "data.size",
-                Role::Memory if one.memory.is_some() => "size_each",
+                Role::Memory if one.is_guest() && one.memory.is_some() => "size_each",
                 _ => continue,
             };
             doubted.entry(format!("services.{}.{key}", one.name)).or_default().insert(&suspect.doubt);
@@ -296,14 +333,17 @@ fn doubted_values(applications: &[Application]) -> Doubted<'_> {
     doubted
 }
 
-/// One objective for the applications of a tier that have the same targets, and one for each unreadable target.
+/// One objective for the applications of a tier that have the same targets, and one for each untested target.
 fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &mut Doubted<'a>) {
     let mut tiers: BTreeMap<_, BTreeMap<_, Vec<&Application>>> = BTreeMap::new();
     for one in applications.iter().filter(|one| one.rto.or(one.rpo).is_some()) {
         let targets = [one.rto, one.rpo].map(|target| target.map(|span| span.to_string()));
         tiers.entry(one.tier).or_default().entry(targets).or_default().push(one);
     }
-    if tiers.is_empty() && applications.iter().all(|one| one.unread_targets.is_empty()) {
+    if tiers.is_empty() && applications.iter().all(|one| one.untested_targets.is_empty()) {
+        if applications.iter().all(Application::is_hosted) {
+            return;
+        }
         // Without an objective, nothing else would destroy the site.
         section(draft, "incidents");
         return draft.inline(1, "prod is destroyed", &json!({"destroy": "prod"}), "");
@@ -313,20 +353,29 @@ fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &
         // Scripts and `--against` refer to these names, so they must not change whenever a tier gains an application.
         let tier = tier.map_or("no tier".into(), |tier| format!("tier {tier}"));
         for (([rto, rpo], members), number) in groups.iter().zip(1..) {
-            let names: Vec<&String> = members.iter().map(|one| &one.name).collect();
-            let name = match names[..] {
+            let name = match members[..] {
                 _ if groups.len() == 1 => tier.clone(),
-                [only] => format!("{tier} - {only}"),
+                [only] => format!("{tier} - {}", only.name),
                 _ => format!("{tier} group {number}"),
             };
+            let judged: Vec<&Application> = members.iter().copied().filter(|one| !one.is_hosted()).collect();
+            if judged.is_empty() {
+                continue;
+            }
+            let names: Vec<&String> = judged.iter().map(|one| &one.name).collect();
             draft.inline(1, &name, &json!({"rto": rto, "rpo": rpo, "after": "disaster", "of": names}), "");
-            doubt_limits(&name, members, doubted);
+            doubt_limits(&name, &judged, doubted);
         }
     }
-    for Application { name, unread_targets, .. } in applications {
-        for (role, reason) in unread_targets {
-            let target = json!({"at_most": "0 s", "after": "disaster", "of": [name], "untested": reason});
-            let help = "state `at_most`, and remove `untested`";
+    for Application { name, untested_targets, .. } in applications {
+        for UntestedTarget { role, limit, reason } in untested_targets {
+            let at_most = limit.unwrap_or(Span(0.0)).to_string();
+            let target = json!({"at_most": at_most, "after": "disaster", "of": [name], "untested": reason});
+            let help = if limit.is_some() {
+                "compare it with the contract, then delete it"
+            } else {
+                "state `at_most`, and remove `untested`"
+            };
             draft.inline(1, &format!("{} of {name}", role.word()), &json!({role.word(): target}), help);
         }
     }
