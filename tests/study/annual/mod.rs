@@ -385,6 +385,20 @@ fn a_pool_that_is_too_small_is_its_own_cause() {
     assert!(cause == "no failed component" && (share - 0.2).abs() < 0.01, "{cause}: {share}");
 }
 
+/// The old primary serves throughout the cut, so users are down only in the failback.
+#[test]
+fn a_link_is_the_cause_of_the_failback_after_a_split_brain() {
+    let text = "hadr: 1
+places: {a: {failures: none}, b: {failures: none}}
+links: {wan: {between: [a, b], mtbf: 1 year, mttr: 6 h}}
+services:
+  db: {in: [a, b], failures: {}, failover: {quorum: 1, promotion: 5 min, failback: immediate, replication: asynchronous}}
+users: {all: {count: 100, enter: db}}";
+    let report = run(text, 1, &[]);
+    let causes = cut_sets(&report, "all", None);
+    assert!(causes.len() == 1 && causes[0].0 == "link wan", "{causes:?}");
+}
+
 #[test]
 fn a_link_is_the_cause_when_it_makes_a_primary_step_down() {
     let text = "hadr: 1

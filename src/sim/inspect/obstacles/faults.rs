@@ -214,6 +214,20 @@ pub(super) fn causes(instances: impl Iterator<Item = Instance>, from: Site, tria
     causes
 }
 
+/// The failures that separate the primary of a partition from a node that is, or is becoming, another one.
+pub fn split_brain_causes(group: Group, trial: &Trial) -> Vec<Component> {
+    let Trial { system, health, serve, .. } = trial;
+    let partition = serve.partition(group);
+    let Some(primary) = partition.primary() else { return Vec::new() };
+    let Some(instance) = system.instances_of_node(group, primary).next() else { return Vec::new() };
+    let rivals = (partition.primaries() | partition.promoting()).without(primary) & partition.up();
+    if rivals.is_empty() || !health.up(instance) {
+        return Vec::new();
+    }
+    let instances = rivals.into_iter().flat_map(|node| system.instances_of_node(group, node));
+    causes(instances, health.site_of(instance, system), trial)
+}
+
 /// None unless the instance, or a host below it, waits for a startup dependency that is down.
 fn start_dependency(instance: Instance, trial: &Trial) -> Option<Fault> {
     let Trial { system, health, serve, .. } = trial;

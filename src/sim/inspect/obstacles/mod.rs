@@ -4,7 +4,7 @@ mod absences;
 mod faults;
 
 pub use absences::{Absence, Absences};
-pub use faults::{Fault, HostShortage, Overload};
+pub use faults::{Fault, HostShortage, Overload, split_brain_causes};
 
 use crate::engine::on_grid;
 use crate::system::graph::{FeatureNeed, UserGroupId};

@@ -188,7 +188,7 @@ impl Account {
         if has_no_cause_yet && !self.planned.is_involved() && trial.has_only_followed_demand() {
             return Cause::default();
         }
-        Cause::new(recent.latest(group, self.planned.is_involved()), system)
+        Cause::new(recent.latest(group, self.planned.is_involved(), trial), system)
     }
 }
 

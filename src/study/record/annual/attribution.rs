@@ -6,7 +6,8 @@
 use super::cut_set::{Components, CutSets, generalize};
 use super::data_loss::Tracker;
 use hadr_core::seconds::DAY;
-use hadr_sim::system::{Component, Service, System, UserGroup};
+use hadr_sim::inspect::obstacles::split_brain_causes;
+use hadr_sim::system::{Component, Group, Service, System, UserGroup};
 use hadr_sim::{Lacks, Trial};
 use std::cmp::Ordering;
 
@@ -129,9 +130,17 @@ pub(super) fn drains(trial: &Trial) -> Vec<Component> {
     all
 }
 
+/// What a failure has moved, and a failback may move again.
+#[derive(Clone, Copy, PartialEq)]
+enum Moved {
+    Users(UserGroup),
+    /// A split brain moves a primary without any outage.
+    Primary(Group),
+}
+
 #[derive(Clone)]
 struct Past {
-    group: UserGroup,
+    moved: Moved,
     failed: Components,
     /// When it caused an outage or, once repaired, when it was repaired.
     at: f64,
@@ -144,8 +153,25 @@ pub(super) struct RecentCauses(Vec<Past>);
 
 impl RecentCauses {
     pub fn remember(&mut self, group: UserGroup, failed: &[Component], now: f64) {
-        self.0.retain(|past| past.group != group || *past.failed != *failed);
-        self.0.push(Past { group, failed: Components::from_slice(failed), at: now, repaired: false });
+        self.add(Moved::Users(group), failed, now);
+    }
+
+    fn add(&mut self, moved: Moved, failed: &[Component], now: f64) {
+        self.0.retain(|past| past.moved != moved || *past.failed != *failed);
+        self.0.push(Past { moved, failed: Components::from_slice(failed), at: now, repaired: false });
+    }
+
+    #[inline]
+    pub fn note_split_brains(&mut self, trial: &Trial) {
+        if !trial.health.has_network_split() {
+            return;
+        }
+        for &group in trial.serve.updates() {
+            let failed = split_brain_causes(group, trial);
+            if !failed.is_empty() {
+                self.add(Moved::Primary(group), &failed, trial.at.now);
+            }
+        }
     }
 
     #[inline]
@@ -165,9 +191,14 @@ impl RecentCauses {
 
     /// The latest cause of a group that includes maintenance if `has_maintenance`, and that includes none otherwise.
     /// It is empty if no such cause is remembered.
-    pub fn latest(&self, group: UserGroup, has_maintenance: bool) -> &[Component] {
-        let candidates =
-            self.0.iter().filter(|past| past.group == group && is_planned(&past.failed) == has_maintenance);
+    pub fn latest(&self, group: UserGroup, has_maintenance: bool, trial: &Trial) -> &[Component] {
+        let can_explain = |past: &Past| match past.moved {
+            Moved::Users(users) => users == group,
+            Moved::Primary(partition) => {
+                trial.serve.partition(partition).is_switching() || trial.serve.updates().contains(&partition)
+            }
+        };
+        let candidates = self.0.iter().filter(|past| can_explain(past) && is_planned(&past.failed) == has_maintenance);
         candidates.max_by(|a, b| a.at.total_cmp(&b.at)).map_or(&[], |past| &past.failed)
     }
 }

@@ -320,6 +320,7 @@ impl Observer for Ledger<'_> {
     #[inline]
     fn after(&mut self, trial: &Trial) {
         if let Some(recent) = &mut self.recent {
+            recent.note_split_brains(trial);
             recent.note_repairs(trial);
         }
         if self.tracker.is_concerned(trial) {
