@@ -1,7 +1,8 @@
 //! The reasons of utilizations, RPOs, delays and annual figures against arithmetic, and their views.
 
 use crate::support::{
-    MustReplace, SHIPPED_MODELS, assert_says, check_terms, model, read, run_mean_times, sample_size, study_mean_times,
+    MustReplace, SHIPPED_MODELS, assert_says, check_terms, hadr_in, model, read, run_mean_times, sample_size,
+    study_mean_times, temp_dir,
 };
 use hadr::results::reason::{Arithmetic, TermKind};
 use hadr::{Report, Study, read_report, view};
@@ -304,4 +305,42 @@ services: {db: {backups: {nightly: {every: 1 day}}, corruptions: {bug: {mtbf: 5 
 users: {clerks: {count: 40, enter: db}}
 objectives: {kept: {rpo: 1 h}}";
     assert_says(&explained(&study_mean_times(&model(text))), &["services.db.corruptions.bug.noticed_after"]);
+}
+
+#[test]
+fn no_failure_is_blamed_for_what_normal_operation_misses() {
+    // Only the primary serves, so no failure changes its load.
+    let primary = says(POOL, &["services.web.failover=patroni"], &["The worst case is normal operation"]);
+    let pool = says(POOL, &[], &["The worst case is zone"]);
+    let pairs = says(POOL, &["services.web.failover=patroni", "objectives.goal.failures=2"], &["normal operation"]);
+    for report in [primary, pool, pairs] {
+        assert_says(&view::full(&report, false), &["how often: web is over the limit in normal operation"]);
+    }
+}
+
+#[test]
+fn the_explanation_of_a_failure_has_the_miss_of_normal_operation() {
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), POOL).unwrap();
+    let outcome =
+        hadr_in(directory.path(), "explain s.yaml goal --when web/1 --no-fix -P services.web.failover=patroni");
+    assert_says(&outcome.exits(0).stdout, &["FAIL goal", "worst case: normal operation", "peak utilization"]);
+}
+
+#[test]
+fn the_warning_and_the_reason_agree_on_the_votes_of_two_members() {
+    for (is_dynamic, warning, reason) in [
+        (true, "a dynamic quorum counts only 1 of the 2 votes", "lacks the only vote that its dynamic quorum counts"),
+        (false, "needs 2 of 2 votes", "has 1 of the 2 votes needed"),
+    ] {
+        let model = model(&format!(
+            "hadr: 1
+places: [a, b]
+services: {{db: {{in: [a, b], failover: {{like: always-on, dynamic_quorum: {is_dynamic}}}}}}}
+users: {{staff: {{count: 5, enter: db}}}}
+objectives: {{goal: {{rto: {{at_most: 5 min, after: disaster}}}}}}"
+        ));
+        assert_says(&model.warnings().to_string(), &[warning]);
+        assert_says(&view::verdict(&study_mean_times(&model), false), &[reason]);
+    }
 }

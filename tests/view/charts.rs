@@ -179,6 +179,10 @@ fn the_chance_of_missing_the_target_is_on_its_line() {
     assert_near!(x, svg.limit().0, PIXELS);
     assert_near!(y, svg.text("1%").y, PIXELS);
     svg.text("Chance of missing 99.99% in a year: 1%");
+
+    report.rows.last_mut().unwrap().interval = Some((0.004, 0.03));
+    let svg = Svg::new(chart::exceedance(&report, Format::Svg));
+    svg.text("Chance of missing 99.99% in a year: 1% (possibly 0.4% to 3%)");
 }
 
 #[test]

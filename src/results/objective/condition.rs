@@ -121,7 +121,9 @@ impl VerdictCondition {
     /// Whether one sentence can stand for both.
     pub fn is_shared_with(&self, other: &Self) -> bool {
         if self.is_guess() || self.kind.is_default() {
-            self.key == other.key && self.is_decisive() == other.is_decisive()
+            let is_on_data =
+                |one: &Self| one.otherwise.as_ref().is_some_and(|figure| figure.metric == Metric::DataLost);
+            self.key == other.key && self.is_decisive() == other.is_decisive() && is_on_data(self) == is_on_data(other)
         } else {
             self.kind == other.kind && self.clause() == other.clause()
         }
@@ -242,7 +244,7 @@ fn guesses(guessed: &[&VerdictCondition]) -> String {
     let values = some_of(values, NAMED) + where_listed;
     if guessed.iter().any(|one| one.is_decisive()) {
         format!(
-            "the verdict rests on the guessed {values}; once confirmed, remove {} from `guessed`",
+            "the verdict may rest on the guessed {values}; once confirmed, remove {} from `guessed`",
             if guessed.len() > 1 { "them" } else { "it" }
         )
     } else {

@@ -195,7 +195,7 @@ pub enum Note {
     NoCapacity,
     NoDataProtection,
     /// The objective has the key `untested`, with this text.
-    UnknownLimit {
+    MarkedUntested {
         reason: String,
     },
     /// No random failure can cause the losses that the objective limits.
@@ -359,7 +359,7 @@ impl Note {
             }
             Self::RefusedDemand => "this counts refused demand too".into(),
             Self::RepairTimesVary => {
-                "missed only because repair times vary; a fixed time looks like `mttr: {uniform: [4 h, 4 h]}`".into()
+                "missed only because repair times vary; a fixed 4 h would be `mttr: {uniform: [4 h, 4 h]}`".into()
             }
             Self::OutsideHours { incidents } => {
                 format!("outside its hours, and not covered: {}", some_of(incidents.iter().cloned(), NAMED))
@@ -482,7 +482,7 @@ impl Note {
                 format!("only the worst {sampled} double failures had random trials")
             }
             Self::NoCapacity => "no pool that it covers has a `capacity_each`".into(),
-            Self::UnknownLimit { reason } => format!("its limit is not known: {reason}"),
+            Self::MarkedUntested { reason } => format!("it is not judged: {reason}"),
             Self::NoDataProtection => {
                 "no replication or backup is defined; state `failover.replication` or `backups`".into()
             }

@@ -224,7 +224,11 @@ fn votes(checker: &mut Checker<'_>, path: &str, service: &Service, failover: &Fa
         }
     }
     if votes > 1 && votes - 1 < needed && (members > 1 || !service.copies.is_empty()) {
-        let message = format!("one crash loses quorum, which needs {needed} of {votes} votes");
+        let message = if failover.dynamic_quorum && failover.quorum == Enough::Majority {
+            format!("one crash can lose quorum, since a dynamic quorum counts only 1 of the {votes} votes")
+        } else {
+            format!("one crash loses quorum, which needs {needed} of {votes} votes")
+        };
         checker.warn(path, message, "add a `witness`, or one more member");
     }
 }

@@ -257,7 +257,7 @@ pub(crate) struct RtoExtension {
     /// Only for failures and incidents that start in these hours. The recovery time keeps running after hours. Default:
     /// any time.
     pub hours: Option<Hours>,
-    /// Why the limit is not known yet. The verdict is then UNTESTED with this reason, whatever `at_most` says.
+    /// Why it cannot be judged yet. The verdict is then UNTESTED with this reason, whatever `at_most` says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub untested: Option<String>,
     /// The kinds of condition that are intended, and so are not listed with its verdict.
@@ -269,7 +269,7 @@ pub(crate) struct RtoExtension {
 pub(crate) struct RpoExtension {
     /// Only for failures and incidents that start in these hours. Default: any time.
     pub hours: Option<Hours>,
-    /// Why the limit is not known yet. The verdict is then UNTESTED with this reason, whatever `at_most` says.
+    /// Why it cannot be judged yet. The verdict is then UNTESTED with this reason, whatever `at_most` says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub untested: Option<String>,
     /// The kinds of condition that are intended, and so are not listed with its verdict.

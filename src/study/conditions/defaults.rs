@@ -121,9 +121,14 @@ fn managed_services(evidence: &Evidence, passing: &[usize]) -> Found {
         let mut objectives = passing.to_vec();
         objectives.retain(|&number| {
             let goal = &goals[number];
-            (goal.limits_recovery() || goal.limits_downtime())
-                && !scenario.accepted_by(goal.name).contains(&Accepted::ManagedService)
-                && goal.dependencies(system).contain(service)
+            let is_concerned = if goal.limits_data_loss() {
+                goal.data_services(system)
+                    .into_iter()
+                    .any(|judged| system.with_storage(judged).any(|one| one == service))
+            } else {
+                (goal.limits_recovery() || goal.limits_downtime()) && goal.dependencies(system).contain(service)
+            };
+            is_concerned && !scenario.accepted_by(goal.name).contains(&Accepted::ManagedService)
         });
 
         let mut worst: BTreeMap<usize, Otherwise> = BTreeMap::new();

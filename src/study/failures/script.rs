@@ -49,10 +49,11 @@ impl Action {
         }
     }
 
-    /// If it fails or repairs a site: the same action on another component, at the same time in every trial.
+    /// If it fails, destroys or repairs a site: the same action on another component, at the same time in every trial.
     pub fn redirected(self, other: Component, system: &System) -> Option<Self> {
         let (place, action) = match self.action {
             Injection::Fail(Component::Place(place), _) => (place, Injection::Fail(other, false)),
+            Injection::Destroy(Component::Place(place), timing) => (place, Injection::Destroy(other, timing)),
             Injection::Repair(Component::Place(place)) => (place, Injection::Repair(other)),
             _ => return None,
         };

@@ -373,7 +373,7 @@ fn judge(
 
     for (number, goal) in (0..).zip(study.context.goals) {
         if let Some(reason) = goal.why_untested {
-            goal.add_untested(Note::UnknownLimit { reason: reason.into() }, report);
+            goal.add_untested(Note::MarkedUntested { reason: reason.into() }, report);
             continue;
         }
         let (mut verdict, note) = goal.judge_failures(number, outcomes, system);

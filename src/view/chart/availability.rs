@@ -19,6 +19,7 @@ use hadr_results::comparison::series::Series;
 use hadr_results::{Figure, Held, Judged, Metric, Report, Verdict};
 
 const ABOUT: &str = "Downtime per user, with 95% confidence intervals";
+const ABOUT_ASSUMED: &str = "Downtime per user at partly assumed failure rates, with 95% confidence intervals";
 
 impl Chart<'_> {
     /// The compared designs, or the worst user group of each feature. With `full`, all groups and features of this
@@ -92,7 +93,10 @@ impl Chart<'_> {
         let mut entries = self.entries(full);
         let hidden = entries.split_off(entries.len().min(rows::MOST));
         let (subject, title) = title(report, &entries, &decisive.figure).ok_or(NO_YEAR)?;
-        let mut slide = self.slide(title, ABOUT);
+        // The intervals cover only sampling error, and a slide is read without the list of assumptions.
+        let has_assumed_rate =
+            report.assumed.iter().any(|one| one.path.ends_with(".mtbf") || one.path.ends_with(".sla"));
+        let mut slide = self.slide(title, if has_assumed_rate { ABOUT_ASSUMED } else { ABOUT });
         slide.omit(hidden.len());
         slide.notes.extend(self.contract_note());
         slide.notes.extend(terms::omitted_causes(report));

@@ -54,7 +54,7 @@ impl Rows {
 
     /// Shades the rows that the title names.
     pub fn highlight(self, rows: impl IntoIterator<Item = usize>) -> Self {
-        Self { highlighted: rows.into_iter().filter(|_| self.names.len() > 1).collect(), ..self }
+        if self.names.len() > 1 { Self { highlighted: rows.into_iter().collect(), ..self } } else { self }
     }
 
     /// Adds a column, unless all its cells are empty. The heading may have two lines.
@@ -146,9 +146,9 @@ fn wrapped(text: &str, letters: Letters, width: f64, height: f64) -> Option<Stri
     let room = (height / (letters.size + 4.0)) as usize;
     let needed = letters.lines(&text, width, room.clamp(1, MOST_LINES)).len();
     // A name of two parts reads best with one on each line.
-    for (at, _) in text.match_indices(", ").chain(text.match_indices(": “")).filter(|_| needed == 2) {
+    for (at, _) in text.match_indices(", ").chain(text.match_indices(": “")) {
         let lines = [&text[..=at], &text[at + 2..]];
-        if lines.iter().all(|line| letters.width(line) <= width) {
+        if needed == 2 && lines.iter().all(|line| letters.width(line) <= width) {
             return Some(lines.join("\n"));
         }
     }

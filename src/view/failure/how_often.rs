@@ -7,7 +7,7 @@ use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label::worst_case;
 use hadr_results::figure::amount::count;
 use hadr_results::figure::frequency::how_often;
-use hadr_results::{Condition, Held, Kind, Loss, Metric, Report, Verdict};
+use hadr_results::{ALWAYS, Condition, Held, Kind, Loss, Metric, Report, Verdict};
 use std::collections::BTreeMap;
 
 /// `any of 5: 6 times a year`, for a failure together with those of `all` that strike an equal server.
@@ -58,6 +58,9 @@ pub(crate) fn of_objectives(report: &Report, objectives: &[&Verdict]) -> Option<
 
 /// For the worst case of an objective, and all other single failures that miss it.
 fn of_objective(report: &Report, objective: &Verdict) -> Option<String> {
+    if let Some(subject) = over_limit_without_failure(report, objective) {
+        return Some(format!("{subject} is over the limit in normal operation"));
+    }
     let missed = objective.failures.iter().filter(|failure| failure.verdict == Held::Missed);
     let mut names: Vec<&str> = missed.map(|failure| &*failure.when).collect();
     // The verdict on a utilization lists only its worst case.
@@ -82,6 +85,24 @@ fn of_objective(report: &Report, objective: &Verdict) -> Option<String> {
         }
     }
     of_failures(report, objective.when.as_ref()?, &names)
+}
+
+/// The pool or the user group of a missed objective, if the rate of failures would understate how often it misses.
+fn over_limit_without_failure<'a>(report: &Report, objective: &'a Verdict) -> Option<&'a str> {
+    let figure = objective.figure.as_ref()?;
+    let subject = figure.of.as_deref()?;
+    let exceeds = |when: &str, of: &str, value: f64| when == ALWAYS && of == subject && value > objective.limit + 1e-9;
+    // With further conditions, such as `hours`, the peak of normal operation may not count.
+    let is_over = match (objective.metric, &figure.measure.conditions[..]) {
+        (Metric::Utilization, [] | [Condition::SecondFailure(_) | Condition::DuringMaintenance]) => {
+            report.utilizations().any(|(value, row)| exceeds(&row.when, &row.of, value))
+        }
+        (_, [Condition::BacklogDelay]) => {
+            report.backlogs().iter().any(|one| exceeds(&one.when, &one.of, one.longest_delay))
+        }
+        _ => false,
+    };
+    (is_over && objective.verdict == Held::Missed).then_some(subject)
 }
 
 /// `4.6 times a year in total, for site a and 2 other failures`. None for a pair, and for a result of an earlier release.

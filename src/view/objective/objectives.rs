@@ -67,10 +67,10 @@ pub(crate) fn value(objective: &Verdict) -> String {
     format!("{}{figure}", rough_mark(objective))
 }
 
-/// None for a target that could not be read, whose stored limit is a placeholder.
+/// None for a target that could not be read, whose stored limit is the placeholder 0.
 pub(crate) fn limit(report: &Report, objective: &Verdict) -> Option<f64> {
-    let is_unknown = report.notes(objective).iter().any(|note| matches!(note, Note::UnknownLimit { .. }));
-    (!is_unknown).then_some(objective.limit)
+    let is_marked = report.notes(objective).iter().any(|note| matches!(note, Note::MarkedUntested { .. }));
+    (!is_marked || objective.limit > 0.0).then_some(objective.limit)
 }
 
 /// `15 min`, or `unknown`.

@@ -95,7 +95,7 @@ impl Writer<'_> {
             } else if !group[0].is_guess() {
                 sentence(&group[0].clause())
             } else if group.iter().any(|guess| guess.is_decisive()) {
-                "The verdict rests on what is guessed here:".into()
+                "The verdict may rest on what is guessed here:".into()
             } else {
                 "The stated values alone exceed the limit, but the result includes what is guessed here:".into()
             };

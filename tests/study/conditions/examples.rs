@@ -203,6 +203,17 @@ fn a_managed_service_without_a_place() {
 }
 
 #[test]
+fn the_data_of_a_managed_service_without_a_place() {
+    let text = "hadr: 1
+places: [east, west]
+services: {db: {sla: 99.99%}, app: {in_each: [east, west], needs: db}}
+users: {staff: {count: 10, enter: app@east}}
+objectives: {o: {rpo: {at_most: 1 h, after: disaster, of: db}}}";
+    assert_eq!(judge(text, &["services.db.in=east"]).objectives[0].verdict, Held::Missed);
+    assert_condition(text, "managed_service", None, &["objectives.o.accepts=managed_service"]);
+}
+
+#[test]
 fn an_overload_that_is_served() {
     let text = two_sites("{app: {in_each: {east: {instances: 6}, west: {instances: 1}}, capacity_each: 250 users}}");
     assert_condition(&text, "served_overload", Some(10.0), &["services.app.overload=serve", "objectives.o.rto=11 h"]);
@@ -273,7 +284,7 @@ fn the_headline_counts_the_verdicts_that_a_guess_could_reverse() {
         &text,
         &[
             "FAIL: 3 of 4 objectives missed, 2 on guessed values, 1 met with conditions",
-            "Condition of “b” and “a”: the verdict rests on the guessed `people.team.decide` (1 h)",
+            "Condition of “b” and “a”: the verdict may rest on the guessed `people.team.decide` (1 h)",
             "The stated values alone exceed the limit",
         ],
     );

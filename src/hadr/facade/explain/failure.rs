@@ -37,12 +37,16 @@ pub(super) fn explain(
     let when = Some(which(&listing, Some(&typed)).map_err(Error::Parameters)?.to_owned());
 
     let report = simulator.runner().run(design, &Asked { only: when.clone(), ..simulator.asked.clone() });
-    let covers = |verdict: &Verdict| verdict.verdict != Held::Untested && verdict.when.as_deref() != Some(ALWAYS);
+    let is_of_failure =
+        |verdict: &Verdict| verdict.verdict != Held::Untested && verdict.when.as_deref() != Some(ALWAYS);
+    // What normal operation misses, it also misses around this failure.
+    let covers = |verdict: &Verdict| is_of_failure(verdict) || verdict.verdict == Held::Missed;
     let mut explanation = reasons(report, &|verdict| named.contains(&verdict.name) && covers(verdict));
     runner.request.covers_all = true;
     let measured = runner.run(&measuring, &Asked { only: when.clone(), ..mean_times });
     for probe in measured.objectives.iter().rev().filter(|probe| probe.verdict != Held::Untested) {
-        if explanation.objectives.iter().all(|objective| objective.verdict.metric != probe.metric) {
+        let mut verdicts = explanation.objectives.iter().map(|objective| &objective.verdict);
+        if !verdicts.any(|verdict| verdict.metric == probe.metric && is_of_failure(verdict)) {
             let name = probe.name.clone();
             let reason = measured.reason(&name).cloned();
             explanation

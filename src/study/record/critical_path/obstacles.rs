@@ -9,6 +9,7 @@ use hadr_core::numerals::count;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::objective::reason::{Obstacle, ObstacleFields, ObstacleKind, ScenarioKey};
+use hadr_scenario::model::Enough;
 use hadr_scenario::without_place;
 use hadr_sim::inspect::obstacles::{self, Absence, Absences, Fault, HostShortage, Overload, Relevance, Search};
 use hadr_sim::journal::{Label, ServiceWait, Task, TaskWait};
@@ -250,7 +251,13 @@ impl Setting<'_> {
             }
             &Fault::NoHost { pool, shortage } => self.missing_host(service, pool, shortage),
             Fault::NoPrimary { blocker: Some(Blocker::NoQuorum { votes, needed }), causes } => {
-                let text = if *needed == 1 {
+                let is_dynamic = stated
+                    .failover
+                    .as_ref()
+                    .is_some_and(|failover| failover.dynamic_quorum && failover.quorum == Enough::Majority);
+                let text = if *needed == 1 && is_dynamic {
+                    format!("{it} lacks the only vote that its dynamic quorum counts{}", self.because(causes))
+                } else if *needed == 1 {
                     format!("{it} lacks the one vote that it needs{}", self.because(causes))
                 } else {
                     format!("{it} has {votes} of the {needed} votes needed{}", self.because(causes))

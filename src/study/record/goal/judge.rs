@@ -163,12 +163,12 @@ impl Goal<'_> {
         let Some((pool, value)) = self.worst_subject(normal, system) else { return };
         // A delay of 0 is a result, while a load of 0 tests nothing.
         let is_only_result = verdict.verdict == Held::Untested && matches!(self.objective, Aim::Delay(_));
-        // No failure is to blame for a backlog that grows without end anyway.
-        let is_worst = is_only_result || value > verdict.value || value.is_infinite();
-        if !is_worst {
+        let is_missed = value > verdict.limit + 1e-9;
+        // No failure is to blame for a miss that it makes no worse. Single precision hides rounding error.
+        let is_missed_anyway = is_missed && value as f32 >= verdict.value as f32;
+        if !(is_only_result || value > verdict.value || is_missed_anyway) {
             return;
         }
-        let is_missed = value > verdict.limit + 1e-9;
         if is_missed || verdict.verdict == Held::Untested {
             verdict.verdict = held(!is_missed);
         }
