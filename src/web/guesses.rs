@@ -1,5 +1,6 @@
 //! Lists the guessed values of a scenario, and replaces one with a confirmed value.
 
+use hadr_results::objective::condition::guess_reason;
 use hadr_scenario::edit::Source;
 use hadr_scenario::model::serialize::scenario_digest;
 use hadr_scenario::syntax::draft::scalar;
@@ -27,7 +28,7 @@ pub(crate) fn list(design: &Design) -> Vec<Value> {
             "path": path,
             "line": line,
             "value": guess.value,
-            "reason": terms::guess_reason(guess),
+            "reason": guess_reason(guess),
             "heirs": heirs,
         }));
     }

@@ -151,7 +151,7 @@ login,9 h,2 days,London,Leeds,daily,not tested,mail"
         ));
         assert_eq!(doubts(&imported), [""; 0]);
         let report = study(&imported, "");
-        assert_eq!(report.objectives.len(), 5);
+        assert_eq!(report.objectives.len(), 6);
         for objective in &report.objectives {
             let is_hosted = ["rto of mail", "rto of crm", "rpo of crm"].contains(&&*objective.name);
             assert_eq!(objective.verdict, if is_hosted { Held::Untested } else { Held::Met }, "{}", objective.name);
@@ -213,4 +213,33 @@ fn the_chart_of_annual_downtime_says_that_it_rests_on_guesses() {
     std::fs::write(directory.path().join("s.yaml"), sheet("Name,RTO,Protection\na,9 h,replication").scenario).unwrap();
     hadr_in(directory.path(), "chart s.yaml availability -P study.year.trials=20 -o a.svg").exits(0);
     assert_says(&read_text(directory.path().join("a.svg")), &["at partly assumed failure rates"]);
+}
+
+#[test]
+fn a_cell_with_two_sites_needs_confirmation() {
+    for (cells, has_two_sites) in [
+        ("London / Leeds,Leeds,Active-active", true),
+        ("Leeds and London,Leeds,replication", true),
+        ("London & Leeds,n/a,Active-active", true),
+        ("Both,N/A,Active-active", true),
+        ("London / Hall 2,London,replication", false),
+        ("London / Hall 2,None,replication", false),
+        ("\"London, UK\",None,Active-active", false),
+        ("n/a,None,Active-active", false),
+    ] {
+        let imported = sheet(&format!("Name,RTO,Site,DR site,DR method\nb,1 h,London,Leeds\na,1 h,{cells}"));
+        let seconds = recovery(&study(&imported, ""), "disaster prod", "a users");
+        assert_eq!(seconds.is_finite(), has_two_sites, "{cells}");
+    }
+}
+
+#[test]
+fn a_plan_names_inherited_doubts_and_untested_targets() {
+    let list = "Name,RTO,Site,DR site,Needs\nerp,,London,Planned,db\ndb,,Paris,Leeds\ncrm,1 h,SaaS,n/a,erp";
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), sheet(list).scenario).unwrap();
+    let plan = hadr_in(directory.path(), "plan s.yaml").exits(0).stdout;
+    let cells = ["`Planned` under `DR site`", "`Paris` under `Site`"];
+    assert_says(&plan, &cells);
+    assert_says(&plan, &["“dependencies of crm”: FAIL", "Marked as untested: “rto of crm”"]);
 }

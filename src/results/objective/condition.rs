@@ -1,5 +1,6 @@
 //! The conditions of a verdict: what the file did not confirm, and what could reverse the verdict.
 
+use crate::Assumption;
 use crate::Metric;
 use crate::figure::amount::{beside, percent, time};
 use hadr_core::numerals::endless;
@@ -35,6 +36,10 @@ pub enum ConditionKind {
     Guessed {
         value: String,
         is_decisive: bool,
+        /// The reason with which an objective is marked as guessed. An import puts doubts about other cells there, so
+        /// the limit itself may be certain.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        doubt: Option<String>,
     },
     ServedOverload {
         utilization: f64,
@@ -113,6 +118,13 @@ impl VerdictCondition {
         matches!(self.kind, ConditionKind::Guessed { .. })
     }
 
+    pub fn doubt(&self) -> Option<&str> {
+        match &self.kind {
+            ConditionKind::Guessed { doubt, .. } => doubt.as_deref(),
+            _ => None,
+        }
+    }
+
     /// Whether it could reverse its verdict.
     pub fn is_decisive(&self) -> bool {
         !matches!(self.kind, ConditionKind::Guessed { is_decisive: false, .. })
@@ -129,12 +141,15 @@ impl VerdictCondition {
         }
     }
 
-    /// Its sentence, which begins with a word of ours and has no period.
+    /// Its sentence, without a period. Unless it is a doubt, it begins with a word of ours.
     pub fn clause(&self) -> String {
         let key = &self.key;
         let subjects = some_of(&self.subjects, NAMED);
         let result = self.otherwise.as_ref().map_or("the limit is exceeded".into(), Otherwise::clause);
         one_line(&match &self.kind {
+            ConditionKind::Guessed { doubt: Some(doubt), .. } => {
+                format!("{doubt}; once checked, remove `{key}` from `guessed`")
+            }
             ConditionKind::Guessed { .. } => guesses(&[self]),
             ConditionKind::ServedOverload { utilization } => format!(
                 "the pool {subjects} is assumed to serve {} of its capacity; if it refuses the excess, {result}; \
@@ -222,10 +237,11 @@ impl Otherwise {
     }
 }
 
-/// One clause for all guesses, and one for each other condition.
+/// One clause for each doubt, one for all other guesses, and one for each other condition.
 pub fn clauses(conditions: &[&VerdictCondition]) -> Vec<String> {
-    let (guessed, others): (Vec<&VerdictCondition>, Vec<_>) = conditions.iter().partition(|one| one.is_guess());
-    let mut all = Vec::new();
+    let (doubts, rest): (Vec<&VerdictCondition>, Vec<_>) = conditions.iter().partition(|one| one.doubt().is_some());
+    let (guessed, others): (Vec<&VerdictCondition>, Vec<_>) = rest.iter().partition(|one| one.is_guess());
+    let mut all: Vec<String> = doubts.into_iter().map(VerdictCondition::clause).collect();
     if !guessed.is_empty() {
         all.push(guesses(&guessed));
     }
@@ -250,4 +266,11 @@ fn guesses(guessed: &[&VerdictCondition]) -> String {
     } else {
         format!("the stated values alone exceed the limit, but the result includes the guessed {values}")
     }
+}
+
+/// Why a value is under `guessed`, if the scenario says so.
+pub fn guess_reason(guess: &Assumption) -> Option<&str> {
+    /// The source of a guess that states none.
+    const UNSTATED: &str = "marked as guessed";
+    (guess.source != UNSTATED).then_some(&guess.source)
 }

@@ -17,6 +17,12 @@ impl Draft {
         self.text.push('\n');
     }
 
+    /// Opens a key of the top level, after a blank line.
+    pub fn section(&mut self, name: &str) {
+        self.blank();
+        self.open(0, name, "");
+    }
+
     pub fn comment(&mut self, text: &str) {
         self.line(0, format!("# {}", printable(text)).trim_end(), "");
     }

@@ -2,7 +2,7 @@
 
 use super::relevance::Aspect;
 use hadr_core::ordering::{CollectTree, SharedSort};
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition, guess_reason};
 use hadr_results::objective::reason::{Arithmetic, ObstacleKind, Reason, ScenarioKey, Wait, WaitKind};
 use hadr_results::{Held, Verdict};
 use hadr_scenario::{Assumption, Design, without_place};
@@ -81,7 +81,9 @@ impl<'d> Guesses<'d> {
         let is_decisive = verdict.verdict == Held::Met || !is_missed_anyway;
         let mut conditions = Vec::new();
         for (_, path, guess) in found {
-            let kind = ConditionKind::Guessed { value: guess.uses[0].value.clone(), is_decisive };
+            let doubt =
+                if path.starts_with("objectives.") { guess_reason(guess.uses[0]).map(String::from) } else { None };
+            let kind = ConditionKind::Guessed { value: guess.uses[0].value.clone(), is_decisive, doubt };
             conditions.push(VerdictCondition {
                 line: guess.line,
                 ..VerdictCondition::new(kind, Vec::new(), path.clone(), None)

@@ -80,7 +80,7 @@ pub(super) fn guesses(evidence: &Evidence) -> Vec<Vec<VerdictCondition>> {
     for (goal, conditions) in goals.iter().zip(&mut by_objective) {
         let involved = Involved::new(goal, evidence, &influence);
         for guess in guessed.iter().filter(|guess| involved.includes(&guess.path, goal, evidence)) {
-            let kind = ConditionKind::Guessed { value: guess.value.clone(), is_decisive: true };
+            let kind = ConditionKind::Guessed { value: guess.value.clone(), is_decisive: true, doubt: None };
             conditions.push(VerdictCondition::new(kind, Vec::new(), guess.path.clone(), None));
         }
     }

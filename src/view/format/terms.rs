@@ -12,14 +12,7 @@ use hadr_results::objective::contract::share_text;
 
 use hadr_results::comparison::series::{Point, Series};
 pub(crate) use hadr_results::failure::label::{failure, failure_with_time, occasion, phase, worst_case};
-use hadr_results::{Assumption, FULL_SERVICE, Figure, Held, Judged, Metric, OmittedCause, Report, Row, Summary};
-
-/// Why a value is under `guessed`, if the scenario says so.
-pub fn guess_reason(guess: &Assumption) -> Option<&str> {
-    /// The source of a guess that states none.
-    const UNSTATED: &str = "marked as guessed";
-    (guess.source != UNSTATED).then_some(&guess.source)
-}
+use hadr_results::{FULL_SERVICE, Figure, Held, Judged, Metric, OmittedCause, Report, Row, Summary};
 
 /// The title of a compared design.
 pub fn design(title: &str) -> &str {

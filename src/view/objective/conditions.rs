@@ -1,16 +1,14 @@
 //! The conditions of all verdicts, each stated once: with its objective, or with the names of those that share it.
 
 use super::reason_lines::listed;
-use crate::format::terms;
 use hadr_core::phrase::{one_line, some_of};
-use hadr_results::objective::condition::{self, VerdictCondition};
+use hadr_results::objective::condition::{VerdictCondition, clauses};
 use hadr_results::{Report, Verdict};
 
 /// The most objectives that a shared condition names.
 const NAMED: usize = 4;
 
 pub(crate) struct Conditions<'a> {
-    report: &'a Report,
     groups: Vec<Group<'a>>,
 }
 
@@ -39,7 +37,7 @@ impl<'a> Conditions<'a> {
                 None => groups.push(Group { objectives, conditions: vec![condition] }),
             }
         }
-        Self { report, groups }
+        Self { groups }
     }
 
     /// The clauses of the conditions that no other objective has.
@@ -48,7 +46,7 @@ impl<'a> Conditions<'a> {
             return Vec::new();
         };
         let lead = if group.is_decisive() { "condition: " } else { "" };
-        clauses(self.report, &group.conditions).into_iter().map(|clause| format!("{lead}{clause}")).collect()
+        clauses(&group.conditions).into_iter().map(|clause| format!("{lead}{clause}")).collect()
     }
 
     /// The sentences of the other conditions.
@@ -58,9 +56,7 @@ impl<'a> Conditions<'a> {
             let names: Vec<String> = group.objectives.iter().map(|name| format!("“{}”", one_line(name))).collect();
             let names = if names.len() > NAMED { some_of(&names, NAMED) } else { listed(&names).unwrap_or_default() };
             let lead = if group.is_decisive() { "Condition of" } else { "For" };
-            sentences.extend(
-                clauses(self.report, &group.conditions).iter().map(|clause| format!("{lead} {names}: {clause}.")),
-            );
+            sentences.extend(clauses(&group.conditions).iter().map(|clause| format!("{lead} {names}: {clause}.")));
         }
         sentences
     }
@@ -70,28 +66,4 @@ impl Group<'_> {
     fn is_decisive(&self) -> bool {
         self.conditions.iter().any(|condition| condition.is_decisive())
     }
-}
-
-/// One clause for each doubt, one for all other guesses, and one for each other condition.
-pub(crate) fn clauses(report: &Report, conditions: &[&VerdictCondition]) -> Vec<String> {
-    let mut clauses = Vec::new();
-    let mut others = Vec::new();
-    for condition in conditions {
-        if let Some(doubt) = doubt(report, condition) {
-            clauses.push(one_line(&format!("{doubt}; once checked, remove `{}` from `guessed`", condition.key)));
-        } else {
-            others.push(*condition);
-        }
-    }
-    clauses.extend(condition::clauses(&others));
-    clauses
-}
-
-/// The reason with which an objective is marked as guessed. An import puts doubts about other cells there, so the
-/// limit itself may be certain.
-pub(crate) fn doubt<'a>(report: &'a Report, condition: &VerdictCondition) -> Option<&'a str> {
-    if !condition.is_guess() || !condition.key.starts_with("objectives.") {
-        return None;
-    }
-    terms::guess_reason(report.assumed.iter().find(|guess| guess.path == condition.key)?)
 }

@@ -67,15 +67,19 @@ pub(crate) fn value(objective: &Verdict) -> String {
     format!("{}{figure}", rough_mark(objective))
 }
 
-/// None for a target that could not be read, whose stored limit is the placeholder 0.
-pub(crate) fn limit(report: &Report, objective: &Verdict) -> Option<f64> {
-    let is_marked = report.notes(objective).iter().any(|note| matches!(note, Note::MarkedUntested { .. }));
-    (!is_marked || objective.limit > 0.0).then_some(objective.limit)
+/// Whether it has the key `untested`.
+pub(crate) fn is_marked_untested(report: &Report, objective: &Verdict) -> bool {
+    report.notes(objective).iter().any(|note| matches!(note, Note::MarkedUntested { .. }))
 }
 
-/// `15 min`, or `unknown`.
+/// None if the stored limit may be the placeholder 0, as for a target that could not be read.
+pub(crate) fn limit(report: &Report, objective: &Verdict) -> Option<f64> {
+    (objective.limit > 0.0 || !is_marked_untested(report, objective)).then_some(objective.limit)
+}
+
+/// `15 min`, or `n/a`.
 pub(crate) fn target(report: &Report, objective: &Verdict) -> String {
-    if limit(report, objective).is_some() { report.target_of(objective) } else { "unknown".into() }
+    if limit(report, objective).is_some() { report.target_of(objective) } else { "n/a".into() }
 }
 
 /// `recovery time 15.1 min, target 15 min`.

@@ -4,7 +4,7 @@
 
 use crate::format::markup::Backticks;
 use crate::format::terms;
-use crate::objective::conditions::{Conditions, doubt};
+use crate::objective::conditions::Conditions;
 use crate::objective::summary::{Judgment, Summary};
 use crate::objective::verdicts::sentence;
 use crate::objective::{explanation, objectives, reason, reason_lines};
@@ -87,10 +87,10 @@ impl Writer<'_> {
     fn conditions(&mut self, verdict: &Verdict) -> Vec<Value> {
         let report = self.report;
         let all = report.conditions(verdict).unwrap_or_default().iter();
-        let (doubts, others): (Vec<&VerdictCondition>, Vec<_>) = all.partition(|one| doubt(report, one).is_some());
+        let (doubts, others): (Vec<&VerdictCondition>, Vec<_>) = all.partition(|one| one.doubt().is_some());
         let mut conditions = Vec::new();
         for group in doubts.chunks(1).chain(others.chunk_by(|a, b| a.is_guess() && b.is_guess())) {
-            let text = if let Some(doubt) = doubt(report, group[0]) {
+            let text = if let Some(doubt) = group[0].doubt() {
                 sentence(doubt)
             } else if !group[0].is_guess() {
                 sentence(&group[0].clause())

@@ -197,6 +197,11 @@ pub(crate) fn target_lines(report: &Report, summary: &FailureSummary) -> Vec<Str
             format!("{label} “{}”: {}, {}", objective.name, terms::verdict(objective.verdict).0, facts.join("; "))
         }));
     }
+    let marked = report.objectives.iter().filter(|objective| objectives::is_marked_untested(report, objective));
+    let names: Vec<String> = marked.map(|objective| format!("“{}”", objective.name)).collect();
+    if !names.is_empty() {
+        lines.push(format!("Marked as untested: {}", names.join(", ")));
+    }
     for pool in load::find(report, &summary.failure.name).iter().flat_map(|redistribution| &redistribution.pools) {
         let peak = pool.stages.peak.pressure();
         let seconds = pool.stages.time_over_capacity;

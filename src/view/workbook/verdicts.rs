@@ -3,8 +3,9 @@
 use super::sheet::{Sheet, Unit};
 use crate::format::table::Ink;
 use crate::format::terms;
+use crate::objective::objectives;
 use crate::objective::summary::Judgment;
-use crate::objective::{conditions, objectives};
+use hadr_results::objective::condition::clauses;
 use hadr_results::{Held, Report, Verdict};
 
 pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
@@ -23,7 +24,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
         row.range("95% CI", unit, objective.interval);
         // Rows get filtered and copied, so each also has the conditions that it shares.
         let conditions = Vec::from_iter(report.conditions(objective).unwrap_or_default());
-        row.text("conditions", &conditions::clauses(report, &conditions).join("; "));
+        row.text("conditions", &clauses(&conditions).join("; "));
         row.text("note", &caveats[*own_conditions..].join("; "));
     }
     sheet

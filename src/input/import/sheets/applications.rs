@@ -99,6 +99,10 @@ impl Application {
         self.has_backups() && self.data_size.is_some()
     }
 
+    pub fn backup_name(&self) -> &'static str {
+        if self.sites.has_offsite_backups { "offsite" } else { "onsite" }
+    }
+
     pub fn has_standby_and_backups(&self) -> bool {
         self.protection == Some(Protection::Replication) && self.backup_interval.is_some()
     }
@@ -143,20 +147,22 @@ fn add_suspects(sheets: &[Sheet], applications: &mut [Application]) {
 
 /// A doubt about the sites of an application also concerns all that need it, directly or not.
 pub(super) fn share_site_doubts(applications: &mut [Application]) {
-    let site_doubt = |one: &Application| {
-        one.suspects
-            .iter()
-            .find(|suspect| matches!(suspect.role, Role::Site | Role::RecoverySite | Role::BackupSite))
-            .cloned()
+    /// Keeps a long chain of dependencies from collecting the doubts of all its rows.
+    const MOST: usize = 10;
+    let site_doubts = |one: &Application| -> Vec<Suspect> {
+        let is_on_site =
+            |suspect: &&Suspect| matches!(suspect.role, Role::Site | Role::RecoverySite | Role::BackupSite);
+        one.suspects.iter().filter(is_on_site).cloned().collect()
     };
+    let mut doubts: Vec<Vec<Suspect>> = applications.iter().map(site_doubts).collect();
     let mut is_changed = true;
     while std::mem::take(&mut is_changed) {
-        for position in 0..applications.len() {
-            if site_doubt(&applications[position]).is_none()
-                && let Some(doubt) =
-                    applications[position].needs.iter().find_map(|need| site_doubt(&applications[*need]))
-            {
-                applications[position].suspects.push(doubt);
+        for (position, application) in applications.iter_mut().enumerate() {
+            while doubts[position].len() < MOST {
+                let mut of_needs = application.needs.iter().flat_map(|need| &doubts[*need]);
+                let Some(inherited) = of_needs.find(|doubt| !doubts[position].contains(doubt)).cloned() else { break };
+                application.suspects.push(inherited.clone());
+                doubts[position].push(inherited);
                 is_changed = true;
             }
         }

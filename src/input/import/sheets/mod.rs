@@ -17,7 +17,7 @@
 //! | `account` | says how each table was understood |
 //! | `survey` | lists the tables and their columns, for a page in which to choose them |
 //! | `review` | warns of what the list leaves open |
-//! | `write` | writes the applications as a scenario with two sites |
+//! | `write`, `objectives` | write the applications as a scenario with two sites, and their targets |
 
 mod account;
 mod appearance;
@@ -29,6 +29,7 @@ mod joining;
 mod losses;
 mod mistakes;
 mod names;
+mod objectives;
 mod protections;
 mod relations;
 mod remarks;

@@ -43,7 +43,7 @@ pub(super) struct Row {
 }
 
 /// A cell that may not mean what is read from it.
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub(super) struct Suspect {
     pub role: Role,
     /// A clause that names the cell.

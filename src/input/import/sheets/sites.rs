@@ -3,6 +3,7 @@
 //! The scenario has one production site, so this only compares names. What remains open is a doubt.
 
 use super::joining::Source;
+use super::protections::fails_over_automatically;
 use super::remarks::{is_denial, is_unknown};
 use super::roles::{Role, is_among};
 use super::sheet::{Sheet, Suspect};
@@ -71,12 +72,16 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
         suspects.extend(sheet.columns.first(role).map(|_| sheet.suspect(row, role, problem)));
     };
     let named = |role| name(source(role), role);
-    let stated = named(Role::Site);
+    let first_of_two = first_of_two_sites(source, main);
+    let stated = first_of_two.clone().unwrap_or_else(|| named(Role::Site));
     let primary = if stated.is_empty() { main } else { &stated };
     if primary != main {
         doubt(Role::Site, "is another primary site, but is simulated as `prod`");
     }
-    let recovery = place(source(Role::RecoverySite), Role::RecoverySite, primary);
+    let recovery = match first_of_two {
+        Some(_) => Place::Other,
+        None => place(source(Role::RecoverySite), Role::RecoverySite, primary),
+    };
     match recovery {
         Place::Unstated | Place::Unclear => doubt(Role::RecoverySite, "names no site, but `dr` is assumed"),
         Place::Own if is_replicated => doubt(Role::RecoverySite, "leaves the replica in the primary site"),
@@ -84,8 +89,11 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
         Place::Own | Place::Other => {}
     }
     let backup = place(source(Role::BackupSite), Role::BackupSite, primary);
+    let recovery_name = named(Role::RecoverySite);
     // As in `London and Leeds`.
-    let is_in_recovery_site = recovery == Place::Other && named(Role::RecoverySite).is_subset(&named(Role::BackupSite));
+    let is_in_recovery_site = recovery == Place::Other
+        && !recovery_name.is_subset(primary)
+        && recovery_name.is_subset(&named(Role::BackupSite));
     if backup == Place::PerhapsOwn && !is_in_recovery_site {
         doubt(Role::BackupSite, "is taken for the primary site");
     }
@@ -94,7 +102,7 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
             || is_among(word, CLOUDS)
             || word == "and"
             || primary.contains(word)
-            || named(Role::RecoverySite).contains(word)
+            || recovery_name.contains(word)
     };
     let is_elsewhere = backup == Place::Other || is_in_recovery_site;
     if backup == Place::Unclear || (is_elsewhere && !named(Role::BackupSite).iter().all(is_clear)) {
@@ -108,6 +116,31 @@ pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_repl
     };
     let is_backup_site_stated = is_in_recovery_site || backup == Place::Own;
     (Sites { has_recovery_site, has_offsite_backups, is_backup_site_stated }, suspects)
+}
+
+/// The primary site, if its cell also names the recovery site, as `London / Leeds` or `Both` does. Since
+/// `London / Hall 2` is one site, the DR site or the protection must confirm that.
+fn first_of_two_sites<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name) -> Option<Name> {
+    let text = |role| {
+        let (sheet, row) = source(role);
+        sheet.text(row, role)
+    };
+    let is_automatic = fails_over_automatically(text(Role::Protection));
+    if is_automatic && name_in(text(Role::Site)).contains("both") {
+        return Some(main.clone());
+    }
+    let list = text(Role::Site).replace(" and ", "&");
+    let (first, second) = list.split_once(['/', '&', '+', ',', ';'])?;
+    let parts = [first, second].map(name_in);
+    let recovery = name(source(Role::RecoverySite), Role::RecoverySite);
+    let other_part = parts.iter().find(|part| **part != recovery)?;
+    let is_confirmed = if parts.contains(&recovery) {
+        is_automatic || other_part == main
+    } else {
+        is_automatic && (list.contains(['&', '+']) || (list.contains('/') && parts.contains(main)))
+    };
+    let primary = if parts.contains(main) && *main != recovery { main } else { other_part };
+    (is_confirmed && parts.iter().all(|part| !part.is_empty())).then(|| primary.clone())
 }
 
 fn place((sheet, row): Source, role: Role, primary: &Name) -> Place {
@@ -137,9 +170,12 @@ fn place((sheet, row): Source, role: Role, primary: &Name) -> Place {
     }
 }
 
-/// `DC-1` is `dc1`, and `On site` is `onsite`.
 fn name((sheet, row): Source, role: Role) -> Name {
-    let text = sheet.cell(row, role).map_or("", |cell| cell.text);
+    name_in(sheet.cell(row, role).map_or("", |cell| cell.text))
+}
+
+/// `DC-1` is `dc1`, and `On site` is `onsite`.
+fn name_in(text: &str) -> Name {
     let mut parts: Vec<String> = Vec::new();
     for word in words(&text.to_lowercase()) {
         match parts.last_mut() {

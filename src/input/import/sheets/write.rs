@@ -2,16 +2,15 @@
 //!
 //! Every guess is a constant. One that followed from an RTO or an RPO would make that objective pass.
 
-use super::applications::{Application, UntestedTarget};
+use super::applications::Application;
+use super::objectives;
 use super::protections::Protection;
-use super::roles::Role;
 use crate::import::warnings::Warnings;
-use hadr_core::phrase::some_of;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
 use hadr_scenario::syntax::draft::Draft;
 use serde_json::{Value, json};
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 const SITES: [&str; 2] = ["prod", "dr"];
 /// Holds the backups whose restore crosses a link.
@@ -23,7 +22,6 @@ const GUESSED_LAG: Span = Span(HOUR);
 const GUESSED_THROUGHPUT: &str = "1 Gbit/s";
 const GUESSED_SLA: &str = "99.9%";
 const GUESSED_USERS: u32 = 100;
-const NAMED_DOUBTS: usize = 5;
 
 /// The keys of an entry, in the order in which they are written. A null value is left out.
 type Settings = Vec<(&'static str, Value)>;
@@ -53,7 +51,7 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
     if let Some(bandwidth) = bandwidth
         && !applications.iter().all(Application::is_hosted)
     {
-        section(&mut draft, "links");
+        draft.section("links");
         draft.inline(1, &names.unused("wan"), &json!({"between": SITES, "bandwidth": bandwidth}), "");
         if has_vault {
             let link = json!({"between": [VAULT, SITES[1]], "bandwidth": bandwidth});
@@ -61,7 +59,7 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
         }
     }
     people(&mut draft, applications);
-    section(&mut draft, "services");
+    draft.section("services");
     if applications.iter().any(Application::is_guest) {
         platform.write(&mut draft, applications);
     }
@@ -70,14 +68,7 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
     }
     services(&mut draft, applications, &platform);
     users(&mut draft, applications, &mut names);
-    let mut doubted = doubted_values(applications);
-    objectives(&mut draft, applications, &mut doubted);
-    if !doubted.is_empty() {
-        section(&mut draft, "guessed");
-    }
-    for (path, doubts) in doubted {
-        draft.inline(1, &path, &json!(some_of(doubts, NAMED_DOUBTS)), "");
-    }
+    objectives::write(&mut draft, applications);
     draft.finish()
 }
 
@@ -96,7 +87,7 @@ fn people(draft: &mut Draft, applications: &[Application]) {
     if !has_guests && !applications.iter().any(Application::has_backups) {
         return;
     }
-    section(draft, "people");
+    draft.section("people");
     if has_guests {
         let manager = json!({"notice": "15 min", "decide": "45 min", "guessed": ["notice", "decide"]});
         draft.inline(1, "manager", &manager, "declares the disaster");
@@ -251,7 +242,7 @@ fn failover_settings(application: &Application, platform: &Platform, guessed: &m
 }
 
 fn backup_settings(application: &Application, platform: &Platform, guessed: &mut Vec<String>) -> Settings {
-    let name = backup_name(application);
+    let name = application.backup_name();
     let every =
         or_guess(application.backup_interval, GUESSED_BACKUP_INTERVAL, &format!("backups.{name}.every"), guessed);
     let work = if application.has_failover() { application.restore } else { application.recovery };
@@ -272,10 +263,6 @@ fn backup_settings(application: &Application, platform: &Platform, guessed: &mut
     ]
 }
 
-fn backup_name(application: &Application) -> &'static str {
-    if application.sites.has_offsite_backups { "offsite" } else { "onsite" }
-}
-
 fn or_guess(stated: Option<Span>, guess: Span, key: &str, guessed: &mut Vec<String>) -> Span {
     if stated.is_none() {
         guessed.push(key.into());
@@ -292,7 +279,7 @@ fn users(draft: &mut Draft, applications: &[Application], names: &mut Names) {
     let has_counts = applications.iter().any(|one| one.users.is_some());
     let needed: HashSet<&usize> = applications.iter().flat_map(|one| &one.needs).collect();
     if applications.iter().any(|one| one.users != Some(0)) {
-        section(draft, "users");
+        draft.section("users");
     }
     for (position, Application { name, users, .. }) in applications.iter().enumerate() {
         let group = match users {
@@ -303,101 +290,6 @@ fn users(draft: &mut Draft, applications: &[Application], names: &mut Names) {
         };
         draft.inline(1, &names.unused(&format!("{name} users")), &group, "");
     }
-}
-
-/// The doubts about a value, by the path of that value. The marks are written at the top level,
-/// where no service inherits them through `like`.
-type Doubted<'a> = BTreeMap<String, BTreeSet<&'a str>>;
-
-/// The stated times and sizes that may be misread. They also concern the applications that wait for these.
-fn doubted_values(applications: &[Application]) -> Doubted<'_> {
-    let mut doubted = Doubted::new();
-    for one in applications {
-        let interval = format!("backups.{}.every", backup_name(one));
-        for suspect in &one.suspects {
-            let key = match suspect.role {
-                Role::Recovery if one.restore.is_some() => "restore.duration",
-                Role::Recovery | Role::Failover if one.has_failover() && one.recovery.is_some() => {
-                    "failover.promotion.duration"
-                }
-                Role::Recovery if one.has_backups() && one.recovery.is_some() => "restore.duration",
-                Role::Lag if one.lag.is_some() && !one.is_synchronous => "failover.replication.asynchronous.lag",
-                Role::BackupInterval if one.backup_interval.is_some() => &interval,
-                Role::DataSize if one.data_size.is_some() => "data.size",
-                Role::Memory if one.is_guest() && one.memory.is_some() => "size_each",
-                _ => continue,
-            };
-            doubted.entry(format!("services.{}.{key}", one.name)).or_default().insert(&suspect.doubt);
-        }
-    }
-    doubted
-}
-
-/// One objective for the applications of a tier that have the same targets, and one for each untested target.
-fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &mut Doubted<'a>) {
-    let mut tiers: BTreeMap<_, BTreeMap<_, Vec<&Application>>> = BTreeMap::new();
-    for one in applications.iter().filter(|one| one.rto.or(one.rpo).is_some()) {
-        let targets = [one.rto, one.rpo].map(|target| target.map(|span| span.to_string()));
-        tiers.entry(one.tier).or_default().entry(targets).or_default().push(one);
-    }
-    if tiers.is_empty() && applications.iter().all(|one| one.untested_targets.is_empty()) {
-        if applications.iter().all(Application::is_hosted) {
-            return;
-        }
-        // Without an objective, nothing else would destroy the site.
-        section(draft, "incidents");
-        return draft.inline(1, "prod is destroyed", &json!({"destroy": "prod"}), "");
-    }
-    section(draft, "objectives");
-    for (tier, groups) in &tiers {
-        // Scripts and `--against` refer to these names, so they must not change whenever a tier gains an application.
-        let tier = tier.map_or("no tier".into(), |tier| format!("tier {tier}"));
-        for (([rto, rpo], members), number) in groups.iter().zip(1..) {
-            let name = match members[..] {
-                _ if groups.len() == 1 => tier.clone(),
-                [only] => format!("{tier} - {}", only.name),
-                _ => format!("{tier} group {number}"),
-            };
-            let judged: Vec<&Application> = members.iter().copied().filter(|one| !one.is_hosted()).collect();
-            if judged.is_empty() {
-                continue;
-            }
-            let names: Vec<&String> = judged.iter().map(|one| &one.name).collect();
-            draft.inline(1, &name, &json!({"rto": rto, "rpo": rpo, "after": "disaster", "of": names}), "");
-            doubt_limits(&name, &judged, doubted);
-        }
-    }
-    for Application { name, untested_targets, .. } in applications {
-        for UntestedTarget { role, limit, reason } in untested_targets {
-            let at_most = limit.unwrap_or(Span(0.0)).to_string();
-            let target = json!({"at_most": at_most, "after": "disaster", "of": [name], "untested": reason});
-            let help = if limit.is_some() {
-                "compare it with the contract, then delete it"
-            } else {
-                "state `at_most`, and remove `untested`"
-            };
-            draft.inline(1, &format!("{} of {name}", role.word()), &json!({role.word(): target}), help);
-        }
-    }
-}
-
-/// A doubt about a name, a dependency or a protection has no value of its own, so every doubt also marks the limits
-/// that it can decide.
-fn doubt_limits<'a>(objective: &str, members: &[&'a Application], doubted: &mut Doubted<'a>) {
-    let Application { rto, rpo, .. } = members[0];
-    for (kind, limit, unrelated) in [("rto", rto, [Role::Rpo, Role::Lag]), ("rpo", rpo, [Role::Rto, Role::Recovery])] {
-        let suspects = members.iter().flat_map(|one| &one.suspects);
-        for suspect in suspects.filter(|suspect| limit.is_some() && !unrelated.contains(&suspect.role)) {
-            // An entry with both targets is read as two objectives.
-            let name = if rto.is_some() && rpo.is_some() { &format!("{objective} ({kind})") } else { objective };
-            doubted.entry(format!("objectives.{name}.{kind}.at_most")).or_default().insert(&suspect.doubt);
-        }
-    }
-}
-
-fn section(draft: &mut Draft, name: &str) {
-    draft.blank();
-    draft.open(0, name, "");
 }
 
 fn block(draft: &mut Draft, name: &str, settings: &Settings, comment: &str) {
