@@ -210,7 +210,7 @@ pageTest("a faulty list can be imported in part, and its doubts name their cells
   await press(page, "Import without these");
   await shows(page.locator(".account"), "Warnings");
   await press(page, "Simulate");
-  await shows(verdicts(page), /Hull. under .Site.*line 3.*recovery time target unknown/);
+  await shows(verdicts(page), /Hull. under .Site.*line 3.*recovery time target n\/a/);
   assert.doesNotMatch(await verdicts(page).innerText(), /--/);
   await press(page, "Review the guesses");
   await shows(page.locator(".guesses"), /Check first: `Hull` under `Site`.*line 3/);
