@@ -1,6 +1,7 @@
 //! Backups and batches. One with `at` is a part of the calendar, and one without is tried at its worst phases.
 
 use super::case::Case;
+use crate::record::Goal;
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::failure_name::{
     AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup, read_before_slower_backup,
@@ -111,12 +112,25 @@ pub(crate) fn has_phases(case: &Case, system: &System) -> bool {
     has_batches(system) || case.damages_data(system) && has_backup_phases(system)
 }
 
-/// Whether a case averages over the ages of backups with `at`. An RPO then judges its stated times instead.
+/// Whether a case averages over the ages of backups with `at`. An objective that depends on those ages then judges
+/// its stated times instead.
 pub(crate) fn are_averaged(case: &Case, system: &System) -> bool {
     let is_at_any_time = |(_, action): &(f64, Injection)| matches!(action, Injection::Destroy(_, Timing::Any));
     case.script.iter().any(is_at_any_time)
         && (case.disruption.is_standard() || case.is_movable())
         && sources(system).any(|source| matches!(source.holds, Holds::Backups { at: Some(_), .. }))
+}
+
+/// Whether the figure of an objective depends on the age of the backups with `at`.
+pub(crate) fn depends_on_age(goal: &Goal, system: &System) -> bool {
+    goal.limits_data_loss() || (!goal.limits_load() && !goal.is_annual() && age_prolongs_restore(system))
+}
+
+/// Whether a restore copies the logs since a backup with `at`.
+fn age_prolongs_restore(system: &System) -> bool {
+    let is_timed_base =
+        |source: &SourceSpec| source.logs.is_some() && matches!(source.holds, Holds::Backups { at: Some(_), .. });
+    system.sizes.values().any(|size| size.log_rate > 0.0) && sources(system).any(is_timed_base)
 }
 
 /// The same case at a phase of its schedules, which its name states.

@@ -6,6 +6,7 @@ use crate::conditions::MissedReadings;
 use crate::execution::context::Context;
 use crate::execution::options::{Asked, TrialCount};
 use crate::failures::case::Case;
+use crate::failures::schedules::depends_on_age;
 use crate::record::load::{Recorder, mark_transients, summarize};
 use crate::record::replay::{Trace, TracedFailure, Tracer};
 use crate::record::{Figures, Key, Outcome, TrialRecord, acts, figures};
@@ -135,15 +136,15 @@ fn split_off_worst_variations(
     (worst_cases, tested)
 }
 
-/// Whether an RPO judges the one failure that is asked for, and its name leaves the age of the backups open.
+/// Whether the name of the one failure that is asked for leaves open the age of the backups, which an objective needs.
 fn needs_oldest_backups(study: &FailureStudy) -> bool {
     let [case] = study.cases else { return false };
     let is_open = !case.states_time && case.phase == SchedulePhase::Any && case.disruption.is_standard();
     if !is_open || !case.damages_data(study.context.system) {
         return false;
     }
-    let mut rpos = study.context.goals.iter().filter(|goal| goal.limits_data_loss());
-    rpos.any(|goal| !goal.covers_all && goal.may_cover(&case.disruption))
+    let mut on_age = study.context.goals.iter().filter(|goal| depends_on_age(goal, study.context.system));
+    on_age.any(|goal| !goal.covers_all && goal.may_cover(&case.disruption))
 }
 
 /// What the trial with a timeline gives for one case.

@@ -411,8 +411,10 @@ impl FailureStudy<'_> {
     pub fn objective_value(&self, number: usize, case: &Case, record: &TrialRecord) -> Option<f64> {
         let system = self.context.system;
         let goal = &self.context.goals[number];
-        let needs_time = !goal.covers_all && goal.limits_data_loss() && schedules::are_averaged(case, system);
-        if needs_time || !goal.covers(&case.disruption, record) {
+        if !goal.covers(&case.disruption, record) {
+            return None;
+        }
+        if !goal.covers_all && schedules::are_averaged(case, system) && schedules::depends_on_age(goal, system) {
             return None;
         }
         // Without an overlap the second failure is a single one, at a time that such an objective need not cover.

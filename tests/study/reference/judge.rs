@@ -18,6 +18,7 @@ use hadr::results::Kind;
 use hadr::scenario::Setting;
 use hadr::sim::engine::{Chance, owner};
 use hadr::sim::system::{Component, Part};
+use hadr_sim::SchedulePhase;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -64,9 +65,24 @@ impl Judge {
         Self::pinned(design, settings, random_pins(design, &mut seeded_by(design)))
     }
 
-    /// Judges of the same design, whose backups without `at` come at bad times for this case.
-    pub fn at_adverse_phases(design: &Tree, case: &Case) -> Result<Vec<Self>, Stop> {
-        adverse_pins(design, case).into_iter().map(|pins| Self::pinned(design, &[], pins)).collect()
+    /// Judges of the same design, whose logs and backups without `at` come at bad times for this case.
+    pub fn at_adverse_phases(&self, design: &Tree, case: &Case) -> Result<Vec<Self>, Stop> {
+        let Simulation { system, .. } = &self.simulation;
+        let choices = adverse_pins(design, case, system);
+        let mut judges = Vec::new();
+        for pins in &choices {
+            judges.push(Self::pinned(design, &[], pins.clone())?);
+        }
+        let sources = system.services.iter().flat_map(|service| &service.data).flat_map(|data| &data.sources);
+        for with_new_logs in sources.filter(|source| source.logs.is_some()).map(SchedulePhase::newest) {
+            for pins in choices.iter().chain([&self.pins]) {
+                let mut judge = Self::pinned(design, &[], pins.clone())?;
+                judge.simulation.phase = with_new_logs;
+                judge.with_fixed_repairs.phase = with_new_logs;
+                judges.push(judge);
+            }
+        }
+        Ok(judges)
     }
 
     fn pinned(design: &Tree, settings: &[Setting], pins: Vec<String>) -> Result<Self, Stop> {

@@ -201,7 +201,7 @@ fn understatement(
 ) -> Result<Option<Fault>, Stop> {
     let Some((case, mut value)) = judge.worst(objective, cases)? else { return Ok(None) };
     let mut description = judge.describe(case);
-    for other in Judge::at_adverse_phases(design, case)? {
+    for other in judge.at_adverse_phases(design, case)? {
         if other.value(objective, case)? > value {
             value = other.value(objective, case)?;
             description = other.describe(case);
@@ -227,7 +227,7 @@ fn reproduce(verdict: &Verdict, objective: &Objective, judge: &Judge, design: &T
     let mut values = Vec::new();
     for case in cases_named(when, objective, judge) {
         let margin = if has_free_phase { MARGIN * case.steps().len() as f64 } else { 0.0 };
-        for judge in [judge].into_iter().chain(&Judge::at_adverse_phases(design, &case)?) {
+        for judge in [judge].into_iter().chain(&judge.at_adverse_phases(design, &case)?) {
             let value = judge.value(objective, &case)?;
             if !differs(verdict.value.clamp(value, value + margin), verdict.value) {
                 return Ok(());

@@ -4,6 +4,7 @@ use super::failures::Case;
 use super::tree::Tree;
 use crate::support::Random;
 use hadr::scenario::value::Span;
+use hadr_sim::system::System;
 
 /// How far the judge stays from the worst phase, in seconds. At that phase itself, a backup is just complete.
 pub const MARGIN: f64 = 0.02;
@@ -46,7 +47,7 @@ pub fn random_pins(design: &Tree, random: &mut Random) -> Vec<String> {
 
 /// The choices of entries with which those backups begin, or end, just after a failure of the case. One of them may
 /// do so just before it instead, which makes it the one to restore.
-pub fn adverse_pins(design: &Tree, case: &Case) -> Vec<Vec<String>> {
+pub fn adverse_pins(design: &Tree, case: &Case, system: &System) -> Vec<Vec<String>> {
     let backups = FreeBackup::all(design);
     let mut choices: Vec<Vec<String>> = Vec::new();
     if !backups.is_empty() {
@@ -64,9 +65,26 @@ pub fn adverse_pins(design: &Tree, case: &Case) -> Vec<Vec<String>> {
         }
     }
     choices.extend(each_at_its_own_failure(&backups, case));
+    choices.extend(aborted_by_detection(&backups, case, system));
     choices.extend(at_middle_ages(design, &backups, case));
     choices.sort();
     choices.dedup();
+    choices
+}
+
+/// The choices with which long backups begin before a corruption, and are all but complete when it stops the service.
+fn aborted_by_detection(backups: &[FreeBackup], case: &Case, system: &System) -> Vec<Vec<String>> {
+    let mut choices = Vec::new();
+    for part in system.parts.iter().filter(|part| system.corruption(part.what).is_some()) {
+        let noticed_after = system.modes[part.mode as usize].repair.mean();
+        if backups.iter().all(|backup| backup.duration <= noticed_after) {
+            continue;
+        }
+        for step in case.steps() {
+            let pin = |backup: &FreeBackup| backup.pin(step.at + CLOSE - (backup.duration - noticed_after).max(0.0));
+            choices.push(backups.iter().map(pin).collect());
+        }
+    }
     choices
 }
 

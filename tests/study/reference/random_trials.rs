@@ -143,7 +143,7 @@ fn confirm_miss(verdict: &Verdict, objective: &Objective, judge: &Judge, design:
     let when = worst_case(verdict).unwrap_or_default();
     let mut samples = Vec::new();
     for case in cases_named(when, objective, judge) {
-        for judge in Judge::at_adverse_phases(design, &case)?.iter().chain([judge]) {
+        for judge in judge.at_adverse_phases(design, &case)?.iter().chain([judge]) {
             if is_missed_with_mean_times(&case, objective, judge)? {
                 return Ok(());
             }

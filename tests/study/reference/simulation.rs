@@ -15,6 +15,7 @@ use hadr::scenario::model::{self, Overload, ServedAt, Since};
 use hadr::sim::engine::{Chance, Law};
 use hadr::sim::system::{Component, Instance, Service, System, Who};
 use hadr::sim::{ScriptAction, Trial, TrialOptions};
+use hadr_sim::SchedulePhase;
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 
@@ -25,6 +26,9 @@ pub struct Simulation {
     pub scenario: Scenario,
     pub system: System,
     pub windows: Windows,
+    /// The judge has pinned all base backups and batches, so this chooses only the age of the logs, and which backups
+    /// maintenance aborts.
+    pub phase: SchedulePhase,
     /// The instants of all measured trials so far: a deterministic measure of their cost.
     pub instants: Cell<usize>,
     /// The same system with `overload: serve` everywhere, if that is another one. Its load is the demand offered.
@@ -63,6 +67,7 @@ impl Simulation {
             scenario: scenario.clone(),
             system: System::new(scenario),
             windows,
+            phase: SchedulePhase::Oldest,
             instants: Cell::new(0),
             offered,
             normal: OnceCell::new(),
@@ -135,8 +140,7 @@ impl Simulation {
                 recorder.record_loads(system);
             }
             let mut trial = Trial::new(system);
-            // The judge has pinned all backups and batches, so this chooses only which backups maintenance aborts.
-            trial.at.schedule_phase = hadr_sim::SchedulePhase::Oldest;
+            trial.at.schedule_phase = self.phase;
             let result = trial.simulate(&options(&script.actions, chance), horizon, &mut recorder);
             self.instants.set(self.instants.get() + recorder.instants);
             if recorder.is_too_busy() {

@@ -294,3 +294,24 @@ fn an_rpo_on_pairs_says_that_no_pair_destroys_a_site() {
     let fire = "main: {failures: {fire: {mtbf: 200 years, mttr: 1 day, destroys: true}}}";
     assert_missed(&with_mean_times(&scenario.must_replace("main: {}", fire)), near(146.0 * HOUR));
 }
+
+/// A restore copies the base in 1 h, and an hour of logs in 6 min. At noon there are 6 h of them, not the mean of 12 h.
+#[test]
+fn an_rto_counts_only_the_logs_that_its_hours_can_have() {
+    for (hours, logs) in [(", hours: Mon-Fri 09:00-12:00", 6.0), ("", 24.0)] {
+        let verdict = with_random_trials(&format!(
+            "hadr: 1
+places: [dc, vault]
+people: {{admin: {{notice: 0 s, decide: 0 s}}}}
+services:
+  db:
+    in: dc
+    data: {{size: 360 GB, throughput: 100 MB/s, write_rate: 10 MB/s}}
+    backups: {{full: {{every: 1 day, at: '06:00', logs_every: 15 min, in: vault}}}}
+    restore: {{to: vault, decided_by: admin}}
+users: {{staff: {{count: 10, enter: db}}}}
+objectives: {{goal: {{rto: {{at_most: 2 h, after: disaster{hours}}}}}}}"
+        ));
+        assert!((verdict.value - (1.0 + logs / 10.0) * HOUR).abs() < 1.0, "{hours}: {verdict:?}");
+    }
+}

@@ -9,6 +9,7 @@ use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::modes::Failure;
 use crate::failures::peaks::{self, Peaks};
+use crate::failures::schedules::depends_on_age;
 use crate::record::Goal;
 use crate::structure::independence::{Footprint, Influence};
 use crate::trial::failure_study::{Detail, FailureStudy};
@@ -200,7 +201,7 @@ fn at_other_times(firsts: &[First], study: &FailureStudy) -> Vec<First> {
     let calendar = Calendar::new(system, study.context.goals, true);
     let times = calendar.distinct_times(study.baseline.is_some());
     let is_judged = study.context.goals.iter().any(Goal::covers_pairs);
-    let judges_data = study.context.goals.iter().any(|goal| goal.covers_pairs() && goal.limits_data_loss());
+    let judges_ages = study.context.goals.iter().any(|goal| goal.covers_pairs() && depends_on_age(goal, system));
     let work = |study: &FailureStudy, trial: &mut Trial, first: &First| {
         let case = &first.case;
         let listed_times = other_times(case, &calendar, &times, system);
@@ -212,7 +213,7 @@ fn at_other_times(firsts: &[First], study: &FailureStudy) -> Vec<First> {
                 }
             }
         }
-        if judges_data {
+        if judges_ages {
             add_starts_for_data_loss(&mut cases, case, &calendar, study);
         }
         // The listed times come first in `cases`. The starts after them serve only objectives.
