@@ -8,7 +8,7 @@ use super::grid::Grid;
 use super::lists::{List, names};
 use super::names::name;
 use super::objective::{Figure, Objective, Scope};
-use super::phases::{adverse_pins, oldest_batches, random_pins};
+use super::phases::{adverse_pins, corrupt_copies_by_next_batch, oldest_batches, random_pins};
 use super::product;
 use super::simulation::{Measured, Simulation, State};
 use super::tree::Tree;
@@ -114,13 +114,16 @@ impl Judge {
             objective.after_list = List::read(&format!("{path}.after"), design);
             objective.then_list = List::read(&format!("{path}.then"), design);
         }
-        let simulation = Simulation::new(scenario, windows.clone());
+        let mut simulation = Simulation::new(scenario, windows.clone());
         let modes = failure_modes(objectives.iter().any(Objective::names_site), scenario, &simulation.system);
         let has_one_site = sites_in_use(scenario, &simulation.system).len() == 1;
         for objective in &mut objectives {
             objective.skips_site_outages = has_one_site && !objective.names_site();
         }
-        let with_fixed_repairs = Simulation::new(scenario, windows).with_fixed_repairs();
+        let mut with_fixed_repairs = Simulation::new(scenario, windows).with_fixed_repairs();
+        for system in [&mut simulation.system, &mut with_fixed_repairs.system] {
+            corrupt_copies_by_next_batch(design, scenario, system);
+        }
         let grid = Grid::new(design, scenario, &mut seeded_by(design));
         Ok(Self {
             simulation,

@@ -4,7 +4,10 @@ use super::failures::Case;
 use super::tree::Tree;
 use crate::support::Random;
 use hadr::scenario::value::Span;
+use hadr_scenario::Scenario;
+use hadr_scenario::query::promotion::inherited_lag;
 use hadr_sim::system::System;
+use hadr_sim::system::data::Holds;
 
 /// How far the judge stays from the worst phase, in seconds. At that phase itself, a backup is just complete.
 pub const MARGIN: f64 = 0.02;
@@ -137,6 +140,22 @@ pub fn oldest_batches(design: &Tree) -> Vec<String> {
         }
     }
     entries
+}
+
+/// A corruption is worst just before a batch leaves, so this takes the interval out of the delay of the copies again.
+pub fn corrupt_copies_by_next_batch(design: &Tree, scenario: &Scenario, system: &mut System) {
+    for service in &mut system.services {
+        let path = format!("services.{}.failover.replication.batches", service.base);
+        let (Some(every), Some(data)) = (seconds(design, &path, "every"), &mut service.data) else { continue };
+        for (instance, (name, _)) in service.copies.clone().zip(scenario.copies(&service.name)) {
+            if inherited_lag(&scenario.services[&service.name], name).is_some()
+                && let Some(source) = data.sources.iter_mut().find(|source| source.copy == Some(instance))
+                && let Holds::Delayed(delay) = &mut source.holds
+            {
+                *delay -= every - MARGIN;
+            }
+        }
+    }
 }
 
 fn seconds(design: &Tree, path: &str, key: &str) -> Option<f64> {

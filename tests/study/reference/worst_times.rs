@@ -315,3 +315,19 @@ objectives: {{goal: {{rto: {{at_most: 2 h, after: disaster{hours}}}}}}}"
         assert!((verdict.value - (1.0 + logs / 10.0) * HOUR).abs() < 1.0, "{hours}: {verdict:?}");
     }
 }
+
+/// The next batch can carry the corruption at once, so the copy has it after 1 h. The backup loses 24 h + 4 h.
+#[test]
+fn the_interval_of_batches_does_not_protect_a_copy_from_a_corruption() {
+    let scenario = "
+        hadr: 1
+        services:
+          db:
+            failover: {replication: {batches: {every: 1 day, duration: 30 s}}}
+            copies: {late: {delay: 1 h}}
+            backups: {nightly: {every: 1 day, duration: 0 s}}
+            corruptions: {attack: {mtbf: 10 years, noticed_after: 4 h}}
+        objectives:
+          goal: {rpo: 5 h, after: data}";
+    assert_missed(&with_mean_times(scenario), near(28.0 * HOUR));
+}

@@ -13,6 +13,7 @@ use crate::engine::{Purpose, named_stream};
 pub(crate) use clashes::{Clash, free_start, mark_avoidable};
 pub use compat::*;
 use hadr_core::ordering::SharedSort;
+use hadr_scenario::model::Replication;
 use hadr_scenario::model::{self, Scenario};
 use hadr_scenario::query::promotion::inherited_lag;
 pub(crate) use rounds::{MARGIN_SECONDS, abortable, worst_times};
@@ -169,7 +170,14 @@ fn copies(id: Service, duration: Law, scenario: &Scenario, system: &System) -> V
         if copy.log_only {
             continue;
         }
-        let lag = inherited_lag(&scenario.services[&spec.name], name).unwrap_or(Law::new(&copy.lag).mean());
+        let service = &scenario.services[&spec.name];
+        let replication = service.failover.as_ref().and_then(|failover| failover.replication.as_ref());
+        let lag = match (inherited_lag(service, name), replication) {
+            // The next batch may leave just after a corruption, so its interval is no protection.
+            (Some(_), Some(Replication::Batches(batches))) => batches.duration.0,
+            (Some(lag), _) => lag,
+            (None, _) => Law::new(&copy.lag).mean(),
+        };
         sources.push(SourceSpec {
             name: format!("replica {name}"),
             copy: Some(instance),
