@@ -8,6 +8,7 @@ use hadr::{Analysis, Model};
 
 /// Compare scenarios side by side, with the same random numbers
 #[derive(Args)]
+#[command(mut_arg("strict", |arg| arg.hide(true)))]
 pub struct Compare {
     /// The scenarios; the first is the baseline
     #[arg(required = true, num_args = 2.., value_name = "FILE")]

@@ -22,6 +22,7 @@ pub struct Merge {
 impl Merge {
     pub fn run(&self) -> Result<End, Failure> {
         let saved = SavedStudy::open(&self.work_dir)?;
+        self.target.check_strict(&saved.analysis)?;
         let sinks = self.target.open(&saved.inputs(), Some(&self.work_dir))?;
         let merged = supervise(Study::resume(&saved), |study| study.merge(&self.work_dir));
         let Merged { report, next_round, .. } = merged.map_err(|error| match &error {

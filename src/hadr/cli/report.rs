@@ -8,6 +8,7 @@ use hadr::Analysis;
 
 /// Write an HTML report, a workbook or any other format, from a scenario or a saved result
 #[derive(Args)]
+#[command(mut_arg("strict", |arg| arg.hide(true)))]
 pub struct Report {
     /// A scenario, or a result in JSON; `-` is the standard input
     file: String,
@@ -21,6 +22,7 @@ pub struct Report {
 
 impl Report {
     pub fn run(&self) -> Result<End, Failure> {
+        self.target.refuse_strict()?;
         let usual = if self.target.output.is_empty() { Format::Text } else { Format::Html };
         let mut sinks = self.target.open_as(usual, &[&self.file], None)?;
         let bytes = read(&self.file)?;

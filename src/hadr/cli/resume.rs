@@ -37,6 +37,7 @@ impl Resume {
             _ => &self.work_dir,
         };
         let mut saved = SavedStudy::open(directory)?;
+        self.target.check_strict(&saved.analysis)?;
         let sinks = self.target.open(&saved.inputs(), Some(&self.work_dir))?;
         if let Some(trials) = self.annual_trials {
             saved.set_annual_trials(trials)?;

@@ -8,6 +8,7 @@ use hadr::Analysis;
 
 /// Find the inputs that matter most to the objectives, by halving and doubling each
 #[derive(Args)]
+#[command(mut_arg("strict", |arg| arg.hide(true)))]
 pub struct Sensitivity {
     /// The scenario
     file: String,

@@ -18,7 +18,7 @@ pub enum Studies {
 
 impl Studies {
     pub fn job(&self) -> Result<Job<'_>, Failure> {
-        match self {
+        let job = match self {
             Self::Run(run) => run.job(),
             Self::Stress(stress) => stress.job(),
             Self::Compare(compare) => compare.job(),
@@ -26,6 +26,8 @@ impl Studies {
             Self::Optimize(optimize) => optimize.job(),
             Self::Capacity(capacity) => capacity.job(),
             Self::Sensitivity(sensitivity) => sensitivity.job(),
-        }
+        }?;
+        job.target.check_strict(&job.analysis)?;
+        Ok(job)
     }
 }

@@ -8,6 +8,7 @@ use hadr::Analysis;
 
 /// Compare cost, availability, recovery time and utilization over several values
 #[derive(Args)]
+#[command(mut_arg("strict", |arg| arg.hide(true)))]
 pub struct Sweep {
     #[command(flatten)]
     grid: Grid,

@@ -80,6 +80,24 @@ impl Target {
         self.csv.option().into_iter().chain(flags.into_iter().flatten())
     }
 
+    /// Refuses `--strict` for a study whose exit code is no verdict, since a script would take its 0 for a confirmed PASS.
+    pub fn check_strict(&self, analysis: &Analysis) -> Result<(), Failure> {
+        match analysis {
+            Analysis::Compare(_) | Analysis::Sweep(_) | Analysis::Sensitivity => self.refuse_strict(),
+            _ => Ok(()),
+        }
+    }
+
+    pub fn refuse_strict(&self) -> Result<(), Failure> {
+        if self.strict {
+            return Err(Failure::usage(
+                "`--strict` has no effect here, since even a missed objective exits with 0: leave it out, or use \
+                 `hadr run --strict`",
+            ));
+        }
+        Ok(())
+    }
+
     /// The exit code of a study.
     pub fn end(&self, report: &Report, analysis: &Analysis) -> End {
         let mut passes = report.objectives.iter().filter(|objective| objective.verdict == Held::Met);

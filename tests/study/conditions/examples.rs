@@ -311,6 +311,21 @@ fn only_strict_changes_the_exit_code() {
 }
 
 #[test]
+fn strict_is_refused_where_the_exit_code_is_no_verdict() {
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), FEATURE).unwrap();
+    let sweep = "sweep s.yaml -P objectives.o.rto=1h,2h -P study.year.trials=2 --work-dir work";
+    hadr_in(directory.path(), sweep).exits(0);
+    let batch = format!("batch slurm --shards 2 {sweep}");
+    for command in
+        [sweep, &batch, "resume work", "merge work", "compare s.yaml s.yaml", "sensitivity s.yaml", "report s.yaml"]
+    {
+        let outcome = hadr_in(directory.path(), &format!("{command} --strict")).exits(2);
+        assert_says(&outcome.stderr, &["`--strict` has no effect here"]);
+    }
+}
+
+#[test]
 fn an_older_result_says_that_its_conditions_were_not_checked() {
     let mut saved = serde_json::to_value(judge(FEATURE, &["objectives.o.of=im"])).unwrap();
     saved["objectives"][0].as_object_mut().unwrap().remove("conditions").unwrap();

@@ -44,6 +44,7 @@ enum Scheduler {
 }
 
 #[derive(Args)]
+#[command(mut_subcommand("capacity", |study| study.hide(true)))]
 struct Array {
     /// The number of tasks. Each has as many cores as the study's `--threads`, one by default
     #[arg(long, value_name = "N")]
