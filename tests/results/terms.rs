@@ -319,6 +319,21 @@ fn no_failure_is_blamed_for_what_normal_operation_misses() {
 }
 
 #[test]
+fn no_failure_is_blamed_for_a_normal_peak_of_a_compared_design() {
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), POOL).unwrap();
+    for overload in ["serve", "refuse"] {
+        // Only the primary serves, so no failure changes its load.
+        let sweep = format!(
+            "sweep s.yaml -P services.web.failover=patroni -P services.web.instances=3,4 \
+             -P services.web.overload={overload} -P study.year.trials=2"
+        );
+        let outcome = hadr_in(directory.path(), &sweep).exits(0);
+        assert_says(&outcome.stdout, &["peak utilization: web, worst case normal operation"]);
+    }
+}
+
+#[test]
 fn the_explanation_of_a_failure_has_the_miss_of_normal_operation() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("s.yaml"), POOL).unwrap();

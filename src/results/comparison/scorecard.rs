@@ -88,6 +88,12 @@ impl Scorecard {
         worst(report.utilizations().filter(|(_, row)| counts(row) && is_included(&row.of)).map(utilization_row))
     }
 
+    /// The highest utilization of any pool, with the load that it refuses.
+    #[doc(hidden)]
+    pub fn peak_offered(&self) -> Option<&Row> {
+        self.offered_utilization.as_ref().or(self.utilization.as_ref())
+    }
+
     /// Names the design in each of its figures.
     #[doc(hidden)]
     pub fn titled(mut self, title: &str) -> Self {

@@ -322,6 +322,6 @@ fn row(design: &Scorecard, metric: Metric) -> Option<&Row> {
         Metric::TimeToRecover => design.recovery.as_ref(),
         Metric::DataLost => design.data_loss.as_ref(),
         Metric::DisasterDataLoss => design.disaster_data_loss.as_ref(),
-        _ => design.offered_utilization.as_ref().or(design.utilization.as_ref()),
+        _ => design.peak_offered(),
     }
 }

@@ -10,7 +10,7 @@ use crate::objective::objectives::rough_mark;
 use hadr_core::phrase::one_line;
 use hadr_results::figure::amount::{data, percent, time, yearly};
 use hadr_results::least_difference;
-use hadr_results::{Compared, Comparison, Figure, Held, Judged, Metric, Report, Row, Scope, Summary, Verdict};
+use hadr_results::{ALWAYS, Compared, Comparison, Figure, Held, Judged, Metric, Report, Row, Scope, Summary, Verdict};
 
 /// Without scorecards each design takes a column, and only so many fit on the first screen.
 const SCREEN_COLUMNS: usize = 4;
@@ -99,14 +99,26 @@ fn first_columns(comparison: &Comparison, columns: usize) -> Table {
 pub fn busiest(comparison: &Comparison, designs: usize) -> Option<String> {
     let peaks = comparison.rows.iter().filter(|compared| compared.row.metric == Metric::PeakLoad).take(designs);
     let peaks = peaks.filter(|compared| compared.row.value > 0.0);
-    let peaks = together(peaks.collect::<Vec<_>>(), |a, b| (&a.row.of, &a.row.when) == (&b.row.of, &b.row.when));
+    let peaks = together(peaks.collect::<Vec<_>>(), |a, b| {
+        a.row.of == b.row.of && worst_case_of_peak(comparison, a) == worst_case_of_peak(comparison, b)
+    });
     let places = peaks.iter().map(|same| {
         let titles: Vec<&str> = same.iter().map(|compared| terms::design(&compared.design)).collect();
         let titles =
             if same.len() < comparison.designs.len() { format!(" ({})", titles.join("; ")) } else { String::new() };
-        format!("{}, worst case {}{titles}", same[0].row.of, failure(&same[0].row.when))
+        format!("{}, worst case {}{titles}", same[0].row.of, worst_case_of_peak(comparison, same[0]))
     });
     (!peaks.is_empty()).then(|| format!("peak utilization: {}", places.collect::<Vec<_>>().join("; ")))
+}
+
+/// A comparison has rows only for failures, but none is to blame for a peak that normal operation reaches.
+fn worst_case_of_peak(comparison: &Comparison, peak: &Compared) -> String {
+    let design = comparison.designs.iter().find(|design| design.title == peak.design);
+    let highest = design.and_then(|design| design.scorecard.as_ref()?.peak_offered());
+    if highest.is_some_and(|row| row.when == ALWAYS && row.of == peak.row.of) {
+        return "normal operation".into();
+    }
+    failure(&peak.row.when)
 }
 
 /// The objectives that a design misses, each with its figure.
