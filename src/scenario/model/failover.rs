@@ -258,7 +258,7 @@ pub enum Enough {
     Count(#[schemars(range(min = 1))] u32),
     /// More than half.
     Majority,
-    /// Every one, so a single failure blocks it, in a `wait_for` until `drop_after`.
+    /// Every one, so a single failure blocks it. In `wait_for`, that lasts until `drop_after`.
     All,
 }
 

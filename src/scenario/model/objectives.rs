@@ -97,7 +97,8 @@ pub struct Utilization {
     /// With 2, it must also hold for a second failure before the first is over. Default: `1`.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
-    /// Only for these second failures, written as in `after`. Implies `failures: 2`.
+    /// Only for these second failures, written as in `after`. Implies `failures: 2`. With pairs, both keys take only
+    /// `instance`, `primary`, `service`, `zone`, `site` and `link`, or the name of such a failure.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
     /// The objective must hold for a failure in this period.
@@ -146,7 +147,8 @@ pub struct Rto {
     /// With 2, it must also hold for a second failure before the first is over. Default: `1`.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
-    /// Only for these second failures, written as in `after`. Implies `failures: 2`.
+    /// Only for these second failures, written as in `after`. Implies `failures: 2`. With pairs, both keys take only
+    /// `instance`, `primary`, `service`, `zone`, `site` and `link`, or the name of such a failure.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
     /// The objective must hold for a failure in this period.
@@ -180,7 +182,8 @@ pub struct Rpo {
     /// With 2, it must also hold for a second failure before the first is over. Default: `1`.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
-    /// Only for these second failures, written as in `after`. Implies `failures: 2`.
+    /// Only for these second failures, written as in `after`. Implies `failures: 2`. With pairs, both keys take only
+    /// `instance`, `primary`, `service`, `zone`, `site` and `link`, or the name of such a failure.
     #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
     /// The objective must hold for a failure in this period.

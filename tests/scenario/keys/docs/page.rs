@@ -42,8 +42,11 @@ pub fn markdown(page: &Page, keys: &[Key], examples: &Examples, links: &BTreeMap
 
 /// The list items with the type of a key, its keywords, and the keys below it.
 fn allowed_values(key: &Key, keys: &[Key]) -> String {
-    let mut text = format!("- Type: {}\n", types::of(key));
-    for keyword in types::keywords(&key.field.shape) {
+    let mut text = format!("- Type: {}\n", types::of(key, keys));
+    // A second failure can have only some of the kinds, which its description names.
+    let is_second_failure = key.field.name == "then" && key.root() == "objectives";
+    let keywords = if is_second_failure { Vec::new() } else { types::keywords(&key.field.shape) };
+    for keyword in keywords {
         text += &format!("  - `{}`: {}\n", keyword.name, keyword.description.replace('\n', " "));
     }
     let (_, shape) = item(&key.field.shape);

@@ -1,18 +1,31 @@
 //! The type of a key in words.
 
+use super::defaults::{self, KeyDefault};
 use super::outline::{Key, item, key_fields};
 use hadr_scenario::shape::{self, Field, Object, Shape, Text};
 
-pub fn of(key: &Key) -> String {
+pub fn of(key: &Key, keys: &[Key]) -> String {
     let profiles: Vec<String> = hadr_scenario::products(&key.owner.name).map(|name| format!("`{name}`")).collect();
     let plain = describe(&key.field.shape);
     match key.field.name.as_str() {
         "like" if profiles.is_empty() => "the name of another entry of this section".into(),
         "like" => format!("a product profile: {}", profiles.join(", ")),
         "mtbf" => format!("a failure rate, {plain}"),
+        // Their checks allow less than their shapes.
+        "failures" if key.root() == "objectives" => "`1` or `2`".into(),
+        "between" | "passive_in" => plain.replace("a site or zone", "a site"),
+        _ if has_no_short_form(&key.field.shape, keys) => "an object".into(),
         _ if key.field.may_be_never => format!("{plain}, or `never`"),
         _ => plain,
     }
+}
+
+/// Whether an object requires another key beside the one that a single value stands for.
+fn has_no_short_form(shape: &Shape, keys: &[Key]) -> bool {
+    let Shape::Object(object) = shape else { return false };
+    let Some(bare) = &object.bare else { return false };
+    let mut others = keys.iter().filter(|key| key.owner.name == object.name && key.field.name != *bare);
+    others.any(|key| matches!(defaults::of(key), KeyDefault::Required))
 }
 
 /// The words that a value of this shape, or an item of it, can be.
