@@ -311,11 +311,7 @@ pub fn alternatives(choice: &Object, word: &str) -> String {
     if choice.name == "failback" && (word == "at" || value::is_good("WorkWindow", word)) {
         return "for a window, replace `failback` with `failback_at: Sat 22:00`".into();
     }
-    let takes = |field: &&Field| {
-        let Shape::Object(object) = &field.shape else { return false };
-        let bare = object.bare.as_deref().and_then(|bare| object.field(bare));
-        matches!(bare, Some(Field { shape: Shape::Text(of), .. }) if value::is_good(&of.name, word))
-    };
+    let takes = |field: &&Field| !field.name.starts_with('$') && takes_quantity(&field.shape, word);
     let forms: Vec<String> =
         choice.fields.iter().filter(takes).map(|field| format!("{{{}: {word}}}", field.name)).collect();
     let count = value::count(&value::respell("", word)).map(|count| count.to_string());
@@ -331,6 +327,18 @@ pub fn alternatives(choice: &Object, word: &str) -> String {
         None if choice.field("$number").is_some() => format!("write a number, or {}", either(choice.words())),
         None => format!("write {}", either(choice.words())),
     }
+}
+
+/// Whether a word is a valid value of this shape on its own. Names have no pattern, and do not count: any word reads as
+/// one, but few exist.
+fn takes_quantity(shape: &Shape, word: &str) -> bool {
+    let short_form = match shape {
+        Shape::Text(of) => return of.schema["pattern"].is_string() && value::is_good(&of.name, word),
+        Shape::Object(object) => object.bare.as_deref().and_then(|bare| object.field(bare)),
+        Shape::Choice(choice) => choice.field("$text"),
+        _ => None,
+    };
+    short_form.is_some_and(|field| takes_quantity(&field.shape, word))
 }
 
 /// For `{asynchronous: {}, lag: 5 s}`: the first misplaced entry, and the corrected value.

@@ -160,6 +160,20 @@ what_if: {{v: {{{changes}}}}}"
 }
 
 #[test]
+fn a_value_without_its_key_gets_a_form_that_is_valid() {
+    let scenario = |failover: &str| {
+        format!(
+            "services: {{db: {{instances: 3, failover: {{{failover}}}}}}}\nusers: {{staff: {{count: 1, enter: db}}}}"
+        )
+    };
+    for (key, value, meant) in [("detect", "20 s", "{noticed_after: 20 s}"), ("standby", "90%", "{warm: 90%}")] {
+        assert_eq!(quoted(&scenario(&format!("{key}: {value}"))), [meant]);
+        design(&scenario(&format!("{key}: {meant}")), &[]);
+    }
+    assert!(quoted(&scenario("detect: gossip")).iter().any(|word| word == "heartbeat"));
+}
+
+#[test]
 fn an_unknown_product_suggests_those_with_its_words() {
     for (name, meant) in [("sql-server", "`always-on`"), ("rds", "`rds-multi-az`"), ("MySQL", "`group-replication`")] {
         let text = format!("hadr: 1\nservices:\n  db:\n    instances: 3\n    failover: {name}\n");
