@@ -6,6 +6,16 @@
 //!
 //! It fails if ten times the size takes over 15 times the time or memory, and over 1.5 times the growth in the failures
 //! to try, or in the paths of requests.
+//!
+//! These axes grow faster than their size:
+//!
+//! - Applications, also with `plan`: each needs a chain of others, so ten times as many have 18 times the paths of
+//!   requests. Their state also outgrows the processor's cache, and each episode copies much of it.
+//! - Branches with maintenance: branches with different turns are not equal, so each needs its own episodes, 13 times
+//!   the instants in all. Each episode also simulates all other branches. Copying their state takes 9% of the time, and
+//!   no single function over 5%.
+//! - The same with `stress`: the classes of waiting branches grow with the logarithm of their number, and each trial
+//!   covers the whole round.
 
 mod support;
 

@@ -16,7 +16,7 @@ pub struct Chart {
     /// A scenario, or a result in JSON; `-` is the standard input
     file: String,
     /// By default `objectives` after a run that has some, `backtest` after a fit, `cost` after a search, `designs` if
-    /// there are several, or else `availability`
+    /// there are several, as in a sweep, or else `availability`
     #[arg(value_enum)]
     chart: Option<Kind>,
     /// The picture: .svg or .png. May be repeated
