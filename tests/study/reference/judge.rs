@@ -8,7 +8,7 @@ use super::grid::Grid;
 use super::lists::{List, names};
 use super::names::name;
 use super::objective::{Figure, Objective, Scope};
-use super::phases::{adverse_pins, corrupt_copies_by_next_batch, oldest_batches, random_pins};
+use super::phases::{adverse_pins, at_last_restored_ages, corrupt_copies_by_next_batch, oldest_batches, random_pins};
 use super::product;
 use super::simulation::{Measured, Simulation, State};
 use super::tree::Tree;
@@ -83,6 +83,17 @@ impl Judge {
             }
         }
         Ok(judges)
+    }
+
+    /// Judges of the same design, in each of which one backup without `at` is only just preferred to a slower source.
+    /// That is a worst case only for an RPO.
+    pub fn before_other_sources(design: &Tree, objective: &Objective, case: &Case) -> Result<Vec<Self>, Stop> {
+        if objective.figure != Figure::Rpo {
+            return Ok(Vec::new());
+        }
+        let loss = |pins| Self::pinned(design, &[], pins)?.value(objective, case);
+        let choices = at_last_restored_ages(design, case, &loss)?;
+        choices.into_iter().map(|pins| Self::pinned(design, &[], pins)).collect()
     }
 
     fn pinned(design: &Tree, settings: &[Setting], pins: Vec<String>) -> Result<Self, Stop> {

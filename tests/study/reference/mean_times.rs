@@ -225,14 +225,26 @@ fn reproduce(verdict: &Verdict, objective: &Objective, judge: &Judge, design: &T
     // A name does not state the phase of a schedule, so the judge can only come close to it.
     let has_free_phase = design.has_key("batches") || !FreeBackup::all(design).is_empty();
     let mut values = Vec::new();
-    for case in cases_named(when, objective, judge) {
+    let mut is_reproduced = |judge: &Judge, case: &Case| -> Result<bool, Stop> {
         let margin = if has_free_phase { MARGIN * case.steps().len() as f64 } else { 0.0 };
-        for judge in [judge].into_iter().chain(&judge.at_adverse_phases(design, &case)?) {
-            let value = judge.value(objective, &case)?;
-            if !differs(verdict.value.clamp(value, value + margin), verdict.value) {
+        let value = judge.value(objective, case)?;
+        values.push(value);
+        Ok(!differs(verdict.value.clamp(value, value + margin), verdict.value))
+    };
+    let cases = cases_named(when, objective, judge);
+    for case in &cases {
+        for judge in [judge].into_iter().chain(&judge.at_adverse_phases(design, case)?) {
+            if is_reproduced(judge, case)? {
                 return Ok(());
             }
-            values.push(value);
+        }
+    }
+    // These timings cost most to find, so they come last.
+    for case in &cases {
+        for judge in Judge::before_other_sources(design, objective, case)? {
+            if is_reproduced(&judge, case)? {
+                return Ok(());
+            }
         }
     }
     values.sort_by(f64::total_cmp);

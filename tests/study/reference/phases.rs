@@ -1,6 +1,7 @@
 //! Schedules without a stated time. An objective must hold at every phase of them, so the judge may choose any.
 
 use super::failures::Case;
+use super::fault::Stop;
 use super::tree::Tree;
 use crate::support::Random;
 use hadr::scenario::value::Span;
@@ -109,6 +110,43 @@ fn at_middle_ages(design: &Tree, backups: &[FreeBackup], case: &Case) -> Vec<Vec
         }
     }
     choices
+}
+
+/// The choices with which one backup is as old at the last failure as it can be and still be restored, and the others
+/// are oldest. Up to that age, the `loss` of a choice grows as fast as the age, so a bisection finds it.
+pub fn at_last_restored_ages(
+    design: &Tree,
+    case: &Case,
+    loss: &dyn Fn(Vec<String>) -> Result<f64, Stop>,
+) -> Result<Vec<Vec<String>>, Stop> {
+    const PRECISION: f64 = CLOSE / 10.0;
+    let backups = FreeBackup::all(design);
+    let mut choices = Vec::new();
+    let Some(last) = case.steps().pop() else { return Ok(choices) };
+    for (index, backup) in backups.iter().enumerate() {
+        for elapsed in [0.0, 1.0] {
+            let pins_at = |age: f64| {
+                let oldest = |other: &FreeBackup| other.pin(last.at + CLOSE - elapsed * other.duration);
+                let mut pins: Vec<String> = backups.iter().map(oldest).collect();
+                pins[index] = backup.pin(last.at - age);
+                pins
+            };
+            let mut restored = backup.duration + CLOSE;
+            let mut passed_over = backup.duration + backup.every;
+            let loss_beyond_age = loss(pins_at(restored))? - restored;
+            while passed_over - restored > PRECISION {
+                let age = (restored + passed_over) / 2.0;
+                if (loss(pins_at(age))? - age - loss_beyond_age).abs() < PRECISION {
+                    restored = age;
+                } else {
+                    passed_over = age;
+                }
+            }
+            choices.push(pins_at(restored));
+        }
+    }
+    choices.dedup();
+    Ok(choices)
 }
 
 /// The choices with which each backup is just too late for any one failure of the case, whatever the others do.

@@ -156,6 +156,11 @@ fn confirm_miss(verdict: &Verdict, objective: &Objective, judge: &Judge, design:
                 samples.push(sample.to_string());
             }
         }
+        for judge in Judge::before_other_sources(design, objective, &case)? {
+            if is_missed_with_mean_times(&case, objective, &judge)? {
+                return Ok(());
+            }
+        }
     }
     let text = format!("hadr has {} ({when}), but the covered cases of that name miss in {samples:?}", verdict.value);
     Err(Fault::of(objective, Problem::FalseFail, text, Some(when.into())).into())
