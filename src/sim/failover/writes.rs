@@ -244,9 +244,21 @@ impl WriteLog {
         missing(&self.acknowledged, &self.logs[node])
     }
 
+    /// `is_behind`, but of two logs, one that ends before `time` and before the other is behind whatever its term. After
+    /// a forced quorum, the side that has not heard of it can take over in an earlier term.
+    fn is_behind_at(&self, time: f64, node: NodeId, other: NodeId) -> bool {
+        let end = |node: NodeId| self.logs[node].last().map_or(f64::NEG_INFINITY, |segment| segment.to.min(time));
+        if (end(other) - end(node)).abs() > WRITE_TOLERANCE_SECONDS {
+            end(other) > end(node)
+        } else {
+            self.is_behind(node, other)
+        }
+    }
+
     /// The seconds of writes before `time` that even the most up-to-date replica does not hold.
     pub fn lost_before(&self, time: f64) -> f64 {
-        let latest = self.nodes.iter().reduce(|best, next| if self.is_behind(best, next) { next } else { best });
+        let latest =
+            self.nodes.iter().reduce(|best, next| if self.is_behind_at(time, best, next) { next } else { best });
         let earlier = self.acknowledged.iter().filter(|segment| segment.from < time);
         let earlier: Vec<Segment> = earlier.map(|&segment| Segment { to: segment.to.min(time), ..segment }).collect();
         latest.map_or(0.0, |node| missing(&earlier, &self.logs[node]))
@@ -337,6 +349,17 @@ mod tests {
             assert_eq!(log.lost(replica), 2.0 * f64::from(term));
         }
         assert_eq!(log.shared.len, 29);
+    }
+
+    /// One node is forced in term 3 and writes for 500 s. The other takes over without those writes, in term 2.
+    #[test]
+    fn a_backup_lacks_what_the_primary_of_its_time_lacks() {
+        let mut log = WriteLog::default();
+        let [forced, survivor] = [NodeId(0), NodeId(1)];
+        log.reset(2);
+        log.write(forced, 3, 100.0, 600.0);
+        log.write(survivor, 2, 700.0, 800.0);
+        assert_eq!((log.lost_before(400.0), log.lost_before(750.0)), (0.0, 500.0));
     }
 
     #[test]
