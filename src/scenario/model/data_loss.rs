@@ -23,7 +23,7 @@ pub struct Corruption {
 pub struct DataLossCost {
     /// The cost of losing all data.
     pub total: Money,
-    /// The cost of losing acknowledged writes, however many. A loss of all data costs this and `total`.
+    /// The cost of losing acknowledged writes, however many. Losing all data adds it to `total`.
     pub event: Option<Money>,
     /// The cost of each hour, or other period, of writes that a partial loss takes.
     pub writes: Option<Price>,
