@@ -28,6 +28,7 @@ mod products;
 mod promotions;
 mod recovery_load;
 mod recovery_order;
+mod repairs;
 mod restores;
 mod routing;
 mod runbooks;

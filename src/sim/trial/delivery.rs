@@ -3,7 +3,6 @@
 use super::{Injection, Trial};
 use crate::engine::on_grid;
 use crate::failover::OperatorOrder;
-use crate::health::Damage;
 use crate::moment::change::Change;
 use crate::moment::order::{Event, NoEffect, Order};
 use crate::storage::erased_array_servers;
@@ -85,7 +84,7 @@ impl Trial<'_> {
                 let kind = if self.health.is_lost(component) { EventKind::StillDown } else { EventKind::Back };
                 at.log_event(|| kind.of(system.subject(component)));
             }
-            Injection::QueueRepair(mode) => self.health.broken.push(Damage { part: mode, by_chance: false }),
+            Injection::QueueRepair(mode) => self.health.request_repair(mode, system),
             Injection::Command(command) => {
                 self.people.note_order(command);
                 at.orders.push(Order::Command(command));

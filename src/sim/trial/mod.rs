@@ -418,8 +418,11 @@ impl<'s> Trial<'s> {
     fn settle_operations(&mut self) -> bool {
         let at = &mut self.at;
         let system = self.system;
+        // This comes first, because a queued repair with a spare part absorbs new failures of its server.
+        self.people.cancel_needless_repairs(&self.health, at, system);
         if !self.health.broken.is_empty() {
-            let broken = std::mem::take(&mut self.health.broken);
+            let mut broken = std::mem::take(&mut self.health.broken);
+            broken.retain(|&damage| self.health.needs_repair(damage, system));
             let repairs = broken.into_iter().map(|damage| (damage, self.health.repair_time(damage.part)));
             self.people.repairs.enqueue(repairs, at, system);
         }

@@ -79,7 +79,6 @@ fn interruption(team: &Team, Evidence { history, trial, .. }: &Evidence) -> Opti
     let is_eventful = |time: f64| {
         history.instants.iter().any(|instant| instant.at == time && !instant.lines.is_empty())
             || trial.people.works.iter().any(|execution| execution.ended == time)
-            || trial.people.repairs.done.iter().any(|&(_, ended)| ended == time)
     };
     let assignments = trial.at.journal.assignments.iter();
     let own = assignments.filter(|assignment| trial.system.people[assignment.team as usize].name == team.name);
