@@ -151,6 +151,28 @@ fn a_replica_that_was_cut_off_lacks_more_than_its_lag() {
     assert_terms(&report, &[(TermKind::Lag, 40.0), (TermKind::MissedWrites, 600.0)]);
 }
 
+/// Quorum is forced in `west` after 15 min, and 30 s later it takes the writes that are destroyed with it.
+#[test]
+fn the_other_side_of_a_split_brain_was_cut_off() {
+    let text = "hadr: 1
+places: [east, west, hq]
+links:
+  wan: {between: [east, west]}
+  to-east: {between: [hq, east], transit: false}
+  to-west: {between: [hq, west], transit: false}
+people: {dba: {notice: 5 min, decide: 10 min}}
+services:
+  db:
+    instances: {east: 2, west: 1}
+    failover: {promotion: 30 s, forced_by: dba, replication: {synchronous: {wait_for: majority}}}
+users: {staff: {count: 100, in: hq, enter: db}}
+incidents: {both: [{at: 1 h, cut: [wan, to-east], for: 8 h}, {at: 4 h, destroy: west}]}
+objectives: {goal: {rpo: {at_most: 2 h, after: incident}}}
+";
+    let report = says(text, &[], &["while db/1 is cut off"]);
+    assert_terms(&report, &[(TermKind::MissedWrites, 3.0 * HOUR - 930.0)]);
+}
+
 #[test]
 fn a_synchronous_replica_lags_if_another_one_acknowledges() {
     let replicas =

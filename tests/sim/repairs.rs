@@ -1,10 +1,12 @@
 //! A failure that ends without its crew leaves no repair behind: nobody works on it, and it ends no later failure.
 
-use crate::support::{NEVER, read};
+use crate::support::{NEVER, assert_omits, assert_says, read, run_failures, run_mean_times};
 use hadr::sim::engine::Chance;
 use hadr::sim::system::{Command, Component, Instance, System};
 use hadr::sim::{Observer, ScriptAction, Trial, TrialOptions};
+use hadr::study::Asked;
 use hadr::study::cases::incidents;
+use hadr::view;
 
 const HOUR: f64 = 3600.0;
 
@@ -102,6 +104,79 @@ fn a_killed_process_that_restarts_needs_no_crew() {
     let events = format!("{{at: 0 h, kill: db/1}}, {WEB_CRASH}");
     assert_eq!(hours_back(&events, &["services.db.restart=6 min"], &[]), [0.1, 3.0]);
     assert_eq!(hours_back(&events, &[], &[]), [10.0, 11.0]);
+    // The repair is faster than this restart, but takes no person either.
+    assert_eq!(hours_back(&events, &["services.db.restart=20 h"], &[]), [10.0, 3.0]);
+}
+
+#[test]
+fn a_restart_does_not_end_the_repair_of_a_crash() {
+    let settings = ["services.db.restart=6 min", "people.admin.count=2"];
+    for (first, second) in [("crash", "kill"), ("kill", "crash")] {
+        let events = format!("{{at: 0 h, {first}: db/1}}, {{at: 0 h, {second}: db/1}}, {WEB_CRASH}");
+        assert_eq!(hours_back(&events, &settings, &[]), [10.0, 3.0], "{first}");
+    }
+}
+
+#[test]
+fn the_repair_of_a_killed_process_does_not_end_a_crash() {
+    let settings = [
+        "services.db.restart=20 h",
+        "spares.boards={count: 0, turnaround: 40 h}",
+        "services.db.repair={by: admin, spares: boards}",
+    ];
+    assert_eq!(hours_back("{at: 0 h, kill: db/1}, {at: 1 h, crash: db/1}", &settings, &[]), [51.0, 0.0]);
+}
+
+#[test]
+fn a_place_that_is_rebuilt_at_once_has_repairs_again() {
+    let settings = ["places={main: {}, dr: {failures: {fire: {mtbf: 100 years, mttr: 0 s, destroys: true}}}}"];
+    assert_eq!(hours_back(&format!("{{at: 0 h, destroy: dr}}, {WEB_CRASH}"), &settings, &[]), [0.0, 3.0]);
+}
+
+#[test]
+fn nobody_repairs_a_server_in_a_destroyed_place() {
+    let late_restore = ["people.on-call.notice=6 h"];
+    for hour in [0, 1] {
+        let events = format!("{{at: {hour} h, crash: db/1}}, {{at: 30 min, destroy: main}}, {WEB_CRASH}");
+        assert_eq!(hours_back(&events, &late_restore, &[])[1], 3.0, "{hour}");
+    }
+    assert_eq!(hours_back(&format!("{FIRE}, {WEB_CRASH}"), &late_restore, &[1.0]), [6.0, 3.0]);
+}
+
+#[test]
+fn a_rebuilt_place_has_new_servers() {
+    let settings = [
+        "services.db.restore.to=null",
+        "spares.boards={count: 1, turnaround: 40 h}",
+        "services.db.repair={by: admin, spares: boards}",
+        "services.web.repair={by: admin, spares: boards}",
+    ];
+    let events = format!("{{at: 0 h, destroy: main, for: 30 h}}, {WEB_CRASH}");
+    assert_eq!(hours_back(&events, &settings, &[1.0]), [30.0, 3.0]);
+    assert_eq!(hours_back(&format!("{events}, {{at: 1 h, crash: db/1}}"), &settings, &[]), [30.0, 3.0]);
+}
+
+#[test]
+fn no_verdict_rests_on_a_cancelled_repair() {
+    let text = format!(
+        "{SCENARIO}incidents: {{it: [{{at: 0 h, crash: db/1}}, {FIRE}]}}\nobjectives: {{back: {{rto: 2 h, after: it}}}}"
+    );
+    let design = read(&text, &["guessed=[services.db.failures.board.mttr]"]).designs.remove(0);
+    let text = view::full(&run_failures(design, &Asked::default()), false);
+    assert_says(&text, &["PASS back"]);
+    assert_omits(&text, &["may rest on"]);
+}
+
+#[test]
+fn user_groups_that_go_down_in_turn_each_have_their_own_duration() {
+    for (web_crash, expected) in
+        [("2 h", "20 users affected, recovery time 10 h"), ("11 h", "10 users down for 1 h and 10 users for 10 h")]
+    {
+        let events = format!("{{at: 0 h, crash: db/1}}, {{at: {web_crash}, crash: web/1}}");
+        let design = read(&format!("{SCENARIO}incidents: {{it: [{events}]}}"), &[]).designs.remove(0);
+        let timeline = view::timeline(&run_mean_times(design), Some("incident it"), false, false).unwrap();
+        assert_says(&timeline, &[expected]);
+    }
 }
 
 /// The part that was ordered for `db` arrives after 20 h, and serves the first crash of `web`. The stock is then empty
@@ -113,7 +188,7 @@ fn a_part_that_is_no_longer_needed_replaces_the_next_order() {
         "services.db.repair={by: admin, spares: boards}",
         "services.web.repair={by: admin, spares: boards}",
     ];
-    let first = format!("{{at: 0 h, crash: db/1}}, {FIRE}, {{at: 50 h, crash: web/1}}");
-    assert_eq!(hours_back(&first, &parts, &[]), [0.5, 51.0]);
-    assert_eq!(hours_back(&format!("{first}, {{at: 100 h, crash: web/1}}"), &parts, &[]), [0.5, 121.0]);
+    let first = "{at: 0 h, crash: db/1}, {at: 30 min, destroy: main}, {at: 50 h, crash: web/1}";
+    assert_eq!(hours_back(first, &parts, &[]), [1.0, 51.0]);
+    assert_eq!(hours_back(&format!("{first}, {{at: 100 h, crash: web/1}}"), &parts, &[]), [1.0, 121.0]);
 }

@@ -56,9 +56,14 @@ impl Health {
 
     /// Whether the place or the array that holds the volumes of a placement is destroyed, and not yet rebuilt.
     fn has_lost_volumes(&self, placement: Placement, system: &System) -> bool {
+        (self.is_place_destroyed(placement, system) && system.storage_at(placement).is_none())
+            || self.has_lost_array(placement, system)
+    }
+
+    /// Whether the zone or the site of a placement is destroyed, and not yet rebuilt.
+    pub(crate) fn is_place_destroyed(&self, placement: Placement, system: &System) -> bool {
         let place = system.placement(placement).place;
-        let is_place_lost = self.locations.destroyed.iter().any(|&destroyed| system.contains(destroyed, place));
-        (is_place_lost && system.storage_at(placement).is_none()) || self.has_lost_array(placement, system)
+        self.locations.destroyed.iter().any(|&destroyed| system.contains(destroyed, place))
     }
 
     pub(crate) fn has_lost_array(&self, placement: Placement, system: &System) -> bool {
@@ -95,7 +100,8 @@ impl Health {
                 self.locations.destroyed.push(Component::Instance(server));
             }
         }
-        if matches!(destroyed, Component::Place(_)) && !system.placement_rules.rules.is_empty() {
+        // A place can be rebuilt in the instant of its destruction.
+        if matches!(destroyed, Component::Place(place) if !self.is_place_up(place)) {
             self.locations.destroyed.push(destroyed);
             self.rebalance_zones(at, system);
         }

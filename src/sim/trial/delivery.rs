@@ -3,8 +3,10 @@
 use super::{Injection, Trial};
 use crate::engine::on_grid;
 use crate::failover::OperatorOrder;
+use crate::health::Damage;
 use crate::moment::change::Change;
 use crate::moment::order::{Event, NoEffect, Order};
+use crate::people::Handling;
 use crate::storage::erased_array_servers;
 use crate::system::{Command, Component, Placement};
 use crate::traffic::Stages;
@@ -84,7 +86,14 @@ impl Trial<'_> {
                 let kind = if self.health.is_lost(component) { EventKind::StillDown } else { EventKind::Back };
                 at.log_event(|| kind.of(system.subject(component)));
             }
-            Injection::QueueRepair(mode) => self.health.request_repair(mode, system),
+            Injection::QueueRepair(mode) => {
+                let damage = Damage { part: mode, by_chance: false };
+                if self.health.last_failure_recovers(system.failure_mode(mode).component()) {
+                    self.people.repairs.enqueue([(damage, Handling::BesideRecovery, None)].into_iter(), at, system);
+                } else {
+                    self.health.broken.push(damage);
+                }
+            }
             Injection::Command(command) => {
                 self.people.note_order(command);
                 at.orders.push(Order::Command(command));

@@ -25,7 +25,7 @@ mod usual;
 use super::engine::Law;
 use super::health::Health;
 use super::lead::Lead;
-use super::people::{People, review_queue};
+use super::people::{Handling, People, review_queue};
 use super::serve::Serve;
 use super::storage::DataStage;
 use super::system::writes::Shift;
@@ -419,11 +419,14 @@ impl<'s> Trial<'s> {
         let at = &mut self.at;
         let system = self.system;
         // This comes first, because a queued repair with a spare part absorbs new failures of its server.
-        self.people.cancel_needless_repairs(&self.health, at, system);
+        self.people.review_repairs(&self.health, at, system);
         if !self.health.broken.is_empty() {
             let mut broken = std::mem::take(&mut self.health.broken);
             broken.retain(|&damage| self.health.needs_repair(damage, system));
-            let repairs = broken.into_iter().map(|damage| (damage, self.health.repair_time(damage.part)));
+            let health = &self.health;
+            let repairs = broken
+                .into_iter()
+                .map(|damage| (damage, Handling::of(damage, health, system), health.repair_time(damage.part)));
             self.people.repairs.enqueue(repairs, at, system);
         }
         if !system.graph.autoscalers.is_empty() {

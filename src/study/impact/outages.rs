@@ -46,7 +46,9 @@ fn next_repair(component: Component, at: f64, record: &TrialRecord) -> f64 {
 /// The outages of a case. `record` must have a timeline, because restarts and replacements are read from its log.
 pub(super) fn of(case: &Case, record: &TrialRecord, system: &System) -> Vec<Outage> {
     let mut outages = until_repair(case, record, system);
-    let is_recovery = |kind: &EventKind| matches!(kind, EventKind::Restarted | EventKind::Replaced);
+    let is_recovery = |kind: &EventKind| {
+        matches!(kind, EventKind::Restarted | EventKind::Replaced | EventKind::ReplacedElsewhere { .. })
+    };
     for recovery in record.log.iter().filter(|logged| is_recovery(&logged.event.kind)) {
         let at = recovery.at - case.at;
         let ended = outages.iter_mut().find(|outage| {

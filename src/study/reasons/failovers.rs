@@ -38,6 +38,10 @@ struct Account {
     /// See `Loss::slow_route`.
     slow_route: Vec<Link>,
     primary: Option<NodeId>,
+    /// In a split brain, the members that do not follow `primary`. They are current with a primary of their own.
+    other_side: Vec<NodeId>,
+    /// The `terms` before that split brain, which are all that the other side has lost by failovers.
+    terms_before_split: Vec<Term>,
 }
 
 impl<'s> Failovers<'s> {
@@ -85,13 +89,22 @@ impl Account {
         if !view.spec.has_data() {
             return;
         }
+        let is_split = !view.primaries().without(primary).is_empty();
+        if is_split && self.other_side.is_empty() {
+            self.terms_before_split.clone_from(&self.terms);
+        }
         self.settle(group, primary, scenario, trial);
+        self.other_side.clear();
+        if is_split {
+            let others = view.stores().without(primary).iter();
+            self.other_side.extend(others.filter(|&node| view.primary_of(node) != Some(primary)));
+        }
         self.note_routes(group, primary, trial);
         if !view.is_in_use() {
             return;
         }
         for node in view.stores() {
-            if node == primary || view.receives_writes(node) {
+            if node == primary || (view.receives_writes(node) && !self.other_side.contains(&node)) {
                 self.behind.remove(&node);
             } else {
                 self.behind.entry(node).or_insert_with(|| view.log().lacks(node, primary));
@@ -112,6 +125,9 @@ impl Account {
     /// Adds or removes terms, so that they sum to the writes that `node` has lost.
     fn settle(&mut self, group: Group, node: NodeId, scenario: &Scenario, trial: &Trial) {
         let view = trial.serve.partition(group);
+        if self.other_side.contains(&node) {
+            self.terms.clone_from(&self.terms_before_split);
+        }
         let change = view.log().lost(node) - total(&self.terms);
         let was_primary = self.primary == Some(node);
         self.primary = Some(node);

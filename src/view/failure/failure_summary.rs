@@ -20,6 +20,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Durations and data loss up to this are not reported.
 const NEGLIGIBLE_SECONDS: f64 = 0.05;
 
+/// In seconds. Shorter steps in the number of users down are those in which clients retry.
+const SHORTEST_STEP: f64 = 60.0;
+
 /// The `reason` of a failure in which nobody is down and no feature is missing.
 pub(crate) const DEGRADED: &str = "degraded";
 
@@ -375,17 +378,35 @@ fn affected_users<'a>(rows: &[&'a Row], is_estate: bool) -> BTreeMap<&'a str, f6
     by_unit
 }
 
-/// The stages of each unit, or none at all if the affected users of every unit recover together.
+/// The stages of each unit. None at all if the affected users of every unit recover together, or if some user groups
+/// go down at different times.
 fn partial_recovery<'a>(affected: &BTreeMap<&'a str, f64>, curves: &[Curve]) -> BTreeMap<&'a str, Vec<(f64, f64)>> {
     let mut by_unit = BTreeMap::new();
     let mut is_partial = false;
     for (&unit, &users) in affected {
         let of_unit: Vec<&Curve> = curves.iter().filter(|curve| curve.unit == unit).collect();
         let stages = stages(&of_unit);
+        if !are_nested(&stages, &of_unit) {
+            return BTreeMap::new();
+        }
         is_partial |= stages.last().is_some_and(|(last_users, _)| *last_users <= 0.99 * users);
         by_unit.insert(unit, stages);
     }
     if is_partial { by_unit } else { BTreeMap::new() }
+}
+
+/// Whether the users of each stage are among those of the one before. Stages count who is down at the same time, so
+/// this needs all user groups to be down in the first, and one of them to be down for all of the last.
+fn are_nested(stages: &[(f64, f64)], curves: &[&Curve]) -> bool {
+    let (Some(&(first_users, _)), Some(&(_, last_seconds))) = (stages.first(), stages.last()) else { return true };
+    let mut all_users = 0.0;
+    let mut longest: f64 = 0.0;
+    for curve in curves {
+        all_users += curve.points.iter().map(|[_, down, _]| *down).fold(0.0, f64::max);
+        let interruptions = curve.points.chunk_by(|[_, down, _], [_, next_down, _]| down + next_down > 0.0);
+        longest = interruptions.map(span).fold(longest, f64::max);
+    }
+    first_users >= 0.99 * all_users && (last_seconds.is_infinite() || last_seconds < longest + SHORTEST_STEP)
 }
 
 /// A stage can stand for several steps, so that only some of its users are down for all of it. This replaces each such
@@ -394,8 +415,6 @@ fn split_shrinking_stages<'a>(
     stages: &mut BTreeMap<&'a str, Vec<(f64, f64)>>,
     curves: &[Curve],
 ) -> Vec<(&'a str, f64)> {
-    /// In seconds. Shorter steps are those in which clients retry.
-    const SHORTEST: f64 = 60.0;
     let mut shrinking = Vec::new();
     for (&unit, stages) in stages {
         let points = total(&curves.iter().filter(|curve| curve.unit == unit).collect::<Vec<_>>());
@@ -403,7 +422,7 @@ fn split_shrinking_stages<'a>(
             let (users, seconds) = stages[index];
             let next = stages.get(index + 1).map_or(0.0, |stage| stage.0);
             let stretch = longest_stretch_above(&points, next + 0.01 * users);
-            let is_step = |pair: &&[[f64; 3]]| pair[1][0] - pair[0][0] >= SHORTEST && pair[0][1] == pair[1][1];
+            let is_step = |pair: &&[[f64; 3]]| pair[1][0] - pair[0][0] >= SHORTEST_STEP && pair[0][1] == pair[1][1];
             let fewest = stretch.windows(2).filter(is_step).map(|pair| pair[0][1]).fold(users, f64::min);
             if fewest >= 0.99 * users || seconds.is_infinite() {
                 continue;

@@ -135,6 +135,13 @@ impl<'a> History<'a> {
             || (!names_array && instant.destroys(&self.numbers.servers[service][server].1))
     }
 
+    /// Whether the site of a server has been down since its destruction, after an instant.
+    pub fn is_in_destroyed_site(&self, instant: usize, service: usize, server: usize) -> bool {
+        let site = self.instants[instant].services[service].servers[server].site;
+        let mut outage = self.instants[..=instant].iter().rev().take_while(|earlier| !earlier.connects(site, site));
+        outage.any(|earlier| earlier.destroys(SITES[site]))
+    }
+
     /// Each line of the timeline, with the index of its instant.
     pub fn lines(&self) -> impl Iterator<Item = (usize, &str)> {
         let instants = self.instants.iter().enumerate();

@@ -1,4 +1,4 @@
-//! People: no more tasks advance at once than a team has members.
+//! People: no more tasks advance at once than a team has members, and nobody repairs a running or a destroyed server.
 //!
 //! However a team orders and interrupts its tasks, those that both begin and end in an interval are at most its size
 //! times the length of that interval. This is the processor demand criterion of real-time scheduling.
@@ -24,7 +24,7 @@ struct Task {
 
 impl Law for People {
     fn check(&mut self, evidence: &Evidence) -> Vec<Violation> {
-        let mut violations = Vec::new();
+        let mut violations = needless_repairs(evidence);
         for team in &evidence.design.teams {
             let mut tasks = orders(team, evidence);
             for (index, service) in evidence.design.services.iter().enumerate() {
@@ -42,6 +42,22 @@ impl Law for People {
         }
         violations
     }
+}
+
+fn needless_repairs(Evidence { history, .. }: &Evidence) -> Vec<Violation> {
+    let mut violations = Vec::new();
+    for (instant, line) in history.lines() {
+        let Some((_, repaired)) = line.split_once(" starts repairing ") else { continue };
+        for (service, servers) in history.numbers.servers.iter().enumerate() {
+            let Some(server) = servers.iter().position(|(_, name)| name == repaired) else { continue };
+            let is_up = history.instants[instant].services[service].servers[server].is_up;
+            if is_up || history.is_in_destroyed_site(instant, service, server) {
+                let detail = format!("at {:.1} s: {line}", history.instants[instant].at);
+                violations.push(Violation::new("people: a needless repair", detail));
+            }
+        }
+    }
+    violations
 }
 
 /// Manual failovers, orders to restore, and runbooks.
@@ -70,10 +86,15 @@ fn repairs(team: &Team, service: usize, Evidence { design, script, history, tria
     let Some(repair) = design.services[service].repair.as_ref().filter(|repair| repair.by == team.name) else {
         return tasks;
     };
-    for (instance, name) in &history.numbers.servers[service] {
+    for (server, (instance, name)) in history.numbers.servers[service].iter().enumerate() {
         let begun = format!("{} starts repairing {name}", team.name);
         let mut starts = history.lines().filter(|(_, line)| *line == begun);
         for &(_, end) in trial.people.repairs.done.iter().filter(|(what, _)| *what == Component::Instance(*instance)) {
+            // A site that is rebuilt has new servers, without any work of the team.
+            let before = history.instants.partition_point(|instant| instant.at < end).saturating_sub(1);
+            if history.is_in_destroyed_site(before, service, server) {
+                continue;
+            }
             let start = starts.next().map_or(end, |(instant, _)| history.instants[instant].at);
             tasks.push(Task { name: format!("the repair of {name}"), start, end, work: script.least(repair.duration) });
         }

@@ -1,11 +1,15 @@
 //! The repair queue. A repair may wait for an operator who has responded, is on duty and is free, and for a spare part.
 //! A repair with a lower `priority` number preempts another, and so does a more urgent runbook.
 
+mod review;
+
+pub(crate) use review::Handling;
+
 use super::duty::is_same_absence;
 use super::staff::{Staff, absence};
 use super::triage::{Claim, Triage};
 use crate::engine::{Purpose, numbered_stream, on_grid, stream};
-use crate::health::{Damage, Health};
+use crate::health::Damage;
 use crate::journal::{FailureWait, Label, Task, TaskWait};
 use crate::moment::order::{Event, Moment};
 use crate::system::urgency::Urgency;
@@ -13,9 +17,12 @@ use crate::system::{Component, CrewSpec, Person, PersonSpec, Spares, System};
 use hadr_core::event::{EventKind, Subject, SubjectKind};
 use smallvec::SmallVec;
 
+static NO_CREW: CrewSpec = CrewSpec { by: Vec::new(), spares: None, priority: u32::MAX };
+
 #[derive(Clone)]
 struct Job {
     damage: Damage,
+    handling: Handling,
     /// When it was queued.
     since: f64,
     /// Since when it has not lacked its spare part, as of the last `Repairs::settle`.
@@ -48,12 +55,15 @@ pub struct Repairs {
     /// Whether the queue needs another `settle`, because a job, an operator or a spare part may have become available.
     #[doc(alias = "needs_dispatch")]
     pub calls: bool,
-    /// Repairs that were completed or whose failure has ended otherwise, as (component, time in seconds).
+    /// Completed repairs, as (component, time in seconds).
     pub done: Vec<(Component, f64)>,
 }
 
 impl Job {
     fn crew<'s>(&self, system: &'s System) -> &'s CrewSpec {
+        if self.handling != Handling::Crew {
+            return &NO_CREW;
+        }
         let crew = system.mode_of(self.damage.part).crew.expect("only what has a crew is repaired by people");
         system.crew(crew)
     }
@@ -158,24 +168,24 @@ impl Repairs {
 
     /// Queues a repair for each failure in `broken`, which it empties. Spare parts are reordered at once.
     pub fn hear(&mut self, broken: &mut Vec<Damage>, at: &mut Moment, system: &System) {
-        self.enqueue(broken.drain(..).map(|damage| (damage, None)), at, system);
+        self.enqueue(broken.drain(..).map(|damage| (damage, Handling::Crew, None)), at, system);
     }
 
     /// Queues repairs, each with its duration if that has been drawn already.
     pub(crate) fn enqueue(
         &mut self,
-        broken: impl Iterator<Item = (Damage, Option<f64>)>,
+        broken: impl Iterator<Item = (Damage, Handling, Option<f64>)>,
         at: &mut Moment,
         system: &System,
     ) {
         self.calls = true;
         // Simultaneous failures queue in file order.
         let mut broken: SmallVec<[_; 2]> = broken.collect();
-        broken.sort_by_key(|(damage, _)| match system.failure_mode(damage.part).component() {
+        broken.sort_by_key(|(damage, ..)| match system.failure_mode(damage.part).component() {
             Component::Instance(instance) => Some((system.rank(system.service_of(instance)), instance)),
             _ => None,
         });
-        for (damage, drawn) in broken {
+        for (damage, handling, drawn) in broken {
             let spec = system.failure_mode(damage.part);
             let is_being_replaced =
                 |job: &Job| job.component(system) == spec.component() && job.crew(system).spares.is_some();
@@ -188,6 +198,7 @@ impl Repairs {
             };
             let job = Job {
                 damage,
+                handling,
                 since: at.now,
                 ready: None,
                 duration,
@@ -196,13 +207,14 @@ impl Repairs {
                 last_urgency: None,
                 assignment: None,
             };
-            self.reorder_spare(&job, at, system);
             self.jobs.push(job);
+            self.reorder_spare(self.jobs.len() - 1, at, system);
         }
     }
 
-    fn reorder_spare(&mut self, job: &Job, at: &mut Moment, system: &System) {
-        let Some(spares) = job.crew(system).spares else { return };
+    fn reorder_spare(&mut self, position: usize, at: &mut Moment, system: &System) {
+        let job = &self.jobs[position];
+        let Some(spares) = job.crew(system).spares.filter(|_| !job.has_spare) else { return };
         if self.surplus[spares as usize] > 0 {
             self.surplus[spares as usize] -= 1;
             return;
@@ -211,35 +223,12 @@ impl Repairs {
         at.set_timer_in(turnaround, Event::Restocked(spares), Label::Failure(job.damage.part, FailureWait::SparePart));
     }
 
-    /// The position of a repair whose failure has ended without it.
-    pub(super) fn find_needless(&self, health: &Health, system: &System) -> Option<usize> {
-        self.jobs.iter().position(|job| !health.needs_repair(job.damage, system))
-    }
-
-    /// Removes the job at a position, and frees its operator.
-    pub(super) fn cancel(&mut self, position: usize, staff: &mut Staff, at: &mut Moment, system: &System) {
-        if self.jobs[position].assignment.is_some_and(|assignment| assignment.by.is_some()) {
-            self.interrupt(position, staff, at, system);
-        }
-        let job = self.jobs.remove(position);
-        if let Some(journal) = at.open_journal() {
-            journal.dequeue(Task::Repair(job.damage.part));
-        }
-        if let Some(spares) = job.crew(system).spares
-            && !job.has_spare
-        {
-            self.surplus[spares as usize] += 1;
-        }
-        self.done.push((job.component(system), at.now));
-        self.calls = true;
-    }
-
     pub fn restock(&mut self, spares: Spares) {
         self.stock[spares as usize] += 1;
         self.calls = true;
     }
 
-    /// Removes one repair that has finished, and frees its operator. Returns it, and whether it used a spare part.
+    /// Removes one repair that has finished, and frees its operator. Returns it, and whether it brought new hardware.
     pub fn done(&mut self, now: f64, busy: &mut [u32], system: &System) -> Option<(Damage, bool)> {
         self.calls = true;
         let position =
@@ -250,7 +239,7 @@ impl Repairs {
             Staff::new(busy, system).release(by);
         }
         self.done.push((component, now));
-        Some((job.damage, job.has_spare))
+        Some((job.damage, job.has_spare || matches!(job.handling, Handling::WithPlace(_))))
     }
 
     /// The number of repairs that are more urgent than a runbook, lack only a person, and that its team could begin now.
@@ -304,7 +293,7 @@ impl Repairs {
             let job = &mut self.jobs[index];
             job.ready = if lacks_spare { None } else { job.ready.or(Some(at.now)) };
             let crew = job.crew(system);
-            if job.assignment.is_some() || lacks_spare {
+            if job.assignment.is_some() || lacks_spare || matches!(job.handling, Handling::WithPlace(_)) {
                 continue;
             }
             let is_crew_unlimited = crew.by.is_empty();

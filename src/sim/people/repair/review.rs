@@ -1,0 +1,103 @@
+//! Nobody works on a failure that has ended, or on a server that is destroyed with its place.
+
+use super::{Job, Repairs};
+use crate::health::{Damage, Health};
+use crate::journal::Task;
+use crate::moment::order::Moment;
+use crate::people::staff::Staff;
+use crate::system::{Component, Placement, System};
+
+/// What a repair waits for.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Handling {
+    /// The people and the spare part of its failure mode.
+    Crew,
+    /// Nothing. It runs beside a restart or a replacement, and the faster of the two ends the failure.
+    BesideRecovery,
+    /// The rebuilding of the destroyed place of this placement, which brings a new server.
+    WithPlace(Placement),
+}
+
+impl Handling {
+    /// For a failure that does not end by itself.
+    pub fn of(damage: Damage, health: &Health, system: &System) -> Self {
+        let Component::Instance(instance) = system.failure_mode(damage.part).component() else { return Self::Crew };
+        let placement = health.placement_of(instance, system);
+        if health.is_place_destroyed(placement, system) { Self::WithPlace(placement) } else { Self::Crew }
+    }
+}
+
+impl Job {
+    /// Whether its failure has yet to end.
+    fn is_needed(&self, health: &Health, system: &System) -> bool {
+        match self.handling {
+            // It must not stand in for the crew that another failure of the instance needs.
+            Handling::BesideRecovery => health.awaits_only_recovery(self.component(system)),
+            Handling::Crew | Handling::WithPlace(_) => health.needs_repair(self.damage, system),
+        }
+    }
+
+    /// What it has to wait for now, if that has changed.
+    fn new_handling(&self, health: &Health, system: &System) -> Option<Handling> {
+        let handling = Handling::of(self.damage, health, system);
+        (self.handling != Handling::BesideRecovery && self.handling != handling).then_some(handling)
+    }
+}
+
+impl Repairs {
+    #[inline]
+    pub(in crate::people) fn needs_review(&self, health: &Health, system: &System) -> bool {
+        self.jobs.iter().any(|job| !job.is_needed(health, system) || job.new_handling(health, system).is_some())
+    }
+
+    /// Cancels each repair whose failure has ended without it, and follows the destruction and rebuilding of places.
+    pub(in crate::people) fn review(&mut self, health: &Health, staff: &mut Staff, at: &mut Moment, system: &System) {
+        let mut position = 0;
+        while position < self.jobs.len() {
+            if self.jobs[position].is_needed(health, system) {
+                self.follow_place(position, health, staff, at, system);
+                position += 1;
+            } else {
+                self.withdraw_crew(position, staff, at, system);
+                self.jobs.remove(position);
+            }
+        }
+    }
+
+    fn follow_place(&mut self, position: usize, health: &Health, staff: &mut Staff, at: &mut Moment, system: &System) {
+        let job = &self.jobs[position];
+        let Some(handling) = job.new_handling(health, system) else { return };
+        match job.handling {
+            Handling::WithPlace(placement) if !health.is_place_destroyed(placement, system) => {
+                if job.assignment.is_none() {
+                    self.jobs[position].duration = 0.0;
+                    self.begin(position, None, at, system);
+                }
+            }
+            // Its place has been destroyed, or it has taken its failure to another place.
+            _ => {
+                self.withdraw_crew(position, staff, at, system);
+                self.jobs[position].handling = handling;
+                self.reorder_spare(position, at, system);
+            }
+        }
+    }
+
+    /// Stops the work on a job, and gives up its claim to a spare part that it has not taken.
+    fn withdraw_crew(&mut self, position: usize, staff: &mut Staff, at: &mut Moment, system: &System) {
+        self.calls = true;
+        if self.jobs[position].assignment.is_some_and(|assignment| assignment.by.is_some()) {
+            self.interrupt(position, staff, at, system);
+        }
+        let job = &mut self.jobs[position];
+        job.assignment = None;
+        if let Some(journal) = at.open_journal() {
+            journal.dequeue(Task::Repair(job.damage.part));
+        }
+        if let Some(spares) = job.crew(system).spares
+            && !job.has_spare
+        {
+            self.surplus[spares as usize] += 1;
+        }
+    }
+}
