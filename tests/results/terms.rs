@@ -1,8 +1,8 @@
 //! The reasons of utilizations, RPOs, delays and annual figures against arithmetic, and their views.
 
 use crate::support::{
-    MustReplace, SHIPPED_MODELS, assert_says, check_terms, hadr_in, model, read, run_mean_times, sample_size,
-    study_mean_times, temp_dir,
+    MustReplace, SHIPPED_MODELS, assert_omits, assert_says, check_terms, hadr_in, model, read, run_mean_times,
+    sample_size, study_mean_times, temp_dir,
 };
 use hadr::results::reason::{Arithmetic, TermKind};
 use hadr::{Report, Study, read_report, view};
@@ -171,6 +171,46 @@ objectives: {goal: {rpo: {at_most: 2 h, after: incident}}}
 ";
     let report = says(text, &[], &["while db/1 is cut off"]);
     assert_terms(&report, &[(TermKind::MissedWrites, 3.0 * HOUR - 930.0)]);
+}
+
+/// Both sites have users. Their link is cut at 1 h, and `db/2` is a second primary from 25 min later.
+fn split_brain(later_events: &str) -> String {
+    format!(
+        "hadr: 1
+places: [east, west]
+links: {{wan: {{between: [east, west]}}}}
+services:
+  db: {{in: [east, west], failover: {{decided_by: on-call, promotion: 5 min, replication: {{asynchronous: {{lag: 30 s}}}}}}}}
+users:
+  eastern: {{count: 100, in: east, enter: db}}
+  western: {{count: 60, in: west, enter: db}}
+incidents: {{it: [{{at: 1 h, cut: wan, for: 4 h}}, {{at: 80 min, fail_over: db}}, {later_events}]}}
+objectives: {{goal: {{rpo: {{at_most: 1 h, after: incident}}}}}}
+"
+    )
+}
+
+#[test]
+fn a_former_primary_that_takes_over_again_has_missed_the_writes_of_its_successor() {
+    let text = split_brain("{at: 2 h, crash: db/1, for: 2 h}, {at: 3 h, destroy: west}");
+    assert_terms(&says(&text, &[], &["the loss of west"]), &[(TermKind::MissedWrites, 95.0 * 60.0)]);
+    let catching_up = says(&split_brain("{at: 305 min, destroy: west}"), &[], &["while db/1 is cut off or behind"]);
+    assert_omits(&view::full(&catching_up, false), &["lag of db/1"]);
+}
+
+#[test]
+fn a_later_destruction_is_not_blamed_for_a_split_brain() {
+    let report = says(&split_brain("{at: 11 h, destroy: west}"), &[], &["second primary"]);
+    assert_omits(&view::full(&report, false), &["the loss of west destroys"]);
+}
+
+#[test]
+fn a_primary_stays_when_its_destroyed_successor_is_rebuilt() {
+    let report = says(&split_brain("{at: 3 h, destroy: west, for: 1 day}"), &[], &["the loss of west"]);
+    assert_terms(&report, &[(TermKind::MissedWrites, 95.0 * 60.0)]);
+    let timeline = view::timeline(&report, Some("incident it"), true, false).unwrap();
+    assert_says(&timeline, &["26:00:00 west is back western: service restored"]);
+    assert_omits(&timeline, &["gives up the primary role", "eastern: 100 users down"]);
 }
 
 #[test]

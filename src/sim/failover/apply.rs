@@ -23,6 +23,12 @@ impl Cluster {
         partition.is_dirty = true;
         match change {
             Change::Promote { node, term } => self.promote(id, node, term, at),
+            Change::Continue { node, term } if partition.primaries().contains(node) => {
+                let in_sync = partition.in_sync.get(node).members;
+                partition.promote(node, term, now);
+                partition.publish(node, in_sync, self.nodes.links(node));
+            }
+            Change::Continue { .. } => {}
             Change::AbortPromotion(node) => partition.abort_promotion(node),
             Change::Suspend(node) => {
                 partition.suspend(node);

@@ -224,10 +224,12 @@ impl<'a> PartitionView<'a> {
         self.state.holders | self.spec.copies
     }
 
-    /// Whether a replica gets the writes of its primary with no more than its usual lag.
-    pub fn receives_writes(self, node: NodeId) -> bool {
+    /// Whether a replica gets the writes of a primary with no more than its usual lag.
+    pub fn receives_writes(self, node: NodeId, primary: NodeId) -> bool {
         let member = self.member(node);
-        matches!(member.replica, Replica::Current(_)) && member.backlog == Unsent::NONE && self.state.data.is_flowing
+        matches!(member.replica, Replica::Current(source) if source == primary)
+            && member.backlog == Unsent::NONE
+            && self.state.data.is_flowing
     }
 
     pub fn has_data(self, node: NodeId) -> bool {

@@ -10,6 +10,11 @@ pub enum Change {
         node: NodeId,
         term: u32,
     },
+    /// A running primary goes on in a term above that of a successor which has been destroyed.
+    Continue {
+        node: NodeId,
+        term: u32,
+    },
     /// The node is a standby again.
     AbortPromotion(NodeId),
     /// A primary without quorum stops accepting writes.

@@ -215,8 +215,11 @@ impl EndedTrial<'_> {
         if history.pending.is_none()
             && let Some(Loss { terms, holder, slow_route }) = self.failovers.worst(bottom, self.trial)
         {
+            // The writes to a second primary are lost when it steps down, whatever is destroyed besides.
+            let split_brain = terms.iter().filter(|term| term.kind == TermKind::SplitBrain);
+            let is_due_to_split_brain = 2.0 * split_brain.map(|term| term.value).sum::<f64>() > total(&terms);
             sum.terms.extend(terms);
-            if sum.factors.is_empty() {
+            if sum.factors.is_empty() && !is_due_to_split_brain {
                 sum.factors = self.destroyed_instances(bottom);
             }
             if let Some(link) = self.slow_link(bottom, &slow_route) {

@@ -38,10 +38,9 @@ struct Account {
     /// See `Loss::slow_route`.
     slow_route: Vec<Link>,
     primary: Option<NodeId>,
-    /// In a split brain, the members that do not follow `primary`. They are current with a primary of their own.
-    other_side: Vec<NodeId>,
-    /// The `terms` before that split brain, which are all that the other side has lost by failovers.
-    terms_before_split: Vec<Term>,
+    /// The members that hold writes which the primary lacks, each with the `terms` from before they diverged. The later
+    /// terms are those writes, and so no longer apply if such a member takes over.
+    diverged: BTreeMap<NodeId, Vec<Term>>,
 }
 
 impl<'s> Failovers<'s> {
@@ -89,22 +88,20 @@ impl Account {
         if !view.spec.has_data() {
             return;
         }
-        let is_split = !view.primaries().without(primary).is_empty();
-        if is_split && self.other_side.is_empty() {
-            self.terms_before_split.clone_from(&self.terms);
+        for node in view.stores().without(primary) {
+            if view.log().lacks(primary, node) > ROUNDING_SECONDS {
+                self.diverged.entry(node).or_insert_with(|| self.terms.clone());
+            } else {
+                self.diverged.remove(&node);
+            }
         }
         self.settle(group, primary, scenario, trial);
-        self.other_side.clear();
-        if is_split {
-            let others = view.stores().without(primary).iter();
-            self.other_side.extend(others.filter(|&node| view.primary_of(node) != Some(primary)));
-        }
         self.note_routes(group, primary, trial);
         if !view.is_in_use() {
             return;
         }
         for node in view.stores() {
-            if node == primary || (view.receives_writes(node) && !self.other_side.contains(&node)) {
+            if node == primary || view.receives_writes(node, primary) {
                 self.behind.remove(&node);
             } else {
                 self.behind.entry(node).or_insert_with(|| view.log().lacks(node, primary));
@@ -125,8 +122,8 @@ impl Account {
     /// Adds or removes terms, so that they sum to the writes that `node` has lost.
     fn settle(&mut self, group: Group, node: NodeId, scenario: &Scenario, trial: &Trial) {
         let view = trial.serve.partition(group);
-        if self.other_side.contains(&node) {
-            self.terms.clone_from(&self.terms_before_split);
+        if let Some(earlier_terms) = self.diverged.remove(&node) {
+            self.terms = earlier_terms;
         }
         let change = view.log().lost(node) - total(&self.terms);
         let was_primary = self.primary == Some(node);

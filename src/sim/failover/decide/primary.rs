@@ -93,6 +93,17 @@ impl Decider<'_> {
         self.primary_term(asked) > view.member(node).term
     }
 
+    /// Whether every node that knew of a later primary has been destroyed, so that none can tell this one to step down.
+    /// Where voters decide, an operator still has to undo the quorum that was forced for that primary.
+    fn has_outlived_successor(&self, node: NodeId) -> bool {
+        let view = self.view();
+        (view.is_manual() || !self.consults_voters())
+            && view.has_quorum(node)
+            && view.is_primary(node)
+            && view.promoting().is_empty()
+            && self.primary_term(view.spec.all - view.empty()) <= view.member(node).term
+    }
+
     /// A primary that has just returned finds out whether it still is one.
     pub(super) fn review_rejoins(&mut self) {
         for node in self.view().primaries() {
@@ -159,6 +170,10 @@ impl Decider<'_> {
                     self.issue(Change::Demote { node, successor });
                 }
                 Some(successor) => self.start_demotion(node, successor),
+                None if self.knows_successor(node) && self.has_outlived_successor(node) => {
+                    let term = view.own_term(node, self.highest_term(view.spec.all) + 1);
+                    self.issue(Change::Continue { node, term });
+                }
                 None if self.knows_successor(node) => self.issue(Change::Resign(node)),
                 None if view.is_primary(node) => self.review_quorum(node),
                 None => self.review_suspension(node),

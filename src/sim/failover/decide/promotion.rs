@@ -165,7 +165,7 @@ impl Decider<'_> {
 impl<'a> PartitionView<'a> {
     /// The first of a node's terms from `least` on. Terms belong to the nodes in turn, so no two primaries share one,
     /// even if neither knows of the other.
-    fn own_term(self, node: NodeId, least: u32) -> u32 {
+    pub(super) fn own_term(self, node: NodeId, least: u32) -> u32 {
         let turn = u32::from(self.layout.rank[node]) + 1;
         let nodes = self.spec.data_nodes().len();
         // The node owns the terms that equal `turn` modulo `nodes`.

@@ -28,7 +28,7 @@ impl Absences {
             let Some(primary) = partition.primary().filter(|&node| partition.up().contains(node)) else { continue };
             let Some(instance) = system.instances_of_node(group, primary).next() else { continue };
             let site = health.site_of(instance, system);
-            let behind = partition.stores().without(primary).filter(|node| !partition.receives_writes(node));
+            let behind = partition.stores().without(primary).filter(|node| !partition.receives_writes(node, primary));
             let left_out = behind | partition.uncounted();
             for node in partition.spec.all {
                 if left_out.contains(node) {
