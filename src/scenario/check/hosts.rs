@@ -38,10 +38,10 @@ pub fn check<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
             checker.without_effect(&format!("services.{name}"), "outages", help);
         } else {
             let help = match service.runs_on {
-                Some(_) => "it is the scheduler of a host pool; write the rules of a guest under `placement`",
-                None => "it is the scheduler of a host pool, and no `runs_on` names this service",
+                Some(_) => "it is the scheduler of a host pool; write the rules of a guest under `placement`".into(),
+                None => format!("it is the scheduler of a host pool, and no guest runs on {}", quote(name)),
             };
-            checker.without_effect(&format!("services.{name}"), "reschedule", help);
+            checker.without_effect(&format!("services.{name}"), "reschedule", &help);
         }
     }
     for (name, release) in &scenario.bad_releases {

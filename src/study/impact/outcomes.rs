@@ -274,6 +274,10 @@ fn trial_with_timeline(
         disruption.lasts = if load.unrepaired.is_empty() { last_end } else { f64::INFINITY };
     } else if let Some(duration) = duration_until_repair(case, &outages, &record, system) {
         disruption.lasts = duration;
+    } else if case.disruption.is_scripted() {
+        // Repairs that wait for people or parts make an incident longer than its script.
+        let repairs = record.repaired.iter().map(|(_, time)| time - case.at);
+        disruption.lasts = repairs.fold(disruption.lasts, f64::max);
     }
 
     let expected = figures_of(study, case, &record);
