@@ -135,11 +135,18 @@ impl<'a> History<'a> {
             || (!names_array && instant.destroys(&self.numbers.servers[service][server].1))
     }
 
-    /// Whether the site of a server has been down since its destruction, after an instant.
+    /// Whether the site of a server is destroyed after an instant. An outage can begin in the instant of its rebuilding.
     pub fn is_in_destroyed_site(&self, instant: usize, service: usize, server: usize) -> bool {
         let site = self.instants[instant].services[service].servers[server].site;
-        let mut outage = self.instants[..=instant].iter().rev().take_while(|earlier| !earlier.connects(site, site));
-        outage.any(|earlier| earlier.destroys(SITES[site]))
+        for earlier in self.instants[..=instant].iter().rev() {
+            if earlier.destroys(SITES[site]) {
+                return true;
+            }
+            if earlier.connects(site, site) || earlier.says(SITES[site], " is back") {
+                return false;
+            }
+        }
+        false
     }
 
     /// Each line of the timeline, with the index of its instant.
