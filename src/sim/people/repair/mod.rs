@@ -214,7 +214,10 @@ impl Repairs {
 
     fn reorder_spare(&mut self, position: usize, at: &mut Moment, system: &System) {
         let job = &self.jobs[position];
-        let Some(spares) = job.crew(system).spares.filter(|_| !job.has_spare) else { return };
+        let Some(spares) = job.crew(system).spares else { return };
+        if job.has_spare {
+            return;
+        }
         if self.surplus[spares as usize] > 0 {
             self.surplus[spares as usize] -= 1;
             return;
