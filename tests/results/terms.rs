@@ -198,6 +198,27 @@ fn a_former_primary_that_takes_over_again_has_missed_the_writes_of_its_successor
     assert_omits(&view::full(&catching_up, false), &["lag of db/1"]);
 }
 
+/// `db/1` discards its writes from 30 s before the cut until 5 h, and has not caught up when `db/2` is destroyed 5 min
+/// later. So no write of that whole period is safe, and none before it is lost.
+#[test]
+fn the_lost_writes_of_both_sides_of_a_split_brain_are_one_period() {
+    let report = says(&split_brain("{at: 305 min, destroy: west}"), &[], &["data loss 4.1 h", "second primary"]);
+    let lost = report.objectives[0].value;
+    assert!((lost - (4.0 * HOUR + 330.0)).abs() < 1e-3, "{lost}");
+}
+
+/// Both sides are destroyed, 3 h and 3.5 h after the backup at Monday 01:00.
+#[test]
+fn a_restore_after_a_split_brain_loses_the_period_since_its_backup() {
+    let text = split_brain("{at: Mon 04:00, destroy: west, for: 1 day}, {at: Mon 04:30, destroy: east, for: 1 day}")
+        .must_replace("[east, west]\nlinks: {", "[east, west, vault]\nlinks: {out: {between: [east, vault]}, ")
+        .must_replace("at: 1 h,", "at: Mon 02:00,")
+        .must_replace("at: 80 min,", "at: Mon 02:20,");
+    let backups = "services.db.backups={nightly: {every: 1 day, at: '01:00', duration: 30 min, in: vault}}";
+    let report = says(&text, &[backups, "services.db.restore={duration: 2 h}"], &["age of backup nightly"]);
+    assert_terms(&report, &[(TermKind::CopyAge, 3.5 * HOUR)]);
+}
+
 #[test]
 fn a_later_destruction_is_not_blamed_for_a_split_brain() {
     let report = says(&split_brain("{at: 11 h, destroy: west}"), &[], &["second primary"]);

@@ -239,9 +239,9 @@ impl WriteLog {
         if term == own_term { end > own_end + WRITE_TOLERANCE_SECONDS } else { term > own_term }
     }
 
-    /// The data loss if a node were the only replica: the seconds of acknowledged writes that it does not hold.
+    /// The data loss if a node were the only replica: the period of the acknowledged writes that it does not hold.
     pub fn lost(&self, node: NodeId) -> f64 {
-        missing(&self.acknowledged, &self.logs[node])
+        missing_period(&self.acknowledged, &self.logs[node])
     }
 
     /// `is_behind`, but of two logs, one that ends before `time` and before the other is behind whatever its term. After
@@ -261,7 +261,7 @@ impl WriteLog {
             self.nodes.iter().reduce(|best, next| if self.is_behind_at(time, best, next) { next } else { best });
         let earlier = self.acknowledged.iter().filter(|segment| segment.from < time);
         let earlier: Vec<Segment> = earlier.map(|&segment| Segment { to: segment.to.min(time), ..segment }).collect();
-        latest.map_or(0.0, |node| missing(&earlier, &self.logs[node]))
+        latest.map_or(0.0, |node| missing_period(&earlier, &self.logs[node]))
     }
 }
 
@@ -328,6 +328,30 @@ fn missing(writes: &[Segment], log: &[Segment]) -> f64 {
     seconds
 }
 
+/// `missing`, but a time in which the writes of several primaries are missing counts once. The `writes` must be in the
+/// order of their starts.
+fn missing_period(writes: &[Segment], log: &[Segment]) -> f64 {
+    let has_split_brain = writes.windows(2).any(|pair| pair[1].from < pair[0].to);
+    if !has_split_brain {
+        return missing(writes, log);
+    }
+    let mut gaps = Vec::new();
+    for segment in &writes[common_prefix(writes, log)..] {
+        let from = find(log, segment).map_or(segment.from, |held| held.to);
+        if from < segment.to {
+            gaps.push(Segment { from, ..*segment });
+        }
+    }
+    gaps.shared_sort_by(|a, b| a.from.total_cmp(&b.from));
+    let mut seconds = 0.0;
+    let mut counted_until = f64::NEG_INFINITY;
+    for gap in gaps {
+        seconds += (gap.to - gap.from.max(counted_until)).max(0.0);
+        counted_until = counted_until.max(gap.to);
+    }
+    seconds
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -360,6 +384,20 @@ mod tests {
         log.write(forced, 3, 100.0, 600.0);
         log.write(survivor, 2, 700.0, 800.0);
         assert_eq!((log.lost_before(400.0), log.lost_before(750.0)), (0.0, 500.0));
+    }
+
+    /// Two primaries write from 40 s to 100 s. A third node has followed the first until 10 s.
+    #[test]
+    fn a_period_of_split_brain_is_lost_once() {
+        let mut log = WriteLog::default();
+        let [first, second, third] = [NodeId(0), NodeId(1), NodeId(2)];
+        log.reset(3);
+        log.write(first, 1, 0.0, 100.0);
+        log.write(second, 2, 40.0, 130.0);
+        log.follow(third, first, 10.0);
+        assert_eq!([first, second, third].map(|node| log.lost(node)), [90.0, 100.0, 120.0]);
+        log.follow(third, first, 70.0);
+        assert_eq!(log.lost(third), 90.0);
     }
 
     #[test]
