@@ -21,6 +21,7 @@ mod limits;
 mod links;
 mod load;
 mod measured;
+mod member_losses;
 mod outages;
 mod phases;
 mod placement;

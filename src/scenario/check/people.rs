@@ -40,11 +40,14 @@ fn service<'s>(checker: &mut Checker<'s>, path: &str, name: &str) -> Vec<Use<'s>
             _ => continue,
         };
         if !checker.is_broken(&format!("services.{}", found.of)) {
-            checker.error(
-                path,
-                format!("{} has no {lacks}", quote(name)),
-                format!("add {lacks} to it, or name another service"),
-            );
+            let is_data_in_members =
+                path.rsplit('.').nth(1) == Some("corrupt") && !scenario.services[found.of].members.is_empty();
+            let help = if is_data_in_members {
+                "name one of its `members`, which hold its data".to_owned()
+            } else {
+                format!("add {lacks} to it, or name another service")
+            };
+            checker.error(path, format!("{} has no {lacks}", quote(name)), help);
         }
     }
     uses

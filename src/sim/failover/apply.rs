@@ -122,6 +122,7 @@ impl Cluster {
         at.log_event(|| {
             EventKind::Promoted { missing: (missing > LEAST_LOGGED_SECONDS).then_some(missing) }.of(view.subject(node))
         });
+        self.has_lacked_writes |= missing > 0.0;
         let partition = &mut self.partitions[id];
         partition.data.missing += missing;
         partition.promote(node, term, at.now);

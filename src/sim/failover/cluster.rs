@@ -32,6 +32,8 @@ pub struct Cluster {
     /// The partition whose primary reconfigures a dynamic or shrinking quorum.
     pub(super) manager: Option<PartitionId>,
     rebuild_plan: Option<CachedPlan>,
+    /// Whether a new primary of any partition has lacked writes, or there has been a split brain.
+    pub(super) has_lacked_writes: bool,
 }
 
 /// The latest rebuild plan, with the epoch and the reachable members for which it was made.
@@ -42,7 +44,18 @@ struct CachedPlan {
     plan: Arc<RebuildPlan>,
 }
 
-clone_in_place!(Cluster { spec, nodes, quorum, partitions, separated, epoch, observed_quorum, manager, rebuild_plan });
+clone_in_place!(Cluster {
+    spec,
+    nodes,
+    quorum,
+    partitions,
+    separated,
+    epoch,
+    observed_quorum,
+    manager,
+    rebuild_plan,
+    has_lacked_writes
+});
 
 /// What a call of `Cluster::observe` has changed.
 #[derive(Clone, Copy)]
@@ -63,6 +76,7 @@ impl Cluster {
             observed_quorum: Quorum::default(),
             manager: None,
             rebuild_plan: None,
+            has_lacked_writes: false,
         }
     }
 
@@ -76,6 +90,7 @@ impl Cluster {
         self.observed_quorum = self.quorum;
         self.manager = None;
         self.rebuild_plan = None;
+        self.has_lacked_writes = false;
         for (partition, layout) in self.partitions.iter_mut().zip(spec.partitions.iter()) {
             partition.reset(spec, layout);
         }
@@ -89,6 +104,10 @@ impl Cluster {
         if self.spec.has_transfers() {
             self.backdate_backlogs(now);
         }
+    }
+
+    pub(crate) fn has_lacked_writes(&self) -> bool {
+        self.has_lacked_writes
     }
 
     /// True only if nothing has concerned a partition since `backdate`, as every change first records its writes.
@@ -275,8 +294,10 @@ impl Cluster {
             let view = self.view(id);
             let writers = view.primaries().filter(|primary| view.can_write(primary));
             let is_reporting = view.has_quorum(view.last_primary());
+            let working = view.ready() & view.holders();
             let data = &mut self.partitions[id].data;
             data.writers = writers;
+            data.working = working;
             data.is_reporting = is_reporting;
             #[cfg(debug_assertions)]
             self.check_invariants(id);

@@ -5,6 +5,7 @@ use super::member::{Backlog, Cause, Member, PrimaryTimers, Promotion, Rejoin, Re
 use super::nodes::{NodeState, Nodes};
 use super::spec::{ClusterSpec, Layout};
 use super::timing::Scheduler;
+use super::uptime::UptimeLog;
 use super::writes::WriteLog;
 use crate::bandwidth::Unsent;
 use crate::journal::ClusterWait;
@@ -120,6 +121,10 @@ pub(super) struct WriteState {
     pub split_brain: f64,
     /// Seconds of writes that new primaries lacked.
     pub missing: f64,
+    /// The holders that are up and have their dependencies.
+    pub working: NodeSet,
+    /// Only of members that are services.
+    pub uptime: UptimeLog,
 }
 
 clone_in_place!(WriteState {
@@ -133,6 +138,8 @@ clone_in_place!(WriteState {
     reported_until,
     split_brain,
     missing,
+    working,
+    uptime,
 });
 
 impl Partition {

@@ -57,12 +57,27 @@ impl Cluster {
         }
         if data.writers.len() > 1 {
             data.split_brain += now - from;
+            self.has_lacked_writes = true;
         }
         if !spec.has_data() {
             return;
         }
-        for writer in data.used {
-            data.log.write(writer, partition.members[writer].term, from, now);
+        // The annual estimate counts each loss of a member when it occurs, and needs no history.
+        let has_member_services = spec.is_service(NodeId(0)) && !at.has_random_failures;
+        let opened = has_member_services.then(|| data.uptime.open(data.working, from, now, &data.log));
+        self.record_replication(id, from, environment, at);
+        if let Some(position) = opened {
+            let data = &mut self.partitions[id].data;
+            data.uptime.close(position, &data.log);
+        }
+    }
+
+    /// Logs the writes since `from` on the primaries, and on the replicas that they reach.
+    fn record_replication(&mut self, id: PartitionId, from: f64, environment: &dyn Environment, at: &Moment) {
+        let now = at.now;
+        let partition = &mut self.partitions[id];
+        for writer in partition.data.used {
+            partition.data.log.write(writer, partition.members[writer].term, from, now);
         }
         let receivers = self.record_current_replicas(id, environment, at);
         self.record_last_write(id, now);

@@ -5,13 +5,14 @@ use super::nodes::{NodeState, Nodes};
 use super::partition::Partition;
 use super::quorum::Quorum;
 use super::spec::{ClusterSpec, Layout};
-use super::writes::WriteLog;
+use super::uptime::Uptime;
+use super::writes::{WRITE_TOLERANCE_SECONDS, WriteLog};
 use crate::bandwidth::Unsent;
 use crate::engine::Law;
 use crate::moment::order::Moment;
 use crate::system::{NodeId, NodeSet, Replication};
 use hadr_core::event::Subject;
-use hadr_scenario::model::Enough;
+use hadr_scenario::model::{Diverged, Enough};
 
 #[derive(Clone, Copy)]
 pub struct PartitionView<'a> {
@@ -278,6 +279,21 @@ impl<'a> PartitionView<'a> {
 
     pub fn log(self) -> &'a WriteLog {
         &self.state.data.log
+    }
+
+    /// In order of time. Empty for an instance, for a member that has had no writes, and in the annual estimate.
+    pub(crate) fn uptime(self, node: NodeId) -> impl DoubleEndedIterator<Item = Uptime> {
+        self.state.data.uptime.of(node)
+    }
+
+    /// Whether what the primary lacks is lost for good: there is only one, and no writes are yet to be merged.
+    pub(crate) fn is_settled(self) -> bool {
+        let Some(primary) = self.primary() else { return false };
+        if self.primaries().len() != 1 {
+            return false;
+        }
+        let has_own_writes = |node| self.has_data(node) && self.log().lacks(primary, node) > WRITE_TOLERANCE_SECONDS;
+        self.spec.rules.diverged != Diverged::Merged || !self.stores().iter().any(has_own_writes)
     }
 
     /// Seconds of writes that new primaries lacked.

@@ -6,6 +6,7 @@ use crate::memory::refill::clone_in_place;
 use crate::system::{Node, NodeId, NodeSet};
 use hadr_core::ordering::SharedSort;
 use smallvec::SmallVec;
+use std::ops::Range;
 
 /// Fewer seconds of writes than this are rounding error.
 pub(super) const WRITE_TOLERANCE_SECONDS: f64 = 1e-6;
@@ -244,10 +245,28 @@ impl WriteLog {
         missing_period(&self.acknowledged, &self.logs[node])
     }
 
+    /// The periods of the acknowledged writes that a node does not hold. Those of a split brain overlap.
+    pub(crate) fn lost_periods(&self, node: NodeId) -> impl Iterator<Item = Range<f64>> {
+        gaps(&self.acknowledged, &self.logs[node]).into_iter().map(|gap| gap.from..gap.to)
+    }
+
+    /// The periods of the writes after a time that a node holds. What has been truncated counts as one period.
+    pub(crate) fn held_after(&self, node: NodeId, time: f64) -> impl Iterator<Item = Range<f64>> {
+        let log = &self.logs[node];
+        let truncated = log.first().map(|first| time..first.from);
+        let periods = truncated.into_iter().chain(log.iter().map(move |segment| segment.from.max(time)..segment.to));
+        periods.filter(|period| !period.is_empty())
+    }
+
+    /// The time of the last write that a node holds. Minus infinity if it holds none.
+    pub(super) fn end(&self, node: NodeId) -> f64 {
+        self.logs[node].last().map_or(f64::NEG_INFINITY, |segment| segment.to)
+    }
+
     /// `is_behind`, but of two logs, one that ends before `time` and before the other is behind whatever its term. After
     /// a forced quorum, the side that has not heard of it can take over in an earlier term.
     fn is_behind_at(&self, time: f64, node: NodeId, other: NodeId) -> bool {
-        let end = |node: NodeId| self.logs[node].last().map_or(f64::NEG_INFINITY, |segment| segment.to.min(time));
+        let end = |node: NodeId| self.end(node).min(time);
         if (end(other) - end(node)).abs() > WRITE_TOLERANCE_SECONDS {
             end(other) > end(node)
         } else {
@@ -335,6 +354,17 @@ fn missing_period(writes: &[Segment], log: &[Segment]) -> f64 {
     if !has_split_brain {
         return missing(writes, log);
     }
+    let mut seconds = 0.0;
+    let mut counted_until = f64::NEG_INFINITY;
+    for gap in gaps(writes, log) {
+        seconds += (gap.to - gap.from.max(counted_until)).max(0.0);
+        counted_until = counted_until.max(gap.to);
+    }
+    seconds
+}
+
+/// The parts of `writes` that are not in `log`, in the order of their starts.
+fn gaps(writes: &[Segment], log: &[Segment]) -> Vec<Segment> {
     let mut gaps = Vec::new();
     for segment in &writes[common_prefix(writes, log)..] {
         let from = find(log, segment).map_or(segment.from, |held| held.to);
@@ -343,13 +373,7 @@ fn missing_period(writes: &[Segment], log: &[Segment]) -> f64 {
         }
     }
     gaps.shared_sort_by(|a, b| a.from.total_cmp(&b.from));
-    let mut seconds = 0.0;
-    let mut counted_until = f64::NEG_INFINITY;
-    for gap in gaps {
-        seconds += (gap.to - gap.from.max(counted_until)).max(0.0);
-        counted_until = counted_until.max(gap.to);
-    }
-    seconds
+    gaps
 }
 
 #[cfg(test)]

@@ -7,10 +7,6 @@ use crate::Trial;
 use crate::failover::PartitionView;
 use crate::storage::DataStage;
 use crate::system::{Service, Who};
-use hadr_scenario::model::Diverged;
-
-/// Fewer seconds of writes than this are rounding error.
-const NEGLIGIBLE_SECONDS: f64 = 1e-6;
 
 /// From the best to the worst. Times are on the trial's clock.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
@@ -43,7 +39,7 @@ impl DataState {
 
     fn without_gone(service: Service, trial: &Trial) -> Self {
         let of_service = match trial.serve.data_stage(service) {
-            DataStage::Good if partitions(service, trial).all(is_settled) => Self::Safe,
+            DataStage::Good if partitions(service, trial).all(PartitionView::is_settled) => Self::Safe,
             DataStage::Good => Self::Unsettled,
             DataStage::Bad { since, found } => Self::Corrupt { since, found },
             DataStage::Found { since, .. } | DataStage::Replaced { since, .. } => Self::Damaged { since },
@@ -138,15 +134,6 @@ fn partitions<'a>(service: Service, trial: &'a Trial) -> impl Iterator<Item = Pa
 
 fn members<'a>(service: Service, trial: &'a Trial) -> impl Iterator<Item = Service> + 'a {
     trial.system.service(service).members.iter().copied()
-}
-
-fn is_settled(view: PartitionView) -> bool {
-    let Some(primary) = view.primary() else { return false };
-    if view.primaries().len() != 1 {
-        return false;
-    }
-    let has_own_writes = |node| view.has_data(node) && view.log().lacks(primary, node) > NEGLIGIBLE_SECONDS;
-    view.spec.rules.diverged != Diverged::Merged || !view.stores().iter().any(has_own_writes)
 }
 
 /// Whether a member holds the current data of its owner, or of a part of that.

@@ -156,6 +156,10 @@ impl Serve {
                 self.corrupt_members(service, at, system, health);
             }
         }
+        // The annual estimate counts each loss when it occurs, and needs no total.
+        if !spec.members.is_empty() && !at.has_random_failures {
+            self.track_member_losses(service, at, system, health);
+        }
         let level = self.level_from(service, system.anywhere(), system, health);
         has_changed |= self.level[service] != level;
         self.level[service] = level;

@@ -52,6 +52,12 @@ impl Periods {
         self.0.splice(first..end, [merged]);
     }
 
+    pub fn cover_all(&mut self, periods: impl IntoIterator<Item = Range<f64>>) {
+        for period in periods {
+            self.cover(period.start, period.end);
+        }
+    }
+
     /// The start of the last period that overlaps an interval.
     pub fn overlapping(&self, from: f64, to: f64) -> Option<f64> {
         let begun = self.0.partition_point(|period| period.from <= to);

@@ -18,13 +18,15 @@ pub struct DataHistory {
     pub aborted: Vec<(usize, u32)>,
 }
 
-/// An earlier state of the data. All figures are in seconds of writes.
+/// An earlier state of the data. Its losses are in seconds of writes.
 #[derive(Clone)]
 pub struct RecoveryPoint {
     /// The name of the copy in the timeline.
     pub name: String,
     /// An index into `DataSpec::sources`, if the copy is one of them.
     pub source: Option<usize>,
+    /// When the copy was current, on the trial's clock.
+    pub time: f64,
     /// The two parts below, and what earlier failovers have lost.
     pub loss: f64,
     pub before_damage: f64,
@@ -71,6 +73,7 @@ impl Storage {
         RecoveryPoint {
             name: origin.name(store),
             source: origin.source(),
+            time: point,
             loss: self.restore_loss(store, shard, origin, point, now),
             before_damage,
             after_damage,

@@ -66,13 +66,21 @@ impl Storage {
     }
 
     fn load_from_peer(&mut self, store: Store, peer: Who, at: &Moment) {
-        self.data_mut(store).lost =
-            if let Who::Service(peer) = peer { self.stored_loss(peer, at, store.world()) } else { 0.0 };
+        let lost = if let Who::Service(peer) = peer { self.stored_loss(peer, at, store.world()) } else { 0.0 };
+        self.data_mut(store).lost = lost;
         for (group, local_node) in store.system.replicating(store.service) {
-            let nodes = store.partition(group).spec.data_nodes();
-            if let Some(from) = nodes.iter().find(|&node| store.system.node(group, node) == peer) {
-                self.changes.push((group, Change::CopyData { from, to: NodeSet::only(local_node) }));
+            let view = store.partition(group);
+            let Some(from) = view.spec.data_nodes().iter().find(|&node| store.system.node(group, node) == peer) else {
+                continue;
+            };
+            let to = NodeSet::only(local_node);
+            // The member may have won a split brain with data that is gone. It then returns as an empty replica, so
+            // that its later term does not depose the primary.
+            if view.is_primary(from) && from != view.last_primary() {
+                self.changes.push((group, Change::Discard(to)));
             }
+            self.changes.push((group, Change::CopyData { from, to }));
+            self.copy_member_loss(group, from, local_node, lost, store.world());
         }
     }
 

@@ -17,7 +17,23 @@ pub(crate) struct DataLoss {
 
 impl Storage {
     /// The clusters must have recorded their writes up to now.
+    ///
+    /// An intact member that gets writes only through replicated services has lost no more than they have.
     pub fn loss(&self, service: Service, at: &Moment, world: World) -> DataLoss {
+        let system = world.system;
+        let mut loss = self.own_loss(service, at, world);
+        let owners = &system.service(service).owners;
+        let is_replica = !owners.is_empty() && owners.iter().all(|&owner| system.replicates(owner));
+        if is_replica && loss.lost > 0.0 && self.is_settled(service, world) {
+            let of_owners = owners.iter().map(|&owner| self.loss(owner, at, world).lost).fold(0.0, f64::max);
+            if of_owners < loss.lost && !is_called_directly(service, system) {
+                loss.lost = of_owners;
+            }
+        }
+        loss
+    }
+
+    fn own_loss(&self, service: Service, at: &Moment, world: World) -> DataLoss {
         let system = world.system;
         let mut worst = DataLoss::default();
         for group in system.with_storage(service).flat_map(|layer| system.partitions_of(layer)) {
@@ -45,26 +61,24 @@ impl Storage {
         self.data.get(&system.data_stand_in(service)).map_or(0.0, |data| data.lost)
     }
 
-    /// If the primary is a service with failover of its own, its loss adds to that of the partition.
+    /// The loss of a partition, including what members that are services have lost of its data.
     fn failover_loss(&self, group: Group, at: &Moment, world: World) -> DataLoss {
         let view = world.partition(group);
         let survivors = (view.up() & view.spec.data_nodes()) - view.spec.rules.log_only;
-        let lost = if !view.spec.has_data() {
-            0.0
-        } else if let Some(primary) = view.primary() {
-            view.log().lost(primary)
-        } else {
-            survivors.iter().map(|node| replayed_loss(view, node)).fold(f64::INFINITY, f64::min)
-        };
         let inner = match view.primary().map(|primary| world.system.node(group, primary)) {
-            Some(Who::Service(member)) => self.loss(member, at, world),
+            Some(Who::Service(member)) => self.own_loss(member, at, world),
             _ => DataLoss::default(),
         };
-        DataLoss {
-            missing: view.missing_writes() + inner.missing,
-            lost: lost + inner.lost,
-            split_brain: view.split_brain(),
-        }
+        let lost = if !view.spec.has_data() || inner.lost.is_infinite() {
+            inner.lost
+        } else if let Some(primary) = view.primary() {
+            let is_whole = inner.lost == 0.0 && self.member_losses.is_empty();
+            view.log().lost(primary) + if is_whole { 0.0 } else { self.loss_in_members(group, primary, at, world) }
+        } else {
+            let lacks = |node| replayed_loss(view, node) + self.loss_in_members(group, node, at, world);
+            survivors.iter().map(lacks).fold(f64::INFINITY, f64::min)
+        };
+        DataLoss { missing: view.missing_writes() + inner.missing, lost, split_brain: view.split_brain() }
     }
 
     /// The data loss of a service in a trial with a destruction. A destroyed member of a replicated service has lost no
@@ -102,25 +116,47 @@ impl Storage {
         self.lost_in_restores(service, world.system) + self.pending_loss(service, at, world)
     }
 
+    /// `stored_loss` for each shard of a member, or of the services that it is made of.
+    pub(super) fn losses_by_shard(&self, member: Service, at: &Moment, world: World) -> Vec<f64> {
+        let system = world.system;
+        if system.is_stateless(member) {
+            return Vec::new();
+        }
+        let parts = &system.service(member).members;
+        if !parts.is_empty() && !system.replicates(member) {
+            return parts.iter().flat_map(|&part| self.losses_by_shard(part, at, world)).collect();
+        }
+        let restored = self.lost_in_restores(member, system);
+        let mut losses = Vec::new();
+        self.for_each_shard_loss(member, at, world, |seconds| losses.push(restored + seconds));
+        losses
+    }
+
     /// What the worst shard of a service lacks, or else the copy that it returns to.
     pub(super) fn loss_of_shards(&self, service: Service, at: &Moment, world: World) -> f64 {
+        let mut worst = 0.0_f64;
+        self.for_each_shard_loss(service, at, world, |seconds| worst = worst.max(seconds));
+        worst
+    }
+
+    fn for_each_shard_loss(&self, service: Service, at: &Moment, world: World, visit: impl FnMut(f64)) {
         let of_group = |group| self.partition_loss(group, at, world);
         let Some(store) = world.store(service) else {
-            return world.system.partitions_of(service).map(of_group).fold(0.0, f64::max);
+            return world.system.partitions_of(service).map(of_group).for_each(visit);
         };
-        let data = &self.data[&service];
         let damaged = self.damaged(store);
-        if data.corruption.is_some() && damaged.is_empty() {
-            return f64::INFINITY;
-        }
+        let is_corruption_undetected = self.data[&service].corruption.is_some() && damaged.is_empty();
         let of_shard = |shard: Shard| {
+            if is_corruption_undetected {
+                return f64::INFINITY;
+            }
             let is_damaged = damaged.binary_search(&shard).is_ok();
             if !is_damaged {
                 return shard.map_or(0.0, of_group);
             }
             self.pending_copy(store, shard, at).map_or(f64::INFINITY, |copy| copy.loss)
         };
-        store.shards().map(of_shard).fold(0.0, f64::max)
+        store.shards().map(of_shard).for_each(visit);
     }
 
     /// What the primary of a partition lacks, or else its best replica.
@@ -136,13 +172,39 @@ impl Storage {
     /// What one replica lacks, whether it is up or not.
     pub(super) fn node_loss(&self, group: Group, node: NodeId, at: &Moment, world: World) -> f64 {
         let view = world.partition(group);
-        let stored_loss = match world.system.node(group, node) {
-            _ if !view.has_data(node) || view.spec.rules.log_only.contains(node) => f64::INFINITY,
-            Who::Service(member) => self.stored_loss(member, at, world),
-            Who::Instance(_) | Who::Managed => 0.0,
+        if !view.has_data(node) || view.spec.rules.log_only.contains(node) {
+            return f64::INFINITY;
+        }
+        let in_log = if view.primaries().is_empty() { replayed_loss(view, node) } else { view.log().lost(node) };
+        let by_shard = match world.system.node(group, node) {
+            Who::Service(member) => self.losses_by_shard(member, at, world),
+            Who::Instance(_) | Who::Managed => Vec::new(),
         };
-        stored_loss + if view.primaries().is_empty() { replayed_loss(view, node) } else { view.log().lost(node) }
+        in_log + self.loss_beyond_log(group, node, &by_shard, world)
     }
+
+    /// What a replica lacks beyond its log, through the failovers and restores of members that are services. As in
+    /// `loss`, only the running replicas of a member count unless something has been destroyed.
+    pub fn loss_in_members(&self, group: Group, node: NodeId, at: &Moment, world: World) -> f64 {
+        let Who::Service(member) = world.system.node(group, node) else {
+            return self.loss_beyond_log(group, node, &[], world);
+        };
+        let mut by_shard = self.losses_by_shard(member, at, world);
+        if !self.has_destruction {
+            let restored = self.lost_in_restores(member, world.system);
+            for (seconds, inner) in by_shard.iter_mut().zip(world.system.partitions_of(member)) {
+                *seconds = seconds.max(restored + self.failover_loss(inner, at, world).lost);
+            }
+        }
+        self.loss_beyond_log(group, node, &by_shard, world)
+    }
+}
+
+/// Whether users enter a service, or another one needs it, rather than only the services that have it as a member.
+fn is_called_directly(service: Service, system: &System) -> bool {
+    let graph = &system.graph;
+    let mut to_service = graph.routes.iter().filter(|route| graph.destination(route).0 == service);
+    to_service.any(|route| graph.edges[route.edge].source.is_none() || graph.edges[route.edge].is_dependency)
 }
 
 /// What a replica would still lack after fetching the writes of the surviving `log_only` copies.

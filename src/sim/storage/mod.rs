@@ -17,6 +17,7 @@ mod link_queue;
 mod loading;
 mod loss;
 mod lost_base;
+mod member_loss;
 mod restore;
 mod rounds;
 mod sources;
@@ -43,6 +44,7 @@ pub(super) use destruction::{erased_array_servers, erases};
 use hadr_core::event::{EventKind, Subject};
 pub use history::DataHistory;
 pub use history::RecoveryPoint;
+use member_loss::MemberLoss;
 use restore::{Progress, Restore};
 pub(super) use rounds::excess_age;
 use sources::Tradeoff;
@@ -87,11 +89,13 @@ pub(super) struct Storage {
     has_corruption: bool,
     /// The first round of each maintenance that has been ordered.
     ordered_rounds: Vec<backups::Due>,
+    /// By partition and member service, once any member can have lost writes.
+    member_losses: BTreeMap<(Group, NodeId), MemberLoss>,
     /// What the clusters have to apply after the current call.
     pub changes: Vec<(Group, Change)>,
 }
 
-clone_in_place!(Storage { data, has_destruction, has_corruption, ordered_rounds, changes });
+clone_in_place!(Storage { data, has_destruction, has_corruption, ordered_rounds, member_losses, changes });
 
 /// How far the recovery of corrupt or destroyed data has come.
 #[derive(Clone, Copy, Default, PartialEq)]

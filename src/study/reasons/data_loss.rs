@@ -51,6 +51,9 @@ pub(super) fn breakdown(
         let position = sum.factors.iter().position(|factor| !factor.is_remark).map_or(0, |first| first + 1);
         sum.factors.insert(position, ended.older_source(older, lost, limit));
     }
+    if let Some(limit_of_model) = holders.iter().find_map(|&holder| ended.unused_backup_of_member(holder, lost)) {
+        sum.factors.insert(0, limit_of_model);
+    }
     sum.factors.shared_sort_by_key(|factor| factor.is_remark);
     Some(sum)
 }
@@ -213,7 +216,8 @@ impl EndedTrial<'_> {
         }
         let bottom = self.trial.system.bottom_storage(service);
         if history.pending.is_none()
-            && let Some(Loss { terms, holder, slow_route }) = self.failovers.worst(bottom, self.trial)
+            && let Some(Loss { terms, holder, in_members, inherited, slow_route }) =
+                self.failovers.worst(bottom, self.trial)
         {
             // The writes to a second primary are lost when it steps down, whatever is destroyed besides.
             let split_brain = terms.iter().filter(|term| term.kind == TermKind::SplitBrain);
@@ -225,14 +229,70 @@ impl EndedTrial<'_> {
             if let Some(link) = self.slow_link(bottom, &slow_route) {
                 sum.factors.insert(0, link);
             }
-            // A member that is a service itself can have lost further writes in its own restores and failovers.
+            let members = &self.trial.system.service(bottom).members;
+            self.add_member_loss(&mut sum, inherited, members);
             if let Who::Service(member) = holder {
-                let inner = self.account(member);
-                sum.terms.extend(inner.terms);
-                sum.factors.extend(inner.factors);
+                self.add_member_loss(&mut sum, in_members - inherited, &[member]);
             }
         }
         sum
+    }
+
+    /// Adds the `seconds` of writes that one of some `members` has lost in its own restores and failovers. Its terms
+    /// are given if they add up, which they do not if a part of its loss counts already, or was downtime.
+    fn add_member_loss(&self, sum: &mut Breakdown, seconds: f64, members: &[Service]) {
+        if seconds <= TOLERANCE_SECONDS {
+            return;
+        }
+        let mut accounts: Vec<Breakdown> = members.iter().map(|&member| self.account(member)).collect();
+        let with_total = |wanted: f64| {
+            accounts.iter().position(|account| (total(&account.terms) - wanted).abs() <= TOLERANCE_SECONDS)
+        };
+        let adding = with_total(seconds);
+        // A restore can go back past all other losses.
+        let replacing = with_total(total(&sum.terms) + seconds);
+        if let Some(position) = adding.or(replacing) {
+            let inner = accounts.swap_remove(position);
+            if adding.is_none() {
+                sum.terms.clear();
+            }
+            sum.terms.extend(inner.terms);
+            sum.factors.extend(inner.factors);
+            return;
+        }
+        let mut loser = "an earlier primary";
+        if let [member] = members {
+            loser = self.name(*member);
+            sum.factors.extend(accounts.remove(0).factors);
+        }
+        sum.terms.push(Term::new(
+            TermKind::Earlier,
+            seconds,
+            format!("lost in a failover or restore of {loser}"),
+            None,
+        ));
+    }
+
+    /// Says that a replicated service has `lost` so much by the restore of one member, although another had a newer
+    /// backup. That is a limit of the model.
+    fn unused_backup_of_member(&self, service: Service, lost: f64) -> Option<Factor> {
+        let system = self.trial.system;
+        if !system.replicates(service) {
+            return None;
+        }
+        let mut restores = Vec::new();
+        for &member in &system.service(service).members {
+            if let Some(point) = self.history(member).restored.into_iter().rfind(|point| point.source.is_some()) {
+                restores.push((self.name(member), point));
+            }
+        }
+        let (holder, newest) = restores.iter().max_by(|(_, a), (_, b)| a.time.total_cmp(&b.time))?;
+        let (restored, _) = restores.iter().find(|(_, point)| {
+            let is_worse = point.time < newest.time && point.loss > newest.loss + TOLERANCE_SECONDS;
+            is_worse && point.loss <= lost + TOLERANCE_SECONDS
+        })?;
+        let text = format!("the model does not restore {restored} from the newer {} of {holder}", newest.name);
+        Some(Factor::new(FactorKind::Backup, text, None))
     }
 
     /// The writes that are lost by restoring to a recovery point.

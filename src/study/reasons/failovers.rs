@@ -20,6 +20,10 @@ pub(super) struct Loss {
     pub terms: Vec<Term>,
     /// The member that has its data.
     pub holder: Who,
+    /// The seconds of writes that it lacks besides, through failovers and restores within members that are services.
+    pub in_members: f64,
+    /// The part of those that it has taken over from an earlier primary.
+    pub inherited: f64,
     /// The links to that member, if some of the lost writes were waiting for them.
     pub slow_route: Vec<Link>,
 }
@@ -38,6 +42,8 @@ struct Account {
     /// See `Loss::slow_route`.
     slow_route: Vec<Link>,
     primary: Option<NodeId>,
+    /// The primary of the highest term. While it is briefly down in a split brain, `primary` is its rival.
+    newest_primary: Option<NodeId>,
     /// The members that hold writes which the primary lacks, each with the `terms` from before they diverged. The later
     /// terms are those writes, and so no longer apply if such a member takes over.
     diverged: BTreeMap<NodeId, Vec<Term>>,
@@ -51,18 +57,29 @@ impl<'s> Failovers<'s> {
     /// What the worst partition lacks at the end of the trial. Without a primary, the best replica counts.
     pub fn worst(&self, service: Service, trial: &Trial) -> Option<Loss> {
         let losses = trial.system.partitions_of(service).filter_map(|group| self.final_loss(group, trial));
-        losses.max_by(|a, b| total(&a.terms).total_cmp(&total(&b.terms)))
+        let seconds = |loss: &Loss| total(&loss.terms) + loss.in_members;
+        losses.max_by(|a, b| seconds(a).total_cmp(&seconds(b)))
     }
 
     fn final_loss(&self, group: Group, trial: &Trial) -> Option<Loss> {
         let view = trial.serve.partition(group);
         let survivors = if trial.serve.has_destruction() { view.stores() } else { view.stores() & view.up() };
         let replicas = survivors.iter().filter(|&node| view.has_data(node));
-        let best = replicas.min_by(|&a, &b| view.log().lost(a).total_cmp(&view.log().lost(b)));
+        let in_members = |node| trial.serve.loss_in_members(group, node, &trial.at, trial.system, &trial.health);
+        let lost = |node| view.log().lost(node) + in_members(node);
+        let best = replicas.min_by(|&a, &b| lost(a).total_cmp(&lost(b)));
         let node = view.primary().or(best)?;
         let mut account = self.accounts.get(&group)?.clone();
         account.settle(group, node, self.scenario, trial);
-        Some(Loss { terms: account.terms, holder: trial.system.node(group, node), slow_route: account.slow_route })
+        let holder = trial.system.node(group, node);
+        let inherited = trial.serve.inherited_loss(group, node, trial.system, &trial.health);
+        Some(Loss {
+            terms: account.terms,
+            holder,
+            in_members: in_members(node),
+            inherited,
+            slow_route: account.slow_route,
+        })
     }
 }
 
@@ -126,8 +143,12 @@ impl Account {
             self.terms = earlier_terms;
         }
         let change = view.log().lost(node) - total(&self.terms);
-        let was_primary = self.primary == Some(node);
+        let is_newest = node == view.last_primary();
+        let was_primary = self.primary == Some(node) || (is_newest && self.newest_primary == Some(node));
         self.primary = Some(node);
+        if is_newest {
+            self.newest_primary = Some(node);
+        }
 
         let rise = self.undo_fall(change);
         if self.terms.is_empty() {

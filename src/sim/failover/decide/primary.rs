@@ -147,8 +147,10 @@ impl Decider<'_> {
         if view.has_former_quorum(node) || rejoin == Rejoin::AfterRestart {
             return true;
         }
-        let external_voters = view.votes(node) - view.spec.data_nodes();
-        if external_voters.iter().any(|voter| self.detectors[voter].primary == node) {
+        // A server restarts as a replica, whatever the other members remember. A member that is a service keeps its
+        // role through an outage, such as a failover of its own, unless it has been replaced.
+        let unasked = if view.spec.is_service(node) { NodeSet::only(node) } else { view.spec.data_nodes() };
+        if (view.votes(node) - unasked).iter().any(|voter| self.detectors[voter].primary == node) {
             return true;
         }
         // It reaches no standby that could take over.
