@@ -145,11 +145,11 @@ impl Storage {
     /// The seconds of writes that a node lacks beyond those of its log. `by_shard` is its present loss as a service.
     pub(super) fn loss_beyond_log(&self, group: Group, node: NodeId, by_shard: &[f64], world: World) -> f64 {
         let view = world.partition(group);
-        let own = by_shard.iter().copied().fold(0.0, f64::max);
+        let worst_shard = by_shard.iter().copied().fold(0.0, f64::max);
         let record = self.member_losses.get(&(group, node));
         let is_untracked_member = || view.spec.is_service(node) && view.uptime(node).next().is_none();
-        if own.is_infinite() || (own == 0.0 && record.is_none()) || is_untracked_member() {
-            return own;
+        if worst_shard.is_infinite() || (worst_shard == 0.0 && record.is_none()) || is_untracked_member() {
+            return worst_shard;
         }
         let mut record = record.cloned().unwrap_or_default();
         record.note(by_shard, view, node);
