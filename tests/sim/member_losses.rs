@@ -83,6 +83,40 @@ fn a_standby_receives_again_what_it_has_lost() {
     assert_omits(&reason, &["lag of b/2", "other failovers"]);
 }
 
+/// `b` is back at 3,620 s, and lacks 10 min and 20 s more than its lag. It receives ten times as fast as `a` writes.
+#[test]
+fn a_standby_needs_time_to_receive_again_what_it_has_lost() {
+    let mut settings = vec![
+        "services.a.failover.replication.asynchronous.lag=10 min",
+        "services.db.failover.replication.asynchronous.lag=1 min",
+    ];
+    let events = |seconds: u32| format!("{{at: 1 h, destroy: b/1}}, {{at: {seconds} s, destroy: east}}");
+    let reason = assert_loses(&events(3651), &settings, 1.0 + 310.0 / MINUTE);
+    assert_says(&reason, &["while b is cut off or behind"]);
+    assert_loses(&events(3683), &settings, 1.0);
+
+    settings.push("services.db.failover.resync_in_order=false");
+    assert_loses(&events(3651), &settings, 1.0 + 651.0 / MINUTE);
+    settings.push("services.db.failover.resync_per_hour=0 s");
+    assert_loses(&events(3651), &settings, 1.0);
+}
+
+/// `b` returns to 00:30 while it is cut off. From 06:00 it needs 33 min for the 5.5 h that it lacks.
+#[test]
+fn a_restored_standby_catches_up_from_its_backup() {
+    let mut settings = BACKUPS.to_vec();
+    settings[1] = "services.a.restore={duration: 1 h, noticed_after: 0 s}";
+    settings.push("services.db.failover.decided_by=managers");
+    settings.push("people={on-call: {notice: 0 s}, managers: {notice: 1 day}}");
+    let events = "{at: Mon 04:00, cut: wan, for: 2 h}, {at: Mon 04:10, corrupt: b}, {at: Mon 06:22, destroy: east}";
+    assert_loses(events, &settings, 110.0);
+
+    // Each switchover pauses the writes for 10 s, and begins another segment of the log.
+    let switchovers: String =
+        (0..10).map(|number| format!("{{at: Mon 03:{:02}, fail_over: a}}, ", 5 * number)).collect();
+    assert_loses(&format!("{switchovers}{events}"), &settings, 110.0 - 100.0 / MINUTE);
+}
+
 /// With an inner lag of 10 min, `b/2` has what `b` had at 55 min, which are the writes until 40 min. Writes have
 /// paused from 60 to 63 min.
 #[test]
@@ -180,6 +214,73 @@ fn a_verdict_says_that_the_newer_backup_of_another_member_is_not_used() {
     let reason = assert_loses(events, &settings, 270.0);
     assert_says(&reason, &["age of backup daily", "the model does not restore a from the newer backup later of b"]);
     assert_omits(&reason, &["age of backup later"]);
+}
+
+/// The backup of `b` is kept in the east, and so outlasts `b`.
+#[test]
+fn a_verdict_names_the_backup_of_a_member_that_is_down_or_gone() {
+    let mut settings = BACKUPS.to_vec();
+    settings[1] = "services.a.restore={duration: 1 h, noticed_after: 1 h}";
+    settings.push("services.b.backups={later: {every: 1 day, at: '03:00', duration: 0 s, in: east}}");
+    let limit = "the model does not restore a from the newer backup later of b";
+    for (events, minutes) in [
+        ("{at: Mon 04:00, corrupt: a}, {at: Mon 04:30, destroy: west}", 270.0),
+        ("{at: Mon 04:00, destroy: west}, {at: Mon 05:00, destroy: a, for: 10 min}", 270.0),
+        ("{at: Mon 04:00, outage: west}, {at: Mon 05:00, corrupt: a}", 330.0),
+    ] {
+        assert_says(&assert_loses(events, &settings, minutes), &[limit]);
+    }
+}
+
+/// `a` takes no writes after 01:00. `b` takes them from 01:03 to 04:00, and its backup of 03:00 survives.
+#[test]
+fn a_verdict_names_a_backup_from_after_the_destruction_of_the_restored_member() {
+    let mut settings = BACKUPS.to_vec();
+    settings[0] = "services.a.backups={daily: {every: 1 day, at: '00:30', duration: 0 s, in: vault}}";
+    settings.extend([
+        "places=[east, west, vault]",
+        "links={wan: {between: [east, west], latency: 0 s}, ev: {between: [east, vault]}, wv: {between: [west, vault]}}",
+        "services.b.backups={later: {every: 1 day, at: '03:00', duration: 0 s, in: vault}}",
+    ]);
+    let events = "{at: Mon 01:00, destroy: east, for: 5 h}, {at: Mon 04:00, destroy: west}";
+    let reason = assert_loses(events, &settings, 30.0 + 177.0);
+    assert_says(&reason, &["the model does not restore a from the newer backup later of b"]);
+
+    // Now `a` has servers but no backup, and `b` a backup but no servers.
+    settings[0] = BACKUPS[0];
+    let report = study(events, &settings);
+    let recovery = report.objectives.iter().find(|objective| objective.name == "back").expect("the objective");
+    assert_eq!(recovery.value, f64::INFINITY);
+    let reason = view::TextStyle::new(false).with_width(400).explained(&report, recovery);
+    assert_says(&reason, &["the model does not restore a from backup later of b"]);
+}
+
+/// The backup of `b` at 03:00 has the writes until the cut at 00:10, and that of `a` those until 00:30.
+#[test]
+fn a_verdict_names_no_later_backup_that_has_older_data() {
+    let mut settings = BACKUPS.to_vec();
+    settings[1] = "services.a.restore={duration: 1 h, noticed_after: 1 h}";
+    settings.extend([
+        "services.b.backups={later: {every: 1 day, at: '03:00', duration: 0 s}}",
+        "services.db.failover.decided_by=managers",
+        "people={on-call: {notice: 0 s}, managers: {notice: 1 day}}",
+    ]);
+    let events = "{at: Mon 00:10, cut: wan, for: 9 h}, {at: Mon 04:00, corrupt: a}, {at: Mon 04:30, destroy: b}";
+    assert_omits(&assert_loses(events, &settings, 270.0), &["the model does not"]);
+}
+
+#[test]
+fn a_loss_of_all_data_names_the_backup_of_another_member_only_if_that_survives() {
+    for (site, survives) in [("east", true), ("west", false)] {
+        let backups = format!("services.b.backups={{later: {{every: 1 day, at: '03:00', in: {site}}}}}");
+        let settings = [backups.as_str(), "services.a.restore={duration: 1 h, noticed_after: 1 h}"];
+        let report = study("{at: Mon 04:00, destroy: west}, {at: Mon 05:00, corrupt: a}", &settings);
+        assert_eq!(value(&report, "kept"), f64::INFINITY);
+        for objective in &report.objectives {
+            let reason = view::TextStyle::new(false).with_width(400).explained(&report, objective);
+            assert_eq!(reason.contains("the model does not restore a from backup later of b"), survives, "{reason}");
+        }
+    }
 }
 
 #[test]

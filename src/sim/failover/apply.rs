@@ -90,6 +90,7 @@ impl Cluster {
                     partition.data.log.copy(from, node);
                 }
             }
+            Change::Rewind { node, until } => self.rewind(id, node, until, now),
             Change::ResetLog => partition.data.log.reset(self.spec.data_nodes().len() as usize),
             Change::Restored(nodes) => {
                 for node in nodes & (partition.holders | spec.copies) {

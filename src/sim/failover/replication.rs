@@ -64,6 +64,7 @@ impl Cluster {
         }
         // The annual estimate counts each loss of a member when it occurs, and needs no history.
         let has_member_services = spec.is_service(NodeId(0)) && !at.has_random_failures;
+        data.log.keeps_history = has_member_services;
         let opened = has_member_services.then(|| data.uptime.open(data.working, from, now, &data.log));
         self.record_replication(id, from, environment, at);
         if let Some(position) = opened {
@@ -423,6 +424,16 @@ impl Cluster {
         if data.is_flowing || is_reseed {
             data.log.follow(node, primary, until);
         }
+    }
+
+    /// Moves the writes after a time from the log of a replica to its backlog. It then connects again.
+    pub(super) fn rewind(&mut self, id: PartitionId, node: NodeId, until: f64, now: f64) {
+        let view = self.view(id);
+        let (Replica::Stale(backlog) | Replica::Behind(backlog)) = view.disconnected(node, now) else { return };
+        let seconds = backlog.seconds + view.log().written_since(node, until);
+        let partition = &mut self.partitions[id];
+        partition.data.log.discard_after(node, until);
+        partition.members[node].replica = Replica::Behind(Backlog { seconds, ..backlog });
     }
 
     pub(super) fn log_rejoin(&self, node: NodeId, primary: NodeId, extra: f64, at: &mut Moment) {

@@ -233,6 +233,16 @@ impl<'a> PartitionView<'a> {
             && self.state.data.is_flowing
     }
 
+    /// Whether a replica follows a primary, at any distance, and has no writes that this lacks.
+    pub(crate) fn is_following(self, node: NodeId, primary: NodeId) -> bool {
+        let source = match self.member(node).replica {
+            Replica::Current(source) => source,
+            Replica::CatchingUp(progress) if !progress.is_reseed => progress.primary,
+            _ => return false,
+        };
+        source == primary && self.log().lacks(primary, node) <= WRITE_TOLERANCE_SECONDS
+    }
+
     pub fn has_data(self, node: NodeId) -> bool {
         self.member(node).replica.has_data()
     }
@@ -284,6 +294,12 @@ impl<'a> PartitionView<'a> {
     /// In order of time. Empty for an instance, for a member that has had no writes, and in the annual estimate.
     pub(crate) fn uptime(self, node: NodeId) -> impl DoubleEndedIterator<Item = Uptime> {
         self.state.data.uptime.of(node)
+    }
+
+    /// The time of the last write that a member had at an earlier time. That time itself if its `uptime` does not tell.
+    pub(crate) fn log_end_at(self, node: NodeId, time: f64) -> f64 {
+        let latest = self.uptime(node).rfind(|uptime| uptime.from <= time);
+        latest.map_or(time, |uptime| uptime.log_end_at(time.min(uptime.to)))
     }
 
     /// Whether what the primary lacks is lost for good: there is only one, and no writes are yet to be merged.

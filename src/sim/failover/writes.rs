@@ -32,9 +32,11 @@ pub struct WriteLog {
     /// The members that store no replica. The logs are truncated without waiting for them.
     ignored: NodeSet,
     shared: SharedPrefix,
+    /// Whether a node can lose writes that all have received, so that the logs must not be truncated.
+    pub(super) keeps_history: bool,
 }
 
-clone_in_place!(WriteLog { nodes, logs, acknowledged, ignored, shared });
+clone_in_place!(WriteLog { nodes, logs, acknowledged, ignored, shared, keeps_history });
 
 /// The first `len` segments are equal in the logs of these nodes. Lost writes keep logs from being truncated, so
 /// comparing them from the start would take ever longer.
@@ -176,7 +178,7 @@ impl WriteLog {
 
     /// Drops old segments that every replica holds.
     fn truncate(&mut self) {
-        while self.acknowledged.len() > KEPT_SEGMENTS {
+        while self.acknowledged.len() > KEPT_SEGMENTS && !self.keeps_history {
             let first = self.acknowledged[0];
             if (self.nodes - self.ignored).iter().any(|node| self.logs[node].first() != Some(&first)) {
                 return;
@@ -250,11 +252,11 @@ impl WriteLog {
         gaps(&self.acknowledged, &self.logs[node]).into_iter().map(|gap| gap.from..gap.to)
     }
 
-    /// The periods of the writes after a time that a node holds. What has been truncated counts as one period.
+    /// The periods of the writes after a time that a node holds. What precedes its log counts as one period.
     pub(crate) fn held_after(&self, node: NodeId, time: f64) -> impl Iterator<Item = Range<f64>> {
         let log = &self.logs[node];
-        let truncated = log.first().map(|first| time..first.from);
-        let periods = truncated.into_iter().chain(log.iter().map(move |segment| segment.from.max(time)..segment.to));
+        let earlier = log.first().map(|first| time..first.from);
+        let periods = earlier.into_iter().chain(log.iter().map(move |segment| segment.from.max(time)..segment.to));
         periods.filter(|period| !period.is_empty())
     }
 

@@ -78,6 +78,11 @@ pub enum Change {
         from: NodeId,
         to: NodeSet,
     },
+    /// A replica finds that it has lost the writes after a time, and has to receive them again.
+    Rewind {
+        node: NodeId,
+        until: f64,
+    },
     /// A restore has replaced the data, so that earlier writes no longer tell the replicas apart.
     ResetLog,
     /// A restore has given these rebuilt nodes their data, and made them members of the cluster again.

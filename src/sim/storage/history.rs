@@ -1,9 +1,10 @@
 //! What has happened to the data of a service, for the reason of an RPO. Only logged trials keep it.
 
-use super::sources::{Candidate, Origin};
+use super::backups::Damage;
+use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin};
 use super::{Data, Shard, Storage, Store, World};
 use crate::moment::order::Moment;
-use crate::system::{Component, Service};
+use crate::system::{Component, Service, Who};
 
 #[derive(Clone, Default)]
 pub struct DataHistory {
@@ -13,6 +14,8 @@ pub struct DataHistory {
     pub restored: Vec<RecoveryPoint>,
     /// The best copy of the worst shard that still waits for a restore, unless a replica is as good.
     pub pending: Option<RecoveryPoint>,
+    /// Set only if no copy is `pending`.
+    pub peer_backup: Option<PeerBackup>,
     pub is_corrupt: bool,
     /// (source, maintenance): periodic rounds have aborted the latest backups of that source.
     pub aborted: Vec<(usize, u32)>,
@@ -32,6 +35,14 @@ pub struct RecoveryPoint {
     pub before_damage: f64,
     pub after_damage: f64,
     pub undoes_corruption: bool,
+    pub newer_peer_backup: Option<PeerBackup>,
+}
+
+/// A usable backup of another member of a replicated service. As a limit of the model, no restore reads it.
+#[derive(Clone, PartialEq)]
+pub struct PeerBackup {
+    pub holder: Service,
+    pub name: String,
 }
 
 impl Storage {
@@ -40,10 +51,38 @@ impl Storage {
         let data = &self.data[&service];
         let best_copy = |shard| Some((shard, self.pending_copy(store, shard, at)?));
         let best_copies = self.damaged(store).into_iter().filter_map(best_copy);
-        let pending =
-            self.worst_point(store, best_copies, at.now).or_else(|| self.backup_before_storage_damage(store, at));
+        let pending = self.worst_point(store, best_copies, at).or_else(|| self.backup_before_storage_damage(store, at));
+        let peer_backup = if pending.is_none() { self.peer_backup(store, f64::NEG_INFINITY, at) } else { None };
         let aborted = data.backups.rounds.aborted.clone();
-        DataHistory { pending, aborted, is_corrupt: data.corruption.is_some(), ..data.history.clone() }
+        DataHistory { pending, peer_backup, aborted, is_corrupt: data.corruption.is_some(), ..data.history.clone() }
+    }
+
+    /// The best backup of another member for a damaged service, if it has later writes than that had at `point`.
+    fn peer_backup(&self, store: Store, point: f64, at: &Moment) -> Option<PeerBackup> {
+        let system = store.system;
+        let &(group, own_node) = system.replicating(store.service).first()?;
+        let own_damage = self.topmost_damage(store.service, at.now, system)?;
+        // A corruption is replicated. After a destruction, the other members go on with good data.
+        let corruption = self.corrupted_at(store, at.now).map(|_| own_damage);
+        let undamaged = Damage { since: at.now, destroyed_at: None, known_at: at.now };
+        let view = store.partition(group);
+        let mut best = None;
+        let mut last_write = view.log_end_at(own_node, point);
+        for node in view.spec.data_nodes().without(own_node) {
+            let Who::Service(holder) = system.node(group, node) else { continue };
+            let Some(peer) = store.world().store(holder) else { continue };
+            let damage = corruption.or_else(|| self.topmost_damage(holder, at.now, system)).unwrap_or(undamaged);
+            for (number, source) in peer.spec.sources.iter().enumerate() {
+                if source.copy.is_none()
+                    && let Some(found) = self.data[&holder].backups.newest(number, source, damage, at)
+                    && view.log_end_at(node, found.point) > last_write + LOSS_TOLERANCE_SECONDS
+                {
+                    last_write = view.log_end_at(node, found.point);
+                    best = Some(PeerBackup { holder, name: source.name.clone() });
+                }
+            }
+        }
+        best
     }
 
     /// The best backup of a service whose storage waits for a restore.
@@ -51,7 +90,7 @@ impl Storage {
         let storage = store.system.storage_of(store.service)?;
         let damage = self.topmost_damage(storage, at.now, store.system)?;
         let &backup = self.copies_above(store, damage, None, at).first()?;
-        Some(self.recovery_point(store, None, backup.origin, backup.point, at.now))
+        Some(self.recovery_point(store, None, backup.origin, backup.point, at))
     }
 
     /// What the worst of these shards returns to. None if all go on from a replica, or from nothing.
@@ -59,14 +98,15 @@ impl Storage {
         &self,
         store: Store,
         copies: impl Iterator<Item = (Shard, Candidate)>,
-        now: f64,
+        at: &Moment,
     ) -> Option<RecoveryPoint> {
         let earlier = copies.filter(|(_, copy)| !matches!(copy.origin, Origin::Node(..) | Origin::Empty));
-        let points = earlier.map(|(shard, copy)| self.recovery_point(store, shard, copy.origin, copy.point, now));
+        let points = earlier.map(|(shard, copy)| self.recovery_point(store, shard, copy.origin, copy.point, at));
         points.max_by(|a, b| a.loss.total_cmp(&b.loss))
     }
 
-    fn recovery_point(&self, store: Store, shard: Shard, origin: Origin, point: f64, now: f64) -> RecoveryPoint {
+    fn recovery_point(&self, store: Store, shard: Shard, origin: Origin, point: f64, at: &Moment) -> RecoveryPoint {
+        let now = at.now;
         let corrupted_at = self.corrupted_at(store, now);
         let (before_damage, after_damage) =
             self.data[&store.service].writes_around_damage(shard, point, corrupted_at, now);
@@ -78,6 +118,7 @@ impl Storage {
             before_damage,
             after_damage,
             undoes_corruption: corrupted_at.is_some(),
+            newer_peer_backup: if at.story.is_some() { self.peer_backup(store, point, at) } else { None },
         }
     }
 

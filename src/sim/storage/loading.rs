@@ -14,7 +14,7 @@ impl Storage {
         at.log_event(|| EventKind::DataRestored { from: run.slowest().copy.origin.name(store) }.of(store.subject()));
         self.roll_back_stored_services(store, run, at);
         self.note_restore_on_storage(store, at.now);
-        if let Some(point) = self.worst_point(store, run.plans.iter().map(|plan| (plan.shard, plan.copy)), at.now) {
+        if let Some(point) = self.worst_point(store, run.plans.iter().map(|plan| (plan.shard, plan.copy)), at) {
             let data = self.data_mut(store);
             data.lost += point.loss.max(0.0);
             if at.story.is_some() {

@@ -2,12 +2,13 @@
 //!
 //! The log of the service does not show these losses. Each is kept here as a period of that log, so that it counts
 //! once. It belongs to the data and not to the member: a standby takes over the losses of the primary that it follows,
-//! and receives again what only it has lost.
+//! and catches up on what only it has lost.
 
 use super::backups::Periods;
 use super::sources::LOSS_TOLERANCE_SECONDS;
 use super::{DataStage, Storage, World};
 use crate::failover::PartitionView;
+use crate::moment::change::Change;
 use crate::moment::order::Moment;
 use crate::system::{Group, NodeId, NodeSet, Service, Who};
 use hadr_scenario::model::Diverged;
@@ -83,6 +84,13 @@ impl MemberLoss {
         worst
     }
 
+    /// The time of the first write that a shard has lost, but not a primary which has `lost` these.
+    fn first_own_loss(&self, lost: &Periods) -> Option<f64> {
+        let periods = self.shards.iter().flat_map(|shard| shard.lost.ranges());
+        let own = periods.filter(|period| lost.outside(period.start, period.end) > LOSS_TOLERANCE_SECONDS);
+        own.map(|period| period.start).reduce(f64::min)
+    }
+
     /// The node gets the data of a primary, which has `lost` these writes.
     fn follow(&mut self, lost: &Periods) {
         self.inherited.clone_from(lost);
@@ -122,7 +130,14 @@ impl Storage {
             let (lost, _) = self.member_loss(group, primary).worst(view, primary);
             for node in view.stores().without(primary) {
                 let is_intact = (settled | view.spec.copies).contains(node);
-                if is_intact && view.receives_writes(node, primary) {
+                if is_intact
+                    && view.is_following(node, primary)
+                    && let Some(until) = self.member_loss(group, node).first_own_loss(&lost)
+                {
+                    // From here on, its log shows what it lacks.
+                    self.changes.push((group, Change::Rewind { node, until }));
+                    self.member_loss(group, node).follow(&lost);
+                } else if is_intact && view.receives_writes(node, primary) {
                     self.member_loss(group, node).follow(&lost);
                 } else if view.spec.rules.diverged == Diverged::Merged {
                     // A later merge gives the node the log of this primary, but not what that has lost.

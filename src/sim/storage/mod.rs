@@ -43,7 +43,7 @@ use corruption::{Corruption, Spared};
 pub(super) use destruction::{erased_array_servers, erases};
 use hadr_core::event::{EventKind, Subject};
 pub use history::DataHistory;
-pub use history::RecoveryPoint;
+pub use history::{PeerBackup, RecoveryPoint};
 use member_loss::MemberLoss;
 use restore::{Progress, Restore};
 pub(super) use rounds::excess_age;

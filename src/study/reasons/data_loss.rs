@@ -13,7 +13,7 @@ use hadr_results::figure::amount::{data_rate, time};
 use hadr_results::objective::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
 use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Component, Link, Service, System, Who};
-use hadr_sim::{DataHistory, LinkUse, NormalOperation, OlderRestore, RecoveryPoint, Trial};
+use hadr_sim::{DataHistory, LinkUse, NormalOperation, OlderRestore, PeerBackup, RecoveryPoint, Trial};
 use std::collections::BTreeSet;
 
 /// Two sums of the same writes can differ by the rounding of event times.
@@ -50,9 +50,6 @@ pub(super) fn breakdown(
         // A summary names two causes. This one ends with a sentence of its own, so it is the second.
         let position = sum.factors.iter().position(|factor| !factor.is_remark).map_or(0, |first| first + 1);
         sum.factors.insert(position, ended.older_source(older, lost, limit));
-    }
-    if let Some(limit_of_model) = holders.iter().find_map(|&holder| ended.unused_backup_of_member(holder, lost)) {
-        sum.factors.insert(0, limit_of_model);
     }
     sum.factors.shared_sort_by_key(|factor| factor.is_remark);
     Some(sum)
@@ -119,6 +116,7 @@ impl EndedTrial<'_> {
     /// Explains why no copy of the data survives.
     fn total_loss(&self, service: Service, holders: &[Service]) -> Breakdown {
         let mut sum = self.empty(service);
+        sum.factors.extend(holders.iter().find_map(|&holder| self.unused_peer_backup(holder, None)));
         for &holder in holders {
             sum.factors.extend(self.lost_copies(holder, None));
         }
@@ -212,7 +210,8 @@ impl EndedTrial<'_> {
         for point in history.restored.iter().chain(&history.pending) {
             sum.terms.extend(self.rollback(service, point));
             // The losses of all restores add up, but only the last restore is explained by factors.
-            sum.factors = self.lost_copies(service, Some(point));
+            sum.factors = Vec::from_iter(self.unused_peer_backup(service, Some(point)));
+            sum.factors.extend(self.lost_copies(service, Some(point)));
         }
         let bottom = self.trial.system.bottom_storage(service);
         if history.pending.is_none()
@@ -273,25 +272,14 @@ impl EndedTrial<'_> {
         ));
     }
 
-    /// Says that a replicated service has `lost` so much by the restore of one member, although another had a newer
-    /// backup. That is a limit of the model.
-    fn unused_backup_of_member(&self, service: Service, lost: f64) -> Option<Factor> {
-        let system = self.trial.system;
-        if !system.replicates(service) {
-            return None;
-        }
-        let mut restores = Vec::new();
-        for &member in &system.service(service).members {
-            if let Some(point) = self.history(member).restored.into_iter().rfind(|point| point.source.is_some()) {
-                restores.push((self.name(member), point));
-            }
-        }
-        let (holder, newest) = restores.iter().max_by(|(_, a), (_, b)| a.time.total_cmp(&b.time))?;
-        let (restored, _) = restores.iter().find(|(_, point)| {
-            let is_worse = point.time < newest.time && point.loss > newest.loss + TOLERANCE_SECONDS;
-            is_worse && point.loss <= lost + TOLERANCE_SECONDS
-        })?;
-        let text = format!("the model does not restore {restored} from the newer {} of {holder}", newest.name);
+    /// Names a limit of the model: it restores no member from the backup of another, whether `used` is older or absent.
+    fn unused_peer_backup(&self, service: Service, used: Option<&RecoveryPoint>) -> Option<Factor> {
+        let (PeerBackup { holder, name }, newer) = match used {
+            Some(point) => (point.newer_peer_backup.clone()?, "the newer "),
+            None => (self.history(service).peer_backup?, ""),
+        };
+        let text =
+            format!("the model does not restore {} from {newer}{name} of {}", self.name(service), self.name(holder));
         Some(Factor::new(FactorKind::Backup, text, None))
     }
 

@@ -2,7 +2,7 @@
 
 use crate::failover::Wait;
 use crate::lead;
-use crate::storage::DataStage;
+use crate::storage::{DataStage, PeerBackup};
 use crate::system::graph::PoolId;
 use crate::system::{Component, Group, Instance, Level, RescheduleSpec, Service, Site, System, Who};
 use crate::traffic::{InstanceState, PoolLoad};
@@ -49,6 +49,8 @@ pub enum Fault {
     /// A standby serves, or users are being moved.
     Degraded,
     AllDataLost,
+    /// It has no copy of its own, and the member with this backup cannot pass the data on.
+    NeedsPeerBackup(PeerBackup),
     /// A copy of the data survives, but no server can take it.
     NoServerForRestore(Vec<Component>),
     AwaitsRestore,
@@ -107,8 +109,9 @@ pub(super) fn of(service: Service, from: Site, required: Level, trial: &Trial) -
     let Trial { system, health, serve, at, .. } = trial;
     let spec = system.service(service);
     let is_damaged = matches!(serve.data_stage(service), DataStage::Found { .. } | DataStage::Replaced { .. });
+    let peer_backup = || serve.data_history(service, at, system, health).peer_backup;
     if is_damaged && serve.has_lost_all_data(service, at, system, health) {
-        return Some(Fault::AllDataLost);
+        return Some(peer_backup().map_or(Fault::AllDataLost, Fault::NeedsPeerBackup));
     }
 
     let cannot_restore = matches!(serve.data_stage(service), DataStage::Found { able: false, .. });
@@ -130,6 +133,12 @@ pub(super) fn of(service: Service, from: Site, required: Level, trial: &Trial) -
             }
             let arrays = system.arrays_of(service).flat_map(|array| system.service(array).instances.clone());
             return Some(Fault::NoServerForRestore(causes(arrays, from, trial)));
+        }
+        if cannot_restore
+            && let Some(backup) = peer_backup()
+            && !system.service(backup.holder).instances.clone().any(|instance| health.up(instance))
+        {
+            return Some(Fault::NeedsPeerBackup(backup));
         }
         return Some(Fault::AwaitsRestore);
     }

@@ -14,7 +14,7 @@ use hadr_scenario::without_place;
 use hadr_sim::inspect::obstacles::{self, Absence, Absences, Fault, HostShortage, Overload, Relevance, Search};
 use hadr_sim::journal::{Label, ServiceWait, Task, TaskWait};
 use hadr_sim::system::{Component, Level, Service, Site, UserGroup};
-use hadr_sim::{Lacks, Observer, Trial};
+use hadr_sim::{Lacks, Observer, PeerBackup, Trial};
 use std::collections::BTreeMap;
 
 /// The most obstacles of a path, and the most names in the text of one.
@@ -288,6 +288,10 @@ impl Setting<'_> {
                 (Primary, format!("a standby of {it} gives degraded service"), key("failover.standby_serves"))
             }
             Fault::AllDataLost => (Data, format!("no copy of the data of {it} survives"), key("backups")),
+            Fault::NeedsPeerBackup(PeerBackup { holder, name }) => {
+                let text = format!("the model does not restore {it} from {name} of {}", self.service_name(*holder));
+                (Data, text, key("backups"))
+            }
             Fault::NoServerForRestore(causes) => {
                 let is_array = |cause: &Component| matches!(*cause, Component::Instance(server) if self.system.arrays_of(service).any(|array| array == self.system.service_of(server)));
                 let lacks_hosts = !stated.host_pools.is_empty() && !causes.iter().any(is_array);
