@@ -87,8 +87,8 @@ impl MemberLoss {
     /// The time of the first write that a shard has lost, but not a primary which has `lost` these.
     fn first_own_loss(&self, lost: &Periods) -> Option<f64> {
         let periods = self.shards.iter().flat_map(|shard| shard.lost.ranges());
-        let own = periods.filter(|period| lost.outside(period.start, period.end) > LOSS_TOLERANCE_SECONDS);
-        own.map(|period| period.start).reduce(f64::min)
+        let only_here = periods.filter(|period| lost.outside(period.start, period.end) > LOSS_TOLERANCE_SECONDS);
+        only_here.map(|period| period.start).reduce(f64::min)
     }
 
     /// The node gets the data of a primary, which has `lost` these writes.
