@@ -283,6 +283,18 @@ fn a_loss_of_all_data_names_the_backup_of_another_member_only_if_that_survives()
     }
 }
 
+/// `b` is restored to 03:00 long before `a` would be to 00:30. `a` then starts over from `b`, and so loses only that
+/// hour when the west is destroyed.
+#[test]
+fn a_running_restore_starts_over_from_a_member_that_has_been_restored() {
+    let mut settings = BACKUPS.to_vec();
+    settings[1] = "services.a.restore={duration: 5 h}";
+    settings.push("services.b.restore={duration: 1 h}");
+    settings.push("services.b.backups={later: {every: 1 day, at: '03:00', duration: 0 s}}");
+    let events = "{at: Mon 04:00, destroy: [a/1, a/2, b/1, b/2], for: 10 min}, {at: Mon 07:00, destroy: west}";
+    assert_loses(events, &settings, 60.0);
+}
+
 #[test]
 fn the_help_for_a_corruption_points_to_the_members() {
     let text = format!("{PAIRS}incidents: {{it: {{corrupt: db}}}}");

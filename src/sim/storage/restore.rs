@@ -321,7 +321,8 @@ impl Storage {
         // Another member has the newest data that there is.
         let origin = run.slowest().copy.origin;
         let is_from_peer = matches!(origin, Origin::Node(..));
-        let has_choice = self.data[&store.service].is_known_corrupt() || store.spec.sources.len() > 1;
+        let has_peers = !store.system.replicating(store.service).is_empty();
+        let has_choice = self.data[&store.service].is_known_corrupt() || store.spec.sources.len() > 1 || has_peers;
         let may_gain = has_choice && !is_from_peer;
         if !is_blocked && !may_gain {
             return None;
