@@ -295,6 +295,27 @@ fn a_running_restore_starts_over_from_a_member_that_has_been_restored() {
     assert_loses(events, &settings, 60.0);
 }
 
+/// The backup of `a` would take 1 h, after the 10 h for which `erp` has the link to the vault. `b` is restored within
+/// an hour, and sends the data in 2 h. So the loss of the west at 09:00 needs only a failover.
+#[test]
+fn a_restore_behind_a_more_urgent_one_starts_over_from_another_member() {
+    let settings = [
+        "places=[east, west, vault]",
+        "links={wan: {between: [east, west], latency: 0 s, bandwidth: 500 Mbit/s}, \
+                archive: {between: [east, vault], latency: 0 s, bandwidth: 1 Gbit/s}}",
+        "services.a.data={size: 450 GB, throughput: 1 GB/s}",
+        "services.a.backups={daily: {every: 1 day, at: '03:00', duration: 0 s, in: vault}}",
+        "services.a.restore={duration: 0 s}",
+        "services.b.backups.daily.in=west",
+        "services.db.tier=2",
+        "services.db.failover.replication.asynchronous.lag=0 s",
+        "services.erp={in: east, tier: 1, data: {size: 4.5 TB, throughput: 1 GB/s}, restore: {duration: 0 s}, \
+                       backups: {daily: {every: 1 day, at: '03:00', duration: 0 s, in: vault}}}",
+    ];
+    let events = "{at: Mon 04:00, destroy: [a/1, a/2, b/1, b/2, erp], for: 10 min}, {at: Mon 09:00, destroy: west}";
+    assert_loses(events, &settings, 60.0);
+}
+
 #[test]
 fn the_help_for_a_corruption_points_to_the_members() {
     let text = format!("{PAIRS}incidents: {{it: {{corrupt: db}}}}");

@@ -166,7 +166,8 @@ impl Storage {
     ) -> Option<(u64, f64)> {
         let is_settled =
             store.is_named(chosen.origin) || store.can_take_over(chosen.origin) || !chosen.loss.is_finite();
-        if at.schedule_phase != SchedulePhase::Oldest || is_settled {
+        let has_other_source = (0..store.spec.sources.len()).any(|number| chosen.origin != Origin::Source(number));
+        if at.schedule_phase != SchedulePhase::Oldest || is_settled || !has_other_source {
             return None;
         }
         let data = &self.data[&store.service];

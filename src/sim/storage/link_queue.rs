@@ -14,11 +14,11 @@ use hadr_core::ordering::SharedSort;
 
 impl Storage {
     /// How much longer a load takes than with the links to itself, on the link that delays it most.
+    ///
+    /// It looks at every other restore, so callers ask only when they have two copies to compare.
     pub(super) fn expected_pause(&self, store: Store, load: Load, at: &Moment) -> f64 {
         let Store { system, health, .. } = store;
-        // The figure only serves to choose among sources.
-        let has_choice = store.spec.sources.len() > 1 || store.is_stored_elsewhere();
-        if !has_choice || !system.has_bandwidths || !system.tiers.are_stated() || load.bytes <= 0.0 {
+        if !system.has_bandwidths || !system.tiers.are_stated() || load.bytes <= 0.0 {
             return 0.0;
         }
         let channels_of = |load: &Load| channels(load.path[0], load.path[1], system, health);

@@ -333,10 +333,13 @@ impl Storage {
         }
         let other = self.new_run(store, plans, at.now);
         let may_save_time = other.slowest().copy.origin != origin && !store.is_named(origin) && !at.restores_newest;
-        let delay = other.expected_left(self, store, at) - run.expected_left(self, store, at);
-        let delay = if may_save_time { delay } else { delay.max(0.0) };
+        let saving = run.worst_loss() - other.worst_loss();
         let is_comparable = may_gain && other.plans.len() >= run.plans.len();
-        let gains = is_comparable && run.worst_loss() - other.worst_loss() > delay + LOSS_TOLERANCE_SECONDS;
+        let mut gains = false;
+        if is_comparable && (may_save_time || saving > LOSS_TOLERANCE_SECONDS) {
+            let delay = other.expected_left(self, store, at) - run.expected_left(self, store, at);
+            gains = saving > delay + LOSS_TOLERANCE_SECONDS;
+        }
         let ends_wait = is_blocked && missing_dependency(store, &other.plans, at.now).is_none();
         (gains || ends_wait).then_some(other)
     }
