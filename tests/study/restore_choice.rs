@@ -276,3 +276,96 @@ fn the_annual_risk_follows_the_choice() {
     // Ten years in each trial give about 540 such losses, with a standard error of 4.3%.
     assert!((per_year / (6.5 / 24.0) - 1.0).abs() < 3.3 * 0.043, "{per_year}");
 }
+
+/// The restore from the only backup takes 20 h, and begins at 04:25. The west returns at 06:00 without quorum.
+#[test]
+fn a_restore_from_the_only_backup_starts_over_when_a_replica_returns() {
+    let text = "
+hadr: 1
+places: [east, north, west, vault]
+assume: {promotion: 5 min}
+services:
+  db:
+    in: [east, north, west]
+    failover: {promotion: 1 min, replication: {asynchronous: {lag: 0 s}}}
+    backups: {daily: {every: 1 day, at: '03:00', duration: 0 s, in: vault}}
+    restore: {duration: 20 h}
+users: {staff: {count: 100, in: east, enter: db}}
+incidents: {it: [{at: Mon 02:00, outage: west, for: 4 h}, {at: Mon 04:00, destroy: [east, north], for: 10 min}]}
+objectives: {back: {rto: 5 h, after: it}, kept: {rpo: 5 h, after: it}}
+";
+    let report = report(text, &[]);
+    assert_near!(hours(&report, "back"), 2.0 + (5.0 + 1.0) / 60.0, TOLERANCE_HOURS);
+    assert_near!(hours(&report, "kept"), 2.0, TOLERANCE_HOURS);
+}
+
+/// The restore from the copy begins at 04:25. From 06:00 the backup needs 1 h, and loses 3 h.
+#[test]
+fn a_restore_from_a_copy_starts_over_if_a_backup_that_returns_saves_more_than_it_loses() {
+    let text = "
+hadr: 1
+places: [east, west, vault]
+services:
+  db:
+    in: east
+    failover: {promotion: 0 s}
+    copies: {late: {in: west, lag: 0 s, delay: 1 h, promoted_by: nobody, restore: 20 h}}
+    backups: {daily: {every: 1 day, at: '01:00', duration: 0 s, in: vault}}
+    restore: {duration: 1 h}
+users: {staff: {count: 100, in: east, enter: db}}
+incidents: {it: [{at: Mon 03:00, outage: vault, for: 3 h}, {at: Mon 04:00, destroy: db/1, for: 10 min}]}
+objectives: {back: {rto: 5 h, after: it}, kept: {rpo: 5 h, after: it}}
+";
+    for (copy_hours, recovery, loss) in [(20, 3.0, 3.0), (5, 5.0 + 25.0 / 60.0, 0.0)] {
+        let report = report(text, &[&format!("services.db.copies.late.restore={copy_hours} h")]);
+        assert_near!(hours(&report, "back"), recovery, TOLERANCE_HOURS);
+        assert_near!(hours(&report, "kept"), loss, TOLERANCE_HOURS);
+    }
+}
+
+/// `a` starts over from `b` even when its own backup is new, and so is ready when the west is destroyed.
+#[test]
+fn a_pass_that_needs_the_older_data_of_another_member_says_so() {
+    let text = "
+hadr: 1
+places: [east, west, vault]
+services:
+  db: {members: [a, b], failover: {quorum: 1, promotion: 1 min, replication: {asynchronous: {lag: 0 s}}}}
+  a: {in: east, backups: {daily: {every: 1 day, duration: 0 s, in: vault}}, restore: {duration: 40 h}}
+  b: {in: west, backups: {often: {every: 4 h, duration: 0 s, in: vault}}, restore: {duration: 30 min}}
+users: {staff: {count: 100, in: east, enter: db}}
+incidents: {it: [{at: Mon 04:00, destroy: [a, b], for: 10 min}, {at: Mon 09:00, destroy: west}]}
+objectives: {back: {rto: 5 h, after: it}}
+";
+    let report = report(text, &[]);
+    let note = report.objectives[0].note.as_deref().expect("a note");
+    assert_says(note, &["if a is restored from b", "backup daily"]);
+}
+
+/// 450 GB take 20 h from `c` and 1 h from `b`, which returns at 06:00. So `a` is ready when both are destroyed.
+#[test]
+fn a_restore_from_a_distant_member_starts_over_when_a_near_one_returns() {
+    let text = "
+hadr: 1
+places: [east, north, west]
+links:
+  metro: {between: [east, north], bandwidth: 1 Gbit/s}
+  wan: {between: [east, west], bandwidth: 50 Mbit/s}
+  other: {between: [north, west], bandwidth: 50 Mbit/s}
+services:
+  db:
+    members: [a, b, c]
+    failover: {quorum: 1, promotion: 1 min, resync_per_hour: 0 s, replication: {asynchronous: {lag: 0 s}}}
+  a: {in: east, data: {size: 450 GB, throughput: 1 GB/s}, restore: {duration: 0 s}}
+  b: {like: a, in: north}
+  c: {like: a, in: west}
+users: {staff: {count: 100, in: east, enter: db}}
+incidents:
+  it:
+    - {at: Mon 03:00, outage: north, for: 3 h}
+    - {at: Mon 04:00, destroy: a, for: 10 min}
+    - {at: Mon 09:00, destroy: [north, west]}
+objectives: {kept: {rpo: 1 min, of: db, after: it}}
+";
+    assert_near!(hours(&report(text, &[]), "kept"), 0.0, TOLERANCE_HOURS);
+}

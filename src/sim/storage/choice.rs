@@ -66,7 +66,7 @@ impl Store<'_> {
     }
 
     /// Whether a copy is a replica that can become primary, or that belongs to another member of a replicated service.
-    fn can_take_over(self, origin: Origin) -> bool {
+    pub(super) fn can_take_over(self, origin: Origin) -> bool {
         let Origin::Node(group, node) = origin else { return false };
         self.source_of(origin).is_none() || self.partition(group).spec.promotable.contains(node)
     }

@@ -317,29 +317,22 @@ impl Storage {
     /// A blocked restore starts over on a server that need not wait for a dependency. A restore also starts over
     /// from a copy that has come within reach, if the expected time left plus the data lost is then less.
     fn better_run(&self, store: Store, run: &Run, at: &Moment) -> Option<Run> {
-        let is_blocked = missing_dependency(store, &run.plans, at.now).is_some();
-        // Another member has the newest data that there is.
-        let origin = run.slowest().copy.origin;
-        let is_from_peer = matches!(origin, Origin::Node(..));
-        let has_peers = !store.system.replicating(store.service).is_empty();
-        let has_choice = self.data[&store.service].is_known_corrupt() || store.spec.sources.len() > 1 || has_peers;
-        let may_gain = has_choice && !is_from_peer;
-        if !is_blocked && !may_gain {
-            return None;
-        }
         let plans = self.plans(store, at);
         if plans.is_empty() {
             return None;
         }
         let other = self.new_run(store, plans, at.now);
+        let origin = run.slowest().copy.origin;
         let may_save_time = other.slowest().copy.origin != origin && !store.is_named(origin) && !at.restores_newest;
-        let saving = run.worst_loss() - other.worst_loss();
-        let is_comparable = may_gain && other.plans.len() >= run.plans.len();
+        // A replica that can take over keeps up with the writes, and `rank` prefers no older copy. So only time counts.
+        let saving = if store.can_take_over(origin) { 0.0 } else { run.worst_loss() - other.worst_loss() };
+        let is_comparable = other.plans.len() >= run.plans.len();
         let mut gains = false;
         if is_comparable && (may_save_time || saving > LOSS_TOLERANCE_SECONDS) {
             let delay = other.expected_left(self, store, at) - run.expected_left(self, store, at);
             gains = saving > delay + LOSS_TOLERANCE_SECONDS;
         }
+        let is_blocked = missing_dependency(store, &run.plans, at.now).is_some();
         let ends_wait = is_blocked && missing_dependency(store, &other.plans, at.now).is_none();
         (gains || ends_wait).then_some(other)
     }

@@ -83,10 +83,15 @@ pub(crate) fn extreme_phases(system: &System) -> BTreeSet<SchedulePhase> {
     untimed_backups(system).flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)]).collect_tree()
 }
 
-/// Whether some service has several sources, or one beside those of its storage.
+/// Whether some service has several sources, counting those of its storage and the data on other servers.
 pub(crate) fn has_choice_of_sources(system: &System) -> bool {
     let count = |service| system.service(service).data.as_ref().map_or(0, |data| data.sources.len());
-    system.restores.keys().any(|&service| system.with_storage(service).map(count).sum::<usize>() > 1)
+    system.restores.keys().any(|&service| {
+        let is_on_other_servers = system.replicates(service)
+            || system.pieces_needed.contains_key(&service)
+            || !system.replicating(service).is_empty();
+        system.with_storage(service).map(count).sum::<usize>() + usize::from(is_on_other_servers) > 1
+    })
 }
 
 /// A case, and its variations in which one backup is new.
