@@ -33,6 +33,29 @@ fn all_users_of_a_stage_are_down_for_its_time() {
     assert_says(&plan, &["6,320 users down for 1 h or more, 320 of them down for 5 h, 20 of them down for 33 h"]);
 }
 
+/// Stages count who is down at the same time, which is not how long each group is down.
+#[test]
+fn groups_whose_outages_only_overlap_get_their_own_times() {
+    for (events, expected) in [
+        (
+            "{at: 1 h, crash: a, for: 5 h}, {at: 7 h, crash: a, for: 25 min}, {at: 7 h, crash: b, for: 150 min}",
+            "50 users down for 2.5 h and 200 users for 5 h",
+        ),
+        (
+            "{at: 1 h, crash: a, for: 5 h}, {at: 1 h, crash: b, for: 1 h}, {at: 100 min, crash: c, for: 2 h}",
+            "50 users down for 1 h, 50 users for 2 h and 200 users for 5 h",
+        ),
+    ] {
+        let text = format!(
+            "hadr: 1
+services: {{a: {{}}, b: {{}}, c: {{}}}}
+users: {{clerks: {{count: 200, enter: a}}, sales: {{count: 50, enter: b}}, staff: {{count: 50, enter: c}}}}
+incidents: {{it: [{events}]}}"
+        );
+        assert_says(&view::timeline(&mean_times(&text), Some("it"), false, false).unwrap(), &[expected]);
+    }
+}
+
 /// `payroll` is ready at 1 h, and gets the person who has restored `mail` at 3 h.
 #[test]
 fn a_task_waits_for_its_team_only_once_it_is_ready() {

@@ -65,8 +65,7 @@ pub fn stages(curves: &[&Curve]) -> Vec<(f64, f64)> {
     for (index, &level) in levels.iter().enumerate() {
         let next_level = levels.get(index + 1).copied().unwrap_or(0.0);
         let is_above = |segment: &&Segment| peak(segment) > next_level * (1.0 + ROUNDING);
-        let interruptions = segments.chunk_by(|[_, (end, _)], [(start, _), _]| end == start);
-        let seconds = interruptions
+        let seconds = interruptions(&segments)
             .map(|interruption| interruption.iter().filter(is_above).map(duration).sum())
             .fold(0.0, f64::max);
         if stages.last().is_none_or(|&(_, higher)| seconds > higher) {
@@ -74,6 +73,28 @@ pub fn stages(curves: &[&Curve]) -> Vec<(f64, f64)> {
         }
     }
     stages
+}
+
+/// The most users of one group who are down for at least so many `seconds` of one interruption.
+pub fn users_down_for(curve: &Curve, seconds: f64) -> f64 {
+    let mut most: f64 = 0.0;
+    for interruption in interruptions(&outage_segments(&[curve])) {
+        let mut highest_first = interruption.to_vec();
+        highest_first.shared_sort_by(|a, b| peak(b).total_cmp(&peak(a)));
+        let mut elapsed = 0.0;
+        for segment in &highest_first {
+            elapsed += duration(segment);
+            if elapsed >= seconds {
+                most = most.max(peak(segment));
+                break;
+            }
+        }
+    }
+    most
+}
+
+fn interruptions(segments: &[Segment]) -> impl Iterator<Item = &[Segment]> {
+    segments.chunk_by(|[_, (end, _)], [(start, _), _]| end == start)
 }
 
 fn duration(&[(start, _), (end, _)]: &Segment) -> f64 {

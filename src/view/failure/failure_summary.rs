@@ -10,7 +10,7 @@ use hadr_core::phrase::some_of;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::occurrence::Occurrence;
 use hadr_results::failure::overload::FULL;
-use hadr_results::failure::stages::{stages, total};
+use hadr_results::failure::stages::{stages, total, users_down_for};
 use hadr_results::figure::amount::{count, lasting, time, time_in};
 use hadr_results::findings::until_repaired;
 use hadr_results::{Bottleneck, Curve, Loss, Metric, Report, Row, Scope};
@@ -396,17 +396,22 @@ fn partial_recovery<'a>(affected: &BTreeMap<&'a str, f64>, curves: &[Curve]) -> 
 }
 
 /// Whether the users of each stage are among those of the one before. Stages count who is down at the same time, so
-/// this needs all user groups to be down in the first, and one of them to be down for all of the last.
+/// this needs all user groups to be down in the first, and the outages of the groups themselves to end with the stages.
 fn are_nested(stages: &[(f64, f64)], curves: &[&Curve]) -> bool {
-    let (Some(&(first_users, _)), Some(&(_, last_seconds))) = (stages.first(), stages.last()) else { return true };
-    let mut all_users = 0.0;
-    let mut longest: f64 = 0.0;
-    for curve in curves {
-        all_users += curve.points.iter().map(|[_, down, _]| *down).fold(0.0, f64::max);
-        let interruptions = curve.points.chunk_by(|[_, down, _], [_, next_down, _]| down + next_down > 0.0);
-        longest = interruptions.map(span).fold(longest, f64::max);
+    let Some(&(first_users, _)) = stages.first() else { return true };
+    let down_for = |seconds: f64| curves.iter().map(|curve| users_down_for(curve, seconds)).sum::<f64>();
+    if first_users < 0.99 * down_for(0.0) {
+        return false;
     }
-    first_users >= 0.99 * all_users && (last_seconds.is_infinite() || last_seconds < longest + SHORTEST_STEP)
+    for (index, &(users, seconds)) in stages.iter().enumerate().filter(|(_, (_, seconds))| seconds.is_finite()) {
+        let next_users = stages.get(index + 1).map_or(0.0, |stage| stage.0);
+        let is_too_long = down_for(seconds - SHORTEST_STEP) <= next_users;
+        let is_too_short = down_for(seconds + SHORTEST_STEP) > next_users + 0.01 * users;
+        if is_too_long || is_too_short {
+            return false;
+        }
+    }
+    true
 }
 
 /// A stage can stand for several steps, so that only some of its users are down for all of it. This replaces each such
