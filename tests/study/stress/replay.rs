@@ -90,6 +90,15 @@ fn a_replay_changes_no_verdict_and_an_incident_keeps_its_name() {
 }
 
 #[test]
+fn an_incident_that_is_named_with_its_kind_is_no_sequence() {
+    for name in ["fire and flood", "fire, then flood"] {
+        let text = two_sites(&format!("incidents: {{\"{name}\": {{outage: east, for: 2 h}}}}"));
+        let typed = format!("incident {name}");
+        assert_eq!(hadr::view::which(&replay(&text, &typed).unwrap(), Some(&typed)), Ok(name));
+    }
+}
+
+#[test]
 fn a_wrong_name_says_how_to_correct_it() {
     for (name, message) in [
         ("site east, then wbe@west/1", "did you mean `web@west/1`?"),

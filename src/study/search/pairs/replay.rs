@@ -77,7 +77,12 @@ impl Target<'_> {
 /// says how to correct the name.
 pub(super) fn case(name: &str, study: &FailureStudy, candidates: &Candidates) -> Result<Option<Case>, String> {
     let typed = folded(name);
-    let is_known = |case: &Case| case.disruption.name == name || folded(&case.disruption.label()).contains(&typed);
+    let is_known = |case: &Case| {
+        let with_kind = format!("{} {}", case.disruption.kind(), case.disruption.of);
+        case.disruption.name == name
+            || folded(&case.disruption.label()).contains(&typed)
+            || case.disruption.is_scripted() && folded(&with_kind) == typed
+    };
     if study.cases.iter().any(is_known) {
         return Ok(None);
     }
