@@ -56,6 +56,25 @@ incidents: {{it: [{events}]}}"
     }
 }
 
+/// 800 clerks are back after 3 h. Sales go down during that time, or after it.
+#[test]
+fn a_group_that_recovers_in_stages_is_not_all_down_for_its_longest_time() {
+    for start in ["90 min", "8 h"] {
+        let text = format!(
+            "hadr: 1
+services: {{a: {{instances: 3, capacity_each: 400 users, overload: refuse}}, b: {{}}}}
+users: {{clerks: {{count: 1200, enter: a}}, sales: {{count: 100, enter: b}}}}
+incidents:
+  it:
+    - {{at: 1 h, crash: a/1, for: 10 h}}
+    - {{at: 1 h, crash: [a/2, a/3], for: 3 h}}
+    - {{at: {start}, crash: b, for: 5 h}}"
+        );
+        let timeline = view::timeline(&mean_times(&text), Some("it"), false, false).unwrap();
+        assert_says(&timeline, &["100 users down for 5 h and 1,200 users for up to 10 h"]);
+    }
+}
+
 /// `payroll` is ready at 1 h, and gets the person who has restored `mail` at 3 h.
 #[test]
 fn a_task_waits_for_its_team_only_once_it_is_ready() {

@@ -2,6 +2,7 @@
 
 use hadr_core::numerals::with_unit;
 use hadr_core::ordering::SharedSort;
+use hadr_results::failure::stages::stages;
 use hadr_results::failure::topology::{Caller, DependencyKind};
 use hadr_results::figure::amount::{count, lasting, time};
 use hadr_results::{Curve, Metric, Report, Row};
@@ -24,8 +25,8 @@ pub(crate) struct Cohort<'a> {
     /// In seconds, of its user groups.
     longest: f64,
     shortest: f64,
-    /// The user group with the longest duration.
-    slowest: &'a str,
+    /// Its user groups, the one with the longest duration first.
+    groups: Vec<&'a str>,
 }
 
 impl<'a> Cohort<'a> {
@@ -55,8 +56,9 @@ impl<'a> Cohort<'a> {
                 Some(cohort) if is_last || cohort.longest <= SIMILAR * seconds => {
                     cohort.users += users;
                     cohort.shortest = seconds;
+                    cohort.groups.push(&row.of);
                 }
-                _ => all.push(Self { users, unit, longest: seconds, shortest: seconds, slowest: &row.of }),
+                _ => all.push(Self { users, unit, longest: seconds, shortest: seconds, groups: vec![&row.of] }),
             }
         }
         all.reverse();
@@ -65,7 +67,7 @@ impl<'a> Cohort<'a> {
 
     /// Allows for the users who go down well after the others, as with a second failure.
     pub(super) fn allow_for_late_users(&mut self, curves: &[Curve]) {
-        let Some(curve) = curves.iter().find(|curve| curve.of == self.slowest) else { return };
+        let Some(curve) = curves.iter().find(|curve| curve.of == self.groups[0]) else { return };
         let peak = curve.points.iter().map(|[_, down, _]| *down).fold(0.0, f64::max);
         let exceeds_at = |users: f64| curve.points.iter().find(|[_, down, _]| *down > users).map(|[at, ..]| *at);
         let (Some(first), Some(last)) = (exceeds_at(0.0), exceeds_at(peak / SIMILAR)) else { return };
@@ -75,10 +77,19 @@ impl<'a> Cohort<'a> {
         }
     }
 
+    /// Allows for the groups that recover in stages, whose first users are back well before the last.
+    pub(super) fn allow_for_stages(&mut self, curves: &[Curve]) {
+        for curve in curves.iter().filter(|curve| self.groups.contains(&&*curve.of)) {
+            if let [(_, first_seconds), _, ..] = stages(&[curve])[..] {
+                self.shortest = self.shortest.min(first_seconds);
+            }
+        }
+    }
+
     /// `400 users`, `4 user groups`, or in place of `1 user group` its name.
     pub fn who(&self) -> String {
         if self.unit == GROUPS && self.users == 1.0 {
-            format!("“{}”", self.slowest)
+            format!("“{}”", self.groups[0])
         } else {
             with_unit(self.users, self.unit)
         }

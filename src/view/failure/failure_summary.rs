@@ -293,6 +293,7 @@ impl<'a> FailureSummary<'a> {
         let mut down = Cohort::all(rows, Metric::Out, outages, counts_groups);
         for cohort in &mut down {
             cohort.allow_for_late_users(curves);
+            cohort.allow_for_stages(curves);
         }
         Self {
             failure,
