@@ -321,6 +321,12 @@ objectives: {back: {rto: 5 h, after: it}, kept: {rpo: 5 h, after: it}}
         assert_near!(hours(&report, "back"), recovery, TOLERANCE_HOURS);
         assert_near!(hours(&report, "kept"), loss, TOLERANCE_HOURS);
     }
+
+    // At 16:25, 8 h are left of the restore from the copy.
+    let later = text.must_replace("for: 3 h", "for: 805 min");
+    let report = report(&later, &["objectives.kept.rpo=1 h"]);
+    let reason = view::TextStyle::new(false).with_width(400).explained(&report, &report.objectives[1]);
+    assert_says(&reason, &["to save 7 h"]);
 }
 
 /// `a` starts over from `b` even when its own backup is new, and so is ready when the west is destroyed.

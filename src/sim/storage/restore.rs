@@ -321,7 +321,7 @@ impl Storage {
         if plans.is_empty() {
             return None;
         }
-        let other = self.new_run(store, plans, at.now);
+        let mut other = self.new_run(store, plans, at.now);
         let origin = run.slowest().copy.origin;
         let may_save_time = other.slowest().copy.origin != origin && !store.is_named(origin) && !at.restores_newest;
         // A replica that can take over keeps up with the writes, and `rank` prefers no older copy. So only time counts.
@@ -331,6 +331,12 @@ impl Storage {
         if is_comparable && (may_save_time || saving > LOSS_TOLERANCE_SECONDS) {
             let delay = other.expected_left(self, store, at) - run.expected_left(self, store, at);
             gains = saving > delay + LOSS_TOLERANCE_SECONDS;
+            // Staying with the newer copy would cost only the rest of its restore.
+            for plan in &mut other.plans {
+                if let Some(newer) = plan.tradeoff.newer.as_mut().filter(|newer| gains && newer.origin == origin) {
+                    newer.delay = -delay;
+                }
+            }
         }
         let is_blocked = missing_dependency(store, &run.plans, at.now).is_some();
         let ends_wait = is_blocked && missing_dependency(store, &other.plans, at.now).is_none();
