@@ -39,7 +39,7 @@ pub use moment::attempts::{Action, Attempt, AttemptId, Attempts};
 pub use moment::deviation::{AttemptSet, Deviation, SchedulePhase};
 pub use moment::order::{LoggedEvent, NoEffect};
 pub use people::{Decision, Work};
-pub use storage::{DataHistory, DataStage, OlderRestore, PeerBackup, RecoveryPoint, RestoreChoices};
+pub use storage::{DataHistory, DataStage, OlderRestore, PeerBackup, RecoveryPoint, RestoreChoices, TippingPoint};
 pub use system::data::Timing;
 pub use traffic::{BacklogFigures, Lacks, WaitReason};
 pub use trial::limits::{Activity, EventLimit, simulated_instants};

@@ -375,3 +375,141 @@ objectives: {kept: {rpo: 1 min, of: db, after: it}}
 ";
     assert_near!(hours(&report(text, &[]), "kept"), 0.0, TOLERANCE_HOURS);
 }
+
+/// The cloud is 1 h old and takes 20 h, of which 12 h are left when the disk returns. That takes 1 h, so it is preferred
+/// until it is 1 + 12 - 1 = 12 h old.
+#[test]
+fn most_is_lost_with_a_backup_that_is_only_just_worth_starting_over() {
+    let text = "
+hadr: 1
+places: [main, near, far]
+links:
+  lan: {between: [main, near]}
+  wan: {between: [main, far], bandwidth: 200 Mbit/s}
+people: {on-call: {notice: 0 s, decide: 0 s}}
+services:
+  db:
+    in: main
+    data: {size: 1800 GB, throughput: 500 MB/s}
+    backups: {disk: {every: 1 day, duration: 0 s, in: near}, cloud: {every: 1 day, at: '03:00', duration: 0 s, in: far}}
+    restore: {noticed_after: 0 s}
+users: {staff: {count: 10, enter: db}}
+incidents: {it: [{at: Tue 03:30, outage: near, for: 8.5 h}, {at: Tue 04:00, corrupt: db}]}
+objectives: {kept: {rpo: 11 h, of: db, after: it}}
+";
+    let stated = |at: &str| hours(&report(text, &[&format!("services.db.backups.disk.at={at}")]), "kept");
+    assert_near!(stated("16:01"), 12.0 - 1.0 / 60.0, TOLERANCE_HOURS);
+    assert_near!(stated("15:59"), 1.0, TOLERANCE_HOURS);
+    assert_near!(hours(&report(text, &[]), "kept"), 12.0, TOLERANCE_HOURS);
+}
+
+/// The cloud is 1 h old and takes 20 h, and the disk 1 h. So at first, the disk is preferred until it is 20 h old.
+#[test]
+fn the_worst_age_of_a_backup_follows_all_events_of_an_incident() {
+    let text = "
+hadr: 1
+places: [main, near, far]
+links:
+  lan: {between: [main, near]}
+  wan: {between: [main, far], bandwidth: 200 Mbit/s}
+people: {on-call: {count: 2, notice: 0 s, decide: 0 s}}
+services:
+  db:
+    in: main
+    tier: 2
+    data: {size: 1800 GB, throughput: 500 MB/s}
+    backups: {disk: {every: 1 day, duration: 0 s, in: near}, cloud: {every: 1 day, at: '03:00', duration: 0 s, in: far}}
+    restore: {noticed_after: 0 s}
+  erp:
+    in: main
+    tier: 1
+    data: {size: 270 GB, throughput: 500 MB/s}
+    backups: {cloud: {every: 1 day, at: '03:00', duration: 0 s, in: far}}
+    restore: {noticed_after: 0 s}
+users: {staff: {count: 10, enter: db}}
+incidents: {it: [{at: Tue 04:00, corrupt: db}, OTHER_EVENTS]}
+objectives: {kept: {rpo: 11 h, of: db, after: it}}
+";
+    let urgent = "{at: Tue 05:00, corrupt: erp}";
+    for (events, loss) in [
+        // A restore from the disk is aborted. When it returns, 12 h are left of the next one from the cloud.
+        ("{at: Tue 04:30, outage: near, for: 8 h}".to_owned(), 12.0),
+        // After 1 h, the restore from the cloud falls 3 h behind that of `erp`.
+        (urgent.to_owned(), 20.0 - 1.0 + 3.0),
+        // A restore from the disk that begins only then is aborted.
+        (format!("{urgent}, {{at: Tue 05:30, outage: near, for: 8 h}}"), 20.0),
+        // The cloud is out of reach until 30 min are left from the disk. It then takes 19.5 h longer.
+        ("{at: Tue 03:30, outage: far, for: 1 h}".to_owned(), 1.0 + 19.5),
+        // The second damage is of no concern to `db`.
+        ("{at: Wed 10:00, corrupt: erp}".to_owned(), 20.0),
+    ] {
+        let kept = hours(&report(&text.must_replace("OTHER_EVENTS", &events), &[]), "kept");
+        assert!((kept - loss).abs() < 0.002, "{events}: {kept} h");
+    }
+
+    // The disk is now preferred until it is 30 h old. It is at most 24 h old, or at least 36 h if a run is missed.
+    let missed_run = text.must_replace("OTHER_EVENTS", "{at: Mon 08:00, outage: near, for: 8 h}");
+    assert_near!(hours(&report(&missed_run, &["services.db.backups.cloud.at=17:00"]), "kept"), 24.0, TOLERANCE_HOURS);
+
+    // No backup is between 12 h and 20 h old. Mean times meet the worst age, which random trials rarely draw.
+    let sampled = run_failures(read(&missed_run, &[]).designs.remove(0), &Asked::default());
+    assert_near!(hours(&sampled, "kept"), 12.0, TOLERANCE_HOURS);
+
+    // If its logs are missed, a base backup of any age can be the newest that the disk has.
+    let missed_logs = text.must_replace("OTHER_EVENTS", "{at: Mon 15:00, outage: near, for: 2 h}");
+    let with_logs = report(&missed_logs, &["services.db.backups.disk.logs_every=12 h"]);
+    assert_near!(hours(&with_logs, "kept"), 20.0, TOLERANCE_HOURS);
+
+    // While the cloud is out of reach, the disk is taken at any age, unless it has expired.
+    let no_cloud = text.must_replace("OTHER_EVENTS", "{at: Tue 03:30, outage: far, for: 30 h}");
+    let late = ["services.db.restore.noticed_after=1 h", "services.db.backups.disk.keep=1 day"];
+    assert_near!(hours(&report(&no_cloud, &late), "kept"), 24.0, TOLERANCE_HOURS);
+}
+
+/// The disk of `san` is preferred to its cloud until it is 20 h old. `db` then takes its own backup only if that is newer
+/// by over 2 h, so it loses the same.
+#[test]
+fn a_service_and_its_storage_are_at_their_tipping_points_together() {
+    let text = "
+hadr: 1
+places: [main, far]
+links: {wan: {between: [main, far], bandwidth: 200 Mbit/s}}
+services:
+  san:
+    in: main
+    data: {size: 1800 GB, throughput: 500 MB/s}
+    backups: {disk: {every: 1 day, duration: 0 s, in: main}, cloud: {every: 1 day, at: '03:00', duration: 0 s, in: far}}
+    restore: {noticed_after: 0 s}
+  db: {in: main, stored_on: san, backups: {dump: {every: 1 day, duration: 0 s, in: main}}, restore: {duration: 2 h}}
+users: {staff: {count: 10, enter: db}}
+incidents: {it: {at: Tue 04:00, corrupt: san}}
+objectives: {san: {rpo: 1 h, of: san, after: it}, db: {rpo: 1 h, of: db, after: it}}
+";
+    let report = report(text, &[]);
+    assert_near!(hours(&report, "san"), 20.0, TOLERANCE_HOURS);
+    assert_near!(hours(&report, "db"), 20.0, TOLERANCE_HOURS);
+}
+
+/// `san` loses most with an old cloud: its disk is then preferred until it is 24 + 20 - 1 h old. `db` loses most with a
+/// newer cloud: it keeps its volume until that is 1 + 8 h old.
+#[test]
+fn services_on_one_storage_each_get_their_own_worst_ages() {
+    let text = "
+hadr: 1
+places: [main, far]
+links: {wan: {between: [main, far], bandwidth: 200 Mbit/s}}
+services:
+  san:
+    in: main
+    data: {size: 1800 GB, throughput: 500 MB/s}
+    backups: {disk: {every: 2 days, duration: 0 s, in: main}, cloud: {every: 1 day, duration: 0 s, in: far}}
+    restore: {noticed_after: 0 s}
+  db: {in: main, stored_on: san, backups: {dump: {every: 1 h, duration: 0 s, in: main}}, restore: {duration: 8 h}}
+users: {staff: {count: 10, enter: db}}
+incidents: {it: {at: Tue 04:00, corrupt: san}}
+objectives: {san: {rpo: 1 h, of: san, after: it}, db: {rpo: 1 h, of: db, after: it}}
+";
+    let report = report(text, &[]);
+    assert_near!(hours(&report, "san"), 43.0, TOLERANCE_HOURS);
+    assert_near!(hours(&report, "db"), 9.0, TOLERANCE_HOURS);
+}

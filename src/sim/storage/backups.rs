@@ -251,8 +251,7 @@ impl BackupLog {
     ) -> Option<f64> {
         let Timetable { key, every, lasts, .. } = timetable;
         let search = self.search(number, source, timetable, damage);
-        // A backup must begin before the damage, and end before a destruction.
-        let latest = damage.destroyed_at.map_or(search.until, |destroyed| search.until.min(destroyed - lasts));
+        let latest = search.latest_start(damage);
         if let Some(time) = timetable.at
             && self.timing == Timing::Exact
         {
@@ -277,7 +276,7 @@ impl BackupLog {
     }
 
     /// For recovery points without `at`: their `Timetable::key`, and the first time from `earliest` on that can be the
-    /// newest of them.
+    /// newest of them. A base backup is one too if the logs since it are missing.
     pub fn first_possible(
         &self,
         number: usize,
@@ -285,16 +284,36 @@ impl BackupLog {
         damage: Damage,
         earliest: f64,
     ) -> Option<(u64, f64)> {
-        let timetable = Timetable::of_recovery_points(source).filter(|timetable| timetable.at.is_none())?;
-        let Timetable { key, every, keep, .. } = timetable;
+        let timetables = source.logs.into_iter().chain(Timetable::of_base(source));
+        let firsts = timetables.filter_map(|table| self.first_possible_in(number, source, table, damage, earliest));
+        firsts.min_by(|(_, a), (_, b)| a.total_cmp(b))
+    }
+
+    /// `first_possible` for the oldest base backup that has not expired.
+    pub fn first_unexpired(&self, number: usize, source: &SourceSpec, damage: Damage) -> Option<(u64, f64)> {
+        let timetable = Timetable::of_base(source).filter(|timetable| timetable.keep.is_finite())?;
+        self.first_possible_in(number, source, timetable, damage, damage.known_at - timetable.keep)
+    }
+
+    fn first_possible_in(
+        &self,
+        number: usize,
+        source: &SourceSpec,
+        timetable: Timetable,
+        damage: Damage,
+        earliest: f64,
+    ) -> Option<(u64, f64)> {
+        let Timetable { key, every, at: None, keep, .. } = timetable else { return None };
         let search = self.search(number, source, timetable, damage);
-        let gaps = search.outages().chain(&self.corrupt.0).map(|gap| gap.to);
-        let starts =
-            gaps.chain([earliest, damage.known_at - keep]).filter(|start| (earliest..damage.since).contains(start));
+        // A start becomes possible where it is no longer missed or expired, or where its successor is just too late.
+        let mut starts = vec![earliest, damage.known_at - keep];
+        starts.extend(search.outages().chain(&self.corrupt.0).map(|gap| gap.to));
+        starts.extend(search.worst_cases(search.latest_start(damage)).flatten());
+        starts.retain(|start| (earliest..damage.since).contains(start));
         let is_newest = |start: &f64| {
             search.newest_usable(start + MARGIN_SECONDS).is_some_and(|began| (began - start).abs() < every / 2.0)
         };
-        let first = starts.filter(is_newest).reduce(f64::min)?;
+        let first = starts.into_iter().filter(is_newest).reduce(f64::min)?;
         Some((key, first))
     }
 
@@ -375,15 +394,24 @@ impl BackupSearch<'_> {
         None
     }
 
-    /// `newest_usable` for the worst schedule, which begins a backup just too late: after the `latest` possible start,
-    /// or so that an outage interrupts it.
+    /// A backup must begin before the damage, and end before a destruction.
+    fn latest_start(&self, damage: Damage) -> f64 {
+        damage.destroyed_at.map_or(self.until, |destroyed| self.until.min(destroyed - self.timetable.lasts))
+    }
+
+    /// `newest_usable` for each schedule that begins a backup just too late: after the `latest` possible start, or so
+    /// that an outage interrupts it.
+    fn worst_cases(&self, latest: f64) -> impl Iterator<Item = Option<f64>> {
+        let before_outages = self.outages().map(|outage| outage.from - self.timetable.lasts);
+        let last_starts = std::iter::once(latest).chain(before_outages.filter(move |&start| start < latest));
+        last_starts.map(|start| self.newest_usable(start + MARGIN_SECONDS))
+    }
+
+    /// The oldest of the `worst_cases`. None if one of them leaves no backup.
     fn worst_case(&self, latest: f64) -> Option<f64> {
-        let mut oldest = self.newest_usable(latest + MARGIN_SECONDS)?;
-        for outage in self.outages() {
-            let last_start = outage.from - self.timetable.lasts;
-            if last_start < latest {
-                oldest = oldest.min(self.newest_usable(last_start + MARGIN_SECONDS)?);
-            }
+        let mut oldest = f64::INFINITY;
+        for began in self.worst_cases(latest) {
+            oldest = oldest.min(began?);
         }
         Some(oldest)
     }

@@ -7,14 +7,13 @@
 
 use super::backups::Damage;
 use super::lost_base::LostBase;
-use super::restore::{Plan, Restore};
+use super::restore::{Plan, Restore, Run};
 use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Newer, Origin, Tradeoff};
 use super::{Shard, Storage, Store, World};
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
 use crate::system::{Service, Who};
 use hadr_core::ordering::SharedSort;
-use std::collections::BTreeMap;
 
 /// A backup at its tipping point is preferred by this much.
 pub(super) const TIPPING_MARGIN_SECONDS: f64 = 0.01;
@@ -26,9 +25,21 @@ const NOTABLE_SECONDS: f64 = 1.0;
 pub struct RestoreChoices {
     pub older: Vec<OlderRestore>,
     pub lost_bases: Vec<LostBase>,
-    /// By `Timetable::key`, and only at `SchedulePhase::Oldest`: the *tipping points* of a schedule that has lost to a
-    /// slower copy. A backup that began at such a time would only just be preferred, and so lose the most.
-    pub tipping_points: BTreeMap<u64, Vec<f64>>,
+    /// Only at `SchedulePhase::Oldest`.
+    pub tipping_points: Vec<TippingPoint>,
+}
+
+/// A restore has taken a newer copy than the oldest backup of a schedule. A backup that began at this time would only
+/// just be taken, and so lose the most.
+#[derive(Clone, Copy, Debug)]
+pub struct TippingPoint {
+    /// `Timetable::key` of the schedule.
+    pub key: u64,
+    pub time: f64,
+    /// The service that makes the choice.
+    pub service: Service,
+    /// Whether it offers the restore a further backup: one that would have expired, or a base without its logs.
+    pub adds_backup: bool,
 }
 
 /// A restore that leaves a newer copy unused.
@@ -150,40 +161,101 @@ impl Storage {
             saving: chosen.loss - newest.loss,
             delay: duration(newest) - duration(chosen),
         });
-        let tipping_point = damage.and_then(|damage| self.tipping_point(store, shard, chosen, damage, at));
+        let tipping_point =
+            damage.and_then(|damage| self.tipping_point(store, shard, chosen, || duration(chosen), damage, at));
         let lost_base = damage.and_then(|damage| self.lost_base(store, chosen.origin, damage, at));
-        Tradeoff { chosen: chosen.origin, newer, tipping_point, lost_base }
+        let expiry_point = damage.and_then(|damage| self.expiry_point(store, chosen.origin, damage, at));
+        Tradeoff { chosen: chosen.origin, newer, tipping_point, expiry_point, lost_base }
     }
 
-    /// That of the fastest schedule which could be preferred to the `chosen` copy.
+    /// The tipping point of the first schedule that has no backup left at its oldest. One that has only just not
+    /// expired is taken at any age while the `chosen` copy is out of reach.
+    fn expiry_point(&self, store: Store, chosen: Origin, damage: Damage, at: &Moment) -> Option<(u64, f64)> {
+        if at.schedule_phase != SchedulePhase::Oldest {
+            return None;
+        }
+        let backups = &self.data[&store.service].backups;
+        for (number, source) in store.spec.sources.iter().enumerate() {
+            if chosen != Origin::Source(number)
+                && backups.newest(number, source, damage, at).is_none()
+                && let Some(first) = backups.first_unexpired(number, source, damage)
+            {
+                return Some(first);
+            }
+        }
+        None
+    }
+
+    /// Corrects the tradeoff of a `plan` that replaces a running restore from `given_up`, of which only the rest counts.
+    /// The new restore is expected to end `delay` seconds after that one would have.
+    pub(super) fn weigh_restart(&self, store: Store, plan: &mut Plan, given_up: Origin, delay: f64, at: &Moment) {
+        if let Some(newer) = plan.tradeoff.newer.as_mut().filter(|newer| newer.origin == given_up) {
+            newer.delay = -delay;
+        }
+        if delay > NOTABLE_SECONDS
+            && can_tip(store, plan.copy, at)
+            && let Some(number) = given_up.source()
+            && let Some(damage) = self.data[&store.service].damage_to_undo(plan.shard, at.now)
+        {
+            let earliest = self.earliest_preferred(store, plan.shard, plan.copy, delay, at.now);
+            let backups = &self.data[&store.service].backups;
+            let tipping_point = backups.first_possible(number, &store.spec.sources[number], damage, earliest);
+            plan.tradeoff.tipping_point = tipping_point.or(plan.tradeoff.tipping_point);
+        }
+    }
+
+    /// Keeps each tipping point of a running restore that is the earliest so far. A source can come within reach later,
+    /// and the restore can fall behind a more urgent one.
+    pub(super) fn follow_tipping_points(&mut self, store: Store, run: &mut Run, at: &Moment) {
+        for position in 0..run.plans.len() {
+            let Plan { shard, copy, tradeoff, .. } = run.plans[position];
+            let Some(damage) = self.data[&store.service].damage_to_undo(shard, at.now) else { continue };
+            // To start over, another source must be better than both the rest of this restore and a new one like it.
+            let duration = || {
+                let anew = copy.origin.source().map(|number| self.source_duration(store, shard, number, at));
+                run.expected_left(self, store, at).min(anew.unwrap_or(f64::INFINITY))
+            };
+            let tipping_point = self.tipping_point(store, shard, copy, duration, damage, at);
+            let Some((_, time)) = tipping_point else { continue };
+            if tradeoff.tipping_point.is_none_or(|(_, known)| time < known + NOTABLE_SECONDS) {
+                run.plans[position].tradeoff.tipping_point = tipping_point;
+                // This restore may never end, and so not be noted itself.
+                self.note_tradeoff(store, Tradeoff { tipping_point, ..Tradeoff::without_alternative(copy.origin) }, at);
+            }
+        }
+    }
+
+    /// The tipping point of the fastest schedule that could be preferred to the `chosen` copy, whose restore has this
+    /// `duration`. If that restore can run now, only the sources within reach count.
     fn tipping_point(
         &self,
         store: Store,
         shard: Shard,
         chosen: Candidate,
+        duration: impl FnOnce() -> f64,
         damage: Damage,
         at: &Moment,
     ) -> Option<(u64, f64)> {
-        let is_settled =
-            store.is_named(chosen.origin) || store.can_take_over(chosen.origin) || !chosen.loss.is_finite();
-        let has_other_source = (0..store.spec.sources.len()).any(|number| chosen.origin != Origin::Source(number));
-        if at.schedule_phase != SchedulePhase::Oldest || is_settled || !has_other_source {
+        if !can_tip(store, chosen, at) {
             return None;
         }
         let data = &self.data[&store.service];
-        let point = match chosen.origin {
-            Origin::Node(..) => data.backups.idle.rewind(data.stranded_since(shard).unwrap_or(at.now), chosen.loss),
-            _ => chosen.point,
-        };
-        let duration = self.expected_duration(store, shard, chosen, at);
+        let duration = duration();
+        let servers = self.servers(store, shard);
+        let is_in_reach = |origin| servers.iter().any(|&server| self.can_restore(store, origin, server));
+        let can_run = is_in_reach(chosen.origin);
         let mut fastest = None;
         let mut highest_gain = NOTABLE_SECONDS;
         for (number, source) in store.spec.sources.iter().enumerate() {
-            let gain = duration - self.source_duration(store, shard, number, at);
-            if gain <= highest_gain || !gain.is_finite() || chosen.origin == Origin::Source(number) {
+            let origin = Origin::Source(number);
+            if origin == chosen.origin || (can_run && !is_in_reach(origin)) {
                 continue;
             }
-            let earliest = data.backups.idle.rewind(point, gain - TIPPING_MARGIN_SECONDS);
+            let gain = duration - self.source_duration(store, shard, number, at);
+            if gain <= highest_gain || !gain.is_finite() {
+                continue;
+            }
+            let earliest = self.earliest_preferred(store, shard, chosen, gain, at.now);
             if let Some(first) = data.backups.first_possible(number, source, damage, earliest) {
                 fastest = Some(first);
                 highest_gain = gain;
@@ -192,9 +264,20 @@ impl Storage {
         fastest
     }
 
+    /// The earliest recovery point that is preferred to the `chosen` copy, if its restore ends `gain` seconds sooner.
+    fn earliest_preferred(&self, store: Store, shard: Shard, chosen: Candidate, gain: f64, now: f64) -> f64 {
+        let data = &self.data[&store.service];
+        let point = match chosen.origin {
+            Origin::Node(..) => data.backups.idle.rewind(data.stranded_since(shard).unwrap_or(now), chosen.loss),
+            _ => chosen.point,
+        };
+        data.backups.idle.rewind(point, gain - TIPPING_MARGIN_SECONDS)
+    }
+
     /// Keeps what a choice has passed over. The annual estimate, whose trials have many, needs none of it.
     pub(super) fn note_tradeoff(&mut self, store: Store, tradeoff: Tradeoff, at: &Moment) {
-        let is_notable = tradeoff.newer.is_some() || tradeoff.tipping_point.is_some() || tradeoff.lost_base.is_some();
+        let has_point = tradeoff.tipping_point.or(tradeoff.expiry_point).is_some();
+        let is_notable = tradeoff.newer.is_some() || has_point || tradeoff.lost_base.is_some();
         if !at.has_random_failures && is_notable {
             self.data_mut(store).tradeoffs.push(tradeoff);
         }
@@ -233,18 +316,30 @@ impl Storage {
     }
 }
 
+/// Whether the trial looks for tipping points, and an older backup could be preferred to the `chosen` copy.
+fn can_tip(store: Store, chosen: Candidate, at: &Moment) -> bool {
+    at.schedule_phase == SchedulePhase::Oldest
+        && chosen.loss.is_finite()
+        && !store.is_named(chosen.origin)
+        && !store.can_take_over(chosen.origin)
+        && (0..store.spec.sources.len()).any(|number| chosen.origin != Origin::Source(number))
+}
+
 impl RestoreChoices {
     /// Leaves out what another partition or service has added already.
-    fn add(&mut self, store: Store, Tradeoff { chosen, newer, tipping_point, lost_base }: Tradeoff) {
+    fn add(&mut self, store: Store, Tradeoff { chosen, newer, tipping_point, expiry_point, lost_base }: Tradeoff) {
         if let Some((source, base)) = chosen.source().zip(lost_base)
             && self.lost_bases.iter().all(|known| known.service != store.service)
         {
             self.lost_bases.push(LostBase { service: store.service, source, base });
         }
-        if let Some((key, time)) = tipping_point {
-            let times = self.tipping_points.entry(key).or_default();
-            if times.iter().all(|known| (known - time).abs() >= NOTABLE_SECONDS) {
-                times.push(time);
+        for (point, is_at_expiry) in [(tipping_point, false), (expiry_point, true)] {
+            let Some((key, time)) = point else { continue };
+            let is_base_of_logs = store.spec.sources.iter().any(|source| source.key == key && source.logs.is_some());
+            let adds_backup = is_at_expiry || is_base_of_logs;
+            let is_same = |known: &TippingPoint| known.key == key && (known.time - time).abs() < NOTABLE_SECONDS;
+            if !self.tipping_points.iter().any(is_same) {
+                self.tipping_points.push(TippingPoint { key, time, service: store.service, adds_backup });
             }
         }
         let Some(Newer { origin, saving, delay }) = newer else { return };

@@ -38,7 +38,7 @@ use crate::moment::change::Change;
 use crate::moment::order::{Event, Moment};
 pub(crate) use backups::BackupGap;
 use backups::BackupLog;
-pub use choice::{OlderRestore, RestoreChoices};
+pub use choice::{OlderRestore, RestoreChoices, TippingPoint};
 use corruption::{Corruption, Spared};
 pub(super) use destruction::{erased_array_servers, erases};
 use hadr_core::event::{EventKind, Subject};

@@ -65,12 +65,7 @@ pub(super) struct Plan {
 impl Plan {
     /// A plan that has been compared with no other.
     pub fn new(shard: Shard, copy: Candidate, server: Instance) -> Self {
-        Self {
-            shard,
-            copy,
-            server,
-            tradeoff: Tradeoff { chosen: copy.origin, newer: None, tipping_point: None, lost_base: None },
-        }
+        Self { shard, copy, server, tradeoff: Tradeoff::without_alternative(copy.origin) }
     }
 
     /// Whether it restarts a partition from one of its own replicas, rather than replace its data.
@@ -122,7 +117,7 @@ impl Run {
     }
 
     /// What an operator takes `left` to be, plus the wait for more urgent restores.
-    fn expected_left(&self, storage: &Storage, store: Store, at: &Moment) -> f64 {
+    pub fn expected_left(&self, storage: &Storage, store: Store, at: &Moment) -> f64 {
         let copy = self.slowest().copy;
         let pause = |transfer: &Transfer| storage.expected_pause(store, transfer.load(store, at.now), at);
         let longest_pause = self.transfers.iter().map(pause).fold(0.0, f64::max);
@@ -197,11 +192,15 @@ impl Storage {
         if matches!(self.data[&store.service].restore, Restore::Idle | Restore::Possible) {
             return;
         }
-        self.data_mut(store).restore = match std::mem::take(&mut self.data_mut(store).restore) {
+        let mut restore = match std::mem::take(&mut self.data_mut(store).restore) {
             Restore::Ordered => self.begin_restore(store, at),
             Restore::Running(run) => self.follow_run(store, run, at),
             unchanged => unchanged,
         };
+        if let Restore::Running(run @ Run { progress: Progress::Until(_), .. }) = &mut restore {
+            self.follow_tipping_points(store, run, at);
+        }
+        self.data_mut(store).restore = restore;
     }
 
     fn begin_restore(&self, store: Store, at: &mut Moment) -> Restore {
@@ -331,10 +330,9 @@ impl Storage {
         if is_comparable && (may_save_time || saving > LOSS_TOLERANCE_SECONDS) {
             let delay = other.expected_left(self, store, at) - run.expected_left(self, store, at);
             gains = saving > delay + LOSS_TOLERANCE_SECONDS;
-            // Staying with the newer copy would cost only the rest of its restore.
-            for plan in &mut other.plans {
-                if let Some(newer) = plan.tradeoff.newer.as_mut().filter(|newer| gains && newer.origin == origin) {
-                    newer.delay = -delay;
+            if gains {
+                for plan in &mut other.plans {
+                    self.weigh_restart(store, plan, origin, delay, at);
                 }
             }
         }
@@ -423,10 +421,14 @@ impl Storage {
         let server_for =
             |copy: &Candidate| servers.iter().copied().find(|&server| self.can_restore(store, copy.origin, server));
         let mut copies = self.acceptable(store, shard, at);
-        copies.retain(|copy| server_for(copy).is_some());
-        let &copy = copies.first()?;
+        // Otherwise an operator would wait for a newer copy that is worth it, so one out of reach is passed over too.
+        if self.accepts_any_loss(store, shard) {
+            copies.retain(|copy| server_for(copy).is_some());
+        }
+        let position = copies.iter().position(|copy| server_for(copy).is_some())?;
+        let copy = copies[position];
         let damage = self.data[&store.service].damage_to_undo(shard, at.now);
-        let tradeoff = self.weigh(store, shard, copy, &copies, damage, at);
+        let tradeoff = self.weigh(store, shard, copy, &copies[position..], damage, at);
         Some(Plan { shard, copy, server: server_for(&copy)?, tradeoff })
     }
 

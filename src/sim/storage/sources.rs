@@ -51,10 +51,18 @@ pub(super) struct Candidate {
 pub(super) struct Tradeoff {
     pub chosen: Origin,
     pub newer: Option<Newer>,
-    /// (`Timetable::key`, time). See `RestoreChoices::tipping_points`.
+    /// (`Timetable::key`, time). See `TippingPoint`.
     pub tipping_point: Option<(u64, f64)>,
+    /// The same for a schedule whose oldest backup has expired, and so was no choice at all.
+    pub expiry_point: Option<(u64, f64)>,
     /// The index of a source: see `LostBase`.
     pub lost_base: Option<usize>,
+}
+
+impl Tradeoff {
+    pub fn without_alternative(chosen: Origin) -> Self {
+        Self { chosen, newer: None, tipping_point: None, expiry_point: None, lost_base: None }
+    }
 }
 
 /// See `OlderRestore`.
@@ -160,8 +168,7 @@ impl Storage {
         copies.extend(self.peer_copies(store, at));
         copies.retain(|copy| copy.done.is_finite());
         self.rank(store, shard, &mut copies, at);
-        let accepts_any_loss = self.data[&store.service].is_known_corrupt() || self.needs_own_restore(store, shard);
-        if !accepts_any_loss {
+        if !self.accepts_any_loss(store, shard) {
             let mut least = f64::INFINITY;
             copies.retain(|copy| {
                 least = least.min(copy.loss);
@@ -175,6 +182,11 @@ impl Storage {
             copies.push(store.empty_copy(at));
         }
         copies
+    }
+
+    /// Whether a restore takes the best copy within reach, rather than wait for one that loses less.
+    pub(super) fn accepts_any_loss(&self, store: Store, shard: Shard) -> bool {
+        self.data[&store.service].is_known_corrupt() || self.needs_own_restore(store, shard)
     }
 
     /// Whether a server that the last restore missed is running, and none with data is.

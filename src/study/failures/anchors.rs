@@ -71,9 +71,6 @@ pub(super) fn worst(
     if phase == SchedulePhase::Any {
         return Anchors::new();
     }
-    if let SchedulePhase::Tipping(position) = phase {
-        return at_tipping_points(script, position, deviation, system);
-    }
     let mut damages: Vec<(f64, Damage)> =
         script.iter().filter_map(|&(at, action)| Some((at, Damage::of(action, system)?))).collect();
     damages.dedup();
@@ -102,23 +99,8 @@ pub(super) fn worst(
     anchors
 }
 
-/// The anchors of the oldest backups, but with each that loses to a slower copy only just new enough to be preferred.
-fn at_tipping_points(script: &[(f64, Injection)], position: usize, deviation: Deviation, system: &System) -> Anchors {
-    let mut anchors = worst(script, SchedulePhase::Oldest, deviation, system);
-    let mut trial = Trial::new(system);
-    trial.at.deviation = deviation;
-    trial.at.schedule_phase = SchedulePhase::Oldest;
-    simulate(script, anchors.clone(), &mut trial);
-    for (key, times) in trial.serve.restore_choices(&trial.at, system, &trial.health).tipping_points {
-        if let Some(&time) = times.get(position) {
-            anchors.insert(key, time);
-        }
-    }
-    anchors
-}
-
 /// Returns the seconds of writes that each service loses.
-fn simulate(script: &[(f64, Injection)], anchors: Anchors, trial: &mut Trial) -> Vec<f64> {
+pub(super) fn simulate(script: &[(f64, Injection)], anchors: Anchors, trial: &mut Trial) -> Vec<f64> {
     let system = trial.system;
     let end = script.last().map_or(0.0, |(last, _)| last + YEAR);
     trial.at.backup_anchors = anchors;

@@ -3,6 +3,7 @@
 use super::anchors::{self, Anchors, Damage};
 use super::kinds::{classes, is_permanent};
 use super::script::Action;
+use super::tipping;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::DAY;
 use hadr_core::value::WorkWindow;
@@ -43,8 +44,9 @@ pub(crate) struct Case {
     pub phase: SchedulePhase,
     /// How its name states the `phase`.
     phase_words: String,
-    /// Found when its first trial is prepared. They depend on `script`, `deviation` and `phase`.
-    anchors: OnceLock<Anchors>,
+    /// Found when its first trial is prepared. They depend on `script`, `deviation` and `phase`. For the number,
+    /// see `next_tipping_phase`.
+    anchors: OnceLock<(Anchors, Option<usize>)>,
     /// What `script` is made from.
     actions: Vec<Action>,
     /// The parts of its name before and after the time of the week, which it states only if that is not the usual one.
@@ -127,12 +129,34 @@ impl Case {
     }
 
     fn anchors(&self, system: &System) -> &Anchors {
-        self.anchors.get_or_init(|| anchors::worst(&self.script, self.phase, self.deviation, system))
+        &self.search_anchors(system).0
+    }
+
+    /// At a tipping phase: a further one that is needed, because some service loses more with other anchors.
+    pub fn next_tipping_phase(&self, system: &System) -> Option<SchedulePhase> {
+        self.search_anchors(system).1.map(SchedulePhase::Tipping)
+    }
+
+    fn search_anchors(&self, system: &System) -> &(Anchors, Option<usize>) {
+        self.anchors.get_or_init(|| match self.phase {
+            SchedulePhase::Tipping(number) => tipping::anchors(&self.script, number, self.deviation, system),
+            phase => (anchors::worst(&self.script, phase, self.deviation, system), None),
+        })
+    }
+
+    /// Whether its phase gives some backup without `at` a fixed time.
+    pub fn has_anchors(&self, system: &System) -> bool {
+        !self.anchors(system).is_empty()
     }
 
     /// Whether it destroys or corrupts data, so that backups can matter.
     pub fn damages_data(&self, system: &System) -> bool {
-        self.script.iter().any(|&(_, action)| Damage::of(action, system).is_some())
+        self.first_damage(system).is_some()
+    }
+
+    /// When it first does so, in seconds on the trial's clock.
+    pub fn first_damage(&self, system: &System) -> Option<f64> {
+        self.script.iter().find(|&&(_, action)| Damage::of(action, system).is_some()).map(|&(at, _)| at)
     }
 
     /// The services whose data it corrupts.
@@ -263,7 +287,7 @@ impl Case {
             disruption.lasts = last_repair(&script, system) - self.at;
         }
         let actions = self.actions.iter().map(|action| action.in_trial(chance)).collect();
-        let anchors = OnceLock::from(self.anchors(system).clone());
+        let anchors = OnceLock::from(self.search_anchors(system).clone());
         let phase_words = self.phase_words.clone();
         Self { disruption, script, actions, anchors, name: self.name.clone(), phase_words, ..*self }
     }

@@ -10,3 +10,4 @@ pub(super) mod peaks;
 pub(super) mod schedules;
 pub(super) mod script;
 pub(super) mod singles;
+pub(super) mod tipping;

@@ -1,7 +1,8 @@
 //! Backups and batches. One with `at` is a part of the calendar, and one without is tried at its worst phases.
 
 use super::case::Case;
-use crate::record::Goal;
+use super::tipping;
+use crate::record::{Goal, TrialRecord};
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::failure_name::{
     AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup, read_before_slower_backup,
@@ -22,8 +23,13 @@ pub(super) struct Schedule {
 impl Schedule {
     /// The distinct timings of all backups with `at`, and of the first backups after those that maintenance aborts.
     pub fn all(system: &System) -> Vec<Self> {
+        Self::of(sources(system), system)
+    }
+
+    /// `all` with only some of the sources.
+    fn of<'s>(sources: impl Iterator<Item = &'s SourceSpec>, system: &System) -> Vec<Self> {
         let mut all = Vec::new();
-        for source in sources(system) {
+        for source in sources {
             if let Holds::Backups { every, at: Some(first), lasts, .. } = source.holds
                 && !all.contains(&Self { first, every, lasts })
             {
@@ -81,6 +87,17 @@ pub(crate) fn untimed_intervals(system: &System) -> Vec<f64> {
 /// The phases at which the backups without `at` are oldest, or one of them is new.
 pub(crate) fn extreme_phases(system: &System) -> BTreeSet<SchedulePhase> {
     untimed_backups(system).flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)]).collect_tree()
+}
+
+/// The tipping phases at which a backup can lose more than in this `record` of a case.
+pub(crate) fn tipping_phases(case: &Case, record: &TrialRecord, system: &System) -> Vec<SchedulePhase> {
+    if case.phase != SchedulePhase::Oldest {
+        return Vec::from_iter(case.next_tipping_phase(system));
+    }
+    // At its anchor, a backup can be preferred although it is not at its oldest. The trial then has no tipping point.
+    let may_hide_one = case.has_anchors(system) && has_choice_of_sources(system);
+    let count = tipping::count_positions(&record.restores.tipping_points).max(usize::from(may_hide_one));
+    (0..count).map(SchedulePhase::Tipping).collect()
 }
 
 /// Whether some service has several sources, counting those of its storage and the data on other servers.

@@ -344,11 +344,7 @@ pub(super) fn at_start(usual: &Case, start: Start, is_moved: bool, system: &Syst
 /// one can take longest: it may be of a slower kind, or not be complete yet. Where a slower copy is preferred to the oldest
 /// backup, a newer backup of that schedule loses most.
 fn worst_phases(case: &Case, record: &TrialRecord, trial: &Trial) -> Vec<SchedulePhase> {
-    let mut phases = Vec::new();
-    if case.phase == SchedulePhase::Oldest {
-        let count = record.restores.tipping_points.values().map(Vec::len).max().unwrap_or(0);
-        phases.extend((0..count).map(SchedulePhase::Tipping));
-    }
+    let mut phases = schedules::tipping_phases(case, record, trial.system);
     if case.phase != SchedulePhase::Any {
         return phases;
     }

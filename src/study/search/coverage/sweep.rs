@@ -7,12 +7,13 @@ use crate::execution::reference::{KEPT_CASES, Slot};
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
+use crate::failures::tipping::TOLERANCE_SECONDS;
 use crate::structure::independence::Influence;
 use crate::trial::checks::Checks;
 use crate::trial::failure_study::FailureStudy;
 use hadr_sim::engine::Chance;
 use hadr_sim::system::System;
-use hadr_sim::{Deviation, Trial};
+use hadr_sim::{Deviation, SchedulePhase, Trial};
 
 pub(super) struct Sweep {
     with_operators: Calendar,
@@ -104,6 +105,9 @@ impl Sweep {
         add_worst(0..goals.len(), starts, &mut chosen);
         let mut timed_for_attempts = Vec::new();
         for (objective, goal) in goals.iter().enumerate() {
+            if goal.limits_data_loss() {
+                add_tied_tipping_point(objective, starts, &mut chosen);
+            }
             if self.is_sampled
                 && goal.may_cover(&starts.case.disruption)
                 && let Some(test) = goal.test()
@@ -165,6 +169,19 @@ fn add_worst(figures: std::ops::Range<usize>, starts: &mut Starts, chosen: &mut 
         {
             chosen.push(start);
         }
+    }
+}
+
+/// Adds a tipping point that mean times happen to meet. Random trials of the usual phase draw other ages, and lose less.
+fn add_tied_tipping_point(objective: usize, starts: &mut Starts, chosen: &mut Vec<Start>) {
+    let mut values = starts.values(Deviation::default(), objective);
+    let Some(worst) = worst_start(&values).filter(|worst| worst.start.phase == SchedulePhase::Any) else { return };
+    values.retain(|tried| matches!(tried.start.phase, SchedulePhase::Tipping(_)));
+    if let Some(tipping) = worst_start(&values)
+        && tipping.value > worst.value - TOLERANCE_SECONDS
+        && !chosen.contains(&tipping.start)
+    {
+        chosen.push(tipping.start);
     }
 }
 
