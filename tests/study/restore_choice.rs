@@ -376,6 +376,49 @@ objectives: {kept: {rpo: 1 min, of: db, after: it}}
     assert_near!(hours(&report(text, &[]), "kept"), 0.0, TOLERANCE_HOURS);
 }
 
+/// The loss that a reason promises with `restore.from` is the RPO's figure once that key is stated.
+#[test]
+fn a_reason_promises_the_loss_that_the_named_source_gives() {
+    let text = "
+hadr: 1
+places: {main: {failures: {}}, vault: {failures: {}}}
+links: {wan: {between: [main, vault], bandwidth: 100 Mbit/s, failures: {}}}
+services:
+  db:
+    in: main
+    failures: {}
+    data: {size: 1800 GB, throughput: 500 MB/s}
+    backups:
+      disk: {every: 1 day, at: '20:00', duration: 1 h, in: main}
+      cloud: {every: 6 h, duration: 1 h, in: vault}
+    restore: {noticed_after: 2 h}
+    corruptions: {mistake: {mtbf: 10 years}}
+users: {staff: {count: 10, enter: db}}
+incidents:
+  attack: {at: 'Tue 01:00', corrupt: db}
+  gap: [{at: 'Mon 03:00', outage: vault, for: 8 h}, {at: 'Mon 19:00', corrupt: db}]
+objectives: {kept: {rpo: 1 min, of: db, after: attack}}
+";
+    let (at_22, any_time) = ("services.db.backups.cloud.at=22:00", "objectives.kept.after=data");
+    // The second term is the time until the corruption is noticed.
+    for (mut settings, loss) in [
+        // Both times are stated, so the cloud is 3 h old.
+        (vec![at_22], 3.0 + 2.0),
+        // A backup that is running when the data is corrupted is complete before anyone notices.
+        (vec![any_time], 6.0 + 2.0),
+        (vec![any_time, at_22], 6.0 + 2.0),
+        // One that has run for 30 min is not.
+        (vec![any_time, at_22, "services.db.restore.noticed_after=30 min"], 6.5 + 0.5),
+        // One run falls into the outage, and the next is due just after the corruption.
+        (vec!["objectives.kept.after=gap", "services.db.backups.cloud.every=10 h"], 2.0 * 10.0 + 2.0),
+    ] {
+        let unnamed = view::json(&report(text, &settings));
+        settings.push("services.db.restore.from=cloud");
+        assert_near!(hours(&report(text, &settings), "kept"), loss, TOLERANCE_HOURS);
+        assert_says(&unnamed, &[&format!("`restore.from: cloud` it loses up to {loss} h")]);
+    }
+}
+
 /// The cloud is 1 h old and takes 20 h, of which 12 h are left when the disk returns. That takes 1 h, so it is preferred
 /// until it is 1 + 12 - 1 = 12 h old.
 #[test]
@@ -464,6 +507,63 @@ objectives: {kept: {rpo: 11 h, of: db, after: it}}
     let no_cloud = text.must_replace("OTHER_EVENTS", "{at: Tue 03:30, outage: far, for: 30 h}");
     let late = ["services.db.restore.noticed_after=1 h", "services.db.backups.disk.keep=1 day"];
     assert_near!(hours(&report(&no_cloud, &late), "kept"), 24.0, TOLERANCE_HOURS);
+}
+
+/// `db` takes 8 h from the cloud, or 12 h beside `files`, and 1 h from the disk. The operator needs 15 min.
+const WAREHOUSE: &str = "
+hadr: 1
+places: [main, far]
+links: {wan: {between: [main, far], bandwidth: 100 Mbit/s}}
+people: {on-call: {count: 2, notice: 5 min, decide: 10 min}}
+services:
+  db:
+    in: main
+    capacity_each: 30 jobs/s
+    data: {size: 360 GB, throughput: 100 MB/s}
+    backups: {disk: {every: 1 day, at: '02:00', duration: 0 s, in: main}, cloud: {every: 4 h, duration: 0 s, in: far}}
+    restore: {duration: 0 s, noticed_after: 0 s}
+  files:
+    in: main
+    data: {size: 180 GB, throughput: 100 MB/s}
+    backups: {cloud: {every: 4 h, duration: 0 s, in: far}}
+    restore: {duration: 0 s, noticed_after: 0 s}
+users: {feed: {rate: 10 jobs/s, enter: db, backlog: {limit: 225000 jobs}}}
+incidents:
+  one: {at: Tue 10:00, corrupt: db}
+  both: {at: Tue 10:00, corrupt: [db, files]}
+  offline: [{at: Tue 08:00, destroy: db, for: 10 min}, {at: Tue 08:00, cut: wan, for: 5 h}]
+objectives: {back: {rto: 10 h, of: db, after: one}}
+";
+
+fn first_reason(report: &Report) -> String {
+    view::TextStyle::new(false).with_width(400).explained(report, &report.objectives[0])
+}
+
+/// A quarter of the random trials take the cloud, so the verdict has its 8 h already.
+#[test]
+fn a_pass_that_includes_the_slow_source_has_no_note_about_it() {
+    let sampled = run_failures(read(WAREHOUSE, &[]).designs.remove(0), &Asked::default());
+    assert_near!(hours(&sampled, "back"), 8.25, TOLERANCE_HOURS);
+    assert!(!view::json(&sampled).contains("older_backup"), "{:?}", sampled.objectives[0].note);
+}
+
+/// The disk is 6 h old, so the cloud would not be worth its 7 h more even within reach.
+#[test]
+fn a_source_that_is_too_slow_is_not_blamed_for_being_out_of_reach() {
+    let reason = first_reason(&report(WAREHOUSE, &["objectives.back={rto: null, rpo: 5 h, after: offline}"]));
+    assert_says(&reason, &["to save 7 h", "`restore.from: cloud` it loses up to 4 h"]);
+    assert!(!reason.contains("out of reach"), "{reason}");
+}
+
+/// The backlog is full 6 h into the copy. `db` then gets 22.5 GB/h for 2 h, and twice that once `files` is done.
+#[test]
+fn a_reason_has_the_amount_that_is_copied_during_the_outage() {
+    let settings = ["services.db.restore.from=cloud", "objectives.back={rto: 1 h, of: feed, after: both}"];
+    assert_says(&first_reason(&report(WAREHOUSE, &settings)), &["225 of the 360 GB of db", "83.3 Mbit/s"]);
+    // With disks that take 36 GB/h, the link is no limit after 8 h, when 180 GB are left. The backlog is full after 9 h.
+    let slow_disks = ["services.db.data.throughput=10 MB/s", "users.feed.backlog.limit=333000 jobs"];
+    let reason = first_reason(&report(WAREHOUSE, &[&settings[..], &slow_disks].concat()));
+    assert_says(&reason, &["144 of the 360 GB of db at 10 MB/s"]);
 }
 
 /// The disk of `san` is preferred to its cloud until it is 20 h old. `db` then takes its own backup only if that is newer

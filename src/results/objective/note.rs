@@ -512,7 +512,7 @@ impl Note {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
             Self::OlderBackup { subject, source, newer, delay } => format!(
-                "only if {subject} is restored from {source}, even when {newer} is newer: that takes {} longer",
+                "only if {subject} is restored from {source}, even when {newer} is newer: restoring the newer one takes {} longer",
                 time(*delay)
             ),
             Self::DisksComeBack(destruction) => format!("not covered: {}", destruction.text()),

@@ -125,6 +125,24 @@ pub(crate) fn with_each_backup_new(case: &Case, system: &System) -> Vec<Case> {
     cases
 }
 
+/// A case at the times at which a source with `at` is oldest. Empty if it can have no other time. A corruption is
+/// `undetected` for so many seconds.
+pub(crate) fn before_next_backup(source: &SourceSpec, case: &Case, undetected: f64, system: &System) -> Vec<Case> {
+    let mut cases = Vec::new();
+    if case.is_movable()
+        && case.window(system).is_none()
+        && let Some(damaged_at) = case.first_damage(system)
+    {
+        for schedule in Schedule::of(std::iter::once(source), system) {
+            // A running backup is aborted only once the damage is known.
+            let lasts = (schedule.lasts - undetected).max(0.0);
+            let worst_time = Schedule { lasts, ..schedule }.last_second_after(damaged_at);
+            cases.push(case.shifted(case.at + worst_time - damaged_at));
+        }
+    }
+    cases
+}
+
 pub(crate) fn has_batches(system: &System) -> bool {
     system.groups.iter().any(|group| matches!(group.replication, Some(Replication::Batches { .. })))
 }

@@ -21,15 +21,16 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
         }
         let mut trial = Trial::new(system);
         let mut restores: Vec<OlderRestore> = Vec::new();
-        for variation in schedules::with_each_backup_new(case, system) {
-            let record = study.mean_times(&mut trial, &variation);
+        let variations = schedules::with_each_backup_new(case, system);
+        let records: Vec<TrialRecord> = variations.iter().map(|varied| study.mean_times(&mut trial, varied)).collect();
+        for (variation, record) in variations.iter().zip(&records) {
             if record.restores.older.is_empty() {
                 continue;
             }
-            add_notes(study, &variation, &record, outcome, report);
-            for older in record.restores.older {
+            add_notes(study, variation, record, &records, outcome, report);
+            for older in &record.restores.older {
                 if restores.iter().all(|known| known.service != older.service) {
-                    restores.push(older);
+                    restores.push(older.clone());
                 }
             }
         }
@@ -38,8 +39,16 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
 }
 
 /// Adds a note to each RTO that is met, but would not be if this trial restored the newest copies. Of several
-/// failures, the one whose recovery they would delay most has the note.
-fn add_notes(study: &FailureStudy, case: &Case, record: &TrialRecord, outcome: &Outcome, report: &mut ReportBuilder) {
+/// failures, the one whose recovery they would delay most has the note. `at_all_ages` are the trials of the
+/// same failure with each backup new.
+fn add_notes(
+    study: &FailureStudy,
+    case: &Case,
+    record: &TrialRecord,
+    at_all_ages: &[TrialRecord],
+    outcome: &Outcome,
+    report: &mut ReportBuilder,
+) {
     let system = study.context.system;
     let mut with_newest = None;
     for (number, goal) in study.context.goals.iter().enumerate() {
@@ -55,9 +64,11 @@ fn add_notes(study: &FailureStudy, case: &Case, record: &TrialRecord, outcome: &
             study.mean_times(&mut trial, case)
         });
         let recovery = goal.measure(with_newest, system);
-        // The verdict judges a quantile, which exceeds the figure with mean times by this much.
+        // The verdict judges a quantile, which exceeds mean times by this much. Random trials also draw the ages of the
+        // backups, and so at times take the slow source, whose delay must not count twice.
         let judged = goal.judge_failure(outcome, Key::objective(number as u32));
-        let spread = judged.map_or(0.0, |judged| (judged.value - judged.mean_times).max(0.0));
+        let slowest = at_all_ages.iter().map(|other| goal.measure(other, system)).fold(0.0, f64::max);
+        let spread = judged.map_or(0.0, |judged| (judged.value - slowest).max(0.0));
         let delay = recovery - goal.measure(record, system);
         let is_noted =
             notes.iter().any(|note| matches!(note, Note::OlderBackup { delay: noted, .. } if *noted >= delay));

@@ -2,6 +2,7 @@
 
 use super::deciding::DecidingTrial;
 use super::failovers::{Failovers, Loss, ROUNDING_SECONDS, total};
+use super::newer_source;
 use super::recovery::setting;
 use crate::record::TrialRecord;
 use crate::record::critical_path::Setting;
@@ -13,7 +14,7 @@ use hadr_results::figure::amount::{data_rate, time};
 use hadr_results::objective::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
 use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Component, Link, Service, System, Who};
-use hadr_sim::{DataHistory, LinkUse, NormalOperation, OlderRestore, PeerBackup, RecoveryPoint, Trial};
+use hadr_sim::{DataHistory, LinkUse, OlderRestore, PeerBackup, RecoveryPoint, Trial};
 use std::collections::BTreeSet;
 
 /// Two sums of the same writes can differ by the rounding of event times.
@@ -49,7 +50,9 @@ pub(super) fn breakdown(
     {
         // A summary names two causes. This one ends with a sentence of its own, so it is the second.
         let position = sum.factors.iter().position(|factor| !factor.is_remark).map_or(0, |first| first + 1);
-        sum.factors.insert(position, ended.older_source(older, lost, limit));
+        let undetected = ended.time_undetected(older.service).unwrap_or(0.0);
+        let with_newer = newer_source::worst_loss(study, deciding, older, service, undetected);
+        sum.factors.insert(position, ended.older_source(older, lost, with_newer, limit));
     }
     sum.factors.shared_sort_by_key(|factor| factor.is_remark);
     Some(sum)
@@ -129,40 +132,23 @@ impl EndedTrial<'_> {
     }
 
     /// Says that a restore has left newer data unused, and whether the objective is missed only for that.
-    fn older_source(&self, older: &OlderRestore, lost: f64, limit: f64) -> Factor {
+    /// `with_newer` is the result of `newer_source::worst_loss`.
+    fn older_source(&self, older: &OlderRestore, lost: f64, with_newer: Option<f64>, limit: f64) -> Factor {
         let OlderRestore { service, source, newer, .. } = older;
         let why = if older.is_named { "as stated".to_owned() } else { format!("to save {}", time(older.delay)) };
         let mut text = format!("{} is restored from {source} {why}", self.name(*service));
         let entry = older.newer_source.map(|number| self.sources(*service).swap_remove(number).0);
         let name = entry.as_deref().and_then(|entry| entry.split_once('.'));
-        let Some(((_, name), worst)) = name.zip(self.worst_loss_with_newer(older, lost)) else {
+        let Some(((_, name), worst)) = name.zip(with_newer) else {
             text += &format!(": in this trial, {newer} would lose {}", time((lost - older.saving).max(0.0)));
             return Factor::new(FactorKind::Backup, text, None);
         };
-        text += &format!(". With `restore.from: {name}` it loses up to {}", time(worst));
+        text += &format!(". With `restore.from: {name}` it loses up to {} in this failure", time(worst));
         if worst <= limit + TOLERANCE_SECONDS && limit < lost {
-            text += ", which meets the RPO in this failure";
+            text += ", which meets the RPO";
         }
         let factor = self.factor(FactorKind::Backup, text, *service, "restore.from");
         if worst < lost - TOLERANCE_SECONDS { factor } else { factor.into_remark() }
-    }
-
-    /// What the failure would lose with the newer source at its worst age, at which an RPO would judge it. None if its
-    /// schedule does not tell that age, because runs can be aborted or the last clean one can expire.
-    fn worst_loss_with_newer(&self, older: &OlderRestore, lost: f64) -> Option<f64> {
-        let in_this_trial = (lost - older.saving).max(0.0);
-        let (_, holds) = self.sources(older.service).swap_remove(older.newer_source?);
-        let Holds::Backups { every, lasts, keep, .. } = holds else { return Some(in_this_trial) };
-        let usual = NormalOperation::of(self.trial.system);
-        let may_be_aborted = usual.has_uncertain_rounds() || !usual.oldest_backups().is_empty();
-        let may_expire = keep < self.time_undetected(older.service).unwrap_or(0.0) + every + lasts;
-        if may_be_aborted || may_expire {
-            return None;
-        }
-        let history = self.history(older.service);
-        let used = history.restored.iter().chain(&history.pending).find(|point| point.name == older.source)?;
-        let oldest = self.oldest_log(older.service, older.newer_source?).unwrap_or(every + lasts);
-        Some(in_this_trial.max(lost - used.before_damage + oldest))
     }
 
     /// How long before the damage the logs of a source can end, if none is missed. None if it has no logs.

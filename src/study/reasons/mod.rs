@@ -5,6 +5,7 @@ mod consumer;
 mod data_loss;
 mod deciding;
 mod failovers;
+mod newer_source;
 mod partitions;
 mod pauses;
 mod recovery;

@@ -154,11 +154,11 @@ impl<'a> Walk<'a> {
                 reversed.push(Step::new(period.start..time, Label::NextEvent));
                 break;
             };
-            let mut steps = self.steps_of(timer, time);
+            let mut steps = self.steps_of(timer, period.start..time);
             if let Some(last) = steps.last_mut() {
                 self.explain_busy_team(last, period.start..time);
                 if self.has_details {
-                    last.ties = self.ties(timer, &causes[1..], time);
+                    last.ties = self.ties(timer, &causes[1..], period.start..time);
                 }
                 last.needed_by = effect.dependent(last.label, rank);
             }
@@ -191,12 +191,12 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// The last step of each other direct cause that expires at the same time.
-    fn ties(self, cause: &LoggedTimer, other_causes: &[(Rank, &LoggedTimer)], time: f64) -> Vec<Step> {
+    /// The last step of each other direct cause that expires at the end of a period.
+    fn ties(self, cause: &LoggedTimer, other_causes: &[(Rank, &LoggedTimer)], period: Range<f64>) -> Vec<Step> {
         let mut ties = Vec::new();
         for (rank, timer) in other_causes {
-            if rank.relation == Relation::Direct && timer.due == time && !self.frees_person_for(cause, timer) {
-                ties.extend(self.steps_of(timer, time).pop());
+            if rank.relation == Relation::Direct && timer.due == period.end && !self.frees_person_for(cause, timer) {
+                ties.extend(self.steps_of(timer, period.clone()).pop());
             }
         }
         ties
@@ -304,8 +304,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// The parts of a timer that take time before `end`.
-    fn steps_of(self, timer: &LoggedTimer, end: f64) -> Vec<Step> {
+    /// The parts of a timer that take time before the end of a period.
+    fn steps_of(self, timer: &LoggedTimer, period: Range<f64>) -> Vec<Step> {
         let mut from = timer.start;
         let label = timer.label();
         // Work whose rate changes gets a new timer each time.
@@ -316,16 +316,30 @@ impl<'a> Walk<'a> {
         }
         let mut steps = Vec::new();
         for &(to, label) in &timer.parts {
-            let to = to.min(end);
+            let to = to.min(period.end);
             if to > from + CLOCK_ROUNDING_SECONDS {
                 // The pauses of a transfer are listed before it, but have occurred at any time since the timer's start.
                 let is_transfer = matches!(label, Label::Service(_, ServiceWait::Transfer { .. }));
                 let since = if is_transfer { timer.start } else { from };
-                steps.push(Step { full_link: self.full_link(label, since..to), ..Step::new(from..to, label) });
+                let step = Step { full_link: self.full_link(label, since..to), ..Step::new(from..to, label) };
+                let is_cut = is_transfer && from < period.start && period.start < to;
+                steps.push(if is_cut { self.transfer_since(period.start, step) } else { step });
                 from = to;
             }
         }
         steps
+    }
+
+    /// A transfer of which only the part since a time is on the path, and so has the rate of that part.
+    fn transfer_since(self, time: f64, whole: Step) -> Step {
+        let full_link = self.full_link(whole.label, time..whole.to);
+        match whole.label {
+            // Its link has held it back only before that.
+            Label::Service(service, _) if full_link.is_none() && whole.full_link.is_some() => {
+                Step { label: Label::Service(service, ServiceWait::Copy { is_rebuild: false }), full_link, ..whole }
+            }
+            _ => Step { full_link, ..whole },
+        }
     }
 
     /// The link that has held back the data of a wait. A catch-up has a pace of its own, unless its link is mostly full.

@@ -1,0 +1,51 @@
+//! What a failure would lose if `restore.from` named the newer source that its restore has left unused.
+
+use super::deciding::DecidingTrial;
+use crate::execution::context::Context;
+use crate::failures::schedules;
+use crate::record::TrialRecord;
+use crate::trial::failure_study::FailureStudy;
+use hadr_sim::system::Service;
+use hadr_sim::system::shortcuts::Shortcuts;
+use hadr_sim::{OlderRestore, SchedulePhase, Trial};
+
+/// The seconds of writes that `subject` loses with that source at its worst age, at which an RPO would judge it. In the
+/// `deciding` trial, a corruption is `undetected` for so many seconds. None if the key cannot name the source, or if all
+/// data would be lost.
+pub(super) fn worst_loss(
+    study: &FailureStudy,
+    deciding: &DecidingTrial,
+    older: &OlderRestore,
+    subject: Service,
+    undetected: f64,
+) -> Option<f64> {
+    let number = older.newer_source?;
+    let mut system = Shortcuts::of(study.context.system).compile(study.scenario);
+    system.restores.get_mut(&older.service)?.from = Some(number);
+    let source = &system.service(older.service).data.as_ref()?.sources[number];
+    let oldest = deciding.case.with_phase(SchedulePhase::Oldest, String::new());
+    let simulate = |context: &Context| {
+        let changed = FailureStudy { context, unlimited: None, baseline: None, ..*study };
+        let trial = &mut Trial::new(context.system);
+        let lost = |record: &TrialRecord| record.data[subject as usize].1;
+        let at_own_time = lost(&changed.mean_times(trial, &oldest));
+        let mut worst = at_own_time;
+        let mut cases = schedules::before_next_backup(source, &oldest, undetected, context.system);
+        cases.push(oldest.clone());
+        while let Some(case) = cases.pop() {
+            let record = changed.mean_times(trial, &case);
+            worst = worst.max(lost(&record));
+            // Its storage still has a choice, and so has the service while the named source is out of reach.
+            let phases = schedules::tipping_phases(&case, &record, context.system);
+            cases.extend(phases.into_iter().map(|phase| case.with_phase(phase, String::new())));
+        }
+        // Another time draws other random numbers. So what the deciding trial adds to mean times, such as a late
+        // detection, is measured at its own time.
+        match deciding.number {
+            Some(number) => worst + lost(&changed.replay(&oldest, number)) - at_own_time,
+            None => worst,
+        }
+    };
+    let worst = study.context.aside(|context| Some(context.with_part(&system, &[], simulate)))?;
+    worst.is_finite().then_some(worst)
+}
