@@ -212,8 +212,8 @@ impl Storage {
             let Some(damage) = self.data[&store.service].damage_to_undo(shard, at.now) else { continue };
             // To start over, another source must be better than both the rest of this restore and a new one like it.
             let duration = || {
-                let anew = copy.origin.source().map(|number| self.source_duration(store, shard, number, at));
-                run.expected_left(self, store, at).min(anew.unwrap_or(f64::INFINITY))
+                let full_duration = copy.origin.source().map(|number| self.source_duration(store, shard, number, at));
+                run.expected_left(self, store, at).min(full_duration.unwrap_or(f64::INFINITY))
             };
             let tipping_point = self.tipping_point(store, shard, copy, duration, damage, at);
             let Some((_, time)) = tipping_point else { continue };

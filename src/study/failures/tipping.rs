@@ -16,7 +16,7 @@ pub(crate) const TOLERANCE_SECONDS: f64 = 0.1;
 /// The search for the services on one storage, or for a service without any. Only these can restore the same backups.
 #[derive(Default)]
 struct Search {
-    /// Those whose tipping points are tried.
+    /// The services whose choice of a source this search varies.
     choosing: BTreeSet<Service>,
     /// The anchors that replace those of the oldest backups, in the order in which they are simulated.
     candidates: Vec<Anchors>,

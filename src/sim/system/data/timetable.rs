@@ -27,11 +27,6 @@ impl Timetable {
         Some(Self { key: source.key, every, at, lasts, keep })
     }
 
-    /// The one that data loss follows.
-    pub fn of_recovery_points(source: &SourceSpec) -> Option<Self> {
-        source.logs.or(Self::of_base(source))
-    }
-
     pub fn all(source: &SourceSpec) -> impl Iterator<Item = Self> + use<> {
         Self::of_base(source).into_iter().chain(source.logs)
     }
