@@ -613,3 +613,62 @@ objectives: {san: {rpo: 1 h, of: san, after: it}, db: {rpo: 1 h, of: db, after: 
     assert_near!(hours(&report, "san"), 43.0, TOLERANCE_HOURS);
     assert_near!(hours(&report, "db"), 9.0, TOLERANCE_HOURS);
 }
+
+/// From the cloud, `db` takes 3 h, or 13 h behind `erp`. From the disk it takes 9 min.
+const SHARED_LINK: &str = "
+hadr: 1
+places: [main, far]
+links: {wan: {between: [main, far], bandwidth: 200 Mbit/s}}
+people: {on-call: {count: 2, notice: 0 s, decide: 0 s}}
+services:
+  db:
+    in: main
+    tier: 2
+    data: {size: 270 GB, throughput: 500 MB/s}
+    backups: {disk: {every: 1 day, duration: 0 s, in: main}, cloud: {every: 4 h, duration: 0 s, in: far}}
+    restore: {duration: 0 s, noticed_after: 0 s}
+  erp:
+    in: main
+    tier: 1
+    data: {size: 900 GB, throughput: 500 MB/s}
+    backups: {disk: {every: 1 day, duration: 0 s, in: main}, cloud: {every: 1 day, duration: 0 s, in: far}}
+    restore: {duration: 0 s, noticed_after: 0 s}
+users: {staff: {count: 10, enter: db}}
+incidents: {it: {at: Tue 04:00, corrupt: [db, erp]}}
+objectives: {kept: {rpo: 12 h, of: db, after: it}}
+";
+
+/// `erp` takes its cloud only if that is new, and so never with the oldest backups.
+#[test]
+fn a_new_backup_of_another_service_can_be_the_worst() {
+    assert_near!(hours(&report(SHARED_LINK, &[]), "kept"), 4.0 + 13.0 - 0.15, TOLERANCE_HOURS);
+    let stated = report(SHARED_LINK, &["services.db.backups.disk.at=14:00"]);
+    assert_near!(hours(&stated, "kept"), 14.0, TOLERANCE_HOURS);
+}
+
+/// The cloud of `erp` is preferred to its disk, which is 19 h old, until it is 9.5 h old. `db` keeps its volume until
+/// that is 9 min older than its own disk.
+#[test]
+fn a_volume_can_come_from_a_source_that_the_storage_leaves_at_its_oldest() {
+    let settings = [
+        "services.db.stored_on=erp",
+        "services.db.backups.disk.every=4 h",
+        "services.erp.backups.disk.at=09:00",
+        "incidents.it.corrupt=erp",
+    ];
+    assert_near!(hours(&report(SHARED_LINK, &settings), "kept"), 4.0 + 0.15, TOLERANCE_HOURS);
+}
+
+#[test]
+fn an_rpo_that_depends_on_other_restores_says_so() {
+    let note = |settings: &[&str]| {
+        let report = report(SHARED_LINK, &[&["objectives.kept.rpo=20 h"], settings].concat());
+        assert_eq!(report.objectives[0].verdict, Held::Met);
+        view::json(&report).contains("ages_partly_searched").then(|| report.objectives[0].note.clone().unwrap())
+    };
+    assert_says(&note(&[]).expect("a note"), &["other restores may make db take an older backup", "`restore.from`"]);
+    assert_eq!(note(&["services.db.restore.from=cloud"]), None);
+    assert_eq!(note(&["incidents.it.corrupt=db"]), None);
+    // Even the oldest disk meets this one.
+    assert_eq!(note(&["objectives.kept.rpo=2 days"]), None);
+}

@@ -241,6 +241,12 @@ pub enum Note {
     DrainNotCounted {
         subject: String,
     },
+    /// An RPO is met, but the source of the service `subject` depends on the other restores after the failure `when`.
+    /// Not all combinations of the ages of their backups are tried, and one could make it take an older backup.
+    AgesPartlySearched {
+        subject: String,
+        when: String,
+    },
     /// An RTO is met, but these service-wide outages, which count only in the annual estimate, can stop its subject.
     OutagesNotCovered {
         outages: Vec<String>,
@@ -511,6 +517,9 @@ impl Note {
             Self::DrainNotCounted { subject } => {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
+            Self::AgesPartlySearched { subject, when } => format!(
+                "other restores may make {subject} take an older backup than any that was tried ({when}); state its `restore.from`"
+            ),
             Self::OlderBackup { subject, source, newer, delay } => format!(
                 "only if {subject} is restored from {source}, even when {newer} is newer: restoring the newer one takes {} longer",
                 time(*delay)

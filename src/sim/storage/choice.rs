@@ -12,6 +12,7 @@ use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Newer, Origin, Tradeoff}
 use super::{Shard, Storage, Store, World};
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
+use crate::system::data::Timetable;
 use crate::system::{Service, Who};
 use hadr_core::ordering::SharedSort;
 
@@ -165,7 +166,36 @@ impl Storage {
             damage.and_then(|damage| self.tipping_point(store, shard, chosen, || duration(chosen), damage, at));
         let lost_base = damage.and_then(|damage| self.lost_base(store, chosen.origin, damage, at));
         let expiry_point = damage.and_then(|damage| self.expiry_point(store, chosen.origin, damage, at));
-        Tradeoff { chosen: chosen.origin, newer, tipping_point, expiry_point, lost_base }
+        let storage_point = damage.and_then(|damage| self.storage_point(store, shard, chosen, others, damage, at));
+        Tradeoff { chosen: chosen.origin, newer, tipping_point, expiry_point, storage_point, lost_base }
+    }
+
+    /// The oldest age at which a storage would still take the `chosen` backup, if that has an anchor. A service on it can
+    /// be left with its volume at any age, for example if its own backups are out of reach by then.
+    fn storage_point(
+        &self,
+        store: Store,
+        shard: Shard,
+        chosen: Candidate,
+        others: &[Candidate],
+        damage: Damage,
+        at: &Moment,
+    ) -> Option<(u64, f64)> {
+        let number = chosen.origin.source()?;
+        let source = &store.spec.sources[number];
+        let has_anchor = Timetable::all(source).any(|timetable| at.backup_anchors.contains_key(&timetable.key));
+        if !has_anchor || !can_tip(store, chosen, at) || store.system.stored_above(store.service).next().is_none() {
+            return None;
+        }
+        let cost = |copy: Candidate| copy.loss + self.expected_duration(store, shard, copy, at);
+        let next_best = others.iter().filter(|other| other.origin != chosen.origin).map(|&other| cost(other));
+        let lead = next_best.reduce(f64::min)? - cost(chosen);
+        if !lead.is_finite() || lead <= NOTABLE_SECONDS {
+            return None;
+        }
+        let earliest = self.earliest_preferred(store, shard, chosen, lead, at.now);
+        let first = self.data[&store.service].backups.first_possible(number, source, damage, earliest);
+        first.filter(|&(_, time)| time < chosen.point - NOTABLE_SECONDS)
     }
 
     /// The tipping point of the first schedule that has no backup left at its oldest. One that has only just not
@@ -276,7 +306,7 @@ impl Storage {
 
     /// Keeps what a choice has passed over. The annual estimate, whose trials have many, needs none of it.
     pub(super) fn note_tradeoff(&mut self, store: Store, tradeoff: Tradeoff, at: &Moment) {
-        let has_point = tradeoff.tipping_point.or(tradeoff.expiry_point).is_some();
+        let has_point = tradeoff.tipping_point.or(tradeoff.expiry_point).or(tradeoff.storage_point).is_some();
         let is_notable = tradeoff.newer.is_some() || has_point || tradeoff.lost_base.is_some();
         if !at.has_random_failures && is_notable {
             self.data_mut(store).tradeoffs.push(tradeoff);
@@ -327,13 +357,14 @@ fn can_tip(store: Store, chosen: Candidate, at: &Moment) -> bool {
 
 impl RestoreChoices {
     /// Leaves out what another partition or service has added already.
-    fn add(&mut self, store: Store, Tradeoff { chosen, newer, tipping_point, expiry_point, lost_base }: Tradeoff) {
+    fn add(&mut self, store: Store, tradeoff: Tradeoff) {
+        let Tradeoff { chosen, newer, tipping_point, expiry_point, storage_point, lost_base } = tradeoff;
         if let Some((source, base)) = chosen.source().zip(lost_base)
             && self.lost_bases.iter().all(|known| known.service != store.service)
         {
             self.lost_bases.push(LostBase { service: store.service, source, base });
         }
-        for (point, is_at_expiry) in [(tipping_point, false), (expiry_point, true)] {
+        for (point, is_at_expiry) in [(tipping_point, false), (expiry_point, true), (storage_point, false)] {
             let Some((key, time)) = point else { continue };
             let is_base_of_logs = store.spec.sources.iter().any(|source| source.key == key && source.logs.is_some());
             let adds_backup = is_at_expiry || is_base_of_logs;

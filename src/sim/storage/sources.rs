@@ -55,13 +55,15 @@ pub(super) struct Tradeoff {
     pub tipping_point: Option<(u64, f64)>,
     /// The same for a schedule whose oldest backup has expired, and so was no choice at all.
     pub expiry_point: Option<(u64, f64)>,
+    /// The same for the schedule that a storage has taken, if it could be older and still be taken.
+    pub storage_point: Option<(u64, f64)>,
     /// The index of a source: see `LostBase`.
     pub lost_base: Option<usize>,
 }
 
 impl Tradeoff {
     pub fn without_alternative(chosen: Origin) -> Self {
-        Self { chosen, newer: None, tipping_point: None, expiry_point: None, lost_base: None }
+        Self { chosen, newer: None, tipping_point: None, expiry_point: None, storage_point: None, lost_base: None }
     }
 }
 

@@ -261,16 +261,19 @@ impl Storage {
         let could_tip = chosen.origin != Origin::Volume && !store.is_named(chosen.origin);
         if could_tip
             && at.schedule_phase == SchedulePhase::Oldest
-            && let Some((storage, number)) = source
+            && let Some((storage, taken)) = source
             && let Some(below) = store.world().store(storage)
         {
             // Twice the margin lets the volume win even if a faster backup is at its tipping point too.
             let gain = self.expected_duration(store, None, chosen, at) - 2.0 * TIPPING_MARGIN_SECONDS;
             let earliest = self.data[&store.service].backups.idle.rewind(chosen.point, gain);
-            let spec = &below.spec.sources[number];
-            if let Some(first) = self.data[&storage].backups.first_possible(number, spec, damage, earliest) {
-                tradeoff.tipping_point = Some(first);
-            }
+            // The storage may prefer another source at that age.
+            let may_change = !below.is_named(Origin::Source(taken));
+            let others = (0..below.spec.sources.len()).filter(|&number| may_change && number != taken);
+            let backups = &self.data[&storage].backups;
+            let first_of = |number| backups.first_possible(number, &below.spec.sources[number], damage, earliest);
+            let first = std::iter::once(taken).chain(others).filter_map(first_of).min_by(|a, b| a.1.total_cmp(&b.1));
+            tradeoff.tipping_point = first.or(tradeoff.tipping_point);
         }
         tradeoff
     }

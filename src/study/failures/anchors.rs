@@ -41,6 +41,14 @@ impl Damage {
             _ => None,
         }
     }
+
+    /// The last start of a backup that `lasts` so many seconds and predates such a damage `at` some time.
+    pub fn latest_start(self, at: f64, lasts: f64) -> f64 {
+        match self {
+            Self::Destruction => at - lasts,
+            Self::Corruption => at,
+        }
+    }
 }
 
 /// A schedule whose time is open.
@@ -71,9 +79,7 @@ pub(super) fn worst(
     if phase == SchedulePhase::Any {
         return Anchors::new();
     }
-    let mut damages: Vec<(f64, Damage)> =
-        script.iter().filter_map(|&(at, action)| Some((at, Damage::of(action, system)?))).collect();
-    damages.dedup();
+    let damages = damages(script, system);
     if damages.len() < 2 {
         return Anchors::new();
     }
@@ -97,6 +103,14 @@ pub(super) fn worst(
         }
     }
     anchors
+}
+
+/// The distinct damages of a script, with their times.
+pub(super) fn damages(script: &[(f64, Injection)], system: &System) -> Vec<(f64, Damage)> {
+    let mut damages: Vec<(f64, Damage)> =
+        script.iter().filter_map(|&(at, action)| Some((at, Damage::of(action, system)?))).collect();
+    damages.dedup();
+    damages
 }
 
 /// Returns the seconds of writes that each service loses.
@@ -147,8 +161,7 @@ fn open_schedules(
         for service in services {
             let below = system.with_storage(service).skip(1).flat_map(open_of).count();
             for (position, (key, every, lasts)) in (below..).zip(open_of(service)) {
-                let of_damages =
-                    damages.iter().map(|&(at, damage)| if damage == Damage::Destruction { at - lasts } else { at });
+                let of_damages = damages.iter().map(|&(at, damage)| damage.latest_start(at, lasts));
                 let of_outages = gaps.iter().filter(|(of, _)| *of == key).map(|&(_, start)| start);
                 let anchors = distinct_anchors(of_damages.chain(of_outages), every);
                 schedules.push(OpenSchedule { key, storage, position, anchors });

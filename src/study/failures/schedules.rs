@@ -2,14 +2,14 @@
 
 use super::case::Case;
 use super::tipping;
-use crate::record::{Goal, TrialRecord};
+use crate::record::Goal;
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::failure_name::{
     AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup, read_before_slower_backup,
 };
 use hadr_sim::system::data::{Holds, SourceSpec, Timetable};
 use hadr_sim::system::{Replication, System};
-use hadr_sim::{Injection, NormalOperation, SchedulePhase, Timing};
+use hadr_sim::{Injection, NormalOperation, SchedulePhase, Timing, TippingPoint};
 use std::collections::BTreeSet;
 
 /// The timing of a backup with `at`, in seconds.
@@ -84,19 +84,32 @@ pub(crate) fn untimed_intervals(system: &System) -> Vec<f64> {
     intervals
 }
 
+/// The seconds between two backups of the schedule with this `Timetable::key`.
+pub(crate) fn interval(key: u64, system: &System) -> f64 {
+    let mut timetables = sources(system).flat_map(Timetable::all);
+    timetables.find(|timetable| timetable.key == key).expect("the key of a schedule").every
+}
+
 /// The phases at which the backups without `at` are oldest, or one of them is new.
 pub(crate) fn extreme_phases(system: &System) -> BTreeSet<SchedulePhase> {
     untimed_backups(system).flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)]).collect_tree()
 }
 
-/// The tipping phases at which a backup can lose more than in this `record` of a case.
-pub(crate) fn tipping_phases(case: &Case, record: &TrialRecord, system: &System) -> Vec<SchedulePhase> {
+/// The tipping phases at which a backup can lose more than in the trial of a case, which has found these `points`
+/// and has these `losses` by service.
+pub(crate) fn tipping_phases(
+    case: &Case,
+    points: &[TippingPoint],
+    losses: &[f64],
+    system: &System,
+) -> Vec<SchedulePhase> {
     if case.phase != SchedulePhase::Oldest {
         return Vec::from_iter(case.next_tipping_phase(system));
     }
     // At its anchor, a backup can be preferred although it is not at its oldest. The trial then has no tipping point.
     let may_hide_one = case.has_anchors(system) && has_choice_of_sources(system);
-    let count = tipping::count_positions(&record.restores.tipping_points).max(usize::from(may_hide_one));
+    let needs_one = may_hide_one || tipping::may_share_a_link(losses, system);
+    let count = tipping::count_positions(points).max(usize::from(needs_one));
     (0..count).map(SchedulePhase::Tipping).collect()
 }
 

@@ -1,14 +1,15 @@
 //! Restores that leave a newer copy unused. Their step names the source, and so does an RTO that depends on it.
+//! An RPO says if an older copy may have been overlooked.
 
 use crate::failures::case::Case;
-use crate::failures::schedules;
+use crate::failures::{schedules, tipping};
 use crate::record::{Act, Goal, Key, Outcome, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
 use hadr_results::figure::amount::time;
 use hadr_results::objective::note::Note;
-use hadr_results::{Held, Metric, ReportBuilder, Row};
+use hadr_results::{Disruption, Held, Metric, ReportBuilder, Row};
 use hadr_sim::system::{Service, System, When};
-use hadr_sim::{OlderRestore, Trial};
+use hadr_sim::{OlderRestore, TippingPoint, Trial};
 
 /// `outcomes` are those of `study.cases`, and the report has their rows.
 pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut ReportBuilder) {
@@ -24,6 +25,7 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
         let variations = schedules::with_each_backup_new(case, system);
         let records: Vec<TrialRecord> = variations.iter().map(|varied| study.mean_times(&mut trial, varied)).collect();
         for (variation, record) in variations.iter().zip(&records) {
+            add_partial_search(study, &case.disruption, record, report);
             if record.restores.older.is_empty() {
                 continue;
             }
@@ -35,6 +37,35 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
             }
         }
         name_sources(&case.disruption.name, &restores, system, report);
+    }
+}
+
+/// Adds a note to each RPO that is met, but only as far as the search for the worst ages goes. A service that has
+/// passed over an older backup in this `record` could be driven to it by the restores of others.
+fn add_partial_search(study: &FailureStudy, disruption: &Disruption, record: &TrialRecord, report: &mut ReportBuilder) {
+    let system = study.context.system;
+    let points = &record.restores.tipping_points;
+    if points.is_empty() || !tipping::are_restored_together(&record.losses()) {
+        return;
+    }
+    for (number, goal) in study.context.goals.iter().enumerate() {
+        let verdict = &report.objectives[number];
+        let mut notes = report.notes(verdict).to_vec();
+        let applies = goal.limits_data_loss() && verdict.verdict == Held::Met && goal.covers(disruption, record);
+        if !applies || notes.iter().any(|note| matches!(note, Note::AgesPartlySearched { .. })) {
+            continue;
+        }
+        let covered = goal.data_services(system);
+        let is_at_risk = |point: &&TippingPoint| {
+            let is_shared = system.has_bandwidths || system.with_storage(point.service).count() > 1;
+            let is_covered = covered.iter().any(|&service| system.with_storage(service).any(|it| it == point.service));
+            is_shared && is_covered && verdict.value + schedules::interval(point.key, system) > goal.limit()
+        };
+        if let Some(point) = points.iter().find(is_at_risk) {
+            let subject = system.service(point.service).name.clone();
+            notes.push(Note::AgesPartlySearched { subject, when: disruption.name.clone() });
+            report.set_notes(number, notes);
+        }
     }
 }
 

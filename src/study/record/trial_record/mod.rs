@@ -103,6 +103,11 @@ pub struct TrialRecord {
 }
 
 impl TrialRecord {
+    /// By service: the seconds of writes that are lost permanently.
+    pub(crate) fn losses(&self) -> Vec<f64> {
+        self.data.iter().map(|&(_, lost, _)| lost).collect()
+    }
+
     /// The seconds of writes that a service has lost for good. The record must be finished.
     pub(crate) fn seconds_lost(&self, service: Service) -> f64 {
         let (_, seconds_lost, _) = self.data[service as usize];

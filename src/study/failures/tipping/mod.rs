@@ -1,0 +1,173 @@
+//! The anchors at which a backup is only just preferred to a newer copy, and so loses the most.
+//!
+//! A trial tells at which age a restore would have taken that backup. But a later event can abort such a restore, and
+//! the next one then has other tipping points. So each is simulated, and adds those of its own trial.
+
+mod coupled;
+#[cfg(test)]
+mod tests;
+mod trials;
+
+pub(crate) use coupled::{are_restored_together, may_share_a_link};
+pub(crate) use trials::TOLERANCE_SECONDS;
+
+use super::anchors::Anchors;
+use hadr_sim::system::{Service, System};
+use hadr_sim::{Deviation, Injection, TippingPoint};
+use std::collections::{BTreeMap, BTreeSet};
+use trials::{Trials, fewest_with_highest};
+
+/// The most combinations of tipping points that one search simulates.
+const MAX_TRIALS: usize = 8;
+
+/// The search for the services on one storage, or for a service without any. Only these can restore the same backups.
+#[derive(Default)]
+struct Search {
+    /// The services whose choice of a source this search varies.
+    choosing: BTreeSet<Service>,
+    /// The anchors that replace those of the oldest backups, in the order in which they are simulated.
+    candidates: Vec<Anchors>,
+    /// For each candidate that has been simulated: the seconds of writes that each service on the storage loses.
+    losses: Vec<Vec<f64>>,
+}
+
+impl Search {
+    /// Adds a candidate for each of its own `points`, together with the anchors of the trial that has found them.
+    fn extend(&mut self, points: &[TippingPoint], found_with: &Anchors) {
+        for point in points.iter().filter(|point| self.choosing.contains(&point.service)) {
+            let mut candidate = found_with.clone();
+            candidate.insert(point.key, point.time);
+            if !self.candidates.contains(&candidate) {
+                self.candidates.push(candidate);
+            }
+        }
+    }
+
+    /// The candidate with this number among those that give its services their highest losses, or else the first.
+    fn result(&self, number: usize) -> Option<&Anchors> {
+        let worst = fewest_with_highest(&self.losses);
+        worst.get(number).or(worst.first()).map(|&candidate| &self.candidates[candidate])
+    }
+}
+
+/// How many `SchedulePhase::Tipping` these points need: the most services that need different times of one schedule.
+pub(super) fn count_positions(points: &[TippingPoint]) -> usize {
+    first_of_each_service(points).values().map(Vec::len).max().unwrap_or(0)
+}
+
+/// By schedule: the first point of each service.
+fn first_of_each_service(points: &[TippingPoint]) -> BTreeMap<u64, Vec<TippingPoint>> {
+    let mut by_schedule: BTreeMap<u64, Vec<TippingPoint>> = BTreeMap::new();
+    for &point in points {
+        let firsts = by_schedule.entry(point.key).or_default();
+        if firsts.iter().all(|first| first.service != point.service) {
+            firsts.push(point);
+        }
+    }
+    by_schedule
+}
+
+/// The anchors of the oldest backups, but with each that would be passed over only just new enough to be restored. Also
+/// the number of a further `SchedulePhase::Tipping`, if some service loses more with other anchors.
+///
+/// The first numbers are the positions of the services that choose one schedule. Later ones repeat these positions.
+pub(super) fn anchors(
+    script: &[(f64, Injection)],
+    number: usize,
+    deviation: Deviation,
+    system: &System,
+) -> (Anchors, Option<usize>) {
+    let mut trials = Trials::new(script, deviation, system);
+    let at_oldest = trials.tried[0].points.clone();
+    let mut points = at_oldest.clone();
+    if !trials.oldest.is_empty() {
+        // At its anchor, a backup can be preferred although it would not be at its oldest.
+        let (_, without_anchors) = trials.simulate(Anchors::new());
+        points.extend(without_anchors);
+    }
+    let positions = count_positions(&points).max(1);
+    let (repetition, position) = (number / positions, number % positions);
+    run(&mut searches(&at_oldest, &points, position, system), &mut trials);
+    if position == 0 {
+        coupled::explore(&mut trials);
+    }
+
+    let varied = &trials.tried[1..];
+    let worst = fewest_with_highest(&Vec::from_iter(varied.iter().map(|tried| tried.losses.clone())));
+    let chosen = worst.get(repetition).or(worst.first()).map_or(&trials.tried[0], |&position| &varied[position]);
+    (trials.all_anchors(&chosen.moved), (worst.len() > repetition + 1).then_some(number + positions))
+}
+
+/// By storage: the search for one position. `points` are those `at_oldest`, and those without any anchor.
+fn searches(
+    at_oldest: &[TippingPoint],
+    points: &[TippingPoint],
+    position: usize,
+    system: &System,
+) -> BTreeMap<Service, Search> {
+    let mut searches = first_candidates(at_oldest, position, system);
+    for point in first_of_each_service(points).values().filter_map(|firsts| firsts.get(position)) {
+        searches.entry(system.bottom_storage(point.service)).or_default().choosing.insert(point.service);
+    }
+    // A service that keeps its volume at the oldest backups can have a tipping point once its storage has moved.
+    let with_position = BTreeSet::from_iter(points.iter().map(|point| point.service));
+    for service in (0..system.services.len() as Service).filter(|service| !with_position.contains(service)) {
+        if let Some(search) = searches.get_mut(&system.bottom_storage(service)) {
+            search.choosing.insert(service);
+        }
+    }
+    for search in searches.values_mut() {
+        search.extend(points, &Anchors::new());
+    }
+    searches
+}
+
+/// By storage: a search that begins with all its schedules at their first tipping points. It leaves out those that add a
+/// backup, which can also lower a loss.
+fn first_candidates(points: &[TippingPoint], position: usize, system: &System) -> BTreeMap<Service, Search> {
+    let usual: Vec<TippingPoint> = points.iter().copied().filter(|point| !point.adds_backup).collect();
+    let mut by_storage: BTreeMap<Service, Anchors> = BTreeMap::new();
+    for point in first_of_each_service(&usual).values().filter_map(|firsts| firsts.get(position)) {
+        by_storage.entry(system.bottom_storage(point.service)).or_default().insert(point.key, point.time);
+    }
+    let mut searches = BTreeMap::new();
+    for (storage, anchors) in by_storage {
+        searches.insert(storage, Search { candidates: vec![anchors], ..Search::default() });
+    }
+    searches
+}
+
+/// Runs the searches, by storage. One trial serves all of them at once.
+fn run(searches: &mut BTreeMap<Service, Search>, trials: &mut Trials) {
+    let system = trials.system;
+    for round in 0..MAX_TRIALS {
+        if searches.values().all(|search| search.candidates.len() <= round) {
+            break;
+        }
+        // Restores share links and people, so a search that has ended takes part with its result.
+        let current = searches.values().filter_map(|search| search.candidates.get(round).or(search.result(0)));
+        let tried = trials.with_moved(combine(current));
+        let mut by_storage: BTreeMap<Service, Vec<f64>> = BTreeMap::new();
+        for (service, &loss) in (0..).zip(&tried.losses) {
+            by_storage.entry(system.bottom_storage(service)).or_default().push(loss);
+        }
+        for (storage, losses) in by_storage {
+            let Some(search) = searches.get_mut(&storage) else { continue };
+            let Some(candidate) = search.candidates.get(round).cloned() else { continue };
+            search.losses.push(losses);
+            search.extend(&tried.points, &candidate);
+        }
+    }
+    // The searches can have had their results in different rounds.
+    for number in 0..searches.values().map(|search| fewest_with_highest(&search.losses).len()).max().unwrap_or(0) {
+        trials.with_moved(combine(searches.values().filter_map(|search| search.result(number))));
+    }
+}
+
+fn combine<'a>(parts: impl Iterator<Item = &'a Anchors>) -> Anchors {
+    let mut anchors = Anchors::new();
+    for part in parts {
+        anchors.extend(part);
+    }
+    anchors
+}

@@ -1,0 +1,86 @@
+//! The trials of one script with different anchors.
+
+use crate::failures::anchors::{self, Anchors};
+use hadr_sim::system::System;
+use hadr_sim::{Deviation, Injection, SchedulePhase, TippingPoint, Trial};
+
+/// Losses that differ by less are equal. A backup is placed a little after its tipping point.
+pub(crate) const TOLERANCE_SECONDS: f64 = 0.1;
+
+/// One trial of a script.
+pub(super) struct Tried {
+    /// The anchors that replace those of the oldest backups.
+    pub moved: Anchors,
+    /// By service: the seconds of writes that are lost, here or with the oldest backups, which are judged as well.
+    pub losses: Vec<f64>,
+    pub points: Vec<TippingPoint>,
+}
+
+/// All trials of a script so far.
+pub(super) struct Trials<'a> {
+    pub script: &'a [(f64, Injection)],
+    pub system: &'a System,
+    trial: Trial<'a>,
+    pub oldest: Anchors,
+    /// The first has the oldest backups.
+    pub tried: Vec<Tried>,
+}
+
+impl<'a> Trials<'a> {
+    pub fn new(script: &'a [(f64, Injection)], deviation: Deviation, system: &'a System) -> Self {
+        let oldest = anchors::worst(script, SchedulePhase::Oldest, deviation, system);
+        let mut trial = Trial::new(system);
+        trial.at.deviation = deviation;
+        trial.at.schedule_phase = SchedulePhase::Oldest;
+        let mut trials = Self { script, system, trial, oldest, tried: Vec::new() };
+        trials.with_moved(Anchors::new());
+        trials
+    }
+
+    pub fn simulate(&mut self, anchors: Anchors) -> (Vec<f64>, Vec<TippingPoint>) {
+        let trial = &mut self.trial;
+        let losses = anchors::simulate(self.script, anchors, trial);
+        (losses, trial.serve.restore_choices(&trial.at, self.system, &trial.health).tipping_points)
+    }
+
+    pub fn all_anchors(&self, moved: &Anchors) -> Anchors {
+        let mut anchors = self.oldest.clone();
+        anchors.extend(moved);
+        anchors
+    }
+
+    /// Simulates the same anchors only once.
+    pub fn with_moved(&mut self, moved: Anchors) -> &Tried {
+        if let Some(known) = self.tried.iter().position(|tried| tried.moved == moved) {
+            return &self.tried[known];
+        }
+        let (mut losses, points) = self.simulate(self.all_anchors(&moved));
+        if let Some(oldest) = self.tried.first() {
+            for (loss, &at_oldest) in losses.iter_mut().zip(&oldest.losses) {
+                *loss = loss.max(at_oldest);
+            }
+        }
+        self.tried.push(Tried { moved, losses, points });
+        self.tried.last().expect("it has just been added")
+    }
+}
+
+/// The positions of the trials that are needed for each service to have its highest loss. Usually one serves all.
+/// `losses` are by trial, and then by service.
+pub(super) fn fewest_with_highest(losses: &[Vec<f64>]) -> Vec<usize> {
+    let services = losses.first().map_or(0, Vec::len);
+    let mut highest = Vec::new();
+    for service in 0..services {
+        highest.push(losses.iter().map(|of_trial| of_trial[service]).fold(0.0, f64::max));
+    }
+    let is_highest = |trial: usize, service: usize| losses[trial][service] >= highest[service] - TOLERANCE_SECONDS;
+    let mut open: Vec<usize> = (0..services).collect();
+    let mut needed = Vec::new();
+    while !open.is_empty() {
+        let served = |&trial: &usize| open.iter().filter(|&&service| is_highest(trial, service)).count();
+        let best = (0..losses.len()).rev().max_by_key(served).expect("a trial has been simulated");
+        open.retain(|&service| !is_highest(best, service));
+        needed.push(best);
+    }
+    needed
+}
