@@ -670,5 +670,48 @@ fn an_rpo_that_depends_on_other_restores_says_so() {
     assert_eq!(note(&["services.db.restore.from=cloud"]), None);
     assert_eq!(note(&["incidents.it.corrupt=db"]), None);
     // Even the oldest disk meets this one.
-    assert_eq!(note(&["objectives.kept.rpo=2 days"]), None);
+    assert_eq!(note(&["objectives.kept.rpo=25 h"]), None);
+    // The other restore has no source behind the link.
+    assert_eq!(note(&["services.erp.backups.cloud.in=main"]), None);
+    // A stated time has no tipping point, but can be at risk all the same.
+    assert!(note(&["services.db.backups.disk.at=05:00"]).is_some());
+    // The most urgent restore waits for no other.
+    assert_eq!(note(&["services.erp.tier=3"]), None);
+}
+
+/// With both off-site backups new, `db` waits 10 h for `erp`, and then takes 3 h.
+#[test]
+fn the_worst_recovery_does_not_depend_on_the_names_of_the_backups() {
+    for name in ["cloud", "tape"] {
+        let text = SHARED_LINK.must_replace("cloud: {every: 4 h", &format!("{name}: {{every: 1 day"));
+        let report = report(&text, &["objectives.back={rto: 12 h, of: db, after: it}"]);
+        assert_near!(hours(&report, "back"), 10.0 + 3.0, TOLERANCE_HOURS);
+    }
+}
+
+/// `db` gives up its volume before `erp` is known to need the link. It returns to it, if that is at most 13 h older than
+/// its cloud.
+#[test]
+fn a_volume_that_was_given_up_is_weighed_again() {
+    let san = "services.san={in: main, backups: {disk: {every: 2 days, duration: 0 s}}, restore: {noticed_after: 0 s}}";
+    let settings = [
+        san,
+        "services.db.stored_on=san",
+        "services.erp.stored_on=san",
+        "services.erp.backups.cloud.every=4 h",
+        "incidents.it.corrupt=san",
+    ];
+    assert_near!(hours(&report(SHARED_LINK, &settings), "kept"), 4.0 + 13.0, TOLERANCE_HOURS);
+}
+
+/// From its newer cloud, `db` takes 3 h, and misses the RTO only if it also waits for `erp`.
+#[test]
+fn a_note_names_all_services_whose_newer_backups_would_delay_the_recovery() {
+    let settings = [
+        "services.db.backups={disk: {every: 1 day, at: '02:00'}, cloud: {every: 1 day, at: '03:00'}}",
+        "services.erp.backups={disk: {at: '02:00'}, cloud: {at: '03:00'}}",
+        "objectives.kept={rpo: null, rto: 5 h, of: db, after: it}",
+    ];
+    let note = report(SHARED_LINK, &settings).objectives[0].note.clone().expect("a note");
+    assert_says(&note, &["only if some of db", "erp", "all the newest"]);
 }

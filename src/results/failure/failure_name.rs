@@ -13,6 +13,7 @@ pub const MEAN_REPAIRS: &str = " with mean repair time";
 pub const BEFORE_BACKUP: &str = " just before a backup";
 pub const BEFORE_BATCH: &str = " just before a batch";
 pub const AFTER_ABORTED_BACKUP: &str = " just after an aborted backup";
+pub const AFTER_SLOWEST_BACKUPS: &str = " just after the slowest backups";
 pub const AFTER_BACKUP: &str = " just after ";
 const BEFORE_SLOWER_BACKUP: &str = " just before a slower backup is preferred";
 
@@ -69,7 +70,7 @@ impl<'a> FailureName<'a> {
     /// The name without the phase of schedules at its end, and the words for that phase.
     pub fn split_phase(self) -> (&'a str, &'a str) {
         let name = self.0;
-        let phases = [BEFORE_BACKUP, BEFORE_BATCH, AFTER_ABORTED_BACKUP];
+        let phases = [BEFORE_BACKUP, BEFORE_BATCH, AFTER_ABORTED_BACKUP, AFTER_SLOWEST_BACKUPS];
         if let Some(rest) = phases.into_iter().find_map(|words| name.strip_suffix(words)) {
             return name.split_at(rest.len());
         }

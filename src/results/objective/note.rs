@@ -220,12 +220,14 @@ pub enum Note {
         has_conditions: bool,
     },
     /// An RTO is met only because the service `subject` is restored from `source`, even if the copy `newer` loses less
-    /// data. With that one, the recovery would take `delay` longer.
+    /// data. With that one, the recovery would take `delay` longer, if the `others` take their newer copies too.
     OlderBackup {
         subject: String,
         source: String,
         newer: String,
         delay: f64,
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        others: Vec<String>,
     },
     /// An RPO is met, but covers no destruction, which would break it.
     DisksComeBack(Destruction),
@@ -518,9 +520,14 @@ impl Note {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
             Self::AgesPartlySearched { subject, when } => format!(
-                "other restores may make {subject} take an older backup than any that was tried ({when}); state its `restore.from`"
+                "after {when}, other restores may make {subject} take an older backup than was found; state its `restore.from`"
             ),
-            Self::OlderBackup { subject, source, newer, delay } => format!(
+            Self::OlderBackup { subject, others, delay, .. } if !others.is_empty() => format!(
+                "only if some of {} are restored from older copies: restoring all the newest takes {} longer",
+                some_of(&[std::slice::from_ref(subject), others].concat(), NAMED),
+                time(*delay)
+            ),
+            Self::OlderBackup { subject, source, newer, delay, .. } => format!(
                 "only if {subject} is restored from {source}, even when {newer} is newer: restoring the newer one takes {} longer",
                 time(*delay)
             ),

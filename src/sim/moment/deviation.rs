@@ -16,6 +16,8 @@ pub enum SchedulePhase {
     /// As `Oldest`, but a backup that would lose to a slower copy is only just new enough to be preferred. If that has
     /// several ages, as for the services on one storage, the number selects one, from 0.
     Tipping(usize),
+    /// As `Oldest`, but the slowest backup of each service is new, whatever its name.
+    Slowest,
 }
 
 impl SchedulePhase {

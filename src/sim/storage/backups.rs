@@ -240,6 +240,11 @@ impl BackupLog {
         Some(Restorable { point, base, logged, ready })
     }
 
+    /// Whether a source can have a backup from before the damage, since its place was not destroyed with it or later.
+    pub fn has_any(&self, number: usize, damage: Damage) -> bool {
+        self.schedules[number].destroyed_at < damage.since
+    }
+
     /// When the newest usable backup in one timetable of a source began.
     pub fn newest_start(
         &self,

@@ -7,27 +7,29 @@
 
 use super::backups::Damage;
 use super::lost_base::LostBase;
-use super::restore::{Plan, Restore, Run};
-use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Newer, Origin, Tradeoff};
+use super::restore::{Plan, Restore};
+use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, NOTABLE_SECONDS, NewBackup, Newer, Origin, Tradeoff};
 use super::{Shard, Storage, Store, World};
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
-use crate::system::data::Timetable;
+use crate::system::urgency::Restores;
 use crate::system::{Service, Who};
 use hadr_core::ordering::SharedSort;
-
-/// A backup at its tipping point is preferred by this much.
-pub(super) const TIPPING_MARGIN_SECONDS: f64 = 0.01;
-/// Copies and schedules that differ by less are reported as equally new.
-const NOTABLE_SECONDS: f64 = 1.0;
+use std::collections::BTreeMap;
 
 /// What the restores of a trial have weighed against each other, including those that have yet to end or to begin.
 #[derive(Clone, Debug, Default)]
 pub struct RestoreChoices {
     pub older: Vec<OlderRestore>,
     pub lost_bases: Vec<LostBase>,
-    /// Only at `SchedulePhase::Oldest`.
+    /// Only at `SchedulePhase::Oldest`, like `slowest` and `at_risk`.
     pub tipping_points: Vec<TippingPoint>,
+    /// The slowest source of each service, made new.
+    pub slowest: Vec<NewBackup>,
+    /// The services whose choice depends on that of another, each with the most seconds that a copy loses.
+    pub at_risk: BTreeMap<Service, f64>,
+    /// Whether one of them is at risk because a more urgent restore may or may not take its link.
+    pub has_link_queue: bool,
 }
 
 /// A restore has taken a newer copy than the oldest backup of a schedule. A backup that began at this time would only
@@ -162,152 +164,26 @@ impl Storage {
             saving: chosen.loss - newest.loss,
             delay: duration(newest) - duration(chosen),
         });
-        let tipping_point =
-            damage.and_then(|damage| self.tipping_point(store, shard, chosen, || duration(chosen), damage, at));
-        let lost_base = damage.and_then(|damage| self.lost_base(store, chosen.origin, damage, at));
-        let expiry_point = damage.and_then(|damage| self.expiry_point(store, chosen.origin, damage, at));
-        let storage_point = damage.and_then(|damage| self.storage_point(store, shard, chosen, others, damage, at));
-        Tradeoff { chosen: chosen.origin, newer, tipping_point, expiry_point, storage_point, lost_base }
-    }
-
-    /// The oldest age at which a storage would still take the `chosen` backup, if that has an anchor. A service on it can
-    /// be left with its volume at any age, for example if its own backups are out of reach by then.
-    fn storage_point(
-        &self,
-        store: Store,
-        shard: Shard,
-        chosen: Candidate,
-        others: &[Candidate],
-        damage: Damage,
-        at: &Moment,
-    ) -> Option<(u64, f64)> {
-        let number = chosen.origin.source()?;
-        let source = &store.spec.sources[number];
-        let has_anchor = Timetable::all(source).any(|timetable| at.backup_anchors.contains_key(&timetable.key));
-        if !has_anchor || !can_tip(store, chosen, at) || store.system.stored_above(store.service).next().is_none() {
-            return None;
+        let Some(damage) = damage else { return Tradeoff { newer, ..Tradeoff::without_alternative(chosen.origin) } };
+        let volume_source = self.data[&store.service].volume.source;
+        Tradeoff {
+            chosen: chosen.origin,
+            newer,
+            tipping_point: self.tipping_point(store, shard, chosen, || duration(chosen), damage, at),
+            expiry_point: self.expiry_point(store, chosen.origin, damage, at),
+            storage_point: self.storage_point(store, shard, chosen, others, damage, at),
+            volume_point: self.volume_point(store, chosen, || duration(chosen), volume_source, damage, at),
+            highest_loss: self.highest_loss(store, shard, others, at),
+            slowest: self.slowest_backup(store, shard, damage, at),
+            links: self.link_choice(store, shard, chosen, at),
+            lost_base: self.lost_base(store, chosen.origin, damage, at),
         }
-        let cost = |copy: Candidate| copy.loss + self.expected_duration(store, shard, copy, at);
-        let next_best = others.iter().filter(|other| other.origin != chosen.origin).map(|&other| cost(other));
-        let lead = next_best.reduce(f64::min)? - cost(chosen);
-        if !lead.is_finite() || lead <= NOTABLE_SECONDS {
-            return None;
-        }
-        let earliest = self.earliest_preferred(store, shard, chosen, lead, at.now);
-        let first = self.data[&store.service].backups.first_possible(number, source, damage, earliest);
-        first.filter(|&(_, time)| time < chosen.point - NOTABLE_SECONDS)
-    }
-
-    /// The tipping point of the first schedule that has no backup left at its oldest. One that has only just not
-    /// expired is taken at any age while the `chosen` copy is out of reach.
-    fn expiry_point(&self, store: Store, chosen: Origin, damage: Damage, at: &Moment) -> Option<(u64, f64)> {
-        if at.schedule_phase != SchedulePhase::Oldest {
-            return None;
-        }
-        let backups = &self.data[&store.service].backups;
-        for (number, source) in store.spec.sources.iter().enumerate() {
-            if chosen != Origin::Source(number)
-                && backups.newest(number, source, damage, at).is_none()
-                && let Some(first) = backups.first_unexpired(number, source, damage)
-            {
-                return Some(first);
-            }
-        }
-        None
-    }
-
-    /// Corrects the tradeoff of a `plan` that replaces a running restore from `given_up`, of which only the rest counts.
-    /// The new restore is expected to end `delay` seconds after that one would have.
-    pub(super) fn weigh_restart(&self, store: Store, plan: &mut Plan, given_up: Origin, delay: f64, at: &Moment) {
-        if let Some(newer) = plan.tradeoff.newer.as_mut().filter(|newer| newer.origin == given_up) {
-            newer.delay = -delay;
-        }
-        if delay > NOTABLE_SECONDS
-            && can_tip(store, plan.copy, at)
-            && let Some(number) = given_up.source()
-            && let Some(damage) = self.data[&store.service].damage_to_undo(plan.shard, at.now)
-        {
-            let earliest = self.earliest_preferred(store, plan.shard, plan.copy, delay, at.now);
-            let backups = &self.data[&store.service].backups;
-            let tipping_point = backups.first_possible(number, &store.spec.sources[number], damage, earliest);
-            plan.tradeoff.tipping_point = tipping_point.or(plan.tradeoff.tipping_point);
-        }
-    }
-
-    /// Keeps each tipping point of a running restore that is the earliest so far. A source can come within reach later,
-    /// and the restore can fall behind a more urgent one.
-    pub(super) fn follow_tipping_points(&mut self, store: Store, run: &mut Run, at: &Moment) {
-        for position in 0..run.plans.len() {
-            let Plan { shard, copy, tradeoff, .. } = run.plans[position];
-            let Some(damage) = self.data[&store.service].damage_to_undo(shard, at.now) else { continue };
-            // To start over, another source must be better than both the rest of this restore and a new one like it.
-            let duration = || {
-                let full_duration = copy.origin.source().map(|number| self.source_duration(store, shard, number, at));
-                run.expected_left(self, store, at).min(full_duration.unwrap_or(f64::INFINITY))
-            };
-            let tipping_point = self.tipping_point(store, shard, copy, duration, damage, at);
-            let Some((_, time)) = tipping_point else { continue };
-            if tradeoff.tipping_point.is_none_or(|(_, known)| time < known + NOTABLE_SECONDS) {
-                run.plans[position].tradeoff.tipping_point = tipping_point;
-                // This restore may never end, and so not be noted itself.
-                self.note_tradeoff(store, Tradeoff { tipping_point, ..Tradeoff::without_alternative(copy.origin) }, at);
-            }
-        }
-    }
-
-    /// The tipping point of the fastest schedule that could be preferred to the `chosen` copy, whose restore has this
-    /// `duration`. If that restore can run now, only the sources within reach count.
-    fn tipping_point(
-        &self,
-        store: Store,
-        shard: Shard,
-        chosen: Candidate,
-        duration: impl FnOnce() -> f64,
-        damage: Damage,
-        at: &Moment,
-    ) -> Option<(u64, f64)> {
-        if !can_tip(store, chosen, at) {
-            return None;
-        }
-        let data = &self.data[&store.service];
-        let duration = duration();
-        let servers = self.servers(store, shard);
-        let is_in_reach = |origin| servers.iter().any(|&server| self.can_restore(store, origin, server));
-        let can_run = is_in_reach(chosen.origin);
-        let mut fastest = None;
-        let mut highest_gain = NOTABLE_SECONDS;
-        for (number, source) in store.spec.sources.iter().enumerate() {
-            let origin = Origin::Source(number);
-            if origin == chosen.origin || (can_run && !is_in_reach(origin)) {
-                continue;
-            }
-            let gain = duration - self.source_duration(store, shard, number, at);
-            if gain <= highest_gain || !gain.is_finite() {
-                continue;
-            }
-            let earliest = self.earliest_preferred(store, shard, chosen, gain, at.now);
-            if let Some(first) = data.backups.first_possible(number, source, damage, earliest) {
-                fastest = Some(first);
-                highest_gain = gain;
-            }
-        }
-        fastest
-    }
-
-    /// The earliest recovery point that is preferred to the `chosen` copy, if its restore ends `gain` seconds sooner.
-    fn earliest_preferred(&self, store: Store, shard: Shard, chosen: Candidate, gain: f64, now: f64) -> f64 {
-        let data = &self.data[&store.service];
-        let point = match chosen.origin {
-            Origin::Node(..) => data.backups.idle.rewind(data.stranded_since(shard).unwrap_or(now), chosen.loss),
-            _ => chosen.point,
-        };
-        data.backups.idle.rewind(point, gain - TIPPING_MARGIN_SECONDS)
     }
 
     /// Keeps what a choice has passed over. The annual estimate, whose trials have many, needs none of it.
     pub(super) fn note_tradeoff(&mut self, store: Store, tradeoff: Tradeoff, at: &Moment) {
-        let has_point = tradeoff.tipping_point.or(tradeoff.expiry_point).or(tradeoff.storage_point).is_some();
-        let is_notable = tradeoff.newer.is_some() || has_point || tradeoff.lost_base.is_some();
+        let is_for_search = at.schedule_phase == SchedulePhase::Oldest;
+        let is_notable = tradeoff.newer.is_some() || is_for_search || tradeoff.lost_base.is_some();
         if !at.has_random_failures && is_notable {
             self.data_mut(store).tradeoffs.push(tradeoff);
         }
@@ -318,12 +194,15 @@ impl Storage {
         if !self.has_destruction && !self.has_corruption {
             return choices;
         }
+        let mut tradeoffs = Vec::new();
         for (&service, data) in &self.data {
             let Some(store) = world.store(service).filter(|store| !store.spec.sources.is_empty()) else { continue };
             for &tradeoff in data.tradeoffs.iter().chain(&self.pending_tradeoffs(store, at)) {
                 choices.add(store, tradeoff);
+                tradeoffs.push((store, tradeoff));
             }
         }
+        choices.find_risks(&tradeoffs);
         choices
     }
 
@@ -346,25 +225,33 @@ impl Storage {
     }
 }
 
-/// Whether the trial looks for tipping points, and an older backup could be preferred to the `chosen` copy.
-fn can_tip(store: Store, chosen: Candidate, at: &Moment) -> bool {
-    at.schedule_phase == SchedulePhase::Oldest
-        && chosen.loss.is_finite()
-        && !store.is_named(chosen.origin)
-        && !store.can_take_over(chosen.origin)
-        && (0..store.spec.sources.len()).any(|number| chosen.origin != Origin::Source(number))
-}
-
 impl RestoreChoices {
+    fn find_risks(&mut self, tradeoffs: &[(Store, Tradeoff)]) {
+        let turn = |store: &Store| store.system.turn(Restores::Service, store.service);
+        let varying = tradeoffs.iter().filter(|(_, tradeoff)| tradeoff.links.may_vary);
+        let first_varying = varying.filter_map(|(store, _)| turn(store)).min();
+        for (store, tradeoff) in tradeoffs.iter().filter(|(store, _)| store.named_source().is_none()) {
+            let is_queued = tradeoff.links.takes_link && first_varying.is_some_and(|first| turn(store) > Some(first));
+            self.has_link_queue |= is_queued;
+            if is_queued || (store.is_stored_elsewhere() && tradeoff.has_point()) {
+                let highest = self.at_risk.entry(store.service).or_default();
+                *highest = highest.max(tradeoff.highest_loss);
+            }
+        }
+    }
+
     /// Leaves out what another partition or service has added already.
     fn add(&mut self, store: Store, tradeoff: Tradeoff) {
-        let Tradeoff { chosen, newer, tipping_point, expiry_point, storage_point, lost_base } = tradeoff;
+        let Tradeoff { chosen, newer, tipping_point, expiry_point, storage_point, volume_point, lost_base, .. } =
+            tradeoff;
+        self.slowest.extend(tradeoff.slowest);
         if let Some((source, base)) = chosen.source().zip(lost_base)
             && self.lost_bases.iter().all(|known| known.service != store.service)
         {
             self.lost_bases.push(LostBase { service: store.service, source, base });
         }
-        for (point, is_at_expiry) in [(tipping_point, false), (expiry_point, true), (storage_point, false)] {
+        let points = [(tipping_point, false), (expiry_point, true), (storage_point, false), (volume_point, false)];
+        for (point, is_at_expiry) in points {
             let Some((key, time)) = point else { continue };
             let is_base_of_logs = store.spec.sources.iter().any(|source| source.key == key && source.logs.is_some());
             let adds_backup = is_at_expiry || is_base_of_logs;

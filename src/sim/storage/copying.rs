@@ -32,7 +32,7 @@ impl<'a> Store<'a> {
     }
 
     /// The bytes per second between two sites. If they are cut off from each other, those of normal operation.
-    fn expected_bandwidth(self, from: Site, to: Site) -> f64 {
+    pub(super) fn expected_bandwidth(self, from: Site, to: Site) -> f64 {
         if !self.system.has_bandwidths || from == to {
             return f64::INFINITY;
         }

@@ -24,6 +24,7 @@ mod sources;
 mod storage_failover;
 mod stored_on;
 mod transfer;
+mod worst_ages;
 
 use super::failover::{Clusters, PartitionView};
 use super::health::Health;

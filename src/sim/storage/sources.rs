@@ -4,6 +4,7 @@ use super::backups::{Damage, Restorable};
 use super::corruption::Spared;
 use super::{Data, Shard, Storage, Store};
 use crate::engine::{Law, Purpose, stream};
+use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
 use crate::system::data::SourceSpec;
 use crate::system::graph::Id;
@@ -12,6 +13,8 @@ use hadr_core::ordering::SharedSort;
 
 /// Data losses within this many seconds are equal.
 pub(super) const LOSS_TOLERANCE_SECONDS: f64 = 1e-6;
+/// Copies and schedules that differ by fewer seconds are reported as equally new.
+pub(super) const NOTABLE_SECONDS: f64 = 1.0;
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Origin {
@@ -57,13 +60,54 @@ pub(super) struct Tradeoff {
     pub expiry_point: Option<(u64, f64)>,
     /// The same for the schedule that a storage has taken, if it could be older and still be taken.
     pub storage_point: Option<(u64, f64)>,
+    /// The same for a schedule of its storage, if the service has given up its volume.
+    pub volume_point: Option<(u64, f64)>,
+    /// The most seconds of writes that any of the copies loses. Only at `SchedulePhase::Oldest`, like the next two.
+    pub highest_loss: f64,
+    pub slowest: Option<NewBackup>,
+    pub links: LinkChoice,
     /// The index of a source: see `LostBase`.
     pub lost_base: Option<usize>,
 }
 
+/// What a restore's choice of a source has to do with links that have a bandwidth.
+#[derive(Clone, Copy, Default)]
+pub(super) struct LinkChoice {
+    /// Whether the chosen copy comes over one.
+    pub takes_link: bool,
+    /// Whether the ages of its backups can decide if it takes one.
+    pub may_vary: bool,
+}
+
+/// A backup that is only just in time for a damage.
+#[derive(Clone, Copy, Debug)]
+pub struct NewBackup {
+    /// `Timetable::key` of its schedule.
+    pub key: u64,
+    /// When it begins, in seconds on the trial's clock.
+    pub time: f64,
+    /// The phase at which all backups of its name are new.
+    pub by_name: SchedulePhase,
+}
+
 impl Tradeoff {
+    pub fn has_point(&self) -> bool {
+        self.tipping_point.or(self.expiry_point).or(self.storage_point).or(self.volume_point).is_some()
+    }
+
     pub fn without_alternative(chosen: Origin) -> Self {
-        Self { chosen, newer: None, tipping_point: None, expiry_point: None, storage_point: None, lost_base: None }
+        Self {
+            chosen,
+            newer: None,
+            tipping_point: None,
+            expiry_point: None,
+            storage_point: None,
+            volume_point: None,
+            highest_loss: 0.0,
+            slowest: None,
+            links: LinkChoice::default(),
+            lost_base: None,
+        }
     }
 }
 

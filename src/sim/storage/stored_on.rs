@@ -5,12 +5,10 @@
 //! A storage without any copy starts empty, so that there is something to restore onto.
 
 use super::backups::Damage;
-use super::choice::TIPPING_MARGIN_SECONDS;
 use super::corruption::Corruption;
 use super::restore::{Plan, Restore, Run};
 use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin, Tradeoff};
 use super::{Data, Shard, Storage, Store, World};
-use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
 use crate::system::{Service, System};
 use hadr_core::event::EventKind;
@@ -22,6 +20,8 @@ pub(super) struct Volume {
     point: Option<f64>,
     /// When the storage was destroyed, if it was.
     pub destroyed_at: Option<f64>,
+    /// `Rollback::source`, if the data is of any use.
+    pub source: Option<(Service, usize)>,
 }
 
 /// The return of a storage to an earlier state. Times are in seconds.
@@ -201,7 +201,11 @@ impl Storage {
             self.note_tradeoff(store, tradeoff, at);
         }
         if !is_volume_best {
-            let volume = Volume { point: is_volume_usable.then_some(point), destroyed_at: damage.destroyed_at };
+            let volume = Volume {
+                point: is_volume_usable.then_some(point),
+                destroyed_at: damage.destroyed_at,
+                source: rollback.source.filter(|_| is_volume_usable),
+            };
             self.require_own_restore(store, volume, damage, at);
             return None;
         }
@@ -258,23 +262,9 @@ impl Storage {
         let copies = self.copies_above(store, damage, Some(volume), at);
         let chosen = copies[0];
         let mut tradeoff = self.weigh(store, None, chosen, &copies, Some(damage), at);
-        let could_tip = chosen.origin != Origin::Volume && !store.is_named(chosen.origin);
-        if could_tip
-            && at.schedule_phase == SchedulePhase::Oldest
-            && let Some((storage, taken)) = source
-            && let Some(below) = store.world().store(storage)
-        {
-            // Twice the margin lets the volume win even if a faster backup is at its tipping point too.
-            let gain = self.expected_duration(store, None, chosen, at) - 2.0 * TIPPING_MARGIN_SECONDS;
-            let earliest = self.data[&store.service].backups.idle.rewind(chosen.point, gain);
-            // The storage may prefer another source at that age.
-            let may_change = !below.is_named(Origin::Source(taken));
-            let others = (0..below.spec.sources.len()).filter(|&number| may_change && number != taken);
-            let backups = &self.data[&storage].backups;
-            let first_of = |number| backups.first_possible(number, &below.spec.sources[number], damage, earliest);
-            let first = std::iter::once(taken).chain(others).filter_map(first_of).min_by(|a, b| a.1.total_cmp(&b.1));
-            tradeoff.tipping_point = first.or(tradeoff.tipping_point);
-        }
+        let duration = || self.expected_duration(store, None, chosen, at);
+        tradeoff.tipping_point =
+            self.volume_point(store, chosen, duration, source, damage, at).or(tradeoff.tipping_point);
         tradeoff
     }
 

@@ -105,6 +105,19 @@ pub(super) fn worst(
     anchors
 }
 
+/// The anchors of `SchedulePhase::Slowest`. Which source is the slowest depends on where the data is restored to.
+pub(super) fn slowest_new(script: &[(f64, Injection)], deviation: Deviation, system: &System) -> Anchors {
+    let mut anchors = worst(script, SchedulePhase::Oldest, deviation, system);
+    let mut trial = Trial::new(system);
+    trial.at.deviation = deviation;
+    trial.at.schedule_phase = SchedulePhase::Oldest;
+    simulate(script, anchors.clone(), &mut trial);
+    let slowest = trial.serve.restore_choices(&trial.at, system, &trial.health).slowest;
+    // Of several damages to one service, the first decides.
+    anchors.extend(slowest.iter().rev().map(|backup| (backup.key, backup.time)));
+    anchors
+}
+
 /// The distinct damages of a script, with their times.
 pub(super) fn damages(script: &[(f64, Injection)], system: &System) -> Vec<(f64, Damage)> {
     let mut damages: Vec<(f64, Damage)> =

@@ -140,6 +140,7 @@ impl Case {
     fn search_anchors(&self, system: &System) -> &(Anchors, Option<usize>) {
         self.anchors.get_or_init(|| match self.phase {
             SchedulePhase::Tipping(number) => tipping::anchors(&self.script, number, self.deviation, system),
+            SchedulePhase::Slowest => (anchors::slowest_new(&self.script, self.deviation, system), None),
             phase => (anchors::worst(&self.script, phase, self.deviation, system), None),
         })
     }

@@ -5,11 +5,12 @@ use super::tipping;
 use crate::record::Goal;
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::failure_name::{
-    AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup, read_before_slower_backup,
+    AFTER_ABORTED_BACKUP, AFTER_BACKUP, AFTER_SLOWEST_BACKUPS, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup,
+    read_before_slower_backup,
 };
 use hadr_sim::system::data::{Holds, SourceSpec, Timetable};
 use hadr_sim::system::{Replication, System};
-use hadr_sim::{Injection, NormalOperation, SchedulePhase, Timing, TippingPoint};
+use hadr_sim::{Injection, NormalOperation, RestoreChoices, SchedulePhase, Timing};
 use std::collections::BTreeSet;
 
 /// The timing of a backup with `at`, in seconds.
@@ -84,22 +85,33 @@ pub(crate) fn untimed_intervals(system: &System) -> Vec<f64> {
     intervals
 }
 
-/// The seconds between two backups of the schedule with this `Timetable::key`.
-pub(crate) fn interval(key: u64, system: &System) -> f64 {
-    let mut timetables = sources(system).flat_map(Timetable::all);
-    timetables.find(|timetable| timetable.key == key).expect("the key of a schedule").every
-}
-
-/// The phases at which the backups without `at` are oldest, or one of them is new.
+/// The phases at which the backups without `at` are oldest, or some of them are new.
 pub(crate) fn extreme_phases(system: &System) -> BTreeSet<SchedulePhase> {
-    untimed_backups(system).flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)]).collect_tree()
+    let mut phases: BTreeSet<SchedulePhase> = untimed_backups(system)
+        .flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)])
+        .collect_tree();
+    // If all services have the same backups, those of one name are the slowest.
+    let mut names = BTreeSet::new();
+    for data in system.services.iter().filter_map(|service| service.data.as_ref()).filter(|data| data.sources.len() > 1)
+    {
+        names.insert(BTreeSet::from_iter(data.sources.iter().map(|source| &source.name)));
+    }
+    if !phases.is_empty() && names.len() > 1 {
+        phases.insert(SchedulePhase::Slowest);
+    }
+    phases
 }
 
-/// The tipping phases at which a backup can lose more than in the trial of a case, which has found these `points`
-/// and has these `losses` by service.
+/// Whether a trial with the oldest backups has shown that no one name makes the slowest of all services new.
+pub(crate) fn needs_slowest_phase(choices: &RestoreChoices) -> bool {
+    choices.slowest.iter().any(|backup| backup.by_name != choices.slowest[0].by_name)
+}
+
+/// The tipping phases at which a backup can lose more than in the trial of a case, which has made these `choices` and
+/// has these `losses` by service.
 pub(crate) fn tipping_phases(
     case: &Case,
-    points: &[TippingPoint],
+    choices: &RestoreChoices,
     losses: &[f64],
     system: &System,
 ) -> Vec<SchedulePhase> {
@@ -108,8 +120,9 @@ pub(crate) fn tipping_phases(
     }
     // At its anchor, a backup can be preferred although it is not at its oldest. The trial then has no tipping point.
     let may_hide_one = case.has_anchors(system) && has_choice_of_sources(system);
-    let needs_one = may_hide_one || tipping::may_share_a_link(losses, system);
-    let count = tipping::count_positions(points).max(usize::from(needs_one));
+    // Nor has it one if a wait for a link could make a restore turn to an older backup with a stated time.
+    let needs_one = may_hide_one || (choices.has_link_queue && tipping::varies_choices(losses, system));
+    let count = tipping::count_positions(&choices.tipping_points).max(usize::from(needs_one));
     (0..count).map(SchedulePhase::Tipping).collect()
 }
 
@@ -198,6 +211,7 @@ pub(crate) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Ca
         SchedulePhase::Oldest if backups_matter() && !has_untimed_backups(system) => AFTER_ABORTED_BACKUP.into(),
         SchedulePhase::Oldest => BEFORE_BACKUP.into(),
         SchedulePhase::Tipping(position) => before_slower_backup(position),
+        SchedulePhase::Slowest => AFTER_SLOWEST_BACKUPS.into(),
         SchedulePhase::Newest(_) => {
             let source = untimed_backups(system).find(|source| SchedulePhase::newest(source) == phase);
             format!("{AFTER_BACKUP}{}", newest_event(source.expect("the phase was made from a source")))
@@ -215,6 +229,9 @@ fn newest_event(source: &SourceSpec) -> String {
 pub(crate) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase> {
     if let Some(position) = read_before_slower_backup(words) {
         return has_untimed_backups(system).then_some(SchedulePhase::Tipping(position));
+    }
+    if words == AFTER_SLOWEST_BACKUPS {
+        return has_untimed_backups(system).then_some(SchedulePhase::Slowest);
     }
     if words == AFTER_ABORTED_BACKUP {
         return NormalOperation::of(system).has_uncertain_rounds().then_some(SchedulePhase::Oldest);

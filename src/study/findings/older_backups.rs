@@ -2,14 +2,15 @@
 //! An RPO says if an older copy may have been overlooked.
 
 use crate::failures::case::Case;
-use crate::failures::{schedules, tipping};
+use crate::failures::schedules;
 use crate::record::{Act, Goal, Key, Outcome, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
 use hadr_results::figure::amount::time;
 use hadr_results::objective::note::Note;
 use hadr_results::{Disruption, Held, Metric, ReportBuilder, Row};
 use hadr_sim::system::{Service, System, When};
-use hadr_sim::{OlderRestore, TippingPoint, Trial};
+use hadr_sim::{OlderRestore, Trial};
+use std::collections::BTreeSet;
 
 /// `outcomes` are those of `study.cases`, and the report has their rows.
 pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut ReportBuilder) {
@@ -44,8 +45,7 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
 /// passed over an older backup in this `record` could be driven to it by the restores of others.
 fn add_partial_search(study: &FailureStudy, disruption: &Disruption, record: &TrialRecord, report: &mut ReportBuilder) {
     let system = study.context.system;
-    let points = &record.restores.tipping_points;
-    if points.is_empty() || !tipping::are_restored_together(&record.losses()) {
+    if record.restores.at_risk.is_empty() {
         return;
     }
     for (number, goal) in study.context.goals.iter().enumerate() {
@@ -55,14 +55,11 @@ fn add_partial_search(study: &FailureStudy, disruption: &Disruption, record: &Tr
         if !applies || notes.iter().any(|note| matches!(note, Note::AgesPartlySearched { .. })) {
             continue;
         }
-        let covered = goal.data_services(system);
-        let is_at_risk = |point: &&TippingPoint| {
-            let is_shared = system.has_bandwidths || system.with_storage(point.service).count() > 1;
-            let is_covered = covered.iter().any(|&service| system.with_storage(service).any(|it| it == point.service));
-            is_shared && is_covered && verdict.value + schedules::interval(point.key, system) > goal.limit()
-        };
-        if let Some(point) = points.iter().find(is_at_risk) {
-            let subject = system.service(point.service).name.clone();
+        let mut covered = goal.data_services(system).into_iter().flat_map(|service| system.with_storage(service));
+        let is_at_risk =
+            |service: &Service| record.restores.at_risk.get(service).is_some_and(|&loss| loss > goal.limit());
+        if let Some(service) = covered.find(is_at_risk) {
+            let subject = system.service(service).name.clone();
             notes.push(Note::AgesPartlySearched { subject, when: disruption.name.clone() });
             report.set_notes(number, notes);
         }
@@ -116,7 +113,10 @@ fn add_notes(
 fn note(goal: &Goal, restores: &[OlderRestore], delay: f64, system: &System) -> Option<Note> {
     let is_own = |older: &OlderRestore| goal.watches().contains(&older.service);
     let older = restores.iter().max_by(|a, b| is_own(a).cmp(&is_own(b)).then(a.delay.total_cmp(&b.delay)))?;
+    let others =
+        BTreeSet::from_iter(restores.iter().map(|other| other.service).filter(|&other| other != older.service));
     Some(Note::OlderBackup {
+        others: others.into_iter().map(|other| system.service(other).name.clone()).collect(),
         subject: system.service(older.service).name.clone(),
         source: older.source.clone(),
         newer: older.newer.clone(),

@@ -36,8 +36,7 @@ pub(super) fn worst_loss(
             let record = changed.mean_times(trial, &case);
             worst = worst.max(lost(&record));
             // Its storage still has a choice, and so has the service while the named source is out of reach.
-            let phases =
-                schedules::tipping_phases(&case, &record.restores.tipping_points, &record.losses(), context.system);
+            let phases = schedules::tipping_phases(&case, &record.restores, &record.losses(), context.system);
             cases.extend(phases.into_iter().map(|phase| case.with_phase(phase, String::new())));
         }
         // Another time draws other random numbers. So what the deciding trial adds to mean times, such as a late

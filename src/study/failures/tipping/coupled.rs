@@ -1,4 +1,4 @@
-//! Services that are restored together move each other's tipping points, since they share links, people and storage.
+//! Services that are restored together move each other's tipping points, since they share links and storage.
 //!
 //! A service can lose most while another one takes a slow source, which that one does only if the source is new.
 
@@ -25,9 +25,6 @@ struct OpenSchedule<'a> {
 /// then with some of them new.
 pub(super) fn explore(trials: &mut Trials) {
     let schedules = varied_schedules(&trials.tried[0].losses, trials.system);
-    if schedules.is_empty() {
-        return;
-    }
     let mut pending = starts(&schedules, trials);
     pending.reverse();
     let mut followed: Vec<(u64, f64)> = Vec::new();
@@ -45,15 +42,9 @@ pub(super) fn explore(trials: &mut Trials) {
     }
 }
 
-/// Whether `explore` could find a higher loss, although a trial with these `losses` has no tipping point. A restore that
-/// leaves the link to another one can turn to an older backup with a stated time.
-pub(crate) fn may_share_a_link(losses: &[f64], system: &System) -> bool {
-    system.has_bandwidths && !varied_schedules(losses, system).is_empty()
-}
-
-/// Whether several services lose data.
-pub(crate) fn are_restored_together(losses: &[f64]) -> bool {
-    losing(losses).count() > 1
+/// Whether `explore` does anything for a trial with these `losses`.
+pub(crate) fn varies_choices(losses: &[f64], system: &System) -> bool {
+    !varied_schedules(losses, system).is_empty()
 }
 
 /// `losses` are by service.
@@ -73,7 +64,7 @@ fn varied_schedules<'a>(losses: &[f64], system: &'a System) -> Vec<OpenSchedule<
             }
         }
     }
-    if are_restored_together(losses) && schedules.len() <= MAX_SCHEDULES { schedules } else { Vec::new() }
+    if losing(losses).count() > 1 && schedules.len() <= MAX_SCHEDULES { schedules } else { Vec::new() }
 }
 
 /// The anchors to begin with: the oldest backups, and then those with some new at one of the damages.

@@ -8,7 +8,7 @@ mod coupled;
 mod tests;
 mod trials;
 
-pub(crate) use coupled::{are_restored_together, may_share_a_link};
+pub(crate) use coupled::varies_choices;
 pub(crate) use trials::TOLERANCE_SECONDS;
 
 use super::anchors::Anchors;
@@ -88,14 +88,22 @@ pub(super) fn anchors(
     let positions = count_positions(&points).max(1);
     let (repetition, position) = (number / positions, number % positions);
     run(&mut searches(&at_oldest, &points, position, system), &mut trials);
-    if position == 0 {
-        coupled::explore(&mut trials);
-    }
 
-    let varied = &trials.tried[1..];
-    let worst = fewest_with_highest(&Vec::from_iter(varied.iter().map(|tried| tried.losses.clone())));
-    let chosen = worst.get(repetition).or(worst.first()).map_or(&trials.tried[0], |&position| &varied[position]);
-    (trials.all_anchors(&chosen.moved), (worst.len() > repetition + 1).then_some(number + positions))
+    let mut worst = trials.worst_since(1);
+    if worst.is_empty() {
+        worst.push(0);
+    }
+    // It takes many trials, so it is left until its results are asked for.
+    let mut awaits_exploration = position == 0 && coupled::varies_choices(&trials.tried[0].losses, system);
+    if awaits_exploration && repetition >= worst.len() {
+        let known = trials.tried.len();
+        coupled::explore(&mut trials);
+        worst.extend(trials.worst_since(known));
+        awaits_exploration = false;
+    }
+    let chosen = &trials.tried[*worst.get(repetition).unwrap_or(&worst[0])];
+    let has_further = awaits_exploration || worst.len() > repetition + 1;
+    (trials.all_anchors(&chosen.moved), has_further.then_some(number + positions))
 }
 
 /// By storage: the search for one position. `points` are those `at_oldest`, and those without any anchor.

@@ -79,8 +79,8 @@ fn searched(case: &Case, system: &System) -> Vec<f64> {
         case.prepare(&mut trial);
         let losses = anchors::simulate(&case.script, trial.at.backup_anchors.clone(), &mut trial);
         raise(&mut highest, &losses);
-        let points = trial.serve.restore_choices(&trial.at, system, &trial.health).tipping_points;
-        phases.extend(schedules::tipping_phases(&case, &points, &losses, system));
+        let choices = trial.serve.restore_choices(&trial.at, system, &trial.health);
+        phases.extend(schedules::tipping_phases(&case, &choices, &losses, system));
     }
     highest
 }

@@ -49,6 +49,25 @@ impl<'a> Trials<'a> {
         anchors
     }
 
+    /// The positions in `tried`, from `first` on, that are needed for each service to have its highest loss. The oldest
+    /// backups are not compared, since they are judged anyway.
+    pub fn worst_since(&self, first: usize) -> Vec<usize> {
+        let (earlier, later) = self.tried[1..].split_at(first - 1);
+        let mut losses = Vec::from_iter(later.iter().map(|tried| tried.losses.clone()));
+        let mut raises_any = earlier.is_empty();
+        for of_trial in &mut losses {
+            for (service, loss) in of_trial.iter_mut().enumerate() {
+                let known = earlier.iter().map(|tried| tried.losses[service]).fold(0.0, f64::max);
+                raises_any |= *loss > known + TOLERANCE_SECONDS;
+                *loss = loss.max(known);
+            }
+        }
+        if !raises_any {
+            return Vec::new();
+        }
+        fewest_with_highest(&losses).into_iter().map(|position| first + position).collect()
+    }
+
     /// Simulates the same anchors only once.
     pub fn with_moved(&mut self, moved: Anchors) -> &Tried {
         if let Some(known) = self.tried.iter().position(|tried| tried.moved == moved) {

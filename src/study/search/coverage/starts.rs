@@ -344,7 +344,10 @@ pub(super) fn at_start(usual: &Case, start: Start, is_moved: bool, system: &Syst
 /// one can take longest: it may be of a slower kind, or not be complete yet. Where a slower copy is preferred to the oldest
 /// backup, a newer backup of that schedule loses most.
 fn worst_phases(case: &Case, record: &TrialRecord, trial: &Trial) -> Vec<SchedulePhase> {
-    let mut phases = schedules::tipping_phases(case, &record.restores.tipping_points, &record.losses(), trial.system);
+    let mut phases = schedules::tipping_phases(case, &record.restores, &record.losses(), trial.system);
+    if schedules::needs_slowest_phase(&record.restores) {
+        phases.push(SchedulePhase::Slowest);
+    }
     if case.phase != SchedulePhase::Any {
         return phases;
     }

@@ -131,7 +131,13 @@ impl TimingSearch<'_> {
         let delay = worst.delay;
         let first = schedules::at_phase(&worst.first, SchedulePhase::Tipping(0), system);
         worst.raise(self.over_delays(&first, delays, trial));
-        worst.raise(self.timed(first, delay, trial));
+        worst.raise(self.timed(first.clone(), delay, trial));
+        // Further phases take many trials to find, and so are tried only at the worst delay.
+        let (mut first, delay) = (first, worst.delay);
+        while let Some(phase) = self.candidates.extend(&first, self.second, delay).next_tipping_phase(system) {
+            first = schedules::at_phase(&first, phase, system);
+            worst.raise(self.timed(first.clone(), delay, trial));
+        }
     }
 
     /// Whether another start of the pair can raise the figure.

@@ -1,0 +1,248 @@
+//! The ages of backups at which a restore would choose another copy. A trial with the oldest backups reports them to the
+//! search for the worst case, and they change nothing in that trial. All times are in seconds.
+
+use super::backups::Damage;
+use super::restore::{Plan, Run};
+use super::sources::{Candidate, LinkChoice, NOTABLE_SECONDS, NewBackup, Origin, Tradeoff};
+use super::transfer::Load;
+use super::{Shard, Storage, Store};
+use crate::moment::deviation::SchedulePhase;
+use crate::moment::order::Moment;
+use crate::system::Service;
+use crate::system::data::Timetable;
+
+/// A backup at its tipping point is preferred by this much.
+const TIPPING_MARGIN_SECONDS: f64 = 0.01;
+
+impl Storage {
+    /// The source that takes longest to restore, if it has no stated time and is not the only copy.
+    pub(super) fn slowest_backup(&self, store: Store, shard: Shard, damage: Damage, at: &Moment) -> Option<NewBackup> {
+        if at.schedule_phase != SchedulePhase::Oldest || (store.spec.sources.len() < 2 && !store.is_stored_elsewhere())
+        {
+            return None;
+        }
+        let backups = &self.data[&store.service].backups;
+        let mut slowest = None;
+        let mut longest = f64::NEG_INFINITY;
+        for (number, source) in store.spec.sources.iter().enumerate() {
+            let duration = self.source_duration(store, shard, number, at);
+            if duration > longest && duration.is_finite() && backups.has_any(number, damage) {
+                slowest = Some(source);
+                longest = duration;
+            }
+        }
+        let source = slowest?;
+        let timetable = source.logs.or(Timetable::of_base(source)).filter(|timetable| timetable.at.is_none())?;
+        let latest = damage.destroyed_at.map_or(damage.since, |time| damage.since.min(time - timetable.lasts));
+        let time = latest - TIPPING_MARGIN_SECONDS;
+        Some(NewBackup { key: timetable.key, time, by_name: SchedulePhase::newest(source) })
+    }
+
+    pub(super) fn link_choice(&self, store: Store, shard: Shard, chosen: Candidate, at: &Moment) -> LinkChoice {
+        if at.schedule_phase != SchedulePhase::Oldest || !store.system.has_bandwidths {
+            return LinkChoice::default();
+        }
+        let takes_link = |origin| {
+            let load = self.expected_load(store, shard, Candidate { origin, ..chosen });
+            load.is_some_and(|Load { path: [from, to], .. }| store.expected_bandwidth(from, to).is_finite())
+        };
+        let sources = 0..store.spec.sources.len();
+        let has_choice = (sources.len() > 1 || store.is_stored_elsewhere()) && !store.is_named(chosen.origin);
+        LinkChoice {
+            takes_link: takes_link(chosen.origin),
+            may_vary: has_choice && sources.map(Origin::Source).any(takes_link),
+        }
+    }
+
+    /// The most that a restore could lose with any of its sources, or with the `others` that it has compared.
+    pub(super) fn highest_loss(&self, store: Store, shard: Shard, others: &[Candidate], at: &Moment) -> f64 {
+        if at.schedule_phase != SchedulePhase::Oldest {
+            return 0.0;
+        }
+        self.own_copies(store, shard, at).iter().chain(others).map(|copy| copy.loss).fold(0.0, f64::max)
+    }
+
+    /// The oldest backup of its storage with which a service would keep its volume, rather than restore the `chosen` copy
+    /// in this `duration`. The storage has taken the `source`, but may prefer another one at that age.
+    pub(super) fn volume_point(
+        &self,
+        store: Store,
+        chosen: Candidate,
+        duration: impl FnOnce() -> f64,
+        source: Option<(Service, usize)>,
+        damage: Damage,
+        at: &Moment,
+    ) -> Option<(u64, f64)> {
+        let (storage, taken) = source?;
+        if at.schedule_phase != SchedulePhase::Oldest
+            || chosen.origin == Origin::Volume
+            || store.is_named(chosen.origin)
+        {
+            return None;
+        }
+        let below = store.world().store(storage)?;
+        // Twice the margin lets the volume win even if a faster backup is at its tipping point too.
+        let gain = duration() - 2.0 * TIPPING_MARGIN_SECONDS;
+        let earliest = self.data[&store.service].backups.idle.rewind(chosen.point, gain);
+        let may_change = !below.is_named(Origin::Source(taken));
+        let others = (0..below.spec.sources.len()).filter(|&number| may_change && number != taken);
+        let backups = &self.data[&storage].backups;
+        let first_of = |number| backups.first_possible(number, &below.spec.sources[number], damage, earliest);
+        std::iter::once(taken).chain(others).filter_map(first_of).min_by(|(_, a), (_, b)| a.total_cmp(b))
+    }
+
+    /// The oldest age at which a storage would still take the `chosen` backup, if that has an anchor. A service on it can
+    /// be left with its volume at any age, for example if its own backups are out of reach by then.
+    pub(super) fn storage_point(
+        &self,
+        store: Store,
+        shard: Shard,
+        chosen: Candidate,
+        others: &[Candidate],
+        damage: Damage,
+        at: &Moment,
+    ) -> Option<(u64, f64)> {
+        let number = chosen.origin.source()?;
+        let source = &store.spec.sources[number];
+        let has_anchor = Timetable::all(source).any(|timetable| at.backup_anchors.contains_key(&timetable.key));
+        if !has_anchor || !can_tip(store, chosen, at) || store.system.stored_above(store.service).next().is_none() {
+            return None;
+        }
+        let cost = |copy: Candidate| copy.loss + self.expected_duration(store, shard, copy, at);
+        let next_best = others.iter().filter(|other| other.origin != chosen.origin).map(|&other| cost(other));
+        let lead = next_best.reduce(f64::min)? - cost(chosen);
+        if !lead.is_finite() || lead <= NOTABLE_SECONDS {
+            return None;
+        }
+        let earliest = self.earliest_preferred(store, shard, chosen, lead, at.now);
+        let first = self.data[&store.service].backups.first_possible(number, source, damage, earliest);
+        first.filter(|&(_, time)| time < chosen.point - NOTABLE_SECONDS)
+    }
+
+    /// The tipping point of the first schedule that has no backup left at its oldest. One that has only just not
+    /// expired is taken at any age while the `chosen` copy is out of reach.
+    pub(super) fn expiry_point(&self, store: Store, chosen: Origin, damage: Damage, at: &Moment) -> Option<(u64, f64)> {
+        if at.schedule_phase != SchedulePhase::Oldest {
+            return None;
+        }
+        let backups = &self.data[&store.service].backups;
+        for (number, source) in store.spec.sources.iter().enumerate() {
+            if chosen != Origin::Source(number)
+                && backups.newest(number, source, damage, at).is_none()
+                && let Some(first) = backups.first_unexpired(number, source, damage)
+            {
+                return Some(first);
+            }
+        }
+        None
+    }
+
+    /// Corrects the tradeoff of a `plan` that replaces a running restore from `given_up`, of which only the rest counts.
+    /// The new restore is expected to end `delay` seconds after that one would have.
+    pub(super) fn weigh_restart(&self, store: Store, plan: &mut Plan, given_up: Origin, delay: f64, at: &Moment) {
+        if let Some(newer) = plan.tradeoff.newer.as_mut().filter(|newer| newer.origin == given_up) {
+            newer.delay = -delay;
+        }
+        if delay > NOTABLE_SECONDS
+            && can_tip(store, plan.copy, at)
+            && let Some(number) = given_up.source()
+            && let Some(damage) = self.data[&store.service].damage_to_undo(plan.shard, at.now)
+        {
+            let earliest = self.earliest_preferred(store, plan.shard, plan.copy, delay, at.now);
+            let backups = &self.data[&store.service].backups;
+            let tipping_point = backups.first_possible(number, &store.spec.sources[number], damage, earliest);
+            plan.tradeoff.tipping_point = tipping_point.or(plan.tradeoff.tipping_point);
+        }
+    }
+
+    /// Keeps each tipping point of a running restore that is the earliest so far. A source can come within reach later,
+    /// and the restore can fall behind a more urgent one.
+    pub(super) fn follow_tipping_points(&mut self, store: Store, run: &mut Run, at: &Moment) {
+        for position in 0..run.plans.len() {
+            let Plan { shard, copy, tradeoff, .. } = run.plans[position];
+            let Some(damage) = self.data[&store.service].damage_to_undo(shard, at.now) else { continue };
+            // To start over, another source must be better than both the rest of this restore and a new one like it.
+            let duration = || {
+                let full_duration = copy.origin.source().map(|number| self.source_duration(store, shard, number, at));
+                run.expected_left(self, store, at).min(full_duration.unwrap_or(f64::INFINITY))
+            };
+            let tipping_point = self.tipping_point(store, shard, copy, duration, damage, at);
+            let volume_source = self.data[&store.service].volume.source;
+            let volume_point = self.volume_point(store, copy, duration, volume_source, damage, at);
+            let earliest = |found: Option<(u64, f64)>, known: Option<(u64, f64)>| {
+                found.filter(|&(_, time)| known.is_none_or(|(_, known)| time < known + NOTABLE_SECONDS))
+            };
+            let found = Tradeoff {
+                tipping_point: earliest(tipping_point, tradeoff.tipping_point),
+                volume_point: earliest(volume_point, tradeoff.volume_point),
+                highest_loss: tradeoff.highest_loss,
+                ..Tradeoff::without_alternative(copy.origin)
+            };
+            let kept = &mut run.plans[position].tradeoff;
+            kept.tipping_point = found.tipping_point.or(kept.tipping_point);
+            kept.volume_point = found.volume_point.or(kept.volume_point);
+            // This restore may never end, and so not be noted itself.
+            if found.has_point() {
+                self.note_tradeoff(store, found, at);
+            }
+        }
+    }
+
+    /// The tipping point of the fastest schedule that could be preferred to the `chosen` copy, whose restore has this
+    /// `duration`. If that restore can run now, only the sources within reach count.
+    pub(super) fn tipping_point(
+        &self,
+        store: Store,
+        shard: Shard,
+        chosen: Candidate,
+        duration: impl FnOnce() -> f64,
+        damage: Damage,
+        at: &Moment,
+    ) -> Option<(u64, f64)> {
+        if !can_tip(store, chosen, at) {
+            return None;
+        }
+        let data = &self.data[&store.service];
+        let duration = duration();
+        let servers = self.servers(store, shard);
+        let is_in_reach = |origin| servers.iter().any(|&server| self.can_restore(store, origin, server));
+        let can_run = is_in_reach(chosen.origin);
+        let mut fastest = None;
+        let mut highest_gain = NOTABLE_SECONDS;
+        for (number, source) in store.spec.sources.iter().enumerate() {
+            let origin = Origin::Source(number);
+            if origin == chosen.origin || (can_run && !is_in_reach(origin)) {
+                continue;
+            }
+            let gain = duration - self.source_duration(store, shard, number, at);
+            if gain <= highest_gain || !gain.is_finite() {
+                continue;
+            }
+            let earliest = self.earliest_preferred(store, shard, chosen, gain, at.now);
+            if let Some(first) = data.backups.first_possible(number, source, damage, earliest) {
+                fastest = Some(first);
+                highest_gain = gain;
+            }
+        }
+        fastest
+    }
+
+    /// The earliest recovery point that is preferred to the `chosen` copy, if its restore ends `gain` seconds sooner.
+    fn earliest_preferred(&self, store: Store, shard: Shard, chosen: Candidate, gain: f64, now: f64) -> f64 {
+        let data = &self.data[&store.service];
+        let point = match chosen.origin {
+            Origin::Node(..) => data.backups.idle.rewind(data.stranded_since(shard).unwrap_or(now), chosen.loss),
+            _ => chosen.point,
+        };
+        data.backups.idle.rewind(point, gain - TIPPING_MARGIN_SECONDS)
+    }
+}
+
+/// Whether the trial looks for tipping points, and an older backup could be preferred to the `chosen` copy.
+fn can_tip(store: Store, chosen: Candidate, at: &Moment) -> bool {
+    at.schedule_phase == SchedulePhase::Oldest
+        && chosen.loss.is_finite()
+        && !store.is_named(chosen.origin)
+        && !store.can_take_over(chosen.origin)
+        && (0..store.spec.sources.len()).any(|number| chosen.origin != Origin::Source(number))
+}
