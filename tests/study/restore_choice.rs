@@ -715,3 +715,38 @@ fn a_note_names_all_services_whose_newer_backups_would_delay_the_recovery() {
     let note = report(SHARED_LINK, &settings).objectives[0].note.clone().expect("a note");
     assert_says(&note, &["only if some of db", "erp", "all the newest"]);
 }
+
+/// Random trials draw the ages of these backups, and so can take all three clouds: 0.5 + 5 + 3 + 10 h.
+#[test]
+fn a_pass_that_includes_all_slow_sources_has_no_note_about_them() {
+    let mut text = "
+hadr: 1
+places: [prod, dr, far]
+links: {metro: {between: [prod, dr], bandwidth: 1 Gbit/s}, wan: {between: [dr, far], bandwidth: 200 Mbit/s}}
+people: {ops: {count: 3, notice: 0 s, decide: 30 min}}
+users: {staff: {count: 50, enter: files}}
+objectives: {back: {rto: 19 h, of: files, after: disaster}}
+services:
+"
+    .to_owned();
+    for (name, tier, size, disk_at, every, cloud_at) in [
+        ("orders", 1, 450, "20:00", 1, "00:00"),
+        ("wms", 2, 270, "00:18", 2, "00:00"),
+        ("files", 3, 900, "22:00", 4, "03:00"),
+    ] {
+        text += &format!(
+            "
+  {name}:
+    in: prod
+    tier: {tier}
+    data: {{size: {size} GB, throughput: 250 MB/s}}
+    backups:
+      disk: {{every: 1 day, at: '{disk_at}', duration: 1 h, in: dr}}
+      cloud: {{every: {every} h, at: '{cloud_at}', in: far}}
+    restore: {{to: dr, decided_by: ops, duration: 0 s}}"
+        );
+    }
+    let sampled = run_failures(read(&text, &[]).designs.remove(0), &Asked::default());
+    assert_near!(hours(&sampled, "back"), 18.5, TOLERANCE_HOURS);
+    assert!(!view::json(&sampled).contains("older_backup"), "{:?}", sampled.objectives[0].note);
+}

@@ -524,7 +524,7 @@ impl Note {
             ),
             Self::OlderBackup { subject, others, delay, .. } if !others.is_empty() => format!(
                 "only if some of {} are restored from older copies: restoring all the newest takes {} longer",
-                some_of(&[std::slice::from_ref(subject), others].concat(), NAMED),
+                some_of([std::slice::from_ref(subject), others].concat(), NAMED),
                 time(*delay)
             ),
             Self::OlderBackup { subject, source, newer, delay, .. } => format!(

@@ -9,7 +9,7 @@ use hadr_results::figure::amount::time;
 use hadr_results::objective::note::Note;
 use hadr_results::{Disruption, Held, Metric, ReportBuilder, Row};
 use hadr_sim::system::{Service, System, When};
-use hadr_sim::{OlderRestore, Trial};
+use hadr_sim::{Deviation, OlderRestore, Trial};
 use std::collections::BTreeSet;
 
 /// `outcomes` are those of `study.cases`, and the report has their rows.
@@ -96,7 +96,10 @@ fn add_notes(
         // backups, and so at times take the slow source, whose delay must not count twice.
         let judged = goal.judge_failure(outcome, Key::objective(number as u32));
         let slowest = at_all_ages.iter().map(|other| goal.measure(other, system)).fold(0.0, f64::max);
-        let spread = judged.map_or(0.0, |judged| (judged.value - slowest).max(0.0));
+        let mut spread = judged.map_or(0.0, |judged| (judged.value - slowest).max(0.0));
+        if recovery <= goal.limit() && recovery + spread > goal.limit() {
+            spread = spread.min(highest_spread(study, case, record, goal));
+        }
         let delay = recovery - goal.measure(record, system);
         let is_noted =
             notes.iter().any(|note| matches!(note, Note::OlderBackup { delay: noted, .. } if *noted >= delay));
@@ -106,6 +109,16 @@ fn add_notes(
             report.set_notes(number, notes);
         }
     }
+}
+
+/// The most that random durations add to the recovery time in this `record` at the objective's confidence, in seconds.
+/// Random trials can exceed that by drawing several slow sources at once, or by failed attempts.
+fn highest_spread(study: &FailureStudy, case: &Case, record: &TrialRecord, goal: &Goal) -> f64 {
+    let system = study.context.system;
+    let Some(test) = goal.test().filter(|_| record.attempt_risk == 0.0) else { return f64::INFINITY };
+    let at_tail = case.clone().with_deviation(Deviation::at_tail(test.allowed(), None));
+    let slow = study.mean_times(&mut Trial::new(system), &at_tail);
+    (goal.measure(&slow, system) - goal.measure(record, system)).max(0.0)
 }
 
 /// Names the restore that saves the most time, among those of the objective's own services if there are any. `delay` is
