@@ -750,3 +750,55 @@ services:
     assert_near!(hours(&sampled, "back"), 18.5, TOLERANCE_HOURS);
     assert!(!view::json(&sampled).contains("older_backup"), "{:?}", sampled.objectives[0].note);
 }
+
+/// `SHARED_LINK` with more services like `erp`, whose clouds are in this place.
+fn with_further_services(count: usize, cloud_in: &str) -> String {
+    let names = Vec::from_iter((0..count).map(|number| format!("app{number}")));
+    let mut services = String::new();
+    for name in &names {
+        services += &format!(
+            "  {name}:
+    in: main
+    tier: 1
+    data: {{size: 90 GB, throughput: 500 MB/s}}
+    backups: {{disk: {{every: 1 day, duration: 0 s, in: main}}, cloud: {{every: 1 day, duration: 0 s, in: {cloud_in}}}}}
+    restore: {{duration: 0 s, noticed_after: 0 s}}
+"
+        );
+    }
+    SHARED_LINK
+        .must_replace("users:", &format!("{services}users:"))
+        .must_replace("[db, erp]", &format!("[db, erp, {}]", names.join(", ")))
+        .must_replace("count: 2", "count: 20")
+}
+
+#[test]
+fn services_that_share_nothing_do_not_hide_the_worst_age() {
+    assert_near!(hours(&report(&with_further_services(14, "main"), &[]), "kept"), 4.0 + 13.0 - 0.15, TOLERANCE_HOURS);
+}
+
+/// Each further cloud takes the link for 1 h before that of `db`.
+#[test]
+fn the_worst_age_counts_the_restores_of_all_that_share_a_link() {
+    let report = report(&with_further_services(6, "far"), &[]);
+    assert_near!(hours(&report, "kept"), 4.0 + 13.0 + 6.0 - 0.15, TOLERANCE_HOURS);
+}
+
+/// People take 10 min to 4 h to decide, and so at most 3.8 h at 95%. The restore then takes 9 min from the disk, and 3 h
+/// from the newer cloud.
+#[test]
+fn a_note_on_the_source_follows_the_random_trials_with_the_newest_backup() {
+    let has_note = |rto: &str| {
+        let settings = [
+            "people.on-call.decide={uniform: [10 min, 4 h]}",
+            "services.db.backups={disk: {every: 1 day, at: '02:00'}, cloud: {every: 1 day, at: '03:00'}}",
+            "incidents.it.corrupt=db",
+            &format!("objectives.kept={{rpo: null, rto: {rto}, of: db, after: it}}"),
+        ];
+        let sampled = run_failures(read(SHARED_LINK, &settings).designs.remove(0), &Asked::default());
+        assert_eq!(sampled.objectives[0].verdict, Held::Met);
+        view::json(&sampled).contains("older_backup")
+    };
+    assert!(has_note("6 h"));
+    assert!(!has_note("7 h"));
+}

@@ -15,7 +15,7 @@ use crate::moment::order::Moment;
 use crate::system::urgency::Restores;
 use crate::system::{Service, Who};
 use hadr_core::ordering::SharedSort;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What the restores of a trial have weighed against each other, including those that have yet to end or to begin.
 #[derive(Clone, Debug, Default)]
@@ -30,6 +30,8 @@ pub struct RestoreChoices {
     pub at_risk: BTreeMap<Service, f64>,
     /// Whether one of them is at risk because a more urgent restore may or may not take its link.
     pub has_link_queue: bool,
+    /// The services whose restore takes a link with a bandwidth, or could with another source.
+    pub on_links: BTreeSet<Service>,
 }
 
 /// A restore has taken a newer copy than the oldest backup of a schedule. A backup that began at this time would only
@@ -245,6 +247,9 @@ impl RestoreChoices {
         let Tradeoff { chosen, newer, tipping_point, expiry_point, storage_point, volume_point, lost_base, .. } =
             tradeoff;
         self.slowest.extend(tradeoff.slowest);
+        if tradeoff.links.takes_link || tradeoff.links.may_vary {
+            self.on_links.insert(store.service);
+        }
         if let Some((source, base)) = chosen.source().zip(lost_base)
             && self.lost_bases.iter().all(|known| known.service != store.service)
         {

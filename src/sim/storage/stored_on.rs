@@ -204,7 +204,7 @@ impl Storage {
             let volume = Volume {
                 point: is_volume_usable.then_some(point),
                 destroyed_at: damage.destroyed_at,
-                source: rollback.source.filter(|_| is_volume_usable),
+                source: if is_volume_usable { rollback.source } else { None },
             };
             self.require_own_restore(store, volume, damage, at);
             return None;

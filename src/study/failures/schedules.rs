@@ -121,7 +121,7 @@ pub(crate) fn tipping_phases(
     // At its anchor, a backup can be preferred although it is not at its oldest. The trial then has no tipping point.
     let may_hide_one = case.has_anchors(system) && has_choice_of_sources(system);
     // Nor has it one if a wait for a link could make a restore turn to an older backup with a stated time.
-    let needs_one = may_hide_one || (choices.has_link_queue && tipping::varies_choices(losses, system));
+    let needs_one = may_hide_one || (choices.has_link_queue && tipping::varies_choices(losses, choices, system));
     let count = tipping::count_positions(&choices.tipping_points).max(usize::from(needs_one));
     (0..count).map(SchedulePhase::Tipping).collect()
 }

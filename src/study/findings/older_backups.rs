@@ -4,13 +4,18 @@
 use crate::failures::case::Case;
 use crate::failures::schedules;
 use crate::record::{Act, Goal, Key, Outcome, TrialRecord};
-use crate::trial::failure_study::FailureStudy;
+use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_results::figure::amount::time;
 use hadr_results::objective::note::Note;
 use hadr_results::{Disruption, Held, Metric, ReportBuilder, Row};
+use hadr_sim::engine::Chance;
 use hadr_sim::system::{Service, System, When};
-use hadr_sim::{Deviation, OlderRestore, Trial};
-use std::collections::BTreeSet;
+use hadr_sim::{OlderRestore, Trial};
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A verdict that is far from its limit has few random trials, but the newest copies can bring it close.
+const MIN_TRIALS: u32 = 200;
 
 /// `outcomes` are those of `study.cases`, and the report has their rows.
 pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut ReportBuilder) {
@@ -23,14 +28,14 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
         }
         let mut trial = Trial::new(system);
         let mut restores: Vec<OlderRestore> = Vec::new();
-        let variations = schedules::with_each_backup_new(case, system);
-        let records: Vec<TrialRecord> = variations.iter().map(|varied| study.mean_times(&mut trial, varied)).collect();
-        for (variation, record) in variations.iter().zip(&records) {
+        let missed_at_random = LazyCell::new(|| missed_with_newest(study, case, outcome));
+        for variation in &schedules::with_each_backup_new(case, system) {
+            let record = &study.mean_times(&mut trial, variation);
             add_partial_search(study, &case.disruption, record, report);
             if record.restores.older.is_empty() {
                 continue;
             }
-            add_notes(study, variation, record, &records, outcome, report);
+            add_notes(study, variation, record, |number| missed_at_random.contains(&number), report);
             for older in &record.restores.older {
                 if restores.iter().all(|known| known.service != older.service) {
                     restores.push(older.clone());
@@ -67,14 +72,12 @@ fn add_partial_search(study: &FailureStudy, disruption: &Disruption, record: &Tr
 }
 
 /// Adds a note to each RTO that is met, but would not be if this trial restored the newest copies. Of several
-/// failures, the one whose recovery they would delay most has the note. `at_all_ages` are the trials of the
-/// same failure with each backup new.
+/// failures, the one whose recovery they would delay most has the note.
 fn add_notes(
     study: &FailureStudy,
     case: &Case,
     record: &TrialRecord,
-    at_all_ages: &[TrialRecord],
-    outcome: &Outcome,
+    is_missed_at_random: impl Fn(usize) -> bool,
     report: &mut ReportBuilder,
 ) {
     let system = study.context.system;
@@ -92,18 +95,10 @@ fn add_notes(
             study.mean_times(&mut trial, case)
         });
         let recovery = goal.measure(with_newest, system);
-        // The verdict judges a quantile, which exceeds mean times by this much. Random trials also draw the ages of the
-        // backups, and so at times take the slow source, whose delay must not count twice.
-        let judged = goal.judge_failure(outcome, Key::objective(number as u32));
-        let slowest = at_all_ages.iter().map(|other| goal.measure(other, system)).fold(0.0, f64::max);
-        let mut spread = judged.map_or(0.0, |judged| (judged.value - slowest).max(0.0));
-        if recovery <= goal.limit() && recovery + spread > goal.limit() {
-            spread = spread.min(highest_spread(study, case, record, goal));
-        }
         let delay = recovery - goal.measure(record, system);
         let is_noted =
             notes.iter().any(|note| matches!(note, Note::OlderBackup { delay: noted, .. } if *noted >= delay));
-        if delay > 0.0 && recovery + spread > goal.limit() && !is_noted {
+        if delay > 0.0 && !is_noted && (recovery > goal.limit() || is_missed_at_random(number)) {
             notes.retain(|note| !matches!(note, Note::OlderBackup { .. }));
             notes.extend(note(goal, &record.restores.older, delay, system));
             report.set_notes(number, notes);
@@ -111,14 +106,40 @@ fn add_notes(
     }
 }
 
-/// The most that random durations add to the recovery time in this `record` at the objective's confidence, in seconds.
-/// Random trials can exceed that by drawing several slow sources at once, or by failed attempts.
-fn highest_spread(study: &FailureStudy, case: &Case, record: &TrialRecord, goal: &Goal) -> f64 {
+/// The numbers of the RTOs that too many random trials of a case exceed if they restore the newest copies. Leaves out
+/// those that are judged with mean times alone.
+fn missed_with_newest(study: &FailureStudy, case: &Case, outcome: &Outcome) -> BTreeSet<usize> {
     let system = study.context.system;
-    let Some(test) = goal.test().filter(|_| record.attempt_risk == 0.0) else { return f64::INFINITY };
-    let at_tail = case.clone().with_deviation(Deviation::at_tail(test.allowed(), None));
-    let slow = study.mean_times(&mut Trial::new(system), &at_tail);
-    (goal.measure(&slow, system) - goal.measure(record, system)).max(0.0)
+    let goals = study.context.goals;
+    let mut violations: BTreeMap<usize, u32> = BTreeMap::new();
+    let mut trials = MIN_TRIALS;
+    for (number, goal) in goals.iter().enumerate().filter(|(_, goal)| goal.limits_recovery()) {
+        if let Some(judged) = goal.judge_failure(outcome, Key::objective(number as u32))
+            && (judged.trials > 0 || judged.value != judged.mean_times)
+        {
+            violations.insert(number, 0);
+            trials = trials.max(judged.trials);
+        }
+    }
+    if violations.is_empty() {
+        return BTreeSet::new();
+    }
+    let simulate = |study: &FailureStudy, trial: &mut Trial, number| {
+        trial.at.restores_newest = true;
+        study.simulate(trial, case, Chance::trial(study.context.seed, number), Detail::Search)
+    };
+    study.map_trials(1..=trials, simulate, |record| {
+        for (&number, count) in &mut violations {
+            *count += u32::from(goals[number].measure(&record, system) > goals[number].limit());
+        }
+    });
+    let mut missed = BTreeSet::new();
+    for (number, count) in violations {
+        if goals[number].test().is_some_and(|test| f64::from(count) > test.allowed() * f64::from(trials)) {
+            missed.insert(number);
+        }
+    }
+    missed
 }
 
 /// Names the restore that saves the most time, among those of the objective's own services if there are any. `delay` is

@@ -75,7 +75,7 @@ impl System {
     }
 
     /// The services whose data is on a storage, directly or not.
-    pub(crate) fn stored_above(&self, storage: Service) -> impl Iterator<Item = Service> {
+    pub fn stored_above(&self, storage: Service) -> impl Iterator<Item = Service> {
         let is_above = move |&service: &Service| self.with_storage(service).skip(1).any(|below| below == storage);
         self.stored_on.keys().copied().filter(is_above)
     }

@@ -2,14 +2,15 @@
 //!
 //! A service can lose most while another one takes a slow source, which that one does only if the source is new.
 
-use super::trials::Trials;
+use super::trials::{Trials, Tried};
 use crate::failures::anchors::{self, Anchors};
+use hadr_sim::RestoreChoices;
 use hadr_sim::system::data::Timetable;
 use hadr_sim::system::{Service, System};
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
 /// With more open schedules than this, the trials below would reach too few of them to be worth their time.
-const MAX_SCHEDULES: usize = 12;
+const MAX_SCHEDULES: usize = 24;
 const MAX_TRIALS: usize = 128;
 /// A new backup is complete this long before a damage. Tipping points that differ by less are the same.
 const MARGIN_SECONDS: f64 = 1.0;
@@ -24,53 +25,66 @@ struct OpenSchedule<'a> {
 /// Simulates each tipping point by itself, with the anchors at which it was found. Begins with the oldest backups, and
 /// then with some of them new.
 pub(super) fn explore(trials: &mut Trials) {
-    let schedules = varied_schedules(&trials.tried[0].losses, trials.system);
-    let mut pending = starts(&schedules, trials);
-    pending.reverse();
+    let Tried { losses, choices, .. } = &trials.tried[0];
+    let services = varied_services(losses, choices, trials.system);
+    let starts = starts(&open_schedules(&services, trials.system), trials);
+    let mut pending = VecDeque::from(starts.clone());
     let mut followed: Vec<(u64, f64)> = Vec::new();
     while trials.tried.len() < MAX_TRIALS
-        && let Some(moved) = pending.pop()
+        && let Some(moved) = pending.pop_front()
     {
-        for point in &trials.with_moved(moved.clone()).points {
+        for point in &trials.with_moved(moved.clone()).choices.tipping_points {
+            if !services.contains(&point.service) {
+                continue;
+            }
+            let mut next = moved.clone();
+            next.insert(point.key, point.time);
             if followed.iter().all(|&(key, time)| key != point.key || (time - point.time).abs() >= MARGIN_SECONDS) {
                 followed.push((point.key, point.time));
-                let mut next = moved.clone();
-                next.insert(point.key, point.time);
-                pending.push(next);
+                pending.push_front(next);
+            } else if starts.contains(&moved) && !starts.contains(&next) {
+                // Whether an aborted restore returns to this backup can depend on the other ages. That is rare, so it
+                // gets only the trials that are left.
+                pending.push_back(next);
             }
         }
     }
 }
 
-/// Whether `explore` does anything for a trial with these `losses`.
-pub(crate) fn varies_choices(losses: &[f64], system: &System) -> bool {
-    !varied_schedules(losses, system).is_empty()
+/// Whether `explore` does anything for a trial with these `losses` and `choices`.
+pub(crate) fn varies_choices(losses: &[f64], choices: &RestoreChoices, system: &System) -> bool {
+    !open_schedules(&varied_services(losses, choices, system), system).is_empty()
 }
 
-/// `losses` are by service.
-fn losing(losses: &[f64]) -> impl Iterator<Item = Service> {
-    (0..).zip(losses).filter(|(_, loss)| **loss > 0.0).map(|(service, _)| service)
+/// The services that lose data. If those have too many schedules, only the ones that share a link or a storage. Empty
+/// if no other service is restored, or if the schedules are still too many. `losses` are by service.
+fn varied_services(losses: &[f64], choices: &RestoreChoices, system: &System) -> Vec<Service> {
+    let mut services = Vec::from_iter((0..).zip(losses).filter(|(_, loss)| **loss > 0.0).map(|(service, _)| service));
+    if open_schedules(&services, system).len() > MAX_SCHEDULES {
+        let shares_storage = |service| system.stored_above(system.bottom_storage(service)).next().is_some();
+        services.retain(|&service| choices.on_links.contains(&service) || shares_storage(service));
+    }
+    if services.len() > 1 && open_schedules(&services, system).len() <= MAX_SCHEDULES { services } else { Vec::new() }
 }
 
-/// The schedules that can change the choice of a service. Empty if no other service is restored, or if they are too many.
-fn varied_schedules<'a>(losses: &[f64], system: &'a System) -> Vec<OpenSchedule<'a>> {
+/// The schedules that can change the choice of one of these services.
+fn open_schedules<'a>(services: &[Service], system: &'a System) -> Vec<OpenSchedule<'a>> {
     let sources = |service| system.service(service).data.iter().flat_map(|data| &data.sources);
     let mut schedules = Vec::new();
-    for service in losing(losses) {
-        let has_choice = system.with_storage(service).flat_map(sources).count() > 1;
-        for source in sources(service).filter(|_| has_choice) {
+    for &service in services.iter().filter(|&&service| system.with_storage(service).flat_map(sources).count() > 1) {
+        for source in sources(service) {
             for timetable in Timetable::all(source).filter(|timetable| timetable.at.is_none()) {
                 schedules.push(OpenSchedule { service, name: &source.name, timetable });
             }
         }
     }
-    if losing(losses).count() > 1 && schedules.len() <= MAX_SCHEDULES { schedules } else { Vec::new() }
+    schedules
 }
 
 /// The anchors to begin with: the oldest backups, and then those with some new at one of the damages.
 fn starts(schedules: &[OpenSchedule], trials: &Trials) -> Vec<Anchors> {
     let damages = anchors::damages(trials.script, trials.system);
-    let sets = new_together(schedules, &trials.tried[0].losses);
+    let sets = new_together(schedules);
     let mut starts = vec![Anchors::new()];
     for &(old_at, damage) in &damages {
         // With several damages, a schedule can have an anchor that suits only the choices of the oldest backups.
@@ -93,14 +107,17 @@ fn starts(schedules: &[OpenSchedule], trials: &Trials) -> Vec<Anchors> {
     starts
 }
 
-/// Each schedule by itself, and those of one name in all services but one.
-fn new_together(schedules: &[OpenSchedule], losses: &[f64]) -> Vec<Vec<Timetable>> {
-    let mut sets: Vec<Vec<Timetable>> = schedules.iter().map(|schedule| vec![schedule.timetable]).collect();
+/// The schedules of one name in all services but one, and then each by itself. The former delay a restore the most.
+fn new_together(schedules: &[OpenSchedule]) -> Vec<Vec<Timetable>> {
+    let mut sets = Vec::new();
+    let services = BTreeSet::from_iter(schedules.iter().map(|schedule| schedule.service));
     for name in BTreeSet::from_iter(schedules.iter().map(|schedule| schedule.name)) {
-        for except in losing(losses) {
-            let named = schedules.iter().filter(|schedule| schedule.name == name && schedule.service != except);
+        // A service with only stated times has no schedule here, and waits for all the others.
+        for except in services.iter().copied().map(Some).chain([None]) {
+            let named = schedules.iter().filter(|schedule| schedule.name == name && Some(schedule.service) != except);
             sets.push(named.map(|schedule| schedule.timetable).collect());
         }
     }
+    sets.extend(schedules.iter().map(|schedule| vec![schedule.timetable]));
     sets
 }

@@ -15,7 +15,7 @@ use super::anchors::Anchors;
 use hadr_sim::system::{Service, System};
 use hadr_sim::{Deviation, Injection, TippingPoint};
 use std::collections::{BTreeMap, BTreeSet};
-use trials::{Trials, fewest_with_highest};
+use trials::{Trials, Tried, fewest_with_highest};
 
 /// The most combinations of tipping points that one search simulates.
 const MAX_TRIALS: usize = 8;
@@ -78,12 +78,12 @@ pub(super) fn anchors(
     system: &System,
 ) -> (Anchors, Option<usize>) {
     let mut trials = Trials::new(script, deviation, system);
-    let at_oldest = trials.tried[0].points.clone();
+    let at_oldest = trials.tried[0].choices.tipping_points.clone();
     let mut points = at_oldest.clone();
     if !trials.oldest.is_empty() {
         // At its anchor, a backup can be preferred although it would not be at its oldest.
         let (_, without_anchors) = trials.simulate(Anchors::new());
-        points.extend(without_anchors);
+        points.extend(without_anchors.tipping_points);
     }
     let positions = count_positions(&points).max(1);
     let (repetition, position) = (number / positions, number % positions);
@@ -94,7 +94,8 @@ pub(super) fn anchors(
         worst.push(0);
     }
     // It takes many trials, so it is left until its results are asked for.
-    let mut awaits_exploration = position == 0 && coupled::varies_choices(&trials.tried[0].losses, system);
+    let Tried { losses, choices, .. } = &trials.tried[0];
+    let mut awaits_exploration = position == 0 && coupled::varies_choices(losses, choices, system);
     if awaits_exploration && repetition >= worst.len() {
         let known = trials.tried.len();
         coupled::explore(&mut trials);
@@ -163,7 +164,7 @@ fn run(searches: &mut BTreeMap<Service, Search>, trials: &mut Trials) {
             let Some(search) = searches.get_mut(&storage) else { continue };
             let Some(candidate) = search.candidates.get(round).cloned() else { continue };
             search.losses.push(losses);
-            search.extend(&tried.points, &candidate);
+            search.extend(&tried.choices.tipping_points, &candidate);
         }
     }
     // The searches can have had their results in different rounds.

@@ -102,7 +102,8 @@ fn sampled(case: &Case, system: &System, random: &mut Random) -> Vec<f64> {
 #[test]
 fn no_random_schedule_loses_more_than_the_search_finds() {
     let mut faults = Vec::new();
-    for seed in 0..120 {
+    // In the last two, a restore is aborted, and returns to its backup only if another one takes the link.
+    for seed in (0..120).chain([1937, 2169]) {
         let mut random = Random::seed_from_u64(seed);
         let text = design(&mut random).to_string();
         let document = hadr_scenario::read_with("test.json", text.as_bytes(), &[]).expect("a valid design");

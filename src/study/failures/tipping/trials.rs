@@ -2,7 +2,7 @@
 
 use crate::failures::anchors::{self, Anchors};
 use hadr_sim::system::System;
-use hadr_sim::{Deviation, Injection, SchedulePhase, TippingPoint, Trial};
+use hadr_sim::{Deviation, Injection, RestoreChoices, SchedulePhase, Trial};
 
 /// Losses that differ by less are equal. A backup is placed a little after its tipping point.
 pub(crate) const TOLERANCE_SECONDS: f64 = 0.1;
@@ -13,7 +13,7 @@ pub(super) struct Tried {
     pub moved: Anchors,
     /// By service: the seconds of writes that are lost, here or with the oldest backups, which are judged as well.
     pub losses: Vec<f64>,
-    pub points: Vec<TippingPoint>,
+    pub choices: RestoreChoices,
 }
 
 /// All trials of a script so far.
@@ -37,10 +37,10 @@ impl<'a> Trials<'a> {
         trials
     }
 
-    pub fn simulate(&mut self, anchors: Anchors) -> (Vec<f64>, Vec<TippingPoint>) {
+    pub fn simulate(&mut self, anchors: Anchors) -> (Vec<f64>, RestoreChoices) {
         let trial = &mut self.trial;
         let losses = anchors::simulate(self.script, anchors, trial);
-        (losses, trial.serve.restore_choices(&trial.at, self.system, &trial.health).tipping_points)
+        (losses, trial.serve.restore_choices(&trial.at, self.system, &trial.health))
     }
 
     pub fn all_anchors(&self, moved: &Anchors) -> Anchors {
@@ -73,13 +73,13 @@ impl<'a> Trials<'a> {
         if let Some(known) = self.tried.iter().position(|tried| tried.moved == moved) {
             return &self.tried[known];
         }
-        let (mut losses, points) = self.simulate(self.all_anchors(&moved));
+        let (mut losses, choices) = self.simulate(self.all_anchors(&moved));
         if let Some(oldest) = self.tried.first() {
             for (loss, &at_oldest) in losses.iter_mut().zip(&oldest.losses) {
                 *loss = loss.max(at_oldest);
             }
         }
-        self.tried.push(Tried { moved, losses, points });
+        self.tried.push(Tried { moved, losses, choices });
         self.tried.last().expect("it has just been added")
     }
 }
