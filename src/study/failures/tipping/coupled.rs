@@ -26,8 +26,9 @@ struct OpenSchedule<'a> {
 /// then with some of them new.
 pub(super) fn explore(trials: &mut Trials) {
     let Tried { losses, choices, .. } = &trials.tried[0];
-    let services = varied_services(losses, choices, trials.system);
-    let starts = starts(&open_schedules(&services, trials.system), trials);
+    let system = trials.system;
+    let services = varied_services(losses, choices, system);
+    let starts = starts(&open_schedules(&services, system), trials);
     let mut pending = VecDeque::from(starts.clone());
     let mut followed: Vec<(u64, f64)> = Vec::new();
     while trials.tried.len() < MAX_TRIALS
@@ -82,42 +83,54 @@ fn open_schedules<'a>(services: &[Service], system: &'a System) -> Vec<OpenSched
 }
 
 /// The anchors to begin with: the oldest backups, and then those with some new at one of the damages.
-fn starts(schedules: &[OpenSchedule], trials: &Trials) -> Vec<Anchors> {
+fn starts(schedules: &[OpenSchedule], trials: &mut Trials) -> Vec<Anchors> {
+    let own = trials.first_damages();
+    if own.is_empty() {
+        return vec![Anchors::new()];
+    }
+    let mut timings = vec![(own.clone(), own.clone())];
     let damages = anchors::damages(trials.script, trials.system);
+    for &old in &damages {
+        for &new in &damages {
+            timings.push((vec![old; own.len()], vec![new; own.len()]));
+        }
+    }
     let sets = new_together(schedules);
     let mut starts = vec![Anchors::new()];
-    for &(old_at, damage) in &damages {
+    for (old_at, new_at) in timings {
         // With several damages, a schedule can have an anchor that suits only the choices of the oldest backups.
         let mut old = Anchors::new();
-        for OpenSchedule { timetable, .. } in schedules {
+        for &OpenSchedule { service, timetable, .. } in schedules {
             if trials.oldest.contains_key(&timetable.key) {
-                old.insert(timetable.key, damage.latest_start(old_at, timetable.lasts));
+                let (at, damage) = old_at[service as usize];
+                old.insert(timetable.key, damage.latest_start(at, timetable.lasts));
             }
         }
-        for &(new_at, _) in &damages {
-            for set in &sets {
-                let mut start = old.clone();
-                start.extend(set.iter().map(|timetable| (timetable.key, new_at - timetable.lasts - MARGIN_SECONDS)));
-                if !starts.contains(&start) {
-                    starts.push(start);
-                }
+        for set in &sets {
+            let mut start = old.clone();
+            for &&OpenSchedule { service, timetable, .. } in set {
+                let (at, _) = new_at[service as usize];
+                start.insert(timetable.key, at - timetable.lasts - MARGIN_SECONDS);
+            }
+            if !starts.contains(&start) {
+                starts.push(start);
             }
         }
     }
     starts
 }
 
-/// The schedules of one name in all services but one, and then each by itself. The former delay a restore the most.
-fn new_together(schedules: &[OpenSchedule]) -> Vec<Vec<Timetable>> {
-    let mut sets = Vec::new();
+/// No schedule, those of one name in all services but one, and each by itself. Several delay a restore more than one.
+fn new_together<'s>(schedules: &'s [OpenSchedule]) -> Vec<Vec<&'s OpenSchedule<'s>>> {
+    let mut sets = vec![Vec::new()];
     let services = BTreeSet::from_iter(schedules.iter().map(|schedule| schedule.service));
     for name in BTreeSet::from_iter(schedules.iter().map(|schedule| schedule.name)) {
         // A service with only stated times has no schedule here, and waits for all the others.
         for except in services.iter().copied().map(Some).chain([None]) {
             let named = schedules.iter().filter(|schedule| schedule.name == name && Some(schedule.service) != except);
-            sets.push(named.map(|schedule| schedule.timetable).collect());
+            sets.push(named.collect());
         }
     }
-    sets.extend(schedules.iter().map(|schedule| vec![schedule.timetable]));
+    sets.extend(schedules.iter().map(|schedule| vec![schedule]));
     sets
 }

@@ -1,6 +1,6 @@
 //! The trials of one script with different anchors.
 
-use crate::failures::anchors::{self, Anchors};
+use crate::failures::anchors::{self, Anchors, Damage};
 use hadr_sim::system::System;
 use hadr_sim::{Deviation, Injection, RestoreChoices, SchedulePhase, Trial};
 
@@ -41,6 +41,22 @@ impl<'a> Trials<'a> {
         let trial = &mut self.trial;
         let losses = anchors::simulate(self.script, anchors, trial);
         (losses, trial.serve.restore_choices(&trial.at, self.system, &trial.health))
+    }
+
+    /// By service: the first damage from which it loses data, or else the last one. Empty if the script has none.
+    pub fn first_damages(&mut self) -> Vec<(f64, Damage)> {
+        let damages = anchors::damages(self.script, self.system);
+        let Some((&last, earlier)) = damages.split_last() else { return Vec::new() };
+        let mut firsts = vec![last; self.system.services.len()];
+        for &(at, damage) in earlier.iter().rev() {
+            let so_far = Vec::from_iter(self.script.iter().copied().filter(|&(time, _)| time <= at));
+            for (first, loss) in firsts.iter_mut().zip(anchors::simulate(&so_far, Anchors::new(), &mut self.trial)) {
+                if loss > 0.0 {
+                    *first = (at, damage);
+                }
+            }
+        }
+        firsts
     }
 
     pub fn all_anchors(&self, moved: &Anchors) -> Anchors {
