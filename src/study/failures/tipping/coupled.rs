@@ -84,15 +84,17 @@ fn open_schedules<'a>(services: &[Service], system: &'a System) -> Vec<OpenSched
 
 /// The anchors to begin with: the oldest backups, and then those with some new at one of the damages.
 fn starts(schedules: &[OpenSchedule], trials: &mut Trials) -> Vec<Anchors> {
-    let own = trials.first_damages();
-    if own.is_empty() {
+    let first_damages = trials.first_damages();
+    if first_damages.is_empty() {
         return vec![Anchors::new()];
     }
-    let mut timings = vec![(own.clone(), own.clone())];
+    // By service: the damage at which its backups are oldest, and the one at which some are new.
+    let mut timings = vec![(first_damages.clone(), first_damages)];
+    let service_count = trials.system.services.len();
     let damages = anchors::damages(trials.script, trials.system);
     for &old in &damages {
         for &new in &damages {
-            timings.push((vec![old; own.len()], vec![new; own.len()]));
+            timings.push((vec![old; service_count], vec![new; service_count]));
         }
     }
     let sets = new_together(schedules);
