@@ -803,15 +803,16 @@ fn a_note_on_the_source_follows_the_random_trials_with_the_newest_backup() {
     assert!(!has_note("7 h"));
 }
 
-/// `db` begins with its cloud, which is up to 24 h old and takes 20 h. After 5 h, `erp` needs the link for 10 h. The disk
-/// of `db` takes 1 h, and is then worth 15 + 10 - 1 h of writes.
+/// `db` begins with its cloud, which is up to 24 h old and takes 20 h. After 5 h, `erp` needs the link for 9 h. The disk
+/// of `db` takes 1 h, and is then worth 15 + 9 - 1 h of writes.
 #[test]
 fn the_backups_of_each_service_are_oldest_at_its_own_damage() {
     let settings = [
         "services.db.data.size=1800 GB",
-        "services.db.backups={disk: {every: 3 days}, cloud: {every: 1 day}}",
+        "services.db.backups={disk: {every: 2 days}, cloud: {every: 1 day}}",
+        "services.erp.data.size=810 GB",
         "services.erp.backups={disk: {every: 2 days}, cloud: {every: 4 h}}",
         "incidents.it=[{at: Tue 04:00, corrupt: db}, {at: Tue 09:00, corrupt: erp}]",
     ];
-    assert_near!(hours(&report(SHARED_LINK, &settings), "kept"), 24.0 + 15.0 + 10.0 - 1.0, TOLERANCE_HOURS);
+    assert_near!(hours(&report(SHARED_LINK, &settings), "kept"), 24.0 + 15.0 + 9.0 - 1.0, TOLERANCE_HOURS);
 }
