@@ -54,7 +54,8 @@ impl Storage {
         behind
     }
 
-    /// What the more urgent restores have yet to send, in their order. One that lacks a dependency sends nothing.
+    /// What the more urgent restores have yet to send, in their order. One that lacks a dependency sends nothing. One
+    /// that this service awaits with any source is left out, since that wait favors none of them.
     fn loads_ahead(&self, store: Store, at: &Moment) -> Vec<Load> {
         let turn_of = |service: Service| store.system.turn(Restores::Service, service);
         let own_turn = turn_of(store.service);
@@ -65,6 +66,9 @@ impl Storage {
             }
             let turn = turn_of(service);
             let Some(other) = store.world().store(service).filter(|_| turn < own_turn) else { continue };
+            if store.services.awaits(store.service, service, store.system) {
+                continue;
+            }
             match &data.restore {
                 Restore::Running(run) if matches!(run.progress, Progress::Blocked(_)) => {}
                 Restore::Running(run) => {

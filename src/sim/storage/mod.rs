@@ -70,6 +70,8 @@ pub(super) trait Services {
     fn has_storage(&self, service: Service, from: Site, system: &System, health: &Health) -> bool;
     /// A service that is down, and without which the instances of a placement cannot be restored.
     fn missing_dependency(&self, placement: Placement, now: f64, system: &System, health: &Health) -> Option<Service>;
+    /// Whether `other` is down, and the service cannot run anywhere without it, directly or not.
+    fn awaits(&self, service: Service, other: Service, system: &System) -> bool;
 }
 
 /// The parts of a trial that storage reads.

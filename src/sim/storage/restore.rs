@@ -314,10 +314,11 @@ impl Storage {
     /// The run with which a restore should start over. None if it should go on as it is.
     ///
     /// A blocked restore starts over on a server that need not wait for a dependency. A restore also starts over
-    /// from a copy that has come within reach, if the expected time left plus the data lost is then less.
+    /// from another copy, if the expected time left plus the data lost is then less. It keeps its progress while the
+    /// new run would lack a dependency, since nobody knows which copy will be better once that is back.
     fn better_run(&self, store: Store, run: &Run, at: &Moment) -> Option<Run> {
         let plans = self.plans(store, at);
-        if plans.is_empty() {
+        if plans.is_empty() || missing_dependency(store, &plans, at.now).is_some() {
             return None;
         }
         let mut other = self.new_run(store, plans, at.now);
@@ -337,8 +338,7 @@ impl Storage {
             }
         }
         let is_blocked = missing_dependency(store, &run.plans, at.now).is_some();
-        let ends_wait = is_blocked && missing_dependency(store, &other.plans, at.now).is_none();
-        (gains || ends_wait).then_some(other)
+        (gains || is_blocked).then_some(other)
     }
 
     /// New servers for the empty instances whose place or array is gone: in `restore.to`, or else back where they began.

@@ -284,7 +284,12 @@ impl System {
 
     /// Whether a service needs another one in order to run or to start, directly or not.
     pub fn relies_on(&self, service: Service, other: Service) -> bool {
-        reachable(service, |dependent| self.direct_requirements(dependent)).contains(&other)
+        self.with_requirements(service).contains(&other)
+    }
+
+    /// A service, and all that it relies on.
+    pub(crate) fn with_requirements(&self, service: Service) -> Vec<Service> {
+        reachable(service, |dependent| self.direct_requirements(dependent))
     }
 
     /// What a service cannot run or start without: its hard dependencies, members, voters and host pools.
