@@ -30,6 +30,7 @@ mod sampling;
 mod service_rto;
 mod shortcuts;
 mod since_decision;
+mod slowest_restore;
 mod stress;
 mod tiers;
 mod unstated_overload;

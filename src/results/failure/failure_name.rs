@@ -9,11 +9,14 @@ use hadr_core::value::Moment;
 /// Ends the name of a failure whose repairs take their mean time even in random trials.
 pub const MEAN_REPAIRS: &str = " with mean repair time";
 
-/// These state the phase of the schedules without `at`, before any `MEAN_REPAIRS`. The last is followed by `backup NAME`.
+/// These state the phase of the schedules without `at`, before any `MEAN_REPAIRS`.
 pub const BEFORE_BACKUP: &str = " just before a backup";
 pub const BEFORE_BATCH: &str = " just before a batch";
 pub const AFTER_ABORTED_BACKUP: &str = " just after an aborted backup";
 pub const AFTER_SLOWEST_BACKUPS: &str = " just after the slowest backups";
+/// Followed by the name of a service.
+pub const SLOWEST_FOR: &str = " with the backups that are slowest for ";
+/// Followed by `backup NAME`.
 pub const AFTER_BACKUP: &str = " just after ";
 const BEFORE_SLOWER_BACKUP: &str = " just before a slower backup is preferred";
 
@@ -77,6 +80,9 @@ impl<'a> FailureName<'a> {
         if let Some(start) = name.rfind(BEFORE_SLOWER_BACKUP)
             && read_before_slower_backup(&name[start..]).is_some()
         {
+            return name.split_at(start);
+        }
+        if let Some(start) = name.rfind(SLOWEST_FOR) {
             return name.split_at(start);
         }
         match name.rsplit_once(AFTER_BACKUP) {

@@ -243,8 +243,8 @@ pub enum Note {
     DrainNotCounted {
         subject: String,
     },
-    /// An RPO is met, but the source of the service `subject` depends on the other restores after the failure `when`.
-    /// Not all combinations of the ages of their backups are tried, and one could make it take an older backup.
+    /// An RPO or RTO is met, but the source of the service `subject` depends on the other restores after the failure `when`.
+    /// Not all combinations of the ages of their backups are tried, and one could make it take a worse one.
     AgesPartlySearched {
         subject: String,
         when: String,
@@ -520,7 +520,7 @@ impl Note {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
             Self::AgesPartlySearched { subject, when } => format!(
-                "after {when}, other restores may make {subject} take an older backup than was found; state its `restore.from`"
+                "after {when}, other restores may make {subject} take a worse backup than was found; state its `restore.from`"
             ),
             Self::OlderBackup { subject, others, delay, .. } if !others.is_empty() => format!(
                 "only if some of {} are restored from older copies: restoring all the newest takes {} longer",

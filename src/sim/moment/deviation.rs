@@ -1,6 +1,7 @@
 //! How a trial differs from the usual one. Searches use it to find worst times.
 
 use crate::engine::owner;
+use crate::system::Service;
 use crate::system::data::SourceSpec;
 
 /// Where the backups without `at`, and the batches of replication, are in their intervals when data is needed from them.
@@ -18,6 +19,8 @@ pub enum SchedulePhase {
     Tipping(usize),
     /// As `Oldest`, but the slowest backup of each service is new, whatever its name.
     Slowest,
+    /// As `Oldest`, but with the ages at which the restore of this service ends last.
+    SlowestFor(Service),
 }
 
 impl SchedulePhase {

@@ -32,6 +32,10 @@ pub struct RestoreChoices {
     pub has_link_queue: bool,
     /// The services whose restore takes a link with a bandwidth, or could with another source.
     pub on_links: BTreeSet<Service>,
+    /// Whether there are several of those, and the more urgent go first.
+    pub has_link_order: bool,
+    /// By service: when its last restore ended. Infinite if it still needs one.
+    pub ends: BTreeMap<Service, f64>,
 }
 
 /// A restore has taken a newer copy than the oldest backup of a schedule. A backup that began at this time would only
@@ -199,12 +203,15 @@ impl Storage {
         let mut tradeoffs = Vec::new();
         for (&service, data) in &self.data {
             let Some(store) = world.store(service).filter(|store| !store.spec.sources.is_empty()) else { continue };
+            let end = if data.damaged_since().is_some() { Some(f64::INFINITY) } else { data.restored_at };
+            choices.ends.extend(end.map(|end| (service, end)));
             for &tradeoff in data.tradeoffs.iter().chain(&self.pending_tradeoffs(store, at)) {
                 choices.add(store, tradeoff);
                 tradeoffs.push((store, tradeoff));
             }
         }
         choices.find_risks(&tradeoffs);
+        choices.has_link_order = choices.on_links.len() > 1 && world.system.tiers.are_stated();
         choices
     }
 

@@ -30,6 +30,7 @@ impl Storage {
         }
         let data = self.data_mut(store);
         data.success_so_far = 0.0;
+        data.restored_at = Some(at.now);
         if run.replaces_all(store) {
             data.backups.corrupt.set(false, at.now);
             data.corruption = None;

@@ -145,6 +145,8 @@ struct Data {
     failovers: StorageFailovers,
     /// Seconds of writes that completed restores did not bring back.
     lost: f64,
+    /// When its last restore ended.
+    restored_at: Option<f64>,
     /// Those of the completed restores that have passed anything over.
     tradeoffs: Vec<Tradeoff>,
     history: DataHistory,
@@ -169,6 +171,7 @@ clone_in_place!(Data {
     backups,
     failovers,
     lost,
+    restored_at,
     tradeoffs,
     history,
 });

@@ -156,8 +156,8 @@ impl Past<'_> {
             }
         }
 
-        let is_worst = matches!(self.at.schedule_phase, SchedulePhase::Oldest | SchedulePhase::Tipping(_))
-            || self.with_new_logs().is_some();
+        let is_searched = matches!(self.at.schedule_phase, SchedulePhase::Tipping(_) | SchedulePhase::SlowestFor(_));
+        let is_worst = is_searched || self.at.schedule_phase == SchedulePhase::Oldest || self.with_new_logs().is_some();
         let mut free = Vec::new();
         for round in self.rounds {
             let due_of = |all: &[Due]| Some(all.iter().find(|due| due.maintenance == round.maintenance)?.at);

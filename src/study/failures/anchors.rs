@@ -11,6 +11,7 @@ use hadr_sim::system::data::Holds;
 use hadr_sim::system::{Command, Service, System};
 use hadr_sim::{Deviation, Injection, SchedulePhase, Timing, Trial, TrialSetup, Unobserved};
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 
 /// With more combinations than this, no schedule gets an anchor, which can overstate the loss.
@@ -166,16 +167,14 @@ fn open_schedules(
     }
     by_storage.retain(|_, services| services.iter().any(|&service| losses[service as usize] > 0.0));
 
-    let mut gaps: Vec<(u64, f64)> =
-        trial.serve.backup_gaps(system).iter().map(|gap| (gap.key, gap.starts.start)).collect();
-    gaps.extend(trial.serve.aborted_starts());
+    let gaps = missed_starts(trial);
     let mut schedules = Vec::new();
     for (storage, services) in by_storage {
         for service in services {
             let below = system.with_storage(service).skip(1).flat_map(open_of).count();
             for (position, (key, every, lasts)) in (below..).zip(open_of(service)) {
                 let of_damages = damages.iter().map(|&(at, damage)| damage.latest_start(at, lasts));
-                let of_outages = gaps.iter().filter(|(of, _)| *of == key).map(|&(_, start)| start);
+                let of_outages = gaps.iter().filter(|(of, _)| *of == key).map(|(_, starts)| starts.start);
                 let anchors = distinct_anchors(of_damages.chain(of_outages), every);
                 schedules.push(OpenSchedule { key, storage, position, anchors });
             }
@@ -184,8 +183,16 @@ fn open_schedules(
     schedules
 }
 
+/// For each outage and round of maintenance in a finished trial: a `Timetable::key`, and the starts that it spoils. For
+/// a round the range is empty, and gives only the first.
+pub(super) fn missed_starts(trial: &Trial) -> Vec<(u64, Range<f64>)> {
+    let mut missed = Vec::from_iter(trial.serve.backup_gaps(trial.system).into_iter().map(|gap| (gap.key, gap.starts)));
+    missed.extend(trial.serve.aborted_starts().into_iter().map(|(key, start)| (key, start..start)));
+    missed
+}
+
 /// Leaves out the times that are whole intervals after an earlier one.
-fn distinct_anchors(times: impl Iterator<Item = f64>, every: f64) -> Vec<f64> {
+pub(super) fn distinct_anchors(times: impl Iterator<Item = f64>, every: f64) -> Vec<f64> {
     let mut anchors: Vec<f64> = Vec::new();
     for time in times.filter(|time| time.is_finite()) {
         if anchors.iter().all(|known| (time - known) % every != 0.0) {

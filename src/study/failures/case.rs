@@ -141,6 +141,9 @@ impl Case {
         self.anchors.get_or_init(|| match self.phase {
             SchedulePhase::Tipping(number) => tipping::anchors(&self.script, number, self.deviation, system),
             SchedulePhase::Slowest => (anchors::slowest_new(&self.script, self.deviation, system), None),
+            SchedulePhase::SlowestFor(service) => {
+                (tipping::slowest_for(service, &self.script, self.deviation, system), None)
+            }
             phase => (anchors::worst(&self.script, phase, self.deviation, system), None),
         })
     }

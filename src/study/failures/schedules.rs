@@ -1,12 +1,12 @@
 //! Backups and batches. One with `at` is a part of the calendar, and one without is tried at its worst phases.
 
 use super::case::Case;
-use super::tipping;
+use super::{anchors, tipping};
 use crate::record::Goal;
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::failure_name::{
-    AFTER_ABORTED_BACKUP, AFTER_BACKUP, AFTER_SLOWEST_BACKUPS, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup,
-    read_before_slower_backup,
+    AFTER_ABORTED_BACKUP, AFTER_BACKUP, AFTER_SLOWEST_BACKUPS, BEFORE_BACKUP, BEFORE_BATCH, SLOWEST_FOR,
+    before_slower_backup, read_before_slower_backup,
 };
 use hadr_sim::system::data::{Holds, SourceSpec, Timetable};
 use hadr_sim::system::{Replication, System};
@@ -121,9 +121,23 @@ pub(crate) fn tipping_phases(
     // At its anchor, a backup can be preferred although it is not at its oldest. The trial then has no tipping point.
     let may_hide_one = case.has_anchors(system) && has_choice_of_sources(system);
     // Nor has it one if a wait for a link could make a restore turn to an older backup with a stated time.
-    let needs_one = may_hide_one || (choices.has_link_queue && tipping::varies_choices(losses, choices, system));
+    // And the choice at one damage can prolong an outage in which the backups before the next are missed.
+    let is_coupled = choices.has_link_queue || anchors::damages(&case.script, system).len() > 1;
+    let needs_one = may_hide_one || (is_coupled && tipping::varies_choices(losses, choices, system));
     let count = tipping::count_positions(&choices.tipping_points).max(usize::from(needs_one));
     (0..count).map(SchedulePhase::Tipping).collect()
+}
+
+/// The phases at which a restore can end later than at the `extreme_phases`. The arguments are as for `tipping_phases`.
+pub(crate) fn slow_phases(
+    case: &Case,
+    choices: &RestoreChoices,
+    losses: &[f64],
+    system: &System,
+) -> Vec<SchedulePhase> {
+    assert_eq!(case.phase, SchedulePhase::Oldest, "no other phase reports the choices");
+    let services = tipping::searched_services(&case.script, losses, choices, system);
+    services.into_iter().map(SchedulePhase::SlowestFor).collect()
 }
 
 /// Whether some service has several sources, counting those of its storage and the data on other servers.
@@ -189,7 +203,12 @@ pub(crate) fn are_averaged(case: &Case, system: &System) -> bool {
 
 /// Whether the figure of an objective depends on the age of the backups with `at`.
 pub(crate) fn depends_on_age(goal: &Goal, system: &System) -> bool {
-    goal.limits_data_loss() || (!goal.limits_load() && !goal.is_annual() && age_prolongs_restore(system))
+    goal.limits_data_loss() || (grows_with_restore(goal) && age_prolongs_restore(system))
+}
+
+/// Whether a longer restore can raise the figure of an objective in one failure.
+pub(crate) fn grows_with_restore(goal: &Goal) -> bool {
+    !goal.limits_data_loss() && !goal.limits_load() && !goal.is_annual()
 }
 
 /// Whether a restore copies the logs since a backup with `at`.
@@ -212,6 +231,7 @@ pub(crate) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Ca
         SchedulePhase::Oldest => BEFORE_BACKUP.into(),
         SchedulePhase::Tipping(position) => before_slower_backup(position),
         SchedulePhase::Slowest => AFTER_SLOWEST_BACKUPS.into(),
+        SchedulePhase::SlowestFor(service) => format!("{SLOWEST_FOR}{}", system.service(service).name),
         SchedulePhase::Newest(_) => {
             let source = untimed_backups(system).find(|source| SchedulePhase::newest(source) == phase);
             format!("{AFTER_BACKUP}{}", newest_event(source.expect("the phase was made from a source")))
@@ -232,6 +252,10 @@ pub(crate) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase>
     }
     if words == AFTER_SLOWEST_BACKUPS {
         return has_untimed_backups(system).then_some(SchedulePhase::Slowest);
+    }
+    if let Some(name) = words.strip_prefix(SLOWEST_FOR) {
+        let service = system.restores.keys().find(|&&service| system.service(service).name == name)?;
+        return has_untimed_backups(system).then_some(SchedulePhase::SlowestFor(*service));
     }
     if words == AFTER_ABORTED_BACKUP {
         return NormalOperation::of(system).has_uncertain_rounds().then_some(SchedulePhase::Oldest);

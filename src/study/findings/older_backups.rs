@@ -1,16 +1,16 @@
 //! Restores that leave a newer copy unused. Their step names the source, and so does an RTO that depends on it.
-//! An RPO says if an older copy may have been overlooked.
+//! An RPO or RTO says if a worse copy may have been overlooked.
 
 use crate::failures::case::Case;
-use crate::failures::schedules;
+use crate::failures::{schedules, tipping};
 use crate::record::{Act, Goal, Key, Outcome, TrialRecord};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_results::figure::amount::time;
 use hadr_results::objective::note::Note;
-use hadr_results::{Disruption, Held, Metric, ReportBuilder, Row};
+use hadr_results::{Held, Metric, ReportBuilder, Row};
 use hadr_sim::engine::Chance;
 use hadr_sim::system::{Service, System, When};
-use hadr_sim::{OlderRestore, Trial};
+use hadr_sim::{OlderRestore, SchedulePhase, Trial};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,7 +31,7 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
         let missed_at_random = LazyCell::new(|| missed_with_newest(study, case, outcome));
         for variation in &schedules::with_each_backup_new(case, system) {
             let record = &study.mean_times(&mut trial, variation);
-            add_partial_search(study, &case.disruption, record, report);
+            add_partial_search(study, &case.disruption.name, variation, record, report);
             if record.restores.older.is_empty() {
                 continue;
             }
@@ -46,26 +46,32 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
     }
 }
 
-/// Adds a note to each RPO that is met, but only as far as the search for the worst ages goes. A service that has
-/// passed over an older backup in this `record` could be driven to it by the restores of others.
-fn add_partial_search(study: &FailureStudy, disruption: &Disruption, record: &TrialRecord, report: &mut ReportBuilder) {
+/// Adds a note to each RPO and RTO that is met, but only as far as the search for the worst ages goes. A service that has
+/// passed over a backup in this `record` could be driven to it by the restores of others.
+fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &TrialRecord, report: &mut ReportBuilder) {
     let system = study.context.system;
-    if record.restores.at_risk.is_empty() {
+    if case.phase != SchedulePhase::Oldest {
         return;
     }
+    let unsearched = tipping::unsearched_services(&case.script, &record.losses(), &record.restores, system);
     for (number, goal) in study.context.goals.iter().enumerate() {
         let verdict = &report.objectives[number];
         let mut notes = report.notes(verdict).to_vec();
-        let applies = goal.limits_data_loss() && verdict.verdict == Held::Met && goal.covers(disruption, record);
+        let applies = verdict.verdict == Held::Met && goal.covers(&case.disruption, record);
         if !applies || notes.iter().any(|note| matches!(note, Note::AgesPartlySearched { .. })) {
             continue;
         }
-        let mut covered = goal.data_services(system).into_iter().flat_map(|service| system.with_storage(service));
-        let is_at_risk =
-            |service: &Service| record.restores.at_risk.get(service).is_some_and(|&loss| loss > goal.limit());
-        if let Some(service) = covered.find(is_at_risk) {
+        let mut at_risk = None;
+        if goal.limits_data_loss() {
+            let mut covered = goal.data_services(system).into_iter().flat_map(|service| system.with_storage(service));
+            at_risk = covered.find(|service| record.restores.at_risk.get(service) > Some(&goal.limit()));
+        } else if goal.limits_recovery() && goal.measure(record, system) > 0.0 {
+            at_risk =
+                unsearched.iter().find(|service| goal.watches().contains(service)).or(unsearched.first()).copied();
+        }
+        if let Some(service) = at_risk {
             let subject = system.service(service).name.clone();
-            notes.push(Note::AgesPartlySearched { subject, when: disruption.name.clone() });
+            notes.push(Note::AgesPartlySearched { subject, when: when.into() });
             report.set_notes(number, notes);
         }
     }

@@ -4,11 +4,14 @@
 //! the next one then has other tipping points. So each is simulated, and adds those of its own trial.
 
 mod coupled;
+mod extremes;
+mod slowest;
 #[cfg(test)]
 mod tests;
 mod trials;
 
 pub(crate) use coupled::varies_choices;
+pub(crate) use slowest::{searched_services, slowest_for, unsearched_services};
 pub(crate) use trials::TOLERANCE_SECONDS;
 
 use super::anchors::Anchors;

@@ -1,13 +1,15 @@
 //! Compares the search with random schedules, in designs whose restores depend on each other.
 
 use crate::failures::case::Case;
-use crate::failures::{anchors, incident, schedules};
-use hadr_sim::system::System;
+use crate::failures::{incident, schedules};
+use hadr_core::seconds::YEAR;
 use hadr_sim::system::data::Timetable;
-use hadr_sim::{SchedulePhase, Trial};
+use hadr_sim::system::{Service, System};
+use hadr_sim::{DataStage, Observer, SchedulePhase, Trial, TrialSetup};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
+use std::sync::atomic::AtomicBool;
 
 type Random = Xoshiro256PlusPlus;
 
@@ -63,63 +65,153 @@ fn design(random: &mut Random) -> Value {
     })
 }
 
-fn raise(highest: &mut [f64], losses: &[f64]) {
-    for (high, &loss) in highest.iter_mut().zip(losses) {
-        *high = high.max(loss);
+/// A `design` in which one of the services on the link needs the other, and either is damaged first.
+fn with_dependency(has_logs: bool, random: &mut Random) -> Value {
+    let mut design = design(random);
+    design["services"]["erp"] = service(random);
+    let (caller, needed) = pick(random, &[("db", "erp"), ("erp", "db")]);
+    design["services"][caller]["needs"] = json!({needed: {"tolerate": pick(random, &["0 s", "0 s", "10 min"])}});
+    if has_logs {
+        let with_logs = &mut design["services"][pick(random, &["db", "erp"])];
+        with_logs["data"]["write_rate"] = json!("5 MB/s");
+        with_logs["backups"][pick(random, &["disk", "cloud"])]["logs_every"] = json!("1 h");
+    }
+    let events = design["incidents"]["it"].as_array_mut().expect("a list of events");
+    events.retain(|event| event["corrupt"] != "erp");
+    events.push(json!({"at": pick(random, &["Tue 02:00", "Tue 04:00", "Tue 06:00"]), "corrupt": "erp"}));
+    design
+}
+
+/// By service: the end of the last instant at which its data was damaged, in seconds.
+struct Recoveries {
+    is_damaged: Vec<bool>,
+    ends: Vec<f64>,
+}
+
+impl Observer for Recoveries {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        for service in 0..self.ends.len() {
+            if self.is_damaged[service] {
+                self.ends[service] = trial.at.now;
+            }
+            self.is_damaged[service] = !matches!(trial.serve.data_stage(service as Service), DataStage::Good);
+        }
     }
 }
 
-/// By service: the highest loss at any phase that a study tries.
-fn searched(case: &Case, system: &System) -> Vec<f64> {
-    let mut highest = vec![0.0; system.services.len()];
+/// By service, in seconds.
+struct Highest {
+    losses: Vec<f64>,
+    recoveries: Vec<f64>,
+}
+
+impl Highest {
+    fn new(system: &System) -> Self {
+        Self { losses: vec![0.0; system.services.len()], recoveries: vec![0.0; system.services.len()] }
+    }
+
+    /// Simulates a prepared trial, and returns its losses.
+    fn add(&mut self, case: &Case, trial: &mut Trial) -> Vec<f64> {
+        let count = self.losses.len();
+        let mut recoveries = Recoveries { is_damaged: vec![false; count], ends: vec![0.0; count] };
+        let stop = AtomicBool::new(false);
+        trial.run_from_start(&TrialSetup::mean_times(&case.script, &stop), YEAR, &mut recoveries).expect("it settles");
+        let mut losses = Vec::new();
+        for service in 0..count {
+            let (_, lost, _) = trial.serve.data(service as Service, &trial.at, trial.system, &trial.health);
+            self.losses[service] = self.losses[service].max(lost);
+            self.recoveries[service] = self.recoveries[service].max(recoveries.ends[service]);
+            losses.push(lost);
+        }
+        losses
+    }
+}
+
+/// At any phase that a study tries.
+fn searched(case: &Case, system: &System) -> Highest {
+    let mut highest = Highest::new(system);
     let mut phases = Vec::from_iter(schedules::extreme_phases(system));
+    phases.push(SchedulePhase::Any);
     while let Some(phase) = phases.pop() {
         let case = schedules::at_phase(case, phase, system);
         let mut trial = Trial::new(system);
         case.prepare(&mut trial);
-        let losses = anchors::simulate(&case.script, trial.at.backup_anchors.clone(), &mut trial);
-        raise(&mut highest, &losses);
+        let losses = highest.add(&case, &mut trial);
         let choices = trial.serve.restore_choices(&trial.at, system, &trial.health);
         phases.extend(schedules::tipping_phases(&case, &choices, &losses, system));
+        if phase == SchedulePhase::Oldest {
+            phases.extend(schedules::slow_phases(&case, &choices, &losses, system));
+        }
     }
     highest
 }
 
-/// By service: the highest loss with some random schedules.
-fn sampled(case: &Case, system: &System, random: &mut Random) -> Vec<f64> {
-    let mut highest = vec![0.0; system.services.len()];
+/// With some random schedules.
+fn sampled(case: &Case, system: &System, random: &mut Random) -> Highest {
+    let mut highest = Highest::new(system);
     let mut trial = Trial::new(system);
     trial.at.schedule_phase = SchedulePhase::Oldest;
     let sources = system.services.iter().flat_map(|service| &service.data).flat_map(|data| &data.sources);
     let timetables = Vec::from_iter(sources.flat_map(Timetable::all));
     for _ in 0..200 {
-        let drawn = timetables.iter().map(|table| (table.key, random.random_range(0.0..table.every))).collect();
-        raise(&mut highest, &anchors::simulate(&case.script, drawn, &mut trial));
+        let drawn = timetables.iter().map(|table| (table.key, random.random_range(0.0..table.every)));
+        trial.at.backup_anchors = drawn.collect();
+        highest.add(case, &mut trial);
     }
     highest
 }
 
-#[test]
-fn no_random_schedule_loses_more_than_the_search_finds() {
-    let mut faults = Vec::new();
-    // In the last two, a restore is aborted, and returns to its backup only if another one takes the link.
-    for seed in (0..120).chain([1937, 2169]) {
-        let mut random = Random::seed_from_u64(seed);
-        let text = design(&mut random).to_string();
-        let document = hadr_scenario::read_with("test.json", text.as_bytes(), &[]).expect("a valid design");
-        let scenario = &document.designs[0].scenario;
-        let system = &System::new(scenario);
-        let case = &incident::cases(scenario, system)[0];
-        if schedules::untimed_intervals(system).is_empty() {
-            continue;
-        }
-        let (searched, sampled) = (searched(case, system), sampled(case, system, &mut random));
-        for (service, spec) in system.services.iter().enumerate() {
-            if sampled[service] > searched[service] + 1.0 {
-                let (found, drawn) = (searched[service] / 3600.0, sampled[service] / 3600.0);
-                faults.push(format!("seed {seed}: {} loses {drawn:.2} h, not {found:.2} h, in {text}", spec.name));
+/// Each figure of a design that some random schedule makes worse than the search does.
+fn misses(design: &Value, random: &mut Random) -> Vec<String> {
+    let text = design.to_string();
+    let document = hadr_scenario::read_with("test.json", text.as_bytes(), &[]).expect("a valid design");
+    let scenario = &document.designs[0].scenario;
+    let system = &System::new(scenario);
+    let case = &incident::cases(scenario, system)[0];
+    let mut misses = Vec::new();
+    if schedules::untimed_intervals(system).is_empty() {
+        return misses;
+    }
+    let (searched, sampled) = (searched(case, system), sampled(case, system, random));
+    for (service, spec) in system.services.iter().enumerate() {
+        for (verb, found, drawn) in [
+            ("loses", searched.losses[service], sampled.losses[service]),
+            ("recovers at", searched.recoveries[service], sampled.recoveries[service]),
+        ] {
+            if drawn > found + 1.0 {
+                let (found, drawn) = (found / 3600.0, drawn / 3600.0);
+                misses.push(format!("{} {verb} {drawn:.2} h, not {found:.2} h, in {text}", spec.name));
             }
         }
     }
+    misses
+}
+
+fn assert_no_miss(seeds: impl Iterator<Item = u64>, design: impl Fn(&mut Random) -> Value) {
+    let mut faults = Vec::new();
+    for seed in seeds {
+        let random = &mut Random::seed_from_u64(seed);
+        faults.extend(misses(&design(random), random).iter().map(|miss| format!("seed {seed}: {miss}")));
+    }
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
+}
+
+#[test]
+fn no_random_schedule_is_worse_than_the_search_finds() {
+    // In the last two, a restore is aborted, and returns to its backup only if another one takes the link.
+    assert_no_miss((0..120).chain([1937, 2169]), design);
+}
+
+#[test]
+fn no_random_schedule_is_worse_with_a_dependency() {
+    // In the last three, a restore is worst only at a middle age of a backup, or after a missed one.
+    assert_no_miss((0..40).chain([137, 169, 709]), |random| with_dependency(false, random));
+}
+
+#[test]
+fn no_random_schedule_is_worse_with_logs() {
+    // In the last, the logs decide whether a caller tolerates the restore.
+    assert_no_miss((0..20).chain([83]), |random| with_dependency(true, random));
 }

@@ -3,6 +3,7 @@
 use crate::failures::anchors::{self, Anchors, Damage};
 use hadr_sim::system::System;
 use hadr_sim::{Deviation, Injection, RestoreChoices, SchedulePhase, Trial};
+use std::ops::Range;
 
 /// Losses that differ by less are equal. A backup is placed a little after its tipping point.
 pub(crate) const TOLERANCE_SECONDS: f64 = 0.1;
@@ -14,13 +15,16 @@ pub(super) struct Tried {
     /// By service: the seconds of writes that are lost, here or with the oldest backups, which are judged as well.
     pub losses: Vec<f64>,
     pub choices: RestoreChoices,
+    /// See `anchors::missed_starts`.
+    pub missed: Vec<(u64, Range<f64>)>,
 }
 
 /// All trials of a script so far.
 pub(super) struct Trials<'a> {
     pub script: &'a [(f64, Injection)],
     pub system: &'a System,
-    trial: Trial<'a>,
+    /// The one that was simulated last.
+    pub trial: Trial<'a>,
     pub oldest: Anchors,
     /// The first has the oldest backups.
     pub tried: Vec<Tried>,
@@ -84,6 +88,11 @@ impl<'a> Trials<'a> {
         fewest_with_highest(&losses).into_iter().map(|position| first + position).collect()
     }
 
+    /// Whether `with_moved` stays within a limit on the number of trials.
+    pub fn can_try(&self, moved: &Anchors, limit: usize) -> bool {
+        self.tried.len() < limit || self.tried.iter().any(|tried| tried.moved == *moved)
+    }
+
     /// Simulates the same anchors only once.
     pub fn with_moved(&mut self, moved: Anchors) -> &Tried {
         if let Some(known) = self.tried.iter().position(|tried| tried.moved == moved) {
@@ -95,7 +104,7 @@ impl<'a> Trials<'a> {
                 *loss = loss.max(at_oldest);
             }
         }
-        self.tried.push(Tried { moved, losses, choices });
+        self.tried.push(Tried { moved, losses, choices, missed: anchors::missed_starts(&self.trial) });
         self.tried.last().expect("it has just been added")
     }
 }

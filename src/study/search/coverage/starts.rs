@@ -144,6 +144,8 @@ impl<'a, 's> Starts<'a, 's> {
         let study = self.study;
         let is_single_with_mean_times = self.is_single_with_mean_times(deviation);
         let has_open_phase = self.case.phase == SchedulePhase::Any;
+        let judges_restores = (study.context.goals.iter())
+            .any(|goal| schedules::grows_with_restore(goal) && goal.may_cover(&self.case.disruption));
 
         // Each trial of the search can add phases to search, and can be the riskiest so far.
         let phases = RefCell::new(BTreeSet::new());
@@ -152,6 +154,14 @@ impl<'a, 's> Starts<'a, 's> {
         let measure = |case: &Case, record: &TrialRecord, trial: &Trial| {
             if has_open_phase {
                 phases.borrow_mut().extend(worst_phases(case, record, trial));
+            }
+            if has_open_phase && judges_restores && case.phase == SchedulePhase::Oldest {
+                phases.borrow_mut().extend(schedules::slow_phases(
+                    case,
+                    &record.restores,
+                    &record.losses(),
+                    trial.system,
+                ));
             }
             if deviation.failed.is_none() && record.attempt_risk > riskiest.borrow().attempt_risk {
                 let start = Start { at: case.at, phase: case.phase };

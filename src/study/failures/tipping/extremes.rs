@@ -1,0 +1,80 @@
+//! The anchors at which a schedule has its oldest and its newest backup. Times are in seconds on the trial's clock.
+
+use super::coupled::{MARGIN_SECONDS, OpenSchedule, open_schedules, varied_services};
+use super::trials::Trials;
+use crate::failures::anchors;
+use hadr_core::ordering::SharedSort;
+use hadr_sim::system::Service;
+use hadr_sim::system::data::Timetable;
+use std::ops::Range;
+
+/// An open schedule in one script.
+pub(super) struct Schedule {
+    pub service: Service,
+    /// The lowest storage of the service, or the service itself.
+    pub storage: Service,
+    /// `Timetable::key`.
+    pub key: u64,
+    pub every: f64,
+    pub is_base_of_logs: bool,
+    /// The starts that are just too late for each damage. The first from which its service loses data comes first.
+    deadlines: Vec<f64>,
+}
+
+pub(super) struct Extremes {
+    /// Both are for the first damage from which the service loses data.
+    pub old: f64,
+    pub new: f64,
+    /// Just in time, and just too late, for each further damage, outage and round of maintenance.
+    pub others: Vec<f64>,
+}
+
+/// The schedules whose ages a search varies. Those of one service are adjacent.
+pub(super) fn varied_schedules(trials: &mut Trials) -> Vec<Schedule> {
+    let system = trials.system;
+    let services = varied_services(&trials.tried[0].losses, &trials.tried[0].choices, system);
+    let first_damages = trials.first_damages();
+    let damages = anchors::damages(trials.script, system);
+    let mut schedules = Vec::new();
+    for schedule in open_schedules(&services, system) {
+        let OpenSchedule { service, timetable: Timetable { key, every, lasts, .. }, .. } = schedule;
+        let Some(first) = first_damages.get(service as usize) else { continue };
+        let own_first = std::iter::once(first).chain(&damages);
+        schedules.push(Schedule {
+            service,
+            storage: system.bottom_storage(service),
+            key,
+            every,
+            is_base_of_logs: schedule.is_base_of_logs(),
+            deadlines: own_first.map(|&(at, damage)| damage.latest_start(at, lasts)).collect(),
+        });
+    }
+    schedules
+}
+
+impl Schedule {
+    /// For a trial with these `anchors::missed_starts`, which depend on how long the restores before it take.
+    pub fn extremes(&self, missed: &[(u64, Range<f64>)]) -> Extremes {
+        let missed = Vec::from_iter(missed.iter().filter(|(key, _)| *key == self.key).map(|(_, range)| range.clone()));
+        let deadlines = self.deadlines.iter().copied().chain(missed.iter().map(|range| range.start));
+        let mut anchors = Vec::new();
+        for too_late in anchors::distinct_anchors(deadlines, self.every) {
+            anchors.extend([too_late, too_late - MARGIN_SECONDS]);
+        }
+        let recovery_point = |anchor: &f64| last_made(*anchor, self.every, self.deadlines[0], &missed);
+        anchors.shared_sort_by(|a, b| recovery_point(a).total_cmp(&recovery_point(b)));
+        let [old, others @ .., new] = anchors.as_slice() else { unreachable!("a deadline gives two anchors") };
+        Extremes { old: *old, new: *new, others: others.to_vec() }
+    }
+}
+
+/// The last start of a schedule before a `deadline` that is in none of the `missed` ranges.
+fn last_made(anchor: f64, every: f64, mut deadline: f64, missed: &[Range<f64>]) -> f64 {
+    loop {
+        let start = anchor + (((deadline - anchor) / every).ceil() - 1.0) * every;
+        match missed.iter().find(|range| range.contains(&start) && range.start < deadline) {
+            Some(range) => deadline = range.start,
+            None => return start,
+        }
+    }
+}

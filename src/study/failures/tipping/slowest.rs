@@ -1,0 +1,196 @@
+//! The anchors at which the restore of one service ends last.
+//!
+//! It is not always worst if all slow backups are new. A service can take its slow source only because another one leaves
+//! the link free, or because its storage has gone back further. So this search changes the ages of one service at a time,
+//! and keeps each change that delays the restore.
+
+use super::coupled::{open_schedules, services_with_loss, varied_services};
+use super::extremes::{self, Extremes, Schedule};
+use super::trials::{TOLERANCE_SECONDS, Trials, Tried};
+use crate::failures::anchors::{self, Anchors};
+use hadr_core::ordering::SharedSort;
+use hadr_sim::system::{Service, System};
+use hadr_sim::{Deviation, Injection, RestoreChoices, SchedulePhase};
+
+const MAX_TRIALS: usize = 256;
+/// A range of ages can be missed if it is narrower than this share of its schedule's interval.
+const RESOLUTION: f64 = 0.005;
+
+/// The services that get this search, given the `losses` and `choices` of a trial with the oldest backups.
+pub(crate) fn searched_services(
+    script: &[(f64, Injection)],
+    losses: &[f64],
+    choices: &RestoreChoices,
+    system: &System,
+) -> Vec<Service> {
+    let mut services = varied_services(losses, choices, system);
+    if !is_needed(&services, script, choices, system) {
+        return Vec::new();
+    }
+    services.retain(|service| system.restores.contains_key(service));
+    services
+}
+
+/// The services with a choice of sources that would need this search, if there were not too many schedules.
+pub(crate) fn unsearched_services(
+    script: &[(f64, Injection)],
+    losses: &[f64],
+    choices: &RestoreChoices,
+    system: &System,
+) -> Vec<Service> {
+    let mut services = services_with_loss(losses);
+    if !is_needed(&services, script, choices, system) || !varied_services(losses, choices, system).is_empty() {
+        return Vec::new();
+    }
+    let has_choice = |service: Service| system.restores.get(&service).is_some_and(|restore| restore.from.is_none());
+    services.retain(|&service| has_choice(service) && !open_schedules(&[service], system).is_empty());
+    services
+}
+
+/// After a single event, and without an order on a link or a storage, each service chooses by itself. Its slowest backup
+/// is then the worst.
+fn is_needed(services: &[Service], script: &[(f64, Injection)], choices: &RestoreChoices, system: &System) -> bool {
+    let has_storage = services.iter().any(|&service| system.storage_of(service).is_some());
+    let is_coupled = choices.has_link_order || has_storage || has_several_events(script, system);
+    is_coupled && !open_schedules(services, system).is_empty()
+}
+
+/// Whether a script does more than fail and damage things at one time, in one way. A restore can then be interrupted.
+fn has_several_events(script: &[(f64, Injection)], system: &System) -> bool {
+    let is_event = |action| matches!(action, Injection::Fail(..) | Injection::Corrupt(_) | Injection::Command(_));
+    let mut times = Vec::from_iter(script.iter().filter(|&&(_, action)| is_event(action)).map(|&(at, _)| at));
+    times.dedup();
+    times.len() > 1 || anchors::damages(script, system).len() > 1
+}
+
+pub(crate) fn slowest_for(
+    target: Service,
+    script: &[(f64, Injection)],
+    deviation: Deviation,
+    system: &System,
+) -> Anchors {
+    let mut trials = Trials::new(script, deviation, system);
+    let mut schedules = extremes::varied_schedules(&mut trials);
+    let own_storage = system.bottom_storage(target);
+    schedules.shared_sort_by_key(|each| (each.storage != own_storage, each.storage, each.service != target));
+    let mut by_storage = Vec::from_iter(schedules.chunk_by(|a, b| a.storage == b.storage));
+
+    // At this phase, trials save the time of looking for tipping points.
+    trials.trial.at.schedule_phase = SchedulePhase::SlowestFor(target);
+    let mut search = Search { target, trials };
+    let mut worst = Anchors::new();
+    // A small delay by the others can keep the target from its slow source, and the reverse. So each goes first once.
+    for _ in 0..2 {
+        for start in search.starts(&schedules) {
+            let reached = search.climb(&by_storage, start);
+            search.keep_if_later(&mut worst, reached);
+        }
+        by_storage.reverse();
+    }
+    search.trials.all_anchors(&worst)
+}
+
+struct Search<'a> {
+    target: Service,
+    trials: Trials<'a>,
+}
+
+impl Search<'_> {
+    /// When the restore of the target ends, in seconds on the trial's clock. Zero if it needs none.
+    fn end(&mut self, anchors: &Anchors) -> f64 {
+        self.trials.with_moved(anchors.clone()).choices.ends.get(&self.target).copied().unwrap_or(0.0)
+    }
+
+    /// The slowest backups of all services are new, or else those of the others make way.
+    fn starts(&self, schedules: &[Schedule]) -> [Anchors; 2] {
+        let Tried { choices, missed, .. } = &self.trials.tried[0];
+        let with_storage = Vec::from_iter(self.trials.system.with_storage(self.target));
+        let mut together = Anchors::new();
+        let mut alone = Anchors::new();
+        for schedule in schedules {
+            let Extremes { old, new, .. } = schedule.extremes(missed);
+            let is_slowest = choices.slowest.iter().any(|backup| backup.key == schedule.key);
+            let (slow, fast) = if is_slowest { (new, old) } else { (old, new) };
+            together.insert(schedule.key, slow);
+            alone.insert(schedule.key, if with_storage.contains(&schedule.service) { slow } else { fast });
+        }
+        [together, alone]
+    }
+
+    /// Changes the anchors until no one change delays the restore further.
+    fn climb(&mut self, by_storage: &[&[Schedule]], mut anchors: Anchors) -> Anchors {
+        loop {
+            let before = anchors.clone();
+            for schedules in by_storage {
+                while let Some(later) = self.worst_change(schedules, &anchors) {
+                    anchors = later;
+                }
+            }
+            if anchors == before {
+                return anchors;
+            }
+        }
+    }
+
+    /// The anchors with the one change to these `schedules` that delays the restore most. None if none delays it.
+    fn worst_change(&mut self, schedules: &[Schedule], anchors: &Anchors) -> Option<Anchors> {
+        let missed = &self.trials.with_moved(anchors.clone()).missed.clone();
+        let mut worst = anchors.clone();
+        for of_service in schedules.chunk_by(|a, b| a.service == b.service) {
+            let all_old = with(anchors, of_service.iter().map(|each| (each.key, each.extremes(missed).old)));
+            for schedule in of_service {
+                let extremes = schedule.extremes(missed);
+                let only_new = with(&all_old, [(schedule.key, extremes.new)]);
+                self.keep_if_later(&mut worst, only_new.clone());
+                // A new backup may be restored only if the storage goes back far enough.
+                let below = Vec::from_iter(self.trials.system.with_storage(schedule.service).skip(1));
+                for of_storage in schedules.iter().filter(|other| below.contains(&other.service)) {
+                    self.try_ages(of_storage, &of_storage.extremes(missed), &only_new, &mut worst);
+                }
+                self.try_ages(schedule, &extremes, anchors, &mut worst);
+            }
+        }
+        (worst != *anchors).then_some(worst)
+    }
+
+    fn keep_if_later(&mut self, anchors: &mut Anchors, changed: Anchors) {
+        if self.trials.can_try(&changed, MAX_TRIALS) && self.end(&changed) > self.end(anchors) + TOLERANCE_SECONDS {
+            *anchors = changed;
+        }
+    }
+
+    /// Raises the `worst` anchors by changing one schedule of `anchors`. It bisects wherever the restores end differently.
+    fn try_ages(&mut self, schedule: &Schedule, extremes: &Extremes, anchors: &Anchors, worst: &mut Anchors) {
+        let Schedule { key, every, .. } = *schedule;
+        let Extremes { old, new, .. } = *extremes;
+        for &time in [old, new].iter().chain(&extremes.others) {
+            self.keep_if_later(worst, with(anchors, [(key, time)]));
+        }
+        // An age between those matters if a storage passes it on, or if it makes a restore begin with a source that then
+        // fails. No base with logs is worse than the oldest.
+        let Trials { script, system, .. } = self.trials;
+        let may_matter = system.stored_above(schedule.service).next().is_some() || has_several_events(script, system);
+        if !may_matter || schedule.is_base_of_logs {
+            return;
+        }
+        // Anchors repeat with the interval, so there are two ways from the old backup to the new one.
+        let old_before = old + ((new - old) / every).floor() * every;
+        let mut ranges = vec![(new, old_before + every), (old_before, new)];
+        while let Some((early, late)) = ranges.pop()
+            && self.trials.tried.len() < MAX_TRIALS
+        {
+            let mut ends = |time| self.trials.with_moved(with(anchors, [(key, time)])).choices.ends.clone();
+            if late - early > RESOLUTION * every && ends(early) != ends(late) {
+                let middle = (early + late) / 2.0;
+                self.keep_if_later(worst, with(anchors, [(key, middle)]));
+                ranges.extend([(early, middle), (middle, late)]);
+            }
+        }
+    }
+}
+
+fn with(anchors: &Anchors, change: impl IntoIterator<Item = (u64, f64)>) -> Anchors {
+    let mut changed = anchors.clone();
+    changed.extend(change);
+    changed
+}
