@@ -226,7 +226,11 @@ impl Change<'_> {
     }
 
     pub fn warn_if_repeated(&self, later: &[Self], problems: &mut Problems) {
-        if let Some(other) = later.iter().find(|other| other.keys == self.keys && other.value.entries().is_empty()) {
+        let is_replaced_by = |other: &&Self| {
+            let is_same_key = other.keys == self.keys && other.value.entries().is_empty();
+            is_same_key || (other.value.whole && self.keys.starts_with(&other.keys))
+        };
+        if let Some(other) = later.iter().find(is_replaced_by) {
             problems.warn(
                 self.place,
                 format!("{} has no effect", self.name()),

@@ -58,7 +58,9 @@ pub fn for_each_kind<'t>(objective: &Node<'t>, option: &'t str, value: &Node<'t>
     let mut overrides = Node::empty(value.place);
     for kind in &choice.fields {
         if objective.child(&kind.name).is_some() && of_kind(kind).any(|field| field.name == option) {
-            overrides.put(Entry::new(kind.name.as_str(), value.place, value.clone().under(option)));
+            let mut options = Node::empty(value.place);
+            options.put(Entry { is_shared: true, ..Entry::new(option, value.place, value.clone()) });
+            overrides.put(Entry::new(kind.name.as_str(), value.place, options));
         }
     }
     (!overrides.entries().is_empty()).then_some(overrides)

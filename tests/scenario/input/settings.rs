@@ -109,3 +109,25 @@ fn a_setting_that_replaces_the_kind_of_an_objective_gets_a_warning() {
     }
     assert_eq!(problems(&text, &["objectives.dr.hours=08:00-10:00"]), problems(&text, &[]));
 }
+
+const ONE_OBJECTIVE: &str = "
+services: {web: {instances: 2}}
+users: {staff: {count: 10, enter: web}}
+objectives: {back: {rto: 1 h, after: instance}}
+";
+
+#[test]
+fn a_new_limit_keeps_the_options_that_earlier_settings_put_beside_it() {
+    let json = |settings: &[&str]| serde_json::to_value(design(ONE_OBJECTIVE, settings).scenario).unwrap();
+    let limit = "objectives.back.rto=2 h";
+    for option in ["objectives.back.of=web", "objectives.back.confidence=50%", "objectives.back.then=instance"] {
+        assert_eq!(json(&[option, limit]), json(&[limit, option]), "{option}");
+        assert_ne!(json(&[option, limit]), json(&[limit]), "{option}");
+    }
+}
+
+#[test]
+fn a_short_form_that_replaces_an_earlier_setting_gets_a_warning() {
+    let settings = ["objectives.back.rto.confidence=50%", "objectives.back.rto=2 h"];
+    assert_matches(&problems(ONE_OBJECTIVE, &settings), "Warning*confidence=50%` has no effect*rto=2 h` replaces it");
+}
