@@ -2,15 +2,22 @@
 //!
 //! Only scenarios with tiers have such an order. Times are in seconds, and rates in bytes per second.
 
-use super::restore::{Progress, Restore};
+use super::restore::{Progress, Restore, Run};
 use super::sources::Candidate;
 use super::transfer::Load;
-use super::{Storage, Store};
+use super::{Storage, Store, World};
 use crate::bandwidth::channels;
 use crate::moment::order::Moment;
 use crate::system::urgency::Restores;
 use crate::system::{Service, System};
 use hadr_core::ordering::SharedSort;
+
+/// A load of a more urgent restore.
+struct Ahead {
+    /// Until its dependencies are back.
+    wait: f64,
+    load: Load,
+}
 
 impl Storage {
     /// How much longer a load takes than with the links to itself, on the link that delays it most.
@@ -29,12 +36,9 @@ impl Storage {
         let ahead = self.loads_ahead(store, at);
         let mut longest: f64 = 0.0;
         for channel in own_channels {
-            let mut queue = ahead.clone();
-            queue.retain(|other| channels_of(other).contains(&channel));
-            if !queue.is_empty() {
-                queue.push(load);
-                longest = longest.max(time_of_last(queue, system.link(channel.link).bandwidth) - load.seconds());
-            }
+            let bandwidth = system.link(channel.link).bandwidth;
+            let sharing = Vec::from_iter(ahead.iter().filter(|other| channels_of(&other.load).contains(&channel)));
+            longest = longest.max(time_behind(&sharing, load, bandwidth) - load.seconds());
         }
         longest
     }
@@ -54,47 +58,82 @@ impl Storage {
         behind
     }
 
-    /// What the more urgent restores have yet to send, in their order. One that lacks a dependency sends nothing. One
-    /// that this service awaits with any source is left out, since that wait favors none of them.
-    fn loads_ahead(&self, store: Store, at: &Moment) -> Vec<Load> {
-        let turn_of = |service: Service| store.system.turn(Restores::Service, service);
+    /// What the more urgent restores have yet to send, in their order. One that this service awaits with any source is
+    /// left out, since that wait favors none of them.
+    fn loads_ahead(&self, store: Store, at: &Moment) -> Vec<Ahead> {
+        let Store { system, services, .. } = store;
+        let turn_of = |service: Service| system.turn(Restores::Service, service);
         let own_turn = turn_of(store.service);
-        let mut loads = Vec::new();
+        let mut ahead = Vec::new();
         for (&service, data) in &self.data {
             if matches!(data.restore, Restore::Idle) {
                 continue;
             }
             let turn = turn_of(service);
             let Some(other) = store.world().store(service).filter(|_| turn < own_turn) else { continue };
-            if store.services.awaits(store.service, service, store.system) {
+            let needed = match &data.restore {
+                Restore::Running(Run { progress: Progress::Blocked(needed), .. }) => Some(*needed),
+                Restore::Running(_) => None,
+                _ => first_missing(service, store.world(), at),
+            };
+            let awaits_this = needed.is_some() && system.relies_on(service, store.service);
+            if awaits_this || services.awaits(store.service, service, system) {
                 continue;
             }
-            match &data.restore {
-                Restore::Running(run) if matches!(run.progress, Progress::Blocked(_)) => {}
-                Restore::Running(run) => {
-                    loads.extend(run.transfers.iter().map(|transfer| (turn, transfer.load(other, at.now))));
-                }
-                // A failover may still be enough.
-                Restore::Possible if data.has_replicas && !data.is_known_corrupt() => {}
-                _ => loads.extend(self.coming_load(other, at).map(|load| (turn, load))),
-            }
+            let Some(wait) = self.expected_wait(needed, store.world(), at) else { continue };
+            let loads = match &data.restore {
+                Restore::Running(run) => run.transfers.iter().map(|transfer| transfer.load(other, at.now)).collect(),
+                _ => Vec::from_iter(self.coming_copy(other, at).and_then(|(_, load)| load)),
+            };
+            ahead.extend(loads.into_iter().filter(|load| load.bytes > 0.0).map(|load| (turn, Ahead { wait, load })));
         }
-        loads.shared_sort_by_key(|&(turn, _)| turn);
-        loads.into_iter().map(|(_, load)| load).filter(|load| load.bytes > 0.0).collect()
+        ahead.shared_sort_by_key(|&(turn, _)| turn);
+        ahead.into_iter().map(|(_, ahead)| ahead).collect()
     }
 
-    /// The load of a restore that has not begun, from the backup that it would take with the links to itself.
-    fn coming_load(&self, store: Store, at: &Moment) -> Option<Load> {
-        let Store { system, health, services, .. } = store;
-        let can_begin = system.service(store.service).placements().any(|placement| {
-            health.is_placement_up(placement, system)
-                && services.missing_dependency(placement, at.now, system, health).is_none()
-        });
-        if !can_begin {
+    /// The time until a `needed` service is back, if each restore that this takes has the links to itself. None if it
+    /// depends on anything else, such as a repair.
+    fn expected_wait(&self, mut needed: Option<Service>, world: World, at: &Moment) -> Option<f64> {
+        let mut wait = 0.0;
+        // Repointed dependencies can form a cycle.
+        for _ in 0..=world.system.services.len() {
+            let Some(service) = needed else { return Some(wait) };
+            needed = first_missing(service, world, at);
+            if self.is_damaged(service) {
+                wait += self.expected_work(world.store(service)?, at)?;
+            } else if needed.is_none() {
+                return None;
+            }
+        }
+        None
+    }
+
+    /// What a restore has left to do, with the links to itself. None if it is not certain to begin.
+    fn expected_work(&self, store: Store, at: &Moment) -> Option<f64> {
+        if let Restore::Running(run) = &self.data[&store.service].restore {
+            return Some(run.expected_work(store, at));
+        }
+        let (copy, load) = self.coming_copy(store, at)?;
+        Some(copy.expected_end - at.now + load.map_or(0.0, Load::seconds))
+    }
+
+    /// For a restore that has not begun: the backup that it would take with the links to itself, and its load.
+    fn coming_copy(&self, store: Store, at: &Moment) -> Option<(Candidate, Option<Load>)> {
+        let Store { system, health, .. } = store;
+        let data = &self.data[&store.service];
+        let is_coming = match data.restore {
+            // A failover may still be enough.
+            Restore::Possible => !data.has_replicas || data.is_known_corrupt(),
+            Restore::Ordered => true,
+            Restore::Idle | Restore::Running(_) => false,
+        };
+        if !is_coming
+            || !system.service(store.service).placements().any(|placement| health.is_placement_up(placement, system))
+        {
             return None;
         }
         let shard = self.damaged(store).first().copied()?;
-        let damage = self.data[&store.service].damage_to_undo(shard, at.now)?;
+        let damage = data.damage_to_undo(shard, at.now)?;
         let cost = |copy: &Candidate| {
             copy.loss + copy.expected_end + self.expected_load(store, shard, *copy).map_or(0.0, Load::seconds)
         };
@@ -103,7 +142,33 @@ impl Storage {
             let by_name = store.is_named(b.origin).cmp(&store.is_named(a.origin));
             by_name.then(cost(a).total_cmp(&cost(b))).then(a.loss.total_cmp(&b.loss))
         })?;
-        self.expected_load(store, shard, best)
+        Some((best, self.expected_load(store, shard, best)))
+    }
+}
+
+/// A dependency that a service lacks, unless one of its placements is up and lacks none.
+fn first_missing(service: Service, World { system, health, services }: World, at: &Moment) -> Option<Service> {
+    let mut first = None;
+    for placement in system.service(service).placements().filter(|&placement| health.is_placement_up(placement, system))
+    {
+        let missing = services.missing_dependency(placement, at.now, system, health)?;
+        first.get_or_insert(missing);
+    }
+    first
+}
+
+/// The time until a `load` is sent. Of those `ahead`, the ones count that begin before then.
+fn time_behind(ahead: &[&Ahead], load: Load, bandwidth: f64) -> f64 {
+    let mut time = load.seconds();
+    let mut counted = 0;
+    loop {
+        let mut queue = Vec::from_iter(ahead.iter().filter(|other| other.wait < time).map(|other| other.load));
+        if queue.len() <= counted {
+            return time;
+        }
+        counted = queue.len();
+        queue.push(load);
+        time = time_of_last(queue, bandwidth);
     }
 }
 

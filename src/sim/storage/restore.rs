@@ -116,12 +116,17 @@ impl Run {
         alone.end() - at.now
     }
 
-    /// What an operator takes `left` to be, plus the wait for more urgent restores.
-    pub fn expected_left(&self, storage: &Storage, store: Store, at: &Moment) -> f64 {
+    /// What an operator takes `left` to be.
+    pub fn expected_work(&self, store: Store, at: &Moment) -> f64 {
         let copy = self.slowest().copy;
+        (self.left(store, at) - (copy.done - copy.expected_end)).max(0.0)
+    }
+
+    /// `expected_work`, plus the wait for more urgent restores.
+    pub fn expected_left(&self, storage: &Storage, store: Store, at: &Moment) -> f64 {
         let pause = |transfer: &Transfer| storage.expected_pause(store, transfer.load(store, at.now), at);
         let longest_pause = self.transfers.iter().map(pause).fold(0.0, f64::max);
-        (self.left(store, at) - (copy.done - copy.expected_end)).max(0.0) + longest_pause
+        self.expected_work(store, at) + longest_pause
     }
 
     fn pause(&mut self, now: f64) {
