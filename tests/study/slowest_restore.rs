@@ -63,6 +63,20 @@ fn a_restore_is_longest_if_it_begins_with_a_source_that_fails() {
     assert_near!(hours(TWO_SERVICES, &settings), 0.5 + 20.0, TOLERANCE_HOURS);
 }
 
+/// The site is rebuilt in 1 h. The disk then fails in the last moment of its 1 h.
+#[test]
+fn a_pair_of_failures_is_worst_at_a_middle_age_too() {
+    let settings = [
+        "places.main.failures={fire: {mtbf: 100 years, mttr: {uniform: [1 h, 1 h]}, destroys: true}}",
+        "places.near.failures={outage: {mtbf: 10 years, mttr: {uniform: [5 h, 5 h]}}}",
+        "services.db.backups.cloud.every=2 days",
+        "services.erp=null",
+        "incidents=null",
+        "objectives.back={after: site main, then: site near, rto: 15 h}",
+    ];
+    assert_near!(hours(TWO_SERVICES, &settings), 1.0 + 1.0 + 20.0, Tolerance::Absolute(0.05));
+}
+
 #[test]
 fn an_earlier_damage_to_another_service_does_not_hide_the_slow_source() {
     let settings = [
@@ -88,6 +102,24 @@ fn an_rto_says_if_there_are_too_many_schedules_to_vary() {
     assert!(has_note(11));
 }
 
+/// `db` misses a backup while `erp` takes 30 min from its disk, and then takes writes until its own damage, 2 h later.
+#[test]
+fn an_rpo_says_if_the_restore_of_a_dependency_could_raise_the_loss() {
+    let has_note = |rpo: &str| {
+        let settings = [
+            "services.db.tier=1",
+            "services.db.needs=erp",
+            "incidents.it=[{at: Tue 02:00, corrupt: erp}, {at: Tue 04:00, corrupt: db}]",
+            &format!("objectives.back={{rto: null, rpo: {rpo}}}"),
+        ];
+        let report = report(TWO_SERVICES, &settings);
+        assert_near!(report.objectives[0].value / 3600.0, 24.0 + 2.0 - 0.5, TOLERANCE_HOURS);
+        view::json(&report).contains("ages_partly_searched")
+    };
+    assert!(has_note("27 h"));
+    assert!(!has_note("28 h"));
+}
+
 /// `db` takes 3 h from its cloud, which is 5 h newer than its disk. After 2 h, `erp` needs the link for 10 h.
 const INTERRUPTED: [&str; 4] = [
     "services.db.data.size=270 GB",
@@ -110,6 +142,19 @@ fn a_restore_keeps_its_progress_while_a_dependency_takes_the_link() {
 #[test]
 fn a_restore_turns_to_its_disk_if_an_unrelated_service_takes_the_link() {
     assert_near!(hours(TWO_SERVICES, &INTERRUPTED), 2.0 + 0.15, TOLERANCE_HOURS);
+}
+
+/// `erp` takes the link for 10 h once `dir` is back. If that is after 30 min, `db` goes to its disk at once. If it is after
+/// 4 h, `db` has had the 3 h that its cloud takes.
+#[test]
+fn a_restore_foresees_one_that_waits_for_another() {
+    for (dir_takes, expected) in [("30 min", 0.15), ("4 h", 3.0)] {
+        let dir = format!(
+            "services.dir={{in: main, backups: {{disk: {{every: 1 h, in: near}}}}, restore: {{duration: {dir_takes}, noticed_after: 0 s}}}}"
+        );
+        let with_dir = [&dir, "services.erp.needs=dir", "incidents.it.corrupt=[db, erp, dir]"];
+        assert_near!(hours(TWO_SERVICES, &[&INTERRUPTED[..3], &with_dir].concat()), expected, TOLERANCE_HOURS);
+    }
 }
 
 /// `erp` takes 9 min from its disk, and up to 14 min more for the logs. If that is just over 10 min, `db` misses the

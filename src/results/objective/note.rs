@@ -243,8 +243,8 @@ pub enum Note {
     DrainNotCounted {
         subject: String,
     },
-    /// An RPO or RTO is met, but the source of the service `subject` depends on the other restores after the failure `when`.
-    /// Not all combinations of the ages of their backups are tried, and one could make it take a worse one.
+    /// An RPO or RTO is met, but the source of the service `subject` depends on the ages of several backups in the failure
+    /// `when`. Not all combinations of them are tried, and one could make it take a worse one.
     AgesPartlySearched {
         subject: String,
         when: String,
@@ -519,9 +519,10 @@ impl Note {
             Self::DrainNotCounted { subject } => {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
-            Self::AgesPartlySearched { subject, when } => format!(
-                "after {when}, other restores may make {subject} take a worse backup than was found; state its `restore.from`"
-            ),
+            Self::AgesPartlySearched { subject, when } => {
+                let advice = "state its `restore.from`, or each backup's `at`";
+                format!("after {when}, {subject} may take a worse backup than was found; {advice}")
+            }
             Self::OlderBackup { subject, others, delay, .. } if !others.is_empty() => format!(
                 "only if some of {} are restored from older copies: restoring all the newest takes {} longer",
                 some_of([std::slice::from_ref(subject), others].concat(), NAMED),

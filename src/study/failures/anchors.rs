@@ -127,6 +127,14 @@ pub(super) fn damages(script: &[(f64, Injection)], system: &System) -> Vec<(f64,
     damages
 }
 
+/// Whether a script does more than fail and damage things at one time, in one way. A restore can then be interrupted.
+pub(super) fn has_several_events(script: &[(f64, Injection)], system: &System) -> bool {
+    let is_event = |action| matches!(action, Injection::Fail(..) | Injection::Corrupt(_) | Injection::Command(_));
+    let mut times = Vec::from_iter(script.iter().filter(|&&(_, action)| is_event(action)).map(|&(at, _)| at));
+    times.dedup();
+    times.len() > 1 || damages(script, system).len() > 1
+}
+
 /// Returns the seconds of writes that each service loses.
 pub(super) fn simulate(script: &[(f64, Injection)], anchors: Anchors, trial: &mut Trial) -> Vec<f64> {
     let system = trial.system;

@@ -121,8 +121,8 @@ pub(crate) fn tipping_phases(
     // At its anchor, a backup can be preferred although it is not at its oldest. The trial then has no tipping point.
     let may_hide_one = case.has_anchors(system) && has_choice_of_sources(system);
     // Nor has it one if a wait for a link could make a restore turn to an older backup with a stated time.
-    // And the choice at one damage can prolong an outage in which the backups before the next are missed.
-    let is_coupled = choices.has_link_queue || anchors::damages(&case.script, system).len() > 1;
+    // And one restore can delay another until a later event, or make it miss backups before that.
+    let is_coupled = choices.has_link_queue || anchors::has_several_events(&case.script, system);
     let needs_one = may_hide_one || (is_coupled && tipping::varies_choices(losses, choices, system));
     let count = tipping::count_positions(&choices.tipping_points).max(usize::from(needs_one));
     (0..count).map(SchedulePhase::Tipping).collect()

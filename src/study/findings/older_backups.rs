@@ -53,7 +53,8 @@ fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &Tr
     if case.phase != SchedulePhase::Oldest {
         return;
     }
-    let unsearched = tipping::unsearched_services(&case.script, &record.losses(), &record.restores, system);
+    let losses = record.losses();
+    let unsearched = tipping::unsearched_services(&case.script, &losses, &record.restores, system);
     for (number, goal) in study.context.goals.iter().enumerate() {
         let verdict = &report.objectives[number];
         let mut notes = report.notes(verdict).to_vec();
@@ -64,7 +65,12 @@ fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &Tr
         let mut at_risk = None;
         if goal.limits_data_loss() {
             let mut covered = goal.data_services(system).into_iter().flat_map(|service| system.with_storage(service));
-            at_risk = covered.find(|service| record.restores.at_risk.get(service) > Some(&goal.limit()));
+            at_risk = covered.find(|&service| {
+                let with_other_source = record.restores.at_risk.get(&service).copied().unwrap_or(0.0);
+                let with_missed_backup =
+                    verdict.value + tipping::unsearched_loss(service, &case.script, &losses, system);
+                with_other_source.max(with_missed_backup) > goal.limit()
+            });
         } else if goal.limits_recovery() && goal.measure(record, system) > 0.0 {
             at_risk =
                 unsearched.iter().find(|service| goal.watches().contains(service)).or(unsearched.first()).copied();

@@ -2,31 +2,16 @@
 //!
 //! A service can lose most while another one takes a slow source, which that one does only if the source is new.
 
+use super::open::{MARGIN_SECONDS, OpenSchedule, open_schedules, services_with_loss, varied_services};
 use super::trials::{Trials, Tried};
+use super::{extremes, jump};
 use crate::failures::anchors::{self, Anchors};
-use hadr_sim::RestoreChoices;
-use hadr_sim::system::data::{SourceSpec, Timetable};
+use hadr_sim::system::data::Timetable;
 use hadr_sim::system::{Service, System};
+use hadr_sim::{Injection, RestoreChoices};
 use std::collections::{BTreeSet, VecDeque};
 
-/// With more open schedules than this, the trials below would reach too few of them to be worth their time.
-const MAX_SCHEDULES: usize = 24;
 const MAX_TRIALS: usize = 128;
-/// A new backup is complete this long before a damage. Tipping points that differ by less are the same.
-pub(super) const MARGIN_SECONDS: f64 = 1.0;
-
-/// A schedule without `at` of a service that loses data.
-pub(super) struct OpenSchedule<'a> {
-    pub service: Service,
-    pub source: &'a SourceSpec,
-    pub timetable: Timetable,
-}
-
-impl OpenSchedule<'_> {
-    pub fn is_base_of_logs(&self) -> bool {
-        self.timetable.key == self.source.key && self.source.logs.is_some()
-    }
-}
 
 /// Simulates each tipping point by itself, with the anchors at which it was found. Begins with the oldest backups, and
 /// then with some of them new.
@@ -36,7 +21,7 @@ pub(super) fn explore(trials: &mut Trials) {
     let services = varied_services(losses, choices, system);
     let schedules = open_schedules(&services, system);
     let mut starts = starts(&schedules, trials);
-    for schedule in schedules.iter().filter(|schedule| schedule.is_base_of_logs()) {
+    for schedule in schedules.iter().filter(|schedule| schedule.prolongs_restore(system)) {
         starts.splice(1..1, shortest_interruptions(schedule, trials));
     }
     let mut pending = VecDeque::from(starts.clone());
@@ -68,67 +53,54 @@ pub(crate) fn varies_choices(losses: &[f64], choices: &RestoreChoices, system: &
     services.len() > 1 && !open_schedules(&services, system).is_empty()
 }
 
-/// The services that lose data. If those have too many schedules, only the ones that share a link or a storage. Empty
-/// if the schedules are still too many. `losses` are by service.
-pub(super) fn varied_services(losses: &[f64], choices: &RestoreChoices, system: &System) -> Vec<Service> {
-    let mut services = services_with_loss(losses);
-    if open_schedules(&services, system).len() > MAX_SCHEDULES {
-        let shares_storage = |service| system.stored_above(system.bottom_storage(service)).next().is_some();
-        services.retain(|&service| choices.on_links.contains(&service) || shares_storage(service));
+/// The seconds of writes that a service may lose beyond what `explore` finds. The ages of a dependency's backups decide
+/// how long it is down, and so which backups the service misses until a later damage.
+pub(crate) fn unsearched_loss(service: Service, script: &[(f64, Injection)], losses: &[f64], system: &System) -> f64 {
+    let mut needed = services_with_loss(losses);
+    if !needed.contains(&service) {
+        return 0.0;
     }
-    if open_schedules(&services, system).len() <= MAX_SCHEDULES { services } else { Vec::new() }
-}
-
-pub(super) fn services_with_loss(losses: &[f64]) -> Vec<Service> {
-    (0..).zip(losses).filter(|(_, loss)| **loss > 0.0).map(|(service, _)| service).collect()
-}
-
-/// The schedules that can change the choice of one of these services.
-pub(super) fn open_schedules<'a>(services: &[Service], system: &'a System) -> Vec<OpenSchedule<'a>> {
-    let sources = |service| system.service(service).data.iter().flat_map(|data| &data.sources);
-    let mut schedules = Vec::new();
-    for &service in services.iter().filter(|&&service| system.with_storage(service).flat_map(sources).count() > 1) {
-        for source in sources(service) {
-            for timetable in Timetable::all(source).filter(|timetable| timetable.at.is_none()) {
-                schedules.push(OpenSchedule { service, source, timetable });
-            }
-        }
+    needed.retain(|&other| {
+        system.relies_on(service, other) && system.bottom_storage(other) != system.bottom_storage(service)
+    });
+    match anchors::damages(script, system)[..] {
+        [(first, _), .., (last, _)] if !open_schedules(&needed, system).is_empty() => last - first,
+        _ => 0.0,
     }
-    schedules
 }
 
 /// The anchors to begin with: the oldest backups, and then those with some new at one of the damages.
 fn starts(schedules: &[OpenSchedule], trials: &mut Trials) -> Vec<Anchors> {
-    let first_damages = trials.first_damages();
-    if first_damages.is_empty() {
+    let varied = extremes::varied_schedules(trials);
+    if varied.is_empty() {
         return vec![Anchors::new()];
     }
-    // By service: the damage at which its backups are oldest, and the one at which some are new.
-    let mut timings = vec![(first_damages.clone(), first_damages)];
-    let service_count = trials.system.services.len();
+    // The anchors of the old backups and of the new ones: first for each service's own damage, and then for each damage.
+    let (mut oldest, mut newest) = (Anchors::new(), Anchors::new());
+    for schedule in &varied {
+        let extremes = schedule.extremes(&trials.tried[0].missed);
+        oldest.insert(schedule.key, extremes.old);
+        newest.insert(schedule.key, extremes.new);
+    }
+    let mut timings = vec![(oldest, newest)];
     let damages = anchors::damages(trials.script, trials.system);
-    for &old in &damages {
-        for &new in &damages {
-            timings.push((vec![old; service_count], vec![new; service_count]));
+    let timetables = || schedules.iter().map(|schedule| schedule.timetable);
+    for &(old_at, damage) in &damages {
+        let old = Anchors::from_iter(timetables().map(|table| (table.key, damage.latest_start(old_at, table.lasts))));
+        for &(new_at, _) in &damages {
+            let new = timetables().map(|table| (table.key, new_at - table.lasts - MARGIN_SECONDS));
+            timings.push((old.clone(), new.collect()));
         }
     }
+
     let sets = new_together(schedules);
     let mut starts = vec![Anchors::new()];
-    for (old_at, new_at) in timings {
+    for (mut old, new) in timings {
         // With several damages, a schedule can have an anchor that suits only the choices of the oldest backups.
-        let mut old = Anchors::new();
-        for &OpenSchedule { service, timetable, .. } in schedules {
-            if trials.oldest.contains_key(&timetable.key) {
-                let (at, damage) = old_at[service as usize];
-                old.insert(timetable.key, damage.latest_start(at, timetable.lasts));
-            }
-        }
+        old.retain(|key, _| trials.oldest.contains_key(key));
         for set in &sets {
             let mut start = old.clone();
-            for &&OpenSchedule { service, timetable, .. } in set {
-                let (at, _) = new_at[service as usize];
-                start.insert(timetable.key, at - timetable.lasts - MARGIN_SECONDS);
-            }
+            start.extend(set.iter().map(|schedule| (schedule.timetable.key, new[&schedule.timetable.key])));
             if !starts.contains(&start) {
                 starts.push(start);
             }
@@ -137,34 +109,21 @@ fn starts(schedules: &[OpenSchedule], trials: &mut Trials) -> Vec<Anchors> {
     starts
 }
 
-/// The anchors of a `base` at which its logs make a restore only just longer than some caller tolerates. That caller then
-/// misses a backup, and takes writes for the longest time until a later damage.
+/// The anchors of a `base` at which its logs make a restore only just long enough for another service to miss a backup.
+/// That one then takes writes for the longest time until a later damage.
 fn shortest_interruptions(base: &OpenSchedule, trials: &mut Trials) -> Vec<Anchors> {
     let Timetable { key, every, lasts, .. } = base.timetable;
-    let mut found = Vec::new();
     if anchors::damages(trials.script, trials.system).len() < 2 {
-        return found;
+        return Vec::new();
     }
     let (at, damage) = trials.first_damages()[base.service as usize];
-    let deadline = damage.latest_start(at, lasts);
-    let mut count_gaps = |time| {
-        trials.simulate(trials.all_anchors(&Anchors::from([(key, time)])));
-        anchors::missed_starts(&trials.trial).len()
+    let loss_of_others = |time| {
+        let (mut losses, _) = trials.simulate(trials.all_anchors(&Anchors::from([(key, time)])));
+        losses.remove(base.service as usize);
+        losses.into_iter().filter(|loss| loss.is_finite()).sum()
     };
-    let mut ranges = vec![(deadline - every, deadline - MARGIN_SECONDS)];
-    while let Some((old, new)) = ranges.pop() {
-        if count_gaps(old) == count_gaps(new) {
-            continue;
-        }
-        if new - old > MARGIN_SECONDS {
-            let middle = (old + new) / 2.0;
-            ranges.extend([(old, middle), (middle, new)]);
-        } else {
-            // The margin leaves time for the backup to begin.
-            found.push(Anchors::from([(key, old - MARGIN_SECONDS)]));
-        }
-    }
-    found
+    let times = jump::beside_jumps(damage.latest_start(at, lasts) - MARGIN_SECONDS, every, loss_of_others);
+    times.into_iter().map(|time| Anchors::from([(key, time)])).collect()
 }
 
 /// No schedule, those of one name in all services but one, and each by itself. Several delay a restore more than one.

@@ -1,6 +1,6 @@
 //! The anchors at which a schedule has its oldest and its newest backup. Times are in seconds on the trial's clock.
 
-use super::coupled::{MARGIN_SECONDS, OpenSchedule, open_schedules, varied_services};
+use super::open::{MARGIN_SECONDS, OpenSchedule, open_schedules, varied_services};
 use super::trials::Trials;
 use crate::failures::anchors;
 use hadr_core::ordering::SharedSort;
@@ -16,7 +16,8 @@ pub(super) struct Schedule {
     /// `Timetable::key`.
     pub key: u64,
     pub every: f64,
-    pub is_base_of_logs: bool,
+    /// See `OpenSchedule::prolongs_restore`.
+    pub prolongs_restore: bool,
     /// The starts that are just too late for each damage. The first from which its service loses data comes first.
     deadlines: Vec<f64>,
 }
@@ -26,7 +27,13 @@ pub(super) struct Extremes {
     pub old: f64,
     pub new: f64,
     /// Just in time, and just too late, for each further damage, outage and round of maintenance.
-    pub others: Vec<f64>,
+    others: Vec<f64>,
+}
+
+impl Extremes {
+    pub fn all(&self) -> impl Iterator<Item = f64> {
+        [self.old, self.new].into_iter().chain(self.others.iter().copied())
+    }
 }
 
 /// The schedules whose ages a search varies. Those of one service are adjacent.
@@ -45,7 +52,7 @@ pub(super) fn varied_schedules(trials: &mut Trials) -> Vec<Schedule> {
             storage: system.bottom_storage(service),
             key,
             every,
-            is_base_of_logs: schedule.is_base_of_logs(),
+            prolongs_restore: schedule.prolongs_restore(system),
             deadlines: own_first.map(|&(at, damage)| damage.latest_start(at, lasts)).collect(),
         });
     }

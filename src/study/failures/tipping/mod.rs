@@ -2,15 +2,18 @@
 //!
 //! A trial tells at which age a restore would have taken that backup. But a later event can abort such a restore, and
 //! the next one then has other tipping points. So each is simulated, and adds those of its own trial.
+//! `slowest` varies the same schedules for the worst recovery time.
 
 mod coupled;
 mod extremes;
+mod jump;
+mod open;
 mod slowest;
 #[cfg(test)]
 mod tests;
 mod trials;
 
-pub(crate) use coupled::varies_choices;
+pub(crate) use coupled::{unsearched_loss, varies_choices};
 pub(crate) use slowest::{searched_services, slowest_for, unsearched_services};
 pub(crate) use trials::TOLERANCE_SECONDS;
 

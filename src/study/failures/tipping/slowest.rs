@@ -4,8 +4,9 @@
 //! the link free, or because its storage has gone back further. So this search changes the ages of one service at a time,
 //! and keeps each change that delays the restore.
 
-use super::coupled::{open_schedules, services_with_loss, varied_services};
 use super::extremes::{self, Extremes, Schedule};
+use super::jump;
+use super::open::{open_schedules, services_with_loss, varied_services};
 use super::trials::{TOLERANCE_SECONDS, Trials, Tried};
 use crate::failures::anchors::{self, Anchors};
 use hadr_core::ordering::SharedSort;
@@ -51,16 +52,8 @@ pub(crate) fn unsearched_services(
 /// is then the worst.
 fn is_needed(services: &[Service], script: &[(f64, Injection)], choices: &RestoreChoices, system: &System) -> bool {
     let has_storage = services.iter().any(|&service| system.storage_of(service).is_some());
-    let is_coupled = choices.has_link_order || has_storage || has_several_events(script, system);
+    let is_coupled = choices.has_link_order || has_storage || anchors::has_several_events(script, system);
     is_coupled && !open_schedules(services, system).is_empty()
-}
-
-/// Whether a script does more than fail and damage things at one time, in one way. A restore can then be interrupted.
-fn has_several_events(script: &[(f64, Injection)], system: &System) -> bool {
-    let is_event = |action| matches!(action, Injection::Fail(..) | Injection::Corrupt(_) | Injection::Command(_));
-    let mut times = Vec::from_iter(script.iter().filter(|&&(_, action)| is_event(action)).map(|&(at, _)| at));
-    times.dedup();
-    times.len() > 1 || anchors::damages(script, system).len() > 1
 }
 
 pub(crate) fn slowest_for(
@@ -101,7 +94,8 @@ impl Search<'_> {
         self.trials.with_moved(anchors.clone()).choices.ends.get(&self.target).copied().unwrap_or(0.0)
     }
 
-    /// The slowest backups of all services are new, or else those of the others make way.
+    /// The slowest backups of all services are new, or else the target is most likely to take its own: the others
+    /// make way, and it has few logs to copy.
     fn starts(&self, schedules: &[Schedule]) -> [Anchors; 2] {
         let Tried { choices, missed, .. } = &self.trials.tried[0];
         let with_storage = Vec::from_iter(self.trials.system.with_storage(self.target));
@@ -112,7 +106,8 @@ impl Search<'_> {
             let is_slowest = choices.slowest.iter().any(|backup| backup.key == schedule.key);
             let (slow, fast) = if is_slowest { (new, old) } else { (old, new) };
             together.insert(schedule.key, slow);
-            alone.insert(schedule.key, if with_storage.contains(&schedule.service) { slow } else { fast });
+            let for_target = if schedule.prolongs_restore { new } else { slow };
+            alone.insert(schedule.key, if with_storage.contains(&schedule.service) { for_target } else { fast });
         }
         [together, alone]
     }
@@ -163,19 +158,26 @@ impl Search<'_> {
     fn try_ages(&mut self, schedule: &Schedule, extremes: &Extremes, anchors: &Anchors, worst: &mut Anchors) {
         let Schedule { key, every, .. } = *schedule;
         let Extremes { old, new, .. } = *extremes;
-        for &time in [old, new].iter().chain(&extremes.others) {
+        for time in extremes.all() {
             self.keep_if_later(worst, with(anchors, [(key, time)]));
         }
-        // An age between those matters if a storage passes it on, or if it makes a restore begin with a source that then
-        // fails. No base with logs is worse than the oldest.
-        let Trials { script, system, .. } = self.trials;
-        let may_matter = system.stored_above(schedule.service).next().is_some() || has_several_events(script, system);
-        if !may_matter || schedule.is_base_of_logs {
+        if schedule.prolongs_restore {
+            if self.trials.tried.len() < MAX_TRIALS {
+                for time in jump::beside_jumps(new, every, |time| self.end(&with(anchors, [(key, time)]))) {
+                    self.keep_if_later(worst, with(anchors, [(key, time)]));
+                }
+            }
             return;
         }
-        // Anchors repeat with the interval, so there are two ways from the old backup to the new one.
-        let old_before = old + ((new - old) / every).floor() * every;
-        let mut ranges = vec![(new, old_before + every), (old_before, new)];
+        // An age between those matters if a storage passes it on, or if a restore begins with a source that then fails.
+        let Trials { script, system, .. } = self.trials;
+        if system.stored_above(schedule.service).next().is_none() && !anchors::has_several_events(script, system) {
+            return;
+        }
+        // Between two deadlines, the backup grows steadily newer. Anchors repeat with the interval.
+        let mut times = Vec::from_iter(extremes.all().map(|time| old + (time - old).rem_euclid(every)));
+        times.shared_sort_by(f64::total_cmp);
+        let mut ranges = Vec::from_iter(times.windows(2).map(|pair| (pair[0], pair[1])));
         while let Some((early, late)) = ranges.pop()
             && self.trials.tried.len() < MAX_TRIALS
         {

@@ -101,7 +101,7 @@ impl Observer for Recoveries {
     }
 }
 
-/// By service, in seconds.
+/// By service, in seconds. A service has recovered once its storage has too.
 struct Highest {
     losses: Vec<f64>,
     recoveries: Vec<f64>,
@@ -122,7 +122,9 @@ impl Highest {
         for service in 0..count {
             let (_, lost, _) = trial.serve.data(service as Service, &trial.at, trial.system, &trial.health);
             self.losses[service] = self.losses[service].max(lost);
-            self.recoveries[service] = self.recoveries[service].max(recoveries.ends[service]);
+            for layer in trial.system.with_storage(service as Service) {
+                self.recoveries[service] = self.recoveries[service].max(recoveries.ends[layer as usize]);
+            }
             losses.push(lost);
         }
         losses
@@ -206,12 +208,12 @@ fn no_random_schedule_is_worse_than_the_search_finds() {
 
 #[test]
 fn no_random_schedule_is_worse_with_a_dependency() {
-    // In the last three, a restore is worst only at a middle age of a backup, or after a missed one.
-    assert_no_miss((0..40).chain([137, 169, 709]), |random| with_dependency(false, random));
+    // In the last five, a restore is worst only at a middle age of a backup, or after an outage.
+    assert_no_miss((0..40).chain([137, 169, 709, 3240, 4226]), |random| with_dependency(false, random));
 }
 
 #[test]
 fn no_random_schedule_is_worse_with_logs() {
-    // In the last, the logs decide whether a caller tolerates the restore.
-    assert_no_miss((0..20).chain([83]), |random| with_dependency(true, random));
+    // In the last five, the volume of the logs changes what another restore or a backup does.
+    assert_no_miss((0..20).chain([83, 3548, 5806, 5931, 5955]), |random| with_dependency(true, random));
 }

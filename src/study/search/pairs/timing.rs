@@ -99,7 +99,7 @@ impl TimingSearch<'_> {
         if !matches!(delays, Delays::Fixed) && varies_phase && pair.damages_data(system) {
             let searched_phase = worst.first.phase;
             self.raise_by_phase(&mut worst, delays, trial);
-            self.raise_by_slow_phases(&mut worst, trial);
+            self.raise_by_slow_phases(&mut worst, delays, trial);
             // A restore of another length ends at another time of the week.
             if varies_start && worst.first.phase != searched_phase {
                 self.raise_by_moving_start(&mut worst, delays, trial);
@@ -124,17 +124,23 @@ impl TimingSearch<'_> {
     }
 
     /// Repeats the `worst` timing with the backups that are slowest for each service. Those take many trials to find, so
-    /// the delay stays as it is.
-    fn raise_by_slow_phases(&self, worst: &mut Timed, trial: &mut Trial) {
+    /// only one other delay is tried: the worst with the oldest backups, at which a restore may be aborted.
+    fn raise_by_slow_phases(&self, worst: &mut Timed, delays: Delays, trial: &mut Trial) {
         let system = self.study.context.system;
-        if !self.goal().is_some_and(schedules::grows_with_restore) || !schedules::has_choice_of_sources(system) {
+        let has_choice = schedules::has_choice_of_sources(system) && !schedules::untimed_intervals(system).is_empty();
+        if !has_choice || !self.goal().is_some_and(schedules::grows_with_restore) {
             return;
         }
-        let (oldest, delay) = (schedules::at_phase(&worst.first, SchedulePhase::Oldest, system), worst.delay);
-        let pair = self.candidates.extend(&oldest, self.second, delay);
-        let record = self.study.mean_times(trial, &pair);
-        for phase in schedules::slow_phases(&pair, &record.restores, &record.losses(), system) {
-            worst.raise(self.timed(schedules::at_phase(&oldest, phase, system), delay, trial));
+        let oldest = schedules::at_phase(&worst.first, SchedulePhase::Oldest, system);
+        let mut tried_delays = vec![worst.delay];
+        tried_delays.extend(self.over_delays(&oldest, delays, trial).map(|timed| timed.delay));
+        tried_delays.dedup();
+        for delay in tried_delays {
+            let pair = self.candidates.extend(&oldest, self.second, delay);
+            let record = self.study.mean_times(trial, &pair);
+            for phase in schedules::slow_phases(&pair, &record.restores, &record.losses(), system) {
+                worst.raise(self.timed(schedules::at_phase(&oldest, phase, system), delay, trial));
+            }
         }
     }
 
