@@ -8,10 +8,33 @@ use super::{extremes, jump};
 use crate::failures::anchors::{self, Anchors};
 use hadr_sim::system::data::Timetable;
 use hadr_sim::system::{Service, System};
-use hadr_sim::{Injection, RestoreChoices};
+use hadr_sim::{Injection, RestoreChoices, TippingPoint};
 use std::collections::{BTreeSet, VecDeque};
+use std::ops::Range;
 
 const MAX_TRIALS: usize = 128;
+
+/// A tipping point in one trial.
+struct Found {
+    point: TippingPoint,
+    /// For how many seconds its schedule could make no backup before the last damage.
+    downtime: f64,
+}
+
+impl Found {
+    fn new(point: TippingPoint, missed: &[(u64, Range<f64>)], last_damage: f64) -> Self {
+        let gaps = missed.iter().filter(|(key, _)| *key == point.key);
+        let downtime = gaps.map(|(_, gap)| gap.end.min(last_damage) - gap.start.min(last_damage)).sum();
+        Self { point, downtime }
+    }
+
+    /// Whether the `other` can lose no more. The same backup does lose more if its service returns sooner, and takes writes.
+    fn covers(&self, other: &Self) -> bool {
+        self.point.key == other.point.key
+            && (self.point.time - other.point.time).abs() < MARGIN_SECONDS
+            && self.downtime < other.downtime + MARGIN_SECONDS
+    }
+}
 
 /// Simulates each tipping point by itself, with the anchors at which it was found. Begins with the oldest backups, and
 /// then with some of them new.
@@ -25,18 +48,21 @@ pub(super) fn explore(trials: &mut Trials) {
         starts.splice(1..1, shortest_interruptions(schedule, trials));
     }
     let mut pending = VecDeque::from(starts.clone());
-    let mut followed: Vec<(u64, f64)> = Vec::new();
+    let last_damage = anchors::damages(trials.script, system).last().map_or(0.0, |&(at, _)| at);
+    let mut followed: Vec<Found> = Vec::new();
     while trials.tried.len() < MAX_TRIALS
         && let Some(moved) = pending.pop_front()
     {
-        for point in &trials.with_moved(moved.clone()).choices.tipping_points {
+        let Tried { choices, missed, .. } = trials.with_moved(moved.clone());
+        for point in &choices.tipping_points {
             if !services.contains(&point.service) {
                 continue;
             }
             let mut next = moved.clone();
             next.insert(point.key, point.time);
-            if followed.iter().all(|&(key, time)| key != point.key || (time - point.time).abs() >= MARGIN_SECONDS) {
-                followed.push((point.key, point.time));
+            let found = Found::new(*point, missed, last_damage);
+            if !followed.iter().any(|known| known.covers(&found)) {
+                followed.push(found);
                 pending.push_front(next);
             } else if starts.contains(&moved) && !starts.contains(&next) {
                 // Whether an aborted restore returns to this backup can depend on the other ages. That is rare, so it

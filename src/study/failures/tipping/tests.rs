@@ -214,6 +214,6 @@ fn no_random_schedule_is_worse_with_a_dependency() {
 
 #[test]
 fn no_random_schedule_is_worse_with_logs() {
-    // In the last five, the volume of the logs changes what another restore or a backup does.
-    assert_no_miss((0..20).chain([83, 3548, 5806, 5931, 5955]), |random| with_dependency(true, random));
+    // In the last six, the volume of the logs changes what another restore or a backup does.
+    assert_no_miss((0..20).chain([83, 3548, 5173, 5806, 5931, 5955]), |random| with_dependency(true, random));
 }
