@@ -1,7 +1,8 @@
 //! An RTO is judged at the ages of backups with which a restore ends last, and no restore starts over in vain.
 
-use crate::support::{MustReplace, Tolerance, assert_near, read, run_mean_times};
+use crate::support::{MustReplace, Tolerance, assert_near, assert_says, read, run_failures, run_mean_times};
 use hadr::results::{Held, Report};
+use hadr::study::Asked;
 use hadr::view;
 
 const TOLERANCE_HOURS: Tolerance = Tolerance::Absolute(0.002);
@@ -118,6 +119,21 @@ fn an_rpo_says_if_the_restore_of_a_dependency_could_raise_the_loss() {
     };
     assert!(has_note("27 h"));
     assert!(!has_note("28 h"));
+}
+
+/// With mean ages `erp` takes its disk. Random trials take the cloud in (14.5 / 24)² / 2 = 18% of the cases.
+#[test]
+fn a_condition_names_the_case_whose_timeline_shows_its_figure() {
+    let settings = [
+        "services.erp.backups.cloud.every=1 day",
+        "services.erp.restore.noticed_after=1 h",
+        "objectives.back={rto: 10.5 h, of: erp}",
+    ];
+    let report = run_failures(read(TWO_SERVICES, &settings).designs.remove(0), &Asked::default());
+    assert_says(
+        &view::json(&report),
+        &["from the corruption itself, recovery takes 11 h (it just after backup cloud)"],
+    );
 }
 
 /// `db` takes 3 h from its cloud, which is 5 h newer than its disk. After 2 h, `erp` needs the link for 10 h.

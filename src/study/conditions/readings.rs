@@ -51,6 +51,8 @@ impl MissedReadings {
         for (number, goal) in context.goals.iter().enumerate() {
             let key = Key::objective(number as u32);
             let worst = all.worst.entry(number).or_default();
+            // By position: the objective's own value with mean times, in the outcome that has the worst figure.
+            let mut mean_times: BTreeMap<u32, f64> = BTreeMap::new();
             for (index, outcome) in outcomes.iter().enumerate() {
                 let test = outcome.drawn.tests.get(&key).filter(|test| test.trials() > 0);
                 let mut missed = Vec::new();
@@ -71,8 +73,16 @@ impl MissedReadings {
                 if takes_mean_times && index < listed && outcome.expected.contains_key(&key) {
                     missed.extend(goal.exceeded_readings(&outcome.history, context.system));
                 }
+                let expected = outcome.expected.get(&key).copied().unwrap_or(0.0);
                 for (position, value) in missed {
-                    if worst.get(&position).is_none_or(|known| exceeds(value, known.value)) {
+                    // Random trials of the usual case can draw the ages that a variation states. Only the timeline of
+                    // the variation shows that figure.
+                    let is_worse = worst.get(&position).is_none_or(|known| {
+                        let is_tied = !exceeds(known.value, value);
+                        exceeds(value, known.value) || (is_tied && exceeds(expected, mean_times[&position]))
+                    });
+                    if is_worse {
+                        mean_times.insert(position, expected);
                         worst.insert(position, goal.otherwise(value, Some(outcome.disruption.label())));
                     }
                 }
