@@ -47,7 +47,7 @@ fn an_hour_of_writes_is_not_worth_39_hours_of_downtime() {
     assert_near!(hours(&report, "back"), 1.25, TOLERANCE_HOURS);
     assert_near!(hours(&report, "kept"), 1.0 + 1.0, TOLERANCE_HOURS);
     let note = report.objectives[0].note.as_deref().expect("a note");
-    assert_says(note, &["only if db is restored from backup disk", "backup cloud", "39 h longer"]);
+    assert_says(note, &["only if db takes its data from backup disk", "backup cloud", "39 h longer"]);
     let plan = view::plan(&report, None, &[]).expect("a plan");
     assert_says(&plan, &["on-call restores db from backup disk, unless backup cloud is newer by over 39 h"]);
 }
@@ -240,9 +240,11 @@ fn a_service_keeps_the_data_of_its_storage_unless_its_backup_is_worth_the_time()
     assert_near!(hours(&hourly, "back"), 1.25, TOLERANCE_HOURS);
     assert_near!(hours(&hourly, "kept"), 1.0 + 1.0, TOLERANCE_HOURS);
     let plan = view::plan(&hourly, None, &[]).expect("a plan");
-    assert_says(&plan, &["erp goes on from its storage, unless backup nightly is newer by over 4 h"]);
+    assert_says(&plan, &["erp goes on from its recovered volume, unless backup nightly is newer by over 4 h"]);
 
     let weekly = "services.san.backups.snapshot.every=7 days";
+    let missed = run_failures(read(ON_AN_ARRAY, &[weekly]).designs.remove(0), &Asked::default());
+    assert_says(&view::json(&missed), &["erp takes its data from its recovered volume to save 4 h"]);
     assert_near!(hours(&report(ON_AN_ARRAY, &[weekly]), "kept"), 24.0 + 4.0 + 1.0, TOLERANCE_HOURS);
     assert_near!(
         hours(&report(ON_AN_ARRAY, &[weekly, "services.erp.restore.from=nightly"]), "kept"),
@@ -345,7 +347,7 @@ objectives: {back: {rto: 5 h, after: it}}
 ";
     let report = report(text, &[]);
     let note = report.objectives[0].note.as_deref().expect("a note");
-    assert_says(note, &["if a is restored from b", "backup daily"]);
+    assert_says(note, &["if a takes its data from b", "backup daily"]);
 }
 
 /// 450 GB take 20 h from `c` and 1 h from `b`, which returns at 06:00. So `a` is ready when both are destroyed.

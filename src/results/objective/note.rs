@@ -529,7 +529,7 @@ impl Note {
                 time(*delay)
             ),
             Self::OlderBackup { subject, source, newer, delay, .. } => format!(
-                "only if {subject} is restored from {source}, even when {newer} is newer: restoring the newer one takes {} longer",
+                "only if {subject} takes its data from {source}, even when {newer} is newer: restoring the newer one takes {} longer",
                 time(*delay)
             ),
             Self::DisksComeBack(destruction) => format!("not covered: {}", destruction.text()),

@@ -166,7 +166,7 @@ impl Origin {
             Self::Node(group, node) => store.partition(group).name(node).to_owned(),
             Self::Spared(instance) => store.system.instance_subject(instance).name,
             Self::Pieces(_) => "the pieces that were offline".into(),
-            Self::Volume => "its storage".into(),
+            Self::Volume => "its recovered volume".into(),
             Self::Empty => "nothing, so it starts empty".into(),
         }
     }

@@ -136,7 +136,7 @@ impl EndedTrial<'_> {
     fn older_source(&self, older: &OlderRestore, lost: f64, with_newer: Option<f64>, limit: f64) -> Factor {
         let OlderRestore { service, source, newer, .. } = older;
         let why = if older.is_named { "as stated".to_owned() } else { format!("to save {}", time(older.delay)) };
-        let mut text = format!("{} is restored from {source} {why}", self.name(*service));
+        let mut text = format!("{} takes its data from {source} {why}", self.name(*service));
         let entry = older.newer_source.map(|number| self.sources(*service).swap_remove(number).0);
         let name = entry.as_deref().and_then(|entry| entry.split_once('.'));
         let Some(((_, name), worst)) = name.zip(with_newer) else {
