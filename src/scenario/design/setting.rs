@@ -116,6 +116,7 @@ impl Setting {
         // The normalized tree has no `afr`.
         let key = |step: &Step<'_, 't>| if step.key == "afr" && !step.is_name { "mtbf" } else { step.key };
         let keys: Vec<&str> = steps.iter().map(key).collect();
+        keep_places(&mut over, design, &keys);
         let value = over
             .descend(&keys)
             .filter(|value| design.descend(&keys).is_none_or(|old| old.to_string() != value.to_string()))
@@ -225,18 +226,24 @@ impl Change<'_> {
         problems.push(severity, self.place, format!("{} has no effect{scope}", self.name()), help);
     }
 
-    pub fn warn_if_repeated(&self, later: &[Self], problems: &mut Problems) {
-        let is_replaced_by = |other: &&Self| {
-            let is_same_key = other.keys == self.keys && other.value.entries().is_empty();
-            is_same_key || (other.value.whole && self.keys.starts_with(&other.keys))
-        };
-        if let Some(other) = later.iter().find(is_replaced_by) {
-            problems.warn(
-                self.place,
-                format!("{} has no effect", self.name()),
-                format!("{} replaces it", other.name()),
-            );
+    /// Whether a `later` setting, which has turned the design `before` into the one `after`, has left nothing of this one.
+    pub fn is_replaced(&self, later: Option<&Self>, before: &Node<'_>, after: &Node<'_>) -> bool {
+        // The removal of a list item renumbers the others.
+        if later.is_some_and(|later| later.value.kind == Kind::Null && !self.keys.starts_with(&later.keys)) {
+            return false;
         }
+        let is_changed = |path: &Vec<&str>| {
+            let [old, new] = [before, after].map(|design| design.descend(&self.keys)?.descend(path));
+            old.map(Node::to_string) != new.map(Node::to_string)
+        };
+        let mut paths = key_paths(&self.value);
+        paths.push(Vec::new());
+        paths.iter().all(is_changed)
+    }
+
+    pub fn warn_replaced_by(&self, later: &Setting, problems: &mut Problems) {
+        let help = format!("the setting {} replaces it", hint::code(&later.to_string()));
+        problems.warn(self.place, format!("{} has no effect", self.name()), help);
     }
 
     fn name(&self) -> String {
@@ -307,6 +314,18 @@ fn check_objective_kind(steps: &[Step<'_, '_>], over: &Node<'_>, problems: &mut 
     {
         let message = format!("{} replaces {} and all its options", quote(&new.name), quote(&old.name));
         problems.warn(Place::default(), message, "to keep both, give the new objective a name of its own");
+    }
+}
+
+/// Gives the objects around a changed value the source positions that they have in the `design`.
+fn keep_places(over: &mut Node<'_>, design: &Node<'_>, keys: &[&str]) {
+    if let [first, rest @ ..] = keys
+        && !rest.is_empty()
+        && let (Some(entry), Some(stated)) = (over.get_mut(first), design.entry(first))
+    {
+        entry.place = stated.place;
+        entry.value.place = stated.value.place;
+        keep_places(&mut entry.value, &stated.value, rest);
     }
 }
 

@@ -148,15 +148,26 @@ fn apply<'t>(
     tree: &mut Node<'t>,
     problems: &mut Problems,
 ) -> Vec<Change<'t>> {
-    let mut changes = Vec::new();
+    let mut changes: Vec<Change> = Vec::new();
+    // The positions of the changes that no later setting has replaced.
+    let mut effective: Vec<usize> = Vec::new();
     for setting in settings {
         let (scope, path) = setting.scope(variants);
-        if is_wanted(scope) {
-            changes.extend(setting.apply(path, tree, problems));
+        if !is_wanted(scope) {
+            continue;
         }
-    }
-    for (position, change) in changes.iter().enumerate() {
-        change.warn_if_repeated(&changes[position + 1..], problems);
+        let before = (!effective.is_empty()).then(|| tree.clone());
+        let change = setting.apply(path, tree, problems);
+        if let Some(before) = before {
+            let is_replaced = |position: &mut usize| changes[*position].is_replaced(change.as_ref(), &before, tree);
+            for position in effective.extract_if(.., is_replaced) {
+                changes[position].warn_replaced_by(setting, problems);
+            }
+        }
+        if let Some(change) = change {
+            effective.push(changes.len());
+            changes.push(change);
+        }
     }
     changes
 }

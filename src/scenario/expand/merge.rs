@@ -72,7 +72,8 @@ pub fn merge<'t>(below: &[Entry<'t>], above: Vec<Entry<'t>>) -> Vec<Entry<'t>> {
         match (lower, &entry.value.kind) {
             (_, Kind::Null) => {}
             (Some(lower), kind) if *kind != Kind::Map(Vec::new()) => {
-                merged.push(Entry { value: overlay(&lower.value, entry.value), ..entry });
+                let is_shared = lower.is_shared || entry.is_shared;
+                merged.push(Entry { value: overlay(&lower.value, entry.value), is_shared, ..entry });
             }
             _ => merged.push(entry),
         }

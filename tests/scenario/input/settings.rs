@@ -131,3 +131,40 @@ fn a_short_form_that_replaces_an_earlier_setting_gets_a_warning() {
     let settings = ["objectives.back.rto.confidence=50%", "objectives.back.rto=2 h"];
     assert_matches(&problems(ONE_OBJECTIVE, &settings), "Warning*confidence=50%` has no effect*rto=2 h` replaces it");
 }
+
+#[test]
+fn a_setting_gets_a_warning_if_nothing_of_it_is_left() {
+    for (settings, count) in [
+        (["objectives.back.rto=3 h", "objectives.back={rto: 5 h}"], 1),
+        (["objectives.back.rto.confidence=50%", "objectives.back.confidence=90%"], 1),
+        (["services.web.instances=3", "services.web={instances: 4}"], 1),
+        (["objectives.back.rto=3 h", "objectives.back=null"], 1),
+        (["services.web={instances: 3, capacity: 10}", "services.web.instances=4"], 0),
+        (["objectives.back.rto.after=service", "objectives.back.rto=2 h"], 0),
+    ] {
+        assert_eq!(problems(ONE_OBJECTIVE, &settings).matches("replaces it").count(), count, "{settings:?}");
+    }
+}
+
+#[test]
+fn a_new_limit_keeps_a_changed_option_that_stands_beside_it() {
+    let json = |settings: &[&str]| serde_json::to_value(design(ONE_OBJECTIVE, settings).scenario).unwrap();
+    let [option, limit] = ["objectives.back.rto.after=site", "objectives.back.rto=2 h"];
+    assert_eq!(json(&[option, limit]), json(&[limit, option]));
+}
+
+#[test]
+fn a_setting_leaves_the_line_of_the_entry_around_it() {
+    let text = "hadr: 1
+services:
+  db:
+    failures: {disk: {mtbf: 5 years, mttr: 2 h, destroys: true}}
+    backups: {nightly: {every: 1 day}}
+    restore: {duration: 1 h}
+users: {staff: {count: 10, enter: db}}
+objectives: {kept: {rpo: 1 h, after: instance}}
+";
+    let design = crate::support::read(text, &["services.db.restore.duration=2 h"]).designs.remove(0);
+    let json = hadr::view::json(&crate::support::run_mean_times(design));
+    assert_matches(&json.replace([' ', '\n'], ""), r#""path":"services.db","line":3,"#);
+}
