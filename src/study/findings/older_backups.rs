@@ -65,11 +65,12 @@ fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &Tr
         let mut at_risk = None;
         if goal.limits_data_loss() {
             let mut covered = goal.data_services(system).into_iter().flat_map(|service| system.with_storage(service));
-            at_risk = covered.find(|&service| {
-                let with_other_source = record.restores.at_risk.get(&service).copied().unwrap_or(0.0);
-                let with_missed_backup =
-                    verdict.value + tipping::unsearched_loss(service, &case.script, &losses, system);
-                with_other_source.max(with_missed_backup) > goal.limit()
+            at_risk = covered.find_map(|service| {
+                if record.restores.at_risk.get(&service).is_some_and(|&loss| loss > goal.limit()) {
+                    return Some(service);
+                }
+                let (dependency, further) = tipping::unsearched_loss(service, &case.script, &losses, system)?;
+                (verdict.value + further > goal.limit()).then_some(dependency)
             });
         } else if goal.limits_recovery() && goal.measure(record, system) > 0.0 {
             at_risk =

@@ -2,6 +2,7 @@
 
 mod command;
 mod extent;
+mod missed_backups;
 mod objectives;
 mod replay;
 

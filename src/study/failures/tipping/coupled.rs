@@ -2,7 +2,7 @@
 //!
 //! A service can lose most while another one takes a slow source, which that one does only if the source is new.
 
-use super::open::{MARGIN_SECONDS, OpenSchedule, open_schedules, services_with_loss, varied_services};
+use super::open::{MARGIN_SECONDS, OpenSchedule, has_open_choice, open_schedules, services_with_loss, varied_services};
 use super::trials::{Trials, Tried};
 use super::{extremes, jump};
 use crate::failures::anchors::{self, Anchors};
@@ -79,20 +79,23 @@ pub(crate) fn varies_choices(losses: &[f64], choices: &RestoreChoices, system: &
     services.len() > 1 && !open_schedules(&services, system).is_empty()
 }
 
-/// The seconds of writes that a service may lose beyond what `explore` finds. The ages of a dependency's backups decide
-/// how long it is down, and so which backups the service misses until a later damage.
-pub(crate) fn unsearched_loss(service: Service, script: &[(f64, Injection)], losses: &[f64], system: &System) -> f64 {
-    let mut needed = services_with_loss(losses);
-    if !needed.contains(&service) {
-        return 0.0;
+/// A dependency whose choice of a source decides how long a service is down, and so which backups that misses until a
+/// later damage. Also the seconds of writes that the service may therefore lose beyond what `explore` finds.
+pub(crate) fn unsearched_loss(
+    service: Service,
+    script: &[(f64, Injection)],
+    losses: &[f64],
+    system: &System,
+) -> Option<(Service, f64)> {
+    let damaged = services_with_loss(losses);
+    let [(first, _), .., (last, _)] = anchors::damages(script, system)[..] else { return None };
+    if !damaged.contains(&service) {
+        return None;
     }
-    needed.retain(|&other| {
-        system.relies_on(service, other) && system.bottom_storage(other) != system.bottom_storage(service)
-    });
-    match anchors::damages(script, system)[..] {
-        [(first, _), .., (last, _)] if !open_schedules(&needed, system).is_empty() => last - first,
-        _ => 0.0,
-    }
+    let is_needed =
+        |other| system.relies_on(service, other) && system.bottom_storage(other) != system.bottom_storage(service);
+    let dependency = damaged.into_iter().find(|&other| is_needed(other) && has_open_choice(other, system))?;
+    Some((dependency, last - first))
 }
 
 /// The anchors to begin with: the oldest backups, and then those with some new at one of the damages.

@@ -39,6 +39,12 @@ pub(super) fn services_with_loss(losses: &[f64]) -> Vec<Service> {
     (0..).zip(losses).filter(|(_, loss)| **loss > 0.0).map(|(service, _)| service).collect()
 }
 
+/// Whether neither `restore.from` nor stated times decide which source a service takes.
+pub(super) fn has_open_choice(service: Service, system: &System) -> bool {
+    let may_choose = system.restores.get(&service).is_some_and(|restore| restore.from.is_none());
+    may_choose && !open_schedules(&[service], system).is_empty()
+}
+
 /// The schedules that can change the choice of one of these services.
 pub(super) fn open_schedules<'a>(services: &[Service], system: &'a System) -> Vec<OpenSchedule<'a>> {
     let sources = |service| system.service(service).data.iter().flat_map(|data| &data.sources);

@@ -6,7 +6,7 @@
 
 use super::extremes::{self, Extremes, Schedule};
 use super::jump;
-use super::open::{open_schedules, services_with_loss, varied_services};
+use super::open::{has_open_choice, open_schedules, services_with_loss, varied_services};
 use super::trials::{TOLERANCE_SECONDS, Trials, Tried};
 use crate::failures::anchors::{self, Anchors};
 use hadr_core::ordering::SharedSort;
@@ -43,8 +43,7 @@ pub(crate) fn unsearched_services(
     if !is_needed(&services, script, choices, system) || !varied_services(losses, choices, system).is_empty() {
         return Vec::new();
     }
-    let has_choice = |service: Service| system.restores.get(&service).is_some_and(|restore| restore.from.is_none());
-    services.retain(|&service| has_choice(service) && !open_schedules(&[service], system).is_empty());
+    services.retain(|&service| has_open_choice(service, system));
     services
 }
 

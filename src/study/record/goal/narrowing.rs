@@ -44,6 +44,10 @@ impl Goal<'_> {
             if self.is_question(failure) && self.after.selects(failed) {
                 return true;
             }
+            // A failure that is named for one part of a pair is not omitted for lacking from the other.
+            if self.after.selects_by_name(failed) || self.then.selects_by_name(failed) {
+                return false;
+            }
             widened
                 .iter()
                 .any(|(selection, kinds)| !selection.selects(failed) && kinds.iter().any(|&kind| failed.is(kind)))

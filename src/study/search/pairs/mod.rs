@@ -9,6 +9,7 @@ mod first;
 mod focus;
 mod harm;
 mod late;
+mod late_backups;
 mod listed;
 mod pair;
 mod parts;

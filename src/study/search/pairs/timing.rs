@@ -3,8 +3,8 @@
 
 use super::candidate::{Candidate, Candidates};
 use super::harm::Harm;
-use super::start_times;
 use super::windows::Windows;
+use super::{late_backups, start_times};
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
@@ -35,6 +35,16 @@ pub(super) enum Delays<'a> {
     Any,
     In(&'a [Phase]),
     Fixed,
+}
+
+impl Delays<'_> {
+    fn allows(self, phase: Phase) -> bool {
+        match self {
+            Self::Any => true,
+            Self::In(phases) => phases.contains(&phase),
+            Self::Fixed => false,
+        }
+    }
 }
 
 /// A first failure at its start, and the seconds from it to the second.
@@ -154,11 +164,18 @@ impl TimingSearch<'_> {
         let first = schedules::at_phase(&worst.first, SchedulePhase::Tipping(0), system);
         worst.raise(self.over_delays(&first, delays, trial));
         worst.raise(self.timed(first.clone(), delay, trial));
-        // Further phases take many trials to find, and so are tried only at the worst delay.
-        let (mut first, delay) = (first, worst.delay);
-        while let Some(phase) = self.candidates.extend(&first, self.second, delay).next_tipping_phase(system) {
-            first = schedules::at_phase(&first, phase, system);
-            worst.raise(self.timed(first.clone(), delay, trial));
+        // Further phases take many trials to find, and so are tried only at a few delays.
+        let mut tried_delays = vec![worst.delay];
+        if delays.allows(Phase::CatchUp) && first.damages_data(system) {
+            let late = late_backups::untimed_delays(&first, self.candidates, self.study, trial).into_iter();
+            tried_delays.extend(late.filter(|&delay| self.candidates.can_follow(&first, self.second, delay)));
+        }
+        for delay in tried_delays {
+            let mut phase = Some(SchedulePhase::Tipping(0));
+            while let Some(first) = phase.map(|phase| schedules::at_phase(&first, phase, system)) {
+                phase = self.candidates.extend(&first, self.second, delay).next_tipping_phase(system);
+                worst.raise(self.timed(first, delay, trial));
+            }
         }
     }
 
@@ -204,11 +221,29 @@ impl TimingSearch<'_> {
                 worst.raise(self.with_delay_of_each_shift(&first, trial));
             }
         }
+        if delays.allows(Phase::CatchUp) {
+            worst.raise(self.before_late_backups(&first, delay, trial));
+        }
 
         let has_moved = worst.first.at != first.at;
         if has_moved {
             worst.raise(self.over_delays(&worst.first, delays, trial));
         }
+    }
+
+    /// At every start, tries the last moment before each interrupted backup with a stated time is complete again.
+    fn before_late_backups(&self, first: &Case, usual_delay: f64, trial: &mut Trial) -> Option<Timed> {
+        let study = self.study;
+        let pair = self.candidates.extend(first, self.second, usual_delay);
+        if !self.is_of_data() || !self.calendar.has_backups() || !pair.damages_data(study.context.system) {
+            return None;
+        }
+        let mut found = Vec::new();
+        for table in late_backups::timed_schedules(first, &pair, study, trial) {
+            let delay_of = |first: &Case, trial: &mut Trial| late_backups::timed_delay(first, table, study, trial);
+            found.extend(self.over_starts(first, usual_delay, &delay_of, trial));
+        }
+        highest(found, |timed| Some(timed.value)).map(|(timed, _)| timed)
     }
 
     /// Tries the first delay of the window that holds `delay` at every start. A replica that catches up is then furthest
@@ -455,9 +490,8 @@ impl TimingSearch<'_> {
     fn delays_by_window<'w>(&self, windows: &'w Windows, first: &Case, delays: Delays) -> Vec<&'w [f64]> {
         let mut searched = Vec::new();
         for window in &windows.all {
-            let is_excluded = matches!(delays, Delays::In(phases) if !phases.contains(&window.phase));
             let middle = window.span.start.midpoint(window.span.end);
-            if !is_excluded && self.candidates.can_follow(first, self.second, middle) {
+            if delays.allows(window.phase) && self.candidates.can_follow(first, self.second, middle) {
                 searched.push(window.delays.as_slice());
             }
         }

@@ -85,6 +85,9 @@ pub(super) struct Windows {
     /// The first is the instant of the last failure.
     pub all: Vec<Window>,
     pub is_complete: bool,
+    /// By schedule without `at` that the failure interrupts: the last delay before it completes a backup again, if it
+    /// misses as many as it can.
+    pub before_late_backups: Vec<f64>,
 }
 
 impl Windows {
@@ -331,7 +334,7 @@ impl<'a> Tracer<'a> {
             seen: BTreeSet::new(),
             opened: 0,
             needed,
-            windows: Windows { all: Vec::new(), is_complete: true },
+            windows: Windows { is_complete: true, ..Windows::default() },
         }
     }
 
@@ -411,7 +414,11 @@ impl<'a> Tracer<'a> {
             // With mean times, the last backup began half an interval before one would have to.
             times.push(last + gap.every / 2.0 + gap.lasts);
             // With random times, the worst is a schedule that has just missed one more backup.
-            times.push(first + ((last - first) / gap.every).ceil() * gap.every + gap.lasts);
+            let latest = first + ((last - first) / gap.every).ceil() * gap.every + gap.lasts;
+            times.push(latest);
+            if gap.at.is_none() && !candidates.is_empty() {
+                self.windows.before_late_backups.push((latest - self.start).round() - 1.0);
+            }
             end = end.max(last + gap.every + gap.lasts);
         }
 
