@@ -228,17 +228,16 @@ impl Change<'_> {
 
     /// Whether a `later` setting, which has turned the design `before` into the one `after`, has left nothing of this one.
     pub fn is_replaced(&self, later: Option<&Self>, before: &Node<'_>, after: &Node<'_>) -> bool {
-        // The removal of a list item renumbers the others.
-        if later.is_some_and(|later| later.value.kind == Kind::Null && !self.keys.starts_with(&later.keys)) {
-            return false;
+        if let Some(later) = later {
+            let is_around = self.keys.starts_with(&later.keys);
+            match later.value.kind {
+                Kind::List(_) if is_around => return true,
+                // The removal of a list item renumbers the others.
+                Kind::Null if !is_around => return false,
+                _ => {}
+            }
         }
-        let is_changed = |path: &Vec<&str>| {
-            let [old, new] = [before, after].map(|design| design.descend(&self.keys)?.descend(path));
-            old.map(Node::to_string) != new.map(Node::to_string)
-        };
-        let mut paths = key_paths(&self.value);
-        paths.push(Vec::new());
-        paths.iter().all(is_changed)
+        is_changed_throughout(&self.value, before.descend(&self.keys), after.descend(&self.keys))
     }
 
     pub fn warn_replaced_by(&self, later: &Setting, problems: &mut Problems) {
@@ -249,6 +248,19 @@ impl Change<'_> {
     fn name(&self) -> String {
         format!("the setting {}", hint::code(&self.setting.to_string()))
     }
+}
+
+/// Whether the `old` and the `new` node differ in each part that the `value` of a setting has.
+fn is_changed_throughout(value: &Node<'_>, old: Option<&Node<'_>>, new: Option<&Node<'_>>) -> bool {
+    let is_part_changed = |name: &str, part: &Node<'_>| {
+        is_changed_throughout(part, old.and_then(|old| old.child(name)), new.and_then(|new| new.child(name)))
+    };
+    let are_parts_changed = match &value.kind {
+        Kind::List(items) => (1_usize..).zip(items).all(|(number, item)| is_part_changed(&number.to_string(), item)),
+        Kind::Choice(only) => is_part_changed(&only.name, &only.value),
+        _ => value.entries().iter().all(|entry| is_part_changed(&entry.name, &entry.value)),
+    };
+    are_parts_changed && old.map(Node::to_string) != new.map(Node::to_string)
 }
 
 fn steps<'f, 't>(path: &'t str, design: &'f Node<'t>, problems: &mut Problems) -> Option<Vec<Step<'f, 't>>> {
