@@ -228,6 +228,11 @@ impl Change<'_> {
 
     /// Whether a `later` setting, which has turned the design `before` into the one `after`, has left nothing of this one.
     pub fn is_replaced(&self, later: Option<&Self>, before: &Node<'_>, after: &Node<'_>) -> bool {
+        // A later object is merged with nothing, instead of with what a null has removed.
+        let is_object = |node: &Node<'_>| matches!(node.kind, Kind::Map(_) | Kind::Choice(_));
+        if self.value.kind == Kind::Null && after.descend(&self.keys).is_some_and(is_object) {
+            return false;
+        }
         if let Some(later) = later {
             let is_around = self.keys.starts_with(&later.keys);
             match later.value.kind {

@@ -139,6 +139,7 @@ fn a_setting_gets_a_warning_if_nothing_of_it_is_left() {
         (["objectives.back.rto.confidence=50%", "objectives.back.confidence=90%"], 1),
         (["services.web.instances=3", "services.web={instances: 4}"], 1),
         (["objectives.back.rto=3 h", "objectives.back=null"], 1),
+        (["objectives.back=null", "objectives={back: {rto: 2 h}}"], 0),
         (["services.web={instances: 3, mttr: 1 h}", "services.web.instances=4"], 0),
         (["objectives.back.rto.after=service", "objectives.back.rto=2 h"], 0),
         (["objectives.back={rto: {at_most: 3 h, of: web}}", "objectives.back.rto.at_most=2 h"], 0),
