@@ -451,6 +451,11 @@ impl EndedTrial<'_> {
         let spec = system.service(service);
         let mut destructions = self.history(service).destructions;
         destructions.retain(|(_, erased)| *erased > 0);
+        // A component that is destroyed again erases the same instances.
+        let count = destructions.len();
+        let mut seen = std::collections::BTreeSet::new();
+        destructions.retain(|(component, _)| seen.insert(*component));
+        let loss = if destructions.len() < count { "repeated loss" } else { "loss" };
         let all = spec.instances.len() + spec.copies.len();
         let erased: usize = destructions.iter().map(|(_, erased)| erased).sum();
         let which = match erased {
@@ -461,7 +466,7 @@ impl EndedTrial<'_> {
             _ => format!("{erased} of {}", plural(all, "instance")),
         };
         let places = some_of(destructions.iter().map(|(component, _)| system.name_of(*component)), 3);
-        let text = format!("the loss of {places} destroys {which} of {}", spec.name);
+        let text = format!("the {loss} of {places} destroys {which} of {}", spec.name);
         let mut factors = vec![Factor::new(FactorKind::Destroyed, text, Some(format!("services.{}", spec.name)))];
         let is_destroyed = |&array: &Service| {
             let mut servers = system.service(array).instances.clone().map(Component::Instance);

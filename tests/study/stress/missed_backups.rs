@@ -69,6 +69,14 @@ fn a_verdict_neither_disowns_its_own_failures_nor_repeats_a_stated_source() {
     assert_omits(note, &["not covered"]);
 }
 
+#[test]
+fn a_reason_names_a_server_once_if_it_is_destroyed_twice() {
+    let twice = "[{at: Tue 04:00, destroy: mes/1, for: 2 h}, {at: Thu 04:00, destroy: mes/1, for: 2 h}]";
+    let objective = "objectives.kept.rpo={at_most: 1 h, then: null, after: incident}";
+    let report = report(&[format!("incidents.twice={twice}"), objective.into()]);
+    assert_says(&hadr::view::json(&report), &["the repeated loss of mes/1 destroys the only instance of mes"]);
+}
+
 /// Settings for an objective on so many incidents with the same two failures, at random times.
 fn random_incidents(count: usize, random: &mut Random) -> Vec<String> {
     let time = |minutes: usize| {
