@@ -1,6 +1,6 @@
 //! Released commands, flags and exit codes.
 
-use crate::{V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, scratch, stdout};
+use crate::{V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, scratch, stdout};
 use std::collections::BTreeSet;
 
 const STUDIES: [&str; 4] = [
@@ -112,7 +112,7 @@ fn an_interrupt_exits_with_130() {
 
 #[test]
 fn every_released_command_lists_its_flags() {
-    let released = [V0_3, V0_4, V0_5, V0_6, V0_7].map(|release| release.fixture("flags.txt")).concat();
+    let released = [V0_3, V0_4, V0_5, V0_6, V0_7, V0_8].map(|release| release.fixture("flags.txt")).concat();
     let distinct: BTreeSet<&str> = released.lines().collect();
     for (command, flags) in distinct.iter().map(|line| line.split_once(':').unwrap()) {
         if !cfg!(feature = "charts") && ["chart", "report", "serve"].contains(&command) {
@@ -224,4 +224,31 @@ fn commands_of_0_7_take_their_values() {
         let fitted = V0_7.written(&format!("fit pool.yaml {book} --sheet Outages -o"), "new.yaml");
         assert!(fitted.contains("3 outages"), "{book}: {fitted}");
     }
+}
+
+#[test]
+fn commands_of_0_8_take_their_values() {
+    // The default `overload` is a condition of this pass.
+    stdout(&mut V0_8.hadr("run pool.yaml --variant baseline --strict"), 5);
+    stdout(&mut V0_8.hadr("run pool.yaml --variant larger --strict"), 0);
+    let workbook = V0_8.hadr("run single.yaml --variant baseline --format xlsx").output().expect("the program starts");
+    assert!(workbook.status.success() && workbook.stdout.starts_with(b"PK"));
+    let line = "plan passive.yaml --when ransomware --measured drill-restore.xlsx --sheet Drill";
+    // The expected times are read as the measured ones.
+    let plan = stdout(V0_8.hadr(line).args(["--column", "measured=expected"]), 0);
+    assert!(plan.contains("| 8:15:00 | 8:15:00 |"), "{plan}");
+}
+
+#[test]
+fn a_saved_result_gives_every_format() {
+    for (format, marker) in
+        [("text", "staff"), ("markdown", "|"), ("html", "<html"), ("json", "\"rows\""), ("csv", "variant,when,")]
+    {
+        assert!(stdout(V0_8.hadr("report variants.json --format").arg(format), 0).contains(marker), "{format}");
+    }
+    assert_ne!(
+        stdout(&mut V0_8.hadr("report variants.json --full"), 0),
+        stdout(&mut V0_8.hadr("report variants.json"), 0)
+    );
+    assert!(V0_8.written("report variants.json --bom -o", "result.csv").starts_with("\u{feff}variant,"));
 }

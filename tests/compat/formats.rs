@@ -1,6 +1,7 @@
 //! Saved results, JSON keys, CSV columns and the scenario schema.
 
-use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, stdout};
+use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, stdout};
+use hadr::results::reason::WaitKind;
 use hadr::results::stress::{Phase, Shortfall};
 use hadr::results::topology::{DependencyKind, Role, Status, Usage};
 use hadr::results::{CaveatKind, Condition, Evaluation, Held, Judged, Kind, Metric, OmittedCause, Report, Statistic};
@@ -11,7 +12,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// As `results`, for the JSON that is not a report.
-const OTHER_JSON: [(Release, &str, &str, i32); 7] = [
+const OTHER_JSON: [(Release, &str, &str, i32); 11] = [
     (V0_2, "check.json", "check invalid.yaml", 3),
     (V0_6, "explain-fixes.json", "explain agreement.yaml", 0),
     (V0_6, "explain-when.json", "explain single.yaml --when web/1", 0),
@@ -19,6 +20,10 @@ const OTHER_JSON: [(Release, &str, &str, i32); 7] = [
     (V0_7, "explain-fixes.json", "explain agreement.yaml", 0),
     (V0_7, "explain-when.json", "explain single.yaml --when web/1", 0),
     (V0_7, "explain-saved.json", "explain estate.json", 0),
+    (V0_8, "explain-fixes.json", "explain agreement.yaml", 0),
+    (V0_8, "explain-when.json", "explain single.yaml --when web/1", 0),
+    (V0_8, "explain-saved.json", "explain estate.json", 0),
+    (V0_8, "explain-conditions.json", "explain conditions.json back", 0),
 ];
 
 /// Each saved result: its release, its name, the command that wrote it, and its exit code.
@@ -41,14 +46,14 @@ fn every_saved_value_survives_a_round_trip() {
 /// `exceeded.json` is from `run runaway.yaml`, which takes too long to repeat. `kinds.json` is a result with invented
 /// entries, which 0.5 wrote back unchanged: one for each kind of event, finding, note, target, cause, exceeded limit
 /// and omission of a design, and for each of their enumerated values. Those of later releases have only what they
-/// added, which in 0.6 includes every kind of entry in a reason.
+/// added, which in 0.6 includes every kind of entry in a reason, and in 0.8 every kind of condition.
 #[test]
 fn results_since_0_5_are_written_back_equal() {
     let names = |release: Release| {
         let saved = release.results.iter().map(|(name, ..)| *name);
         saved.chain(["exceeded.json", "kinds.json"]).map(move |name| (release, name))
     };
-    for (release, name) in [V0_5, V0_6, V0_7].into_iter().flat_map(names) {
+    for (release, name) in [V0_5, V0_6, V0_7, V0_8].into_iter().flat_map(names) {
         let text = release.fixture(name);
         let name = &format!("{}/{name}", release.folder);
         let report = hadr::read_report(name, text.as_bytes()).unwrap_or_else(|error| panic!("{name}: {error}"));
@@ -75,17 +80,17 @@ fn saved_results_render_as_charts() {
             ("v0.2", "run.json") | (_, "orders.json" | "branches.json") => &[],
             (_, "run.json") => &["load"],
             (_, "estate.json") => &["objectives", "recovery"],
-            (_, "agreement.json" | "passive.json") => &["objectives", "designs"],
+            (_, "agreement.json" | "passive.json" | "conditions.json" | "storm.json") => &["objectives", "designs"],
             (_, "sweep.json") => &["designs", "sweep"],
             (_, "sensitivity.json") => &["designs", "tornado"],
             (_, "optimize.json") => &["cost"],
             (_, "stress.json") => &["stress", "matrix"],
-            (_, "capacity.json") => &["capacity"],
+            (_, "capacity.json" | "standby.json") => &["capacity"],
             (_, "fit.json") => &["backtest"],
             _ => &["designs"],
         };
         let annual: &[&str] = match name {
-            "stress.json" | "capacity.json" => &[],
+            "stress.json" | "capacity.json" | "standby.json" => &[],
             _ => &["availability", "exceedance", "causes"],
         };
         for chart in ["timeline", "losses"].iter().chain(annual).chain(specific) {
@@ -125,7 +130,7 @@ fn released_json_keys_are_still_written_with_their_types() {
     for (release, name, line, code) in results().into_iter().chain(OTHER_JSON) {
         let released = parse(&release.fixture(name));
         let mut command = release.hadr(line);
-        if name == "estate.json" {
+        if name == "estate.json" && release.folder != V0_8.folder {
             // Its guests restarted in the other site, without their data. That event takes a second host in their own.
             command.args(["-P", "services.hosts.instances=2"]);
         }
@@ -169,6 +174,7 @@ fn released_enumerated_values_are_kept() {
     round_trip::<Role>("primary standby sync_replica async_replica disconnected witness host");
     round_trip::<Held>("met missed undecided untested");
     round_trip::<Judged>("better worse same");
+    round_trip::<WaitKind>("warm_up");
     for (why, name) in [
         (Why::Undetected, "undetected"),
         (Why::Deciding, "deciding"),
@@ -219,9 +225,9 @@ fn released_csv_columns_come_first() {
         let [released, current] = [released, current].map(|csv| format!("{},", csv.lines().next().expect("a header")));
         assert!(current.starts_with(&released), "`{current}` does not start with `{released}`");
     };
-    // The commands of 0.7 include every study of the earlier releases. `fit` writes no CSV.
-    for (_, line, code) in V0_7.results.iter().filter(|(name, ..)| *name != "fit.json") {
-        let current = stdout(V0_7.hadr(line).args(["--format", "csv"]), *code);
+    // The commands of 0.8 include every study of the earlier releases. `fit` writes no CSV.
+    for (_, line, code) in V0_8.results.iter().filter(|(name, ..)| *name != "fit.json") {
+        let current = stdout(V0_8.hadr(line).args(["--format", "csv"]), *code);
         for release in RELEASES {
             assert_prefix(release.fixture("columns.csv"), current.clone());
         }
@@ -230,7 +236,7 @@ fn released_csv_columns_come_first() {
     assert_prefix(V0_7.fixture("drill.csv"), V0_7.written("plan estate.yaml -o", "drill.csv"));
     for table in ["schedule", "targets"] {
         let name = format!("{table}.csv");
-        for release in [V0_6, V0_7] {
+        for release in [V0_6, V0_7, V0_8] {
             assert_prefix(release.fixture(&name), release.written(&format!("plan estate.yaml --{table}"), &name));
         }
     }
@@ -250,6 +256,7 @@ fn released_csv_records_are_still_written() {
         (V0_4, "capacity.csv", "capacity pool.yaml --growth 20% --years 2"),
         (V0_6, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
         (V0_7, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
+        (V0_8, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
     ] {
         assert_subset(&labels(release.fixture(name)), &labels(stdout(release.hadr(line).args(["--format", "csv"]), 0)));
     }
@@ -268,6 +275,8 @@ fn csv_metrics_since_0_5_are_still_written() {
         (V0_6, "agreement", 4),
         (V0_7, "agreement", 4),
         (V0_7, "passive", 4),
+        (V0_8, "agreement", 4),
+        (V0_8, "passive", 4),
     ] {
         let current = stdout(&mut release.hadr(&format!("run {name}.yaml --format csv")), code);
         assert_subset(&metrics(release.fixture(&format!("{name}.csv"))), &metrics(current));
@@ -283,7 +292,7 @@ pub fn assert_keys_and_types_kept(released: &Value, current: &Value, name: &str)
     assert_eq!(changed_types(released, current), [""; 0], "{name}");
 }
 
-fn assert_subset(released: &BTreeSet<String>, current: &BTreeSet<String>) {
+pub fn assert_subset(released: &BTreeSet<String>, current: &BTreeSet<String>) {
     let removed: Vec<_> = released.difference(current).collect();
     assert!(removed.is_empty(), "removed since the release: {removed:#?}");
 }

@@ -1,10 +1,10 @@
 //! The routes of `hadr serve`, their parameters and their JSON names. The folder `serve/` of a release has its
-//! responses for `pool.yaml`, which is the same in each.
+//! responses for `pool.yaml`, which is the same in each. `charts.json` is without its pictures.
 
 use crate::formats::{assert_keys_and_types_kept, parse};
-use crate::{V0_5, V0_6, V0_7};
+use crate::{V0_5, V0_6, V0_7, V0_8};
 use serde_json::Value;
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::process::{Child, Stdio};
 use std::thread;
@@ -22,7 +22,7 @@ fn released_json_keys_are_still_served_with_their_types() {
         ("controls", parse(&server.get("controls", 200))),
         ("events", server.first_event()),
     ] {
-        for release in [V0_5, V0_6, V0_7] {
+        for release in [V0_5, V0_6, V0_7, V0_8] {
             let released = parse(&release.fixture(&format!("serve/{route}.json")));
             assert_keys_and_types_kept(&released, &current, &format!("{}/{route}", release.folder));
         }
@@ -30,6 +30,22 @@ fn released_json_keys_are_still_served_with_their_types() {
     for route in ["", "report"] {
         assert!(server.get(route, 200).contains("<html"), "{route}");
     }
+}
+
+#[test]
+fn the_routes_of_0_8_still_answer() {
+    let server = Server::start();
+    for (route, query) in
+        [("fixes", "objective=recovery&set=services.web.instances%3D1"), ("charts", "designs=all&when=instance+web/1")]
+    {
+        let released = parse(&V0_8.fixture(&format!("serve/{route}.json")));
+        assert_keys_and_types_kept(&released, &parse(&server.get(&format!("{route}?{query}"), 200)), route);
+    }
+    assert!(server.get("chart?kind=timeline", 200).contains("PNG\r\n"));
+    assert!(server.get("workbook", 200).starts_with("PK"));
+    assert_eq!(hadr::read_report("result", server.get("result", 200).as_bytes()).expect("a result").title, "Pool");
+    server.get("stop", 200);
+    server.get("resume", 200);
 }
 
 #[test]
@@ -68,7 +84,9 @@ impl Server {
 
     /// Checks the status code and returns the body.
     fn get(&self, route: &str, status: u16) -> String {
-        let response = io::read_to_string(self.request(route)).expect("a response");
+        let mut bytes = Vec::new();
+        self.request(route).read_to_end(&mut bytes).expect("a response");
+        let response = String::from_utf8_lossy(&bytes);
         assert!(response.starts_with(&format!("HTTP/1.1 {status}")), "{route}: {response}");
         response.split_once("\r\n\r\n").expect("a body").1.into()
     }
