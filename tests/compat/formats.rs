@@ -1,6 +1,6 @@
 //! Saved results, JSON keys, CSV columns and the scenario schema.
 
-use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, stdout};
+use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, scratch, stdout};
 use hadr::results::reason::WaitKind;
 use hadr::results::stress::{Phase, Shortfall};
 use hadr::results::topology::{DependencyKind, Role, Status, Usage};
@@ -10,6 +10,7 @@ use hadr::sim::Why;
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 
 /// As `results`, for the JSON that is not a report.
 const OTHER_JSON: [(Release, &str, &str, i32); 11] = [
@@ -129,12 +130,12 @@ fn each_time_in_a_drill_of_0_7_is_shown_with_its_step() {
 fn released_json_keys_are_still_written_with_their_types() {
     for (release, name, line, code) in results().into_iter().chain(OTHER_JSON) {
         let released = parse(&release.fixture(name));
-        let mut command = release.hadr(line);
+        let mut line = format!("{line} --format json");
         if name == "estate.json" && release.folder != V0_8.folder {
             // Its guests restarted in the other site, without their data. That event takes a second host in their own.
-            command.args(["-P", "services.hosts.instances=2"]);
+            line += " -P services.hosts.instances=2";
         }
-        let current = parse(&stdout(command.args(["--format", "json"]), code));
+        let current = parse(&release.shared_output(&line, code));
         assert_keys_and_types_kept(&released, &current, &format!("{}/{name}", release.folder));
     }
 }
@@ -227,17 +228,25 @@ fn released_csv_columns_come_first() {
     };
     // The commands of 0.8 include every study of the earlier releases. `fit` writes no CSV.
     for (_, line, code) in V0_8.results.iter().filter(|(name, ..)| *name != "fit.json") {
-        let current = stdout(V0_8.hadr(line).args(["--format", "csv"]), *code);
+        let current = V0_8.shared_output(&format!("{line} --format csv"), *code);
         for release in RELEASES {
             assert_prefix(release.fixture("columns.csv"), current.clone());
         }
     }
     assert_prefix(V0_2.fixture("drill.csv"), V0_2.written("plan pair.yaml --when leader -o", "drill.csv"));
-    assert_prefix(V0_7.fixture("drill.csv"), V0_7.written("plan estate.yaml -o", "drill.csv"));
-    for table in ["schedule", "targets"] {
-        let name = format!("{table}.csv");
+
+    // `estate.yaml` is the same in each release.
+    let folder = scratch();
+    let mut plan = V0_8.hadr("plan estate.yaml");
+    for (flag, name) in [("-o", "drill.csv"), ("--schedule", "schedule.csv"), ("--targets", "targets.csv")] {
+        plan.arg(flag).arg(folder.path().join(name));
+    }
+    stdout(&mut plan, 0);
+    let written = |name| fs::read_to_string(folder.path().join(name)).expect("the file is written");
+    assert_prefix(V0_7.fixture("drill.csv"), written("drill.csv"));
+    for name in ["schedule.csv", "targets.csv"] {
         for release in [V0_6, V0_7, V0_8] {
-            assert_prefix(release.fixture(&name), release.written(&format!("plan estate.yaml --{table}"), &name));
+            assert_prefix(release.fixture(name), written(name));
         }
     }
 }
@@ -258,7 +267,8 @@ fn released_csv_records_are_still_written() {
         (V0_7, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
         (V0_8, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
     ] {
-        assert_subset(&labels(release.fixture(name)), &labels(stdout(release.hadr(line).args(["--format", "csv"]), 0)));
+        let current = release.shared_output(&format!("{line} --format csv"), 0);
+        assert_subset(&labels(release.fixture(name)), &labels(current));
     }
 }
 
@@ -278,7 +288,7 @@ fn csv_metrics_since_0_5_are_still_written() {
         (V0_8, "agreement", 4),
         (V0_8, "passive", 4),
     ] {
-        let current = stdout(&mut release.hadr(&format!("run {name}.yaml --format csv")), code);
+        let current = release.shared_output(&format!("run {name}.yaml --format csv"), code);
         assert_subset(&metrics(release.fixture(&format!("{name}.csv"))), &metrics(current));
     }
 }

@@ -32,9 +32,11 @@ mod serve;
 mod work_dirs;
 mod workbooks;
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::{Arc, Mutex, OnceLock};
 
 #[derive(Clone, Copy)]
 struct Release {
@@ -189,6 +191,18 @@ impl Release {
         let mut command = Command::new(env!("CARGO_BIN_EXE_hadr"));
         command.current_dir(self.path("")).args(args.split(' ')).stdin(stdin);
         command
+    }
+
+    /// Checks the exit code and returns standard output, for a command that depends only on the files that it names.
+    ///
+    /// Most scenarios are the same in several releases, so equal commands on equal files run once for all tests.
+    fn shared_output(self, line: &str, code: i32) -> String {
+        type Key = (String, i32, Vec<Option<Vec<u8>>>);
+        static OUTPUTS: Mutex<BTreeMap<Key, Arc<OnceLock<String>>>> = Mutex::new(BTreeMap::new());
+
+        let files = line.split(' ').map(|word| fs::read(self.path(word)).ok()).collect();
+        let output = Arc::clone(OUTPUTS.lock().expect("no panic").entry((line.into(), code, files)).or_default());
+        output.get_or_init(|| stdout(&mut self.hadr(line), code)).clone()
     }
 
     /// Appends an output path to a command and returns the file it writes.

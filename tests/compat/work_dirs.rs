@@ -2,7 +2,7 @@
 //! `failback` only its result. `second-round` has a planned round and only its first blocks. The others lack their
 //! second shard. `continued` is a study of 0.3 that 0.4 extended to six trials, and each later release by two more.
 
-use crate::{Release, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, scratch, stdout};
+use crate::{Release, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, scratch};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -92,7 +92,7 @@ fn version(release: Release) -> String {
 }
 
 fn direct(release: Release, study: &str) -> String {
-    stdout(&mut release.hadr(&format!("{study} --format json")), 0)
+    release.shared_output(&format!("{study} --format json"), 0)
 }
 
 #[test]
