@@ -6,14 +6,14 @@
 use crate::annual::Baseline;
 use crate::execution::context::Context;
 use crate::execution::options::Asked;
-use crate::record::Goal;
-use crate::record::annual::{Estimates, add_rows};
+use crate::goal::Goal;
 use crate::structure::independence::Influence;
 use crate::{First, Runner, impact};
 use hadr_core::checkpoint::Unit;
 use hadr_core::event::Subject;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::seconds::{MINUTE, YEAR};
+use hadr_record::annual::{Estimates, add_rows};
 use hadr_results::annual::failback::{FailbackEffect, MissingFailback};
 use hadr_results::report::weakness::WeaknessKind;
 use hadr_results::{Metric, Report, ReportBuilder, Row, SamplingSummary};

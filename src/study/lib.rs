@@ -7,20 +7,22 @@ pub mod annual;
 pub mod capacity;
 pub mod compat;
 mod conditions;
+mod critical_path;
 pub mod execution;
 mod failback;
 mod failures;
 mod findings;
+pub mod goal;
 mod impact;
 mod random_trials;
 mod reasons;
-pub mod record;
 mod search;
 pub mod standing;
 mod structure;
 mod topology;
 mod trial;
 
+use crate::goal::Goal;
 use annual::{Annual, Baseline};
 use execution::context::Context;
 #[doc(hidden)]
@@ -32,13 +34,12 @@ use execution::reference::Reference;
 use execution::reuse::Memo;
 pub use execution::work::{share, thread_count};
 use hadr_core::checkpoint::{Checkpoint, Role};
+use hadr_record::annual::{Estimates, LossMeasures};
 use hadr_results::objective::exceeded::ExceededKind;
 use hadr_results::{Held, OmittedCause, Report, ReportBuilder, Verdict};
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::System;
 use hadr_sim::system::shortcuts::Shortcuts;
-use record::Goal;
-use record::annual::{Estimates, LossMeasures};
 use search::pairs::Focus;
 pub(crate) use search::pairs::Request;
 use std::sync::atomic::AtomicBool;
@@ -379,7 +380,7 @@ impl<'a> Runner<'a> {
             return Some(baseline);
         }
 
-        record::annual::add_rows(&estimates, system, report);
+        hadr_record::annual::add_rows(&estimates, system, report);
         judge_annual_objectives(context, scenario, &estimates, losses, report);
         report.sampling.push(summary);
         report.omitted_causes = OmittedCause::all(scenario);
@@ -392,7 +393,7 @@ impl<'a> Runner<'a> {
             goal.add_credits(&estimates, system, report.inventory_mut());
         }
         report.standing_mut().endless_outage = annual::endless::outage(&estimates, context.goals, scenario, system);
-        record::annual::add_risks(&estimates.losses, losses, system, report);
+        hadr_record::annual::add_risks(&estimates.losses, losses, system, report);
         Some(baseline)
     }
 }

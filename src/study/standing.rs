@@ -2,7 +2,7 @@
 
 use crate::Runner;
 use crate::execution::options::Asked;
-use crate::record::Goal;
+use crate::goal::Goal;
 use crate::search::pairs::Request;
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::overload::FULL;

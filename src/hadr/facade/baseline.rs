@@ -12,7 +12,7 @@ use hadr_scenario::model::{DataLossCost, Map, Objective};
 use hadr_scenario::query::selector::Target;
 use hadr_scenario::{Design, Scenario, without_place};
 use hadr_sim::system::{Component, System};
-use hadr_study::record::{Goal, Hazard};
+use hadr_study::goal::{Goal, Hazard};
 use hadr_study::{Asked, Runner};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;

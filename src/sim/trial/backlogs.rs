@@ -145,7 +145,7 @@ impl Trial<'_> {
     }
 
     /// Continues up to a time and through its events.
-    fn queues_at(&mut self, time: f64, options: &TrialSetup, observer: &mut impl Observer) -> Vec<Queue> {
+    fn queues_at(&mut self, time: f64, options: &TrialSetup, observer: &mut dyn Observer) -> Vec<Queue> {
         _ = self.run_until(options, time + MARGIN_SECONDS, observer);
         self.traffic.backlogs().iter().map(|backlog| backlog.queue_at(time)).collect()
     }

@@ -188,7 +188,7 @@ impl<'s> Trial<'s> {
         &mut self,
         options: &TrialSetup,
         until: f64,
-        observer: &mut impl Observer,
+        observer: &mut dyn Observer,
     ) -> Result<(), Vec<Service>> {
         let is_stable = self.reset(options);
         if self.is_projected {
@@ -202,12 +202,13 @@ impl<'s> Trial<'s> {
     /// Continues a trial that `run_from_start` has begun.
     ///
     /// Each instant clears the last one's changes, brings sign-ins and ramps up to date, delivers its events, runs
-    /// passes until the state is stable, and shows that state to the observer.
+    /// passes until the state is stable, and shows that state to the observer. The observer is a trait object, so that
+    /// this loop is compiled once, with the optimization of this crate.
     pub fn run_until(
         &mut self,
         options: &TrialSetup,
         until: f64,
-        observer: &mut impl Observer,
+        observer: &mut dyn Observer,
     ) -> Result<(), Vec<Service>> {
         let before = self.events.total;
         let result = self.run_instants(options, until, observer);
@@ -219,7 +220,7 @@ impl<'s> Trial<'s> {
         &mut self,
         options: &TrialSetup,
         until: f64,
-        observer: &mut impl Observer,
+        observer: &mut dyn Observer,
     ) -> Result<(), Vec<Service>> {
         let mut repeats = 0;
         while !options.stop.load(Relaxed)
@@ -253,7 +254,7 @@ impl<'s> Trial<'s> {
 
     /// Ends the last instant and sets the clock. The observer sees what sign-ins and ramps have changed since then.
     #[inline(always)]
-    fn move_to(&mut self, now: f64, options: &TrialSetup, observer: &mut impl Observer) {
+    fn move_to(&mut self, now: f64, options: &TrialSetup, observer: &mut dyn Observer) {
         self.end_instant();
         let last = std::mem::replace(&mut self.at.now, now);
         self.serve.follow_writes(&mut self.at, self.system, &self.health);

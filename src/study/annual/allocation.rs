@@ -3,7 +3,7 @@
 //! Each kind is a stratum, and gets work in proportion to its standard deviation times the root of its cost (Neyman
 //! allocation). A fixed part follows the survey instead, because a small pilot cannot show that a stratum is harmless.
 
-use super::plan::Proposal;
+use hadr_record::sampling::plan::Proposal;
 use hadr_sim::Action;
 use std::collections::BTreeMap;
 

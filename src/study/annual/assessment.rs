@@ -2,9 +2,9 @@
 
 use super::sampler::{Block, Sampler};
 use super::strategy::Strategy;
-use crate::record::annual::{Estimate, Estimates, LossEstimate, LossKind, LossMeasure, LossMeasures, MeasureId, label};
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
+use hadr_record::annual::{Estimate, Estimates, LossEstimate, LossKind, LossMeasure, LossMeasures, MeasureId, label};
 use hadr_results::figure::spread::student;
 use hadr_results::{Caveat, CaveatFields, CaveatKind, SamplingSummary, SamplingSummaryFields};
 use hadr_scenario::model::Sampling;

@@ -1,12 +1,12 @@
 //! Follows a trial, and the copies that branch off from it: its episodes, and its splits at attempts.
 
-use super::attempts::Split;
-use super::classes::Classes;
-use super::plan::Proposal;
 use super::schedule::{Schedule, Start};
-use super::weights::Weighted;
 use crate::execution::context::Context;
-use crate::record::annual::Tally;
+use hadr_record::annual::Tally;
+use hadr_record::sampling::attempts::Split;
+use hadr_record::sampling::classes::Classes;
+use hadr_record::sampling::plan::Proposal;
+use hadr_record::sampling::weights::Weighted;
 use hadr_sim::engine::{Draw, TICK};
 use hadr_sim::system::System;
 use hadr_sim::{Action, Trial, TrialSetup};

@@ -3,8 +3,8 @@
 //! Services outside it are independent of the group. A site is *near* if it holds anything of the cone. Other sites, and
 //! their links, matter only by connecting near sites, which a graph tells without a probe.
 
-use super::classes::{ClassId, Classes, FailureSet};
 use crate::structure::independence::Causes;
+use hadr_record::sampling::classes::{ClassId, Classes, FailureSet};
 use hadr_sim::Source;
 use hadr_sim::system::graph::Table;
 use hadr_sim::system::{Component, Link, Site, System};

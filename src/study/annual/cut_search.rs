@@ -5,10 +5,10 @@
 //! 1987). It reaches cut sets of any order without listing the harmless combinations below them, and the candidates
 //! that are left bound what it has missed. It assumes that a further failure never helps.
 
-use super::classes::{ClassId, Classes, FailureSet};
 use super::cone::Cone;
 use super::probe::{Effect, Impact, Prober};
-use crate::record::annual::MeasureId;
+use hadr_record::annual::MeasureId;
+use hadr_record::sampling::classes::{ClassId, Classes, FailureSet};
 use std::collections::{BTreeSet, BinaryHeap};
 use std::sync::Arc;
 

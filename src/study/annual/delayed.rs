@@ -3,13 +3,13 @@
 //! Probes show when it begins, whatever delays it, and the tails of the repair times say how often that happens. No pilot
 //! has to see it first. What no episode forces, such as a late spare part, is bounded instead.
 
-use super::aged::{Ages, WHOLE_WAIT};
-use super::classes::{ClassId, Classes, FailureSet, NEGLIGIBLE, Process};
-use super::plan::{Candidate, Plan, Proposal};
 use super::probe::Prober;
-use super::rises::Rise;
 use super::sampler::Sampler;
-use crate::record::annual::MeasureId;
+use hadr_record::annual::MeasureId;
+use hadr_record::sampling::aged::{Ages, WHOLE_WAIT};
+use hadr_record::sampling::classes::{ClassId, Classes, FailureSet, NEGLIGIBLE, Process};
+use hadr_record::sampling::plan::{Candidate, Plan, Proposal};
+use hadr_record::sampling::rises::Rise;
 use hadr_sim::Source;
 use hadr_sim::engine::Distribution;
 use hadr_sim::system::{Component, FailureMode, Found, System};

@@ -3,14 +3,14 @@
 //! An instance under maintenance is down as if it had failed. So what remains of a harmful set without one such instance
 //! is a candidate. So is any single failure that can interact with the schedule, since its instances may never fail.
 
-use super::classes::{ClassId, FailureSet, Process};
-use super::maintenance::RoundWindow;
-use super::plan::{Candidate, Proposal};
 use super::sampler::Sampler;
 use super::survey::Survey;
-use crate::record::annual::{Counted, MeasureId};
 use crate::structure::independence::Influence;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::annual::{Counted, MeasureId};
+use hadr_record::sampling::classes::{ClassId, FailureSet, Process};
+use hadr_record::sampling::maintenance::RoundWindow;
+use hadr_record::sampling::plan::{Candidate, Proposal};
 use hadr_sim::Source;
 use hadr_sim::system::{Component, MaintenanceSpec};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,7 +1,8 @@
 //! The part of a design's annual figures that comes from outages without an end.
 
-use crate::record::annual::Estimates;
-use crate::record::{Counted, Goal};
+use crate::goal::Goal;
+use hadr_record::Counted;
+use hadr_record::annual::Estimates;
 use hadr_results::downtime_price;
 use hadr_results::report::standing::EndlessOutage;
 use hadr_scenario::Scenario;

@@ -3,11 +3,11 @@
 //! Such measures count the same thing under the same demand, depend on services that fail alike, and suffer the same
 //! harm from single failures and from the obvious cut sets. `record::annual::pooling` then tests them on the trials.
 
-use super::classes::FailureSet;
 use super::sampler::Sampler;
-use crate::record::annual::{Counted, MeasureId};
 use crate::structure::independence::Causes;
 use hadr_core::ordering::SharedSort;
+use hadr_record::annual::{Counted, MeasureId};
+use hadr_record::sampling::classes::FailureSet;
 use hadr_sim::engine::mix;
 use hadr_sim::system::graph::Table;
 use hadr_sim::system::{Component, UserGroup};

@@ -3,13 +3,13 @@
 //! The downtime comes long after the failure, so the episodes have to run for years. Probes find the changes that
 //! matter, and the pilot divides the work between episodes that run to the end of the trial and those that are cut off.
 
-use super::classes::{ClassId, Classes, FailureSet};
-use super::plan::{Candidate, Plan, Proposal};
 use super::probe::{Prober, Sequence};
 use super::sampler::Sampler;
-use super::shape::Shape;
-use crate::record::annual::MeasureId;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::annual::MeasureId;
+use hadr_record::sampling::classes::{ClassId, Classes, FailureSet};
+use hadr_record::sampling::plan::{Candidate, Plan, Proposal};
+use hadr_record::sampling::shape::Shape;
 use hadr_sim::Failure;
 use std::collections::BTreeMap;
 

@@ -2,16 +2,16 @@
 //!
 //! Like the guesses of downtime, these decide what is forced and what is flagged as untried, and enter no estimate.
 
-use super::aged::Ages;
-use super::classes::{ClassId, Classes, FailureSet, MAX_COUNT, NEGLIGIBLE};
 use super::cone::Cone;
 use super::cut_search::{CutSearch, Oracle, Severity};
-use super::plan::{Candidate, Plan, Proposal, TRIED};
 use super::probe::{Impact, Prober, Sequence};
 use super::sampler::Sampler;
-use crate::record::annual::{LossKind, MeasureId};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::seconds::YEAR;
+use hadr_record::annual::{LossKind, MeasureId};
+use hadr_record::sampling::aged::Ages;
+use hadr_record::sampling::classes::{ClassId, Classes, FailureSet, MAX_COUNT, NEGLIGIBLE};
+use hadr_record::sampling::plan::{Candidate, Plan, Proposal, TRIED};
 use hadr_sim::Source;
 use hadr_sim::system::System;
 

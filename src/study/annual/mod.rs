@@ -3,43 +3,33 @@
 //! A trial is copied at random times, and in each copy, an *episode*, a set of failures is forced. Weights undo the
 //! forcing. `docs/methods/annual.md` describes the method.
 
-pub mod aged;
 mod allocation;
-mod arrangement;
 mod assessment;
-mod attempts;
 mod branching;
-pub mod classes;
 mod cone;
 mod cut_search;
 mod delayed;
-mod detection;
 mod during;
 pub(super) mod endless;
 mod equality;
 mod lasting;
 mod loss_survey;
-mod maintenance;
 pub mod pilot;
-pub mod plan;
 mod probe;
-mod rises;
 mod rounds;
 pub mod sampler;
 mod schedule;
 mod screening;
-pub mod shape;
 mod strategy;
 pub mod survey;
-mod weights;
 
 use crate::execution::context::Context;
 use crate::execution::progress::{Phase, Progress};
-use crate::record::Goal;
-use crate::record::annual::{Estimates, LossMeasures, Measures, Window};
-use classes::Classes;
+use crate::goal::Goal;
 use hadr_core::checkpoint::Unit;
 use hadr_core::seconds::YEAR;
+use hadr_record::annual::{Estimates, LossMeasures, Measures, Window};
+use hadr_record::sampling::classes::Classes;
 use hadr_results::SamplingSummary;
 use hadr_scenario::model::{Start, Year};
 use hadr_sim::engine::{Law, Purpose, stream};

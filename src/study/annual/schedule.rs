@@ -4,11 +4,11 @@
 //! the components and the length of the trial evenly. Each by itself has the distribution of its proposal, and trials
 //! share no random numbers, so the estimate stays unbiased and its interval valid.
 
-use super::classes::{Classes, FailureSet};
-use super::maintenance::DrawnAt;
-use super::plan::{Plan, Proposal};
-use super::shape::Failures;
 use hadr_core::seconds::YEAR;
+use hadr_record::sampling::classes::{Classes, FailureSet};
+use hadr_record::sampling::maintenance::DrawnAt;
+use hadr_record::sampling::plan::{Plan, Proposal};
+use hadr_record::sampling::shape::Failures;
 use hadr_sim::engine::{Chance, Draw, Purpose, numbered_stream, stream};
 use rand::RngExt;
 use smallvec::SmallVec;

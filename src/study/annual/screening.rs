@@ -2,8 +2,8 @@
 //!
 //! Both designs have the same random numbers, so an input without effect gives nearly the same outages.
 
-use crate::record::annual::{Estimate, Estimates, LossMeasures};
 use hadr_core::seconds::YEAR;
+use hadr_record::annual::{Estimate, Estimates, LossMeasures};
 use hadr_results::{SamplingSummary, SamplingSummaryFields};
 
 /// The first trials are a sixth of the baseline's, or a third if a sixth is not representative.

@@ -4,10 +4,10 @@
 //! trials (from two on). A longer run therefore starts with the same blocks as a shorter one.
 
 use super::pilot;
-use super::plan::{Plan, TRIED};
 use super::sampler::{Sample, Sampler};
 use super::survey::{Budget, Survey};
-use crate::record::annual::Window;
+use hadr_record::annual::Window;
+use hadr_record::sampling::plan::{Plan, TRIED};
 use hadr_scenario::model::Sampling;
 use hadr_sim::engine::{Purpose, stream};
 use std::collections::BTreeMap;

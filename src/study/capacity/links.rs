@@ -6,7 +6,7 @@ use super::Step;
 use super::probe::Probe;
 use super::reading::Reading;
 use super::root::{self, LEAST, PRECISION, Shape, is_over};
-use crate::record::saturation_of;
+use crate::goal::saturation_of;
 use hadr_core::ordering::CollectTree;
 use hadr_results::objective::saturation::Saturation;
 use hadr_results::{ALWAYS, HeadroomFields, LinkCapacity, LinkCapacityFields};

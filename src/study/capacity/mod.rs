@@ -14,10 +14,10 @@ mod search;
 mod sizes;
 mod slots;
 
-use crate::record::Goal;
-use crate::record::inventory_of;
+use crate::goal::Goal;
 use crate::{Asked, Request, Runner, describe};
 use hadr_core::ordering::SharedSort;
+use hadr_record::inventory_of;
 use hadr_results::objective::note::Note;
 use hadr_results::{
     ALWAYS, Capacity, CapacityFields, Headroom, HeadroomFields, Held, PoolCapacityFields, Report, ReportBuilder,

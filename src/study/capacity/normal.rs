@@ -1,6 +1,7 @@
 //! The load of normal operation at peak demand, once autoscaling has reacted.
 
-use crate::record::{Goal, TrialRecord};
+use crate::goal::Goal;
+use hadr_record::TrialRecord;
 use hadr_scenario::Scenario;
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Service, System};

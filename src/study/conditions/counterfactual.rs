@@ -6,13 +6,14 @@
 use super::evidence::{Evidence, counts_for};
 use crate::execution::context::Context;
 use crate::failures::case::Case;
+use crate::goal::Goal;
 use crate::random_trials::run_test;
-use crate::record::baseline::Baseline;
-use crate::record::{Goal, TrialRecord};
 use crate::search::refine::exceeds;
 use crate::trial::control;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::seconds::{WEEK, YEAR};
+use hadr_record::TrialRecord;
+use hadr_record::baseline::Baseline;
 use hadr_results::objective::condition::Otherwise;
 use hadr_scenario::Scenario;
 use hadr_sim::system::shortcuts::Shortcuts;

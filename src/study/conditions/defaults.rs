@@ -2,7 +2,7 @@
 
 use super::counterfactual::{self, Changed, Consequences};
 use super::evidence::Evidence;
-use crate::record::TrialRecord;
+use hadr_record::TrialRecord;
 use hadr_results::failure::overload::FULL;
 use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
 use hadr_scenario::model::{Accepted, Overload};

@@ -2,9 +2,10 @@
 
 use crate::execution::context::Context;
 use crate::failures::case::Case;
-use crate::record::{Goal, Outcome, TrialRecord};
+use crate::goal::Goal;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::event::EventKind;
+use hadr_record::{Outcome, TrialRecord};
 use hadr_scenario::Design;
 use hadr_sim::LoggedEvent;
 use hadr_sim::engine::TICK;

@@ -1,7 +1,7 @@
 //! Notes on what a pass leaves out because the file is silent: the capacity or the data of services, and the last users.
 
 use super::evidence::{Evidence, fails_all_members};
-use crate::record::Goal;
+use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use hadr_results::objective::note::Note;
 use hadr_scenario::{Scenario, without_place};

@@ -1,8 +1,8 @@
 //! A pass that rests on the built-in `on-call`, although the file declares its own people.
 
 use super::evidence::Evidence;
-use crate::record::Goal;
-use crate::record::critical_path::Dependencies;
+use crate::critical_path::Dependencies;
+use crate::goal::Goal;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::query::promotion::{is_promotable, omits_on_call};

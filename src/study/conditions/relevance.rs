@@ -4,7 +4,7 @@
 
 use super::evidence::Evidence;
 use super::on_call::used_runbooks;
-use crate::record::Goal;
+use crate::goal::Goal;
 use crate::structure::independence::Influence;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_scenario::{Assumption, without_place};

@@ -4,7 +4,7 @@
 //! A cut link makes no difference: the primary keeps a majority in its own site, as it keeps a managed one.
 
 use super::evidence::{Evidence, promotions};
-use crate::record::Goal;
+use crate::goal::Goal;
 use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
 use hadr_scenario::query::find::{site, spots};
 use hadr_sim::system::{Component, Service};

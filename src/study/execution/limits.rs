@@ -1,11 +1,9 @@
 //! The error for a trial that has reached a limit on its events or its memory.
 
+use hadr_record::observers::RECORDED_BYTES;
 use hadr_results::objective::exceeded::{RunawayCause, RunawayTrial, TrialLimit};
 use hadr_sim::system::Service;
 use hadr_sim::{Activity, EventLimit, Trial};
-
-/// The most memory for the timeline and the time series of one trial.
-pub(crate) const RECORDED_BYTES: usize = 300_000_000;
 
 #[derive(Clone, Copy)]
 pub enum Limit {

@@ -3,11 +3,11 @@
 use super::case::Case;
 use super::peaks::{self, after_start};
 use super::schedules::{Schedule, next_multiple};
-use crate::record::Goal;
-use crate::record::course::Track;
+use crate::goal::Goal;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{MINUTE, WEEK};
 use hadr_core::value::{Hours, WorkWindow};
+use hadr_record::course::Track;
 use hadr_sim::system::data::common_cycle;
 use hadr_sim::system::graph::Profile;
 use hadr_sim::system::{GroupSpec, System};

@@ -1,9 +1,9 @@
 //! Peak demand: the usual time of a failure.
 
-use crate::record::TrialRecord;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, WEEK};
 use hadr_core::value::WorkWindow;
+use hadr_record::TrialRecord;
 use hadr_results::failure::overload::FULL;
 use hadr_sim::system::graph::{Profile, UserGroupId};
 use hadr_sim::system::{Component, Service, System};

@@ -2,7 +2,7 @@
 
 use super::case::Case;
 use super::{anchors, tipping};
-use crate::record::Goal;
+use crate::goal::Goal;
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::failure_name::{
     AFTER_ABORTED_BACKUP, AFTER_BACKUP, AFTER_SLOWEST_BACKUPS, BEFORE_BACKUP, BEFORE_BATCH, SLOWEST_FOR,

@@ -1,8 +1,9 @@
 //! The backlogs of a report, and the finding on one that never drains.
 
-use crate::record::{Goal, Outcome, TrialRecord};
+use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use hadr_core::event::Subject;
+use hadr_record::{Outcome, TrialRecord};
 use hadr_results::failure::overload::above_capacity;
 use hadr_results::objective::note::Note;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};

@@ -1,9 +1,9 @@
 //! The finding on the outages of normal operation, which the figures of the failures leave out.
 
-use crate::record::TrialRecord;
-use crate::record::baseline::{Affected, Baseline};
 use hadr_core::event::Subject;
 use hadr_core::seconds::WEEK;
+use hadr_record::TrialRecord;
+use hadr_record::baseline::{Affected, Baseline};
 use hadr_results::report::weakness::{Lack, Weakness, WeaknessKind};
 use hadr_sim::system::System;
 use std::collections::BTreeSet;

@@ -1,7 +1,7 @@
 //! The data loss that the destruction of a site would cause.
 
-use crate::record;
-use crate::record::Goal;
+use super::site_losses;
+use crate::goal::Goal;
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, Kind, ReportBuilder, Verdict};
 use hadr_scenario::Scenario;
@@ -11,7 +11,7 @@ use hadr_sim::system::System;
 /// Adds the data loss of each site's destruction to a report, and flags the RPOs that it would break.
 pub(crate) fn assess(scenario: &Scenario, system: &System, goals: &[Goal], report: &mut ReportBuilder) {
     let Some(exposure) = Exposure::new(scenario, system) else { return };
-    let mut disasters = record::disasters(&exposure);
+    let mut disasters = site_losses::disasters(&exposure);
     disasters.retain(|disaster| !report.repeated().is_follower(&disaster.site));
     report.disasters = disasters;
     for (number, goal) in goals.iter().enumerate() {

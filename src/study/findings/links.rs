@@ -1,6 +1,6 @@
 //! The findings on links that are too slow for replication, or for a full backup.
 
-use crate::record::saturation_of;
+use crate::goal::saturation_of;
 use hadr_core::event::Subject;
 use hadr_results::Assumption;
 use hadr_results::figure::amount::data_rate;

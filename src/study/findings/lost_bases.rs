@@ -1,7 +1,7 @@
 //! Restores that would be impossible if their backup held only the logs of another.
 
-use crate::record::Outcome;
 use hadr_core::event::Subject;
+use hadr_record::Outcome;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_sim::system::System;
 

@@ -9,6 +9,7 @@ pub(super) mod links;
 mod lost_bases;
 pub(super) mod observed;
 pub(super) mod older_backups;
+mod site_losses;
 pub(super) mod tiers;
 pub(super) mod transients;
 mod unreached;

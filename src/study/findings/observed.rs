@@ -2,9 +2,9 @@
 //! guests that are assumed to restart in another site.
 
 use crate::failures::script::assumed_repair;
-use crate::record::{Outcome, TrialRecord};
 use hadr_core::event::{EventKind, Subject, SubjectKind, TimelineEvent};
 use hadr_core::ordering::CollectTree;
+use hadr_record::{Outcome, TrialRecord};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};

@@ -3,8 +3,9 @@
 
 use crate::failures::case::Case;
 use crate::failures::{schedules, tipping};
-use crate::record::{Act, Goal, Key, Outcome, TrialRecord};
+use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_record::{Act, Key, Outcome, TrialRecord};
 use hadr_results::figure::amount::time;
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, Metric, ReportBuilder, Row};

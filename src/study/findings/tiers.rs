@@ -1,8 +1,9 @@
 //! The findings on an estate of many services: a dependency with a looser RTO or RPO, and guests that fit on no host.
 
-use crate::record::{Goal, Outcome};
+use crate::goal::Goal;
 use hadr_core::event::{EventKind, Subject};
 use hadr_core::ordering::CollectTree;
+use hadr_record::Outcome;
 use hadr_results::objective::reason::ObstacleKind;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_sim::system::{Place, Service, System};

@@ -1,9 +1,10 @@
 //! Reports the transient peaks that the `peak_load` rows and the verdicts leave out.
 
-use crate::record::load::Transient;
-use crate::record::{Goal, Outcome, TrialRecord};
+use crate::goal::Goal;
 use hadr_core::event::Subject;
 use hadr_core::ordering::SharedSort;
+use hadr_record::load::Transient;
+use hadr_record::{Outcome, TrialRecord};
 use hadr_results::Disruption;
 use hadr_results::failure::overload::FULL;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};

@@ -15,8 +15,7 @@ use crate::failures::case::Case;
 use crate::failures::singles::Singles;
 use crate::findings::transients::Limits;
 use crate::findings::{backlogs, baseline, disasters, links, observed, older_backups, tiers};
-use crate::record::inventory_of;
-use crate::record::{Goal, Key, Outcome, TrialRecord, given, replay};
+use crate::goal::Goal;
 use crate::search::coverage::Listing;
 use crate::search::naming;
 use crate::search::pairs::{Pairs, Request};
@@ -25,6 +24,8 @@ use crate::trial::{control, offered};
 use crate::{random_trials, reasons, topology};
 use hadr_core::checkpoint::{Unit, digest_of};
 use hadr_core::spelling::same_name;
+use hadr_record::inventory_of;
+use hadr_record::{Key, Outcome, TrialRecord, given, replay};
 use hadr_results::failure::overload::FULL;
 use hadr_results::objective::note::Note;
 use hadr_results::{ALWAYS, Held, Redistribution, Report, ReportBuilder, Verdict};
@@ -250,7 +251,7 @@ fn omit_rtos_missed_without_failure(loads: &mut [Redistribution], report: &Repor
 /// Adds the rows, the timeline and the offered load of each case.
 fn add_outcomes(cases: &[Case], outcomes: &[Outcome], system: &System, report: &mut ReportBuilder) {
     for (outcome, case) in outcomes.iter().zip(cases) {
-        outcome.tell(case, system, report);
+        timeline::add_outcome(outcome, case, system, report);
         offered::report(&case.disruption.name, &outcome.history, system, report);
     }
 }

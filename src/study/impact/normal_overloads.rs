@@ -2,8 +2,8 @@
 
 use crate::execution::context::Context;
 use crate::failures::script::follow_demand;
-use crate::record::TrialRecord;
 use hadr_core::seconds::WEEK;
+use hadr_record::TrialRecord;
 use hadr_results::failure::overload::FULL;
 use hadr_sim::system::Service;
 use hadr_sim::{Observer, Trial, TrialSetup};

@@ -1,9 +1,9 @@
 //! How often each listed failure occurs, and the harm that its trial with mean times does not show.
 
 use crate::failures::case::Case;
-use crate::record::{Outcome, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::seconds::{MINUTE, WEEK, YEAR};
+use hadr_record::{Outcome, TrialRecord};
 use hadr_results::ReportBuilder;
 use hadr_results::failure::occurrence::{Occurrence, RecurringOutage};
 use hadr_sim::system::System;

@@ -1,9 +1,9 @@
 //! When each failure of a case began and ended in one trial.
 
 use crate::failures::case::Case;
-use crate::record::TrialRecord;
-use crate::record::load::Recorder;
 use hadr_core::event::EventKind;
+use hadr_record::TrialRecord;
+use hadr_record::load::Recorder;
 use hadr_sim::Injection;
 use hadr_sim::system::{Command, Component, System};
 

@@ -4,8 +4,9 @@
 
 use crate::execution::options::Asked;
 use crate::failures::case::Case;
-use crate::record::{Goal, Key, Outcome, TrialRecord};
+use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::failure::overload::FULL;
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, Redistribution, ReportBuilder};

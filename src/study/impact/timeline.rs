@@ -2,10 +2,10 @@
 
 use super::outages;
 use crate::failures::case::Case;
-use crate::record::periods::Periods;
-use crate::record::{Act, Key, Of, Outcome, TrialRecord, UserGroupRecord};
 use hadr_core::event::{EventKind, Subject, TimelineEvent};
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::periods::Periods;
+use hadr_record::{Act, Key, Of, Outcome, TrialRecord, UserGroupRecord};
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stages::{Segment, plateaus};
 use hadr_results::failure::timeline::{Repetition, TimelineEntry};
@@ -16,39 +16,37 @@ use hadr_sim::system::{Group, Runbook, System, When};
 use hadr_sim::{Injection, LoggedEvent, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 
-impl Outcome {
-    /// Adds this outcome's rows, timeline and time series to a report. The timeline shows the steps of demand at
-    /// overloads only if the report already has the load redistribution of this failure.
-    pub(super) fn tell(&self, case: &Case, system: &System, report: &mut ReportBuilder) {
-        let when = self.disruption.name.clone();
-        let keys: BTreeSet<Key> = self.expected.keys().chain(self.drawn.keys()).copied().collect_tree();
-        for key in keys.into_iter().filter(|key| !key.is_objective()) {
-            let value = self.expected.get(&key).copied().unwrap_or(0.0);
-            let is_destroyed = match key.of {
-                Of::Act(runbook, _) => follows_destruction(runbook, case, &self.history, system),
-                _ => false,
-            };
-            let mut row = key.row_after(&when, is_destroyed, value, self.drawn.drawn(&key), system);
-            if let Of::Act(runbook, Act::Decides) = key.of
-                && let Some(wait) = wait_after_decision(runbook, &self.history, system)
-                && wait < row.value
-            {
-                // The figure and its distribution are those of the start of the work.
-                row.value -= wait;
-                row.drawn = None;
-            }
-            match key.of {
-                Of::Act(runbook, _) => report.add_step(row, &system.person(system.runbook(runbook).by).name),
-                _ => report.rows.push(row),
-            }
+/// Adds an outcome's rows, timeline and time series to a report. The timeline shows the steps of demand at
+/// overloads only if the report already has the load redistribution of this failure.
+pub(super) fn add_outcome(outcome: &Outcome, case: &Case, system: &System, report: &mut ReportBuilder) {
+    let when = outcome.disruption.name.clone();
+    let keys: BTreeSet<Key> = outcome.expected.keys().chain(outcome.drawn.keys()).copied().collect_tree();
+    for key in keys.into_iter().filter(|key| !key.is_objective()) {
+        let value = outcome.expected.get(&key).copied().unwrap_or(0.0);
+        let is_destroyed = match key.of {
+            Of::Act(runbook, _) => follows_destruction(runbook, case, &outcome.history, system),
+            _ => false,
+        };
+        let mut row = key.row_after(&when, is_destroyed, value, outcome.drawn.drawn(&key), system);
+        if let Of::Act(runbook, Act::Decides) = key.of
+            && let Some(wait) = wait_after_decision(runbook, &outcome.history, system)
+            && wait < row.value
+        {
+            // The figure and its distribution are those of the start of the work.
+            row.value -= wait;
+            row.drawn = None;
         }
-        let load = report.redistribution.iter().find(|load| load.when == when);
-        let entries = entries(case, &self.history, load, system);
-        report.add_timeline(&when, entries);
-        report.bottlenecks_mut().insert(when, self.history.bottlenecks.iter().cloned().collect_tree());
-        report.courses.push(time_series(case, &self.history, system));
-        report.losses.push(self.disruption.released());
+        match key.of {
+            Of::Act(runbook, _) => report.add_step(row, &system.person(system.runbook(runbook).by).name),
+            _ => report.rows.push(row),
+        }
     }
+    let load = report.redistribution.iter().find(|load| load.when == when);
+    let entries = entries(case, &outcome.history, load, system);
+    report.add_timeline(&when, entries);
+    report.bottlenecks_mut().insert(when, outcome.history.bottlenecks.iter().cloned().collect_tree());
+    report.courses.push(time_series(case, &outcome.history, system));
+    report.losses.push(outcome.disruption.released());
 }
 
 /// The seconds from the decision on the first run of a runbook to its first step, if that has to wait, such as for a

@@ -1,8 +1,8 @@
 //! How many random trials enter the quantiles of each failure. Verdicts may take more.
 
 use crate::execution::options::Asked;
-use crate::record::Outcome;
 use crate::trial::failure_study::FailureStudy;
+use hadr_record::Outcome;
 use hadr_sim::EventLimit;
 
 /// Trials of each failure that affects users, other than the worst one.

@@ -11,13 +11,13 @@ mod unchanged;
 
 use crate::execution::options::{Asked, Extent, TrialCount};
 use crate::failures::case::Case;
-use crate::record::{Key, Outcome};
 use crate::structure::independence::{Influence, Reach};
 use crate::trial::failure_study::FailureStudy;
 pub(super) use blocks::LONG;
 use blocks::run_round;
 use counts::Interest;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::{Key, Outcome};
 use hadr_sim::system::Component;
 use other_times::OtherTimes;
 use rounds::{Look, Round};

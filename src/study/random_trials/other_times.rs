@@ -7,9 +7,10 @@
 //! whose source has made a call. Once the verdicts are decided, `copy_tests` completes those that still wait.
 
 use super::rounds::Round;
-use crate::record::{Goal, Key, Outcome};
+use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use crate::trial::failure_study::FailureStudy;
+use hadr_record::{Key, Outcome};
 use hadr_sim::NormalOperation;
 use hadr_sim::system::System;
 use std::collections::BTreeMap;

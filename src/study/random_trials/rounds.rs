@@ -3,7 +3,7 @@
 //! The seed and the number of a trial determine whether it has a failed attempt (see `Attempts::threshold`). The trials
 //! of that stratum are therefore ordinary ones, picked by number, and `--trial` replays them.
 
-use crate::record::binomial::{BinomialTest, Stratum};
+use hadr_record::binomial::{BinomialTest, Stratum};
 use hadr_sim::Attempts;
 use hadr_sim::engine::Chance;
 use std::ops::Range;

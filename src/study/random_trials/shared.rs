@@ -1,10 +1,10 @@
 //! Gives equivalent failures one set of random trials for their quantiles.
 
-use crate::record::{Key, Outcome};
 use crate::search::refine::exceeds;
 use crate::structure::equivalence::{Equivalence, Labels, Renaming};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::{Key, Outcome};
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 

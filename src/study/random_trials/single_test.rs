@@ -3,9 +3,9 @@
 use super::blocks::BLOCK;
 use super::rounds::{Look, Round, stratum};
 use crate::failures::case::Case;
-use crate::record::TrialRecord;
-use crate::record::binomial::{BinomialTest, Stratum};
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_record::TrialRecord;
+use hadr_record::binomial::{BinomialTest, Stratum};
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
 

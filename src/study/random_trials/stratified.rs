@@ -7,9 +7,9 @@
 use super::blocks::{BLOCK, TrialResult, Use, run_trial};
 use crate::execution::progress::{Phase, Progress};
 use crate::failures::case::Case;
-use crate::record::{Figures, Key, Outcome};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::{Figures, Key, Outcome};
 use hadr_sim::engine::Chance;
 use hadr_sim::{Attempts, Trial};
 use std::collections::{BTreeMap, BTreeSet};

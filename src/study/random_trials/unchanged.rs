@@ -2,9 +2,9 @@
 
 use crate::execution::reference::Slot;
 use crate::failures::case::Case;
-use crate::record::Outcome;
 use crate::trial::checks::Checks;
 use crate::trial::failure_study::FailureStudy;
+use hadr_record::Outcome;
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
 

@@ -2,10 +2,10 @@
 
 use super::consumer::{self, Causes, ROUNDING_SECONDS};
 use super::deciding::DecidingTrial;
-use crate::record::TrialRecord;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::numerals::number;
 use hadr_core::ordering::SharedSort;
+use hadr_record::TrialRecord;
 use hadr_results::failure::overload::FULL;
 use hadr_results::figure::amount::{count, time};
 use hadr_results::objective::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};

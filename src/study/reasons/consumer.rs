@@ -2,11 +2,11 @@
 
 use super::deciding::DecidingTrial;
 use super::recovery;
-use crate::record::TrialRecord;
-use crate::record::baseline::Affected;
-use crate::record::critical_path::Interruption;
+use crate::critical_path::Interruption;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::phrase::some_of;
+use hadr_record::TrialRecord;
+use hadr_record::baseline::Affected;
 use hadr_results::failure::overload::FULL;
 use hadr_results::figure::amount::{count, lasting, time};
 use hadr_results::objective::reason::{Factor, FactorFields, FactorKind};

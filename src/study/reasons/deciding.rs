@@ -1,8 +1,9 @@
 //! The trial whose figure a verdict reports: that of its worst case, at the judged quantile.
 
 use crate::failures::case::Case;
-use crate::record::{Goal, Key, Outcome, TrialRecord};
+use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::Verdict;
 use hadr_sim::engine::Chance;
 use hadr_sim::{Observer, Trial};

@@ -16,9 +16,10 @@ mod utilization;
 pub(super) use recovery::bottlenecks;
 pub(super) use schedule::add_schedules;
 
-use crate::record::{Goal, Key, Outcome};
+use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use deciding::DecidingTrial;
+use hadr_record::{Key, Outcome};
 use hadr_results::objective::note::Note;
 use hadr_results::objective::reason::{
     Arithmetic, BreakdownFields, Factor, FactorKind, Reason, ReasonFields, ScenarioKey, ScenarioKeyFields,

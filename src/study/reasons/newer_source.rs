@@ -3,8 +3,8 @@
 use super::deciding::DecidingTrial;
 use crate::execution::context::Context;
 use crate::failures::schedules;
-use crate::record::TrialRecord;
 use crate::trial::failure_study::FailureStudy;
+use hadr_record::TrialRecord;
 use hadr_sim::system::Service;
 use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::{OlderRestore, SchedulePhase, Trial};

@@ -1,11 +1,12 @@
 //! The critical paths of a trial: that of an RTO, and that of each user group after a failure.
 
 use super::deciding::DecidingTrial;
+use crate::critical_path::{Interruption, ObstacleProbe, Setting};
 use crate::failures::case::Case;
-use crate::record::baseline::Affected;
-use crate::record::critical_path::{Interruption, ObstacleProbe, Setting};
-use crate::record::{Goal, TrialRecord};
+use crate::goal::Goal;
 use crate::trial::failure_study::FailureStudy;
+use hadr_record::TrialRecord;
+use hadr_record::baseline::Affected;
 use hadr_results::Bottleneck;
 use hadr_results::objective::note::Note;
 use hadr_results::objective::reason::{Arithmetic, CriticalPath, Reason, ReasonFields};

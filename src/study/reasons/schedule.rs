@@ -3,11 +3,12 @@
 use super::deciding::DecidingTrial;
 use super::pauses::{Hold, holds};
 use super::recovery::setting;
+use crate::critical_path::{Interruption, ObstacleProbe};
 use crate::failures::case::Case;
-use crate::record::critical_path::{Interruption, ObstacleProbe};
-use crate::record::{Act, Goal, Outcome, TrialRecord};
+use crate::goal::Goal;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
+use hadr_record::{Act, Outcome, TrialRecord};
 use hadr_results::failure::schedule::{Activity, Schedule, ScheduledTask, ServiceRecovery};
 use hadr_results::objective::reason::{CriticalPath, Wait, WaitKind};
 use hadr_results::{Held, ReportBuilder, obstacle_label};

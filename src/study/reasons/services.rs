@@ -3,9 +3,10 @@
 //! A list is judged by its worst service in each trial. This repeats trials to tell its services apart.
 
 use crate::failures::case::Case;
-use crate::record::{Goal, Key, Outcome};
+use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::{Key, Outcome};
 use hadr_results::failure::schedule::ServiceFigure;
 use hadr_results::figure::spread::Spread;
 use hadr_results::objective::note::Note;

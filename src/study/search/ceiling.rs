@@ -6,8 +6,8 @@
 use super::refine::are_close;
 use crate::failures::calendar::{Calendar, within_week};
 use crate::failures::case::Case;
-use crate::record::TrialRecord;
 use crate::trial::failure_study::FailureStudy;
+use hadr_record::TrialRecord;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use hadr_sim::{Deviation, Injection};
 

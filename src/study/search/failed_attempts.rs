@@ -4,10 +4,10 @@
 //! second failure is then the worst, and the searches for those are repeated.
 
 use crate::failures::case::Case;
-use crate::record::TrialRecord;
-use crate::record::binomial::{BinomialTest, SEARCHED};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::ordering::SharedSort;
+use hadr_record::TrialRecord;
+use hadr_record::binomial::{BinomialTest, SEARCHED};
 use hadr_sim::engine::Chance;
 use hadr_sim::{AttemptSet, Attempts, Deviation, Trial};
 use std::collections::BTreeMap;

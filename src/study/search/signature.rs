@@ -3,11 +3,12 @@
 use super::refine::Event;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
-use crate::record::course::{CourseEvent, Track};
-use crate::record::{Goal, TrialRecord};
+use crate::goal::Goal;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::WEEK;
+use hadr_record::TrialRecord;
+use hadr_record::course::{CourseEvent, Track};
 use hadr_sim::Trial;
 use hadr_sim::system::System;
 use hadr_sim::system::data::common_cycle;

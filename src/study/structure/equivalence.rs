@@ -5,8 +5,8 @@
 //! data, so it covers every key. Equal labels are no proof, because ties go by file order: confirm them with a trial,
 //! and rest no verdict on them.
 
-use crate::record::{Key, Of};
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::{Key, Of};
 use hadr_scenario::model::serialize::json_values;
 use hadr_scenario::query::find::zones;
 use hadr_scenario::{Scenario, without_place};

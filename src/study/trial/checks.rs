@@ -7,7 +7,7 @@
 
 use super::failure_study::{Detail, FailureStudy};
 use crate::failures::case::Case;
-use crate::record::TrialRecord;
+use hadr_record::TrialRecord;
 use hadr_sim::engine::Chance;
 use hadr_sim::{Trial, Unobserved};
 use std::hash::{DefaultHasher, Hasher};

@@ -2,9 +2,10 @@
 
 use crate::execution::context::Context;
 use crate::failures::script::follow_demand;
-use crate::record::baseline::Baseline;
-use crate::record::{Goal, TrialRecord};
+use crate::goal::Goal;
 use hadr_core::seconds::WEEK;
+use hadr_record::TrialRecord;
+use hadr_record::baseline::Baseline;
 use hadr_sim::system::System;
 use hadr_sim::{Trial, TrialSetup};
 

@@ -1,29 +1,27 @@
 //! One trial of a failure or incident.
 
-use super::no_effect::EventEffects;
-use super::settling::Settling;
 use super::{control, offered};
 use crate::execution::context::Context;
-use crate::execution::limits::{Limit, RECORDED_BYTES};
+use crate::execution::limits::Limit;
 use crate::failures::case::{Case, Script};
 use crate::failures::schedules;
 use crate::failures::script::follow_demand;
-use crate::record::baseline::Baseline;
-use crate::record::course::Course;
-use crate::record::load::{JudgedLoads, Recorder};
-use crate::record::replay::Tracer;
-use crate::record::{Goal, Key, Of, TrialRecord};
+use crate::goal::Goal;
 use hadr_core::seconds::WEEK;
 use hadr_core::value::Hours;
+use hadr_record::baseline::Baseline;
+use hadr_record::course::Course;
+use hadr_record::load::{JudgedLoads, Recorder};
+use hadr_record::no_effect::EventEffects;
+use hadr_record::observers::Observers;
+use hadr_record::replay::Tracer;
+use hadr_record::settling::Settling;
+use hadr_record::{Key, Of, TrialRecord};
 use hadr_scenario::model::Scenario;
 use hadr_sim::engine::Chance;
 use hadr_sim::system::{Service, System};
 use hadr_sim::{Deviation, Observer, Trial, TrialSetup};
 
-/// A line of the timeline, in bytes.
-const LINE_BYTES: usize = 200;
-/// The size of what a trial has recorded is checked once in so many events.
-const EVENTS_PER_SIZE_CHECK: u64 = 16;
 /// How often a trial is extended for a restore. Without a limit, a restore that nobody starts would extend it forever.
 const MAX_EXTENSIONS: u32 = 32;
 /// How often a trial is repeated for a later step of demand. An autoscaler that is always behind never settles.
@@ -489,60 +487,4 @@ struct Run {
     until: f64,
     /// See `Observers::is_full`.
     is_full: bool,
-}
-
-struct Observers<'a> {
-    record: &'a mut TrialRecord,
-    recorder: Option<&'a mut Recorder>,
-    tracer: Option<&'a mut Tracer>,
-    other: Option<&'a mut dyn Observer>,
-    effects: &'a mut EventEffects,
-    settling: Option<&'a mut Settling>,
-    course: Option<Course>,
-    /// Whether the observers have recorded too much, which ends the trial.
-    is_full: bool,
-}
-
-impl Observer for Observers<'_> {
-    fn before(&mut self, trial: &Trial) {
-        self.record.before(trial);
-        if let Some(recorder) = &mut self.recorder {
-            recorder.before(trial);
-        }
-        if let Some(tracer) = &mut self.tracer {
-            tracer.before(trial);
-        }
-        if let Some(other) = &mut self.other {
-            other.before(trial);
-        }
-    }
-
-    fn after(&mut self, trial: &Trial) {
-        self.record.after(trial);
-        if let Some(recorder) = &mut self.recorder {
-            recorder.after(trial);
-        }
-        if let Some(tracer) = &mut self.tracer {
-            tracer.after(trial);
-        }
-        if let Some(other) = &mut self.other {
-            other.after(trial);
-        }
-        self.effects.observe(trial);
-        if let Some(settling) = &mut self.settling {
-            settling.observe(trial);
-        }
-        if let Some(course) = &mut self.course {
-            course.observe(trial);
-        }
-        if trial.events.total % EVENTS_PER_SIZE_CHECK == EVENTS_PER_SIZE_CHECK - 1 {
-            let timeline = trial.at.story.as_ref().map_or(0, |lines| LINE_BYTES * lines.len());
-            let samples = self.recorder.as_ref().map_or(0, |recorder| recorder.bytes);
-            self.is_full = timeline + samples + self.record.bytes() > RECORDED_BYTES;
-        }
-    }
-
-    fn deadline(&self) -> f64 {
-        if self.is_full { f64::NEG_INFINITY } else { f64::INFINITY }
-    }
 }

@@ -5,6 +5,4 @@ pub(super) mod checks;
 pub(super) mod control;
 pub(super) mod failure_study;
 pub(super) mod maintenance;
-pub(super) mod no_effect;
 pub(super) mod offered;
-pub(super) mod settling;

@@ -1,6 +1,6 @@
 //! The demand that is offered to pools which refuse users, crash or collapse above their capacity.
 
-use crate::record::TrialRecord;
+use hadr_record::TrialRecord;
 use hadr_results::ReportBuilder;
 use hadr_results::failure::overload::FULL;
 use hadr_scenario::Scenario;

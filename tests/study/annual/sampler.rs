@@ -2,18 +2,18 @@
 
 use crate::support::{baseline, max_half_widths};
 use hadr_core::seconds::{HOUR, YEAR};
+use hadr_record::annual::{MeasureId, Measures, Window};
+use hadr_record::sampling::aged::Ages;
+use hadr_record::sampling::classes::{Classes, FailureSet};
+use hadr_record::sampling::plan::{Plan, Proposal};
+use hadr_record::sampling::shape::Shape;
 use hadr_sim::Action;
 use hadr_sim::system::{Component, System};
-use hadr_study::annual::aged::Ages;
-use hadr_study::annual::classes::{Classes, FailureSet};
 use hadr_study::annual::pilot;
-use hadr_study::annual::plan::{Plan, Proposal};
 use hadr_study::annual::sampler::Sampler;
-use hadr_study::annual::shape::Shape;
 use hadr_study::annual::survey::Survey;
 use hadr_study::execution::context::Context;
-use hadr_study::record::Goal;
-use hadr_study::record::annual::{MeasureId, Measures, Window};
+use hadr_study::goal::Goal;
 use std::sync::atomic::AtomicBool;
 
 /// Users are down while three of four servers are. Failures are so frequent that clusters overlap.

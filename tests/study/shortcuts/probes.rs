@@ -6,13 +6,13 @@ use super::sample::{check, judged_design, with_uniform_retries};
 use crate::support::{NEVER, sample_size};
 use hadr::scenario::Scenario;
 use hadr_core::seconds::YEAR;
+use hadr_record::annual::{Measures, Window};
+use hadr_record::sampling::classes::Classes;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
-use hadr_study::annual::classes::Classes;
 use hadr_study::annual::sampler::Sampler;
 use hadr_study::annual::survey::{Budget, Survey};
 use hadr_study::execution::context::Context;
-use hadr_study::record::Goal;
-use hadr_study::record::annual::{Measures, Window};
+use hadr_study::goal::Goal;
 
 #[test]
 fn merged_cohorts_hide_no_harm_sampled() {

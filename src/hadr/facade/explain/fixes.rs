@@ -9,6 +9,7 @@ use crate::fix::{Means, Plan, assumed_values, changes_premises, hunks};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
 use hadr_core::shell::{design_options, shell_file};
+use hadr_record::inventory_of;
 use hadr_results::objective::reason::Reason;
 use hadr_results::studies::explanation::{Fix, FixFields, Hunk};
 use hadr_results::{Held, Inventory, Report, Verdict};
@@ -17,7 +18,6 @@ use hadr_scenario::edit::difference::changed_paths;
 use hadr_scenario::model::serialize::scenario_digest;
 use hadr_scenario::{Design, Setting, without_place};
 use hadr_sim::system::System;
-use hadr_study::record::inventory_of;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 

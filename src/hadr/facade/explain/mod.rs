@@ -18,7 +18,7 @@ use hadr_results::studies::explanation::{ExplainedObjectiveFields, Explanation, 
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::objective_entry;
 use hadr_sim::system::System;
-use hadr_study::record::Goal;
+use hadr_study::goal::Goal;
 
 /// What [`Study::explain`](crate::Study::explain) is asked. By default: the missed objectives with their fixes, or if
 /// none is missed, all.

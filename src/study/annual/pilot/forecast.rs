@@ -2,11 +2,11 @@
 
 use super::Pilot;
 use crate::annual::allocation::{Allocation, Source, Spread, allocate};
-use crate::annual::plan::Plan;
 use crate::annual::sampler::{MIN_TRIALS, MIN_WORK};
 use crate::execution::context::Context;
-use crate::record::annual::MeasureId;
 use hadr_core::ordering::CollectTree;
+use hadr_record::annual::MeasureId;
+use hadr_record::sampling::plan::Plan;
 use std::collections::BTreeMap;
 
 /// The choices for the work of the lasting episodes without their own episodes, over that of the trials.

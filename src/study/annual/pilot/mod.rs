@@ -8,11 +8,11 @@ mod forecast;
 mod round;
 
 use super::allocation::{Source, Stratum};
-use super::plan::Plan;
 use super::sampler::{MIN_TRIALS, MIN_WORK, Sampler};
 use super::survey::Survey;
-use crate::record::annual::MeasureId;
 use forecast::{Forecast, LASTING_RATIOS, MAX_BRANCHES, TRIALS_PER_VARIANCE};
+use hadr_record::annual::MeasureId;
+use hadr_record::sampling::plan::Plan;
 use round::MEASURING_TRIALS;
 use std::collections::BTreeMap;
 

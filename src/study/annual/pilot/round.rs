@@ -4,10 +4,10 @@ use super::Pilot;
 use super::forecast::Forecast;
 use crate::annual::allocation::{Source, Stratum};
 use crate::annual::branching::Origin;
-use crate::annual::plan::Plan;
 use crate::annual::sampler::{Sample, Sampler};
 use crate::execution::context::Context;
-use crate::record::annual::{Estimate, Estimates, Window};
+use hadr_record::annual::{Estimate, Estimates, Window};
+use hadr_record::sampling::plan::Plan;
 use std::collections::BTreeMap;
 
 /// The trials in a round, which may be shortened.

@@ -1,11 +1,11 @@
-//! Released names that have been replaced, or have moved to `record`.
+//! Released names that have been replaced, or have moved.
 
 mod outcome;
 mod years;
 
+pub use crate::goal::Goal;
 #[doc(hidden)]
-pub use crate::record::{Counted, Figures, Goal, Key, Of, TrialRecord, UserGroupRecord, acts, figures, given};
-use hadr_sim::system::Service;
+pub use hadr_record::{Counted, Figures, Key, Of, TrialRecord, UserGroupRecord, acts, figures, given};
 pub use outcome::*;
 pub use years::*;
 
@@ -16,37 +16,3 @@ pub type History = TrialRecord;
 #[deprecated(note = "renamed to `UserGroupRecord`")]
 #[doc(hidden)]
 pub type Went = UserGroupRecord;
-
-impl TrialRecord {
-    #[deprecated(note = "renamed to `severity`")]
-    #[doc(hidden)]
-    pub fn pain(&self) -> f64 {
-        self.severity()
-    }
-
-    #[deprecated(note = "renamed to `service_outages`")]
-    #[doc(hidden)]
-    pub fn service_lacks(&self, service: Service, full: bool) -> Vec<(f64, f64)> {
-        self.service_outages(service, full)
-    }
-}
-
-impl UserGroupRecord {
-    #[deprecated(note = "renamed to `affected`")]
-    #[doc(hidden)]
-    pub fn lacking(&self, full: bool) -> impl Iterator<Item = [(f64, f64); 2]> {
-        self.affected(full)
-    }
-
-    #[deprecated(note = "renamed to `peak_affected`")]
-    #[doc(hidden)]
-    pub fn most_lacking(&self, from: f64, to: f64, full: bool) -> f64 {
-        self.peak_affected(from, to, full)
-    }
-
-    #[deprecated(note = "renamed to `time_degraded`")]
-    #[doc(hidden)]
-    pub fn limited(&self) -> f64 {
-        self.time_degraded()
-    }
-}

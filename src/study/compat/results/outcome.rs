@@ -1,6 +1,7 @@
 //! The released signatures that describe a failure as a `Loss`.
 
-use crate::record::{self, Figures, Goal, Key, TrialRecord};
+use crate::goal::Goal;
+use hadr_record::{Figures, Key, TrialRecord};
 use hadr_results::{Disruption, Loss};
 use std::collections::BTreeMap;
 
@@ -21,8 +22,8 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    pub(super) fn converted(&self) -> record::Outcome {
-        record::Outcome {
+    pub(super) fn converted(&self) -> hadr_record::Outcome {
+        hadr_record::Outcome {
             disruption: Disruption::from_released(&self.loss),
             expected: self.expected.clone(),
             history: self.history.clone(),

@@ -3,8 +3,8 @@
 #![allow(deprecated)]
 
 use super::outcome::Outcome;
-use crate::record::Goal;
-use crate::record::annual::{Counted, Estimates, Ledger, Measures, PERIODS, Tally, Window};
+use crate::goal::Goal;
+use hadr_record::annual::{Counted, Estimates, Ledger, Measures, PERIODS, Tally, Window};
 use hadr_results::figure::spread::Mean;
 use hadr_results::objective::note::{self, Note};
 use hadr_results::{LIMITS, Row, Verdict};

@@ -5,12 +5,12 @@
 //! starts; random trials give their verdicts.
 
 use super::starts::{Start, StartValue, Starts, worst_start};
-use crate::record::binomial::{BinomialTest, Stratum};
 use crate::search::failed_attempts::{self, Combination, MEDIAN_TAIL, NEGLIGIBLE_PART};
 use crate::search::refine::exceeds;
 use crate::trial::failure_study::Detail;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::MINUTE;
+use hadr_record::binomial::{BinomialTest, Stratum};
 use hadr_sim::Deviation;
 use hadr_sim::engine::Chance;
 

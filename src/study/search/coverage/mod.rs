@@ -13,9 +13,9 @@ mod worst;
 
 use crate::execution::progress::{Phase, Progress};
 use crate::failures::case::Case;
-use crate::record::{Figures, Outcome, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::CollectTree;
+use hadr_record::{Figures, Outcome, TrialRecord};
 use hadr_sim::Trial;
 pub(crate) use listing::{Listing, Unlisted};
 use std::collections::BTreeSet;

@@ -3,11 +3,11 @@
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::peaks::Peaks;
-use crate::record::TrialRecord;
 use crate::search::line::{Line, Measured, Point, highest};
 use crate::search::refine::Effort;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use crate::trial::maintenance;
+use hadr_record::TrialRecord;
 use hadr_results::failure::overload::FULL;
 use hadr_sim::Trial;
 use std::cell::LazyCell;

@@ -3,11 +3,11 @@
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
-use crate::record::{Key, TrialRecord};
 use crate::search::ceiling::Ceiling;
 use crate::search::line::{Line, Measured, Point, Values, highest};
 use crate::search::refine::Effort;
 use crate::trial::failure_study::{Detail, FailureStudy, Loads};
+use hadr_record::{Key, TrialRecord};
 use hadr_sim::engine::Chance;
 use hadr_sim::system::System;
 use hadr_sim::{Deviation, SchedulePhase, Trial};

@@ -1,9 +1,10 @@
 //! Chooses the variations that the report must show.
 
-use crate::record::{Goal, Key, Outcome, TrialRecord};
+use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::{FailureVerdict, Held};
 use hadr_sim::Trial;
 use hadr_sim::system::Component;

@@ -6,7 +6,7 @@ use crate::failures::modes::{Effect, Failure};
 use crate::failures::schedules;
 use crate::failures::script::{Action, assumed_repair, usual_repair};
 use crate::failures::singles::{instance, other_components};
-use crate::record::named_instances;
+use crate::goal::named_instances;
 use crate::structure::symmetry::{Role, Symmetry};
 use hadr_core::ordering::CollectTree;
 use hadr_results::Kind;

@@ -10,7 +10,7 @@ use crate::failures::case::Case;
 use crate::failures::modes::Failure;
 use crate::failures::peaks::{self, Peaks};
 use crate::failures::schedules::depends_on_age;
-use crate::record::Goal;
+use crate::goal::Goal;
 use crate::structure::independence::{Footprint, Influence};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use crate::trial::maintenance;

@@ -1,10 +1,10 @@
 //! The harm in one trial, and by how much that of a double failure exceeds its parts.
 
-use crate::record::{TrialRecord, UserGroupRecord};
 use crate::search::line::highest;
 use crate::search::refine;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
+use hadr_record::{TrialRecord, UserGroupRecord};
 use hadr_results::Metric;
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stress::{Effect, EffectFields};

@@ -11,11 +11,11 @@ use super::search::Search;
 use super::windows::roundest;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
-use crate::record::Goal;
-use crate::record::binomial::BinomialTest;
+use crate::goal::Goal;
 use crate::search::failed_attempts::{Combination, MEDIAN_TAIL, combinations};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::seconds::WEEK;
+use hadr_record::binomial::BinomialTest;
 use hadr_sim::{Deviation, Trial};
 use std::collections::BTreeMap;
 

@@ -26,7 +26,7 @@ use super::refine::exceeds;
 use crate::execution::options::Extent;
 use crate::failures::case::Case;
 use crate::failures::singles::instance;
-use crate::record::Goal;
+use crate::goal::Goal;
 use crate::structure::members::{MemberPair, symmetric_pairs};
 use crate::trial::failure_study::FailureStudy;
 use candidate::Candidates;

@@ -9,7 +9,7 @@ use crate::execution::context::Context;
 use crate::execution::progress::{Phase, Progress};
 use crate::failures::modes::{Effect, Failure};
 use crate::failures::schedules;
-use crate::record::{Failed, Goal};
+use crate::goal::{Failed, Goal};
 use crate::structure::independence::{Footprint, Influence};
 use crate::trial::cache::CaseCache;
 use crate::trial::failure_study::FailureStudy;

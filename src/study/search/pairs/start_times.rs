@@ -6,10 +6,10 @@
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
-use crate::record::TrialRecord;
 use crate::search::line::{Line, Measured, highest};
 use crate::search::refine::Effort;
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_record::TrialRecord;
 use hadr_sim::{SchedulePhase, Trial};
 use std::collections::BTreeSet;
 

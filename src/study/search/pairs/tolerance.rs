@@ -3,9 +3,9 @@
 use crate::execution::context::Context;
 use crate::failures::peaks::Peaks;
 use crate::failures::script::follow_demand;
-use crate::record::{TrialRecord, UserGroupRecord};
 use crate::structure::symmetry::Symmetry;
 use hadr_core::seconds::WEEK;
+use hadr_record::{TrialRecord, UserGroupRecord};
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stress::{Shortfall, Tolerance, ToleranceFields};
 use hadr_scenario::Scenario;

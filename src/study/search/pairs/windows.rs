@@ -7,7 +7,7 @@ use crate::failures::calendar::Calendar;
 use crate::failures::case::{Case, Script};
 use crate::failures::modes::Effect;
 use crate::failures::schedules;
-use crate::record::Goal;
+use crate::goal::Goal;
 use crate::structure::symmetry::Shape;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, WEEK};

@@ -1,0 +1,175 @@
+//! The frequency of a kind of loss: the weighted losses of all trials, over the time for which these had their data.
+//!
+//! The interval is the gamma interval for a weighted sum of rare events (Fay and Feuer, 1997), with the variance of a
+//! ratio estimator. It stays valid for a few events, and approaches Student's for many.
+
+use crate::annual::cut_set::CutSets;
+use crate::annual::measure::Window;
+use crate::annual::tally::{BATCHES, Tally};
+use hadr_core::seconds::YEAR;
+use hadr_results::figure::spread::student;
+
+/// The 97.5 % quantile of the normal distribution.
+const Z: f64 = 1.96;
+/// With 95 % confidence, an event that was never observed is expected at most so many times (the rule of three).
+const UNSEEN: f64 = 3.0;
+/// The standard errors by which the halves of a trial must differ for a trend. A run tests many figures.
+const TREND_ERRORS: f64 = 4.0;
+
+#[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
+struct Sums {
+    count: f64,
+    /// In which the data existed.
+    years: f64,
+    /// The parts of both in the second half of a trial.
+    late_count: f64,
+    late_years: f64,
+}
+
+impl Sums {
+    /// The count and the years of the first half of a trial.
+    fn early(self) -> (f64, f64) {
+        (self.count - self.late_count, self.years - self.late_years)
+    }
+}
+
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
+pub struct LossEstimate {
+    total: Sums,
+    batches: Vec<Sums>,
+    /// The greatest contribution of one loss to the count, and the sum of the squares of all.
+    largest: f64,
+    squares: f64,
+    pub(in crate::annual) causes: CutSets,
+    /// Per year: what untried failure combinations could add. If no loss was observed, this is the upper bound.
+    pub untried: f64,
+}
+
+impl LossEstimate {
+    pub(in crate::annual) fn add(&mut self, trial: u32, tally: Tally, window: Window) {
+        let sums = Sums {
+            count: tally.downtime,
+            years: tally.time_with_data / YEAR,
+            late_count: tally.late,
+            late_years: (tally.time_with_data - window.length() / 2.0).max(0.0) / YEAR,
+        };
+        self.add_to_batch(trial as usize % BATCHES, sums);
+        self.largest = self.largest.max(tally.largest);
+        self.squares += tally.weighted_squares;
+        self.causes.merge(&tally.causes);
+    }
+
+    pub(in crate::annual) fn merge(&mut self, other: Self) {
+        for (batch, sums) in other.batches.into_iter().enumerate() {
+            self.add_to_batch(batch, sums);
+        }
+        self.largest = self.largest.max(other.largest);
+        self.squares += other.squares;
+        self.causes.merge(&other.causes);
+    }
+
+    fn add_to_batch(&mut self, batch: usize, added: Sums) {
+        self.batches.resize(self.batches.len().max(batch + 1), Sums::default());
+        for sums in [&mut self.batches[batch], &mut self.total] {
+            sums.count += added.count;
+            sums.years += added.years;
+            sums.late_count += added.late_count;
+            sums.late_years += added.late_years;
+        }
+    }
+
+    /// The weighted losses in all trials.
+    pub fn count(&self) -> f64 {
+        self.total.count
+    }
+
+    /// At least a second, even if every trial lost its data during the warm-up.
+    fn years(&self) -> f64 {
+        self.total.years.max(YEAR.recip())
+    }
+
+    pub fn per_year(&self) -> f64 {
+        self.total.count / self.years()
+    }
+
+    /// The 95 % interval, widened by what is untried.
+    pub fn interval(&self) -> (f64, f64) {
+        let (low, high) = self.sampling_interval();
+        (low, high + self.untried)
+    }
+
+    /// The relative half-width of the interval without what is untried; 0 if no loss was observed.
+    pub fn precision(&self) -> f64 {
+        let (low, high) = self.sampling_interval();
+        if self.count() > 0.0 { (high - low) / 2.0 / self.per_year() } else { 0.0 }
+    }
+
+    /// Per year: a bound on anything that never occurred in the trials.
+    pub fn unseen_bound(&self) -> f64 {
+        UNSEEN / self.years()
+    }
+
+    /// Per year: a bound on an outcome that none of the observed losses had. It is the rule of three, scaled by the mean
+    /// importance weight of those losses.
+    pub fn bound_on_outcome(&self) -> Option<f64> {
+        (self.count() > 0.0).then(|| self.unseen_bound() * self.squares / self.count() + self.untried)
+    }
+
+    /// The frequency by batch, linearized so that the values average to the estimate.
+    pub fn batch_means(&self) -> Vec<f64> {
+        let frequency = self.per_year();
+        let years = self.years() / self.batches.len() as f64;
+        self.batches.iter().map(|batch| frequency + (batch.count - frequency * batch.years) / years).collect()
+    }
+
+    /// By which share of the frequency the halves of a trial differ; none if sampling error can explain that.
+    pub fn trend(&self) -> Option<f64> {
+        let batches = self.batches.len() as f64;
+        let (early_count, early_years) = self.total.early();
+        let late_years = self.total.late_years;
+        if batches < 2.0 || self.count() == 0.0 || late_years == 0.0 {
+            return None;
+        }
+
+        let early = early_count / early_years;
+        let late = self.total.late_count / late_years;
+        // A residual is what one batch adds to the sampling error of `late - early`, which is a difference of ratios.
+        let residual = |batch: &Sums| {
+            let (count, years) = batch.early();
+            (batch.late_count - late * batch.late_years) / late_years - (count - early * years) / early_years
+        };
+        let squares: f64 = self.batches.iter().map(|batch| residual(batch).powi(2)).sum();
+        let error = (squares * batches / (batches - 1.0)).sqrt() * student(batches - 1.0) / Z;
+        let difference = (late - early).abs();
+        (difference > TREND_ERRORS * error).then(|| difference / self.per_year())
+    }
+
+    fn sampling_interval(&self) -> (f64, f64) {
+        if self.count() == 0.0 {
+            return (0.0, 0.0);
+        }
+        let variance = self.variance();
+        let low = gamma_quantile(self.count(), variance, -Z);
+        // The upper end allows for one more loss like the largest.
+        let high = gamma_quantile(self.count() + self.largest, variance + self.largest * self.largest, Z);
+        (low / self.years(), high / self.years())
+    }
+
+    /// The variance of the count, enlarged for its few degrees of freedom. The losses of a single trial count as
+    /// independent.
+    fn variance(&self) -> f64 {
+        let batches = self.batches.len() as f64;
+        if batches < 2.0 {
+            return self.squares;
+        }
+        let frequency = self.per_year();
+        let squares: f64 = self.batches.iter().map(|batch| (batch.count - frequency * batch.years).powi(2)).sum();
+        squares * batches / (batches - 1.0) * (student(batches - 1.0) / Z).powi(2)
+    }
+}
+
+/// The quantile of a gamma distribution that corresponds to the normal quantile `z` (Wilson and Hilferty, 1931).
+fn gamma_quantile(mean: f64, variance: f64, z: f64) -> f64 {
+    let spread = variance / (9.0 * mean * mean);
+    mean * (1.0 - spread + z * spread.sqrt()).max(0.0).powi(3)
+}

@@ -1,0 +1,365 @@
+//! Which losses of data the annual estimate counts, and which of them a scenario asks for.
+
+use crate::annual::cut_set::Components;
+use crate::inventory_of;
+use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::seconds::YEAR;
+use hadr_results::LostData;
+use hadr_scenario::model::{DataLossCost, LossLimit, Lost, Objective, Scenario};
+use hadr_sim::Exposure;
+use hadr_sim::system::repeats::Standing;
+use hadr_sim::system::{Component, Place, Service, System};
+use smallvec::SmallVec;
+use std::collections::BTreeSet;
+
+/// Fewer seconds of writes than this are rounding error.
+const NEGLIGIBLE_SECONDS: f64 = 1e-5;
+/// A bound on an expected cost suffices if it is below this share of the cost of the infrastructure.
+const NEGLIGIBLE_COST_SHARE: f64 = 0.01;
+
+/// One loss of data: the outcome of an incident.
+pub(in crate::annual) struct DataLoss {
+    /// A position in `LossMeasures::sets`.
+    pub set: usize,
+    pub since: f64,
+    /// The seconds of writes that are lost; infinite if all data is lost.
+    pub seconds: f64,
+    pub needs_restore: bool,
+    pub cut_set: Components,
+}
+
+pub(in crate::annual) type DataLosses = SmallVec<[DataLoss; 1]>;
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum LossKind {
+    AllData,
+    /// Losses of more than so many seconds of writes, or of all data.
+    Writes {
+        beyond: f64,
+    },
+    /// The years of writes that partial losses take.
+    WrittenYears,
+    /// Damage that calls for a restore, whether or not one is possible.
+    Restores,
+}
+
+impl LossKind {
+    pub const ANY_WRITES: Self = Self::Writes { beyond: 0.0 };
+
+    /// What a loss adds to the count.
+    pub(in crate::annual) fn amount(self, loss: &DataLoss) -> f64 {
+        match self {
+            Self::AllData => f64::from(loss.seconds.is_infinite()),
+            Self::Writes { beyond } => f64::from(loss.seconds > beyond + NEGLIGIBLE_SECONDS),
+            Self::WrittenYears if loss.seconds.is_finite() && loss.seconds > NEGLIGIBLE_SECONDS => loss.seconds / YEAR,
+            Self::WrittenYears => 0.0,
+            Self::Restores => f64::from(loss.needs_restore),
+        }
+    }
+
+    /// A more frequent kind that includes this one. If this one is never observed, that bounds it.
+    pub fn precursor(self) -> Option<Self> {
+        match self {
+            Self::AllData => Some(Self::Restores),
+            Self::Writes { beyond } if beyond > 0.0 => Some(Self::ANY_WRITES),
+            Self::Writes { .. } | Self::WrittenYears | Self::Restores => None,
+        }
+    }
+
+    /// Whether a failover alone can cause this kind of loss.
+    pub fn counts_writes(self) -> bool {
+        matches!(self, Self::Writes { .. } | Self::WrittenYears)
+    }
+
+    pub fn lost(self) -> LostData {
+        if self.counts_writes() { LostData::Writes } else { LostData::AllData }
+    }
+}
+
+/// One kind of loss of one data set.
+#[derive(Clone)]
+pub struct LossMeasure {
+    /// A position in `LossMeasures::sets`.
+    pub set: usize,
+    pub kind: LossKind,
+    /// Whether any random failure can cause this loss.
+    pub is_possible: bool,
+    /// Whether the scenario asks for this measure, so that it must reach the precision of the study.
+    pub is_demanded: bool,
+    /// Whether the sampling plan serves it: it is demanded, or the precursor of one that is.
+    is_planned: bool,
+    /// Per year: if it is never observed, trials go on until its bound is below this. Infinite if any bound will do.
+    pub sufficient_bound: f64,
+}
+
+/// The data of one service, which a replicated service shares with its members.
+pub struct DataSet {
+    pub service: Service,
+    /// The first of equal data sets has the mean of all, and the others are not reported.
+    pub standing: Standing,
+    /// The service, and its members at any depth.
+    pub services: Vec<Service>,
+    /// The same for its storage, whose losses it shares. Each of those is also in a data set of its own.
+    storage: Vec<Service>,
+    /// What holds or connects its copies, and what corrupts it. Their failures are the causes of its losses.
+    pub components: Vec<Component>,
+    /// The longest RPO that covers it, in seconds.
+    pub rpo: Option<f64>,
+    /// Whether random failures destroy or corrupt any of its copies.
+    pub is_exposed: bool,
+    /// Whether a failover can leave writes behind.
+    pub is_replicated: bool,
+    pub cost: Option<DataLossCost>,
+    /// Positions in `LossMeasures::all`.
+    pub measures: Vec<usize>,
+}
+
+pub struct LossMeasures {
+    pub sets: Vec<DataSet>,
+    /// The planned ones come first.
+    pub all: Vec<LossMeasure>,
+    /// By service: its data set and those that are stored on it, if they can lose anything.
+    sets_of: Vec<Vec<usize>>,
+}
+
+impl LossMeasures {
+    pub fn none() -> &'static Self {
+        static NONE: LossMeasures = LossMeasures { sets: Vec::new(), all: Vec::new(), sets_of: Vec::new() };
+        &NONE
+    }
+
+    pub fn new(scenario: &Scenario, system: &System) -> Self {
+        let exposure = Exposure::new(scenario, system);
+        let services = exposure.iter().flat_map(Exposure::data_sets);
+        let sets = services.map(|service| DataSet::new(service, scenario, system)).collect();
+        let mut measures = Self { sets, all: Vec::new(), sets_of: vec![Vec::new(); system.services.len()] };
+        for set in 0..measures.sets.len() {
+            measures.add_measures_of(set, scenario, system);
+        }
+
+        measures.all.shared_sort_by_key(|measure| !measure.is_planned);
+        for (position, measure) in measures.all.iter().enumerate() {
+            measures.sets[measure.set].measures.push(position);
+        }
+        measures.index_sets_by_service();
+        measures
+    }
+
+    /// Fills `sets_of` with the sets that can lose data. A service's own sets come before those that it only stores.
+    fn index_sets_by_service(&mut self) {
+        for (position, set) in self.sets.iter().enumerate().filter(|(_, set)| set.is_exposed || set.is_replicated) {
+            for &service in &set.services {
+                self.sets_of[service as usize].insert(0, position);
+            }
+            for &storage in &set.storage {
+                self.sets_of[storage as usize].push(position);
+            }
+        }
+    }
+
+    fn add_measures_of(&mut self, position: usize, scenario: &Scenario, system: &System) {
+        let set = &self.sets[position];
+        let reported = [LossKind::AllData, set.beyond_rpo()];
+        let demands = set.demands(scenario, system);
+
+        for kind in reported {
+            self.entry(position, kind);
+            if let Some(precursor) = kind.precursor() {
+                self.entry(position, precursor);
+            }
+        }
+        for (kind, sufficient_bound) in demands {
+            let measure = self.entry(position, kind);
+            measure.is_demanded = true;
+            measure.sufficient_bound = measure.sufficient_bound.min(sufficient_bound);
+            for planned in std::iter::once(kind).chain(kind.precursor()) {
+                let measure = self.entry(position, planned);
+                measure.is_planned = measure.is_possible;
+            }
+        }
+    }
+
+    /// Finds or adds a measure. Only the end of `all` is searched, so all measures of one data set must be added before
+    /// those of the next, and before `new` sorts them.
+    fn entry(&mut self, set: usize, kind: LossKind) -> &mut LossMeasure {
+        let mut of_set = (0..self.all.len()).rev().take_while(|&position| self.all[position].set == set);
+        if let Some(position) = of_set.find(|&position| self.all[position].kind == kind) {
+            return &mut self.all[position];
+        }
+        let DataSet { is_exposed, is_replicated, .. } = self.sets[set];
+        self.all.push(LossMeasure {
+            set,
+            kind,
+            is_possible: is_exposed || (kind.counts_writes() && is_replicated),
+            is_demanded: false,
+            is_planned: false,
+            sufficient_bound: f64::INFINITY,
+        });
+        self.all.last_mut().expect("a measure has just been added")
+    }
+
+    /// How many of `all` the sampling plan serves.
+    pub fn planned(&self) -> usize {
+        self.all.partition_point(|measure| measure.is_planned)
+    }
+
+    /// The position in `all` of a measure that a data set has.
+    pub fn position(&self, set: &DataSet, kind: LossKind) -> usize {
+        let found = set.measures.iter().copied().find(|&position| self.all[position].kind == kind);
+        found.expect("`new` adds every measure that is reported, judged or priced")
+    }
+
+    /// The data sets whose state changes with that of a service. The one that it belongs to comes first.
+    pub(super) fn sets_of(&self, service: Service) -> &[usize] {
+        self.sets_of.get(service as usize).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn is_planned(&self, set: usize) -> bool {
+        self.sets[set].measures.iter().any(|&position| self.all[position].is_planned)
+    }
+}
+
+impl DataSet {
+    fn new(service: Service, scenario: &Scenario, system: &System) -> Self {
+        let services = system.with_members(service);
+        let storage: Vec<Service> =
+            system.with_storage(service).skip(1).flat_map(|layer| system.with_members(layer)).collect();
+        let components = components(&[&services[..], &storage].concat(), system);
+        let mut set = Self {
+            service,
+            standing: system.repeats.services.of(service),
+            is_exposed: components.iter().any(|&component| system.can_harm_data(component)),
+            is_replicated: services.iter().chain(&storage).any(|&member| system.replicates(member)),
+            services,
+            storage,
+            components,
+            rpo: None,
+            cost: None,
+            measures: Vec::new(),
+        };
+
+        set.rpo = set.longest_rpo(scenario, system);
+        set.cost = set.highest_cost(scenario, system);
+        set
+    }
+
+    fn longest_rpo(&self, scenario: &Scenario, system: &System) -> Option<f64> {
+        let mut limits = Vec::new();
+        for (name, objective) in &scenario.objectives {
+            if let Objective::Rpo(rpo) = objective
+                && self.is_covered_by_any(&scenario.subjects_of(name), system)
+            {
+                limits.push(rpo.at_most.0);
+            }
+        }
+        limits.into_iter().reduce(f64::max)
+    }
+
+    /// The members of a replicated service hold the same data, so their prices do not add up.
+    fn highest_cost(&self, scenario: &Scenario, system: &System) -> Option<DataLossCost> {
+        let mut costs = Vec::new();
+        for (name, spec) in &scenario.services {
+            if let Some(cost) = &spec.data_loss_cost
+                && self.is_covered_by(Some(name), system)
+            {
+                costs.push(cost);
+            }
+        }
+        costs.into_iter().max_by(|a, b| a.total.amount.total_cmp(&b.total.amount)).cloned()
+    }
+
+    /// Whether the `of` of an objective names one of this data set's services, or a service that has it as a member.
+    pub fn is_covered_by(&self, of: Option<&str>, system: &System) -> bool {
+        let Some(name) = of else { return true };
+        let mut named = (0..).zip(&system.services).filter(|(_, spec)| spec.name == name || spec.base == name);
+        named.any(|(service, _)| {
+            self.services.contains(&service) || system.with_members(service).contains(&self.service)
+        })
+    }
+
+    /// An objective without subjects covers all data.
+    pub fn is_covered_by_any(&self, subjects: &[&str], system: &System) -> bool {
+        subjects.is_empty() || subjects.iter().any(|&of| self.is_covered_by(Some(of), system))
+    }
+
+    pub fn beyond_rpo(&self) -> LossKind {
+        LossKind::Writes { beyond: self.rpo.unwrap_or(0.0) }
+    }
+
+    pub fn limited_by(&self, limit: LossLimit) -> LossKind {
+        match limit.lost {
+            Lost::AllData => LossKind::AllData,
+            Lost::Writes { beyond: Some(span) } => LossKind::Writes { beyond: span.0 },
+            Lost::Writes { beyond: None } => self.beyond_rpo(),
+        }
+    }
+
+    /// The kinds of loss that the scenario asks for, each with its `LossMeasure::sufficient_bound`.
+    fn demands(&self, scenario: &Scenario, system: &System) -> Vec<(LossKind, f64)> {
+        let mut demands = Vec::new();
+        let is_corruptible =
+            |service| system.corruptions.iter().any(|corruption| corruption.services.contains(service));
+        if self.services.iter().chain(&self.storage).any(is_corruptible) {
+            demands.push((LossKind::AllData, f64::INFINITY));
+            demands.push((self.beyond_rpo(), f64::INFINITY));
+        }
+        for (_, limit) in scenario.loss_limits().filter(|(_, limit)| self.is_covered_by(limit.of, system)) {
+            demands.push((self.limited_by(limit), YEAR / limit.mean_time.0));
+        }
+        for (kind, price) in self.prices() {
+            let cost = inventory_of(scenario, system).cost;
+            let negligible = cost.map_or(0.0, |cost| NEGLIGIBLE_COST_SHARE * cost.infrastructure);
+            demands.push((kind, if negligible > 0.0 { negligible / price } else { f64::INFINITY }));
+        }
+        demands
+    }
+
+    /// Each kind of loss that has a price, with that of one unit of its count.
+    pub(super) fn prices(&self) -> Vec<(LossKind, f64)> {
+        let kinds = [LossKind::AllData, LossKind::ANY_WRITES, LossKind::WrittenYears];
+        let amounts = self.cost.iter().flat_map(DataLossCost::amounts);
+        kinds.into_iter().zip(amounts).filter(|(_, amount)| *amount > 0.0).collect()
+    }
+}
+
+/// The instances of some services, their hosts and arrays, the places of those and of their backups, the links between these,
+/// and their corruptions. They are sorted.
+fn components(services: &[Service], system: &System) -> Vec<Component> {
+    let mut components = Vec::new();
+    let mut places = BTreeSet::new();
+    for &member in services {
+        // The servers of a service with `stored_on` hold nothing, so only its backups count.
+        if system.storage_of(member).is_some() {
+            places.extend(backup_places(member, system));
+            continue;
+        }
+        for service in system.pools_below(member).into_iter().chain(system.arrays_of(member)).chain([member]) {
+            let spec = system.service(service);
+            components.extend((spec.instances.start..spec.copies.end).map(Component::Instance));
+            places.extend(spec.placements().map(|placement| system.placement(placement).place));
+            places.extend(backup_places(service, system));
+        }
+    }
+    let sites: BTreeSet<_> = places.iter().map(|&place| system.place(place).site).collect_tree();
+    places.extend(sites.iter().filter_map(|&site| system.sites.get(site as usize)));
+    components.extend(places.into_iter().map(Component::Place));
+
+    for (link, spec) in (0..).zip(&system.links) {
+        if spec.ends.iter().all(|end| sites.contains(end)) {
+            components.push(Component::Link(link));
+        }
+    }
+    for corruption in &system.corruptions {
+        if corruption.services.iter().any(|hit| services.contains(hit)) {
+            components.push(system.failure_mode(corruption.part).component());
+        }
+    }
+    components.shared_sort();
+    components.dedup();
+    components
+}
+
+/// The places of the sources from which a service can be restored.
+fn backup_places(service: Service, system: &System) -> impl Iterator<Item = Place> {
+    system.service(service).data.iter().flat_map(|data| &data.sources).map(|source| source.place)
+}

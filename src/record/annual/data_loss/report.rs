@@ -1,0 +1,57 @@
+//! Turns the estimates of data loss into the risks and the cost of a report.
+
+use super::estimate::LossEstimate;
+use super::measure::{DataSet, LossKind, LossMeasures};
+use hadr_results::{DataRisk, DataRiskFields, Evidence, Inventory, LostData, ReportBuilder, RiskCauseFields};
+use hadr_sim::system::System;
+
+/// The most causes reported for one risk.
+const CAUSES: usize = 10;
+
+/// `estimates` are by measure. The report must have its cost of downtime.
+pub fn add_risks(estimates: &[LossEstimate], measures: &LossMeasures, system: &System, report: &mut ReportBuilder) {
+    assert_eq!(estimates.len(), measures.all.len(), "each measure has its estimate");
+    let inventory = report.inventory_mut();
+    let mut risks = Vec::new();
+    for set in measures.sets.iter().filter(|set| !set.standing.is_follower()) {
+        add_cost(set, estimates, measures, inventory);
+        for kind in [LossKind::AllData, set.beyond_rpo()] {
+            let position = measures.position(set, kind);
+            let is_demanded = measures.all[position].is_demanded;
+            risks.push(risk(set, kind.lost(), is_demanded, &estimates[position], system));
+        }
+    }
+    *report.data_risks_mut() = risks;
+}
+
+fn risk(set: &DataSet, lost: LostData, is_demanded: bool, estimate: &LossEstimate, system: &System) -> DataRisk {
+    let per_year = estimate.per_year();
+    let interval = estimate.interval();
+    let beyond = if lost == LostData::Writes { set.rpo } else { None };
+    let causes = estimate.causes.ranked(system).into_iter().take(CAUSES).map(|(cut_set, count)| {
+        RiskCauseFields { because: cut_set.to_string(), per_year: per_year * count / estimate.count(), cut_set }.build()
+    });
+    let evidence = Evidence::of(per_year, interval);
+    DataRiskFields {
+        service: system.service(set.service).name.clone(),
+        lost,
+        beyond,
+        per_year,
+        interval,
+        inputs: None,
+        evidence,
+        headline: is_demanded || set.is_exposed || (beyond.is_some() && evidence == Evidence::Estimated),
+        causes: causes.collect(),
+    }
+    .build()
+}
+
+fn add_cost(set: &DataSet, estimates: &[LossEstimate], measures: &LossMeasures, inventory: &mut Inventory) {
+    for (kind, price) in set.prices() {
+        let price = price * f64::from(set.standing.weight());
+        let estimate = &estimates[measures.position(set, kind)];
+        let (low, high) = estimate.interval();
+        let batches: Vec<f64> = estimate.batch_means().iter().map(|mean| price * mean).collect();
+        inventory.add_data_loss(price * estimate.per_year(), (price * low, price * high), &batches);
+    }
+}

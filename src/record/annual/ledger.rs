@@ -1,0 +1,400 @@
+//! Observes a trial and books each user group's downtime, and each loss of data, with the current weight.
+//!
+//! An instant that changes a user group takes its outage through these steps:
+//!
+//! 1. `before` notes the shares that sign-ins have reached since the last instant.
+//! 2. `after` *accrues* the time since then in the outage's accounts, at the mean of the old shares and those.
+//! 3. It closes the outage if all users are served. Otherwise it updates the causes, and then the shares.
+//!
+//! What has accrued is *booked* in the tallies when the weight, the cause or the segment changes, and at the end.
+
+use super::account::{Account, NEGLIGIBLE_SHARE};
+use super::attribution::{Damage, RecentCauses};
+use super::books::{Books, Outage, Periods};
+use super::cut_set::Components;
+use super::data_loss::{LossMeasures, Tracker};
+use super::measure::{Counted, MeasureId, Measures, PERIODS, Window};
+use super::planned::PlannedMoves;
+use super::tally::{Rise, Tally};
+use super::together::{RANKS, Shares, Together};
+use hadr_core::seconds::YEAR;
+use hadr_sim::system::{Component, System, UserGroup};
+use hadr_sim::{Observer, Trial, TrialSetup};
+use smallvec::SmallVec;
+
+/// After the end of a trial, in seconds: the longest waits for corruption to be noticed, and then for a restore.
+const LONGEST_NOTICE: f64 = 100.0 * YEAR;
+const LONGEST_RESTORE: f64 = YEAR / 4.0;
+
+#[derive(Clone)]
+pub struct Ledger<'c> {
+    books: Books<'c>,
+    /// Sorted by group.
+    outages: Vec<Outage>,
+    /// None if outages are not attributed to causes.
+    recent: Option<RecentCauses>,
+    moves: PlannedMoves,
+    tracker: Tracker<'c>,
+    /// The tallies of these accounts follow those of the user groups and of data loss.
+    together: Vec<Together<'c>>,
+}
+
+impl<'c> Ledger<'c> {
+    pub fn new(measures: Measures<'c>, window: Window) -> Self {
+        let calendar = vec![Default::default(); measures.len()];
+        let periods = Periods { calendar, elapsed: Vec::new(), contracts: Vec::new() };
+        let tallies = vec![Tally::default(); measures.len() + measures.losses.all.len()];
+        let tracker = Tracker::new(measures.losses);
+        let books = Books { measures, window, weight: 1.0, is_copy: false, periods, tallies };
+        Self {
+            books,
+            outages: Vec::new(),
+            recent: Some(RecentCauses::default()),
+            moves: PlannedMoves::default(),
+            tracker,
+            together: Vec::new(),
+        }
+    }
+
+    /// Also books the time in which the users of a repeated place are down in all its sites.
+    pub fn with_repeated_users(mut self, system: &'c System) -> Self {
+        for users in &system.repeats.users {
+            self.together.push(Together::new(users, self.books.window.from));
+            self.books.tallies.extend(vec![Tally::default(); RANKS]);
+        }
+        self
+    }
+
+    /// A faster ledger, which takes all downtime for unplanned, and books no loss of data.
+    pub fn without_causes(self) -> Self {
+        Self { recent: None, tracker: Tracker::new(LossMeasures::none()), ..self }
+    }
+
+    /// A ledger for a copy of the trial. It has the weight 0, and borrows the tallies with `put_tallies`.
+    pub fn fork(&self) -> Self {
+        let Books { measures, window, periods, .. } = &self.books;
+        let books = Books {
+            measures: measures.clone(),
+            window: *window,
+            weight: 0.0,
+            is_copy: true,
+            periods: periods.clone(),
+            tallies: Vec::new(),
+        };
+        let mut outages = self.outages.clone();
+        for account in outages.iter_mut().flat_map(|outage| &mut outage.accounts) {
+            account.weighted = 0.0;
+            account.unweighted = 0.0;
+        }
+        Self {
+            books,
+            outages,
+            recent: self.recent.clone(),
+            moves: self.moves.clone(),
+            tracker: self.tracker.clone(),
+            together: self.together.iter().map(Together::fork).collect(),
+        }
+    }
+
+    /// Nothing can be booked until the tallies are put back.
+    pub fn take_tallies(&mut self) -> Vec<Tally> {
+        std::mem::take(&mut self.books.tallies)
+    }
+
+    pub fn put_tallies(&mut self, tallies: Vec<Tally>) {
+        self.books.tallies = tallies;
+    }
+
+    /// Downtime from `now` on counts with this weight.
+    pub fn set_weight(&mut self, weight: f64, now: f64) {
+        if weight != self.books.weight {
+            self.flush(now);
+            self.books.weight = weight;
+        }
+    }
+
+    /// Brings the tallies up to date.
+    pub fn flush(&mut self, now: f64) {
+        self.accrue_together(now);
+        for outage in &mut self.outages {
+            self.books.accrue(outage, now);
+            self.books.book_all(outage);
+        }
+    }
+
+    fn accrue_together(&mut self, now: f64) {
+        let Books { measures, weight, tallies, .. } = &mut self.books;
+        let first = measures.len() + measures.losses.all.len();
+        for (position, together) in self.together.iter_mut().enumerate() {
+            let last = smallest_shares(together, &self.outages, |account| account.share_after);
+            // While the weight is 0, `take_tallies` may have removed the tallies.
+            let rank_tallies = tallies.get_mut(first + RANKS * position..).unwrap_or_default();
+            together.accrue(now, last, *weight, measures, rank_tallies);
+        }
+    }
+
+    fn update_together(&mut self) {
+        for together in &mut self.together {
+            let shares = smallest_shares(together, &self.outages, |account| account.share);
+            together.set_shares(shares);
+        }
+    }
+
+    /// When each ongoing outage began, and each wait for a restore that the sampling plan serves.
+    pub fn harm_starts(&self) -> impl Iterator<Item = f64> {
+        self.outages.iter().map(|outage| outage.began).chain(self.tracker.planned_starts())
+    }
+
+    /// The share of users affected now, by measure.
+    pub fn shares(&self) -> Vec<f64> {
+        let mut shares = vec![0.0; self.books.measures.len()];
+        for outage in &self.outages {
+            let group_shares = shares[self.books.measures.positions(outage.group)].iter_mut();
+            for (share, account) in group_shares.zip(&outage.accounts) {
+                *share = account.share;
+            }
+        }
+        shares
+    }
+
+    /// The share of a group's users affected now, for each of its totals.
+    pub fn total_shares(&self, group: UserGroup) -> impl Iterator<Item = (MeasureId, f64)> {
+        let measures = &self.books.measures;
+        let outage = self.outages.binary_search_by_key(&group, |outage| outage.group).ok().map(|at| &self.outages[at]);
+        let columns = measures.of(group).iter().take_while(|measure| measure.is_total()).map(|measure| measure.column);
+        columns.map(move |column| {
+            (measures.total(group, column), outage.map_or(0.0, |outage| outage.accounts[column].share))
+        })
+    }
+
+    /// Ends all outages.
+    pub fn close(&mut self, now: f64) {
+        self.flush(now);
+        for outage in self.outages.drain(..) {
+            self.books.close(&outage);
+        }
+        self.update_together();
+    }
+
+    /// Books the losses whose damage began by `end`, at which the trial has arrived, with the weight that it has then.
+    /// The trial runs on until their size is known, so that corruption counts however long it stays unnoticed.
+    pub fn settle_losses(&mut self, end: f64, trial: &mut Trial, options: &TrialSetup) {
+        if self.books.weight == 0.0 {
+            return;
+        }
+        if let Some(noticed_at) = self.tracker.last_notice(end) {
+            let until = noticed_at.clamp(end, end + LONGEST_NOTICE) + LONGEST_RESTORE;
+            // If the trial cannot go on, the losses count as things stand.
+            let _ = trial.run_until(options, until, &mut Overtime { ledger: self, end });
+        }
+        let losses = self.tracker.close(trial);
+        self.books.book_losses(losses, end);
+
+        if self.books.is_copy {
+            return;
+        }
+        let Books { measures, window, tallies, .. } = &mut self.books;
+        for (measure, tally) in measures.losses.all.iter().zip(&mut tallies[measures.len()..]) {
+            let until = self.tracker.lost_at(measure.set).map_or(end, |lost_at| lost_at.min(end));
+            tally.time_with_data = (until - window.from).max(0.0);
+        }
+    }
+
+    /// Takes back what an unweighted trial of unknown length has booked for its incomplete last month and year.
+    pub fn truncate(&mut self, to: f64) {
+        let Books { measures, window, periods, tallies, .. } = &mut self.books;
+        window.to = to;
+        periods.elapsed.resize(measures.len(), Default::default());
+        for (position, ((group, measure), tally)) in measures.iter().zip(tallies).enumerate() {
+            // The weight -1 cancels every threshold that the period has crossed.
+            let undo = |period_index, period| Rise { period_index, period, before: 0.0, weight: -1.0 };
+            for (period_index, (months, _)) in PERIODS.into_iter().enumerate() {
+                let period = &mut periods.elapsed[position][period_index];
+                if let Some(elapsed) = &mut tally.elapsed
+                    && period.number >= window.periods(months)
+                {
+                    elapsed.cross(undo(period_index, std::mem::take(period)), measure, None, *window);
+                }
+                let period = &mut periods.calendar[position][period_index];
+                if period.number >= window.periods(months) {
+                    tally.cross(undo(period_index, std::mem::take(period)), measure, measures.demand(group), *window);
+                }
+            }
+        }
+    }
+
+    pub fn tallies(&self) -> &[Tally] {
+        &self.books.tallies
+    }
+
+    #[inline(never)]
+    fn update(&mut self, group: UserGroup, trial: &Trial) {
+        let shares = unserved(group, trial);
+        let now = trial.at.now;
+        let is_served = shares.iter().all(|share| *share == 0.0);
+        let at = match self.outages.binary_search_by_key(&group, |outage| outage.group) {
+            Ok(at) => at,
+            Err(_) if is_served => return,
+            Err(at) => {
+                self.outages.insert(at, self.books.open(group, now));
+                at
+            }
+        };
+        self.books.accrue(&mut self.outages[at], now);
+        if is_served {
+            let mut outage = self.outages.remove(at);
+            self.books.book_all(&mut outage);
+            self.books.close(&outage);
+            return;
+        }
+        // The causes come first, because they depend on how the new shares differ from those still in the accounts.
+        self.attribute(at, &shares, trial);
+        self.set_shares(at, group, &shares);
+    }
+
+    /// Gives each account of the outage at `at` the share that its measure counts from now on.
+    fn set_shares(&mut self, at: usize, group: UserGroup, shares: &[f64]) {
+        let accounts = &mut self.outages[at].accounts;
+        for (offset, measure) in self.books.measures.of(group).iter().enumerate() {
+            let share = counted_share(measure, shares, accounts);
+            let account = &mut accounts[offset];
+            // Users who have signed in since the last instant can be interrupted again.
+            if account.share_after < account.share {
+                account.share_held = account.share_after;
+            }
+            account.share = share;
+            account.share_after = share;
+        }
+    }
+
+    /// Updates the causes of an outage whose shares are about to change.
+    fn attribute(&mut self, at: usize, shares: &[f64], trial: &Trial) {
+        let Some(recent) = &mut self.recent else { return };
+        let outage = &mut self.outages[at];
+        let group = outage.group;
+        let system = trial.system;
+        let health = &trial.health;
+        let measures = self.books.measures.of(group);
+        let is_quiet = health.changed().is_empty() && health.gray_changed().is_empty() && !health.reach_changed();
+        let has_maintenance = !system.maintenance.is_empty();
+        // A failure that takes users down affects every column, so columns with the same share have the same causes.
+        let mut down_for_all: Option<Vec<Component>> = None;
+        for (column, &share) in shares.iter().enumerate().filter(|(_, share)| **share > 0.0) {
+            let account = &mut outage.accounts[column];
+            if is_quiet && !has_maintenance && account.keeps_sole_cause(share) {
+                continue;
+            }
+            let causes_of = |measure: &Counted| trial.traffic.causes(group, measure.lacks(), system, &trial.stages());
+            let mut down = if account.has_causes_of_outage(column, shares) {
+                Components::from_slice(down_for_all.get_or_insert_with(|| causes_of(&measures[Counted::ANY_SERVICE])))
+            } else {
+                Components::from_vec(causes_of(&measures[column]))
+            };
+            let damage = Damage::behind(group, measures[column].lacks(), &self.tracker, trial);
+
+            if has_maintenance {
+                account.update_planned(group, share, &mut down, damage.is_some(), &mut self.moves, trial);
+            }
+
+            if let Some(cause) = account.next_cause(group, share, &down, damage, recent, trial) {
+                self.books.change_cause(outage, column, &cause);
+            }
+            let account = &mut outage.accounts[column];
+            account.is_sole_cause = down.len() <= 1 && account.cause.failed.len() == 1 && damage.is_none();
+        }
+    }
+}
+
+impl Observer for Ledger<'_> {
+    fn before(&mut self, trial: &Trial) {
+        for outage in self.outages.iter_mut().filter(|outage| trial.traffic.has_changed(outage.group)) {
+            let shares = unserved(outage.group, trial);
+            for (offset, measure) in self.books.measures.of(outage.group).iter().enumerate() {
+                if outage.accounts[offset].share > 0.0 {
+                    outage.accounts[offset].share_after = counted_share(measure, &shares, &outage.accounts);
+                }
+            }
+        }
+    }
+
+    #[inline]
+    fn after(&mut self, trial: &Trial) {
+        if let Some(recent) = &mut self.recent {
+            recent.note_split_brains(trial);
+            recent.note_repairs(trial);
+        }
+        if self.tracker.is_concerned(trial) {
+            let losses = self.tracker.observe(trial);
+            self.books.book_losses(losses, f64::INFINITY);
+        }
+        let changed = trial.traffic.changed();
+        let concerns_together = !self.together.is_empty() && !changed.is_empty();
+        if concerns_together {
+            self.accrue_together(trial.at.now);
+        }
+        for &group in changed {
+            self.update(group, trial);
+        }
+        if concerns_together {
+            self.update_together();
+        }
+    }
+}
+
+/// Follows a trial past its `end`, until the restores that were due by then are over.
+struct Overtime<'a, 'c> {
+    ledger: &'a mut Ledger<'c>,
+    end: f64,
+}
+
+impl Observer for Overtime<'_, '_> {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        let losses = self.ledger.tracker.observe(trial);
+        self.ledger.books.book_losses(losses, self.end);
+    }
+
+    fn deadline(&self) -> f64 {
+        // A deadline in the past stops the trial as soon as no such restore is left.
+        if self.ledger.tracker.last_notice(self.end).is_some() { f64::INFINITY } else { f64::NEG_INFINITY }
+    }
+}
+
+/// The smallest shares of users without any service among the sites of a repeated place.
+fn smallest_shares(together: &Together, outages: &[Outage], share_of: impl Fn(&Account) -> f64) -> Shares {
+    let has_served_site_for_each_rank = outages.len() + RANKS <= together.users.groups.len();
+    if has_served_site_for_each_rank {
+        return [0.0; RANKS];
+    }
+    together.smallest(|group| service_account(group, outages).map_or(0.0, &share_of))
+}
+
+/// The account of a group's users without any service, during its outage.
+fn service_account(group: UserGroup, outages: &[Outage]) -> Option<&Account> {
+    let at = outages.binary_search_by_key(&group, |outage| outage.group).ok()?;
+    Some(&outages[at].accounts[Counted::ANY_SERVICE])
+}
+
+/// The part of its column's share that a measure counts.
+fn counted_share(measure: &Counted, shares: &[f64], accounts: &[Account]) -> f64 {
+    let share = shares[measure.column];
+    match measure.planned {
+        None => share,
+        Some(true) => accounts[measure.column].planned.of(share),
+        Some(false) => share - accounts[measure.column].planned.of(share),
+    }
+}
+
+/// The share of a group that lacks any service, full service, and each feature.
+fn unserved(group: UserGroup, trial: &Trial) -> SmallVec<[f64; 8]> {
+    let (served, features) = trial.traffic.features(group, trial.system, &trial.stages());
+    let mut shares = SmallVec::from_slice(&[served.some, served.full]);
+    for &share in &features {
+        shares.push(share);
+    }
+    for share in &mut shares {
+        *share = if *share < 1.0 - NEGLIGIBLE_SHARE { 1.0 - *share } else { 0.0 };
+    }
+    shares
+}

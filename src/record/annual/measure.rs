@@ -1,0 +1,199 @@
+//! What the annual estimate measures, and over which time.
+
+use super::data_loss::LossMeasures;
+use hadr_core::seconds::{HOUR, MONTH, WEEK};
+use hadr_core::value::Hours;
+use hadr_results::Scope;
+use hadr_sim::Lacks;
+use hadr_sim::system::graph::Profile;
+use hadr_sim::system::repeats::Repeats;
+use hadr_sim::system::{System, UserGroup};
+use std::ops::Range;
+use std::sync::Arc;
+
+/// The periods in which an availability objective can be breached, in months and as text.
+pub const PERIODS: [(u32, &str); 2] = [(1, Scope::Month.as_str()), (12, Scope::Year.as_str())];
+/// The shortest `window` of an objective that is counted, in seconds. An outage costs one step for each.
+pub const MIN_WINDOW: f64 = HOUR;
+
+/// One measure of a user group's downtime.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Counted {
+    /// What is unavailable: 0 is any service, 1 is full service, and the features follow.
+    pub column: usize,
+    /// Only downtime within these service hours.
+    pub hours: Option<Hours>,
+    /// Only planned downtime, or only unplanned downtime.
+    pub planned: Option<bool>,
+    /// The unavailability that an objective allows.
+    pub allowed: Option<f64>,
+    /// The length of that objective's `window`, in seconds.
+    pub window: Option<f64>,
+}
+
+impl Counted {
+    /// The values of `column`.
+    #[doc(hidden)]
+    pub const ANY_SERVICE: usize = 0;
+    #[doc(hidden)]
+    pub const FULL_SERVICE: usize = 1;
+    #[doc(hidden)]
+    pub const FIRST_FEATURE: usize = 2;
+
+    /// The position of its feature among those of the user group; none if it measures the service as a whole.
+    #[doc(hidden)]
+    pub fn feature(&self) -> Option<usize> {
+        self.column.checked_sub(Self::FIRST_FEATURE)
+    }
+
+    /// The seconds between two times that count, weighted by demand relative to its mean.
+    #[inline]
+    #[doc(hidden)]
+    pub fn lasts(&self, from: f64, to: f64, demand: Option<&Profile>) -> f64 {
+        match demand {
+            Some(profile) => profile.integral(from, to, self.hours),
+            None => self.hours.map_or(to - from, |hours| hours.between(from, to)),
+        }
+    }
+
+    /// Whether this is all downtime of its column, rather than an objective's view of it or the planned part.
+    #[doc(hidden)]
+    pub fn is_total(&self) -> bool {
+        self.hours.is_none() && self.planned.is_none() && self.allowed.is_none()
+    }
+
+    /// Whether its downtime is charged to causes.
+    #[inline]
+    pub(super) fn has_causes(&self) -> bool {
+        self.is_total() || self.hours.is_some() || self.window.is_some() || self.planned == Some(false)
+    }
+
+    /// The factor from the seconds of `lasts` to those of a year's downtime. Service hours weigh as much as they last,
+    /// however much of the week's demand they have.
+    #[inline]
+    pub(super) fn scale(&self, demand: Option<&Profile>) -> f64 {
+        match self.hours {
+            Some(hours) if demand.is_some() => hours.between(0.0, WEEK) / self.lasts(0.0, WEEK, demand),
+            _ => 1.0,
+        }
+    }
+
+    pub(super) fn lacks(&self) -> Lacks {
+        match self.column {
+            Self::ANY_SERVICE => Lacks::Service,
+            Self::FULL_SERVICE => Lacks::FullService,
+            column => Lacks::Feature(column - Self::FIRST_FEATURE),
+        }
+    }
+}
+
+/// The position of a measure among those of all user groups.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub struct MeasureId(pub usize);
+
+/// The measures of all user groups. Each group's list starts with the totals, in column order.
+#[derive(Clone)]
+pub struct Measures<'c> {
+    by_group: &'c [Vec<Counted>],
+    /// The first position of each group, and the number of measures.
+    offsets: Arc<[usize]>,
+    profiles: Arc<[Option<Profile>]>,
+    pub(super) repeats: Arc<Repeats>,
+    /// The measures of data loss. Their tallies follow those of the user groups, from `len` on.
+    pub losses: &'c LossMeasures,
+}
+
+impl<'c> Measures<'c> {
+    pub fn new(by_group: &'c [Vec<Counted>], system: &System) -> Self {
+        let mut offsets: Vec<usize> = vec![0];
+        for (group, measures) in by_group.iter().enumerate() {
+            offsets.push(offsets[group] + measures.len());
+        }
+        let profiles = system.graph.groups.iter().map(|group| group.profile.clone()).collect();
+        let offsets = offsets.into();
+        Self { by_group, offsets, profiles, repeats: Arc::clone(&system.repeats), losses: LossMeasures::none() }
+    }
+
+    pub fn with_losses(self, losses: &'c LossMeasures) -> Self {
+        Self { losses, ..self }
+    }
+
+    /// How many measures the sampling plan serves: those of downtime, and the first ones of data loss.
+    pub fn planned(&self) -> usize {
+        self.len() + self.losses.planned()
+    }
+
+    /// The measure at this position of `LossMeasures::all`.
+    pub fn of_loss(&self, position: usize) -> MeasureId {
+        MeasureId(self.len() + position)
+    }
+
+    /// The demand profile of a group, unless its demand is constant.
+    #[inline]
+    pub fn demand(&self, group: UserGroup) -> Option<&Profile> {
+        self.profiles[group as usize].as_ref()
+    }
+
+    /// The number of measures, excluding those of data loss.
+    #[allow(clippy::len_without_is_empty, reason = "no caller asks whether there are none")]
+    pub fn len(&self) -> usize {
+        self.offsets[self.by_group.len()]
+    }
+
+    #[inline]
+    pub fn of(&self, group: UserGroup) -> &'c [Counted] {
+        &self.by_group[group as usize]
+    }
+
+    #[inline]
+    pub fn positions(&self, group: UserGroup) -> Range<usize> {
+        self.offsets[group as usize]..self.offsets[group as usize + 1]
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (UserGroup, &'c Counted)> {
+        (0..).zip(self.by_group).flat_map(|(group, measures)| measures.iter().map(move |measure| (group, measure)))
+    }
+
+    pub fn total(&self, group: UserGroup, column: usize) -> MeasureId {
+        MeasureId(self.offsets[group as usize] + column)
+    }
+}
+
+/// The part of a trial that is measured, in seconds. What precedes it is warm-up.
+#[derive(Clone, Copy, Debug)]
+pub struct Window {
+    pub from: f64,
+    pub to: f64,
+}
+
+impl Window {
+    pub fn length(self) -> f64 {
+        self.to - self.from
+    }
+
+    /// The number of complete periods that are `months` long.
+    #[inline]
+    pub fn periods(self, months: u32) -> u32 {
+        self.month_of(self.to) / months
+    }
+
+    #[inline]
+    pub(super) fn month_of(self, time: f64) -> u32 {
+        ((time - self.from) / MONTH + 1e-9) as u32
+    }
+
+    /// The number of complete periods of a length in seconds before a time.
+    pub(super) fn periods_before(self, time: f64, length: f64) -> u32 {
+        ((time - self.from) / length + 1e-6) as u32
+    }
+
+    /// The first month of the second half; none if there are too few months to compare the halves.
+    #[inline]
+    pub(super) fn middle(self) -> Option<u32> {
+        Some(self.periods(2)).filter(|months| *months >= 6)
+    }
+
+    pub(super) fn start_of(self, month: u32) -> f64 {
+        self.from + f64::from(month) * MONTH
+    }
+}

@@ -1,0 +1,165 @@
+//! Turns annual estimates into rows.
+
+use super::equal_sites;
+use super::estimate::{Estimate, Estimates};
+use super::measure::Counted;
+use hadr_core::ordering::SharedSort;
+use hadr_results::figure::cut_set::CutSet;
+use hadr_results::{FULL_SERVICE, LIMITS, Metric, PLANNED, ReportBuilder, Row, Scope};
+use hadr_sim::Lacks;
+use hadr_sim::system::System;
+
+/// The most cut sets reported for one user group or feature.
+const CUT_SETS: usize = 20;
+
+/// The user group and the feature of an estimate.
+pub fn label(estimate: &Estimate, system: &System) -> (String, Option<String>) {
+    let group = system.user_group(estimate.group);
+    let feature = match estimate.measure.lacks() {
+        Lacks::Service => None,
+        Lacks::FullService => Some(FULL_SERVICE.to_owned()),
+        Lacks::Feature(position) => Some(system.feature(group.features[position]).name.clone()),
+    };
+    (group.name.clone(), feature)
+}
+
+impl Estimates {
+    /// The estimates that appear in a row or a verdict. Full service is left out where it equals any service.
+    pub fn reported(&self) -> impl Iterator<Item = &Estimate> {
+        self.distinct().filter(|estimate| !self.repeats_any_service(estimate))
+    }
+
+    fn repeats_any_service(&self, estimate: &Estimate) -> bool {
+        estimate.measure.is_total()
+            && estimate.measure.column == Counted::FULL_SERVICE
+            && estimate.downtime <= self.of(estimate.group)[Counted::ANY_SERVICE].downtime * (1.0 + 1e-9)
+    }
+}
+
+/// Adds the annual figures to a report.
+pub fn add_rows(estimates: &Estimates, system: &System, report: &mut ReportBuilder) {
+    let rows = rows_of(&estimates.reported().collect::<Vec<_>>(), system, report);
+    report.rows.extend(rows);
+    let weighted = estimates.reported().filter(|estimate| estimates.is_weighted(estimate.group));
+    let mut elapsed = rows_of(&weighted.map(Estimate::elapsed).collect::<Vec<_>>(), system, report);
+    for row in &mut elapsed {
+        row.each.clear();
+    }
+    *report.clock_time_rows_mut() = elapsed;
+    report.repeated_mut().totals = equal_sites::totals(estimates, system);
+}
+
+/// `report` stores their cut sets.
+fn rows_of(estimates: &[&Estimate], system: &System, report: &mut ReportBuilder) -> Vec<Row> {
+    let totals: Vec<&Estimate> = estimates.iter().copied().filter(|estimate| estimate.measure.is_total()).collect();
+    let mut rows = Vec::new();
+
+    for total in &totals {
+        rows.push(Row { each: total.batch_means(), ..unavailability(total, system) });
+    }
+    for estimate in estimates {
+        if estimate.measure.planned == Some(true) && estimate.downtime > 0.0 {
+            rows.push(Row { because: Some(PLANNED.into()), ..unavailability(estimate, system) });
+        }
+    }
+
+    // The causes of outages come before those of unavailable features, and the largest first.
+    let mut causes: Vec<(Row, CutSet)> = totals.iter().flat_map(|total| causes(total, system)).collect();
+    causes.shared_sort_by(|(a, _), (b, _)| {
+        a.feature.is_some().cmp(&b.feature.is_some()).then(b.value.total_cmp(&a.value))
+    });
+    for (row, cut_set) in causes {
+        rows.push(report.with_cause(row, cut_set));
+    }
+
+    for total in &totals {
+        rows.extend(exceedance(total, system));
+    }
+    for total in &totals {
+        rows.extend(outages(total, system));
+    }
+    rows
+}
+
+/// Adds the figures of the estimate that decides an objective with `hours`. Outages are not counted by the hour.
+pub fn add_rows_in_hours(objective: &str, estimate: &Estimate, system: &System, report: &mut ReportBuilder) {
+    let rows = rows_in_hours(estimate, system, report);
+    report.set_rows_in_hours(objective, rows);
+    if estimate.is_weighted() {
+        let rows = rows_in_hours(estimate.elapsed(), system, report);
+        report.set_elapsed_in_hours(objective, rows);
+    }
+}
+
+fn rows_in_hours(estimate: &Estimate, system: &System, report: &mut ReportBuilder) -> Vec<Row> {
+    let mut rows = vec![unavailability(estimate, system)];
+    for (row, cut_set) in causes(estimate, system) {
+        rows.push(report.with_cause(row, cut_set));
+    }
+    rows.extend(exceedance(estimate, system));
+    rows.extend(quantiles(estimate, system));
+    rows
+}
+
+fn unavailability(estimate: &Estimate, system: &System) -> Row {
+    row(estimate, Metric::Unavailability, estimate.value(), Some(estimate.interval()), system)
+}
+
+fn row(estimate: &Estimate, metric: Metric, value: f64, interval: Option<(f64, f64)>, system: &System) -> Row {
+    let (of, feature) = label(estimate, system);
+    let unit = match metric {
+        Metric::OutagesPerYear => "1/year",
+        Metric::MeanOutageDuration | Metric::MedianDowntime | Metric::P95Downtime => "s",
+        _ => "1",
+    };
+    Row { feature, interval, ..Row::new(Scope::Year.as_str(), &of, metric, value, unit) }
+}
+
+fn causes(estimate: &Estimate, system: &System) -> impl Iterator<Item = (Row, CutSet)> {
+    estimate.causes.ranked(system).into_iter().take(CUT_SETS).map(|(set, downtime)| {
+        let unavailability = estimate.value() * downtime / estimate.downtime;
+        (row(estimate, Metric::Unavailability, unavailability, None, system), set)
+    })
+}
+
+fn exceedance(estimate: &Estimate, system: &System) -> Vec<Row> {
+    // The probability of exceeding a limit cannot rise with the limit, but a weighted estimate can. So each share and each
+    // upper bound is capped by those of the lower limits.
+    let mut share_cap = 1.0_f64;
+    let mut high_cap = 1.0_f64;
+    let mut rows = Vec::new();
+    for (mean, (_, limit)) in estimate.exceedances().into_iter().zip(LIMITS) {
+        let Some((share, (low, high))) = mean.proportion() else { continue };
+        share_cap = share_cap.min(share);
+        high_cap = high_cap.min(high);
+        let row = row(estimate, Metric::Exceedance, share_cap, Some((low.min(share_cap), high_cap)), system);
+        rows.push(Row { because: Some(limit.into()), ..row });
+    }
+    rows
+}
+
+fn outages(estimate: &Estimate, system: &System) -> Vec<Row> {
+    let Some((duration, precision)) = estimate.duration() else { return Vec::new() };
+    let mean = |metric, value: f64, precision: f64| {
+        let interval = precision.is_finite().then(|| (value * (1.0 - precision).max(0.0), value * (1.0 + precision)));
+        row(estimate, metric, value, interval, system)
+    };
+    let mut rows = vec![
+        mean(Metric::OutagesPerYear, estimate.frequency.mean, estimate.frequency_precision()),
+        mean(Metric::MeanOutageDuration, duration, precision),
+    ];
+    rows.extend(quantiles(estimate, system));
+    rows
+}
+
+/// The quantiles of a year's downtime; none without a complete year.
+fn quantiles(estimate: &Estimate, system: &System) -> Vec<Row> {
+    if estimate.exceedance[0].proportion().is_none() {
+        return Vec::new();
+    }
+    let quantile = |metric, probability| {
+        let (value, interval) = estimate.survival.quantile(probability);
+        row(estimate, metric, value, interval, system)
+    };
+    vec![quantile(Metric::MedianDowntime, 0.5), quantile(Metric::P95Downtime, 0.95)]
+}

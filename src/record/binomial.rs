@@ -1,0 +1,345 @@
+//! A sequential binomial test of "the limit holds in at least this share of the trials".
+//!
+//! If failed attempts, such as promotions, are rare, their trials form a stratum whose share is known exactly.
+
+use hadr_core::ordering::SharedSort;
+use hadr_results::figure::spread::Spread;
+use statrs::distribution::{Beta, Binomial, ContinuousCDF, DiscreteCDF};
+use std::collections::BTreeMap;
+
+/// The one-sided significance level of each look at the data. The sample grows by half between looks. Over all
+/// looks, a failure exactly at the boundary gets either verdict in at most 1.2 % of the runs.
+const SIGNIFICANCE: f64 = 0.001;
+const LOOKS: usize = 12;
+const MAX_TRIALS: u32 = 100_000;
+/// No sample proves 100 %. It is tested as this share, and any violation refutes it.
+const NEARLY_ALL: f64 = 0.999;
+
+/// The fewest trials with a failed attempt: in general, and if a single violation refutes the objective.
+const MIN_RARE_TRIALS: f64 = 16.0;
+const MIN_RARE_TRIALS_IF_STRICT: f64 = 135.0;
+/// The trials of the rare stratum are found among the first so many.
+pub const SEARCHED: f64 = 2e7;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Stratum {
+    Common,
+    /// The trials with a failed attempt.
+    Rare,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Sample {
+    trials: u32,
+    violations: u32,
+    values: Spread,
+}
+
+impl Sample {
+    fn share(&self) -> f64 {
+        f64::from(self.violations) / f64::from(self.trials.max(1))
+    }
+
+    /// One-sided bounds on the share of violations (Clopper and Pearson, 1934).
+    fn bounds(&self) -> (f64, f64) {
+        let bad = f64::from(self.violations);
+        let good = f64::from(self.trials - self.violations);
+        let low = Beta::new(bad, good + 1.0).map_or(0.0, |beta| beta.inverse_cdf(SIGNIFICANCE));
+        let high = Beta::new(bad + 1.0, good).map_or(1.0, |beta| beta.inverse_cdf(1.0 - SIGNIFICANCE));
+        (low, high)
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct BinomialTest {
+    limit: f64,
+    confidence: f64,
+    /// The probability of the rare stratum; 0 if there is none.
+    rare_share: f64,
+    common: Sample,
+    rare: Sample,
+    /// By bin of the histogram, and side of the limit: the highest value, and the first trial that had it.
+    examples: BTreeMap<(i32, bool), (f64, u32)>,
+    /// By position in `Goal::readings`: its values above the limit, in the same trials.
+    readings: BTreeMap<u32, Vec<(f64, Stratum)>>,
+}
+
+impl BinomialTest {
+    pub fn new(limit: f64, confidence: f64) -> Self {
+        Self {
+            limit,
+            confidence,
+            rare_share: 0.0,
+            common: Sample::default(),
+            rare: Sample::default(),
+            examples: BTreeMap::new(),
+            readings: BTreeMap::new(),
+        }
+    }
+
+    /// `risk` is the probability of a failed attempt. Ordinary trials meet one often enough if it is well above the
+    /// allowed share of violations.
+    pub fn stratified(self, risk: f64) -> Self {
+        let is_rare = risk <= (2.0 * self.allowed()).min(0.5);
+        Self { rare_share: if is_rare { risk } else { 0.0 }, ..self }
+    }
+
+    /// Whether a single violation refutes the objective.
+    pub fn is_strict(&self) -> bool {
+        self.confidence >= 1.0
+    }
+
+    pub fn confidence(&self) -> f64 {
+        self.confidence
+    }
+
+    /// The allowed share of violations.
+    pub fn allowed(&self) -> f64 {
+        1.0 - if self.confidence < 1.0 { self.confidence } else { NEARLY_ALL }
+    }
+
+    pub fn rare_share(&self) -> f64 {
+        self.rare_share
+    }
+
+    /// Trials must be added in a fixed order.
+    pub fn add(&mut self, stratum: Stratum, trial: u32, value: f64) {
+        let example = self.examples.entry((Spread::bin_of(value), value > self.limit)).or_insert((value, trial));
+        if value > example.0 {
+            *example = (value, trial);
+        }
+        let sample = if stratum == Stratum::Rare { &mut self.rare } else { &mut self.common };
+        sample.trials += 1;
+        sample.violations += u32::from(value > self.limit);
+        sample.values.add(value);
+    }
+
+    /// Records that a stricter reading has exceeded the limit in the trial that was added last.
+    pub fn add_exceeded_reading(&mut self, position: u32, stratum: Stratum, value: f64) {
+        self.readings.entry(position).or_default().push((value, stratum));
+    }
+
+    /// Whether these trials would decide a reading, were it an objective.
+    fn decides(&self, exceeded: &[(f64, Stratum)]) -> bool {
+        let sample = |stratum, trials| {
+            let violations = exceeded.iter().filter(|(_, of)| *of == stratum).count() as u32;
+            Sample { trials, violations, ..Sample::default() }
+        };
+        let common = sample(Stratum::Common, self.common.trials);
+        let rare = sample(Stratum::Rare, self.rare.trials);
+        Self { common, rare, ..self.without_trials() }.holds().is_some()
+    }
+
+    pub fn without_trials(&self) -> Self {
+        Self { rare_share: self.rare_share, ..Self::new(self.limit, self.confidence) }
+    }
+
+    /// The positions of the readings that need more trials.
+    pub fn undecided_readings(&self) -> impl Iterator<Item = u32> {
+        self.readings.iter().filter(|(_, values)| !self.decides(values)).map(|(&position, _)| position)
+    }
+
+    /// The position and the quantile of each reading that these trials show to be missed.
+    pub fn missed_readings(&self) -> Vec<(u32, f64)> {
+        let mut missed = Vec::new();
+        for (&position, values) in self.readings.iter().filter(|(_, values)| self.decides(values)) {
+            let mut descending = values.clone();
+            descending.shared_sort_by(|a, b| b.0.total_cmp(&a.0));
+            let mut share = 0.0;
+            for (value, stratum) in descending {
+                share += match stratum {
+                    Stratum::Common => (1.0 - self.rare_share) / f64::from(self.common.trials),
+                    Stratum::Rare => self.rare_share / f64::from(self.rare.trials),
+                };
+                if share > 1.0 - self.confidence {
+                    missed.push((position, value));
+                    break;
+                }
+            }
+        }
+        missed
+    }
+
+    pub fn trials(&self) -> u32 {
+        self.common.trials + self.rare.trials
+    }
+
+    pub fn violations(&self) -> u32 {
+        self.common.violations + self.rare.violations
+    }
+
+    /// The estimated probability of a violation.
+    pub fn violation_share(&self) -> f64 {
+        self.common.share() + self.rare_share * (self.rare.share() - self.common.share())
+    }
+
+    /// The allowed share in the common stratum, if that in the rare one is at its (lower, upper) bound.
+    fn boundaries(&self) -> (f64, f64) {
+        let (low, high) = self.rare.bounds();
+        let rest = |rare: f64| ((self.allowed() - self.rare_share * rare) / (1.0 - self.rare_share)).min(1.0);
+        (rest(low), rest(high))
+    }
+
+    /// Whether the limit holds in enough trials; none while the test is inconclusive.
+    pub fn holds(&self) -> Option<bool> {
+        let (lenient, strict) = self.boundaries();
+        let violations = u64::from(self.common.violations);
+        let trials = u64::from(self.common.trials);
+        let has_too_many = match Binomial::new(lenient, trials) {
+            Ok(count) => violations > 0 && count.sf(violations - 1) <= SIGNIFICANCE,
+            // The boundary is negative: the rare stratum alone exceeds the allowed share.
+            Err(_) => true,
+        };
+        if has_too_many || (self.is_strict() && self.violations() > 0) {
+            return Some(false);
+        }
+        if self.confidence <= 0.0 {
+            return Some(true);
+        }
+        let has_few_enough = Binomial::new(strict, trials).is_ok_and(|count| count.cdf(violations) <= SIGNIFICANCE);
+        if has_few_enough { Some(true) } else { None }
+    }
+
+    /// The trials of the common stratum at the first look.
+    fn first_look(&self) -> u32 {
+        // The fewest trials that can confirm the objective.
+        let fewest = |allowed: f64| ((SIGNIFICANCE.ln() / (-allowed).ln_1p()).ceil() as u32).clamp(100, MAX_TRIALS);
+        let (_, strict) = self.boundaries();
+        fewest(if strict > self.allowed() / 2.0 { strict } else { self.allowed() })
+    }
+
+    /// The trials of the common stratum at the next look; none if the test is decided or has reached its limit.
+    pub fn next_look(&self) -> Option<u32> {
+        let first = self.first_look();
+        let done = self.common.trials;
+        // More trials of the rare stratum shift the schedule. Skipping a look that is close keeps that from adding looks.
+        let earliest = (done + done / 4).min(MAX_TRIALS);
+        let mut look = first;
+        for _ in 0..LOOKS {
+            let is_far_enough = look == first || look >= earliest;
+            if look > done && is_far_enough {
+                return if self.holds().is_none() { Some(look) } else { None };
+            }
+            look = (look + look / 2).min(MAX_TRIALS);
+        }
+        None
+    }
+
+    /// A few trials can refute an objective, but do not show how far, or in which failure most. So a test with violations
+    /// takes its first look even if the verdict is known.
+    pub fn look_for_value(&self) -> Option<u32> {
+        if self.common.violations == 0 || self.is_strict() {
+            return None;
+        }
+        let first = self.first_look();
+        (self.common.trials < first).then_some(first)
+    }
+
+    /// The trials of the rare stratum that go with so many of the common one. It needs none if it is too rare to matter.
+    pub fn rare_trials(&self, common: u32) -> u32 {
+        let least = if self.is_strict() {
+            MIN_RARE_TRIALS_IF_STRICT
+        } else if self.rare_share > self.allowed() / 100.0 {
+            MIN_RARE_TRIALS
+        } else {
+            return 0;
+        };
+        // The stratum gets as many trials as a larger plain sample would contain: one four times the common stratum, or
+        // one in which 40 violations are allowed, whichever is larger.
+        let wanted = self.rare_share * (40.0 / self.allowed()).max(4.0 * f64::from(common));
+        wanted.max(least).min(self.rare_share * SEARCHED) as u32
+    }
+
+    /// Trials end early once another failure has missed the objective. If they have not exceeded the limit, except after
+    /// a rare enough failed attempt, the trial with mean times stands in for the test.
+    pub fn has_ended_early_without_violation(&self) -> bool {
+        self.common.violations == 0 && self.violation_share() <= self.allowed() && self.next_look().is_some()
+    }
+
+    /// A quantile of both strata together: the least value at which they add up to `share`.
+    fn value_at(&self, share: f64) -> f64 {
+        let rare_weight = if self.rare.trials > 0 { self.rare_share } else { 0.0 };
+        let rare_trials = f64::from(self.rare.trials.max(1));
+        let mut least = f64::INFINITY;
+        // Try each number of rare trials at or below the value. The common stratum must supply the rest of `share`.
+        for included in (0..=self.rare.trials).map(f64::from) {
+            let common_share = (share.min(1.0) - rare_weight * included / rare_trials) / (1.0 - rare_weight);
+            let rare_value =
+                if included > 0.0 { self.rare.values.quantile((included - 0.5) / rare_trials) } else { 0.0 };
+            if common_share <= 1.0 + 1e-12 {
+                least = least.min(rare_value.max(self.common.values.quantile(common_share)));
+            }
+        }
+        least
+    }
+
+    /// The value at the objective's confidence. The histogram rounds up, but never across the limit.
+    pub fn quantile(&self) -> f64 {
+        let is_within = 1.0 - self.violation_share() >= self.confidence - 1e-12;
+        self.value_at(self.confidence).min(if is_within { self.limit } else { f64::INFINITY })
+    }
+
+    /// The 95 % interval of that quantile, from the normal approximation of its rank. None if it is unbounded.
+    pub fn interval(&self) -> Option<(f64, f64)> {
+        // The share of the rare stratum has no sampling error.
+        let sampled = (1.0 - self.confidence - self.rare_share * self.rare.share()).max(0.0);
+        let margin = 1.96 * (sampled * (1.0 - sampled) / f64::from(self.common.trials.max(1))).sqrt();
+        let low = self.value_at(self.confidence - margin);
+        let high = self.value_at(self.confidence + margin);
+        let high = if self.holds() == Some(true) { high.min(self.limit) } else { high };
+        (self.trials() > 0 && high.is_finite()).then(|| (low.min(self.quantile()), high))
+    }
+
+    pub fn worst_trial(&self) -> Option<u32> {
+        self.examples.last_key_value().map(|(_, &(_, trial))| trial)
+    }
+
+    /// (value, trial) for each value that a quantile can have.
+    pub fn examples(&self) -> impl Iterator<Item = (f64, u32)> {
+        self.examples.values().copied()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn after(confidence: f64, trials: u32, violations: u32) -> BinomialTest {
+        with(BinomialTest::new(1.0, confidence), Stratum::Common, trials, violations)
+    }
+
+    fn with(mut test: BinomialTest, stratum: Stratum, trials: u32, violations: u32) -> BinomialTest {
+        for trial in 0..trials {
+            test.add(stratum, trial + 1, if trial < violations { 2.0 } else { 1.0 });
+        }
+        test
+    }
+
+    /// If all of the rare 2 % violate, the rest may in 3/98 of the trials, and (95/98)^223 = 0.00097.
+    #[test]
+    fn a_rare_stratum_counts_with_its_known_share() {
+        let rare = |risk, trials| with(BinomialTest::new(1.0, 0.95).stratified(risk), Stratum::Rare, trials, trials);
+        assert_eq!(rare(0.02, 16).next_look(), Some(223));
+        let [fewer, enough] = [222, 223].map(|trials| with(rare(0.02, 16), Stratum::Common, trials, 0));
+        assert_eq!((fewer.holds(), enough.holds(), enough.quantile()), (None, Some(true), 1.0));
+        assert!((enough.violation_share() - 0.02).abs() < 1e-12);
+        // 8 % times a lower bound of 0.001^(1/64) = 0.898 exceeds 5 %.
+        let missed = with(rare(0.08, 64), Stratum::Common, 50, 0);
+        assert_eq!((missed.holds(), missed.quantile()), (Some(false), 2.0));
+    }
+
+    /// 0.95^134 = 0.00104 and 0.95^135 = 0.00098; 0.05^2 = 0.0025 and 0.05^3 = 0.000125.
+    #[test]
+    fn a_verdict_needs_a_tail_probability_below_the_significance_level() {
+        let verdicts = [(134, 0), (135, 0), (2, 2), (3, 3)].map(|(trials, bad)| after(0.95, trials, bad).holds());
+        assert_eq!(verdicts, [None, Some(true), None, Some(false)]);
+        assert_eq!(after(0.95, 50, 0).next_look(), Some(135));
+        assert_eq!(after(1.0, 20_000, 1).holds(), Some(false));
+    }
+
+    #[test]
+    fn a_share_at_the_boundary_is_inconclusive() {
+        let test = after(0.95, 12_000, 600);
+        assert_eq!((test.holds(), test.next_look()), (None, None));
+    }
+}

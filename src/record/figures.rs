@@ -1,0 +1,337 @@
+//! Extracts keyed metrics from the record of one failure trial, and aggregates them over trials.
+
+use super::TrialRecord;
+use super::binomial::BinomialTest;
+use super::load::Transient;
+use hadr_core::event::Action;
+use hadr_core::ordering::CollectTree;
+use hadr_results::figure::spread::Spread;
+use hadr_results::{ALWAYS, Disruption, Drawn, Metric, Row};
+use hadr_sim::system::{Runbook, RunbookSpec, Service, System, UserGroup, When};
+use hadr_sim::{WaitReason, Work};
+use std::collections::BTreeMap;
+
+/// The subject of a metric.
+#[doc(alias = "subject")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub enum Of {
+    Users(UserGroup),
+    Service(Service),
+    /// A stage of a runbook.
+    Act(Runbook, Act),
+    /// An objective, by its index in the scenario.
+    Objective(u32),
+}
+
+/// A stage of a runbook: the operator notices, decides, and then completes each step, given by its index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub enum Act {
+    Notices,
+    Decides,
+    Does(usize),
+}
+
+impl Act {
+    /// The stage as a sentence: `admin fails over sql`. `is_destroyed` tells why the data needs a restore, if it does.
+    #[doc(hidden)]
+    pub fn describe(self, runbook: &RunbookSpec, is_destroyed: bool, system: &System) -> String {
+        format!("{} {}", system.person(runbook.by).name, self.action(runbook, is_destroyed, system))
+    }
+
+    /// `describe` without the operator.
+    #[doc(hidden)]
+    pub fn action(self, runbook: &RunbookSpec, is_destroyed: bool, system: &System) -> String {
+        match self {
+            Self::Notices => match runbook.when {
+                // The operator may notice days after the loss, once the site is back.
+                When::Bad(service) if is_destroyed => {
+                    let name = &system.service(service).name;
+                    format!("notices that the destroyed data of {name} can be restored")
+                }
+                when => format!("notices that {}", when.describe(system)),
+            },
+            Self::Decides => match &runbook.name {
+                Some(name) => format!("begins {name}"),
+                None => "decides".into(),
+            },
+            Self::Does(step) => {
+                let orders = runbook.steps[step].commands.iter().map(|command| match command.action(system) {
+                    // A row has the time at which its step ends, unlike the event of the order.
+                    (Action::Restore, service) => format!("restores {service}"),
+                    _ => command.describe(system),
+                });
+                // A step has one command for each partition, and these read alike.
+                let mut distinct: Vec<String> = Vec::new();
+                for order in orders {
+                    if !distinct.contains(&order) {
+                        distinct.push(order);
+                    }
+                }
+                distinct.join(" and ")
+            }
+        }
+    }
+}
+
+/// The results of all trials of one failure or incident.
+pub struct Outcome {
+    pub disruption: Disruption,
+    /// The metrics of the trial with mean times.
+    pub expected: BTreeMap<Key, f64>,
+    /// The record of the trial with mean times.
+    pub history: TrialRecord,
+    /// Random trials: the distribution of each metric.
+    pub drawn: Figures,
+}
+
+/// The distribution of each metric over random trials. A metric that a trial omits counts as 0 in that trial.
+#[derive(Clone, Default)]
+pub struct Figures {
+    spreads: BTreeMap<Key, Spread>,
+    trials: u32,
+    /// By service: the peak load of a trial that omits it.
+    normal_loads: Vec<f64>,
+    /// The test of each objective. It may include more trials than the figures do.
+    #[doc(hidden)]
+    pub tests: BTreeMap<Key, BinomialTest>,
+    /// The highest transient of each pool.
+    #[doc(hidden)]
+    pub transients: Vec<Transient>,
+    /// Whether any trial of a test has needed someone with duty hours.
+    #[doc(hidden)]
+    pub has_called: bool,
+}
+
+impl Figures {
+    pub fn add(&mut self, figures: Vec<(Key, f64)>) {
+        self.trials += 1;
+        for (key, value) in figures {
+            self.spreads.entry(key).or_default().add(value);
+        }
+    }
+
+    /// Adds a trial that counts only for the highest values.
+    #[doc(hidden)]
+    pub fn raise_worst(&mut self, figures: &[(Key, f64)]) {
+        for (key, value) in figures {
+            if self.omitted_value(key).is_some() || self.spreads.contains_key(key) {
+                self.spreads.entry(*key).or_default().raise_max(*value);
+            }
+        }
+    }
+
+    /// A copy of the distributions under the keys that `rename` gives.
+    #[doc(hidden)]
+    pub fn renamed(&self, rename: &dyn Fn(Key) -> Key) -> Self {
+        let spreads = self.spreads.iter().map(|(&key, spread)| (rename(key), spread.clone())).collect_tree();
+        Self { spreads, trials: self.trials, ..Self::default() }
+    }
+
+    /// Prepares for `changed_figures` of trials that start as this one does.
+    #[doc(hidden)]
+    pub fn set_normal_loads(&mut self, record: &TrialRecord, system: &System) {
+        self.normal_loads = (0..).zip(&record.normal).map(|(service, &load)| system.load(service, load)).collect();
+    }
+
+    /// Of equally high transients, the first is kept.
+    #[doc(hidden)]
+    pub fn add_transient(&mut self, transient: Transient) {
+        match self.transients.iter_mut().find(|known| known.pool == transient.pool) {
+            // Single precision keeps rounding error from breaking a tie.
+            Some(known) if transient.peak as f32 > known.peak as f32 => *known = transient,
+            Some(_) => {}
+            None => self.transients.push(transient),
+        }
+    }
+
+    pub fn merge(&mut self, other: Self) {
+        for transient in other.transients {
+            self.add_transient(transient);
+        }
+        self.trials += other.trials;
+        for (key, spread) in other.spreads {
+            self.spreads.entry(key).or_default().merge(spread);
+        }
+    }
+
+    pub fn keys(&self) -> impl Iterator<Item = &Key> {
+        self.spreads.keys()
+    }
+
+    /// The value of a metric in a trial that omits it.
+    #[doc(hidden)]
+    pub fn omitted_value(&self, key: &Key) -> Option<f64> {
+        match (key.metric, key.of) {
+            // A runbook step that was not executed has no completion time, rather than a time of 0.
+            (Metric::DoneAfter, _) => None,
+            (Metric::PeakLoad, Of::Service(service)) => {
+                Some(self.normal_loads.get(service as usize).copied().unwrap_or(0.0))
+            }
+            _ => Some(0.0),
+        }
+    }
+
+    fn spread(&self, key: &Key) -> Spread {
+        let spread = self.spreads.get(key).cloned().unwrap_or_default();
+        match self.omitted_value(key) {
+            Some(value) => spread.padded_with(value, self.trials),
+            None => spread,
+        }
+    }
+
+    /// Quantiles of a metric over the random trials; none if it has no values.
+    #[doc(alias = "quantiles")]
+    pub fn drawn(&self, key: &Key) -> Option<Drawn> {
+        self.spread(key).drawn()
+    }
+
+    /// The `share` quantile of a metric; none without trials.
+    pub fn quantile(&self, key: &Key, share: f64) -> Option<f64> {
+        (self.trials > 0).then(|| self.spread(key).quantile(share))
+    }
+}
+
+/// Identifies one metric of one subject. `feature` indexes `System::features`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub struct Key {
+    pub of: Of,
+    pub metric: Metric,
+    pub feature: Option<u32>,
+    pub because: Option<WaitReason>,
+}
+
+impl Key {
+    fn new(of: Of, metric: Metric) -> Self {
+        Self { of, metric, feature: None, because: None }
+    }
+
+    /// The key of an objective's value in one trial. Its metric is a placeholder.
+    pub fn objective(number: u32) -> Self {
+        Self::new(Of::Objective(number), Metric::TimeToRecover)
+    }
+
+    /// The key of a stricter reading of an objective. Its `feature` is the position in `Goal::readings`.
+    #[doc(hidden)]
+    pub fn reading(number: u32, position: u32) -> Self {
+        Self { feature: Some(position), ..Self::objective(number) }
+    }
+
+    #[doc(hidden)]
+    pub fn is_objective(&self) -> bool {
+        matches!(self.of, Of::Objective(_))
+    }
+
+    /// The row for this key. `when` is the name of the failure, or `ALWAYS`.
+    pub fn row(&self, when: &str, value: f64, drawn: Option<Drawn>, system: &System) -> Row {
+        self.row_after(when, false, value, drawn, system)
+    }
+
+    /// `row`, where `is_destroyed` says that a restore follows a destruction rather than corruption.
+    #[doc(hidden)]
+    pub fn row_after(&self, when: &str, is_destroyed: bool, value: f64, drawn: Option<Drawn>, system: &System) -> Row {
+        let (of, unit) = match self.of {
+            Of::Users(user_group) => {
+                let user_group = system.user_group(user_group);
+                (user_group.name.clone(), user_group.unit.clone())
+            }
+            Of::Service(service) => (system.service(service).name.clone(), system.unit_of(service)),
+            Of::Act(runbook, act) => (act.describe(system.runbook(runbook), is_destroyed, system), String::new()),
+            Of::Objective(_) => (String::new(), String::new()),
+        };
+        let is_amount =
+            matches!(self.metric, Metric::Count | Metric::Out | Metric::Degraded | Metric::PeakLoad | Metric::Capacity);
+        Row {
+            feature: self.feature.map(|feature| system.feature(feature).name.clone()),
+            because: self.because.map(|reason| reason.word().to_owned()),
+            drawn,
+            ..Row::new(when, &of, self.metric, value, if is_amount { &unit } else { "s" })
+        }
+    }
+}
+
+/// The rows for normal operation: the size of each user group, and the capacity and load per instance of each service
+/// with a capacity. `normal` is the peak load by service.
+#[doc(alias = "normal operation")]
+pub fn given(system: &System, normal: &[f64]) -> Vec<Row> {
+    let row = |of, metric, value| Key::new(of, metric).row(ALWAYS, value, None, system);
+    let mut rows = Vec::new();
+    for (user_group, spec) in (0..).zip(system.user_groups()) {
+        rows.push(row(Of::Users(user_group), Metric::Count, spec.count));
+    }
+    for (service, spec) in (0..).zip(&system.services) {
+        if spec.capacity < f64::INFINITY {
+            rows.push(row(Of::Service(service), Metric::Capacity, system.load(service, spec.capacity)));
+            if let Some(&peak) = normal.get(service as usize) {
+                rows.push(row(Of::Service(service), Metric::PeakLoad, system.load(service, peak)));
+            }
+        }
+    }
+    rows
+}
+
+/// The completion time of each stage in the first execution of each runbook, in seconds after `since`.
+#[doc(alias = "runbook steps")]
+pub fn acts(record: &TrialRecord, since: f64) -> impl Iterator<Item = (Key, f64)> {
+    let works = &record.works;
+    let first_runs = works.iter().enumerate().filter(move |&(index, run)| !has_run(run.runbook, &works[..index]));
+    first_runs.flat_map(move |(_, run)| stage_times(run, since))
+}
+
+fn has_run(runbook: Runbook, runs: &[Work]) -> bool {
+    runs.iter().any(|run| run.runbook == runbook)
+}
+
+fn stage_times(run: &Work, since: f64) -> impl Iterator<Item = (Key, f64)> {
+    let steps = run.done.iter().map(|&(step, at)| (Act::Does(step), at));
+    let stages = [(Act::Notices, run.noticed), (Act::Decides, run.decided)].into_iter().chain(steps);
+    stages.map(move |(act, at)| (Key::new(Of::Act(run.runbook, act), Metric::DoneAfter), at - since))
+}
+
+/// All positive metrics of one trial.
+#[doc(alias = "metrics")]
+pub fn figures(record: &TrialRecord, system: &System) -> Vec<(Key, f64)> {
+    collect(record, system, &[])
+}
+
+/// `figures`, without the peak loads that are no higher than at the start. See `Figures::set_normal_loads`.
+pub fn changed_figures(record: &TrialRecord, system: &System) -> Vec<(Key, f64)> {
+    collect(record, system, &record.normal)
+}
+
+fn collect(record: &TrialRecord, system: &System, omitted_peaks: &[f64]) -> Vec<(Key, f64)> {
+    let mut all = Vec::new();
+    let mut add = |key: Key, value: f64| {
+        if value > 0.0 {
+            all.push((key, value));
+        }
+    };
+    for (number, group) in (0..).zip(&record.kinds).filter(|(_, group)| !group.is_unaffected()) {
+        let of = Of::Users(number);
+        add(Key::new(of, Metric::Out), group.peak_affected(0.0, f64::INFINITY, false));
+        add(Key::new(of, Metric::Degraded), group.degraded);
+        let longest = group.interruptions(0.0, false).iter().map(|(from, to)| to - from).fold(0.0, f64::max);
+        add(Key::new(of, Metric::TimeToRecover), longest);
+        add(Key::new(of, Metric::TimeLimited), group.time_degraded());
+        for (&reason, &waited) in &group.waits {
+            add(Key { because: Some(reason), ..Key::new(of, Metric::Waiting) }, waited);
+        }
+        for (outages, &feature) in group.features.iter().zip(&system.user_group(number).features) {
+            let of_feature = |metric| Key { feature: Some(feature), ..Key::new(of, metric) };
+            add(of_feature(Metric::TimeLacking), outages.served);
+            add(of_feature(Metric::TimeToRecover), outages.longest());
+        }
+    }
+    for (service, &peak) in (0..).zip(&record.peaks) {
+        let is_omitted = omitted_peaks.get(service as usize) == Some(&peak);
+        if !is_omitted {
+            add(Key::new(Of::Service(service), Metric::PeakLoad), system.load(service, peak));
+        }
+    }
+    for (number, &(missing, lost, split_brain)) in (0..).zip(&record.data) {
+        let of = Of::Service(number);
+        add(Key::new(of, Metric::DataMissing), missing);
+        add(Key::new(of, Metric::DataLost), lost);
+        add(Key::new(of, Metric::TwoLeaders), split_brain);
+    }
+    all
+}

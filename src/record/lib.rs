@@ -1,0 +1,35 @@
+//! Observes trials, and computes the figures of [`results`](hadr_results) from what they record. It neither chooses
+//! trials nor judges objectives: `hadr-study` does both.
+//!
+//! Observers run at every instant, so this crate is optimized in development builds too. Code that runs once for each
+//! failure or study belongs in `hadr-study`, which compiles faster.
+//!
+//! This crate is internal to `hadr`, and can change in any release.
+
+pub mod annual;
+pub mod baseline;
+pub mod binomial;
+mod compat;
+pub mod course;
+mod curve;
+mod figures;
+mod history;
+pub mod instances;
+mod inventory;
+pub mod load;
+pub mod names;
+pub mod no_effect;
+pub mod observers;
+pub mod periods;
+pub mod recoveries;
+pub mod replay;
+pub mod sampling;
+pub mod scope;
+mod services;
+pub mod settling;
+mod trial_record;
+
+pub use annual::Counted;
+pub use figures::{Act, Figures, Key, Of, Outcome, acts, changed_figures, figures, given};
+pub use inventory::inventory_of;
+pub use trial_record::{TrialRecord, UserGroupRecord};

@@ -1,0 +1,317 @@
+//! Records the load of every pool, and what users wait for, through one trial.
+
+use super::guests::Guests;
+use crate::history::{Arrival, History};
+use crate::instances::awaits_restore;
+use crate::periods::NEGLIGIBLE_SHARE;
+use crate::trial_record::MANY_GROUPS;
+use hadr_core::ordering::SharedSort;
+use hadr_sim::system::graph::PoolId;
+use hadr_sim::system::{Instance, Service, System, UserGroup, UsersSpec};
+use hadr_sim::traffic::{ClassLoad, InstanceSet, InstanceState, MIN_LEVEL, PoolLoad};
+use hadr_sim::{Observer, Phases, Trial, WaitReason};
+use smallvec::SmallVec;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// The part of a sample that does not depend on the pool.
+const SAMPLE_BYTES: usize = 400;
+
+/// A pool at a time, in seconds since the failure.
+pub(super) type Sample = (f64, Rc<PoolLoad>);
+
+#[derive(Default)]
+pub struct Recorder {
+    /// The time of the failure on the trial's clock.
+    start: f64,
+    /// The latest instant, in seconds since the failure.
+    pub(super) now: f64,
+    pub(super) pools: BTreeMap<PoolId, History<PoolLoad>>,
+    /// (time, reason) of each change in the most common wait reason; none while all users are served.
+    pub(super) reasons: Vec<(f64, Option<WaitReason>)>,
+    /// (time, sizes) of each change in the active users of the groups whose demand varies.
+    demand: Vec<(f64, Vec<f64>)>,
+    /// The start and end of each collapse of a pool. The end is infinite while it lasts.
+    collapses: BTreeMap<PoolId, Vec<(f64, f64)>>,
+    /// Whether the incident has changed demand.
+    pub(super) has_surge: bool,
+    pub(super) guests: Guests,
+    /// The groups with users who wait, and how many wait for each reason since the latest instant.
+    unserved: BTreeMap<UserGroup, Vec<(WaitReason, f64)>>,
+    /// Roughly the memory that the samples take, with what a report makes of them.
+    pub bytes: usize,
+}
+
+impl Recorder {
+    pub fn new(start: f64) -> Self {
+        Self { start, ..Self::default() }
+    }
+
+    /// The pools that have more than their initial sample.
+    pub(super) fn changed_pools(&self) -> impl Iterator<Item = (PoolId, &[Sample])> {
+        self.pools.iter().filter(|(_, samples)| samples.has_changed()).map(|(&pool, samples)| (pool, &samples[..]))
+    }
+
+    /// The sizes of the groups whose demand varies just before a time.
+    pub(super) fn demand_at(&self, time: f64) -> &[f64] {
+        let later = self.demand.partition_point(|(from, _)| *from < time);
+        let (_, sizes) = &self.demand[later.saturating_sub(1)];
+        sizes
+    }
+
+    /// When the size of a group changes, in order.
+    pub(super) fn demand_changes(&self) -> impl Iterator<Item = f64> {
+        self.demand.iter().skip(1).map(|(at, _)| *at)
+    }
+
+    /// The steps of the total demand in each unit in which it varies.
+    pub(super) fn demand_by_unit(&self, system: &System) -> BTreeMap<String, Vec<(f64, f64)>> {
+        let mut by_unit: BTreeMap<String, Vec<(f64, f64)>> = BTreeMap::new();
+        for (position, group) in system.graph.varying.iter().enumerate() {
+            if !self.has_surge && system.graph.groups[*group].profile.is_none() {
+                continue;
+            }
+            let UsersSpec { unit, count, .. } = system.user_group(group.0);
+            let steps = by_unit.entry(unit.clone()).or_insert_with(|| self.steps_at_peak(unit, system));
+            // Replace this group's stated size by its actual size.
+            for ((_, total), (_, sizes)) in steps.iter_mut().zip(&self.demand) {
+                *total = (*total + sizes[position] - count).max(0.0);
+            }
+        }
+        by_unit
+    }
+
+    /// The time of each step of demand, with the sum of the stated sizes of all user groups in a unit.
+    fn steps_at_peak(&self, unit: &str, system: &System) -> Vec<(f64, f64)> {
+        let groups = system.user_groups().iter().filter(|users| users.unit == unit);
+        let peak: f64 = groups.map(|users| users.count).sum();
+        self.demand.iter().map(|(at, _)| (*at, peak)).collect()
+    }
+
+    /// The end of the last stretch between two times in which demand is highest. Stretches of under a tenth of the time
+    /// are too short for a failover.
+    pub(super) fn busiest_until(&self, from: f64, to: f64) -> f64 {
+        let earliest = from + 0.1 * (to - from);
+        let ends = self.demand.iter().map(|(at, _)| *at).filter(|&at| earliest < at && at < to);
+        let demand_before = |time: &f64| self.demand_at(*time).iter().sum::<f64>();
+        ends.chain([to]).max_by(|a, b| demand_before(a).total_cmp(&demand_before(b))).unwrap_or(to)
+    }
+
+    /// By which factor a group's demand changes between two times.
+    pub(super) fn growth(&self, group: UserGroup, [from, to]: [f64; 2], system: &System) -> f64 {
+        let Some(position) = system.graph.varying.iter().position(|varying| varying.0 == group) else { return 1.0 };
+        let floor = MIN_LEVEL * system.user_group(group).count;
+        self.demand_at(to)[position].max(floor) / self.demand_at(from)[position].max(floor)
+    }
+
+    /// Records a state that was reached linearly from `since` on, or in a step if that is now.
+    fn record(&mut self, pool: PoolId, since: f64, load: PoolLoad) {
+        let Some(history) = self.pools.get_mut(&pool) else {
+            self.pools.insert(pool, History::new(load));
+            return;
+        };
+        let is_before_failure = self.now < 0.0;
+        if is_before_failure {
+            if *history.latest() != load {
+                *history = History::new(load);
+            }
+            return;
+        }
+        let is_added = history.add(load, Arrival { since, now: self.now });
+        if is_added {
+            self.bytes += sample_bytes(history.latest());
+        }
+    }
+
+    /// Records the current state of a pool, which was reached linearly from `since` on.
+    fn sample(&mut self, pool: PoolId, since: f64, trial: &Trial) {
+        let exceptions = self.exceptions(pool, trial);
+        self.record(pool, since, snapshot(pool.0, &exceptions, trial));
+    }
+
+    /// In seconds.
+    pub(super) fn time_collapsed(&self, pool: PoolId) -> f64 {
+        self.collapses.get(&pool).into_iter().flatten().fold(0.0, |seconds, (start, end)| seconds + end - start)
+    }
+
+    fn record_collapses(&mut self, trial: &Trial) {
+        let now = self.now.max(0.0);
+        for &pool in &trial.system.graph.collapsing {
+            let periods = self.collapses.entry(pool).or_default();
+            let ongoing = periods.last_mut().filter(|(_, end)| end.is_infinite());
+            match (ongoing, trial.traffic.has_collapsed(pool.0, trial.system)) {
+                (None, true) => periods.push((now, f64::INFINITY)),
+                (Some((_, end)), false) => *end = now,
+                (None, false) | (Some(_), true) => {}
+            }
+        }
+    }
+
+    fn record_demand(&mut self, trial: &Trial) {
+        let system = trial.system;
+        let sizes = system.graph.varying.iter().map(|group| trial.traffic.active_users(group.0, system)).collect();
+        if self.now <= 0.0 {
+            self.demand.clear();
+        }
+        if self.demand.last().is_none_or(|(_, last)| *last != sizes) {
+            self.demand.push((self.now.max(0.0), sizes));
+        }
+        self.has_surge |= trial.traffic.has_surge();
+    }
+
+    /// The instances that may not be serving: those that did not in the last sample, and those that have just changed.
+    fn exceptions(&self, pool: PoolId, trial: &Trial) -> Vec<Instance> {
+        let mut all: Vec<Instance> = Vec::new();
+        if let Some(history) = self.pools.get(&pool) {
+            for class in history.latest().classes.iter().filter(|class| class.state != InstanceState::Serving) {
+                all.extend(class.instances.iter());
+            }
+        }
+        let instances = &trial.system.graph.pools[pool].instances;
+        all.extend(trial.health.changed().iter().filter(|instance| instances.contains(instance)));
+        all.shared_sort();
+        all.dedup();
+        all
+    }
+
+    /// Finds the wait reasons of the groups that an instant concerns. The others keep theirs.
+    fn update_unserved(&mut self, trial: &Trial) {
+        let concerned = if self.unserved.len() >= MANY_GROUPS { trial.groups_with_new_phases() } else { None };
+        let mut groups: SmallVec<[UserGroup; 8]> = SmallVec::from_slice(trial.traffic.changed());
+        for &group in self.unserved.keys() {
+            if !trial.traffic.has_changed(group) && concerned.as_ref().is_none_or(|all| all.contains(group)) {
+                groups.push(group);
+            }
+        }
+        let phases = Phases::new(trial);
+        for group in groups {
+            let mut reasons = phases.of(group);
+            reasons.retain(|(_, users)| *users > NEGLIGIBLE_SHARE * trial.system.user_group(group).count);
+            if reasons.is_empty() {
+                self.unserved.remove(&group);
+            } else {
+                self.unserved.insert(group, reasons);
+            }
+        }
+    }
+
+    fn record_reason(&mut self, trial: &Trial) {
+        self.update_unserved(trial);
+        let mut waiting: BTreeMap<WaitReason, f64> = BTreeMap::new();
+        for &(reason, users) in self.unserved.values().flatten() {
+            *waiting.entry(reason).or_default() += users;
+        }
+        let reason = waiting.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(reason, _)| reason);
+        if self.reasons.last().map(|(_, last)| *last) != Some(reason) {
+            self.reasons.push((self.now.max(0.0), reason));
+        }
+    }
+}
+
+impl Observer for Recorder {
+    fn before(&mut self, trial: &Trial) {
+        let since = std::mem::replace(&mut self.now, trial.at.now - self.start);
+        // Between instants, load changes only in pools that users are signing in to, and in those that these call.
+        let mut pools = BTreeSet::new();
+        for (&pool, history) in &self.pools {
+            let latest = history.latest();
+            if latest.load < latest.demand {
+                pools.insert(pool);
+            }
+        }
+        let downstream = trial.traffic.changed_pools(trial.system, &trial.stages()).into_iter().map(PoolId);
+        pools.extend(downstream.filter(|pool| self.pools.contains_key(pool)));
+        for pool in pools {
+            self.sample(pool, since, trial);
+        }
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        let system = trial.system;
+        let stages = trial.stages();
+        self.now = trial.at.now - self.start;
+        let is_first = self.pools.is_empty();
+        for (service, load) in trial.traffic.crashes() {
+            self.record(PoolId(service), self.now, load.clone());
+        }
+        let changed = if is_first {
+            (0..system.services.len() as Service).collect()
+        } else {
+            trial.traffic.changed_pools(system, &stages)
+        };
+        let hosts = system.hosts.keys().copied();
+        let with_data = trial.serve.changed().iter().copied().filter(|&service| system.service(service).data.is_some());
+        for service in changed.into_iter().chain(hosts).chain(with_data) {
+            // A service with members has no pool of its own.
+            if system.service(service).members.is_empty() {
+                self.sample(PoolId(service), self.now, trial);
+            }
+        }
+        self.record_demand(trial);
+        self.record_collapses(trial);
+        self.guests.observe(self.now, trial);
+        self.record_reason(trial);
+    }
+}
+
+/// Roughly the memory that a sample takes, with what a report makes of it.
+fn sample_bytes(load: &PoolLoad) -> usize {
+    let classes = load.classes.iter().map(|class| size_of_val(class) + size_of_val(class.instances.runs()));
+    SAMPLE_BYTES + classes.sum::<usize>() + size_of_val(&load.groups[..])
+}
+
+/// The current load of a pool, as reports show it.
+fn snapshot(service: Service, exceptions: &[Instance], trial: &Trial) -> PoolLoad {
+    let system = trial.system;
+    let mut pool = trial.traffic.pool_load_with(service, exceptions, system, &trial.stages());
+    // A demand profile at zero is simulated with a tiny demand, which reports show as no load.
+    if awaits_restore(service, trial) || pool.groups.iter().all(|&(group, _)| trial.traffic.is_idle(group, system)) {
+        for class in &mut pool.classes {
+            class.load = 0.0;
+        }
+    }
+    if system.hosts.contains_key(&service) {
+        pool.classes = host_classes(service, trial);
+        pool.groups = Vec::new();
+    }
+    pool
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct HostState {
+    is_up: bool,
+    slots_in_use: usize,
+    slots: usize,
+}
+
+/// Groups the hosts of a pool by their state. The load of a host is the number or the size of its guests.
+fn host_classes(service: Service, trial: &Trial) -> Vec<ClassLoad> {
+    let Trial { system, health, .. } = trial;
+    let mut by_state: BTreeMap<HostState, InstanceSet> = BTreeMap::new();
+    for host in system.service(service).instances.clone() {
+        let slots_in_use = health.slots_in_use(host, system);
+        let state = HostState { is_up: health.up(host), slots_in_use, slots: system.slots_of(host) };
+        by_state.entry(state).or_default().push(host..host + 1);
+    }
+    let classes = by_state.into_iter().map(|(host, instances)| ClassLoad {
+        instances,
+        state: if host.is_up { InstanceState::Serving } else { InstanceState::Down },
+        load: system.room_in_units(host.slots_in_use, service),
+        capacity: system.room_in_units(host.slots, service),
+    });
+    classes.collect()
+}
+
+pub(super) fn unit(pool: PoolId, system: &System) -> String {
+    if let Some(unit) = system.placement_rules.size_units.get(&pool.0) {
+        return unit.clone();
+    }
+    if system.hosts.contains_key(&pool.0) { "instances".into() } else { system.unit_of(pool.0) }
+}
+
+/// The last sample before a time, or else the first.
+pub(super) fn index_before(samples: &[Sample], time: f64) -> usize {
+    let index = samples.partition_point(|(at, _)| *at < time);
+    // A sample at that very time ends the line that leads there.
+    if samples.get(index).is_some_and(|(at, _)| *at == time) { index } else { index.saturating_sub(1) }
+}

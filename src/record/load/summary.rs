@@ -1,0 +1,361 @@
+//! Reduces a recording to the load before, at the peak, while failed over and after the repair.
+
+use super::moves::{self, Move};
+use super::periods::{MARGIN_SECONDS, Periods, until_return};
+use super::recorder::{Recorder, Sample, index_before, unit};
+use super::servers::{self, RELATIVE_TOLERANCE, Servers};
+use super::transient::{Transients, share_above_zero};
+use hadr_core::ordering::SharedSort;
+use hadr_results::{
+    Disruption, InstanceLoadFields, LoadPoint, LoadPointFields, LoadStages, LoadStagesFields, PoolRedistribution,
+    PoolRedistributionFields, RecoveryPhase, RecoveryPhaseFields, Redistribution, RedistributionFields,
+};
+use hadr_sim::system::System;
+use hadr_sim::system::graph::{PoolId, UserGroupId};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+/// `down` has the start and end of each component's failure, and of each scripted change of demand.
+pub fn summarize(recorder: &Recorder, failure: &Disruption, down: &[(f64, f64)], system: &System) -> Redistribution {
+    let periods = Periods::new(recorder, failure, down, system);
+    let mut moves = Vec::new();
+    let mut steps = Vec::new();
+    for &span in &periods.steps {
+        let (found, span_by_pool) = moves_between_pools(recorder, span, system);
+        moves.extend(found);
+        steps.push(Step { span, span_by_pool });
+    }
+
+    let mut pools = Vec::new();
+    for (pool, samples) in recorder.changed_pools() {
+        let alike = servers::alike(samples, &reported_samples(samples, &periods, recorder));
+        let has_move = moves.iter().any(|moved| moved.pools.contains(&pool));
+        if !has_move && !alike.iter().any(|servers| is_affected(servers, recorder)) {
+            continue;
+        }
+        let mut during = periods.during;
+        for step in &steps {
+            let (moved, [_, end]) = step.move_within(pool, &alike, recorder, system);
+            moves.extend(moved.into_iter().flat_map(|moved| moved.by_unit(recorder, system)));
+            if step.can_be_reported_at(end, samples, &periods) {
+                during = end;
+            }
+        }
+        let mut summary = summarize_pool(pool, samples, &alike, during, &periods, system);
+        count_collapse(&mut summary, recorder.time_collapsed(pool));
+        pools.push(summary);
+    }
+    // The moves are ranked first, because the order of the pools follows theirs.
+    rank_moves(&mut moves, &pools, system);
+    rank_pools(&mut pools, &moves, system);
+    // A route that changes while its users are idle affects its pools, but moves nobody.
+    moves.retain(|moved| moved.record.amount > 0.0);
+
+    RedistributionFields {
+        when: failure.name.clone(),
+        repaired_at: periods.repaired_at,
+        during_at: periods.during.is_finite().then_some(periods.during),
+        pools,
+        moves: moves.into_iter().map(|moved| moved.record).collect(),
+        phases: phases(recorder),
+        rto: Vec::new(),
+        recovery_times: BTreeMap::new(),
+        unrepaired: Vec::new(),
+        demand: recorder.demand_by_unit(system),
+    }
+    .build()
+}
+
+/// One step of an incident, or the whole of a single failure.
+struct Step {
+    span: [f64; 2],
+    /// The span in which a move to or from each pool was found.
+    span_by_pool: BTreeMap<PoolId, [f64; 2]>,
+}
+
+impl Step {
+    /// Whether a pool may be reported at `time` instead of at the end of this step, if that is the reported time. Its
+    /// total load must be the same at both. Otherwise it would contradict the other pools, and the diagram.
+    fn can_be_reported_at(&self, time: f64, samples: &[Sample], periods: &Periods) -> bool {
+        let [_, end] = self.span;
+        let load_before = |time: f64| samples[index_before(samples, time)].1.load;
+        let final_load = load_before(end);
+        let has_same_load = (load_before(time) - final_load).abs() <= RELATIVE_TOLERANCE * final_load;
+        end == periods.during && has_same_load
+    }
+
+    /// The move between the instances of a pool, if any, and the span that applies to the pool.
+    fn move_within(
+        &self,
+        pool: PoolId,
+        alike: &[Servers],
+        recorder: &Recorder,
+        system: &System,
+    ) -> (Option<Move>, [f64; 2]) {
+        let find = |span| moves::within_pool(pool, alike, recorder, span, system);
+        if let Some(&span) = self.span_by_pool.get(&pool) {
+            return (find(span), span);
+        }
+        if let Some(moved) = find(self.span) {
+            return (Some(moved), self.span);
+        }
+        // The load may have moved back by the end of the step.
+        if let Some(shorter) = until_return(&recorder.pools[&pool], self.span, recorder)
+            && let Some(moved) = find(shorter)
+        {
+            return (Some(moved), shorter);
+        }
+        (None, self.span)
+    }
+}
+
+/// The indices of the samples of a pool that a report can show.
+fn reported_samples(samples: &[Sample], periods: &Periods, recorder: &Recorder) -> Vec<usize> {
+    let shorter = periods.steps.iter().filter_map(|&step| until_return(samples, step, recorder));
+    let spans = periods.steps.iter().copied().chain(shorter);
+    let times = spans.flatten().chain([0.0, periods.during, f64::INFINITY]);
+    times.map(|time| index_before(samples, time)).collect()
+}
+
+/// The moves of a step, and the span of time that shows them for each of their pools. That is the whole step, unless the
+/// load has moved back by its end.
+fn moves_between_pools(
+    recorder: &Recorder,
+    step: [f64; 2],
+    system: &System,
+) -> (Vec<Move>, BTreeMap<PoolId, [f64; 2]>) {
+    let mut spans = vec![step];
+    for (_, samples) in recorder.changed_pools() {
+        if let Some(shorter) = until_return(samples, step, recorder)
+            && !spans.contains(&shorter)
+        {
+            spans.push(shorter);
+        }
+    }
+    // The longest span comes first, because a pool keeps the first span in which it has a move.
+    spans.shared_sort_by(|a, b| b[1].total_cmp(&a[1]));
+
+    let mut moves = Vec::new();
+    let mut span_by_pool = BTreeMap::new();
+    for span in spans {
+        let mut found = moves::between_pools(recorder, span, system);
+        found.retain(|moved| moved.pools.iter().all(|pool| !span_by_pool.contains_key(pool)));
+        span_by_pool.extend(found.iter().flat_map(|moved| moved.pools).map(|pool| (pool, span)));
+        moves.append(&mut found);
+    }
+    (moves, span_by_pool)
+}
+
+/// Whether the failure changes the number or the load of these servers. A demand profile changes the load of unrelated
+/// pools too, so loads are compared only at the initial demand, unless the incident itself changes that.
+fn is_affected(servers: &Servers, recorder: &Recorder) -> bool {
+    let before = servers.series[0];
+    let initial_demand = recorder.demand_at(0.0);
+    for point in &servers.series {
+        if point.servers_up != before.servers_up {
+            return true;
+        }
+        let is_initial = |at: f64| recorder.demand_at(at) == initial_demand;
+        let has_initial_demand = || is_initial(point.at) && is_initial(point.at + MARGIN_SECONDS);
+        let is_comparable = recorder.has_surge || has_initial_demand();
+        if is_comparable && (point.load - before.load).abs() > RELATIVE_TOLERANCE * point.load.max(before.load) {
+            return true;
+        }
+    }
+    false
+}
+
+fn summarize_pool(
+    pool: PoolId,
+    samples: &[Sample],
+    alike: &[Servers],
+    during: f64,
+    periods: &Periods,
+    system: &System,
+) -> PoolRedistribution {
+    let during = index_before(samples, during);
+    let mut series = Vec::new();
+    for (at, load) in samples {
+        series.push(servers::point(*at, load.classes.iter().map(|class| (class, class.instances.len()))));
+    }
+
+    let mut instances = Vec::new();
+    if alike.len() > 1 {
+        for servers in alike {
+            debug_assert_eq!(servers.series.len(), samples.len());
+            instances.push(
+                InstanceLoadFields {
+                    instances: servers::name(&servers.instances, system),
+                    stages: stages(&servers.series, during, periods.is_repaired),
+                }
+                .build(),
+            );
+        }
+    }
+
+    let pool_unit = unit(pool, system);
+    let mut groups = samples.iter().flat_map(|(_, sample)| &sample.groups);
+    let has_mixed_units = !system.hosts.contains_key(&pool.0)
+        && groups.any(|&(group, _)| moves::unit_of_group(UserGroupId(group), pool, system) != pool_unit);
+    PoolRedistributionFields {
+        has_mixed_units,
+        has_sized_guests: system.placement_rules.size_units.contains_key(&pool.0),
+        pool: name(pool, system).to_owned(),
+        unit: pool_unit,
+        stages: stages(&series, during, periods.is_repaired),
+        instances,
+        series: without_repeats(series),
+    }
+    .build()
+}
+
+/// Retries keep the overloaded servers of a collapsed pool so, even after the first attempts would fit again.
+fn count_collapse(pool: &mut PoolRedistribution, seconds: f64) {
+    let of_instances = pool.instances.iter_mut().map(|instances| &mut instances.stages);
+    for stages in of_instances.chain([&mut pool.stages]) {
+        if stages.time_over_capacity > 0.0 {
+            stages.time_over_capacity = stages.time_over_capacity.max(seconds);
+        }
+    }
+}
+
+fn name(pool: PoolId, system: &System) -> &str {
+    &system.service(pool.0).name
+}
+
+/// Marks the peaks that are above the `sustained` ones, which are by service, because of a transient.
+pub fn mark_transients(load: &mut Redistribution, transients: &Transients, sustained: &[f64], system: &System) {
+    for service in transients.pools() {
+        // A consumer stays full for as long as its backlog drains.
+        if system.graph.is_consumer(PoolId(service)) {
+            continue;
+        }
+        let spec = system.service(service);
+        let Some(pool) = load.pools.iter_mut().find(|pool| pool.pool == spec.name) else { continue };
+        let pressure_of =
+            |users: f64| if spec.capacity.is_finite() { users / spec.capacity } else { system.load(service, users) };
+        let lowest = (1.0 + RELATIVE_TOLERANCE) * pressure_of(sustained[service as usize]);
+        let highest = (1.0 + RELATIVE_TOLERANCE) * pressure_of(transients.peak(service));
+        let of_instances = pool.instances.iter_mut().map(|group| &mut group.stages);
+        for stages in std::iter::once(&mut pool.stages).chain(of_instances) {
+            stages.peak_is_brief = (lowest..highest).contains(&stages.peak.pressure());
+        }
+    }
+}
+
+/// How much the peak load of a pool matters, from least to most.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Urgency {
+    NoCapacity,
+    WithinCapacity,
+    Overloaded,
+}
+
+impl Urgency {
+    fn of(pool: &PoolRedistribution) -> Self {
+        match pool.stages.peak.utilization {
+            None => Self::NoCapacity,
+            Some(utilization) if utilization > 1.0 + RELATIVE_TOLERANCE => Self::Overloaded,
+            Some(_) => Self::WithinCapacity,
+        }
+    }
+
+    fn of_target(moved: &Move, pools: &[PoolRedistribution], system: &System) -> Self {
+        let [_, target] = moved.pools;
+        pools.iter().find(|pool| pool.pool == name(target, system)).map_or(Self::NoCapacity, Self::of)
+    }
+}
+
+/// The most urgent target first, then the largest amount. Of equal moves, the one nearest to the users comes first.
+fn rank_moves(moves: &mut [Move], pools: &[PoolRedistribution], system: &System) {
+    moves.shared_sort_by_key(|moved| {
+        let [source, _] = moved.pools;
+        // The bits of a float that is not negative have its order. Single precision hides rounding error.
+        let amount = (moved.record.amount as f32).to_bits();
+        Reverse((Urgency::of_target(moved, pools, system), amount, system.service(source.0).depth))
+    });
+}
+
+/// The most urgent first; among these, the ends of the ranked moves, and idle pools last. A pool is at least as urgent as
+/// the target of its first move.
+fn rank_pools(pools: &mut [PoolRedistribution], moves: &[Move], system: &System) {
+    // By pool: its position among the ends of the moves, and the urgency of that move.
+    let mut ends: BTreeMap<&str, (usize, Urgency)> = BTreeMap::new();
+    for moved in moves {
+        let urgency = Urgency::of_target(moved, pools, system);
+        for pool in moved.pools {
+            let pool = name(pool, system);
+            if !ends.contains_key(pool) {
+                ends.insert(pool, (ends.len(), urgency));
+            }
+        }
+    }
+
+    pools.shared_sort_by_key(|pool| {
+        let (position, of_move) = ends.get(pool.pool.as_str()).copied().unwrap_or((usize::MAX, Urgency::NoCapacity));
+        let is_idle = pool.stages.peak.load == 0.0;
+        (Reverse(Urgency::of(pool).max(of_move)), position, is_idle)
+    });
+}
+
+/// `during` is the index of the point that counts as failed over.
+fn stages(series: &[LoadPoint], during: usize, is_repaired: bool) -> LoadStages {
+    let before = series[0];
+    let mut peak = before;
+    let mut fewest_up = before.servers_up;
+    for &point in series {
+        if point.pressure() > peak.pressure() * (1.0 + RELATIVE_TOLERANCE) {
+            peak = point;
+        }
+        fewest_up = fewest_up.min(point.servers_up);
+    }
+    LoadStagesFields {
+        fewest_up,
+        before,
+        peak,
+        peak_is_brief: false,
+        during: series[during],
+        after: if is_repaired { series.last().copied() } else { None },
+        time_over_capacity: time_over_capacity(series),
+    }
+    .build()
+}
+
+/// In seconds; infinite if the series ends above capacity.
+fn time_over_capacity(series: &[LoadPoint]) -> f64 {
+    let excess = |point: &LoadPoint| point.utilization.unwrap_or(0.0) - (1.0 + RELATIVE_TOLERANCE);
+    if series.last().is_some_and(|last| excess(last) > 0.0) {
+        return f64::INFINITY;
+    }
+    let mut seconds = 0.0;
+    for (start, end) in series.iter().zip(series.iter().skip(1)) {
+        seconds += share_above_zero(excess(start), excess(end)) * (end.at - start.at);
+    }
+    seconds
+}
+
+/// Drops the points that do not change the curve.
+fn without_repeats(series: Vec<LoadPoint>) -> Vec<LoadPoint> {
+    let is_level = |a: &LoadPoint, b: LoadPoint| LoadPointFields { at: b.at, ..(*a).into() }.build() == b;
+    let mut kept: Vec<LoadPoint> = Vec::new();
+    for point in series {
+        match &mut kept[..] {
+            [.., last] if *last == point => {}
+            [.., a, b] if is_level(a, point) && is_level(b, point) => *b = point,
+            _ => kept.push(point),
+        }
+    }
+    kept
+}
+
+fn phases(recorder: &Recorder) -> Vec<RecoveryPhase> {
+    let mut phases = Vec::new();
+    for (index, &(from, reason)) in recorder.reasons.iter().enumerate() {
+        let Some(reason) = reason else { continue };
+        let to = recorder.reasons.get(index + 1).map_or(f64::INFINITY, |(at, _)| *at);
+        if from < to {
+            phases.push(RecoveryPhaseFields { reason: reason.word().into(), from, to }.build());
+        }
+    }
+    phases
+}

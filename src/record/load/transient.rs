@@ -1,0 +1,226 @@
+//! Tells the sustained load of a pool from a transient one, which exists only because health checks admit servers that
+//! returned together one after another, and which neither refuses users nor crashes a server.
+//!
+//! `follow_ramps` runs just before an instant, and `observe` after it. Both extend the open transients to that time,
+//! raise each peak to the sustained part of its pool's load, and open a transient if the load is higher still. Only
+//! `observe` ends transients: it keeps open only those whose load is still above the peak.
+
+use hadr_results::failure::overload::FULL;
+use hadr_sim::system::Service;
+use hadr_sim::traffic::PoolFilter;
+use hadr_sim::{Admitted, Trial};
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+use std::cell::LazyCell;
+
+/// A transient above a limit, in one trial.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Transient {
+    pub pool: Service,
+    /// The highest utilization.
+    pub peak: f64,
+    /// A utilization, and the seconds spent above it.
+    pub limit: f64,
+    pub seconds: f64,
+    /// As in `--trial`; none for the trial with mean times.
+    pub trial: Option<u32>,
+}
+
+/// The (time, load) at both ends of a straight line.
+type Stretch = [(f64, f64); 2];
+
+/// The transients of one trial that exceed its sustained peaks. Loads are those of `Traffic::loads`.
+#[derive(Clone, Debug, Default)]
+pub struct Transients {
+    /// By service, at the time `since`.
+    loads: Vec<f64>,
+    since: f64,
+    /// The pools whose current load is transient.
+    open: Vec<Service>,
+    stretches: Vec<(Service, Stretch)>,
+    /// Whether users have signed in since the last instant.
+    has_grown: bool,
+    /// By service: the load above which a pool would refuse users or crash, so that it cannot be transient. Empty if the
+    /// trial simulates refusals and crashes itself.
+    limits: Vec<f64>,
+    /// The loads and peaks of other pools are not valid.
+    followed: PoolFilter,
+}
+
+/// What an instant means for the final loads: those that the pools will have once all servers are admitted.
+#[derive(Clone, Copy, PartialEq)]
+enum Instant {
+    /// No admission is partial, or a pool crashes. All loads count in full.
+    WithoutTransients,
+    /// Users have signed in, or a component, service or route has changed. The final loads may be new.
+    ChangesMore,
+    /// One of the many steps in which a large pool is admitted. A load that does not rise is heading for the same value.
+    OnlyAdmits,
+    /// Such a step without a migration and without refusals. Even a load that rises is heading for the same value.
+    KeepsFinalLoads,
+}
+
+impl Instant {
+    fn of(trial: &Trial, has_grown: bool) -> Self {
+        let has_changed_state =
+            !trial.health.changed().is_empty() || !trial.serve.changed().is_empty() || trial.health.reach_changed();
+        if !trial.is_partly_admitted() || trial.traffic.crashes().next().is_some() {
+            Self::WithoutTransients
+        } else if has_grown || has_changed_state {
+            Self::ChangesMore
+        } else if trial.has_only_checked() && trial.system.graph.load_dependent.is_empty() {
+            Self::KeepsFinalLoads
+        } else {
+            Self::OnlyAdmits
+        }
+    }
+}
+
+/// The part of a pool's load that lies above its peak so far.
+enum Excess {
+    Sustained,
+    /// It continues an open transient.
+    StillTransient,
+    /// Only the load with all servers admitted can tell.
+    Unknown,
+}
+
+impl Transients {
+    pub fn start_at(&mut self, loads: &[f64]) {
+        self.loads = loads.into();
+    }
+
+    /// For a trial in which pools serve the loads above these limits, although they really cannot.
+    pub fn set_limits(&mut self, limits: Vec<f64>) {
+        self.limits = limits;
+    }
+
+    /// For a trial whose loads count only as utilizations. The peak of a pool does not depend on those of others.
+    pub fn skip_pools_without_capacity(&mut self) {
+        self.followed = PoolFilter::WithCapacity;
+    }
+
+    fn exceeds_limit(&self, pool: Service, load: f64) -> bool {
+        self.limits.get(pool as usize).is_some_and(|limit| load > limit * FULL)
+    }
+
+    /// By service: the load since the last instant, transient or not.
+    pub fn loads(&self) -> &[f64] {
+        &self.loads
+    }
+
+    /// Raises `peaks` to the sustained loads that sign-ins and ramps have reached just before this instant.
+    pub fn follow_ramps(&mut self, trial: &Trial, peaks: &mut [f64]) {
+        let loads: SmallVec<[_; 8]> = trial.traffic.loads_of(self.followed, trial.system, &trial.stages()).collect();
+        let admitted = LazyCell::new(|| Admitted::just_before(trial));
+        for &(pool, load) in &loads {
+            let peak = &mut peaks[pool as usize];
+            if load <= *peak * FULL {
+                continue;
+            }
+            let is_sustained = !trial.was_partly_admitted() || self.exceeds_limit(pool, load) || admitted.serves_more();
+            *peak = if is_sustained { load } else { peak.max(admitted.load(pool).min(load)) };
+            if load > *peak * FULL && !self.open.contains(&pool) {
+                self.open.push(pool);
+            }
+        }
+        self.advance(trial.at.now, &loads);
+        self.has_grown = true;
+    }
+
+    /// Raises `peaks` to the sustained loads of this instant.
+    pub fn observe(&mut self, trial: &Trial, peaks: &mut [f64]) {
+        let stages = trial.stages();
+        self.loads.resize(peaks.len(), 0.0);
+        // The loads from before this instant have held until now.
+        self.advance(trial.at.now, &[]);
+        let instant = Instant::of(trial, self.has_grown);
+        self.has_grown = false;
+
+        let admitted = LazyCell::new(|| Admitted::new(trial));
+        let mut open_next = Vec::new();
+        let loads_of_open = self.open.iter().map(|&pool| (pool, trial.traffic.load(pool, trial.system, &stages)));
+        for (pool, load) in loads_of_open.chain(trial.traffic.loads_of(self.followed, trial.system, &stages)) {
+            let peak = &mut peaks[pool as usize];
+            let previous_load = std::mem::replace(&mut self.loads[pool as usize], load);
+            // A pool that is open and has changed occurs twice, but must be listed once.
+            if load <= *peak || open_next.contains(&pool) {
+                continue;
+            }
+            let sustained = match self.classify(pool, load, previous_load, instant) {
+                Excess::Sustained => load,
+                Excess::StillTransient => *peak,
+                // The wait for admission refuses users, so the load counts in full.
+                Excess::Unknown if admitted.serves_more() => load,
+                Excess::Unknown => peak.max(admitted.load(pool)),
+            };
+            if load > sustained * FULL {
+                open_next.push(pool);
+                *peak = sustained;
+            } else {
+                *peak = load;
+            }
+        }
+        self.open = open_next;
+    }
+
+    /// Classifies a load above the pool's peak without the costly `Admitted`, as far as that is possible.
+    fn classify(&self, pool: Service, load: f64, previous_load: f64, instant: Instant) -> Excess {
+        if instant == Instant::WithoutTransients || self.exceeds_limit(pool, load) {
+            return Excess::Sustained;
+        }
+        let keeps_final_load = match instant {
+            Instant::KeepsFinalLoads => true,
+            Instant::OnlyAdmits => load <= previous_load,
+            Instant::WithoutTransients | Instant::ChangesMore => false,
+        };
+        // When the transient was opened, the peak was raised to that final load.
+        if keeps_final_load && self.open.contains(&pool) { Excess::StillTransient } else { Excess::Unknown }
+    }
+
+    /// Extends the open transients to `now`, and then stores the loads that some pools have `reached` by then. Each new
+    /// stretch starts from `self.loads`, so this must run before those are overwritten.
+    fn advance(&mut self, now: f64, reached: &[(Service, f64)]) {
+        let since = std::mem::replace(&mut self.since, now);
+        if since < now {
+            for &pool in &self.open {
+                let from = self.loads[pool as usize];
+                let to = reached.iter().find(|(id, _)| *id == pool).map_or(from, |(_, load)| *load);
+                self.stretches.push((pool, [(since, from), (now, to)]));
+            }
+        }
+        for &(pool, load) in reached {
+            self.loads[pool as usize] = load;
+        }
+    }
+
+    fn of(&self, pool: Service) -> impl Iterator<Item = Stretch> {
+        self.stretches.iter().filter(move |(id, _)| *id == pool).map(|(_, stretch)| *stretch)
+    }
+
+    /// The pools that have had a transient.
+    pub fn pools(&self) -> Vec<Service> {
+        let mut pools = Vec::new();
+        for (pool, _) in &self.stretches {
+            if !pools.contains(pool) {
+                pools.push(*pool);
+            }
+        }
+        pools
+    }
+
+    /// The highest transient load of a pool; 0 if it has had none.
+    pub fn peak(&self, pool: Service) -> f64 {
+        self.of(pool).flatten().map(|(_, load)| load).fold(0.0, f64::max)
+    }
+
+    /// In seconds.
+    pub fn time_above(&self, pool: Service, limit: f64) -> f64 {
+        self.of(pool).map(|[(from, a), (to, b)]| (to - from) * share_above_zero(a - limit, b - limit)).sum()
+    }
+}
+
+/// The part of the straight line from `a` to `b` that lies above zero.
+pub(super) fn share_above_zero(a: f64, b: f64) -> f64 {
+    if a.max(b) > 0.0 { (a.max(0.0) + b.max(0.0)) / (a.abs() + b.abs()) } else { 0.0 }
+}

@@ -1,0 +1,17 @@
+//! The names that a result gives to sites and callers.
+
+use hadr_results::failure::topology::Caller;
+use hadr_sim::system::{Site, System};
+use hadr_sim::traffic::Origin;
+
+/// None for the place outside all sites.
+pub fn site_name(site: Site, system: &System) -> Option<String> {
+    system.sites.get(site as usize).map(|&place| system.place(place).name.clone())
+}
+
+pub fn caller(origin: Origin, system: &System) -> Caller {
+    match origin {
+        Origin::Users(id) => Caller::Users(system.user_group(id).name.clone()),
+        Origin::Service(id) => Caller::Service(system.service(id).name.clone()),
+    }
+}

@@ -1,0 +1,93 @@
+//! Finds the failures of a scripted incident that change nothing, because their targets are down anyway.
+
+use crate::TrialRecord;
+use hadr_core::event::{EventKind, FailureKey, Futility, Subject, SubjectKind};
+use hadr_scenario::model::{Event, Scenario};
+use hadr_scenario::query::find::is_link;
+use hadr_sim::engine::on_grid;
+use hadr_sim::system::{Component, System};
+use hadr_sim::{LoggedEvent, NoEffect, Trial};
+
+/// One name in the `crash`, `kill`, `outage` or `cut` of an event.
+struct Target {
+    key: FailureKey,
+    /// As it is written.
+    name: String,
+    /// The copies that the name of a service leaves out.
+    copies: Vec<String>,
+    /// The components whose failure has not ended.
+    failed: Vec<Component>,
+    /// In seconds. `to` is infinite without `for`.
+    from: f64,
+    to: f64,
+}
+
+/// The targets of an incident that have had no effect so far in a trial.
+#[derive(Default)]
+pub struct EventEffects(Vec<Target>);
+
+/// The names of the copies of each service with this name.
+fn copies_of(name: &str, system: &System) -> Vec<String> {
+    let services = system.services.iter().filter(|spec| spec.name == name || spec.base == name);
+    let copies = services.flat_map(|spec| spec.copies.clone());
+    copies.map(|copy| system.name_of(Component::Instance(copy))).collect()
+}
+
+impl EventEffects {
+    pub fn new(events: &[Event], scenario: &Scenario, system: &System) -> Self {
+        let mut targets = Vec::new();
+        for event in events {
+            let from = on_grid(event.at.0);
+            let to = event.lasts.map_or(f64::INFINITY, |lasts| on_grid(event.at.0 + lasts.0));
+            let mut add = |key: FailureKey, name: &str, failed, copies| {
+                targets.push(Target { key, name: name.into(), copies, failed, from, to });
+            };
+            for (key, names) in [(FailureKey::Crash, &event.crash), (FailureKey::Kill, &event.kill)] {
+                for name in names {
+                    let failed = system.named(name).into_iter().map(Component::Instance).collect();
+                    add(key, name, failed, copies_of(name, system));
+                }
+            }
+            for name in &event.outage {
+                let places = (0..).zip(&system.places).filter(|(_, place)| place.name == **name);
+                add(FailureKey::Outage, name, places.map(|(place, _)| Component::Place(place)).collect(), Vec::new());
+            }
+            for name in &event.cut {
+                let links = (0..).zip(&system.links).filter(|(_, link)| is_link(name, &link.name, scenario));
+                add(FailureKey::Cut, name, links.map(|(link, _)| Component::Link(link)).collect(), Vec::new());
+            }
+        }
+        Self(targets)
+    }
+
+    /// Drops the targets of which a component is now down only because of its event.
+    #[inline]
+    pub fn observe(&mut self, trial: &Trial) {
+        let now = trial.at.now;
+        // Forget the failures that have ended, but not in their first instant: a restart can end one at once.
+        for target in self.0.iter_mut().filter(|target| target.from < now && now < target.to) {
+            target.failed.retain(|&component| trial.health.is_lost(component));
+        }
+
+        let has_effect = |target: &Target| {
+            (target.from..target.to).contains(&now)
+                && target.failed.iter().any(|&component| !trial.health.is_masked(component, trial.system))
+        };
+        self.0.retain(|target| !has_effect(target));
+    }
+
+    /// Adds the remaining targets to the record of a trial that ran until `until`, in seconds.
+    pub fn report(self, until: f64, record: &mut TrialRecord) {
+        for Target { key, name, copies, from, .. } in self.0 {
+            let reason =
+                if from >= until { Futility::AfterHorizon { key } } else { Futility::AlreadyDown { key, copies } };
+            let event = EventKind::NoEffect { reason }.of(Subject::new(SubjectKind::Target, name));
+            record.add_no_effect(LoggedEvent {
+                at: from.min(until),
+                event,
+                no_effect: Some(NoEffect::Needless),
+                partitions: Vec::new(),
+            });
+        }
+    }
+}

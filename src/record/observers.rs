@@ -1,0 +1,72 @@
+//! Passes each instant of a failure's trial to all its observers, and limits the memory that they use.
+
+use crate::TrialRecord;
+use crate::course::Course;
+use crate::load::Recorder;
+use crate::no_effect::EventEffects;
+use crate::replay::Tracer;
+use crate::settling::Settling;
+use hadr_sim::{Observer, Trial};
+
+/// The most memory for the timeline and the time series of one trial.
+pub const RECORDED_BYTES: usize = 300_000_000;
+/// A line of the timeline, in bytes.
+const LINE_BYTES: usize = 200;
+/// The size of what a trial has recorded is checked once in so many events.
+const EVENTS_PER_SIZE_CHECK: u64 = 16;
+
+pub struct Observers<'a> {
+    pub record: &'a mut TrialRecord,
+    pub recorder: Option<&'a mut Recorder>,
+    pub tracer: Option<&'a mut Tracer>,
+    pub other: Option<&'a mut dyn Observer>,
+    pub effects: &'a mut EventEffects,
+    pub settling: Option<&'a mut Settling>,
+    pub course: Option<Course>,
+    /// Whether the observers have recorded too much, which ends the trial.
+    pub is_full: bool,
+}
+
+impl Observer for Observers<'_> {
+    fn before(&mut self, trial: &Trial) {
+        self.record.before(trial);
+        if let Some(recorder) = &mut self.recorder {
+            recorder.before(trial);
+        }
+        if let Some(tracer) = &mut self.tracer {
+            tracer.before(trial);
+        }
+        if let Some(other) = &mut self.other {
+            other.before(trial);
+        }
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        self.record.after(trial);
+        if let Some(recorder) = &mut self.recorder {
+            recorder.after(trial);
+        }
+        if let Some(tracer) = &mut self.tracer {
+            tracer.after(trial);
+        }
+        if let Some(other) = &mut self.other {
+            other.after(trial);
+        }
+        self.effects.observe(trial);
+        if let Some(settling) = &mut self.settling {
+            settling.observe(trial);
+        }
+        if let Some(course) = &mut self.course {
+            course.observe(trial);
+        }
+        if trial.events.total % EVENTS_PER_SIZE_CHECK == EVENTS_PER_SIZE_CHECK - 1 {
+            let timeline = trial.at.story.as_ref().map_or(0, |lines| LINE_BYTES * lines.len());
+            let samples = self.recorder.as_ref().map_or(0, |recorder| recorder.bytes);
+            self.is_full = timeline + samples + self.record.bytes() > RECORDED_BYTES;
+        }
+    }
+
+    fn deadline(&self) -> f64 {
+        if self.is_full { f64::NEG_INFINITY } else { f64::INFINITY }
+    }
+}

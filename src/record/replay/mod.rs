@@ -1,0 +1,95 @@
+//! Records the replay of a design: `tracer.rs` observes each trial, and this file joins their traces.
+
+mod service;
+mod tracer;
+mod users;
+
+use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_results::ReportBuilder;
+use hadr_results::failure::replay::{Recording, Replay, Scene, TrackTable};
+use hadr_results::failure::topology::Topology;
+use hadr_sim::system::{Component, System};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use tracer::Start;
+pub use tracer::{Trace, TracedFailure, Tracer};
+
+/// Bounds the size of a recording, in numbers. The worst failure and the worst case of each objective are exempt.
+const MAX_NUMBERS: usize = 200_000;
+/// The size of a reference to a track with the names around it, expressed as a count of numbers.
+const NUMBERS_PER_REFERENCE: usize = 6;
+
+/// Stores the traces of the failures that `report` lists, as far as there is room.
+pub fn assemble(
+    mut traces: Vec<Trace>,
+    structure: Topology,
+    trial: Option<u32>,
+    system: &System,
+    report: &mut ReportBuilder,
+) {
+    let listed: BTreeSet<&str> = report.losses.iter().map(|failure| &*failure.name).collect_tree();
+    traces.retain(|trace| listed.contains(&*trace.failure.when));
+    traces.shared_sort_by(|a, b| b.severity.total_cmp(&a.severity));
+
+    let mut store = Store::default();
+    let mut failures = Vec::new();
+    for Trace { mut failure, tracks, start, .. } in traces {
+        let is_worst_case = report.objectives.iter().any(|verdict| verdict.when.as_ref() == Some(&failure.when));
+        if store.is_full() && !is_worst_case {
+            continue;
+        }
+        failure.per_year = report.occurrence(&failure.when).per_year;
+        failure.start = store.add_start(start);
+        let ids = failure.changes.tracks_mut();
+        store.references += ids.len();
+        store.table.adopt(ids, &tracks);
+        failures.push(failure);
+    }
+
+    let Store { table, starts, .. } = store;
+    let instances = system.services.iter().map(|spec| {
+        let names = service::instances(spec).map(|instance| system.name_of(Component::Instance(instance)));
+        (spec.name.clone(), names.collect())
+    });
+    let instances = instances.collect_tree();
+    let recording = Recording { structure, instances, trial, starts, failures, tracks: table.tracks };
+    *report.replay_mut() = Some(Replay { recording, compared: Vec::new(), unlisted: None });
+}
+
+/// The tracks and the initial scenes that the failures of a recording share.
+#[derive(Default)]
+struct Store {
+    table: TrackTable,
+    /// How often the scenes refer to a track.
+    references: usize,
+    starts: Vec<Scene>,
+    /// The start that was added last, and its position in `starts`.
+    last_start: Option<(Arc<Start>, usize)>,
+}
+
+impl Store {
+    fn is_full(&self) -> bool {
+        self.table.size + NUMBERS_PER_REFERENCE * self.references > MAX_NUMBERS
+    }
+
+    /// Returns the position of the scene in `starts`. Equal scenes are stored once.
+    fn add_start(&mut self, start: Arc<Start>) -> usize {
+        if let Some((last, position)) = &self.last_start
+            && Arc::ptr_eq(last, &start)
+        {
+            return *position;
+        }
+        let mut scene = start.scene.clone();
+        self.table.adopt(scene.tracks_mut(), &start.tracks);
+        let position = match self.starts.iter().position(|known| *known == scene) {
+            Some(position) => position,
+            None => {
+                self.references += scene.tracks_mut().len();
+                self.starts.push(scene);
+                self.starts.len() - 1
+            }
+        };
+        self.last_start = Some((start, position));
+        position
+    }
+}

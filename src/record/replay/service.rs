@@ -1,0 +1,331 @@
+//! A service at one time, and the tracks that its samples give.
+
+use crate::history::History;
+use crate::instances::{self, HOSTS_NAMED, InstanceSample};
+use crate::names::{caller, site_name};
+use hadr_core::ordering::CollectTree;
+use hadr_results::failure::overload::FULL;
+use hadr_results::failure::replay::{Condition, Flow, Instances, ServiceScene, TrackTable};
+use hadr_results::failure::topology::{Role, Status};
+use hadr_scenario::model::Overload;
+use hadr_sim::system::data::{Holds, SourceSpec};
+use hadr_sim::system::{Component, Instance, Level, Place, Service, ServiceSpec, Site, System};
+use hadr_sim::traffic::{ClassLoad, InstanceState, Origin, PoolLoad};
+use hadr_sim::{DataStage, Trial};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+/// A load that is short of its demand by less than this share has reached it.
+const NEGLIGIBLE_SHORTFALL_SHARE: f64 = 1e-9;
+/// A replica that trails by at least so many seconds counts as delayed.
+const MIN_DELAY_SECONDS: f64 = 600.0;
+/// A step has two points with a time and a value, in the tracks of the load and of the utilization.
+const NUMBERS_PER_STEP: usize = 8;
+/// An instance takes one step to leave its pool, and one to return.
+const POINTS_PER_INSTANCE: usize = 4;
+
+#[derive(PartialEq)]
+pub(super) struct ServiceSample {
+    status: Status,
+    classes: Vec<Class>,
+    /// By instance: a position in `classes`.
+    class_of: Vec<u32>,
+    /// By caller, its site and the serving site.
+    inbound: BTreeMap<(Origin, Site, Site), f64>,
+    /// Whether users wait for it, so that its load can rise between instants.
+    pub is_filling: bool,
+    /// As in `Condition`.
+    offered: Option<f64>,
+    /// The source of a running restore.
+    restore: Option<String>,
+}
+
+/// Instances that are alike at one time.
+#[derive(PartialEq)]
+struct Class {
+    /// None for an unused autoscaling slot.
+    state: Option<State>,
+    load: f64,
+    utilization: Option<f64>,
+    is_refusing: bool,
+}
+
+#[derive(Clone, PartialEq)]
+struct State {
+    status: Status,
+    place: Place,
+    role: Option<Role>,
+    host: Option<Instance>,
+    is_blocked: bool,
+    delay: Option<u32>,
+}
+
+/// A `Condition` with indices instead of names.
+#[derive(PartialEq)]
+struct ShownState {
+    state: State,
+    is_refusing: bool,
+    offered: Option<f64>,
+}
+
+impl ShownState {
+    fn named(self, system: &System) -> Condition {
+        let Self { state, is_refusing, offered } = self;
+        Condition {
+            status: state.status,
+            place: system.place(state.place).name.clone(),
+            role: state.role,
+            host: state.host.map(|host| system.name_of(Component::Instance(host))),
+            is_blocked: state.is_blocked,
+            delay: state.delay,
+            is_refusing,
+            offered,
+        }
+    }
+}
+
+/// The instances of a service, including its copies.
+pub(super) fn instances(service: &ServiceSpec) -> Range<Instance> {
+    service.instances.start..service.instances.end + service.copies.len() as Instance
+}
+
+/// The copies of a service with members, which are in no pool.
+fn copies_without_clients(id: Service, trial: &Trial) -> impl Iterator<Item = ClassLoad> {
+    let spec = trial.system.service(id);
+    let copies = if spec.members.is_empty() { 0..0 } else { spec.copies.clone() };
+    copies.map(|copy| {
+        let state = if trial.health.up(copy) { InstanceState::Idle } else { InstanceState::Down };
+        ClassLoad { instances: (copy..copy + 1).into(), state, load: 0.0, capacity: f64::INFINITY }
+    })
+}
+
+impl ServiceSample {
+    pub fn new(id: Service, trial: &Trial) -> Self {
+        let system = trial.system;
+        let mut pool = trial.traffic.pool_load(id, system, &trial.stages());
+        pool.classes.extend(copies_without_clients(id, trial));
+        let mut inbound = instances::inbound(id, trial);
+        let is_idle = is_idle(id, &pool, trial);
+        if is_idle {
+            inbound.clear();
+        }
+
+        let is_filling = pool.load < pool.demand * (1.0 - NEGLIGIBLE_SHORTFALL_SHARE);
+        let may_refuse = is_filling && !is_idle && system.service(id).overload == Overload::Refuse;
+        let is_saturated = pool.load > 0.0 && pool.classes.iter().all(|class| class.load == 0.0 || is_full(class));
+        // The demand as a multiple of the load that is served, rounded so that equal samples compare equal.
+        let offered = (may_refuse && is_saturated).then(|| (pool.demand / pool.load * 1e4).round() / 1e4);
+        let (classes, class_of) = classify(id, &pool, PoolState { is_idle, may_refuse }, trial);
+        let restore = match trial.serve.data_stage(id) {
+            DataStage::Replaced { by, .. } => sources(id, system).get(by).map(|source| source.name.clone()),
+            _ => None,
+        };
+        Self { status: instances::service_status(id, trial), classes, class_of, inbound, is_filling, offered, restore }
+    }
+
+    /// Roughly in numbers.
+    pub fn size(&self) -> usize {
+        self.class_of.len() / 2 + 8 * self.classes.len() + 4 * self.inbound.len()
+    }
+
+    /// Roughly the numbers that it adds to the tracks of instances, after so many `points` of its history.
+    ///
+    /// Instances share their tracks until an event tells them apart. A round of maintenance does that to one after the
+    /// other, so the tracks grow with the square of its length.
+    pub fn size_in_tracks(&self, points: usize) -> usize {
+        let instances = self.class_of.len();
+        let told_apart = points / POINTS_PER_INSTANCE;
+        // The tracks of each new one also get all earlier steps, which doubles the growth.
+        NUMBERS_PER_STEP * if told_apart < instances { 2 * told_apart } else { instances }
+    }
+
+    pub fn callers(&self) -> impl Iterator<Item = Service> {
+        self.inbound.keys().filter_map(|(origin, ..)| if let Origin::Service(id) = origin { Some(*id) } else { None })
+    }
+
+    /// Whether the same instances carry load in the same roles, so that only the amounts can differ.
+    pub fn has_shape_of(&self, other: &Self) -> bool {
+        let has_same_state = |position| self.class(position).state == other.class(position).state;
+        let keeps_load = |position| self.class(position).load >= other.class(position).load;
+        self.status == other.status
+            && (0..self.class_of.len()).all(|position| has_same_state(position) && keeps_load(position))
+    }
+
+    fn class(&self, position: usize) -> &Class {
+        &self.classes[self.class_of[position] as usize]
+    }
+
+    /// None for an unused autoscaling slot.
+    fn shown_state(&self, position: usize) -> Option<ShownState> {
+        let class = self.class(position);
+        let offered = if class.is_refusing { self.offered } else { None };
+        Some(ShownState { state: class.state.clone()?, is_refusing: class.is_refusing, offered })
+    }
+
+    fn load_in(&self, site: &str, system: &System) -> f64 {
+        let is_there = |state: &State| state.role != Some(Role::Host) && site_of(state.place, system) == site;
+        let load_there = |class: &Class| if class.state.as_ref().is_some_and(is_there) { class.load } else { 0.0 };
+        let load_by_class: Vec<f64> = self.classes.iter().map(load_there).collect();
+        self.class_of.iter().map(|&class| load_by_class[class as usize]).sum()
+    }
+
+    fn utilization(&self) -> Option<f64> {
+        self.classes.iter().filter_map(|class| class.utilization).reduce(f64::max)
+    }
+}
+
+/// What holds for all instances of a pool.
+#[derive(Clone, Copy)]
+struct PoolState {
+    is_idle: bool,
+    /// Whether its full instances refuse users.
+    may_refuse: bool,
+}
+
+/// Whether a pool has users, but all are idle. A demand profile at zero is simulated with a tiny demand, which the replay
+/// shows as no load. Hosts carry their guests even then.
+fn is_idle(id: Service, pool: &PoolLoad, trial: &Trial) -> bool {
+    let are_all_idle = pool.groups.iter().all(|&(group, _)| trial.traffic.is_idle(group, trial.system));
+    are_all_idle && !pool.groups.is_empty() && !trial.system.hosts.contains_key(&id)
+}
+
+/// Divides the instances of a service into classes. Returns these, and the position of each instance's class.
+fn classify(id: Service, pool: &PoolLoad, state: PoolState, trial: &Trial) -> (Vec<Class>, Vec<u32>) {
+    let all = instances(trial.system.service(id));
+    let names_hosts = all.len() <= HOSTS_NAMED;
+    let mut classes = Vec::new();
+    let mut class_of = vec![0; all.len()];
+    for equal_load in &pool.classes {
+        let first = classes.len();
+        for instance in equal_load.instances.iter() {
+            let mut class = Class::new(instance, equal_load, names_hosts, trial);
+            class.is_refusing = state.may_refuse && is_full(equal_load);
+            if state.is_idle {
+                class.load = 0.0;
+                class.utilization = class.utilization.map(|_| 0.0);
+            }
+            let position = match (first..classes.len()).find(|&known| classes[known] == class) {
+                Some(known) => known,
+                None => {
+                    classes.push(class);
+                    classes.len() - 1
+                }
+            };
+            class_of[(instance - all.start) as usize] = position as u32;
+        }
+    }
+    assert!(all.is_empty() || !classes.is_empty(), "every instance has a class");
+    (classes, class_of)
+}
+
+fn is_full(class: &ClassLoad) -> bool {
+    class.load * FULL >= class.capacity
+}
+
+impl Class {
+    fn new(instance: Instance, equal_load: &ClassLoad, names_host: bool, trial: &Trial) -> Self {
+        let system = trial.system;
+        let (load, utilization) = instances::load_and_utilization(instance, equal_load, trial);
+        if equal_load.state == InstanceState::NotProvisioned {
+            return Self { state: None, load, utilization, is_refusing: false };
+        }
+        let InstanceSample { status, placement, role } = InstanceSample::new(instance, equal_load, trial);
+        let state = State {
+            status,
+            place: system.placement(placement).place,
+            delay: if role == Some(Role::AsyncReplica) { delay(instance, system) } else { None },
+            role,
+            host: if names_host { trial.health.host_of(instance) } else { None },
+            is_blocked: status != Status::Down && trial.serve.fine(placement) == Level::Nothing,
+        };
+        Self { state: Some(state), load, utilization, is_refusing: false }
+    }
+}
+
+impl History<ServiceSample> {
+    pub fn scene(&self, table: &mut TrackTable, system: &System) -> ServiceScene {
+        let mut sites = BTreeSet::new();
+        let mut flows = BTreeSet::new();
+        for (_, sample) in self.iter() {
+            let states = sample.classes.iter().filter_map(|class| class.state.as_ref());
+            sites.extend(states.map(|state| site_of(state.place, system)));
+            flows.extend(sample.inbound.keys());
+        }
+        let mut load_in = |site| self.track(table, &|sample| sample.load_in(site, system));
+        let loads = sites.into_iter().map(|site| (site.to_owned(), load_in(site))).collect_tree();
+
+        let mut inbound = Vec::new();
+        for key @ &(origin, from, to) in flows {
+            inbound.push(Flow {
+                from: caller(origin, system),
+                from_site: site_name(from, system),
+                to_site: site_name(to, system),
+                load: self.track(table, &|sample| sample.inbound.get(key).copied().unwrap_or(0.0)),
+            });
+        }
+        let has_capacity = self.latest().utilization().is_some();
+        let restores = self.steps(|sample| sample.restore.clone());
+        ServiceScene {
+            status: self.steps(|sample| sample.status),
+            utilization: has_capacity.then(|| self.track(table, &|sample| sample.utilization().unwrap_or(0.0))),
+            loads,
+            instances: self.alike().into_iter().map(|positions| self.instances(positions, table, system)).collect(),
+            inbound,
+            restores: if restores.len() > 1 { restores } else { Vec::new() },
+        }
+    }
+
+    /// The positions of the instances that share a class in every sample.
+    fn alike(&self) -> Vec<Vec<u32>> {
+        let mut group_of = vec![0; self.latest().class_of.len()];
+        let mut previous: &[u32] = &[];
+        for (_, sample) in self.iter() {
+            if previous == sample.class_of {
+                continue;
+            }
+            previous = &sample.class_of;
+            // Partition refinement: each pair of a group so far and a class in this sample becomes a group.
+            let mut refined: BTreeMap<(usize, u32), usize> = BTreeMap::new();
+            for (group, &class) in group_of.iter_mut().zip(&sample.class_of) {
+                let pair = (*group, class);
+                *group = refined.get(&pair).copied().unwrap_or(refined.len());
+                refined.insert(pair, *group);
+            }
+        }
+        let mut groups = vec![Vec::new(); group_of.iter().max().map_or(0, |last| last + 1)];
+        for (position, group) in (0..).zip(group_of) {
+            groups[group].push(position);
+        }
+        groups
+    }
+
+    fn instances(&self, positions: Vec<u32>, table: &mut TrackTable, system: &System) -> Instances {
+        let first = positions[0] as usize;
+        let states = self.steps(|sample| sample.shown_state(first));
+        let has_capacity = self.latest().class(first).utilization.is_some();
+        Instances {
+            positions,
+            conditions: states.into_iter().map(|(at, state)| (at, state.map(|state| state.named(system)))).collect(),
+            load: self.track(table, &|sample| sample.class(first).load),
+            utilization: has_capacity
+                .then(|| self.track(table, &|sample| sample.class(first).utilization.unwrap_or(0.0))),
+        }
+    }
+}
+
+fn sources(id: Service, system: &System) -> &[SourceSpec] {
+    system.service(id).data.as_ref().map_or(&[], |data| &data.sources)
+}
+
+fn delay(instance: Instance, system: &System) -> Option<u32> {
+    match sources(system.service_of(instance), system).iter().find(|source| source.copy == Some(instance))?.holds {
+        Holds::Delayed(seconds @ MIN_DELAY_SECONDS..) => Some(seconds as u32),
+        _ => None,
+    }
+}
+
+/// A place outside all sites counts as a site of its own.
+fn site_of(place: Place, system: &System) -> &str {
+    let spec = system.place(place);
+    system.sites.get(spec.site as usize).map_or(&spec.name, |&site| &system.place(site).name)
+}

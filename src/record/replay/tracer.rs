@@ -1,0 +1,347 @@
+//! Observes the trial of a failure for its replay.
+//!
+//! It samples only what an instant has changed, and the whole system only if demand differs from its last trial's.
+//!
+//! The first `after` of a trial gives the state before the failure. From then on, `before` adds the lines that sign-ins
+//! have drawn since the last instant, and `after` adds the steps of the instant itself. A full recording takes no
+//! further instants, but completes one whose `before` it has taken.
+
+use super::service::ServiceSample;
+use super::users::UsersSample;
+use crate::figures::{Key, Of, Outcome};
+use crate::history::{Arrival, History};
+use hadr_results::failure::replay::{RecordedFailure, Scene, Target, Track, TrackTable, rounded_time};
+use hadr_sim::system::graph::Table;
+use hadr_sim::system::{Component, Service, System, UserGroup};
+use hadr_sim::{Observer, Trial};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// The recording of a trial ends when its samples and their tracks hold roughly so many numbers.
+const MAX_NUMBERS: usize = 2_000_000;
+/// The numbers in a sample of users, or of a service without instances and callers.
+const NUMBERS_PER_SAMPLE: usize = 20;
+
+/// What a trial injects. Times are on its clock.
+#[derive(Clone, Copy, Default)]
+pub struct TracedFailure {
+    pub at: f64,
+    pub last_failure: f64,
+    /// The component that fails, if it is a single failure.
+    pub component: Option<Component>,
+}
+
+/// The replay of one failure, with tracks of its own.
+pub struct Trace {
+    pub(super) failure: RecordedFailure,
+    pub(super) tracks: Vec<Track>,
+    pub(super) start: Arc<Start>,
+    pub(super) severity: f64,
+}
+
+/// The whole system before a failure.
+pub(super) struct Start {
+    pub scene: Scene,
+    pub tracks: Vec<Track>,
+}
+
+/// One value observes many trials of a system, each between `begin` and `finish`.
+#[derive(Default)]
+pub struct Tracer {
+    traced_failure: TracedFailure,
+    /// The start of the last trial, and the time whose demand it has.
+    start: Option<(f64, Arc<Start>)>,
+    has_started: bool,
+    /// The latest instant, in seconds since the failure.
+    now: f64,
+    /// The instant before, if users have been signing in since then.
+    signing_in_since: Option<f64>,
+    /// The length of the event log after the previous instant.
+    logged: usize,
+    /// Roughly how many numbers the samples and their tracks hold.
+    size: usize,
+    services: Table<Service, History<ServiceSample>>,
+    /// The services whose last sample `is_filling`.
+    filling: BTreeSet<Service>,
+    groups: Table<UserGroup, History<UsersSample>>,
+    /// By unit: its user groups, and their sum.
+    totals: BTreeMap<String, (Vec<UserGroup>, History<UsersSample>)>,
+    /// Whether each place, and then each link, is down.
+    outages: Vec<History<bool>>,
+}
+
+impl Tracer {
+    pub fn begin(&mut self, traced_failure: TracedFailure) {
+        self.traced_failure = traced_failure;
+        self.has_started = false;
+        self.now = 0.0;
+        self.signing_in_since = None;
+        self.logged = 0;
+        self.size = 0;
+    }
+
+    pub fn finish(&mut self, outcome: &Outcome, system: &System) -> Trace {
+        let (_, start) = self.start.as_ref().expect("a trial is observed at its start");
+        let mut table = TrackTable::default();
+        let changes = self.scene(Extent::Changes, &mut table, system);
+        let TracedFailure { at, last_failure, component } = self.traced_failure;
+        let is_cut_short = self.is_full();
+        let last_change = table.tracks.iter().map(Track::end).fold(0.0, f64::max);
+        let objective = |key: &Key| if let Of::Objective(number) = key.of { Some(number) } else { None };
+        let failure = RecordedFailure {
+            when: outcome.disruption.name.clone(),
+            target: component.and_then(|component| target(component, system)),
+            starts_at: at,
+            last_failure: rounded_time(last_failure - at),
+            end: if is_cut_short { rounded_time(self.now) } else { last_change },
+            is_cut_short,
+            start: 0,
+            changes,
+            per_year: None,
+            judged_by: Some(outcome.expected.keys().filter_map(objective).collect()),
+        };
+        Trace { failure, tracks: table.tracks, start: Arc::clone(start), severity: outcome.history.severity() }
+    }
+
+    fn is_full(&self) -> bool {
+        self.size > MAX_NUMBERS
+    }
+
+    /// Takes the state before the failure: that of the last trial if demand is the same, and otherwise a new one.
+    fn observe_start(&mut self, trial: &Trial) {
+        let system = trial.system;
+        let demand_at = if system.graph.profiled.is_empty() { 0.0 } else { self.traced_failure.at };
+        if self.start.as_ref().is_some_and(|(known, _)| *known == demand_at) {
+            self.rewind_all();
+        } else {
+            self.sample_all(trial);
+            let mut table = TrackTable::default();
+            let scene = self.scene(Extent::All, &mut table, system);
+            self.start = Some((demand_at, Arc::new(Start { scene, tracks: table.tracks })));
+        }
+        self.filling.clear();
+        for (id, history) in (0..).zip(self.services.iter()) {
+            if history.latest().is_filling {
+                self.filling.insert(id);
+            }
+        }
+    }
+
+    fn rewind_all(&mut self) {
+        for history in self.services.iter_mut() {
+            history.rewind();
+        }
+        for history in self.groups.iter_mut() {
+            history.rewind();
+        }
+        for (_, history) in self.totals.values_mut() {
+            history.rewind();
+        }
+        for history in &mut self.outages {
+            history.rewind();
+        }
+    }
+
+    fn sample_all(&mut self, trial: &Trial) {
+        let system = trial.system;
+        let services = 0..system.services.len() as Service;
+        self.services = services.map(|id| History::new(ServiceSample::new(id, trial))).collect();
+        let groups = 0..system.user_groups().len() as UserGroup;
+        self.groups = groups.map(|id| History::new(UsersSample::new(id, trial))).collect();
+        self.outages = outages(trial).map(History::new).collect();
+
+        let mut by_unit: BTreeMap<&str, Vec<UserGroup>> = BTreeMap::new();
+        for (id, group) in (0..).zip(system.user_groups()) {
+            by_unit.entry(&group.unit).or_default().push(id);
+        }
+        self.totals.clear();
+        for (unit, groups) in by_unit {
+            let history = History::new(UsersSample::total(&groups, &self.groups, system));
+            self.totals.insert(unit.into(), (groups, history));
+        }
+    }
+
+    fn add_service(&mut self, id: Service, sample: ServiceSample, arrival: Arrival) {
+        let size = NUMBERS_PER_SAMPLE + sample.size() + sample.size_in_tracks(self.services[id].len());
+        if sample.is_filling {
+            self.filling.insert(id);
+        } else {
+            self.filling.remove(&id);
+        }
+        let is_added = self.services[id].add(sample, arrival);
+        if is_added {
+            self.size += size;
+        }
+    }
+
+    fn add_users(&mut self, trial: &Trial, arrival: Arrival) {
+        let mut changed = 0;
+        for &group in trial.traffic.changed() {
+            let is_added = self.groups[group].add(UsersSample::new(group, trial), arrival);
+            changed += usize::from(is_added);
+        }
+        self.size += NUMBERS_PER_SAMPLE * changed;
+        if changed == 0 {
+            return;
+        }
+        for (groups, history) in self.totals.values_mut() {
+            history.add(UsersSample::total(groups, &self.groups, trial.system), arrival);
+        }
+    }
+
+    /// `since` is the previous instant, if users have been signing in since then.
+    fn add_changed_services(&mut self, trial: &Trial, since: Option<f64>) {
+        let is_health_unchanged = trial.health.changed().is_empty() && !trial.health.reach_changed();
+        // No sample is added until all are taken, because `is_behind_queue` reads the histories of the callers.
+        let mut samples = Vec::new();
+        for id in self.changed_services(trial) {
+            let sample = ServiceSample::new(id, trial);
+            let mut arrival = Arrival::step(self.now);
+            // The simulator passes the load of a sign-in queue on only at instants. In between, it has risen steadily.
+            if let Some(since) = since
+                && is_health_unchanged
+                && sample.has_shape_of(self.services[id].latest())
+                && self.is_behind_queue(&sample)
+            {
+                arrival.since = since;
+            }
+            samples.push((id, sample, arrival));
+        }
+        for (id, sample, arrival) in samples {
+            self.add_service(id, sample, arrival);
+        }
+    }
+
+    /// The services that an instant can have changed.
+    fn changed_services(&self, trial: &Trial) -> BTreeSet<Service> {
+        let system = trial.system;
+        let mut changed = BTreeSet::new();
+        changed.extend(trial.traffic.changed_pools(system, &trial.stages()));
+        changed.extend(trial.serve.changed());
+        changed.extend(trial.serve.updates().iter().map(|&group| system.failover_group(group).service));
+        if trial.at.events.len() > self.logged || !trial.health.changed().is_empty() {
+            changed.extend(system.hosts.keys().chain(system.restores.keys()));
+        }
+        if trial.health.reach_changed() {
+            // A replica can be cut off from its primary.
+            changed.extend(system.groups.iter().map(|group| group.service));
+        }
+        changed
+    }
+
+    /// Whether a service gets its load through a pool to which users have been signing in.
+    fn is_behind_queue(&self, sample: &ServiceSample) -> bool {
+        let mut seen = BTreeSet::new();
+        let mut open: Vec<Service> = sample.callers().collect();
+        while let Some(id) = open.pop() {
+            let history = &self.services[id];
+            if self.has_just_filled(history) {
+                return true;
+            }
+            let is_new = seen.insert(id);
+            if is_new {
+                open.extend(history.latest().callers());
+            }
+        }
+        false
+    }
+
+    /// Whether the last two samples of a pool are a line of sign-ins that ends at the current instant.
+    fn has_just_filled(&self, history: &History<ServiceSample>) -> bool {
+        let [.., (previous_at, previous), (latest_at, _)] = &history[..] else { return false };
+        previous.is_filling && previous_at < latest_at && *latest_at == self.now
+    }
+
+    fn scene(&self, extent: Extent, table: &mut TrackTable, system: &System) -> Scene {
+        let is_included = |is_changed: bool| is_changed || extent == Extent::All;
+        let mut scene = Scene::default();
+        for (history, service) in self.services.iter().zip(&system.services) {
+            if is_included(history.has_changed()) {
+                scene.services.insert(service.name.clone(), history.scene(table, system));
+            }
+        }
+        for (history, group) in self.groups.iter().zip(system.user_groups()) {
+            if is_included(history.has_changed()) {
+                scene.users.insert(group.name.clone(), history.users(table));
+            }
+        }
+        for (unit, (groups, history)) in &self.totals {
+            if is_included(history.has_changed()) {
+                scene.totals.insert(unit.clone(), history.total(groups, table, system));
+            }
+        }
+        for (position, history) in self.outages.iter().enumerate().filter(|(_, history)| history.has_changed()) {
+            let track = history.track(table, &|&is_down| f64::from(is_down));
+            match position.checked_sub(system.places.len()) {
+                None => scene.places_down.insert(system.places[position].name.clone(), track),
+                Some(link) => scene.links_down.insert(system.links[link].name.clone(), track),
+            };
+        }
+        scene
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Extent {
+    All,
+    Changes,
+}
+
+impl Observer for Tracer {
+    fn before(&mut self, trial: &Trial) {
+        if self.is_full() {
+            return;
+        }
+        let since = std::mem::replace(&mut self.now, (trial.at.now - self.traced_failure.at).max(0.0));
+        let arrival = Arrival { since, now: self.now };
+        self.signing_in_since = Some(since);
+        for id in self.filling.clone() {
+            self.add_service(id, ServiceSample::new(id, trial), arrival);
+        }
+        self.add_users(trial, arrival);
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        if !self.has_started {
+            self.has_started = true;
+            self.observe_start(trial);
+            return;
+        }
+        let since = self.signing_in_since.take();
+        let has_taken_before = since.is_some();
+        if self.is_full() && !has_taken_before {
+            return;
+        }
+        self.now = (trial.at.now - self.traced_failure.at).max(0.0);
+        let step = Arrival::step(self.now);
+
+        // This comes before `logged` is updated, because it tells new events by the old length of the log.
+        self.add_changed_services(trial, since);
+        self.add_users(trial, step);
+
+        let has_new_events = self.logged < trial.at.events.len();
+        self.logged = trial.at.events.len();
+        if has_new_events || trial.health.reach_changed() {
+            for (history, is_down) in self.outages.iter_mut().zip(outages(trial)) {
+                history.add(is_down, step);
+            }
+        }
+    }
+}
+
+/// In the order of `Tracer::outages`.
+fn outages(trial: &Trial) -> impl Iterator<Item = bool> {
+    let places = (0..trial.system.places.len() as u32).map(|place| !trial.health.is_place_up(place));
+    let links = (0..trial.system.links.len() as u32).map(|link| trial.health.is_lost(Component::Link(link)));
+    places.chain(links)
+}
+
+fn target(component: Component, system: &System) -> Option<Target> {
+    let name = system.name_of(component);
+    match component {
+        Component::Instance(_) => Some(Target::Instance(name)),
+        Component::Place(_) => Some(Target::Place(name)),
+        Component::Link(_) => Some(Target::Link(name)),
+        Component::Release(_) | Component::Work(_) => None,
+    }
+}

@@ -1,0 +1,203 @@
+//! The proposal for harm that begins only once failures have lasted a certain time, their *age*.
+//!
+//! An aged episode is `Shape::Overlap` in the tail of the repair times: the failures cover one moment, at which each
+//! has at least its age. `Ages::draw` and `Ages::likelihood_ratio` must describe the same distribution.
+
+use super::classes::{ClassId, Classes, FailureSet, Process};
+use super::shape::{Failures, Observed, completions, pick, start_at};
+use hadr_core::ordering::SharedSort;
+use hadr_sim::Failure;
+use hadr_sim::engine::{Distribution, Draw, Purpose, ROOT, numbered_stream};
+use rand::RngExt;
+use smallvec::SmallVec;
+
+/// The unit of `Ages::wait`.
+pub const WHOLE_WAIT: u32 = 300;
+/// A repair with a smaller probability is never forced.
+const MIN_PROBABILITY: f64 = 1e-150;
+/// The bisection steps that invert a distribution, which give nine significant digits.
+const BISECTIONS: u32 = 30;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub struct Ages {
+    /// The ages in milliseconds, sorted by class. Unlisted classes have the age 0.
+    by_class: SmallVec<[(ClassId, u64); 4]>,
+    /// How much of `Process::wait` is taken to pass besides the repair, which can be that much shorter than the age.
+    pub wait: u32,
+}
+
+impl Ages {
+    /// In seconds.
+    pub fn of(&self, class: ClassId) -> f64 {
+        self.by_class.iter().find(|(aged_class, _)| *aged_class == class).map_or(0.0, |&(_, age)| age as f64 / 1e3)
+    }
+
+    pub fn with(mut self, class: ClassId, seconds: f64) -> Self {
+        self.by_class.retain(|(aged_class, _)| *aged_class != class);
+        let position = self.by_class.partition_point(|(aged_class, _)| *aged_class < class);
+        self.by_class.insert(position, (class, (seconds * 1e3) as u64));
+        self
+    }
+
+    pub fn with_wait(&self, wait: u32) -> Self {
+        Self { wait, ..self.clone() }
+    }
+
+    /// In seconds.
+    pub fn oldest(&self) -> f64 {
+        self.by_class.iter().map(|&(class, _)| self.of(class)).fold(0.0, f64::max)
+    }
+
+    /// The key of the random stream of episodes with these ages.
+    pub fn key(&self) -> u64 {
+        let of_wait = numbered_stream(ROOT, Purpose::Wait, self.wait.into());
+        self.by_class.iter().fold(of_wait, |key, &(_, age)| numbered_stream(key, Purpose::Age, age))
+    }
+
+    /// The shortest repair with which a failure reaches its age.
+    pub fn min_repair(&self, process: &Process) -> f64 {
+        (self.of(process.class) - process.wait * f64::from(self.wait) / f64::from(WHOLE_WAIT)).max(0.0)
+    }
+
+    /// Draws the failures of one episode, in order of time. The arguments are those of `Shape::draw`.
+    pub fn draw(&self, set: &FailureSet, start: f64, choice: f64, classes: &Classes, random: &mut Draw) -> Failures {
+        let mut failures = Failures::new();
+        for process in pick(set, choice, classes, random) {
+            let tail = Tail::new(process, self, set);
+            let repair = tail.draw_repair(random);
+            let lead = tail.age + random.random::<f64>() * tail.span(process.length(repair));
+            failures.push(Failure { source: process.source, at: -lead, repair });
+        }
+        start_at(failures, start)
+    }
+
+    /// As `Shape::likelihood_ratio`. It integrates over the moment that the failures cover, and the integrand changes
+    /// only where the span of one begins or ends.
+    pub fn likelihood_ratio(&self, set: &FailureSet, last: &Observed, earlier: &[Observed]) -> f64 {
+        let cover = |observed: &Observed| Tail::new(observed.process, self, set).cover(observed);
+        let last_cover = cover(last);
+        // A failure whose repair is too short to reach its age covers no moment, so `draw` cannot produce it.
+        if last_cover.from == last_cover.to {
+            return 0.0;
+        }
+        let covers: SmallVec<[(Failure, Cover); 8]> =
+            earlier.iter().map(|observed| (observed.failure, cover(observed))).collect();
+        let times = breakpoints(last_cover, &covers);
+
+        let cover_of = |observed: &Observed| {
+            let known = covers.iter().find(|(failure, _)| *failure == observed.failure);
+            known.expect("each earlier failure has its cover").1
+        };
+        let mut integral = 0.0;
+        for (&from, &to) in times.iter().zip(&times[1..]) {
+            if from < to {
+                let density = |observed: &Observed| cover_of(observed).density_throughout(from, to);
+                integral += (to - from) * completions(set, &[last], earlier, density);
+            }
+        }
+        last_cover.density * integral
+    }
+}
+
+/// The sorted times within `last` at which it, or the cover of an earlier failure, begins or ends.
+fn breakpoints(last: Cover, earlier: &[(Failure, Cover)]) -> SmallVec<[f64; 16]> {
+    let mut times: SmallVec<[f64; 16]> = SmallVec::from_slice(&[last.from, last.to]);
+    for (_, other) in earlier {
+        times.push(other.from.clamp(last.from, last.to));
+        times.push(other.to.clamp(last.from, last.to));
+    }
+    times.shared_sort_by(f64::total_cmp);
+    times
+}
+
+/// The moments for which a failure could have been drawn, and its likelihood ratio for any one of them.
+#[derive(Clone, Copy)]
+struct Cover {
+    from: f64,
+    to: f64,
+    density: f64,
+}
+
+impl Cover {
+    /// The density if the cover includes all moments between two times, and otherwise 0.
+    fn density_throughout(self, from: f64, to: f64) -> f64 {
+        if self.from <= from && to <= self.to { self.density } else { 0.0 }
+    }
+}
+
+/// The forced repairs of one process. Their density is the natural one times `span`. Times are in seconds.
+struct Tail<'a> {
+    process: &'a Process,
+    lengths: Distribution,
+    age: f64,
+    min_repair: f64,
+    /// The probability of a longer repair, and the mean excess of all repairs over that one.
+    survival: f64,
+    excess: f64,
+    /// The moment may be this long after the repair. That bounds the weight of a short outage, which counts toward the
+    /// frequency as much as a long one.
+    slack: f64,
+}
+
+impl<'a> Tail<'a> {
+    fn new(process: &'a Process, ages: &Ages, set: &FailureSet) -> Self {
+        let lengths = process.lengths();
+        // A mode that never lasts so long is drawn as if it needed no age.
+        let is_possible = lengths.survival(ages.min_repair(process)) > MIN_PROBABILITY;
+        let age = if is_possible { ages.of(process.class) } else { 0.0 };
+        let min_repair = if is_possible { ages.min_repair(process) } else { 0.0 };
+        let survival = lengths.survival(min_repair);
+        let excess = lengths.excess(min_repair);
+        // The limit keeps every span within the reach of `Shape::WIDEST`.
+        let residual = (excess / survival / set.order() as f64).min(min_repair + process.mean);
+        let slack = residual + if min_repair == 0.0 { process.wait } else { 0.0 };
+        Self { process, lengths, age, min_repair, survival, excess, slack }
+    }
+
+    /// For how long after its age a failure of this length covers the moment.
+    fn span(&self, length: f64) -> f64 {
+        if length > self.min_repair { length - self.min_repair + self.slack } else { 0.0 }
+    }
+
+    fn mean_span(&self) -> f64 {
+        self.excess + self.survival * self.slack
+    }
+
+    fn cover(&self, observed: &Observed) -> Cover {
+        let from = observed.failure.at + self.age;
+        let to = from + self.span(self.process.length(observed.failure.repair));
+        Cover { from, to, density: observed.rarity / self.mean_span() }
+    }
+
+    /// The density is a mixture: of the repairs above `min_repair`, and of those that are under way at a random later
+    /// time. That time has the density of the survival function.
+    fn draw_repair(&self, random: &mut Draw) -> f64 {
+        if let Distribution::Fixed(time) = self.process.repair {
+            return time;
+        }
+        let mut shortest = self.min_repair;
+        if random.random::<f64>() * self.mean_span() < self.excess {
+            shortest = self.invert(|time| self.lengths.excess(time), shortest, random);
+        }
+        self.invert(|time| self.lengths.survival(time), shortest, random)
+    }
+
+    /// The time at which a falling function has a uniformly random share of its value at `from`.
+    fn invert(&self, function: impl Fn(f64) -> f64, from: f64, random: &mut Draw) -> f64 {
+        let target = function(from) * (1.0 - random.random::<f64>());
+        let mut lower = from;
+        let mut width = (self.excess / self.survival).max(f64::EPSILON * self.process.mean);
+        // Steps of doubling width find an interval that holds the time, and bisection then narrows it.
+        while function(lower + width) > target {
+            lower += width;
+            width *= 2.0;
+        }
+        for _ in 0..BISECTIONS {
+            width /= 2.0;
+            if function(lower + width) > target {
+                lower += width;
+            }
+        }
+        lower + width
+    }
+}

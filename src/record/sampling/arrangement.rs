@@ -1,0 +1,28 @@
+//! Whether the primaries and the guests are where they were.
+
+use hadr_sim::Trial;
+use hadr_sim::system::{Group, Instance, NodeSet};
+
+/// The places that a failure can change for good.
+pub struct Arrangement {
+    /// By partition.
+    primaries: Vec<NodeSet>,
+    /// Each guest with its host.
+    hosts: Vec<(Instance, Option<Instance>)>,
+}
+
+impl Arrangement {
+    pub fn of(trial: &Trial) -> Self {
+        let system = trial.system;
+        let partitions = 0..system.groups.len() as Group;
+        Self {
+            primaries: partitions.map(|group| trial.serve.partition(group).primaries()).collect(),
+            hosts: system.initial_hosts().map(|(guest, _)| (guest, trial.health.host_of(guest))).collect(),
+        }
+    }
+
+    pub fn holds_in(&self, trial: &Trial) -> bool {
+        (0..).zip(&self.primaries).all(|(group, &primaries)| trial.serve.partition(group).primaries() == primaries)
+            && self.hosts.iter().all(|&(guest, host)| trial.health.host_of(guest) == host)
+    }
+}

@@ -1,0 +1,79 @@
+//! Chooses the attempts at which a trial is split, so that it is continued with their failure as well.
+//!
+//! Invariant: the probability of a split depends only on the plan and on what happened before the attempt.
+
+use super::plan::Plan;
+use hadr_core::seconds::HOUR;
+use hadr_sim::engine::{Draw, Purpose, numbered_stream};
+use hadr_sim::{Action, Attempt, AttemptId};
+use rand::RngExt;
+
+/// Attempts that are further apart belong to different failovers. After a failed attempt no pause counts, which bounds
+/// the splits that it has in turn.
+const PAUSE: f64 = HOUR;
+/// The most failed attempts that are forced together.
+const MAX_DEPTH: usize = 4;
+/// An attempt that fails with this probability or more is never split, because plain trials sample its failure.
+const COMMON: f64 = 0.25;
+
+/// A successful attempt whose failure is to be simulated too.
+#[derive(Clone, Copy)]
+pub struct Split {
+    pub id: AttemptId,
+    pub action: Action,
+    /// Whether no other attempt had failed.
+    pub is_first: bool,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Splitter {
+    /// Keys the choice of splits.
+    pub seed: u64,
+    /// How many of the trial's attempts it has seen.
+    pub seen: usize,
+    /// The time of the latest one, and how many have succeeded in a row up to it.
+    pub latest: f64,
+    pub successes: f64,
+    /// The failures that are forced in this copy of the trial, and have yet to occur.
+    pub pending: Vec<AttemptId>,
+    pub splits: Vec<Split>,
+}
+
+impl Splitter {
+    /// Decides whether to split at an attempt. Returns how many times more often splits produce its failure than chance
+    /// does. `depth` failed attempts are still having their effect.
+    ///
+    /// It must be called once for each attempt, in order of time, because it counts the successes in a row.
+    pub fn consider(&mut self, attempt: &Attempt, depth: usize, plan: &Plan) -> f64 {
+        let is_same_failover = depth > 0 || attempt.id.at < self.latest + PAUSE;
+        let rank = 1.0 + if is_same_failover { self.successes } else { 0.0 };
+        self.latest = attempt.id.at;
+        self.successes = if attempt.has_failed { 0.0 } else { rank };
+
+        let probability = split_probability(attempt, rank, depth, plan);
+        // A copy with a pending failure is still repeating attempts at which its parent could already split.
+        let may_split = !attempt.has_failed && self.pending.is_empty();
+        let mut random = Draw(numbered_stream(self.seed, Purpose::Splitting, attempt.id.hash()));
+        if may_split && random.random::<f64>() < probability {
+            self.splits.push(Split { id: attempt.id, action: attempt.action, is_first: depth == 0 });
+        }
+        let risk = attempt.failure_probability;
+        // Splits produce the failure from a success that is split, and chance produces it with the probability `risk`.
+        probability * (1.0 - risk) / risk
+    }
+}
+
+/// The probability of a split at an attempt. `rank` counts the attempts of its failover since the last failed one, from
+/// 1. The probability falls with the rank, so that the promotions of many partitions together cause few splits.
+fn split_probability(attempt: &Attempt, rank: f64, depth: usize, plan: &Plan) -> f64 {
+    // An attempt at the very start has no earlier state to go back to.
+    let is_at_start = attempt.id.at == 0.0;
+    if attempt.failure_probability >= COMMON || !plan.splits() || is_at_start {
+        return 0.0;
+    }
+    match depth {
+        0 => plan.split_share(attempt.action) / rank,
+        1..MAX_DEPTH => rank.powi(-2),
+        _ => 0.0,
+    }
+}

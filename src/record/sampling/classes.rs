@@ -1,0 +1,532 @@
+//! Failure classes: the instances of one service, a place, a link, a release or a common cause.
+//!
+//! An episode picks the components of a class at random, so they need not have the same effect.
+
+use super::detection::detection_time;
+use hadr_core::ordering::SharedSort;
+use hadr_core::seconds::HOUR;
+use hadr_sim::Source;
+use hadr_sim::engine::{Distribution, Law, mix};
+use hadr_sim::system::data::Holds;
+use hadr_sim::system::{Component, FailureMode, ModeSpec, Service, System};
+use smallvec::SmallVec;
+use statrs::distribution::{Binomial, DiscreteCDF};
+use std::collections::BTreeMap;
+use std::ops::Index;
+
+/// From Friday evening to Monday morning.
+const WEEKEND: f64 = 64.0 * HOUR;
+/// The most components of one class that are forced together.
+pub const MAX_COUNT: usize = 32;
+/// A combination is skipped if it cannot reach this share of a measure's unavailability.
+pub const NEGLIGIBLE: f64 = 1e-4;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub struct ClassId(pub usize);
+
+/// One failure mode of one component. Times are in seconds.
+pub struct Process {
+    pub source: Source,
+    pub class: ClassId,
+    /// Its component's position in the class.
+    pub component: usize,
+    /// The probability that an episode picks this mode of the component.
+    pub preference: f64,
+    pub lifetime: Distribution,
+    pub repair: Distribution,
+    /// Failures per second.
+    pub rate: f64,
+    /// The mean and the second moment of `length`.
+    pub mean: f64,
+    pub square: f64,
+    /// A generous guess of the time for detection, spares, duty hours or a response, restart and rebuild.
+    pub wait: f64,
+    /// For how long after its repair a backup can be missing, because the failure has prevented or destroyed it.
+    pub backup_gap: f64,
+    queues: bool,
+}
+
+impl Process {
+    /// `delay` is the time for detection, restart and rebuild. `class`, `component` and `preference` are placeholders
+    /// until `Class::new` sets them.
+    fn new(source: Source, lifetime: &Law, mode: &ModeSpec, delay: f64, system: &System, horizon: f64) -> Self {
+        let crew = mode.crew.map(|crew| system.crew(crew));
+        let people = crew.map_or(&[][..], |crew| &crew.by);
+        let spares = crew.and_then(|crew| crew.spares).map(|spares| &system.spares[spares as usize]);
+        let delivery_time = spares.map_or(0.0, |(_, delivery)| delivery.mean());
+        let has_duty_hours = people.iter().any(|&person| system.person(person).hours.is_some());
+        let wait_for_staff = (3.0 * system.mean_response(mode)).max(if has_duty_hours { WEEKEND } else { 0.0 });
+        let repair = match source {
+            Source::FailureMode(_) => Distribution::from(&mode.repair),
+            Source::CommonCause(_) => Distribution::Fixed(2.0 * mode.repair.mean()),
+        };
+        let (mean, square) = match repair {
+            Distribution::Fixed(time) => {
+                let time = time.min(horizon).max(1.0);
+                (time, time * time)
+            }
+            _ => (mode.repair.mean(), repair.second_moment()),
+        };
+        Self {
+            source,
+            class: ClassId(0),
+            component: 0,
+            preference: 1.0,
+            lifetime: lifetime.into(),
+            repair,
+            rate: lifetime.mean().recip(),
+            mean,
+            square,
+            wait: (delay + 3.0 * delivery_time + wait_for_staff).min(horizon),
+            backup_gap: 0.0,
+            queues: !people.is_empty(),
+        }
+    }
+
+    /// The repair time, or a finite and positive stand-in where it is not random.
+    #[inline]
+    pub fn length(&self, repair: f64) -> f64 {
+        if matches!(self.repair, Distribution::Fixed(_)) { self.mean } else { repair }
+    }
+
+    /// The distribution of `length`.
+    pub fn lengths(&self) -> Distribution {
+        if matches!(self.repair, Distribution::Fixed(_)) { Distribution::Fixed(self.mean) } else { self.repair }
+    }
+
+    fn odds_down(&self) -> f64 {
+        self.rate * (self.mean + self.wait / 3.0)
+    }
+}
+
+pub struct Class {
+    /// Derived from names, so that designs share random numbers.
+    pub key: u64,
+    /// Identifies the class: for a service, its first instance.
+    pub first_component: Component,
+    /// The failure modes of each component.
+    pub components: Vec<Vec<Process>>,
+    /// Failures per second in the whole class.
+    pub rate: f64,
+    /// Roughly how many seconds a failure lasts.
+    pub duration: f64,
+    /// By count: the probability that at least that many components are down, if they are independent.
+    tails: Vec<f64>,
+    /// If repairs queue for a crew: the length-biased mean repair time over the plain mean.
+    pub queueing: Option<f64>,
+}
+
+impl Class {
+    fn new(id: ClassId, key: u64, first_component: Component, mut components: Vec<Vec<Process>>) -> Self {
+        assert!(!components.is_empty());
+        let mut rate = 0.0;
+        let mut odds = 0.0;
+        for (component, modes) in components.iter_mut().enumerate() {
+            let own_rate: f64 = modes.iter().map(|mode| mode.rate).sum();
+            let own_odds = modes.iter().map(Process::odds_down).sum::<f64>();
+            let count = modes.len() as f64;
+            for mode in modes {
+                mode.class = id;
+                mode.component = component;
+                // The mean of its shares of the failures, of the time down and of the modes.
+                mode.preference = (mode.rate / own_rate + mode.odds_down() / own_odds + 1.0 / count) / 3.0;
+            }
+            rate += own_rate;
+            odds += own_odds;
+        }
+
+        let tails = tails(components.len(), odds);
+        let queued = components[0].iter().filter(|mode| mode.queues);
+        let queueing = queued.map(|mode| (mode.square / (mode.mean * mode.mean)).max(2.0)).reduce(f64::max);
+        Self { key, first_component, components, rate, duration: odds / rate, tails, queueing }
+    }
+
+    pub fn size(&self) -> usize {
+        self.components.len()
+    }
+
+    /// The probability that at least `count` components are down.
+    pub fn tail(&self, count: usize) -> f64 {
+        self.tails.get(count).copied().unwrap_or(0.0)
+    }
+}
+
+/// By count: the probability that at least that many of `size` components are down, given the sum of their odds.
+fn tails(size: usize, odds: f64) -> Vec<f64> {
+    let down = Binomial::new(odds / (odds + size as f64), size as u64).ok();
+    let mut tails = vec![1.0];
+    for count in 1..=size.min(MAX_COUNT + 1) {
+        tails.push(down.map_or(1.0, |down| down.sf(count as u64 - 1)));
+    }
+    tails
+}
+
+/// How many components of each class fail together, sorted by class.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub struct FailureSet(SmallVec<[(ClassId, usize); 4]>);
+
+impl FailureSet {
+    #[inline]
+    pub fn iter(&self) -> impl Iterator<Item = (ClassId, usize)> {
+        self.0.iter().copied()
+    }
+
+    /// The class of each failure.
+    #[inline]
+    pub fn members(&self) -> impl Iterator<Item = ClassId> {
+        self.iter().flat_map(|(class, count)| std::iter::repeat_n(class, count))
+    }
+
+    #[inline]
+    pub fn order(&self) -> usize {
+        self.iter().map(|(_, count)| count).sum()
+    }
+
+    pub fn count(&self, class: ClassId) -> usize {
+        self.0.binary_search_by_key(&class, |entry| entry.0).map_or(0, |at| self.0[at].1)
+    }
+
+    pub fn with(mut self, class: ClassId, count: usize) -> Self {
+        match self.0.binary_search_by_key(&class, |entry| entry.0) {
+            Ok(at) if count == 0 => _ = self.0.remove(at),
+            Ok(at) => self.0[at].1 = count,
+            Err(_) if count == 0 => {}
+            Err(at) => self.0.insert(at, (class, count)),
+        }
+        self
+    }
+
+    /// The failures of some classes only.
+    pub fn filtered(&self, is_kept: impl Fn(ClassId) -> bool) -> Self {
+        Self(self.iter().filter(|&(class, _)| is_kept(class)).collect())
+    }
+
+    pub fn contains(&self, other: &Self) -> bool {
+        other.iter().all(|(class, count)| self.count(class) >= count)
+    }
+}
+
+impl FromIterator<ClassId> for FailureSet {
+    fn from_iter<I: IntoIterator<Item = ClassId>>(members: I) -> Self {
+        members.into_iter().fold(Self::default(), |set, class| {
+            let count = set.count(class) + 1;
+            set.with(class, count)
+        })
+    }
+}
+
+/// How a component fails. Modes with different effects form different classes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Effect {
+    Down,
+    Destroyed,
+    Gray { mode: u32 },
+    Common { cause: u32 },
+}
+
+/// A source of random failures: one failure mode of a component, or a common cause.
+struct Hazard {
+    source: Source,
+    /// The failure mode, or the first one that the common cause strikes.
+    mode: FailureMode,
+    effect: Effect,
+    lifetime: Law,
+    key: u64,
+}
+
+impl Hazard {
+    fn all(system: &System) -> Vec<Self> {
+        let mut all = Vec::new();
+        for (mode, spec) in (0..).zip(system.failure_modes()) {
+            let parameters = system.mode_of(mode);
+            let effect = match parameters.gray {
+                Some(_) => Effect::Gray { mode: spec.mode },
+                None if parameters.destroys => Effect::Destroyed,
+                None => Effect::Down,
+            };
+            let source = Source::FailureMode(mode);
+            all.push(Self { source, mode, effect, lifetime: parameters.fails, key: spec.key });
+        }
+        for (cause, spec) in (0..).zip(system.common_causes()) {
+            let Some(&mode) = spec.failure_modes().first() else { continue };
+            let effect = Effect::Common { cause };
+            all.push(Self { source: Source::CommonCause(cause), mode, effect, lifetime: spec.fails, key: spec.key });
+        }
+        all
+    }
+}
+
+/// The processes of a class, while they are collected.
+struct Members {
+    key: u64,
+    by_component: BTreeMap<Component, Vec<Process>>,
+}
+
+/// The processes that can be forced, by the first component and the effect of their class.
+fn members(system: &System, horizon: f64) -> BTreeMap<(Component, Effect), Members> {
+    let mut classes = BTreeMap::new();
+    let mut detection_times = BTreeMap::new();
+    let needs_backups = !system.corruptions.is_empty()
+        || (0..system.failure_modes().len() as FailureMode).any(|mode| system.mode_of(mode).destroys);
+    for Hazard { source, mode, effect, lifetime, key } in Hazard::all(system) {
+        let component = system.failure_mode(mode).component();
+        let first = first_of_class(component, system);
+        let restart = restart_time(mode, system);
+
+        // Users notice a primary's hidden failure, but not a replica's.
+        let role = (first, system.failure_mode(mode).mode, component == first);
+        let detection = *detection_times.entry(role).or_insert_with(|| detection_time(mode, system, horizon));
+        let mut process =
+            Process::new(source, &lifetime, system.mode_of(mode), detection + 3.0 * restart, system, horizon);
+        if needs_backups {
+            process.backup_gap = longest_backup_gap(component, system).min(horizon);
+        }
+        // The weights need a density of the lifetime, and a finite and positive second moment of the repair time.
+        let can_be_forced = !matches!(process.lifetime, Distribution::Fixed(_)) && process.square.is_normal();
+        if !can_be_forced {
+            continue;
+        }
+
+        let class = classes.entry((first, effect)).or_insert(Members { key, by_component: BTreeMap::new() });
+        // Most components have one mode, and a system can have very many.
+        class.by_component.entry(component).or_insert_with(|| Vec::with_capacity(1)).push(process);
+    }
+    classes
+}
+
+/// The first instance of an instance's service. Any other component stands for itself.
+fn first_of_class(component: Component, system: &System) -> Component {
+    let Component::Instance(instance) = component else { return component };
+    Component::Instance(system.service(system.service_of(instance)).instances.start)
+}
+
+/// The usual seconds from a repair until the component has started, and has rebuilt any data that the failure destroys.
+fn restart_time(mode: FailureMode, system: &System) -> f64 {
+    let component = system.failure_mode(mode).component();
+    let start = if let Component::Instance(instance) = component { system.start_of(instance).mean() } else { 0.0 };
+    if system.mode_of(mode).destroys { start + longest_rebuild(component, system) } else { start }
+}
+
+/// Roughly for how many seconds after its repair a destroyed component can lack data that has a size.
+fn longest_rebuild(component: Component, system: &System) -> f64 {
+    let may_hold = |service: Service| match component {
+        Component::Instance(instance) => {
+            let pool = system.service_of(instance);
+            pool == service || system.pools_below(service).contains(&pool)
+        }
+        _ => true,
+    };
+    let mut longest = 0.0_f64;
+    for (&service, size) in &system.sizes {
+        if !may_hold(service) {
+            continue;
+        }
+        // The data can come over any link, or from within the site.
+        for bandwidth in system.links.iter().map(|link| link.bandwidth).chain([f64::INFINITY]) {
+            let time = size.rebuild_time(1.0, bandwidth);
+            if time.is_finite() {
+                longest = longest.max(time);
+            }
+        }
+    }
+    longest
+}
+
+/// The most seconds until the next backup is complete, among the schedules that a component's failure may disturb.
+fn longest_backup_gap(component: Component, system: &System) -> f64 {
+    let may_disturb = |service: Service| match component {
+        Component::Instance(instance) => system.relies_on(service, system.service_of(instance)),
+        Component::Place(_) | Component::Link(_) => true,
+        Component::Work(_) | Component::Release(_) => false,
+    };
+    let mut longest = 0.0_f64;
+    for &service in system.restores.keys() {
+        if !may_disturb(service) {
+            continue;
+        }
+        for source in system.service(service).data.iter().flat_map(|data| &data.sources) {
+            let gap = match source.holds {
+                Holds::Backups { every, lasts, .. } => every + lasts,
+                Holds::Delayed(_) => 0.0,
+            };
+            longest = longest.max(gap);
+        }
+    }
+    longest
+}
+
+/// Where the process of a source is among the classes.
+#[derive(Clone, Copy)]
+struct Position {
+    source: Source,
+    class: ClassId,
+    component: usize,
+    mode: usize,
+}
+
+/// All failures that can be forced: those whose lifetime has a density.
+pub struct Classes {
+    /// Sorted by first component.
+    all: Vec<Class>,
+    /// Sorted by source.
+    positions: Vec<Position>,
+}
+
+impl Classes {
+    pub fn new(system: &System, horizon: f64) -> Self {
+        let mut all = Vec::new();
+        for ((first_component, _), Members { key, by_component }) in members(system, horizon) {
+            all.push(Class::new(ClassId(all.len()), key, first_component, by_component.into_values().collect()));
+        }
+        debug_assert!(all.is_sorted_by_key(|class| class.first_component));
+
+        let mut positions = Vec::new();
+        for modes in all.iter().flat_map(|class| &class.components) {
+            for (mode, &Process { source, class, component, .. }) in modes.iter().enumerate() {
+                positions.push(Position { source, class, component, mode });
+            }
+        }
+        positions.shared_sort_by(|a, b| a.source.cmp(&b.source));
+        debug_assert!(positions.is_sorted_by(|a, b| a.source < b.source), "a source has one process");
+        Self { all, positions }
+    }
+
+    pub fn ids(&self) -> impl ExactSizeIterator<Item = ClassId> + use<> {
+        (0..self.all.len()).map(ClassId)
+    }
+
+    /// The classes that most often have a component down.
+    pub fn likeliest(&self, count: usize) -> Vec<ClassId> {
+        let mut ids: Vec<ClassId> = self.ids().collect();
+        ids.shared_sort_by(|&a, &b| self[b].tail(1).total_cmp(&self[a].tail(1)));
+        ids.truncate(count);
+        ids
+    }
+
+    #[inline]
+    pub fn process(&self, source: Source) -> Option<&Process> {
+        let index = self.positions.binary_search_by_key(&source, |position| position.source).ok()?;
+        let Position { class, component, mode, .. } = self.positions[index];
+        Some(&self[class].components[component][mode])
+    }
+
+    /// The failures that can be forced among the components of a cut set.
+    pub fn set_of(&self, components: &[Component]) -> FailureSet {
+        components.iter().filter_map(|&component| self.class_of(component)).collect()
+    }
+
+    /// The first class whose `first_component` is this one.
+    fn class_of(&self, component: Component) -> Option<ClassId> {
+        let position = self.first_position(component);
+        let class = self.all.get(position)?;
+        (class.first_component == component).then_some(ClassId(position))
+    }
+
+    /// The position at which the classes of a component begin, or would begin.
+    fn first_position(&self, component: Component) -> usize {
+        self.all.partition_point(|class| class.first_component < component)
+    }
+
+    /// The counterpart of each class in a site and in the equal one that stands for it, in both directions.
+    pub fn exchanged(&self, site: &str, system: &System) -> BTreeMap<ClassId, ClassId> {
+        let repeats = &system.repeats;
+        let mut exchanged = BTreeMap::new();
+        for (position, class) in self.all.iter().enumerate() {
+            let component = class.first_component;
+            let is_follower = repeats.standing(component, system).is_follower();
+            if !is_follower || repeats.sites.site_of(&system.name_of(component)) != Some(site) {
+                continue;
+            }
+            // Equal components have the same effects, in the same order.
+            let offset = position - self.first_position(component);
+            let counterpart = ClassId(self.first_position(repeats.first_component(component, system)) + offset);
+            exchanged.insert(ClassId(position), counterpart);
+            exchanged.insert(counterpart, ClassId(position));
+        }
+        exchanged
+    }
+
+    /// Equal for designs with the same classes, which can therefore share a plan.
+    pub fn fingerprint(&self) -> u64 {
+        self.all.iter().fold(0, |hash, class| mix(mix(hash ^ class.key) ^ class.size() as u64))
+    }
+
+    /// Failures per second in the whole system.
+    pub fn rate(&self) -> f64 {
+        self.all.iter().map(|class| class.rate).sum()
+    }
+
+    /// The longest mean duration of a failure, in seconds.
+    pub fn longest_duration(&self) -> f64 {
+        self.all.iter().map(|class| class.duration).fold(0.0, f64::max)
+    }
+
+    /// The number of ways to pick the components of a set.
+    pub fn choices(&self, set: &FailureSet) -> f64 {
+        let mut choices = 1.0;
+        for (class, count) in set.iter() {
+            // The binomial coefficient, one factor at a time.
+            for taken in 0..count {
+                choices *= self[class].size().saturating_sub(taken) as f64 / (taken + 1) as f64;
+            }
+        }
+        choices
+    }
+
+    /// The share of the time in which a set is down, if its components are independent.
+    pub fn probability(&self, set: &FailureSet) -> f64 {
+        set.iter().map(|(class, count)| self[class].tail(count)).product()
+    }
+
+    /// How often per second all failures of a set come to overlap without being forced.
+    pub fn natural_rate(&self, set: &FailureSet) -> f64 {
+        self.probability(set) / self.overlap(set)
+    }
+
+    /// An upper estimate of `probability` where repairs queue: each waiting repair makes a long one ahead of it
+    /// likelier. The ratio of successive moments is that of a lognormal distribution, which also bounds the
+    /// exponential.
+    pub fn probability_bound(&self, set: &FailureSet) -> f64 {
+        let mut probability = 1.0;
+        let mut stretch = 1.0;
+        for (class, count) in set.iter().map(|(class, count)| (&self[class], count)) {
+            match class.queueing {
+                Some(ratio) if class.tail(count) > 0.0 => {
+                    for down in 0..count {
+                        probability *= (stretch * class.tail(down + 1) / class.tail(down)).min(1.0);
+                        stretch *= ratio;
+                    }
+                }
+                _ => probability *= class.tail(count),
+            }
+        }
+        probability
+    }
+
+    /// Whether all repair times of a set vary clearly more than exponential ones, whose ratio of moments is 2.
+    pub fn is_heavy_tailed(&self, set: &FailureSet) -> bool {
+        set.members().all(|class| {
+            self[class].components[0].iter().any(|process| process.square > 2.5 * process.mean * process.mean)
+        })
+    }
+
+    /// Roughly which share of a set's overlap comes after the first `delay` seconds.
+    pub fn share_after(&self, set: &FailureSet, delay: f64) -> f64 {
+        let lengths = delay / self.overlap(set);
+        if self.is_heavy_tailed(set) { (1.0 + lengths).powi(-2) } else { (-lengths).exp() }
+    }
+
+    /// Roughly how many seconds all failures of a set overlap.
+    pub fn overlap(&self, set: &FailureSet) -> f64 {
+        set.members().map(|class| self[class].duration.recip()).sum::<f64>().recip()
+    }
+}
+
+impl Index<ClassId> for Classes {
+    type Output = Class;
+
+    #[inline]
+    fn index(&self, id: ClassId) -> &Class {
+        &self.all[id.0]
+    }
+}

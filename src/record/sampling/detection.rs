@@ -1,0 +1,42 @@
+//! How long a hidden failure stays hidden. The test interval alone does not say: affected users report it sooner.
+
+use hadr_sim::system::{Command, FailureMode, Found, System};
+use hadr_sim::{Injection, Observer, Trial, TrialSetup};
+use std::sync::atomic::AtomicBool;
+
+/// When the failure is injected, in seconds.
+const START: f64 = 1.0;
+
+/// An upper estimate of the seconds until a failure in this mode is detected, if nothing else has failed.
+pub(crate) fn detection_time(mode: FailureMode, system: &System, horizon: f64) -> f64 {
+    match system.mode_of(mode).found {
+        None => 0.0,
+        Some(Found::After(delay)) => 3.0 * delay.mean(),
+        Some(Found::Tested(interval)) => {
+            let script = [(START, Injection::Command(Command::Fail(mode)))];
+            let stop = AtomicBool::new(false);
+            let options = TrialSetup::mean_times(&script, &stop);
+            let mut found = FoundAt(f64::INFINITY);
+            // The counted trials report any run that does not stabilize.
+            let _ = Trial::new(system).run_from_start(&options, horizon, &mut found);
+            interval.min(3.0 * (found.0 - START))
+        }
+    }
+}
+
+/// Ends a trial once no failure is hidden, and holds that time.
+struct FoundAt(f64);
+
+impl Observer for FoundAt {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        if trial.at.now >= START && trial.health.hidden.is_empty() {
+            self.0 = trial.at.now;
+        }
+    }
+
+    fn deadline(&self) -> f64 {
+        self.0
+    }
+}

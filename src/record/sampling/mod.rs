@@ -1,0 +1,13 @@
+//! Importance sampling as one trial sees it: the distributions from which forced failures are drawn, and the observer
+//! whose weights undo the forcing. `study::annual` chooses the plan, and runs the trials.
+
+pub mod aged;
+pub mod arrangement;
+pub mod attempts;
+pub mod classes;
+mod detection;
+pub mod maintenance;
+pub mod plan;
+pub mod rises;
+pub mod shape;
+pub mod weights;

@@ -1,0 +1,250 @@
+//! The sampling plan: which failure sets are forced, in which shapes, and how often.
+//!
+//! Every plan gives an unbiased estimate; it only determines the variance. The empty plan is plain Monte Carlo.
+
+use super::aged::Ages;
+use super::classes::{ClassId, Classes, FailureSet};
+use super::maintenance::{DrawnAt, RoundWindow};
+use super::shape::{Failures, Observed, Shape};
+use crate::annual::MeasureId;
+use hadr_sim::Action;
+use hadr_sim::engine::{Chance, Draw, Purpose, ROOT, numbered_stream};
+use hadr_sim::system::System;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// A set that is expected to occur less often in a run counts as untried.
+pub const TRIED: f64 = 3.0;
+
+/// One kind of episode.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub struct Proposal {
+    pub set: FailureSet,
+    pub shape: Shape,
+    refinement: Option<Refinement>,
+}
+
+/// How a proposal differs from the plain one of its shape.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+enum Refinement {
+    /// Of `Shape::Overlap`: how long the failures must have lasted.
+    Aged(Ages),
+    /// Of `Shape::Trigger`: the failures start around a round of maintenance.
+    InRound(RoundWindow),
+    /// Of `Shape::Lasting`: it is followed for at most so many seconds.
+    CutOff(u64),
+}
+
+impl Proposal {
+    pub fn new(set: FailureSet, shape: Shape) -> Self {
+        Self { set, shape, refinement: None }
+    }
+
+    pub fn aged(set: FailureSet, ages: Ages) -> Self {
+        Self { set, shape: Shape::Overlap, refinement: Some(Refinement::Aged(ages)) }
+    }
+
+    pub fn in_round(set: FailureSet, window: RoundWindow) -> Self {
+        Self { set, shape: Shape::Trigger, refinement: Some(Refinement::InRound(window)) }
+    }
+
+    pub fn cut_off(set: FailureSet, seconds: f64) -> Self {
+        Self { set, shape: Shape::Lasting, refinement: Some(Refinement::CutOff(seconds as u64)) }
+    }
+
+    pub fn ages(&self) -> Option<&Ages> {
+        if let Some(Refinement::Aged(ages)) = &self.refinement { Some(ages) } else { None }
+    }
+
+    pub fn round_window(&self) -> Option<RoundWindow> {
+        if let Some(Refinement::InRound(window)) = self.refinement { Some(window) } else { None }
+    }
+
+    /// If it is lasting: the most seconds for which it is followed after its last failure, which can be infinite.
+    #[inline]
+    pub fn lasts(&self) -> Option<f64> {
+        match self.refinement {
+            Some(Refinement::CutOff(seconds)) => Some(seconds as f64),
+            _ => (self.shape == Shape::Lasting).then_some(f64::INFINITY),
+        }
+    }
+
+    /// See `Shape::draw`.
+    pub fn draw(&self, at: DrawnAt, classes: &Classes, random: &mut Draw) -> Failures {
+        match &self.refinement {
+            None | Some(Refinement::CutOff(_)) => self.shape.draw(&self.set, at.start, at.choice, classes, random),
+            Some(Refinement::Aged(ages)) => ages.draw(&self.set, at.start, at.choice, classes, random),
+            Some(Refinement::InRound(window)) => window.draw(&self.set, at, classes, random),
+        }
+    }
+
+    /// See `Shape::likelihood_ratio`. `chance` is the random source of the trial.
+    pub fn likelihood_ratio(&self, last: &Observed, earlier: &[Observed], chance: Chance) -> f64 {
+        match &self.refinement {
+            None | Some(Refinement::CutOff(_)) => self.shape.likelihood_ratio(&self.set, last, earlier),
+            Some(Refinement::Aged(ages)) => ages.likelihood_ratio(&self.set, last, earlier),
+            Some(Refinement::InRound(window)) => window.likelihood_ratio(&self.set, last, earlier, chance),
+        }
+    }
+
+    /// Whether it can force a failure together with a later one at this time.
+    #[inline]
+    pub fn can_join(&self, observed: &Observed, time: f64) -> bool {
+        match self.refinement {
+            // In a queue, only the head has to reach the last failure.
+            None | Some(Refinement::CutOff(_)) => self.shape == Shape::Queue || observed.reaches(self.shape) > time,
+            Some(Refinement::Aged(_)) => observed.reaches(Shape::WIDEST) > time,
+            Some(Refinement::InRound(window)) => observed.failure.at + window.width() > time,
+        }
+    }
+
+    /// The key of its random stream among the proposals of its set.
+    pub fn key(&self) -> u64 {
+        match &self.refinement {
+            None => numbered_stream(ROOT, Purpose::Shape, self.shape as u64),
+            Some(Refinement::Aged(ages)) => ages.key(),
+            Some(Refinement::InRound(window)) => window.key(),
+            Some(Refinement::CutOff(seconds)) => numbered_stream(ROOT, Purpose::Cutoff, *seconds),
+        }
+    }
+
+    /// Whether the failures of both proposals open the same cluster (see `weights`), so that their exposures add up.
+    pub fn shares_cluster(&self, other: &Self) -> bool {
+        self.set == other.set && self.lasts() == other.lasts()
+    }
+}
+
+/// A proposal for the pilot to try.
+pub struct Candidate {
+    pub proposal: Proposal,
+    /// The largest share of a measure that it could have.
+    pub share: f64,
+    /// The unavailability that it probably has.
+    pub guesses: BTreeMap<MeasureId, f64>,
+}
+
+/// A Bloom filter of classes, with one bit for each: it can take an absent class for present, but not the reverse.
+#[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
+pub struct ClassFilter([u64; 4]);
+
+impl ClassFilter {
+    pub fn insert(&mut self, ClassId(class): ClassId) {
+        let word = class / 64 % self.0.len();
+        self.0[word] |= 1 << (class % 64);
+    }
+
+    fn may_intersect(&self, other: &Self) -> bool {
+        self.0.iter().zip(&other.0).any(|(own, other)| own & other != 0)
+    }
+}
+
+/// Consecutive proposals that share a cluster, as listed under one of their classes.
+#[derive(Clone, serde::Serialize, serde::Deserialize)]
+struct Run {
+    positions: Range<usize>,
+    /// The classes of the other failures in their set. None for a single failure.
+    companions: Option<ClassFilter>,
+}
+
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
+pub struct Plan {
+    /// Episodes per simulated second, sorted by proposal.
+    rates: Vec<(Proposal, f64)>,
+    /// By class: the runs of `rates` that share a cluster and involve the class.
+    by_class: Vec<Vec<Run>>,
+    /// The share of an action's attempts at which the trial is split; 1 if it is not listed. None: no splits.
+    split_shares: Option<BTreeMap<Action, f64>>,
+}
+
+impl Plan {
+    pub fn new(rates: BTreeMap<Proposal, f64>, classes: &Classes) -> Self {
+        let rates: Vec<_> = rates.into_iter().filter(|(_, rate)| rate.is_normal() && *rate > 0.0).collect();
+        let mut by_class = vec![Vec::new(); classes.ids().len()];
+        let mut first = 0;
+        // The sort order keeps the proposals of one cluster together. Each such run is listed under all its classes.
+        for run in rates.chunk_by(|a, b| a.0.shares_cluster(&b.0)) {
+            let set = &run[0].0.set;
+            for (class, _) in set.iter() {
+                let mut companions: Option<ClassFilter> = None;
+                for (other, count) in set.iter() {
+                    if other != class || count > 1 {
+                        companions.get_or_insert_default().insert(other);
+                    }
+                }
+                by_class[class.0].push(Run { positions: first..first + run.len(), companions });
+            }
+            first += run.len();
+        }
+        Self { rates, by_class, split_shares: None }
+    }
+
+    pub fn with_splits(self, shares: BTreeMap<Action, f64>, system: &System) -> Self {
+        Self { split_shares: system.has_attempts().then_some(shares), ..self }
+    }
+
+    /// The same splits, and no episodes.
+    pub fn plain(self) -> Self {
+        Self { split_shares: self.split_shares, ..Self::default() }
+    }
+
+    pub fn splits(&self) -> bool {
+        self.split_shares.is_some()
+    }
+
+    pub fn split_share(&self, action: Action) -> f64 {
+        self.split_shares.as_ref().map_or(0.0, |shares| shares.get(&action).copied().unwrap_or(1.0))
+    }
+
+    /// Whether it forces no failure of a component.
+    pub fn is_empty(&self) -> bool {
+        self.rates.is_empty()
+    }
+
+    pub fn rates(&self) -> &[(Proposal, f64)] {
+        &self.rates
+    }
+
+    pub fn has_lasting(&self) -> bool {
+        self.rates.iter().any(|(proposal, _)| proposal.lasts().is_some())
+    }
+
+    /// The proposals that involve a class, grouped by cluster. It leaves out sets whose other failures are all in classes
+    /// that are not `recent`, which are most sets of a large system.
+    #[inline]
+    pub fn involving(&self, class: ClassId, recent: ClassFilter) -> impl Iterator<Item = &[(Proposal, f64)]> {
+        let may_occur = move |run: &&Run| run.companions.as_ref().is_none_or(|others| others.may_intersect(&recent));
+        self.by_class[class.0].iter().filter(may_occur).map(|run| &self.rates[run.positions.clone()])
+    }
+
+    /// Episodes per simulated second.
+    pub fn rate(&self, proposal: &Proposal) -> f64 {
+        self.rates.binary_search_by(|(planned, _)| planned.cmp(proposal)).map_or(0.0, |at| self.rates[at].1)
+    }
+
+    /// Episodes per simulated second that force a set at any time.
+    pub fn rate_of(&self, set: &FailureSet) -> f64 {
+        // The rates are sorted by set first, so those of one set are consecutive.
+        let first = self.rates.partition_point(|(proposal, _)| proposal.set < *set);
+        let of_set = self.rates[first..].iter().take_while(|(proposal, _)| proposal.set == *set);
+        let at_any_time = of_set.filter(|(proposal, _)| proposal.round_window().is_none());
+        at_any_time.map(|(_, rate)| rate).sum()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_filter_never_misses_a_class() {
+        let of = |class| {
+            let mut filter = ClassFilter::default();
+            filter.insert(ClassId(class));
+            filter
+        };
+        for class in 0..1000 {
+            assert!(of(class).may_intersect(&of(class)));
+            assert!(!of(class).may_intersect(&of(class + 1)));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! When the share of affected users rises during a probe.
+
+use super::weights::Weighted;
+use crate::annual::MeasureId;
+use hadr_sim::{Observer, Trial};
+use std::collections::BTreeMap;
+
+/// A smaller change of a share is rounding error.
+const ROUNDING_SHARE: f64 = 1e-6;
+
+#[derive(Clone, Copy)]
+pub struct Rise {
+    /// Seconds after the last failure.
+    pub delay: f64,
+    /// The share of the users that it adds, and the share before it.
+    pub size: f64,
+    before: f64,
+    /// Seconds until the share is back there; infinite if it stays higher.
+    pub length: f64,
+}
+
+/// The rises of each measure in one probe, in order of time.
+pub type Rises = BTreeMap<MeasureId, Vec<Rise>>;
+
+/// The observer of a probe.
+pub struct RiseLog<'a> {
+    pub observer: Weighted<'a>,
+    pub rises: Rises,
+    /// By measure.
+    shares: Vec<f64>,
+    /// The time of the last failure; none if nothing is to be logged.
+    start: Option<f64>,
+}
+
+impl<'a> RiseLog<'a> {
+    pub fn new(observer: Weighted<'a>, start: Option<f64>) -> Self {
+        let shares = if start.is_some() { observer.ledger.shares() } else { Vec::new() };
+        Self { observer, rises: Rises::new(), shares, start }
+    }
+}
+
+impl Observer for RiseLog<'_> {
+    fn before(&mut self, trial: &Trial) {
+        self.observer.before(trial);
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        self.observer.after(trial);
+        let Some(start) = self.start else { return };
+        // The delay is negative until the last failure. Until then, shares are followed but no rise is logged.
+        let delay = trial.at.now - start;
+        for &group in trial.traffic.changed() {
+            for (measure, share) in self.observer.ledger.total_shares(group) {
+                let before = std::mem::replace(&mut self.shares[measure.0], share);
+                if share > before + ROUNDING_SHARE && delay >= 0.0 {
+                    let rise = Rise { delay, size: share - before, before, length: f64::INFINITY };
+                    self.rises.entry(measure).or_default().push(rise);
+                } else if share < before
+                    && let Some(rises) = self.rises.get_mut(&measure)
+                {
+                    end_rises(rises, share, delay);
+                }
+            }
+        }
+    }
+
+    fn deadline(&self) -> f64 {
+        self.observer.deadline()
+    }
+}
+
+/// Ends the rises that are undone by a fall to `share`, `delay` seconds after the last failure.
+fn end_rises(rises: &mut [Rise], share: f64, delay: f64) {
+    for rise in rises {
+        if share < rise.before + ROUNDING_SHARE {
+            rise.length = rise.length.min(delay - rise.delay);
+        }
+    }
+}

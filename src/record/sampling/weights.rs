@@ -1,0 +1,603 @@
+//! The weight of each moment of a trial or episode.
+//!
+//! Whenever failures lie as an episode could have placed them, forced or not, they open a *cluster*. Its *exposure* is
+//! how many times more often episodes produce it than nature does. Downtime counts `1 / (1 + Σ exposures)` over the
+//! open clusters: always in the trial itself, and in an episode while the cluster that it forced is open. This is the
+//! balance heuristic of multiple importance sampling (Veach and Guibas, 1995).
+//!
+//! A lasting episode has episodes of its own. So a cluster that lies wholly after a lasting one can also be produced by
+//! both together, and its exposure grows by that factor. A lasting cluster closes at its cutoff, or once every primary
+//! and guest is back in its initial place. Later downtime then counts more in the trial and in the longer episodes.
+//!
+//! A failed attempt opens a cluster too. Any copy of the trial can be split at it, so it multiplies the weight by
+//! `1 / (1 + its exposure)`.
+//!
+//! Invariant: whether and how long a cluster is open depends only on what happened, never on what was forced.
+
+use super::arrangement::Arrangement;
+use super::attempts::{Split, Splitter};
+use super::classes::Classes;
+use super::plan::{ClassFilter, Plan, Proposal};
+use super::shape::{Failures, Observed, Shape};
+use crate::annual::Ledger;
+use hadr_core::seconds::HOUR;
+use hadr_sim::engine::{Chance, TICK};
+use hadr_sim::system::System;
+use hadr_sim::{AttemptId, Failure, Observer, Occurrence, Source, Trial};
+use smallvec::SmallVec;
+use std::rc::Rc;
+
+/// Enough for catch-up, and for a failback that does not wait.
+const COOLDOWN: f64 = 6.0 * HOUR;
+/// Below this, the trials sample the failures far better than the episodes do, and no cluster is opened.
+const MIN_EXPOSURE: f64 = 0.02;
+/// The cluster of a failed attempt waits for the repairs of the moment, but for no hidden failure.
+const MAX_WAIT: f64 = 72.0 * HOUR;
+/// An outage that began this long before a failed attempt can be the one that it prolongs.
+const LOOKBACK: f64 = 7.0 * 24.0 * HOUR;
+/// The least time between two looks at whether a lasting change has been undone.
+const REVIEW_INTERVAL: f64 = 7.0 * 24.0 * HOUR;
+
+/// The recent failures that can share a cluster with the latest one, sorted by component.
+type Companions<'a> = SmallVec<[Observed<'a>; 8]>;
+
+/// A cluster closes at `cooled_at`, unless harm that began in it goes on. That time depends on its kind:
+///
+/// - For ordinary failures, it is infinite until the last repair starts the cooldown.
+/// - For lasting ones, it is their cutoff, until a review finds the change undone. Reviews begin after the cooldown.
+/// - For a failed attempt, it is fixed when the cluster opens.
+struct Cluster {
+    exposure: f64,
+    /// The time of its first failure.
+    began: f64,
+    unrepaired: SmallVec<[Source; 4]>,
+    cooled_at: f64,
+    is_forced: bool,
+    is_attempt: bool,
+    lasting: Option<Lasting>,
+}
+
+/// Every episode copies all clusters, and `SmallVec::clone` goes element by element.
+impl Clone for Cluster {
+    fn clone(&self) -> Self {
+        Self { unrepaired: SmallVec::from_slice(&self.unrepaired), ..*self }
+    }
+}
+
+/// What only a lasting cluster has. No repair closes it.
+#[derive(Clone, Copy)]
+struct Lasting {
+    opened_at: f64,
+    /// From when on the next change of health closes it, if it finds the initial arrangement.
+    review_at: f64,
+    /// Whether the episode that this one branches off from has forced it.
+    is_parent: bool,
+}
+
+impl Cluster {
+    /// The ordinary, unforced cluster that `last` opens with those of the `earlier` failures that are still down.
+    fn of_failures(exposure: f64, last: &Observed, earlier: &[Observed], now: f64, trial: &Trial) -> Self {
+        let mut began = now.min(last.failure.at);
+        let mut unrepaired = SmallVec::new();
+        for observed in earlier.iter().filter(|observed| is_down(observed, trial)) {
+            began = began.min(observed.failure.at);
+            unrepaired.push(observed.failure.source);
+        }
+        unrepaired.push(last.failure.source);
+        Self {
+            exposure,
+            began,
+            unrepaired,
+            cooled_at: f64::INFINITY,
+            is_forced: false,
+            is_attempt: false,
+            lasting: None,
+        }
+    }
+
+    /// Keeps it open for `length` seconds from `now`, whatever is repaired.
+    fn make_lasting(&mut self, now: f64, length: f64) {
+        self.cooled_at = now + length;
+        self.lasting = Some(Lasting { opened_at: now, review_at: f64::INFINITY, is_parent: false });
+    }
+
+    /// Whether it is lasting, and could have had an episode with failures between these times.
+    fn encloses(&self, from: f64, to: f64) -> bool {
+        self.lasting.is_some_and(|lasting| lasting.opened_at < from && to < self.cooled_at)
+    }
+
+    /// When it closes unless something else happens. An outage that began during the cluster keeps it open, and so does
+    /// damaged data.
+    fn end(&self, ledger: &Ledger) -> f64 {
+        let is_held = ledger.harm_starts().any(|start| (self.began..=self.cooled_at).contains(&start));
+        if is_held { f64::INFINITY } else { self.cooled_at }
+    }
+
+    /// Drops the failures that have been repaired. The last repair starts the cooldown.
+    #[inline]
+    fn note_repairs(&mut self, trial: &Trial) {
+        let is_failed = |source: Source| trial.health.has_failed(source, trial.system);
+        if self.unrepaired.iter().all(|&source| is_failed(source)) {
+            return;
+        }
+        self.unrepaired.retain(|source| is_failed(*source));
+        if !self.unrepaired.is_empty() {
+            return;
+        }
+        let now = trial.at.now;
+        let cooled_at = now + cooldown(trial.system) + (now - self.began) / 4.0;
+        match &mut self.lasting {
+            Some(lasting) => lasting.review_at = cooled_at,
+            None => self.cooled_at = cooled_at,
+        }
+    }
+}
+
+/// A ledger, and the clusters that set its weight.
+pub struct Weighted<'a> {
+    pub ledger: Ledger<'a>,
+    /// The effort so far: a deterministic stand-in for CPU time, of the order of a microsecond per unit.
+    pub work: f64,
+    classes: &'a Classes,
+    plan: &'a Plan,
+    /// Failures that a later one can still join, sorted by component.
+    recent: Vec<Observed<'a>>,
+    clusters: Vec<Cluster>,
+    /// Every source that is `unrepaired` in some cluster, once. While all have failed, no cluster has a repair to note.
+    unrepaired: SmallVec<[Source; 8]>,
+    /// No cluster's `cooled_at` is earlier, so none closes before this time.
+    first_cooled_at: f64,
+    episode: Option<(&'a Proposal, Failures)>,
+    splitter: Splitter,
+    /// How many failed attempts are forced in this copy of the trial, or in those that it was made from.
+    forced_attempts: usize,
+    /// The trial is paused once `work` reaches this.
+    pause_at: f64,
+    /// Whether this is an episode of a lasting episode.
+    is_nested: bool,
+    /// Where the primaries and the guests were at the start of the trial, if the plan has lasting episodes.
+    initial: Option<Rc<Arrangement>>,
+    now: f64,
+}
+
+impl<'a> Weighted<'a> {
+    pub fn new(ledger: Ledger<'a>, classes: &'a Classes, plan: &'a Plan, seed: u64) -> Self {
+        Self {
+            ledger,
+            work: 0.0,
+            classes,
+            plan,
+            recent: Vec::new(),
+            clusters: Vec::new(),
+            unrepaired: SmallVec::new(),
+            first_cooled_at: f64::INFINITY,
+            episode: None,
+            splitter: Splitter { seed, ..Splitter::default() },
+            forced_attempts: 0,
+            pause_at: f64::INFINITY,
+            is_nested: false,
+            initial: None,
+            now: 0.0,
+        }
+    }
+
+    /// Notes the state at the start of the trial.
+    pub fn begin(&mut self, trial: &Trial) {
+        self.initial = self.plan.has_lasting().then(|| Rc::new(Arrangement::of(trial)));
+    }
+
+    /// The observer of a copy of the trial. Its ledger has no tallies, and the weight 0.
+    pub fn fork(&self) -> Self {
+        let recent = self.recent.clone();
+        let clusters = self.clusters.clone();
+        let episode = self.episode.clone();
+        Self {
+            ledger: self.ledger.fork(),
+            recent,
+            clusters,
+            unrepaired: SmallVec::from_slice(&self.unrepaired),
+            episode,
+            splitter: self.splitter.clone(),
+            initial: self.initial.clone(),
+            work: 0.0,
+            ..*self
+        }
+    }
+
+    /// Makes it the observer of an episode that forces these failures.
+    pub fn expect_episode(&mut self, proposal: &'a Proposal, failures: Failures, seed: u64) {
+        self.is_nested = self.is_episode();
+        for cluster in &mut self.clusters {
+            if let Some(lasting) = &mut cluster.lasting {
+                lasting.is_parent = cluster.is_forced;
+            }
+            // This episode replaces the one that it branches off from, but keeps the forced attempts.
+            if !cluster.is_attempt {
+                cluster.is_forced = false;
+            }
+        }
+        self.episode = Some((proposal, failures));
+        self.splitter.seed = seed;
+    }
+
+    /// Makes it the observer of a split.
+    pub fn expect_failure(&mut self, attempt: AttemptId) {
+        self.splitter.pending.push(attempt);
+        self.forced_attempts += 1;
+    }
+
+    pub fn is_episode(&self) -> bool {
+        self.episode.is_some()
+    }
+
+    pub fn may_split(&self) -> bool {
+        self.plan.splits()
+    }
+
+    pub fn take_splits(&mut self) -> Vec<Split> {
+        std::mem::take(&mut self.splitter.splits)
+    }
+
+    pub fn pause_after(&mut self, work: f64) {
+        self.pause_at = self.work + work;
+    }
+
+    pub fn is_paused(&self) -> bool {
+        self.work >= self.pause_at
+    }
+
+    /// Whether downtime counts now. In a copy, it counts only while the clusters of all that it forces are open.
+    pub fn counts(&self) -> bool {
+        let lacks_episode_cluster = self.is_episode() && self.episode_cluster().is_none();
+        if lacks_episode_cluster {
+            return false;
+        }
+        self.forced_attempt_clusters().count() == self.forced_attempts
+    }
+
+    /// Whether downtime stops counting for good by a time, up to which nothing else happens.
+    pub fn ends_by(&self, time: f64) -> bool {
+        self.end() <= time
+    }
+
+    /// The cluster that this episode has forced.
+    fn episode_cluster(&self) -> Option<&Cluster> {
+        self.clusters.iter().find(|cluster| cluster.is_forced && !cluster.is_attempt)
+    }
+
+    fn forced_attempt_clusters(&self) -> impl Iterator<Item = &Cluster> {
+        self.clusters.iter().filter(|cluster| cluster.is_forced && cluster.is_attempt)
+    }
+
+    /// When downtime stops counting for good, unless something else happens.
+    #[inline]
+    fn end(&self) -> f64 {
+        let mut end = self.end_of_episode();
+        let occurred = self.forced_attempts - self.splitter.pending.len();
+        if occurred == 0 {
+            return end;
+        }
+        // A split counts only while the clusters of all its forced attempts are open.
+        if self.forced_attempt_clusters().count() < occurred {
+            return self.now;
+        }
+        for cluster in self.forced_attempt_clusters() {
+            end = end.min(cluster.end(&self.ledger));
+        }
+        end
+    }
+
+    /// When the cluster that this episode has forced closes. Infinite outside an episode, and before its last failure.
+    #[inline]
+    fn end_of_episode(&self) -> f64 {
+        let Some((_, failures)) = &self.episode else { return f64::INFINITY };
+        let have_all_occurred = failures.last().is_some_and(|last| last.at <= self.now);
+        if !have_all_occurred {
+            return f64::INFINITY;
+        }
+        match self.episode_cluster() {
+            Some(cluster) => cluster.end(&self.ledger),
+            None => self.now,
+        }
+    }
+
+    /// Books everything up to the end of the trial, or of the episode if that is earlier.
+    pub fn close(&mut self, end: f64) {
+        let end = end.min(self.end()).max(self.now);
+        self.advance(end);
+        self.ledger.close(end);
+    }
+
+    /// Closes the clusters that end by `now`, each at its own time.
+    #[inline]
+    fn advance(&mut self, now: f64) {
+        debug_assert!(!self.clusters.iter().any(|cluster| cluster.cooled_at < self.first_cooled_at));
+        if self.first_cooled_at <= now {
+            self.close_clusters(now);
+        }
+        self.now = now;
+    }
+
+    fn close_clusters(&mut self, now: f64) {
+        while let Some((index, end)) = self.first_to_close(now) {
+            self.clusters.remove(index);
+            self.now = self.now.max(end);
+            self.reweigh();
+        }
+        self.first_cooled_at = self.clusters.iter().map(|cluster| cluster.cooled_at).fold(f64::INFINITY, f64::min);
+    }
+
+    fn add_cluster(&mut self, cluster: Cluster) {
+        for source in &cluster.unrepaired {
+            if !self.unrepaired.contains(source) {
+                self.unrepaired.push(*source);
+            }
+        }
+        self.first_cooled_at = self.first_cooled_at.min(cluster.cooled_at);
+        self.clusters.push(cluster);
+    }
+
+    /// Tells the clusters of the failures that have been repaired.
+    fn note_repairs(&mut self, trial: &Trial) {
+        let is_failed = |source: Source| trial.health.has_failed(source, trial.system);
+        if self.unrepaired.iter().all(|&source| is_failed(source)) {
+            return;
+        }
+        self.unrepaired.retain(|source| is_failed(*source));
+        for cluster in &mut self.clusters {
+            cluster.note_repairs(trial);
+            self.first_cooled_at = self.first_cooled_at.min(cluster.cooled_at);
+        }
+    }
+
+    /// The index and the end of the cluster that closes first, if any closes by `now`.
+    fn first_to_close(&self, now: f64) -> Option<(usize, f64)> {
+        let mut first: Option<(usize, f64)> = None;
+        for (index, cluster) in self.clusters.iter().enumerate() {
+            let has_cooled = cluster.cooled_at <= now;
+            if !has_cooled {
+                continue;
+            }
+            let end = cluster.end(&self.ledger);
+            if end <= now && first.is_none_or(|(_, earliest)| end.total_cmp(&earliest).is_lt()) {
+                first = Some((index, end));
+            }
+        }
+        first
+    }
+
+    /// Sets the weight of the ledger from the open clusters.
+    fn reweigh(&mut self) {
+        let of_failures = self.clusters.iter().filter(|cluster| !cluster.is_attempt);
+        // How many times more often all copies of the trial together produce this state than nature does.
+        let mut paths = 1.0 + of_failures.map(|cluster| cluster.exposure).sum::<f64>();
+        for cluster in &self.clusters {
+            if cluster.is_attempt {
+                paths *= 1.0 + cluster.exposure;
+            }
+        }
+        let weight = if self.counts() { paths.recip() } else { 0.0 };
+        self.ledger.set_weight(weight, self.now);
+    }
+
+    /// Brings the clusters up to the present instant. Those that have ended close first, because the exposure of a new
+    /// cluster depends on the ones that are open.
+    #[inline(never)]
+    fn update(&mut self, trial: &Trial) {
+        let now = trial.at.now;
+        self.work += 0.02 * self.clusters.len() as f64;
+        self.advance(now);
+        if !self.plan.is_empty() {
+            for occurrence in trial.health.occurrences() {
+                self.open(occurrence, trial);
+            }
+        }
+        if self.splitter.seen < trial.at.attempts.count() {
+            self.follow_attempts(trial);
+        }
+        self.note_repairs(trial);
+        // Only a change of health triggers a review. Other instants can come from superseded events, whose times depend
+        // on what was forced, and would bias the weights.
+        if self.initial.is_some() && !trial.health.changed().is_empty() {
+            self.review_lasting(trial);
+        }
+    }
+
+    /// Closes the lasting clusters whose change has been undone.
+    fn review_lasting(&mut self, trial: &Trial) {
+        for cluster in &mut self.clusters {
+            if let Some(lasting) = cluster.lasting.as_mut().filter(|lasting| lasting.review_at <= self.now) {
+                lasting.review_at = self.now + REVIEW_INTERVAL;
+                if self.initial.as_ref().is_some_and(|initial| initial.holds_in(trial)) {
+                    cluster.cooled_at = cluster.cooled_at.min(self.now);
+                    self.first_cooled_at = self.first_cooled_at.min(cluster.cooled_at);
+                }
+            }
+        }
+    }
+
+    /// Considers a split at each new attempt, and opens a cluster for each failed one that a split could have produced.
+    fn follow_attempts(&mut self, trial: &Trial) {
+        let attempts = &trial.at.attempts;
+        let seen = self.splitter.seen;
+        self.splitter.seen = attempts.count();
+        for attempt in attempts.since(seen) {
+            let depth = self.clusters.iter().filter(|cluster| cluster.is_attempt).count();
+            let exposure = self.splitter.consider(attempt, depth, self.plan);
+            if attempt.has_failed && exposure > 0.0 {
+                let repairs = (3.0 * self.classes.longest_duration()).min(MAX_WAIT);
+                let is_forced = self.splitter.pending.contains(&attempt.id);
+                self.splitter.pending.retain(|id| *id != attempt.id);
+                self.add_cluster(Cluster {
+                    exposure,
+                    began: (self.now - LOOKBACK).max(TICK),
+                    unrepaired: SmallVec::new(),
+                    cooled_at: self.now + attempt.delay + COOLDOWN + repairs,
+                    is_forced,
+                    is_attempt: true,
+                    lasting: None,
+                });
+                self.reweigh();
+            }
+        }
+    }
+
+    /// Opens the clusters that a failure completes.
+    fn open(&mut self, &Occurrence { failure, age, speed }: &Occurrence, trial: &Trial) {
+        let Some(process) = self.classes.process(failure.source) else { return };
+        let last = Observed { failure, process, rarity: process.preference / (speed * process.lifetime.hazard(age)) };
+        // This failure has no natural density. An episode that forced it opens no cluster, and counts nothing.
+        if !last.rarity.is_finite() {
+            return;
+        }
+        self.forget_before(failure, trial);
+        // `recent` must hold only the earlier failures until all clusters are open, so `remember` comes last.
+        let completed = self.episode_completed_by(failure);
+
+        let mut recent_classes = ClassFilter::default();
+        for observed in &self.recent {
+            recent_classes.insert(observed.process.class);
+        }
+        let mut earlier = Companions::new();
+        let plan = self.plan;
+        for proposals in plan.involving(process.class, recent_classes) {
+            let (first, _) = &proposals[0];
+            self.find_companions(&last, proposals, &mut earlier);
+            let failures = earlier.len() + 1;
+            if failures < first.set.order() {
+                continue;
+            }
+            self.work += 0.1 * (first.set.order() * failures) as f64;
+
+            let exposure = self.exposure(proposals, &last, &earlier, trial.at.chance);
+            if exposure > MIN_EXPOSURE {
+                let completes_episode = completed.is_some_and(|proposal| proposal.shares_cluster(first));
+                let cluster = Cluster::of_failures(exposure, &last, &earlier, self.now, trial);
+                let cluster = self.fitted(cluster, first, completes_episode, &earlier);
+                self.add_cluster(cluster);
+            }
+        }
+
+        self.remember(last);
+        self.reweigh();
+    }
+
+    /// Drops the recent failures that a new one replaces, or that are repaired and too old for any shape to join.
+    fn forget_before(&mut self, failure: Failure, trial: &Trial) {
+        self.recent.retain(|observed| {
+            let can_be_joined = || observed.reaches(Shape::WIDEST) > failure.at || is_down(observed, trial);
+            observed.failure.source != failure.source && can_be_joined()
+        });
+    }
+
+    /// Adds a failure to the recent ones, which stay sorted by component.
+    fn remember(&mut self, last: Observed<'a>) {
+        let position = self.recent.partition_point(|observed| observed.component() <= last.component());
+        self.recent.insert(position, last);
+        debug_assert!(self.recent.is_sorted_by_key(Observed::component));
+    }
+
+    /// The proposal of this episode, if this is the last of its failures and all the others have occurred.
+    fn episode_completed_by(&self, failure: Failure) -> Option<&'a Proposal> {
+        let (proposal, forced) = self.episode.as_ref()?;
+        let has_occurred =
+            |forced: &Failure| *forced == failure || self.recent.iter().any(|observed| observed.failure == *forced);
+        (forced.last() == Some(&failure) && forced.iter().all(has_occurred)).then_some(*proposal)
+    }
+
+    /// Replaces `found` with the recent failures that any of these proposals could have forced together with `last`.
+    fn find_companions(&self, last: &Observed, proposals: &[(Proposal, f64)], found: &mut Companions<'a>) {
+        let set = &proposals[0].0.set;
+        debug_assert!(proposals.iter().all(|(proposal, _)| proposal.set == *set));
+        found.clear();
+        for (class, count) in set.iter() {
+            let needs_no_other = count <= usize::from(class == last.process.class);
+            if needs_no_other {
+                continue;
+            }
+            let start = self.recent.partition_point(|observed| observed.process.class < class);
+            for observed in &self.recent[start..] {
+                if observed.process.class != class {
+                    break;
+                }
+                if proposals.iter().any(|(proposal, _)| proposal.can_join(observed, last.failure.at)) {
+                    found.push(*observed);
+                }
+            }
+        }
+    }
+
+    /// How many times more often than nature these proposals, each at its rate, produce the failures.
+    fn exposure(&self, proposals: &[(Proposal, f64)], last: &Observed, earlier: &[Observed], chance: Chance) -> f64 {
+        let set = &proposals[0].0.set;
+        let ratios = proposals.iter().map(|(proposal, rate)| rate * proposal.likelihood_ratio(last, earlier, chance));
+        ratios.sum::<f64>() / self.classes.choices(set)
+    }
+
+    /// Fits a new cluster to the kind of its proposal, and to the lasting clusters that are already open.
+    fn fitted(
+        &self,
+        mut cluster: Cluster,
+        proposal: &Proposal,
+        completes_episode: bool,
+        earlier: &[Observed],
+    ) -> Cluster {
+        let first_failure_at = earlier.iter().map(|observed| observed.failure.at).fold(self.now, f64::min);
+        cluster.is_forced = completes_episode && self.may_have_forced(first_failure_at);
+        match proposal.lasts() {
+            Some(length) => cluster.make_lasting(self.now, length),
+            None => cluster.exposure *= self.nesting_factor(first_failure_at),
+        }
+        cluster
+    }
+
+    /// Whether this episode can own failures from this time until now. A nested episode owns them only within the
+    /// cluster of its parent, since `nesting_factor` counts it only there.
+    fn may_have_forced(&self, from: f64) -> bool {
+        let is_parent = |cluster: &Cluster| cluster.lasting.is_some_and(|lasting| lasting.is_parent);
+        !self.is_nested || self.enclosing(from).any(is_parent)
+    }
+
+    /// The factor on the exposure of failures from this time until now: 1 for the episodes of the trial itself, and the
+    /// exposure of each lasting cluster whose episodes could have produced them too.
+    fn nesting_factor(&self, from: f64) -> f64 {
+        1.0 + self.enclosing(from).map(|lasting| lasting.exposure).sum::<f64>()
+    }
+
+    /// The lasting clusters that have been open from this time until now.
+    fn enclosing(&self, from: f64) -> impl Iterator<Item = &Cluster> {
+        let now = self.now;
+        self.clusters.iter().filter(move |cluster| cluster.encloses(from, now))
+    }
+}
+
+/// A cluster outlasts its repairs by these seconds and a quarter of its length, so that it includes its failback.
+pub fn cooldown(system: &System) -> f64 {
+    COOLDOWN.max(2.0 * system.failback_delay) + system.window_allowance()
+}
+
+fn is_down(observed: &Observed, trial: &Trial) -> bool {
+    trial.health.has_failed(observed.failure.source, trial.system)
+}
+
+impl Observer for Weighted<'_> {
+    fn before(&mut self, trial: &Trial) {
+        self.ledger.before(trial);
+    }
+
+    #[inline]
+    fn after(&mut self, trial: &Trial) {
+        let quarters =
+            1 + trial.health.changed().len() + 4 * trial.traffic.changed().len() + 8 * trial.serve.updates().len();
+        self.work += f64::from(quarters as u32) / 4.0;
+        if !self.plan.is_empty() || self.plan.splits() {
+            self.update(trial);
+        }
+        self.ledger.after(trial);
+    }
+
+    #[inline]
+    fn deadline(&self) -> f64 {
+        if self.is_paused() { f64::NEG_INFINITY } else { self.end() }
+    }
+}

@@ -1,0 +1,69 @@
+//! When a system has settled after a script, which only its trial can tell. Demand follows its profiles until then.
+//!
+//! Waits for a crew or a window, the rest of a round of maintenance, starts, health checks, sign-ins and failbacks all
+//! come after the last action of a script.
+
+use hadr_sim::system::{Command, Component, Instance, System};
+use hadr_sim::{Injection, Trial};
+use std::collections::BTreeSet;
+
+/// Times are in seconds on the trial's clock.
+pub struct Settling {
+    /// Set for maintenance in a system with recovery windows. It then counts as settled when the last instance is
+    /// back, because a failback can wait days for its window.
+    round: Option<Round>,
+    /// When an instance, a service or a load has changed last.
+    last_change: f64,
+}
+
+/// Follows the instances that a round of maintenance, or a failure during it, takes down.
+#[derive(Default)]
+struct Round {
+    /// The instances that are down, or that may still await their health check or their users.
+    away: BTreeSet<Instance>,
+    last_return: f64,
+}
+
+impl Settling {
+    pub fn new(script: &[(f64, Injection)], system: &System) -> Self {
+        let has_round = script.iter().any(|(_, action)| matches!(action, Injection::Command(Command::Maintain(_))));
+        let round = (has_round && !system.recovery_windows.is_empty()).then(Round::default);
+        Self { round, last_change: 0.0 }
+    }
+
+    /// Follows each instant.
+    pub fn observe(&mut self, trial: &Trial) {
+        if let Some(round) = &mut self.round {
+            round.observe(trial);
+        } else if trial.has_changed_state() {
+            self.last_change = trial.at.now;
+        }
+    }
+
+    /// When the system has settled: at its last change or its last repair, whichever is later. The trial must have
+    /// ended.
+    pub fn time(&self, trial: &Trial) -> f64 {
+        let last = self.round.as_ref().map_or(self.last_change, |round| round.last_return);
+        trial.people.repairs.done.iter().map(|(_, time)| *time).fold(last, f64::max)
+    }
+}
+
+impl Round {
+    fn observe(&mut self, trial: &Trial) {
+        let health = &trial.health;
+        let is_down = |instance: &Instance| {
+            health.is_lost(Component::Instance(*instance))
+                || (!health.up(*instance) && health.is_provisioned(*instance))
+        };
+        let has_traffic_settled = !trial.may_await_admission() && !trial.traffic.flows();
+        // An instance that is up again counts as back only once it has been admitted and its users have moved.
+        if has_traffic_settled {
+            let before = self.away.len();
+            self.away.retain(is_down);
+            if self.away.len() < before {
+                self.last_return = trial.at.now;
+            }
+        }
+        self.away.extend(health.changed().iter().copied().filter(is_down));
+    }
+}

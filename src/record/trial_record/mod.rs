@@ -1,0 +1,322 @@
+//! The record of one trial of a failure: affected users over time, peak loads and data loss.
+//!
+//! `observer.rs` fills it while the trial runs, and `finish` closes its curves.
+
+mod observer;
+mod users;
+
+use super::course::CourseEvent;
+use super::curve::Curve;
+use super::load::{JudgedLoads, Transients};
+use super::recoveries::Recoveries;
+use super::scope::UserScope;
+use super::services::ServiceCurves;
+use hadr_results::Bottleneck;
+use hadr_sim::engine::Chance;
+use hadr_sim::journal::Journal;
+use hadr_sim::system::graph::UserGroupSpec;
+use hadr_sim::system::{Component, Instance, Service, System, UserGroup, UsersSpec};
+use hadr_sim::{BacklogFigures, Decision, LoggedEvent, RestoreChoices, Trial, Work};
+use std::ops::Range;
+pub use users::UserGroupRecord;
+use users::{Accruals, FeatureRecord};
+
+/// How many actions without effect can become findings. The timeline shows further ones too.
+const NO_EFFECTS: usize = 16;
+/// With fewer user groups down, finding the reasons of all costs less than finding out which may have changed.
+pub(super) const MANY_GROUPS: usize = 12;
+
+/// All that a report needs from one trial. Times are in seconds on the trial's clock.
+#[derive(Clone, Debug, Default)]
+pub struct TrialRecord {
+    /// By user group.
+    #[doc(alias = "user groups")]
+    pub kinds: Vec<UserGroupRecord>,
+    /// By service: the load per instance before the failure.
+    pub normal: Vec<f64>,
+    /// By service: the peak load per instance. Servers that return together count as admitted with the first of them,
+    /// unless the wait refuses users or crashes a server.
+    pub peaks: Vec<f64>,
+    /// The higher loads that `peaks` leaves out.
+    #[doc(hidden)]
+    pub transients: Transients,
+    /// What utilization objectives need beyond `peaks`.
+    #[doc(hidden)]
+    pub judged_loads: JudgedLoads,
+    /// By service, in seconds: (writes missing on the new primary, writes lost permanently, time in split brain).
+    pub data: Vec<(f64, f64, f64)>,
+    /// Empty in a random trial without a timeline.
+    #[doc(hidden)]
+    pub restores: RestoreChoices,
+    /// The services that the case corrupts, each with the time from its first corruption to the detection.
+    #[doc(hidden)]
+    pub corruptions: Vec<(Service, Option<Range<f64>>)>,
+    /// The backlog figures of each user group that has a backlog.
+    #[doc(hidden)]
+    pub backlogs: Vec<(UserGroup, BacklogFigures)>,
+    /// The executed runbooks.
+    #[doc(alias = "runbooks")]
+    pub works: Vec<Work>,
+    #[doc(hidden)]
+    pub decisions: Vec<Decision>,
+    /// Only observed if an operator can decide anything.
+    #[doc(hidden)]
+    pub recoveries: Recoveries,
+    /// (component, time) of each completed repair.
+    pub repaired: Vec<(Component, f64)>,
+    /// Timeline: (time, description) of each event. Empty unless the trial was asked to log.
+    #[doc(alias = "timeline")]
+    pub story: Vec<(f64, String)>,
+    /// The events behind `story`.
+    #[doc(hidden)]
+    pub log: Vec<LoggedEvent>,
+    /// The timers behind `story`, until the `bottlenecks` of the user groups, by name, have been found from them.
+    #[doc(hidden)]
+    pub journal: Journal,
+    #[doc(hidden)]
+    pub bottlenecks: Vec<(String, Bottleneck)>,
+    /// The guests that end in another site than their first. Only recorded with a timeline.
+    #[doc(hidden)]
+    pub displaced: Vec<Instance>,
+    /// The first distinct events of `log` that report an action without effect.
+    #[doc(hidden)]
+    pub no_effects: Vec<LoggedEvent>,
+    pub end: f64,
+    /// When the first failure occurs; none if that is not known.
+    #[doc(hidden)]
+    pub start: Option<f64>,
+    /// When the last failure of a sequence occurs; none in any other case.
+    #[doc(hidden)]
+    pub last_failure: Option<f64>,
+    /// Whether anything was still down or being maintained just before `last_failure`; none if that is not observed.
+    #[doc(hidden)]
+    pub has_overlap: Option<bool>,
+    /// The sequence of events. Empty in a random trial.
+    #[doc(hidden)]
+    pub course: Vec<CourseEvent>,
+    /// From this time on, demand keeps its level.
+    #[doc(hidden)]
+    pub demand_until: f64,
+    #[doc(hidden)]
+    pub events: u64,
+    /// The services that have been in a crash loop.
+    #[doc(hidden)]
+    pub crash_loops: Vec<Service>,
+    /// The probability that any of its promotions, cold starts and runbook steps fails.
+    #[doc(hidden)]
+    pub attempt_risk: f64,
+    /// Whether the trial has needed someone with duty hours, a window, or a backup with `at`.
+    #[doc(hidden)]
+    pub has_called: bool,
+    /// No RTO or RPO needs loads, and no verdict or search needs wait reasons.
+    #[doc(hidden)]
+    pub skips_loads: bool,
+    #[doc(hidden)]
+    pub skips_reasons: bool,
+    /// None if all user groups and features are observed.
+    #[doc(hidden)]
+    pub scope: Option<UserScope>,
+    /// Whether the random trials of this case are those of the baseline of a sensitivity study.
+    #[doc(hidden)]
+    pub is_as_baseline: bool,
+    /// The user groups in which any user is down.
+    down: Vec<UserGroup>,
+    /// Whether the next observation is the first, and `normal` is known already.
+    skips_start: bool,
+    /// The services that RTOs name.
+    pub(super) watched: ServiceCurves,
+}
+
+impl TrialRecord {
+    /// By service: the seconds of writes that are lost permanently.
+    #[doc(hidden)]
+    pub fn losses(&self) -> Vec<f64> {
+        self.data.iter().map(|&(_, lost, _)| lost).collect()
+    }
+
+    /// The seconds of writes that a service has lost for good. The record must be finished.
+    #[doc(hidden)]
+    pub fn seconds_lost(&self, service: Service) -> f64 {
+        let (_, seconds_lost, _) = self.data[service as usize];
+        seconds_lost
+    }
+
+    /// The peak load per instance of a pool, including refused demand.
+    #[doc(hidden)]
+    pub fn offered_peak(&self, pool: usize) -> f64 {
+        self.judged_loads.of(pool, self.peaks[pool], None)
+    }
+
+    pub fn new(system: &System, watched: &[Service]) -> Self {
+        let group = |(spec, demand): (&UsersSpec, &UserGroupSpec)| UserGroupRecord {
+            at_peak: demand.varies.then(|| (demand.peak, Curve::default())),
+            features: vec![FeatureRecord::default(); spec.features.len()],
+            ..UserGroupRecord::default()
+        };
+        let watched = ServiceCurves::new(watched);
+        let peaks = vec![0.0; system.services.len()];
+        let groups = system.user_groups().iter().zip(system.graph.groups.iter()).map(group).collect();
+        Self { kinds: groups, peaks, watched, ..Self::default() }
+    }
+
+    /// Prepares for `Baseline::remove_from`.
+    #[doc(hidden)]
+    pub fn keep_history(&mut self) {
+        for group in &mut self.kinds {
+            let features = vec![Curve::default(); group.features.len()];
+            group.history = Some(Box::new(Accruals { features, ..Accruals::default() }));
+        }
+    }
+
+    /// Takes the loads at the start from another trial of the same failure, so that only changes are computed.
+    #[doc(hidden)]
+    pub fn start_like(&mut self, other: &Self) {
+        self.normal.clone_from(&other.normal);
+        self.peaks.clone_from(&other.normal);
+        self.skips_start = true;
+        self.transients.start_at(&other.normal);
+    }
+
+    /// Only what the random trials of the same failure start from, and its peak loads.
+    #[doc(hidden)]
+    pub fn summary(&self) -> Self {
+        let Self { events, attempt_risk, has_called, start, .. } = *self;
+        Self {
+            normal: self.normal.clone(),
+            peaks: self.peaks.clone(),
+            events,
+            attempt_risk,
+            has_called,
+            start,
+            ..Self::default()
+        }
+    }
+
+    /// Roughly the memory that grows with the length of the trial.
+    pub(crate) fn bytes(&self) -> usize {
+        let curves = self.kinds.iter().map(|group| &group.users).chain(self.watched.all.iter().map(|(_, curve)| curve));
+        curves.map(|curve| size_of_val(curve.points())).sum()
+    }
+
+    /// A score for ranking failures: user-seconds of downtime, plus 1 % of the degraded user-seconds and of the seconds
+    /// of feature outages.
+    pub fn severity(&self) -> f64 {
+        const MINOR: f64 = 0.01;
+        let mut score = 0.0;
+        for group in &self.kinds {
+            for [(from, first), (to, last)] in group.users.segments(|down, degraded| down + MINOR * degraded) {
+                // A segment without users can be infinitely long.
+                if first + last > 0.0 {
+                    score += (first + last) / 2.0 * (to - from);
+                }
+            }
+        }
+        for feature in self.kinds.iter().flat_map(|group| &group.features) {
+            for (from, to) in &feature.times {
+                score += MINOR * (to - from);
+            }
+        }
+        score
+    }
+
+    /// When the first user is down, degraded or without a feature.
+    #[doc(hidden)]
+    pub fn first_impact(&self) -> Option<f64> {
+        let features = self.kinds.iter().flat_map(|group| &group.features).flat_map(|feature| &feature.times);
+        let users = self.kinds.iter().flat_map(|group| group.users.above(0.0, true));
+        users.chain(features.copied()).map(|(start, _)| start).reduce(f64::min)
+    }
+
+    /// By user group: (start, end) of each stretch in which any user is down.
+    #[doc(hidden)]
+    pub fn user_outages(&self) -> impl Iterator<Item = Vec<(f64, f64)>> {
+        self.kinds.iter().map(|group| group.shares().above(0.0, false))
+    }
+
+    /// The user-seconds without full service in a period. A slope that crosses one of its ends counts with its mean.
+    #[doc(hidden)]
+    pub fn downtime_within(&self, period: Range<f64>) -> f64 {
+        let mut downtime = 0.0;
+        for [(from, first), (to, last)] in self.kinds.iter().flat_map(|group| group.users.affected(true)) {
+            let length = to.min(period.end) - from.max(period.start);
+            downtime += (first + last) / 2.0 * length.max(0.0);
+        }
+        downtime
+    }
+
+    /// (start, end) of each stretch in which a watched service fails any requests. With `full`, degraded ones count too.
+    pub fn service_outages(&self, service: Service, full: bool) -> Vec<(f64, f64)> {
+        self.service_interruptions(service, 0.0, full)
+    }
+
+    /// `service_outages` of more than a share of the requests.
+    pub(super) fn service_interruptions(&self, service: Service, share: f64, full: bool) -> Vec<(f64, f64)> {
+        self.watched.of(service).map_or_else(Vec::new, |curve| curve.above(share, full))
+    }
+
+    /// Whether an interruption that begins at `start` falls within a runbook that fails back.
+    pub fn is_failback(&self, start: f64) -> bool {
+        self.failback_at(start).is_some()
+    }
+
+    #[doc(hidden)]
+    pub fn failback_at(&self, time: f64) -> Option<&Work> {
+        self.works.iter().find(|run| run.gives_back && (run.decided..=run.ended).contains(&time))
+    }
+
+    /// Closes the time series, and collects data loss, runbooks, repairs and the timeline from the finished trial.
+    pub fn finish(mut self, trial: &mut Trial) -> Self {
+        let system = trial.system;
+        self.end = trial.at.now;
+        self.events = trial.events.total;
+        self.crash_loops = trial.crash_loops.services(system);
+        self.attempt_risk = trial.at.attempts.risk();
+        self.has_called = !trial.at.calls.is_empty()
+            || trial.serve.gaps_around_damage(system).iter().any(|gap| gap.at.is_some())
+            || trial.serve.rounds_before_damage(system).iter().any(|round| round.has_window());
+        self.demand_until = trial.traffic.demand_until();
+        self.backlogs = trial.backlog_outlook();
+        // The last loads hold only as long as the last demand.
+        self.judged_loads.advance(trial.traffic.next_demand_step(), trial, [self.transients.loads(); 2], &self.peaks);
+        self.watched.finish();
+        for group in &mut self.kinds {
+            group.finish(self.end);
+        }
+        self.data = trial.serve.final_data(&trial.at, system, &trial.health);
+        if trial.at.chance == Chance::Expected || trial.at.story.is_some() {
+            self.restores = trial.serve.restore_choices(&trial.at, system, &trial.health);
+        }
+        self.works = trial.people.works.clone();
+        self.decisions = trial.people.decisions.clone();
+        self.repaired = trial.people.repairs.done.clone();
+        self.log = std::mem::take(&mut trial.at.events);
+        self.journal = std::mem::take(&mut trial.at.journal);
+        self.no_effects = first_no_effects(&self.log);
+        if trial.at.story.is_some() {
+            let first_site = |guest| system.placement(system.initial_placement(guest)).site;
+            let guests = system.initial_hosts().map(|(guest, _)| guest);
+            self.displaced = guests.filter(|&guest| trial.health.site_of(guest, system) != first_site(guest)).collect();
+        }
+        self.story = trial.at.story.take().unwrap_or_default();
+        self
+    }
+
+    /// Adds an action without effect that the trial itself could not recognize, unless it is known.
+    pub(crate) fn add_no_effect(&mut self, logged: LoggedEvent) {
+        if !self.no_effects.iter().any(|known| known.at == logged.at && known.event == logged.event) {
+            self.story.push((logged.at, logged.event.to_string()));
+            self.log.push(logged.clone());
+            self.no_effects.push(logged);
+        }
+    }
+}
+
+fn first_no_effects(log: &[LoggedEvent]) -> Vec<LoggedEvent> {
+    let mut distinct: Vec<LoggedEvent> = Vec::new();
+    for logged in log.iter().filter(|logged| logged.no_effect.is_some()) {
+        if distinct.len() < NO_EFFECTS && !distinct.iter().any(|known| known.event.repeats(&logged.event)) {
+            distinct.push(logged.clone());
+        }
+    }
+    distinct
+}

@@ -1,0 +1,224 @@
+//! What one user group has experienced in a trial: its curves, its waits and the outages of its features.
+
+use crate::curve::Curve;
+use crate::periods::{NEGLIGIBLE_SHARE, unserved_shares};
+use hadr_sim::WaitReason;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// The state of a user group at one time.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Impact {
+    /// The shares of the group's users: [down, degraded].
+    pub shares: [f64; 2],
+    /// The size of the group at the current demand.
+    active: f64,
+}
+
+impl Impact {
+    /// `some` and `full` are the shares with at least degraded and with full service.
+    pub(super) fn new(active: f64, some: f64, full: f64) -> Self {
+        Self { shares: unserved_shares(some, full), active }
+    }
+
+    /// [users down, users degraded].
+    pub(super) fn users(self) -> [f64; 2] {
+        self.among(self.active)
+    }
+
+    fn among(self, users: f64) -> [f64; 2] {
+        [self.shares[0] * users, self.shares[1] * users]
+    }
+}
+
+/// The impact on one user group in one trial.
+#[derive(Clone, Debug, Default)]
+pub struct UserGroupRecord {
+    pub(crate) users: Curve,
+    /// If its demand varies: its size at the peak, and the curve that the same shares of that many would have.
+    pub(crate) at_peak: Option<(f64, Curve)>,
+    /// The state just before the current instant. It differs from the last point while users sign in.
+    pub(super) before: Option<Impact>,
+    /// User-seconds of downtime, by wait reason.
+    pub waits: BTreeMap<WaitReason, f64>,
+    /// The number of users who are currently down, by wait reason.
+    pub(super) wait_reasons: Vec<(WaitReason, f64)>,
+    /// `wait_reasons` just before the current instant, if a ramp has changed them since the last point.
+    pub(super) reasons_before: Option<Vec<(WaitReason, f64)>>,
+    /// In the order of the user group's features.
+    pub features: Vec<FeatureRecord>,
+    /// The peak number of users who were served, but degraded or without a feature.
+    pub degraded: f64,
+    pub(super) degraded_now: f64,
+    /// Only if the record may be compared with a trial without failures.
+    pub(crate) history: Option<Box<Accruals>>,
+}
+
+/// When the totals of a user group have accrued.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Accruals {
+    /// For each feature: the shares of the users who lack it because they are down, and although they are served.
+    pub features: Vec<Curve>,
+    /// The mean number of users who wait for a reason in a period.
+    pub waits: Vec<(Range<f64>, WaitReason, f64)>,
+    /// The affected users with those of normal operation, once these are removed from the record.
+    pub all_users: Option<Curve>,
+}
+
+/// The outages of one feature for one user group.
+#[derive(Clone, Debug, Default)]
+pub struct FeatureRecord {
+    /// (start, end) of each stretch in which any user lacked the feature, in seconds.
+    pub times: Vec<(f64, f64)>,
+    /// Seconds in which the feature was unavailable to users who were otherwise served.
+    pub served: f64,
+    /// The current state: whether any user lacks the feature, and whether any served user does.
+    is_unavailable: bool,
+    is_unavailable_while_served: bool,
+}
+
+impl FeatureRecord {
+    /// Counts a period in which the current state has held.
+    fn accrue(&mut self, from: f64, to: f64) {
+        self.served += if self.is_unavailable_while_served { to - from } else { 0.0 };
+        if !self.is_unavailable {
+            return;
+        }
+        match self.times.last_mut() {
+            Some((_, end)) if *end == from => *end = to,
+            _ => self.times.push((from, to)),
+        }
+    }
+
+    /// The duration of the longest outage, in seconds.
+    pub fn longest(&self) -> f64 {
+        self.times.iter().map(|(from, to)| to - from).fold(0.0, f64::max)
+    }
+}
+
+impl UserGroupRecord {
+    /// Accumulates the totals from the last point to `time`. `next` is the state from then on.
+    pub(super) fn advance(&mut self, time: f64, next: Option<Impact>) {
+        let [since, down, degraded] = self.users.last_point();
+        let before = self.before.take();
+        let [last_down, last_degraded] = before.map_or([down, degraded], Impact::users);
+        let reasons_before = self.reasons_before.take();
+        if time - since > 0.0 {
+            self.degraded = self.degraded.max(self.degraded_now).max(last_degraded);
+            if !self.wait_reasons.is_empty() || reasons_before.is_some() {
+                let scale = wait_scale(down, last_down, reasons_before.is_some());
+                self.accrue_waits(since..time, reasons_before.as_deref().unwrap_or_default(), scale);
+            }
+            for feature in &mut self.features {
+                feature.accrue(since, time);
+            }
+        }
+        self.users.extend(time, Some([last_down, last_degraded]), next.map(Impact::users));
+        if let Some((peak, curve)) = &mut self.at_peak {
+            curve.extend(time, before.map(|impact| impact.among(*peak)), next.map(|impact| impact.among(*peak)));
+        }
+    }
+
+    /// Adds the user-seconds of a period to `waits`: for the reasons at its start, and then for `reasons_at_end`.
+    fn accrue_waits(&mut self, period: Range<f64>, reasons_at_end: &[(WaitReason, f64)], scale: f64) {
+        let elapsed = period.end - period.start;
+        let reasons = self.wait_reasons.iter().chain(reasons_at_end);
+        for &(reason, users) in reasons.filter(|(_, users)| *users > 0.0) {
+            *self.waits.entry(reason).or_default() += users * scale * elapsed;
+            if let Some(history) = &mut self.history {
+                history.waits.push((period.clone(), reason, users * scale));
+            }
+        }
+    }
+
+    /// Sets the state of the features from `now` on. `served` is the share of users with any service, and `shares` are
+    /// those with each feature.
+    pub(super) fn set_features(&mut self, now: f64, active: f64, served: f64, shares: &[f64]) {
+        if let Some(history) = &mut self.history {
+            for (curve, &share) in history.features.iter_mut().zip(shares) {
+                curve.extend(now, None, Some(Impact::new(active, served, share).shares));
+            }
+        }
+        for (feature, &share) in self.features.iter_mut().zip(shares) {
+            feature.is_unavailable = share <= 1.0 - NEGLIGIBLE_SHARE;
+            feature.is_unavailable_while_served = share <= served - NEGLIGIBLE_SHARE;
+        }
+    }
+
+    /// Closes the curves at the `end` of the trial. An outage that is open then never ends.
+    pub(super) fn finish(&mut self, end: f64) {
+        let [_, down, degraded] = self.shares().last_point();
+        let is_affected = down != 0.0 || degraded != 0.0 || self.features.iter().any(|feature| feature.is_unavailable);
+        self.advance(if is_affected { f64::INFINITY } else { end }, None);
+        if let Some(history) = &mut self.history {
+            for curve in &mut history.features {
+                curve.extend(f64::INFINITY, None, None);
+            }
+        }
+    }
+
+    /// The curve that does not follow demand, so that an outage goes on while nobody is active.
+    pub(crate) fn shares(&self) -> &Curve {
+        self.at_peak.as_ref().map_or(&self.users, |(_, curve)| curve)
+    }
+
+    /// Whether all users have had full service and every feature throughout.
+    #[doc(hidden)]
+    pub fn is_unaffected(&self) -> bool {
+        self.shares().points().iter().all(|point| point[1..] == [0.0; 2])
+            && self.features.iter().all(|feature| feature.times.is_empty())
+    }
+
+    /// Whether its users currently wait for these reasons, in any numbers.
+    pub(super) fn has_reasons(&self, reasons: &[(WaitReason, f64)]) -> bool {
+        self.wait_reasons.iter().map(|(reason, _)| reason).eq(reasons.iter().map(|(reason, _)| reason))
+    }
+
+    /// Whether any user is currently down.
+    pub(super) fn is_down(&self) -> bool {
+        self.shares().last_point()[1] > 0.0
+    }
+
+    /// The users who are down, as segments with the (time, users) at both ends. With `full`, degraded users count too.
+    pub fn affected(&self, full: bool) -> impl Iterator<Item = [(f64, f64); 2]> {
+        self.users.affected(full)
+    }
+
+    /// The points from `since` on, as [seconds after `since`, users down, users degraded]. Times are capped at `until`.
+    pub fn curve(&self, since: f64, until: f64) -> Vec<[f64; 3]> {
+        let points = self.users.points().iter().filter(|point| point[0] >= since);
+        points.map(|[time, down, degraded]| [time.min(until) - since, *down, *degraded]).collect()
+    }
+
+    /// The total time in which any user had degraded service, in seconds.
+    pub fn time_degraded(&self) -> f64 {
+        let degraded =
+            self.shares().segments(|_, degraded| degraded).filter(|[(_, first), (_, last)]| first + last > 0.0);
+        degraded.fold(0.0, |sum, [(from, _), (to, _)]| sum + to - from)
+    }
+
+    /// The peak number of users down between `from` and `to`. With `full`, degraded users count too.
+    pub fn peak_affected(&self, from: f64, to: f64, full: bool) -> f64 {
+        let within = self.affected(full).flatten().filter(|(time, _)| (from..=to).contains(time));
+        within.fold(0.0, |max, (_, users)| max.max(users))
+    }
+
+    /// (start, end) of each stretch in which more than `limit` users were down, or would have been at peak demand. With
+    /// `full`, degraded users count too.
+    pub fn interruptions(&self, limit: f64, full: bool) -> Vec<(f64, f64)> {
+        self.shares().above(limit, full)
+    }
+}
+
+/// The factor that turns the users who wait for a reason into their mean over a period. In it, the number down
+/// goes from `first_down` to `last_down` in a straight line.
+fn wait_scale(first_down: f64, last_down: f64, has_reasons_at_end: bool) -> f64 {
+    if has_reasons_at_end {
+        // The reasons at both ends of the period count, each for half.
+        0.5
+    } else if first_down > 0.0 {
+        (first_down + last_down) / 2.0 / first_down
+    } else {
+        0.0
+    }
+}

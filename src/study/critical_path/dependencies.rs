@@ -1,0 +1,240 @@
+//! Which services and user groups a timer concerns, and how far apart they are in the graph of dependencies.
+
+use hadr_record::baseline::Affected;
+use hadr_sim::journal::{Label, ServiceWait, Task};
+use hadr_sim::system::dependencies::TriggerSubject;
+use hadr_sim::system::graph::{IdSet, UserGroupId};
+use hadr_sim::system::{Command, Component, Group, NeedSpec, Place, Runbook, Service, System, UserGroup};
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, VecDeque};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Node {
+    Service(Service),
+    Users(UserGroup),
+}
+
+impl Node {
+    pub fn name(self, system: &System) -> &str {
+        match self {
+            Self::Service(service) => &system.service(service).name,
+            Self::Users(group) => &system.user_group(group).name,
+        }
+    }
+}
+
+impl From<Affected> for Node {
+    fn from(affected: Affected) -> Self {
+        match affected {
+            Affected::Users { group, .. } | Affected::Feature { group, .. } => Self::Users(group as UserGroup),
+            Affected::Service { service, .. } => Self::Service(service),
+        }
+    }
+}
+
+/// Some subjects, and all that they need directly or through others.
+pub(crate) struct Dependencies {
+    /// The subjects that are user groups.
+    users: Vec<UserGroup>,
+    services: IdSet<Service>,
+}
+
+impl Dependencies {
+    pub fn of(affected: Affected, system: &System) -> Self {
+        Self::of_all(&[affected], system)
+    }
+
+    pub fn of_all(subjects: &[Affected], system: &System) -> Self {
+        let mut users = Vec::new();
+        let mut direct = Vec::new();
+        for &affected in subjects {
+            match Node::from(affected) {
+                Node::Users(group) => {
+                    users.push(group);
+                    direct.extend(needs_of_users(group, affected, system));
+                }
+                Node::Service(service) => direct.push(service),
+            }
+        }
+        Self { users, services: with_needs(direct, subjects.iter().copied().any(counts_optional), system) }
+    }
+
+    /// Some services, without what they need.
+    pub fn only(services: Vec<Service>) -> Self {
+        Self { users: Vec::new(), services: services.into_iter().collect() }
+    }
+
+    pub fn services(&self) -> impl Iterator<Item = Service> {
+        self.services.iter()
+    }
+
+    pub fn users(&self) -> &[UserGroup] {
+        &self.users
+    }
+
+    /// What the services on which some runbooks act need, without those services themselves.
+    pub fn of_targets(runbooks: impl Iterator<Item = Runbook>, system: &System) -> Self {
+        let mut origins: IdSet<Service> = IdSet::default();
+        for target in runbooks.flat_map(|runbook| targets(runbook, system)) {
+            if let Node::Service(service) = target {
+                origins.insert(service);
+            }
+        }
+        let all = with_needs(origins.iter().collect(), false, system);
+        let services = all.iter().filter(|&service| !origins.contains(service)).collect();
+        Self { users: Vec::new(), services }
+    }
+
+    pub fn contain(&self, service: Service) -> bool {
+        self.services.contains(service)
+    }
+
+    /// Whether any of them may need a component. Any link can be on a route.
+    pub fn may_need(&self, component: Component, system: &System) -> bool {
+        match component {
+            Component::Instance(instance) | Component::Work(instance) => self.contain(system.service_of(instance)),
+            Component::Place(place) => {
+                let services = self.services.iter().map(Node::Service);
+                services.chain(self.users.iter().copied().map(Node::Users)).any(|node| is_in_place(node, place, system))
+            }
+            Component::Link(_) => true,
+            Component::Release(_) => false,
+        }
+    }
+
+    /// Whether a step of a runbook acts on any of them.
+    pub fn are_changed_by(&self, runbook: Runbook, system: &System) -> bool {
+        targets(runbook, system).any(|target| match target {
+            Node::Service(service) => self.contain(service),
+            Node::Users(group) => self.users.contains(&group),
+        })
+    }
+}
+
+/// Some services, and all that they need directly or through others.
+fn with_needs(mut open: Vec<Service>, counts_optional: bool, system: &System) -> IdSet<Service> {
+    let mut all = IdSet::default();
+    while let Some(service) = open.pop() {
+        if all.insert(service) {
+            open.extend_from_slice(system.direct_dependencies(service, counts_optional));
+        }
+    }
+    all
+}
+
+/// Empty for what can concern anything: a place, a link, maintenance, demand and the script.
+pub(super) fn nodes_of(label: Label, system: &System) -> Vec<Node> {
+    match label {
+        Label::NextEvent | Label::Demand | Label::Maintenance(..) => Vec::new(),
+        Label::Repair(component, _) => of_component(component, system),
+        Label::Failure(mode, _) | Label::Task(Task::Repair(mode), ..) => {
+            of_component(system.failure_mode(mode).component(), system)
+        }
+        Label::Instance(instance, _) => vec![Node::Service(system.service_of(instance))],
+        // A cache is optional, and harms users through the pools that get its misses.
+        Label::Service(_, ServiceWait::WarmUp) => Vec::new(),
+        Label::Service(service, _) => vec![Node::Service(service)],
+        Label::Cluster(group, _) => vec![of_group(group, system)],
+        Label::Users(group, _) => vec![Node::Users(group)],
+        Label::Tolerance(placement, _) => vec![Node::Service(system.placement(placement).service)],
+        Label::Task(Task::Runbook(runbook), ..) => of_runbook(runbook, system),
+    }
+}
+
+fn of_component(component: Component, system: &System) -> Vec<Node> {
+    match component {
+        Component::Instance(instance) | Component::Work(instance) => vec![Node::Service(system.service_of(instance))],
+        Component::Place(_) | Component::Link(_) | Component::Release(_) => Vec::new(),
+    }
+}
+
+fn of_group(group: Group, system: &System) -> Node {
+    Node::Service(system.failover_group(group).service)
+}
+
+/// The subject of its trigger, and then its targets.
+fn of_runbook(runbook: Runbook, system: &System) -> Vec<Node> {
+    let trigger = match system.runbook(runbook).when.subject(system) {
+        TriggerSubject::Service(service) => Node::Service(service),
+        TriggerSubject::Users(group) => Node::Users(group),
+    };
+    let mut nodes = vec![trigger];
+    nodes.extend(targets(runbook, system));
+    nodes.dedup();
+    nodes
+}
+
+/// What the steps of a runbook act on.
+fn targets(runbook: Runbook, system: &System) -> impl Iterator<Item = Node> {
+    let commands = system.runbook(runbook).steps.iter().flat_map(|step| &step.commands);
+    commands.filter_map(move |&command| {
+        Some(match command {
+            Command::FailOver(group)
+            | Command::FailBack(group)
+            | Command::RemoveWitness(group)
+            | Command::Reconcile(group) => of_group(group, system),
+            Command::Repoint(service, _) | Command::Restore(service) => Node::Service(service),
+            Command::Start(instance) => Node::Service(system.service_of(instance)),
+            Command::Redirect(group) => Node::Users(group),
+            Command::Maintain(_) | Command::Fail(_) => return None,
+        })
+    })
+}
+
+/// All that `origins` depend on, with the number of dependencies on the shortest way. `affected` decides whether features
+/// and optional dependencies count.
+pub(super) fn distances(origins: &[Node], affected: Affected, system: &System) -> BTreeMap<Node, u32> {
+    let mut distances = BTreeMap::new();
+    let mut open: VecDeque<(Node, u32)> = origins.iter().map(|&origin| (origin, 0)).collect();
+    while let Some((node, distance)) = open.pop_front() {
+        let Entry::Vacant(entry) = distances.entry(node) else { continue };
+        entry.insert(distance);
+        let needed = match node {
+            Node::Users(group) => needs_of_users(group, affected, system),
+            Node::Service(service) => system.dependencies(service, counts_optional(affected)),
+        };
+        open.extend(needed.into_iter().map(|service| (Node::Service(service), distance + 1)));
+    }
+    distances
+}
+
+fn needs_of_users(group: UserGroup, affected: Affected, system: &System) -> Vec<Service> {
+    let graph = &system.graph;
+    let spec = &graph.groups[UserGroupId(group)];
+    let mut edges: Vec<_> = graph.entries[spec.entries].iter().map(|entry| entry.edge).collect();
+    if let Affected::Feature { group: owner, position } = affected
+        && owner == group as usize
+    {
+        edges.extend(spec.features[position].needs.iter().flat_map(|need| need.edges.iter()));
+    }
+    let pools = edges.into_iter().flat_map(|edge| graph.destinations(edge)).map(|pool| pool.0);
+    pools.chain(spec.sign_in_needs.iter().flat_map(NeedSpec::all)).collect()
+}
+
+fn counts_optional(affected: Affected) -> bool {
+    !matches!(affected, Affected::Users { full: false, .. } | Affected::Service { full: false, .. })
+}
+
+/// Whether some of the nodes are in a place, or at both ends of a link.
+pub(super) fn touches(component: Component, nodes: &BTreeMap<Node, u32>, system: &System) -> bool {
+    let has_node_in = |place: Place| nodes.keys().any(|&node| is_in_place(node, place, system));
+    match component {
+        Component::Place(place) => has_node_in(place),
+        Component::Link(link) => system.link(link).ends.iter().all(|&site| has_node_in(system.place_of(site))),
+        Component::Instance(_) | Component::Work(_) | Component::Release(_) => true,
+    }
+}
+
+/// Whether a place has the users of a group, or a placement or a restore source of a service.
+fn is_in_place(node: Node, outer: Place, system: &System) -> bool {
+    let is_inside = |place| system.contains(Component::Place(outer), place);
+    match node {
+        Node::Users(group) => system.user_group(group).place.is_some_and(is_inside),
+        Node::Service(service) => {
+            let spec = system.service(service);
+            let mut sources = spec.data.iter().flat_map(|data| &data.sources);
+            spec.placements().any(|placement| is_inside(system.placement(placement).place))
+                || sources.any(|source| is_inside(source.place))
+        }
+    }
+}

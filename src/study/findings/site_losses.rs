@@ -1,0 +1,38 @@
+//! Finds the data that the destruction of each site would cost.
+
+use hadr_core::ordering::SharedSort;
+use hadr_results::{Disaster, DisasterFields, DisasterLossFields};
+use hadr_sim::Exposure;
+use hadr_sim::system::{Component, Place, Service};
+
+/// One for each site, the greatest loss first.
+pub(super) fn disasters(exposure: &Exposure) -> Vec<Disaster> {
+    let data_sets: Vec<Service> = exposure.data_sets().collect();
+    let sites = exposure.system.sites.iter();
+    let mut all: Vec<Disaster> = sites.map(|&site| of_site(site, &data_sets, exposure)).collect();
+    let severity = |disaster: &Disaster| disaster.services.first().map_or(f64::NEG_INFINITY, |loss| loss.mean);
+    all.shared_sort_by(|a, b| severity(b).total_cmp(&severity(a)));
+    all
+}
+
+fn of_site(site: Place, data_sets: &[Service], exposure: &Exposure) -> Disaster {
+    let system = exposure.system;
+    let mut services = Vec::new();
+    for &service in data_sets {
+        let survivor = exposure.survivor(service, Component::Place(site));
+        if survivor.is_primary() {
+            continue;
+        }
+        services.push(
+            DisasterLossFields {
+                service: system.service(service).name.clone(),
+                mean: survivor.loss(0.5),
+                worst: survivor.loss(1.0),
+                survivor: survivor.name,
+            }
+            .build(),
+        );
+    }
+    services.shared_sort_by(|a, b| b.mean.total_cmp(&a.mean));
+    DisasterFields { site: system.place(site).name.clone(), services }.build()
+}

@@ -1,0 +1,263 @@
+//! Judges availability objectives by the annual estimate.
+
+use super::{Aim, Goal, Subject, interval_of_worst};
+use hadr_core::ordering::SharedSort;
+use hadr_core::value::Span;
+use hadr_record::Counted;
+use hadr_record::annual::{Estimate, Estimates, MIN_WINDOW, PERIODS, add_rows_in_hours, label};
+use hadr_results::figure::spread::Mean;
+use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_results::objective::note::Note;
+use hadr_results::objective::reason::Reason;
+use hadr_results::{FigureIdFields, Held, Metric, ReportBuilder, Row, Scope, Verdict};
+use hadr_scenario::model::{Planned, ServedAt};
+use hadr_sim::system::System;
+
+impl Goal<'_> {
+    /// The measure that an availability objective judges for a user group; none if it does not cover the group.
+    pub(super) fn measure_for(&self, user_group: usize, system: &System) -> Option<Counted> {
+        let Aim::Availability(objective) = self.objective else { return None };
+        let column = match self.of {
+            Subject::Feature(feature) => {
+                Counted::FIRST_FEATURE
+                    + system.user_groups()[user_group].features.iter().position(|&one| one == feature)?
+            }
+            Subject::Users(ref groups) if !groups.contains(&user_group) => return None,
+            _ if objective.level == ServedAt::Full => Counted::FULL_SERVICE,
+            _ => Counted::ANY_SERVICE,
+        };
+        let excludes_maintenance = objective.planned == Planned::Excluded && !system.maintenance.is_empty();
+        let planned = if excludes_maintenance { Some(false) } else { None };
+        let window = self.window().map(|window| window.0).filter(|seconds| *seconds >= MIN_WINDOW);
+        Some(Counted { column, hours: objective.hours, planned, allowed: Some(1.0 - objective.at_least.0), window })
+    }
+
+    fn window(&self) -> Option<Span> {
+        if let Aim::Availability(objective) = self.objective { objective.window } else { None }
+    }
+
+    /// The measures of the annual estimate, by user group: total downtime for each column, then the measure of each
+    /// objective, then planned downtime.
+    #[doc(alias = "measures")]
+    pub fn counted(goals: &[Self], system: &System) -> Vec<Vec<Counted>> {
+        let mut by_group = Vec::new();
+        for (user_group, spec) in system.user_groups().iter().enumerate() {
+            let mut measures = Vec::new();
+            for column in 0..Counted::FIRST_FEATURE + spec.features.len() {
+                measures.push(Counted { column, ..Counted::default() });
+            }
+            for goal in goals {
+                measures.extend(goal.measure_for(user_group, system));
+                for (tier, _) in goal.tiers(user_group, system) {
+                    if !measures.contains(&tier) {
+                        measures.push(tier);
+                    }
+                }
+            }
+            if !system.maintenance.is_empty() {
+                measures.push(Counted { planned: Some(true), ..Counted::default() });
+            }
+            by_group.push(measures);
+        }
+        by_group
+    }
+
+    /// The estimates of the user groups that an availability objective covers.
+    fn covered<'e>(&self, estimates: &'e Estimates, system: &System) -> impl Iterator<Item = &'e Estimate> {
+        estimates
+            .distinct()
+            .filter(|estimate| self.measure_for(estimate.group as usize, system) == Some(estimate.measure))
+    }
+
+    fn worst<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+        self.covered(estimates, system).max_by(|a, b| a.value().total_cmp(&b.value()))
+    }
+
+    fn worst_in_clock_time<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+        self.covered(estimates, system).map(Estimate::elapsed).max_by(|a, b| a.value().total_cmp(&b.value()))
+    }
+
+    /// Frequent short outages can miss more windows than the rare long ones of the group with the most downtime.
+    pub(super) fn worst_in_windows<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+        self.covered(estimates, system).max_by(|a, b| a.window_breach.mean.total_cmp(&b.window_breach.mean))
+    }
+
+    /// The estimate of the user group that decides an availability objective.
+    pub(crate) fn judged_estimate<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+        match self.allowed_misses() {
+            Some(_) => self.worst_in_windows(estimates, system),
+            None => self.worst(estimates, system),
+        }
+    }
+
+    /// The figure that it limits, with its interval. An interrupted study may have no complete window.
+    fn judged_figure(&self, estimate: &Estimate) -> (f64, (f64, f64)) {
+        match self.allowed_misses() {
+            Some(_) => estimate.window_breach.proportion().unwrap_or((0.0, (0.0, 1.0))),
+            None => (estimate.value(), estimate.interval()),
+        }
+    }
+
+    /// An availability is met if the intervals of all its user groups are within the limit. Returns the notes that the
+    /// verdict is to get.
+    pub(crate) fn judge_availability(
+        &self,
+        verdict: &mut Verdict,
+        estimates: &Estimates,
+        system: &System,
+    ) -> Vec<Note> {
+        let Some(worst) = self.judged_estimate(estimates, system) else { return Vec::new() };
+        let counted = if self.allowed_misses().is_some() { worst.elapsed() } else { worst };
+        if counted.unavailability.weight() == 0.0 {
+            return vec![Note::HoursOutsideHorizon];
+        }
+        let intervals = self.covered(estimates, system).map(|estimate| self.judged_figure(estimate).1);
+        let (low, high) = interval_of_worst(intervals);
+        let when = Scope::Year.as_str().to_owned();
+        let of = Some(label(worst, system).0);
+        verdict.value = self.judged_figure(worst).0;
+        verdict.interval = Some((low, high));
+        verdict.when = Some(when.clone());
+        verdict.verdict = Held::of_interval((low, high), verdict.limit);
+        let is_weighted = verdict.metric == Metric::Unavailability && is_marked_as_weighted(worst, estimates);
+        verdict.figure =
+            Some(FigureIdFields { design: None, is_weighted, when, of, measure: self.limited_measure() }.build());
+        let mut notes: Vec<Note> = self.windows_missed(estimates, system).into_iter().collect();
+        if verdict.verdict == Held::Met && self.allowed_misses().is_none() {
+            notes.extend(self.features_below(verdict.limit, estimates, system));
+        }
+        if notes.is_empty() && verdict.value == 0.0 && high > 0.0 {
+            notes.push(Note::NoOutage { bound: high });
+        }
+        notes
+    }
+
+    pub(crate) fn downtime_reason(&self, estimates: &Estimates, system: &System) -> Option<Reason> {
+        let worst = self.judged_estimate(estimates, system)?;
+        match self.allowed_misses() {
+            Some(_) => worst.reason_of_misses(system),
+            None => worst.reason(estimates, system),
+        }
+    }
+
+    /// How often a single window misses the target.
+    fn windows_missed(&self, estimates: &Estimates, system: &System) -> Option<Note> {
+        let Span(window) = self.window()?;
+        Some(match self.worst_in_windows(estimates, system)?.window_breach.proportion() {
+            Some((0.0, (_, high))) => Note::WindowsMissed { window, share: high, is_bound: true },
+            Some((share, _)) => Note::WindowsMissed { window, share, is_bound: false },
+            None => Note::WindowsNotCounted { window },
+        })
+    }
+
+    /// The features of the covered user groups that the objective does not judge, and that miss its target.
+    fn features_below(&self, limit: f64, estimates: &Estimates, system: &System) -> Option<Note> {
+        let mut below: Vec<(String, f64)> = Vec::new();
+        for judged in self.covered(estimates, system) {
+            for estimate in estimates.of(judged.group) {
+                let feature = estimate.measure.feature();
+                let is_other_feature = feature.is_some() && feature != judged.measure.feature();
+                if is_other_feature && estimate.measure.is_total() && estimate.value() > limit {
+                    let (_, name) = label(estimate, system);
+                    below.push((name.expect("a feature has a name"), estimate.value()));
+                }
+            }
+        }
+
+        let features = worst_per_feature(below);
+        let has_conditions = !self.limited_measure().conditions.is_empty();
+        (!features.is_empty()).then_some(Note::FeaturesBelow { features, has_conditions })
+    }
+
+    /// The readings by which an availability would be missed: that every feature counts, and only full service.
+    ///
+    /// Only total downtime is estimated for those, so each adds its excess over the total to the judged downtime.
+    pub(crate) fn missed_annual_readings(&self, estimates: &Estimates, system: &System) -> Vec<VerdictCondition> {
+        let Aim::Availability(objective) = self.objective else { return Vec::new() };
+        let limit = 1.0 - objective.at_least.0;
+        let mut features = Vec::new();
+        let mut of_full_service: Option<f64> = None;
+        for judged in self.covered(estimates, system).filter(|judged| judged.measure.feature().is_none()) {
+            let totals = || estimates.of(judged.group).iter().filter(|estimate| estimate.measure.is_total());
+            let Some(usual) = totals().find(|total| total.measure.column == judged.measure.column) else { continue };
+            for total in totals() {
+                let excess = total.value() - usual.value();
+                let value = judged.value() + excess;
+                // An agreement on windows can be met with a mean above the limit.
+                if (if judged.value() > limit { excess } else { value }) <= limit {
+                    continue;
+                }
+                if total.measure.feature().is_some() {
+                    features.extend(label(total, system).1.map(|feature| (feature, value)));
+                } else {
+                    of_full_service = Some(of_full_service.map_or(value, |worst| worst.max(value)));
+                }
+            }
+        }
+
+        let figure =
+            |value| Some(Otherwise { metric: Metric::Unavailability, value, limit, when: None, is_typical: false });
+        let mut all = Vec::new();
+        let (names, values): (Vec<String>, Vec<f64>) = worst_per_feature(features).into_iter().unzip();
+        if let Some(&worst) = values.first() {
+            all.push(VerdictCondition::new(ConditionKind::Features, names, self.key("accepts"), figure(worst)));
+        }
+        if let Some(worst) = of_full_service {
+            all.push(VerdictCondition::new(ConditionKind::FullService, Vec::new(), self.key("level"), figure(worst)));
+        }
+        all
+    }
+
+    /// Adds how often an availability objective is breached and, if it has `hours`, what the downtime in them consists of.
+    pub(crate) fn add_annual_rows(&self, estimates: &Estimates, system: &System, report: &mut ReportBuilder) {
+        report.rows.extend(self.breach_rows(estimates, system));
+        report.contracts_mut().extend(self.contract_figures(estimates, system));
+        let has_hours = |worst: &&Estimate| worst.measure.hours.is_some() && worst.unavailability.weight() > 0.0;
+        if let Some(worst) = self.worst(estimates, system).filter(has_hours) {
+            add_rows_in_hours(self.name, worst, system, report);
+        }
+    }
+
+    /// The shares of months, of years and of its own windows that breach an availability objective. With a `window`, all
+    /// of them count clock time, so that a month has one share whichever row states it.
+    pub(crate) fn breach_rows(&self, estimates: &Estimates, system: &System) -> Vec<Row> {
+        let worst = match self.window() {
+            Some(_) => self.worst_in_clock_time(estimates, system),
+            None => self.worst(estimates, system),
+        };
+        let Some(worst) = worst else { return Vec::new() };
+        let mut rows = Vec::new();
+        for (mean, (_, period)) in worst.breach.iter().zip(PERIODS) {
+            rows.extend(self.breach_row(mean, period, None));
+        }
+        if let Some(window) = self.window()
+            && let Some(worst) = self.worst_in_windows(estimates, system)
+        {
+            rows.extend(self.breach_row(&worst.window_breach, Scope::Year.as_str(), Some(window.to_string())));
+        }
+        rows
+    }
+
+    /// None if no such period is complete.
+    fn breach_row(&self, breached: &Mean, period: &str, because: Option<String>) -> Option<Row> {
+        let (share, interval) = breached.proportion()?;
+        Some(Row { interval: Some(interval), because, ..Row::new(period, self.name, Metric::Breach, share, "1") })
+    }
+}
+
+/// Whether a figure is reported as weighted by demand. Without `hours`, it also is if any total of its user group is.
+fn is_marked_as_weighted(estimate: &Estimate, estimates: &Estimates) -> bool {
+    estimate.is_weighted() || (estimate.measure.hours.is_none() && estimates.is_weighted(estimate.group))
+}
+
+/// Names each feature once, with the unavailability of its worst user group. The worst feature comes first.
+fn worst_per_feature(mut all: Vec<(String, f64)>) -> Vec<(String, f64)> {
+    all.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
+    let mut features: Vec<(String, f64)> = Vec::new();
+    for (feature, value) in all {
+        if features.iter().all(|(known, _)| *known != feature) {
+            features.push((feature, value));
+        }
+    }
+    features
+}

@@ -1,0 +1,114 @@
+//! An availability that is agreed for each `window`: how often it is missed, and the credits that this costs.
+//!
+//! As in a contract, a window counts clock time. Only the annual mean is weighted by demand.
+
+use super::Goal;
+use hadr_core::ordering::SharedSort;
+use hadr_core::seconds::YEAR;
+use hadr_record::Counted;
+use hadr_record::annual::{Estimate, Estimates, label};
+use hadr_results::figure::spread::Mean;
+use hadr_results::objective::contract::{Contract, MULTIPLES, WindowsAbove};
+use hadr_results::{Condition, FigureFields, FigureIdFields, Inventory, Measure, Scope};
+use hadr_sim::system::System;
+
+impl Goal<'_> {
+    /// The share of its windows that may miss the target, if that is what it limits.
+    pub(super) fn allowed_misses(&self) -> Option<f64> {
+        Some(self.contract?.missed_at_most?.0)
+    }
+
+    /// The measure of each tier of credits for a user group, with the amount that it adds to the tier above it.
+    pub(super) fn tiers(&self, user_group: usize, system: &System) -> Vec<(Counted, f64)> {
+        let Some((terms, measure)) = self.contract.zip(self.measure_for(user_group, system)) else { return Vec::new() };
+        let mut credits: Vec<_> = terms.credits.iter().collect();
+        credits.shared_sort_by(|a, b| b.below.0.total_cmp(&a.below.0));
+        let mut tiers = Vec::new();
+        // A window that misses a tier also misses all higher ones, so each tier is priced only at what it adds to them.
+        let mut amount_above = 0.0;
+        for credit in credits {
+            let tier = Counted { allowed: Some(1.0 - credit.below.0), ..measure };
+            tiers.push((tier, credit.cost.amount - amount_above));
+            amount_above = credit.cost.amount;
+        }
+        tiers
+    }
+
+    /// The estimates of all tiers and user groups, each with the cost of a year in which every window misses it.
+    pub(crate) fn priced<'e>(&self, estimates: &'e Estimates, system: &System) -> Vec<(&'e Estimate, f64)> {
+        let mut priced = Vec::new();
+        for group in 0..system.user_groups().len() {
+            for (measure, amount) in self.tiers(group, system) {
+                let estimate = estimates.of(group as u32).iter().find(|estimate| estimate.measure == measure);
+                let estimate = estimate.expect("each tier is measured");
+                if let Some(window) = measure.window
+                    && !estimate.standing.is_follower()
+                {
+                    priced.push((estimate, amount * YEAR / window * f64::from(estimate.standing.weight())));
+                }
+            }
+        }
+        priced
+    }
+
+    /// The inventory must have its cost of downtime.
+    pub(crate) fn add_credits(&self, estimates: &Estimates, system: &System, inventory: &mut Inventory) {
+        for (estimate, price) in self.priced(estimates, system) {
+            if let Some((share, (low, high))) = estimate.window_breach.proportion() {
+                let batches: Vec<f64> = estimate.window_batch_means().iter().map(|mean| price * mean).collect();
+                inventory.add_credits(price * share, (price * low, price * high), &batches);
+            }
+        }
+    }
+
+    /// The widest relative half-width of the share that it judges and of its credits, with the estimate of the worst user
+    /// group. None without either. A share far below its limit needs no precision of its own.
+    pub(crate) fn contract_precision<'e>(
+        &self,
+        estimates: &'e Estimates,
+        system: &System,
+    ) -> Option<(&'e Estimate, f64)> {
+        self.contract?;
+        let worst = self.worst_in_windows(estimates, system)?;
+        let (share, (low, high)) = worst.window_breach.proportion()?;
+        let of_share = self.allowed_misses().map_or(0.0, |limit| (high - low) / 2.0 / share.max(limit));
+        let mut credits = 0.0;
+        let mut margin = 0.0;
+        for (estimate, price) in self.priced(estimates, system) {
+            credits += price * estimate.window_breach.mean;
+            margin += price * estimate.window_breach.half_width();
+        }
+        Some((worst, if credits > 0.0 { of_share.max(margin / credits) } else { of_share }))
+    }
+
+    /// None unless it has a `window` that the trials have counted.
+    pub(super) fn contract_figures(&self, estimates: &Estimates, system: &System) -> Option<Contract> {
+        let worst = self.worst_in_windows(estimates, system)?;
+        let figure = |mean: &Mean, measure: Measure| {
+            let (value, interval) = mean.proportion()?;
+            let id = FigureIdFields {
+                design: None,
+                is_weighted: false,
+                when: Scope::Year.as_str().into(),
+                of: Some(label(worst, system).0),
+                measure,
+            }
+            .build();
+            Some(FigureFields { id, value, interval: Some(interval), differs: None }.build())
+        };
+        let mut measure = self.window_measure()?;
+        let missed = figure(&worst.window_breach, measure.clone())?;
+        measure.conditions.push(Condition::AnyInYear);
+        let mut exceedance = Vec::new();
+        for (multiple, mean) in MULTIPLES.into_iter().zip(&worst.windows_above) {
+            let (share, interval) = mean.proportion()?;
+            exceedance.push(WindowsAbove { multiple, share, interval });
+        }
+        Some(Contract {
+            objective: self.name.into(),
+            missed,
+            years_with_miss: figure(&worst.years_with_miss(), measure),
+            exceedance,
+        })
+    }
+}

@@ -1,0 +1,110 @@
+//! The clock of an RTO with `since: decision`.
+//!
+//! It stands still only while the first decision is pending: from the time at which there is something to decide until
+//! it is made. So it includes all work, every later decision, and whatever the first one has had to wait for.
+
+use crate::critical_path::{Dependencies, Interruption};
+use hadr_record::TrialRecord;
+use hadr_record::baseline::Affected;
+use hadr_record::recoveries::Recovery;
+use hadr_sim::Decision;
+use hadr_sim::system::System;
+use std::cell::LazyCell;
+
+impl Interruption {
+    /// Without the wait for the first decision. A repair that comes first takes the place of that decision, or else a
+    /// short failure would count for more than a long one.
+    pub(super) fn since_decision(self, record: &TrialRecord, system: &System) -> Self {
+        if record.decisions.is_empty() {
+            return self;
+        }
+        let needed = Dependencies::of(self.affected, system);
+        let Some(first) = earliest(self.decisions(&needed, record, system)) else { return self };
+        let mut paused = first.triggered.max(self.start);
+        let counted = (paused - self.start) + (self.end - first.made);
+        // An automatic recovery takes its time however late the decision is made.
+        if let Some(end) = self.end_of_automatic_recovery(first, counted, &needed, record, system) {
+            paused = paused.max(end);
+        }
+        if paused >= first.made {
+            self
+        } else if paused == self.start {
+            Self { start: first.made, ..self }
+        } else {
+            Self { start: self.start + (first.made - paused), pause: Some((paused, first.made)), ..self }
+        }
+    }
+
+    /// The part from the decision on a failback, if an earlier outage has lasted until then.
+    pub(super) fn since_failback(self, record: &TrialRecord, system: &System) -> Option<Self> {
+        if !record.works.iter().any(|work| work.gives_back) {
+            return None;
+        }
+        let needed = Dependencies::of(self.affected, system);
+        let fails_back = |decision: &Decision| decision.work.is_some_and(|work| record.works[work].gives_back);
+        let first = earliest(self.decisions(&needed, record, system).filter(fails_back))?;
+        (first.made >= self.start).then_some(Self { start: first.made, ..self })
+    }
+
+    /// The decisions on anything `needed` that are made during the interruption, or whose work lasts into it. One that is
+    /// called off counts only if a repair may have taken its place.
+    fn decisions(self, needed: &Dependencies, record: &TrialRecord, system: &System) -> impl Iterator<Item = Decision> {
+        record.decisions.iter().copied().filter(move |decision| {
+            let ended = decision.work.map_or(decision.made, |work| record.works[work].ended);
+            decision.made <= self.end
+                && ended > self.start
+                && needed.are_changed_by(decision.runbook, system)
+                && (decision.work.is_some() || self.has_repair(needed, record, system))
+        })
+    }
+
+    /// Whether anything `needed` is repaired during the interruption.
+    fn has_repair(self, needed: &Dependencies, record: &TrialRecord, system: &System) -> bool {
+        let mut repairs = record.recoveries.repairs.iter();
+        repairs.any(|&(time, component)| self.start < time && time <= self.end && needed.may_need(component, system))
+    }
+
+    /// When the last automatic recovery ends of a `needed` service that is down from the start. It counts only if it
+    /// takes longer than `seconds`, or if work that is decided has to wait for it.
+    fn end_of_automatic_recovery(
+        self,
+        first: Decision,
+        seconds: f64,
+        needed: &Dependencies,
+        record: &TrialRecord,
+        system: &System,
+    ) -> Option<f64> {
+        let awaited = LazyCell::new(|| {
+            Dependencies::of_targets(self.decisions(needed, record, system).map(|decision| decision.runbook), system)
+        });
+        for recovery in record.recoveries.done.iter().rev() {
+            let is_within = recovery.start <= self.start && self.start < recovery.end && recovery.end <= self.end;
+            if !is_within || !needed.contain(recovery.service) {
+                continue;
+            }
+            let counts = recovery.end - self.start > seconds || awaited.contain(recovery.service);
+            if counts && is_automatic(recovery, first, record, system) {
+                return Some(recovery.end);
+            }
+        }
+        None
+    }
+}
+
+/// Whether a recovery has needed neither a repair nor a decision. `first` is the first decision that it could have
+/// needed.
+fn is_automatic(recovery: &Recovery, first: Decision, record: &TrialRecord, system: &System) -> bool {
+    let affected = Affected::Service { service: recovery.service, full: false };
+    let needed = Dependencies::of(affected, system);
+    // Once a promotion has begun, it takes its time whatever is repaired or decided.
+    let outage = Interruption::new(affected, recovery.start, recovery.promotion_start.unwrap_or(recovery.end));
+    let is_decided = match recovery.promotion_start {
+        Some(start) => start >= first.made,
+        None => outage.decisions(&needed, record, system).next().is_some(),
+    };
+    !is_decided && !outage.has_repair(&needed, record, system)
+}
+
+fn earliest(decisions: impl Iterator<Item = Decision>) -> Option<Decision> {
+    decisions.min_by(|a, b| a.made.total_cmp(&b.made).then(a.triggered.total_cmp(&b.triggered)))
+}

@@ -1,0 +1,67 @@
+//! Judges limits on the frequency of data loss by the annual estimate.
+
+use super::{Aim, Goal, interval_of_worst};
+use hadr_core::ordering::SharedSort;
+use hadr_record::annual::{LossEstimate, LossMeasures};
+use hadr_results::objective::note::Note;
+use hadr_results::objective::reason::Reason;
+use hadr_results::{FigureIdFields, Held, Scope, Verdict};
+use hadr_scenario::model::LossLimit;
+use hadr_sim::system::{Service, System};
+
+impl Goal<'_> {
+    /// The objective is met if the intervals of all its services are within the limit. `estimates` are by measure.
+    /// Returns the note that the verdict is to get.
+    pub(crate) fn judge_losses(
+        &self,
+        verdict: &mut Verdict,
+        estimates: &[LossEstimate],
+        measures: &LossMeasures,
+        system: &System,
+    ) -> Option<Note> {
+        let Aim::LossFrequency(limit) = self.objective else { return None };
+        let covered = covered(limit, estimates, measures, system);
+        let Some(&(service, worst)) = covered.last() else { return Some(Note::NoRandomLoss) };
+
+        let interval = interval_of_worst(covered.iter().map(|(_, estimate)| estimate.interval()));
+        let when = Scope::Year.as_str().to_owned();
+        let of = Some(system.service(service).name.clone());
+        verdict.value = worst.per_year();
+        verdict.interval = Some(interval);
+        verdict.when = Some(when.clone());
+        verdict.verdict = Held::of_interval(interval, verdict.limit);
+        verdict.figure = Some(
+            FigureIdFields { design: None, is_weighted: false, when, of, measure: self.limited_measure() }.build(),
+        );
+        None
+    }
+
+    pub(crate) fn loss_reason(
+        &self,
+        estimates: &[LossEstimate],
+        measures: &LossMeasures,
+        system: &System,
+    ) -> Option<Reason> {
+        let Aim::LossFrequency(limit) = self.objective else { return None };
+        let (service, worst) = covered(limit, estimates, measures, system).pop()?;
+        worst.reason(service, system)
+    }
+}
+
+/// The services that a limit covers and that can have such a loss, the worst last.
+fn covered<'e>(
+    limit: LossLimit,
+    estimates: &'e [LossEstimate],
+    measures: &LossMeasures,
+    system: &System,
+) -> Vec<(Service, &'e LossEstimate)> {
+    let mut covered = Vec::new();
+    for set in measures.sets.iter().filter(|set| !set.standing.is_follower() && set.is_covered_by(limit.of, system)) {
+        let position = measures.position(set, set.limited_by(limit));
+        if measures.all[position].is_possible {
+            covered.push((set.service, &estimates[position]));
+        }
+    }
+    covered.shared_sort_by(|(_, a), (_, b)| a.per_year().total_cmp(&b.per_year()));
+    covered
+}

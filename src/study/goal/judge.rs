@@ -1,0 +1,302 @@
+//! Judges an objective by the trials of the failures that it covers.
+
+use super::{Aim, Goal};
+use hadr_core::seconds::YEAR;
+use hadr_record::binomial::BinomialTest;
+use hadr_record::{Key, Outcome, TrialRecord};
+use hadr_results::figure::frequency::PER_YEAR;
+use hadr_results::objective::note::Note;
+use hadr_results::objective::target::Target;
+use hadr_results::{
+    ALWAYS, FailureVerdict, FailureVerdictFields, FigureIdFields, Held, Kind, LostData, MeasureFields, Metric,
+    ReportBuilder, Statistic, Verdict,
+};
+use hadr_scenario::model::{Availability, BacklogDelay, Lost, Planned, Rpo, Rto};
+use hadr_sim::system::{Component, Service, System};
+use std::cmp::Reverse;
+
+/// A failure that an objective covers.
+struct Covered<'a> {
+    verdict: FailureVerdict,
+    outcome: &'a Outcome,
+    test: Option<&'a BinomialTest>,
+}
+
+impl Goal<'_> {
+    /// The verdict for the worst of the covered failures, and the note that it is to get. `number` is the objective's
+    /// index. An objective for the annual estimate stays untested.
+    pub(crate) fn judge_failures(&self, number: u32, outcomes: &[Outcome], system: &System) -> (Verdict, Option<Note>) {
+        let mut verdict = self.untested();
+        let measure = self.limited_measure();
+        let key = Key::objective(number);
+        let Statistic::Quantile(confidence) = measure.statistic else {
+            return (verdict, None);
+        };
+        let mut covered = Vec::new();
+        for outcome in outcomes {
+            if let Some(verdict) = self.judge_failure(outcome, key) {
+                covered.push(Covered { verdict, outcome, test: outcome.drawn.tests.get(&key) });
+            }
+        }
+        let Some(Covered { verdict: worst, outcome, test }) = most_severe(&covered) else { return (verdict, None) };
+
+        verdict.value = worst.value;
+        verdict.verdict = worst.verdict;
+        verdict.when = Some(worst.when.clone());
+        verdict.interval = test.and_then(BinomialTest::interval);
+        let note = (worst.verdict == Held::Undecided).then(|| undecided_note(worst, confidence));
+
+        let is_sampled = outcomes.iter().any(|outcome| !outcome.drawn.tests.is_empty());
+        let statistic = if is_sampled { measure.statistic } else { Statistic::MeanTimes };
+        let measure = MeasureFields { statistic, ..measure.into() }.build();
+        verdict.figure = Some(
+            FigureIdFields { design: None, is_weighted: false, when: worst.when.clone(), of: None, measure }.build(),
+        );
+        self.name_subject(&mut verdict, &outcome.history, system);
+
+        verdict.failures.extend(self.listed_failures(&covered, worst, key));
+
+        match self.nothing_to_measure(&verdict, &outcome.history, system) {
+            Some(reason) => (Verdict { when: verdict.when, ..self.untested() }, Some(reason)),
+            None => (verdict, note),
+        }
+    }
+
+    /// An RTO lists every failure that interrupts service. Other objectives list only the worst.
+    fn listed_failures(&self, covered: &[Covered], worst: &FailureVerdict, key: Key) -> Vec<FailureVerdict> {
+        let mut listed = Vec::new();
+        for failure in covered {
+            let interrupts = failure.verdict.value + failure.verdict.mean_times > 0.0;
+            if failure.verdict.when == worst.when {
+                listed.push(failure.verdict.clone());
+            } else if self.lists_failures() && interrupts {
+                listed.extend(self.judge_runner_up(failure.outcome, key));
+            }
+        }
+        listed
+    }
+
+    /// The highest acceptable value.
+    pub(crate) fn limit(&self) -> f64 {
+        match self.objective {
+            Aim::Rto(rto) => rto.at_most.0,
+            Aim::Rpo(rpo) => rpo.at_most.0,
+            Aim::Delay(delay) => delay.at_most.0,
+            Aim::Utilization(utilization) => utilization.at_most.0,
+            Aim::Availability(availability) => self.allowed_misses().unwrap_or(1.0 - availability.at_least.0),
+            Aim::LossFrequency(limit) => YEAR / limit.mean_time.0,
+        }
+    }
+
+    pub(crate) fn target(&self) -> Target {
+        let in_service_hours = self.hours.is_some();
+        match self.objective {
+            Aim::Rto(Rto { at_most, confidence, .. })
+            | Aim::Rpo(Rpo { at_most, confidence, .. })
+            | Aim::Delay(BacklogDelay { at_most, confidence, .. }) => {
+                Target::Time { at_most: at_most.0, confidence: confidence.0, in_service_hours }
+            }
+            Aim::Utilization(utilization) => Target::Utilization {
+                at_most: utilization.at_most.0,
+                confidence: utilization.confidence.0,
+                in_service_hours,
+            },
+            Aim::Availability(Availability { at_least, window: Some(window), .. })
+                if self.allowed_misses().is_some() =>
+            {
+                Target::Windows { at_most: self.limit(), window: window.0, at_least: at_least.0 }
+            }
+            Aim::Availability(Availability { at_least, planned, .. }) => Target::Availability {
+                at_least: at_least.0,
+                in_service_hours,
+                excludes_maintenance: *planned == Planned::Excluded,
+            },
+            Aim::LossFrequency(limit) => {
+                let (lost, beyond) = match limit.lost {
+                    Lost::AllData => (LostData::AllData, None),
+                    Lost::Writes { beyond } => (LostData::Writes, beyond.map(|span| span.0)),
+                };
+                Target::Frequency { at_most: self.limit(), lost, beyond }
+            }
+        }
+    }
+
+    pub fn untested(&self) -> Verdict {
+        let measure = self.limited_measure();
+        let verdict = Verdict::untested(self.name, measure.metric, self.target().asks(), self.limit());
+        if measure.is_frequency() { Verdict { unit: PER_YEAR.into(), ..verdict } } else { verdict }
+    }
+
+    /// Adds the objective to a report as untested, for this reason.
+    pub(crate) fn add_untested(&self, reason: Note, report: &mut ReportBuilder) {
+        report.add_verdict(self.untested(), self.target(), vec![reason]);
+    }
+
+    /// Why no failure could have violated the objective, if none could.
+    fn nothing_to_measure(&self, verdict: &Verdict, record: &TrialRecord, system: &System) -> Option<Note> {
+        let has_no_data = |service: Service| {
+            let holder = system.data_stand_in(service);
+            system.service(holder).data.is_none() && !system.replicates(holder)
+        };
+        match verdict.metric {
+            Metric::Utilization if self.busiest(record, system).is_none() => Some(Note::NoCapacity),
+            Metric::DataLost if verdict.value == 0.0 && self.data_services(system).into_iter().all(has_no_data) => {
+                Some(Note::NoDataProtection)
+            }
+            _ => None,
+        }
+    }
+
+    /// Names the user group, service or pool that is worst in a trial of the verdict's worst case.
+    pub(crate) fn name_subject(&self, verdict: &mut Verdict, record: &TrialRecord, system: &System) {
+        if let Some(figure) = &mut verdict.figure {
+            figure.of = self.worst_subject(record, system).map(|(of, _)| of.into());
+        }
+    }
+
+    /// An objective on utilization or delay without `after` also covers normal operation, unless it is confined
+    /// to windows.
+    pub(crate) fn judge_normal_load(&self, verdict: &mut Verdict, normal: &TrialRecord, system: &System) {
+        if !self.after.is_any() || self.is_confined || !matches!(self.objective, Aim::Utilization(_) | Aim::Delay(_)) {
+            return;
+        }
+        let Some((pool, value)) = self.worst_subject(normal, system) else { return };
+        // A delay of 0 is a result, while a load of 0 tests nothing.
+        let is_only_result = verdict.verdict == Held::Untested && matches!(self.objective, Aim::Delay(_));
+        let is_missed = value > verdict.limit + 1e-9;
+        // No failure is to blame for a miss that it makes no worse. Single precision hides rounding error.
+        let is_missed_anyway = is_missed && value as f32 >= verdict.value as f32;
+        if !(is_only_result || value > verdict.value || is_missed_anyway) {
+            return;
+        }
+        if is_missed || verdict.verdict == Held::Untested {
+            verdict.verdict = held(!is_missed);
+        }
+        self.blame_normal_operation(verdict, pool, value);
+    }
+
+    /// Makes normal operation the worst case of a verdict.
+    pub(super) fn blame_normal_operation(&self, verdict: &mut Verdict, subject: &str, value: f64) {
+        verdict.value = value;
+        verdict.when = Some(ALWAYS.into());
+        verdict.interval = None;
+        verdict.failures.clear();
+        verdict.figure = Some(
+            FigureIdFields {
+                design: None,
+                is_weighted: false,
+                when: ALWAYS.into(),
+                of: Some(subject.into()),
+                measure: self.limited_measure(),
+            }
+            .build(),
+        );
+    }
+
+    /// The incidents that only its `hours` keep it from covering.
+    pub(crate) fn incidents_outside_hours(&self, outcomes: &[Outcome]) -> Option<Note> {
+        let mut incidents = Vec::new();
+        for Outcome { disruption, history, .. } in outcomes.iter().filter(|outcome| outcome.disruption.is_scripted()) {
+            if self.covers_at_some_time(disruption, history) && !self.covers(disruption, history) {
+                incidents.push(disruption.of.clone());
+            }
+        }
+        (!incidents.is_empty()).then_some(Note::OutsideHours { incidents })
+    }
+
+    /// The rounds of maintenance that exceed a limit on delay or utilization which the failures meet.
+    pub(crate) fn exceeded_in_maintenance(
+        &self,
+        verdict: &Verdict,
+        outcomes: &[Outcome],
+        system: &System,
+    ) -> Option<Note> {
+        if !matches!(self.objective, Aim::Delay(_) | Aim::Utilization(_)) || verdict.verdict != Held::Met {
+            return None;
+        }
+        let rounds = outcomes.iter().filter(|outcome| outcome.disruption.is_maintenance());
+        let exceeding = rounds.filter(|round| self.measure(&round.history, system) > self.limit() + 1e-9);
+        let rounds: Vec<String> = exceeding.map(|round| round.disruption.of.clone()).collect();
+        (!rounds.is_empty()).then_some(Note::MaintenanceNotCovered { rounds })
+    }
+
+    /// The longest outage of the only site, beside an RTO or a delay that is met without it. It is not covered, since
+    /// nothing survives it, so even a shorter one is not known to meet the objective.
+    pub(crate) fn outage_of_only_site(&self, verdict: &Verdict, system: &System) -> Option<Note> {
+        let place = system.exempt_site?;
+        let site = &system.place(place).name;
+        let would_cover = matches!(self.objective, Aim::Rto(_) | Aim::Delay(_)) && self.covers_kind(Kind::Site);
+        let names_site = self.after.asks_for(Kind::Site) || self.then.asks_for(Kind::Site);
+        if !would_cover || names_site || verdict.verdict != Held::Met {
+            return None;
+        }
+        let outages = system.modes_of(Component::Place(place)).filter(|&mode| !system.mode_of(mode).destroys);
+        let duration = outages.map(|mode| system.repair_time(mode).mean()).fold(0.0, f64::max);
+        (duration > 0.0).then(|| Note::OnlySiteNotCovered { site: site.clone(), duration })
+    }
+
+    /// `judge_failure` if another failure is the worst. Where that has cut its trials short, mean times decide.
+    pub(crate) fn judge_runner_up(&self, outcome: &Outcome, key: Key) -> Option<FailureVerdict> {
+        let mut verdict = self.judge_failure(outcome, key)?;
+        if outcome.drawn.tests.get(&key).is_some_and(BinomialTest::has_ended_early_without_violation) {
+            verdict.value = verdict.mean_times;
+            verdict.verdict = held(verdict.mean_times <= self.limit());
+        }
+        Some(verdict)
+    }
+
+    /// None if the objective does not cover the failure.
+    pub(crate) fn judge_failure(&self, outcome: &Outcome, key: Key) -> Option<FailureVerdict> {
+        let mean_times = *outcome.expected.get(&key)?;
+        let confidence = self.test()?.confidence();
+        let test = outcome.drawn.tests.get(&key);
+        let sampled = match test {
+            Some(test) if test.trials() > 0 => Some(test.quantile()),
+            _ => outcome.drawn.quantile(&key, confidence),
+        };
+        let value = match sampled {
+            Some(quantile) if !self.is_missed_with_mean_times(key, outcome) => quantile,
+            _ => mean_times,
+        };
+        let verdict = match test {
+            Some(test) => test.holds().map_or(Held::Undecided, held),
+            None => held(value <= self.limit()),
+        };
+        Some(
+            FailureVerdictFields {
+                when: outcome.disruption.name.clone(),
+                when_with_time: None,
+                verdict,
+                value,
+                mean_times,
+                trials: test.map_or(0, BinomialTest::trials),
+                violations: test.map_or(0, BinomialTest::violations),
+                weighted_share: test.filter(|test| test.rare_share() > 0.0).map(BinomialTest::violation_share),
+                worst_trial: test.and_then(BinomialTest::worst_trial),
+            }
+            .build(),
+        )
+    }
+}
+
+fn held(is_met: bool) -> Held {
+    if is_met { Held::Met } else { Held::Missed }
+}
+
+/// Compares by verdict, then by value, and then by the value for mean times. Of equal failures, the first is returned.
+fn most_severe<'c, 'a>(covered: &'c [Covered<'a>]) -> Option<&'c Covered<'a>> {
+    // Single precision keeps rounding error from breaking a tie.
+    let severity = |Covered { verdict, .. }: &Covered| {
+        (Reverse(verdict.verdict.rank()), verdict.value as f32, verdict.mean_times as f32)
+    };
+    covered.iter().reduce(|worst, next| if severity(next) > severity(worst) { next } else { worst })
+}
+
+fn undecided_note(failure: &FailureVerdict, confidence: f64) -> Note {
+    Note::TooClose {
+        met: failure.trials - failure.violations,
+        trials: failure.trials,
+        share: failure.weighted_share.map(|violations| 1.0 - violations),
+        required: confidence,
+    }
+}

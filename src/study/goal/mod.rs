@@ -1,0 +1,565 @@
+//! Objectives: what each covers, and its value in one trial.
+
+mod aim;
+mod availability;
+mod contract;
+mod decision;
+mod durability;
+mod frequency;
+mod hazard;
+mod judge;
+mod narrowing;
+mod premises;
+mod readings;
+mod rto;
+mod selection;
+mod services;
+mod unloaded;
+
+use aim::Aim;
+pub(crate) use durability::saturation_of;
+use hadr_core::seconds::WEEK;
+use hadr_core::value::Hours;
+use hadr_record::binomial::BinomialTest;
+use hadr_record::{Key, Outcome, TrialRecord};
+use hadr_results::{Condition, Disruption, Kind, Measure, MeasureFields, Metric, Statistic};
+use hadr_scenario::model::contract::ContractTerms;
+use hadr_scenario::model::{
+    BacklogDelay, Coverage, Lost, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since, Utilization,
+};
+use hadr_scenario::without_place;
+use hadr_sim::system::{Service, System};
+pub use hazard::Hazard;
+pub(crate) use readings::Reading;
+use selection::Selection;
+pub(crate) use selection::{Failed, named_instances};
+
+/// An objective whose subject is resolved to indices of a `System`.
+#[doc(alias = "objective")]
+pub struct Goal<'s> {
+    pub name: &'s str,
+    objective: Aim<'s>,
+    scenario: &'s Scenario,
+    /// The failures to which it is restricted, and the second failures.
+    after: Selection,
+    then: Selection,
+    /// What may coincide with that failure.
+    coverage: Coverage,
+    /// Whether it is for failures during maintenance, and every maintenance has a window.
+    is_confined: bool,
+    /// Whether the outages of the only site are simulated for another objective, and are no concern of this one.
+    skips_only_site: bool,
+    /// Its `untested`, with which it covers no failure.
+    pub(crate) why_untested: Option<&'s str>,
+    /// Whether it only measures, and so covers whatever is simulated.
+    pub(crate) covers_all: bool,
+    /// The names under `of`, and what they mean.
+    subjects: Vec<&'s str>,
+    of: Subject,
+    hours: Option<Hours>,
+    contract: Option<&'s ContractTerms>,
+    pub(crate) readings: Vec<Reading>,
+}
+
+enum Subject {
+    All,
+    /// The named user group, or those that its `in_each` makes.
+    Users(Vec<usize>),
+    Feature(u32),
+    /// The named services, or their copies in each place.
+    Services(Vec<Service>),
+}
+
+impl<'s> Goal<'s> {
+    pub fn all(scenario: &'s Scenario, system: &System) -> Vec<Self> {
+        let has_window = |name: &String| scenario.maintenance_window(name).is_some();
+        let has_windows = !scenario.maintenance.is_empty() && scenario.maintenance.keys().all(has_window);
+        let mut goals = Vec::new();
+        for (name, objective) in Aim::all(scenario) {
+            // `released` is none for an objective on delay or on loss frequency, which `Objective` cannot express.
+            let released = scenario.objectives.get(name);
+            let coverage = released.map_or(Coverage::Single, Objective::coverage);
+            let after = Selection::new(scenario.after_of(name), scenario, system);
+            let then = Selection::new(scenario.then_of(name), scenario, system);
+            let names_site = after.asks_for(Kind::Site) || then.asks_for(Kind::Site);
+            let subjects = if released.is_some() { scenario.subjects_of(name) } else { Vec::from_iter(objective.of()) };
+            let mut goal = Self {
+                name,
+                objective,
+                scenario,
+                after,
+                then,
+                coverage,
+                is_confined: has_windows && coverage == Coverage::DuringMaintenance,
+                skips_only_site: system.lists_exempt_site && !names_site,
+                why_untested: scenario.why_untested(name),
+                covers_all: false,
+                hours: scenario.hours_of(name),
+                contract: scenario.contract_of(name),
+                subjects,
+                of: resolve_subject(name, objective, scenario, system),
+                readings: Vec::new(),
+            };
+            goal.readings = goal.find_readings(system);
+            goals.push(goal);
+        }
+        goals
+    }
+
+    /// The services that a `TrialRecord` must watch for these objectives. May contain duplicates.
+    pub(crate) fn timed_services(goals: &[Self]) -> Vec<Service> {
+        goals.iter().filter(|goal| goal.limits_recovery()).flat_map(Self::watches).copied().collect()
+    }
+
+    /// The services that it names.
+    pub fn watches(&self) -> &[Service] {
+        if let Subject::Services(services) = &self.of { services } else { &[] }
+    }
+
+    /// The services that hold the subject's data; all services unless the subject is a service.
+    pub(crate) fn data_services(&self, system: &System) -> Vec<Service> {
+        match &self.of {
+            Subject::Services(services) => {
+                services.iter().flat_map(|&service| data_services(service, system)).collect()
+            }
+            _ => (0..system.services.len() as Service).collect(),
+        }
+    }
+
+    /// Whether the objective covers this failure.
+    pub(crate) fn covers(&self, failure: &Disruption, record: &TrialRecord) -> bool {
+        self.covers_at_some_time(failure, record) && record.start.is_none_or(|start| self.covers_start(start))
+    }
+
+    /// Whether it covers any failures that another objective covers too.
+    pub(crate) fn has_scope_of(&self, other: &Self) -> bool {
+        self.coverage == other.coverage && self.then == other.then && self.after.overlaps(&other.after)
+    }
+
+    /// Whether it has no `after`.
+    pub(crate) fn covers_any_failure(&self) -> bool {
+        self.after.is_any()
+    }
+
+    fn is_on_failbacks(&self) -> bool {
+        self.after.only_kind() == Some(Kind::Failback)
+    }
+
+    /// Whether this is an incident with `judged: false`, and the objective does not name it.
+    pub(crate) fn is_question(&self, failure: &Disruption) -> bool {
+        failure.is_scripted()
+            && !self.scenario.is_judged(&failure.of)
+            && !self.after.selects_by_name(Failed::alone(failure))
+    }
+
+    /// Whether its `after` or its `then` admits a kind of failure.
+    fn covers_kind(&self, kind: Kind) -> bool {
+        let admits = |selection: &Selection| selection.is_any() || selection.asks_for(kind);
+        admits(&self.after) || self.coverage == Coverage::Double && admits(&self.then)
+    }
+
+    /// The `hours` of a utilization select load, and not failures.
+    pub(crate) fn covers_start(&self, start: f64) -> bool {
+        self.limits_load() || self.hours().is_none_or(|hours| hours.contains(start))
+    }
+
+    /// The `hours` of an objective that is judged for each failure.
+    pub(crate) fn hours(&self) -> Option<Hours> {
+        match self.objective {
+            Aim::Availability(_) => None,
+            _ => self.hours,
+        }
+    }
+
+    /// Whether the objective is judged for each failure, and may cover `failure` at some time of the week.
+    pub(crate) fn may_cover(&self, failure: &Disruption) -> bool {
+        let awaits_failback = self.is_on_failbacks() && failure.is_standard() && !self.is_question(failure);
+        self.test().is_some() && (awaits_failback || self.covers_at_some_time(failure, &TrialRecord::default()))
+    }
+
+    /// Like `covers`, but ignores the objective's `hours`.
+    fn covers_at_some_time(&self, failure: &Disruption, record: &TrialRecord) -> bool {
+        if self.covers_all {
+            return true;
+        }
+        if failure.is_maintenance() || self.skips(failure.kind()) || self.is_question(failure) {
+            return false;
+        }
+        let can_be_in_pair = failure.kind() != Kind::Incident && !failure.is_hypothetical();
+        let alone = Failed::alone(failure);
+        match (self.coverage, &failure.sequence[..]) {
+            (Coverage::Single, []) => self.covers_alone(failure, record),
+            // A single failure stands for those of its pairs in which the two failures do not interact.
+            (Coverage::Double, []) => can_be_in_pair && (self.after.selects(alone) || self.then.selects(alone)),
+            (Coverage::DuringMaintenance, []) => can_be_in_pair && self.after.selects(alone) && !self.is_confined,
+            (_, [_, second]) => self.covers_pair(failure, Failed::step(second, &failure.components[1])),
+            _ => false,
+        }
+    }
+
+    fn skips(&self, kind: Kind) -> bool {
+        self.why_untested.is_some() || self.skips_only_site && kind == Kind::Site
+    }
+
+    /// Whether an objective on single failures covers this one.
+    fn covers_alone(&self, failure: &Disruption, record: &TrialRecord) -> bool {
+        if self.objective.is_annual() {
+            return false;
+        }
+        let failed = Failed::alone(failure);
+        if failure.is_hypothetical() {
+            return self
+                .after
+                .items()
+                .iter()
+                .any(|item| item.selector.asks_for(Kind::Disaster) && item.selects(failed));
+        }
+        let has_failback = record.works.iter().any(|run| run.gives_back);
+        self.after.selects(failed) || (self.is_on_failbacks() && has_failback)
+    }
+
+    /// Whether the objective needs the search for double failures.
+    pub(crate) fn covers_pairs(&self) -> bool {
+        self.coverage != Coverage::Single
+    }
+
+    /// Whether its failures occur only in the windows of maintenance. A failure alone, at any time of the week, then
+    /// stands for none of its pairs.
+    pub(crate) fn is_confined(&self) -> bool {
+        self.is_confined
+    }
+
+    /// Whether the objective covers only failures that begin at certain times of the week.
+    pub(crate) fn selects_times(&self) -> bool {
+        self.is_confined || (!self.limits_load() && self.hours().is_some())
+    }
+
+    /// Whether it covers the first failure of a `sequence`, and then this one.
+    pub(crate) fn covers_pair(&self, sequence: &Disruption, second: Failed) -> bool {
+        let step = &sequence.sequence[0];
+        let first = Failed::step(step, &sequence.components[0]);
+        if self.skips(first.kind) || self.skips(second.kind) {
+            return false;
+        }
+        match self.coverage {
+            Coverage::Single => false,
+            Coverage::Double => first.kind != Kind::Incident && self.after.selects(first) && self.then.selects(second),
+            Coverage::DuringMaintenance => step.is_maintenance && self.after.selects(second),
+        }
+    }
+
+    /// Whether the trial with mean times refutes it. That suffices for a double failure, whose delay is chosen to hit a
+    /// phase of that trial. Random trials would often miss the phase.
+    pub(crate) fn is_missed_with_mean_times(&self, key: Key, outcome: &Outcome) -> bool {
+        outcome.disruption.is_sequence() && outcome.expected.get(&key).is_some_and(|value| *value > self.limit())
+    }
+
+    /// The objective's value in one trial, in seconds or as a utilization. Infinite if service never recovers or all
+    /// data is lost.
+    pub fn measure(&self, record: &TrialRecord, system: &System) -> f64 {
+        self.worst_subject(record, system).map_or(0.0, |(_, value)| value)
+    }
+
+    /// The user group, service or pool with the highest value in one trial, and that value.
+    pub(crate) fn worst_subject<'n>(&self, record: &TrialRecord, system: &'n System) -> Option<(&'n str, f64)> {
+        let name = |service: Service| system.service(service).name.as_str();
+        let mut worst = None;
+        // The first of equal values is kept.
+        let mut consider = |subject: &'n str, value: f64| {
+            if worst.is_none_or(|(_, highest)| value > highest) {
+                worst = Some((subject, value));
+            }
+        };
+        match self.objective {
+            Aim::Rto(rto) => {
+                for interruption in self.timed_interruptions(rto, record, system) {
+                    consider(interruption.subject(system), interruption.duration());
+                }
+            }
+            Aim::Rpo(_) => {
+                for service in self.data_services(system) {
+                    let seconds_lost = record.seconds_lost(service);
+                    if seconds_lost > 0.0 {
+                        consider(name(service), seconds_lost);
+                    }
+                }
+            }
+            Aim::Utilization(_) => {
+                let (pool, utilization) = self.busiest(record, system)?;
+                consider(name(pool), utilization);
+            }
+            Aim::Delay(_) => {
+                for &(group, figures) in &record.backlogs {
+                    if self.covers_group(group) {
+                        consider(&system.user_group(group).name, figures.longest.seconds);
+                    }
+                }
+            }
+            Aim::Availability(_) | Aim::LossFrequency(_) => {}
+        }
+        worst
+    }
+
+    /// What the objective limits.
+    fn limited_measure(&self) -> Measure {
+        if self.allowed_misses().is_some()
+            && let Some(measure) = self.window_measure()
+        {
+            return measure;
+        }
+        self.measure_without_windows()
+    }
+
+    /// The share of its windows that miss an availability; none without a `window`.
+    fn window_measure(&self) -> Option<Measure> {
+        let Aim::Availability(availability) = self.objective else { return None };
+        let mut measure = MeasureFields { metric: Metric::Breach, ..self.measure_without_windows().into() }.build();
+        measure
+            .conditions
+            .push(Condition::Window { length: availability.window?.0, at_least: availability.at_least.0 });
+        Some(measure)
+    }
+
+    fn measure_without_windows(&self) -> Measure {
+        let (metric, level, confidence) = match self.objective {
+            Aim::Rto(rto) => (Metric::TimeToRecover, rto.level, Some(rto.confidence)),
+            Aim::Rpo(rpo) => (Metric::DataLost, ServedAt::Limited, Some(rpo.confidence)),
+            Aim::Utilization(utilization) => (Metric::Utilization, ServedAt::Limited, Some(utilization.confidence)),
+            Aim::Availability(availability) => (Metric::Unavailability, availability.level, None),
+            Aim::LossFrequency(_) => (Metric::DataLost, ServedAt::Limited, None),
+            Aim::Delay(delay) => (Metric::DoneAfter, ServedAt::Limited, Some(delay.confidence)),
+        };
+        let name = (!self.subjects.is_empty()).then(|| self.subjects.join(", "));
+        let is_feature = matches!(self.of, Subject::Feature(_));
+        let (feature, only) = if is_feature { (name, None) } else { (None, name) };
+        MeasureFields {
+            metric,
+            statistic: confidence.map_or(Statistic::Mean, |share| Statistic::Quantile(share.0)),
+            // Each feature has its own rule for degraded service.
+            level: if is_feature { ServedAt::Limited } else { level },
+            feature,
+            only,
+            conditions: self.conditions(),
+            after: self.after.listed(),
+            then: self.then.listed(),
+        }
+        .build()
+    }
+
+    /// The settings that restrict what the objective measures, in the order in which reports list them.
+    fn conditions(&self) -> Vec<Condition> {
+        let mut conditions = Vec::new();
+        if !self.after.is_any() {
+            conditions.push(self.after.only_kind().map_or(Condition::AfterListed, Condition::After));
+        }
+        match self.coverage {
+            Coverage::Single => {}
+            Coverage::Double => conditions.push(Condition::SecondFailure(self.then.only_kind())),
+            Coverage::DuringMaintenance => conditions.push(Condition::DuringMaintenance),
+        }
+        if let Some(hours) = self.hours {
+            conditions.push(Condition::ServiceHours(hours.between(0.0, WEEK) / WEEK));
+        }
+        match self.objective {
+            Aim::Rto(rto) => {
+                if rto.since == Since::Decision {
+                    conditions.push(Condition::SinceDecision);
+                }
+                if rto.until.0 < 1.0 {
+                    conditions.push(Condition::Until(rto.until.0));
+                }
+            }
+            Aim::Availability(availability) if availability.planned == Planned::Excluded => {
+                conditions.push(Condition::ExcludingMaintenance);
+            }
+            Aim::LossFrequency(limit) => conditions.push(match limit.lost {
+                Lost::AllData => Condition::TotalLoss,
+                Lost::Writes { beyond } => Condition::WriteLoss(beyond.map(|span| span.0)),
+            }),
+            Aim::Delay(_) => conditions.push(Condition::BacklogDelay),
+            Aim::Availability(_) | Aim::Rpo(_) | Aim::Utilization(_) => {}
+        }
+        conditions
+    }
+
+    /// The covered pool with the highest peak utilization; none if no covered pool has a capacity.
+    pub(crate) fn busiest(&self, record: &TrialRecord, system: &System) -> Option<(Service, f64)> {
+        let mut busiest: Option<(Service, f64)> = None;
+        for pool in self.covered_pools(system) {
+            let capacity = system.service(pool).capacity;
+            if !capacity.is_finite() {
+                continue;
+            }
+            let load = record.judged_loads.of(pool as usize, record.peaks[pool as usize], self.hours);
+            let utilization = rounded(load / capacity);
+            // The last of equal pools is kept.
+            if busiest.is_none_or(|(_, highest)| utilization.total_cmp(&highest).is_ge()) {
+                busiest = Some((pool, utilization));
+            }
+        }
+        busiest
+    }
+
+    /// The objective, if it limits the utilization of this pool. A pool without a capacity has no utilization.
+    pub(crate) fn utilization_of(&self, pool: Service, system: &System) -> Option<&'s Utilization> {
+        let Aim::Utilization(objective) = self.objective else { return None };
+        let has_capacity = system.service(pool).capacity.is_finite();
+        (has_capacity && self.covered_pools(system).contains(&pool)).then_some(objective)
+    }
+
+    /// The pools for which the objective says how much load is acceptable.
+    pub(crate) fn limited_pools(&self, system: &System) -> Vec<Service> {
+        match self.objective {
+            Aim::Utilization(_) => self.covered_pools(system),
+            _ => self.pure_consumers(system),
+        }
+    }
+
+    /// The pools whose only load comes from the backlogs that it covers. Work beyond their capacity is queued, not lost.
+    pub(crate) fn pure_consumers(&self, system: &System) -> Vec<Service> {
+        let Aim::Delay(_) = self.objective else { return Vec::new() };
+        let graph = &system.graph;
+        let pure =
+            graph.consumers.iter().filter(|&&id| graph.takes_only_backlogs(id, |group| self.covers_group(group.0)));
+        pure.map(|pool| pool.0).collect()
+    }
+
+    pub(crate) fn covers_group(&self, group: u32) -> bool {
+        match &self.of {
+            Subject::Users(only) => only.contains(&(group as usize)),
+            _ => true,
+        }
+    }
+
+    /// The services that the objective names, with their members at any depth; all services if it names none.
+    fn covered_pools(&self, system: &System) -> Vec<Service> {
+        let mut pools = self.data_services(system);
+        if self.watches().is_empty() {
+            return pools;
+        }
+        pools.extend(self.watches());
+        // The list is its own queue: members are appended, and later searched for members of their own.
+        let mut next = 0;
+        while next < pools.len() {
+            let mut members = system.service(pools[next]).members.clone();
+            members.retain(|member| !pools.contains(member));
+            pools.append(&mut members);
+            next += 1;
+        }
+        pools
+    }
+
+    /// The share of its subject that may still be affected when its clock stops, if one step of a ramp can decide that.
+    pub(crate) fn tolerated_share(&self) -> Option<f64> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let is_of_feature = matches!(self.of, Subject::Feature(_));
+        (!is_of_feature && 1e-3 < rto.until.0 && rto.until.0 < 1.0).then_some(1.0 - rto.until.0)
+    }
+
+    /// Whether it is an RTO of services or of a user group, none of which can be interrupted.
+    pub(crate) fn is_out_of_reach(
+        &self,
+        has_service: &dyn Fn(Service) -> bool,
+        has_users: &dyn Fn(u32) -> bool,
+    ) -> bool {
+        match (self.objective, &self.of) {
+            (Aim::Rto(_), Subject::Services(services)) => !services.iter().any(|&service| has_service(service)),
+            (Aim::Rto(_), Subject::Users(groups)) => !groups.iter().any(|&group| has_users(group as u32)),
+            _ => false,
+        }
+    }
+
+    /// Whether its verdict lists every failure that interrupts service, and not only the worst.
+    pub(crate) fn lists_failures(&self) -> bool {
+        matches!(self.objective, Aim::Rto(_))
+    }
+
+    pub(crate) fn limits_recovery(&self) -> bool {
+        matches!(self.objective, Aim::Rto(_))
+    }
+
+    pub(crate) fn limits_data_loss(&self) -> bool {
+        matches!(self.objective, Aim::Rpo(_))
+    }
+
+    pub(crate) fn limits_load(&self) -> bool {
+        matches!(self.objective, Aim::Utilization(_))
+    }
+
+    /// An empty test of an objective that is judged for each failure.
+    pub(crate) fn test(&self) -> Option<BinomialTest> {
+        match self.objective {
+            Aim::Rto(Rto { at_most, confidence, .. })
+            | Aim::Rpo(Rpo { at_most, confidence, .. })
+            | Aim::Delay(BacklogDelay { at_most, confidence, .. }) => Some(BinomialTest::new(at_most.0, confidence.0)),
+            Aim::Utilization(utilization) => {
+                Some(BinomialTest::new(rounded(utilization.at_most.0), utilization.confidence.0))
+            }
+            Aim::Availability(_) | Aim::LossFrequency(_) => None,
+        }
+    }
+}
+
+/// The confidence interval of the highest of several figures: the highest lower bound, and the highest upper bound.
+fn interval_of_worst(intervals: impl Iterator<Item = (f64, f64)>) -> (f64, f64) {
+    let mut highest = (0.0, 0.0);
+    for (low, high) in intervals {
+        highest = (low.max(highest.0), high.max(highest.1));
+    }
+    highest
+}
+
+/// Removes rounding error from a utilization, so that a pool exactly at the limit meets it.
+fn rounded(utilization: f64) -> f64 {
+    (utilization * 1e9).round() / 1e9
+}
+
+fn resolve_subject(objective_name: &str, objective: Aim, scenario: &Scenario, system: &System) -> Subject {
+    let Some(of) = objective.of() else { return Subject::All };
+    // An objective on loss frequency finds its data sets by name.
+    if matches!(objective, Aim::LossFrequency(_)) {
+        return Subject::All;
+    }
+    let listed = scenario.subjects_of(objective_name);
+    if listed.len() > 1 {
+        return services(&listed, system);
+    }
+    if matches!(objective, Aim::Utilization(_)) {
+        return services(&[of], system);
+    }
+    subject(of, objective, system)
+}
+
+/// What a single name refers to: a user group, a feature, a service, or the user groups of an `in_each`.
+fn subject(name: &str, objective: Aim, system: &System) -> Subject {
+    if let Some(user_group) = system.user_groups().iter().position(|user_group| user_group.name == name) {
+        return Subject::Users(vec![user_group]);
+    }
+    if let Some(feature) = system.features.iter().position(|feature| feature.name == name) {
+        return Subject::Feature(feature as u32);
+    }
+    // An availability or a delay cannot be that of a service.
+    if !matches!(objective, Aim::Availability(_) | Aim::Delay(_))
+        && system.services.iter().any(|service| service.name == name || service.base == name)
+    {
+        return services(&[name], system);
+    }
+    let groups = system.user_groups().iter().enumerate().filter(|(_, group)| without_place(&group.name) == name);
+    Subject::Users(groups.map(|(group, _)| group).collect())
+}
+
+fn services(names: &[&str], system: &System) -> Subject {
+    let services = (0..)
+        .zip(&system.services)
+        .filter(|(_, service)| names.contains(&&*service.name) || names.contains(&&*service.base));
+    Subject::Services(services.map(|(service, _)| service).collect())
+}
+
+/// The services that hold the data of `service`: itself, or its members.
+fn data_services(service: Service, system: &System) -> Vec<Service> {
+    let spec = system.service(service);
+    if !spec.partitions.is_empty() || spec.members.is_empty() {
+        return vec![service];
+    }
+    spec.members.iter().flat_map(|&member| data_services(member, system)).collect()
+}

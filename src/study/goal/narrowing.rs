@@ -1,0 +1,229 @@
+//! Notes on the failures that an objective selects: what a PASS omits, and how to narrow a FAIL that no design avoids.
+
+use super::selection::{Failed, Item, Selection};
+use super::{Aim, Goal};
+use hadr_core::ordering::SharedSort;
+use hadr_record::Outcome;
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::repeated::with_others;
+use hadr_results::objective::note::Note;
+use hadr_results::{Disruption, Held, Kind, Origin, Verdict};
+use hadr_sim::system::{Place, System};
+use std::collections::BTreeSet;
+
+/// The kinds that a failure can be selected by. The first that it has is the usual word for it.
+const WORDS: [Kind; 8] =
+    [Kind::Site, Kind::Zone, Kind::Link, Kind::Instance, Kind::Service, Kind::Release, Kind::Data, Kind::Disaster];
+
+impl Goal<'_> {
+    /// `outcomes` are those of a study of all failures.
+    pub(crate) fn notes_on_selection(&self, verdict: &Verdict, outcomes: &[Outcome], system: &System) -> Vec<Note> {
+        let mut notes = Vec::new();
+        if self.test().is_none() || self.covers_all {
+            return notes;
+        }
+        let singles: Vec<&Outcome> = outcomes.iter().filter(|outcome| outcome.disruption.is_standard()).collect();
+        match verdict.verdict {
+            Held::Met | Held::Undecided => notes.extend(self.omissions(&singles, system)),
+            Held::Missed => notes.extend(self.own_place(verdict, outcomes, system)),
+            Held::Untested => {}
+        }
+        notes.extend(self.names_without_failure(&singles));
+        notes
+    }
+
+    /// What it would cover if it stated kinds instead of names, and if every incident were judged; and the failures of
+    /// other kinds that exceed its limit.
+    fn omissions(&self, singles: &[&Outcome], system: &System) -> Option<Note> {
+        let widened = [&self.after, &self.then].map(|selection| (selection, named_kinds(selection, singles)));
+        let is_omitted = |failure: &Disruption| {
+            let failed = Failed::alone(failure);
+            if failure.is_scripted() && self.covers_pairs() {
+                return false;
+            }
+            if self.is_question(failure) && self.after.selects(failed) {
+                return true;
+            }
+            // A failure that is named for one part of a pair is not omitted for lacking from the other.
+            if self.after.selects_by_name(failed) || self.then.selects_by_name(failed) {
+                return false;
+            }
+            widened
+                .iter()
+                .any(|(selection, kinds)| !selection.selects(failed) && kinds.iter().any(|&kind| failed.is(kind)))
+        };
+
+        let mut above_limit = Vec::new();
+        let mut within_limit = Vec::new();
+        for Outcome { disruption, history, .. } in singles.iter().copied().filter(|one| is_omitted(&one.disruption)) {
+            let is_above = self.measure(history, system) > self.limit() + 1e-9;
+            if is_above { &mut above_limit } else { &mut within_limit }.push(usual_label(disruption, system));
+        }
+        let mut seen = BTreeSet::new();
+        let mut other_kinds = self.unselected_above_limit(singles, system);
+        for labels in [&mut above_limit, &mut other_kinds, &mut within_limit] {
+            labels.retain(|label| seen.insert(label.clone()));
+        }
+
+        let has_names = self.after.has_names() || self.then.has_names();
+        let texts = |selection: &Selection| -> Vec<String> {
+            selection.items().iter().filter(|_| has_names).map(|item| item.selector.text()).collect()
+        };
+        (has_names || !seen.is_empty()).then(|| Note::Narrowed {
+            after: texts(&self.after),
+            then: texts(&self.then),
+            above_limit,
+            other_kinds,
+            within_limit,
+        })
+    }
+
+    /// The failures that only `after` keeps it from covering, and that typically exceed its limit; the worst first.
+    fn unselected_above_limit(&self, singles: &[&Outcome], system: &System) -> Vec<String> {
+        // A failback has its own clock. For an RPO on one kind, the views name the worst omission with its loss.
+        if self.is_on_failbacks() || matches!(self.objective, Aim::Rpo(_)) && self.after.only_kind().is_some() {
+            return Vec::new();
+        }
+        let mut found: Vec<(f64, String)> = Vec::new();
+        for Outcome { disruption, history, .. } in singles.iter().copied() {
+            let failed = Failed::alone(disruption);
+            let is_for_pairs = self.covers_pairs() && (disruption.is_scripted() || self.then.selects(failed));
+            let is_exempt = disruption.is_hypothetical() || self.skips(disruption.kind());
+            let is_in_hours = history.start.is_none_or(|start| self.covers_start(start));
+            if self.after.selects(failed) || is_for_pairs || is_exempt || !is_in_hours {
+                continue;
+            }
+            let value = self.measure(history, system);
+            if value > self.limit() + 1e-9 {
+                found.push((value, usual_label(disruption, system)));
+            }
+        }
+        // Single precision keeps rounding error from breaking a tie.
+        found.shared_sort_by(|a, b| (b.0 as f32).total_cmp(&(a.0 as f32)));
+        found.into_iter().map(|(_, label)| label).collect()
+    }
+
+    /// The names that select nothing: this design lacks them, or they never fail in that way.
+    fn names_without_failure(&self, singles: &[&Outcome]) -> Option<Note> {
+        // In a pair, a component can have another role than it has alone.
+        let is_meant =
+            |item: &Item, failed: Failed| item.selects(failed) || self.covers_pairs() && item.names(failed.subject);
+        let mut names = Vec::new();
+        for item in self.after.items().iter().chain(self.then.items()) {
+            let is_idle = !singles.iter().any(|outcome| is_meant(item, Failed::alone(&outcome.disruption)));
+            if item.selector.named().is_some() && is_idle && !names.contains(&item.selector.text()) {
+                names.push(item.selector.text());
+            }
+        }
+        (!names.is_empty()).then_some(Note::NoSuchFailure { names })
+    }
+
+    /// For an RTO whose worst case takes down the place in which its worst user group is.
+    fn own_place(&self, verdict: &Verdict, outcomes: &[Outcome], system: &System) -> Option<Note> {
+        if !self.limits_recovery() || !self.watches().is_empty() {
+            return None;
+        }
+        let users = verdict.figure.as_ref()?.of.as_ref()?;
+        let home = system.user_groups().iter().find(|group| group.name == *users)?.place?;
+        let worst =
+            &outcomes.iter().find(|outcome| verdict.when.as_ref() == Some(&outcome.disruption.name))?.disruption;
+        let is_down = |place: &Place| {
+            let mut failures = Failed::steps(worst).chain((!worst.is_sequence()).then(|| Failed::alone(worst)));
+            failures.any(|failed| failed_place(failed) == Some(&*system.place(*place).name))
+        };
+        let place = with_site(home, system).into_iter().find(is_down)?;
+        let after = if self.covers_pairs() { Vec::new() } else { self.after_without(place, outcomes, system) };
+        Some(Note::OwnPlace { subject: users.clone(), place: system.place(place).name.clone(), after })
+    }
+
+    /// The items of an `after` that covers the same failures, but not those of a place with users or of the like.
+    fn after_without(&self, place: Place, outcomes: &[Outcome], system: &System) -> Vec<String> {
+        let excluded = places_like(place, system);
+        let is_excluded = |failed: Failed| failed_place(failed).is_some_and(|name| excluded.contains(name));
+        let covered =
+            outcomes.iter().filter(|one| one.disruption.is_standard() && self.covers(&one.disruption, &one.history));
+        let (dropped, kept): (Vec<Failed>, Vec<Failed>) =
+            covered.map(|outcome| Failed::alone(&outcome.disruption)).partition(|&failed| is_excluded(failed));
+
+        let is_intact = |item: &&Item| !dropped.iter().any(|&failed| item.selects(failed));
+        let intact: Vec<&Item> = self.after.items().iter().filter(is_intact).collect();
+        let mut texts: Vec<String> = intact.iter().map(|item| item.selector.text()).collect();
+        for failed in kept.into_iter().filter(|&failed| !intact.iter().any(|item| item.selects(failed))) {
+            let is_stated = |kind: &Kind| failed.is(*kind) && (self.after.is_any() || self.after.asks_for(*kind));
+            let text = match WORDS.into_iter().find(is_stated) {
+                _ if failed.kind == Kind::Incident => format!("{} {}", Kind::Incident, failed.subject),
+                Some(kind) if self.after.is_any() && !dropped.iter().any(|other| other.is(kind)) => kind.to_string(),
+                Some(kind) => format!("{kind} {}", repeated_place(failed.subject, system).unwrap_or(failed.subject)),
+                None => continue,
+            };
+            if !texts.contains(&text) {
+                texts.push(text);
+            }
+        }
+        texts
+    }
+}
+
+/// The kinds of the failures that a selection has by name.
+fn named_kinds(selection: &Selection, singles: &[&Outcome]) -> BTreeSet<Kind> {
+    let mut kinds = BTreeSet::new();
+    for item in selection.items().iter().filter(|item| item.selector.named().is_some()) {
+        if let Some(kind) = item.selector.kind() {
+            kinds.insert(kind);
+            continue;
+        }
+        for failed in singles.iter().map(|outcome| Failed::alone(&outcome.disruption)) {
+            if item.selects(failed) && failed.kind == Kind::Incident {
+                kinds.insert(Kind::Incident);
+            } else if item.selects(failed) {
+                kinds.extend(WORDS.into_iter().find(|&kind| kind != Kind::Disaster && failed.is(kind)));
+            }
+        }
+    }
+    kinds
+}
+
+/// The label of a failure without its time, and with the number of others that it stands for.
+fn usual_label(failure: &Disruption, system: &System) -> String {
+    let label = failure.label();
+    if failure.is_scripted() {
+        return label;
+    }
+    let sites = &system.repeats.in_failures().sites;
+    let site = sites.site_of(Failed::alone(failure).subject);
+    let equal = sites.equal.iter().find(|equal| Some(&*equal.sites[0]) == site);
+    let instances = if let Origin::Failure { count, .. } = failure.origin { count } else { 1 };
+    with_others(FailureName(&label).usual(), instances * equal.map_or(1, |equal| equal.sites.len() as u32))
+}
+
+/// The name of what fails, if that may be a site or a zone.
+fn failed_place(failed: Failed<'_>) -> Option<&str> {
+    matches!(failed.kind, Kind::Site | Kind::Zone | Kind::Disaster).then_some(failed.subject)
+}
+
+/// A site or zone, and its site.
+fn with_site(place: Place, system: &System) -> [Place; 2] {
+    [place, system.place_of(system.place(place).site)]
+}
+
+/// The place with a `count` that a site belongs to.
+fn repeated_place<'s>(site: &str, system: &'s System) -> Option<&'s str> {
+    let mut places = system.repeats.sites.places.iter();
+    places.find(|(_, sites)| sites.iter().any(|name| name == site)).map(|(place, _)| place.as_str())
+}
+
+/// The names of a place, of the other sites that repeat it, and of all places that have users but no servers.
+fn places_like(place: Place, system: &System) -> BTreeSet<&str> {
+    let name = system.place(place).name.as_str();
+    let mut names = BTreeSet::from([name]);
+    if let Some(repeated) = repeated_place(name, system) {
+        names.extend(system.repeats.sites.places[repeated].iter().map(String::as_str));
+    }
+    for home in system.user_groups().iter().filter_map(|group| group.place) {
+        let site = system.place(home).site;
+        if system.places.iter().all(|other| other.site != site || other.spots.is_empty()) {
+            names.extend(with_site(home, system).map(|place| system.place(place).name.as_str()));
+        }
+    }
+    names
+}

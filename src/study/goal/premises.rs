@@ -1,0 +1,110 @@
+//! What the conditions of a verdict need to know about its objective.
+
+use super::{Aim, Goal, Subject};
+use crate::critical_path::{Dependencies, Interruption};
+use hadr_record::baseline::Affected;
+use hadr_record::{Counted, TrialRecord};
+use hadr_results::objective::condition::Otherwise;
+use hadr_sim::system::System;
+use std::ops::Range;
+
+impl Goal<'_> {
+    /// The path of one of its keys: `objectives.back.rto.level`.
+    pub(crate) fn key(&self, key: &str) -> String {
+        let kind = match self.objective {
+            Aim::Rto(_) => "rto",
+            Aim::Rpo(_) => "rpo",
+            Aim::Availability(_) => "availability",
+            Aim::Utilization(_) => "utilization",
+            Aim::LossFrequency(limit) => limit.lost.key(),
+            Aim::Delay(_) => "delay",
+        };
+        format!("objectives.{}.{kind}.{key}", self.name)
+    }
+
+    pub(crate) fn is_annual(&self) -> bool {
+        self.objective.is_annual()
+    }
+
+    pub(crate) fn limits_downtime(&self) -> bool {
+        matches!(self.objective, Aim::Availability(_))
+    }
+
+    pub(crate) fn limits_loss_frequency(&self) -> bool {
+        matches!(self.objective, Aim::LossFrequency(_))
+    }
+
+    /// The name of the feature that it is about, if any.
+    pub(crate) fn feature(&self) -> Option<&str> {
+        if let Subject::Feature(_) = self.of { self.objective.of() } else { None }
+    }
+
+    /// A figure of this objective. `when` is the label of a failure.
+    pub(crate) fn otherwise(&self, value: f64, when: Option<String>) -> Otherwise {
+        Otherwise { metric: self.limited_measure().metric, value, limit: self.limit(), when, is_typical: false }
+    }
+
+    /// Its subjects, and all that they need. For an objective on data: the services that hold it.
+    pub(crate) fn dependencies(&self, system: &System) -> Dependencies {
+        let mut subjects = Vec::new();
+        let groups = 0..system.user_groups().len();
+        match self.objective {
+            Aim::Rto(rto) => self.visit_subjects(rto, system, |affected, _| subjects.push(affected)),
+            Aim::Availability(_) => subjects.extend(groups.filter_map(|group| self.counted_outages(group, system))),
+            Aim::Utilization(_) | Aim::Delay(_) => {
+                let covered = groups.filter(|&group| self.covers_group(group as u32));
+                subjects.extend(covered.map(|group| Affected::Users { group, full: true }));
+            }
+            Aim::Rpo(_) | Aim::LossFrequency(_) => {
+                let mut holders = [self.data_services(system), self.data_holders(system)].concat();
+                holders.retain(|&service| !system.is_stateless(service));
+                return Dependencies::only(holders);
+            }
+        }
+        Dependencies::of_all(&subjects, system)
+    }
+
+    /// The interruptions that an RTO covers, on its clock.
+    pub(crate) fn covered_interruptions(&self, record: &TrialRecord, system: &System) -> Vec<Interruption> {
+        let Aim::Rto(rto) = self.objective else { return Vec::new() };
+        self.timed_interruptions(rto, record, system)
+    }
+
+    /// The outages of a user group that an availability counts.
+    fn counted_outages(&self, group: usize, system: &System) -> Option<Affected> {
+        let measure = self.measure_for(group, system)?;
+        Some(match measure.feature() {
+            Some(position) => Affected::Feature { group, position },
+            None => Affected::Users { group, full: measure.column == Counted::FULL_SERVICE },
+        })
+    }
+
+    /// For an availability: the seconds of downtime per user within a period of a trial, by user group.
+    pub(crate) fn downtimes(&self, record: &TrialRecord, period: &Range<f64>, system: &System) -> Vec<f64> {
+        let length = |from: f64, to: f64| (to.min(period.end) - from.max(period.start)).max(0.0);
+        let mut all = Vec::new();
+        for (group, spec) in system.user_groups().iter().enumerate() {
+            all.push(match self.counted_outages(group, system) {
+                Some(Affected::Users { full, .. }) => {
+                    let segments = record.kinds[group].affected(full);
+                    segments
+                        .map(|[(from, first), (to, last)]| (first + last) / 2.0 / spec.count * length(from, to))
+                        .sum()
+                }
+                Some(feature) => record.outages(feature, 0.0).into_iter().map(|(from, to)| length(from, to)).sum(),
+                None => 0.0,
+            });
+        }
+        all
+    }
+
+    /// What an outage adds to the figure of an availability, if it lasts `downtime` and recurs every `interval` seconds.
+    pub(crate) fn annual_effect(&self, downtime: f64, interval: f64) -> f64 {
+        let Aim::Availability(availability) = self.objective else { return 0.0 };
+        match (self.allowed_misses(), availability.window) {
+            (Some(_), Some(window)) if downtime > window.0 * (1.0 - availability.at_least.0) => window.0 / interval,
+            (Some(_), _) => 0.0,
+            (None, _) => downtime / interval,
+        }
+    }
+}

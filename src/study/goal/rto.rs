@@ -1,0 +1,296 @@
+//! The interruptions that a recovery time objective covers, and when its clock runs.
+
+use super::{Aim, Goal, Reading, Subject};
+use crate::critical_path::{Dependencies, Interruption};
+use hadr_core::event::EventKind;
+use hadr_core::value::Until;
+use hadr_record::baseline::{Affected, Baseline};
+use hadr_record::scope::UserScope;
+use hadr_record::{Key, Outcome, TrialRecord};
+use hadr_results::objective::note::Note;
+use hadr_results::{Held, RtoMark, RtoMarkFields, Verdict};
+use hadr_scenario::model::{Rto, ServedAt, Since};
+use hadr_sim::system::{Service, System, UserGroup};
+
+/// In seconds: an interruption that starts this close to a second failure is caused by it.
+const COINCIDENT_SECONDS: f64 = 1.0;
+/// A sum of durations may be this far above a limit that it equals.
+const ROUNDING_SECONDS: f64 = 1e-3;
+
+impl Interruption {
+    /// The part that an RTO covers. A failback counts for an RTO without `after`, and for one on failbacks.
+    fn covered_part(self, goal: &Goal, rto: &Rto, record: &TrialRecord, system: &System) -> Option<Self> {
+        if goal.after.is_any() {
+            return Some(self);
+        }
+        let failback = record.failback_at(self.start);
+        if goal.is_on_failbacks() {
+            return match (failback, rto.since) {
+                (Some(_), _) => Some(self),
+                (None, Since::Decision) => self.since_failback(record, system),
+                (None, Since::Failure) => None,
+            };
+        }
+        let Some(failback) = failback else { return Some(self) };
+
+        // The interruption begins in a failback, which this RTO does not cover. Only what a second failure adds counts.
+        let second_failure = record.last_failure?;
+        let begins_with_failure = (self.start - second_failure).abs() < COINCIDENT_SECONDS;
+        if begins_with_failure {
+            return Some(self);
+        }
+        let is_prolonged_by_failure = second_failure <= self.end && failback.ended < self.end;
+        is_prolonged_by_failure.then_some(Self { start: failback.ended, ..self })
+    }
+}
+
+impl Goal<'_> {
+    /// This objective on the time axis of a failure at `start`, if it is an RTO that covers the failure.
+    pub(crate) fn rto_mark(&self, number: u32, outcome: &Outcome, start: f64, system: &System) -> Option<RtoMark> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        if self.is_on_failbacks() {
+            return None;
+        }
+        let key = Key::objective(number);
+        let mean_times = *outcome.expected.get(&key)?;
+        let limit = rto.at_most.0;
+
+        let holds = match outcome.drawn.tests.get(&key) {
+            Some(test) if !test.has_ended_early_without_violation() => test.holds(),
+            _ => Some(mean_times <= limit),
+        };
+        let verdict = match holds {
+            Some(true) => Held::Met,
+            Some(false) => Held::Missed,
+            None => Held::Undecided,
+        };
+
+        let timed = self.timed_interruptions(rto, &outcome.history, system);
+        let longest = timed.iter().max_by(|a, b| a.duration().total_cmp(&b.duration()));
+        let from = longest.map_or(0.0, |longest| (longest.start - start).max(0.0));
+        Some(RtoMarkFields { objective: self.name.into(), from, limit, verdict }.build())
+    }
+
+    /// Whether an RTO times something that needs a pool. The pool carries the load of these user groups.
+    pub(crate) fn times_load_on(&self, pool: Service, groups: &[UserGroup], system: &System) -> bool {
+        let Aim::Rto(rto) = self.objective else { return false };
+        let mut is_timed = false;
+        self.visit_subjects(rto, system, |affected, _| {
+            let has_load = match affected {
+                Affected::Users { group, .. } | Affected::Feature { group, .. } => {
+                    groups.contains(&(group as UserGroup))
+                }
+                Affected::Service { .. } => true,
+            };
+            is_timed = is_timed || (has_load && Dependencies::of(affected, system).contain(pool));
+        });
+        is_timed
+    }
+
+    /// Beside an RTO that is met: the first pool that it needs and that collapses in a covered failure. `number` is the
+    /// objective's index.
+    pub(crate) fn uncounted_queue(&self, number: u32, outcomes: &[Outcome], system: &System) -> Option<Note> {
+        let groups = Vec::from_iter(0..system.user_groups().len() as UserGroup);
+        for pool in system.graph.collapsing.iter().filter(|pool| self.times_load_on(pool.0, &groups, system)) {
+            let subject = &system.service(pool.0).name;
+            let covered = outcomes.iter().filter(|outcome| outcome.expected.contains_key(&Key::objective(number)));
+            let mut events = covered.flat_map(|outcome| &outcome.history.log).map(|logged| &logged.event);
+            if events.any(|event| event.kind == EventKind::Collapsed && event.subject.name == *subject) {
+                return Some(Note::QueueNotCounted { subject: subject.clone() });
+            }
+        }
+        None
+    }
+
+    /// When the limit of an RTO has passed, for what fails at this time of a trial.
+    pub(crate) fn deadline(&self, failed_at: f64, record: &TrialRecord, system: &System) -> f64 {
+        let starts_later = matches!(self.objective, Aim::Rto(rto) if rto.since == Since::Decision);
+        let start = match self.longest_interruption(record, system) {
+            Some(interruption) if starts_later || self.is_on_failbacks() => interruption.start.max(failed_at),
+            None if self.is_on_failbacks() => f64::INFINITY,
+            _ => failed_at,
+        };
+        start + self.limit() + ROUNDING_SECONDS
+    }
+
+    /// When each interruption ends, if it is an RTO.
+    pub(crate) fn recoveries(&self, record: &TrialRecord, system: &System) -> Vec<f64> {
+        let Aim::Rto(rto) = self.objective else { return Vec::new() };
+        self.interruptions(rto, record, system).iter().map(|interruption| interruption.end).collect()
+    }
+
+    /// The first of its `recoveries` that takes longest.
+    pub(crate) fn end_of_longest_interruption(&self, record: &TrialRecord, system: &System) -> Option<f64> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        Interruption::longest(self.interruptions(rto, record, system)).map(|longest| longest.end)
+    }
+
+    /// The interruption that gives an RTO its value in a trial, on the objective's clock.
+    pub(crate) fn longest_interruption(&self, record: &TrialRecord, system: &System) -> Option<Interruption> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        Interruption::longest(self.timed_interruptions(rto, record, system))
+    }
+
+    /// The value of an RTO in a trial if its clock ran until all users are served.
+    pub(crate) fn until_last_user(&self, record: &TrialRecord, system: &System) -> Option<f64> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let for_all = Rto { until: Until(1.0), ..rto.clone() };
+        Interruption::longest(self.timed_interruptions(&for_all, record, system)).map(|longest| longest.duration())
+    }
+
+    /// The interruptions that an RTO covers, each from when its clock starts to when it stops.
+    pub(super) fn timed_interruptions(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<Interruption> {
+        self.on_clock(self.interruptions(rto, record, system), rto, record, system)
+    }
+
+    /// The parts of some interruptions in which the clock of an RTO runs.
+    pub(super) fn on_clock(
+        &self,
+        mut interruptions: Vec<Interruption>,
+        rto: &Rto,
+        record: &TrialRecord,
+        system: &System,
+    ) -> Vec<Interruption> {
+        interruptions.retain_mut(|interruption| {
+            let Some(covered) = interruption.covered_part(self, rto, record, system) else { return false };
+            *interruption = if rto.since == Since::Decision { covered.since_decision(record, system) } else { covered };
+            true
+        });
+        interruptions
+    }
+
+    /// Beside an RTO that is met: the covered failure whose interruptions of one subject add up to the most, if that is
+    /// above the limit. `number` is the objective's index.
+    pub(crate) fn repeated_interruptions(
+        &self,
+        number: u32,
+        verdict: &Verdict,
+        outcomes: &[Outcome],
+        system: &System,
+    ) -> Option<Note> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        if verdict.verdict != Held::Met {
+            return None;
+        }
+        let mut highest = rto.at_most.0 + ROUNDING_SECONDS;
+        let mut note = None;
+        for outcome in outcomes {
+            // Each failure of a sequence may take the whole limit.
+            let is_sequence = outcome.history.last_failure.is_some();
+            if is_sequence || !outcome.expected.contains_key(&Key::objective(number)) {
+                continue;
+            }
+            let mut timed = self.timed_interruptions(rto, &outcome.history, system);
+            timed.retain(|interruption| interruption.duration() > 0.0);
+            for of_subject in timed.chunk_by(|a, b| a.affected == b.affected) {
+                let total: f64 = of_subject.iter().map(Interruption::duration).sum();
+                if of_subject.len() > 1 && total.is_finite() && total > highest {
+                    highest = total;
+                    note = Some(Note::RepeatedInterruptions {
+                        subject: of_subject[0].subject(system).into(),
+                        when: outcome.disruption.label(),
+                        interruptions: of_subject.len(),
+                        total,
+                    });
+                }
+            }
+        }
+        note
+    }
+
+    /// An RTO is missed if its subject never recovers in normal operation. Otherwise, unless a failure misses it, this
+    /// returns a note on the longest interruption that it does not count.
+    pub(crate) fn judge_baseline(&self, verdict: &mut Verdict, baseline: &Baseline, system: &System) -> Option<Note> {
+        let longest = self.longest_in_baseline(baseline, system)?;
+        let of = longest.subject(system);
+        let duration = longest.duration();
+        if duration.is_infinite() {
+            verdict.verdict = Held::Missed;
+            self.blame_normal_operation(verdict, of, duration);
+        }
+        let may_pass = matches!(verdict.verdict, Held::Met | Held::Undecided);
+        (may_pass && duration > 0.0).then(|| Note::OutageWithoutFailure { subject: of.into(), duration })
+    }
+
+    /// The longest interruption of an RTO's subject in normal operation.
+    pub(crate) fn longest_in_baseline(&self, baseline: &Baseline, system: &System) -> Option<Interruption> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let mut all = Vec::new();
+        self.visit_subjects(rto, system, |affected, tolerated| {
+            for (start, end) in Baseline::in_usual_week(baseline.record.outages(affected, tolerated), system) {
+                all.push(Interruption::new(affected, start, end));
+            }
+            if self.is_down_in_all_hours(affected, baseline, system) {
+                all.push(Interruption::new(affected, 0.0, f64::INFINITY));
+            }
+        });
+        Interruption::longest(all)
+    }
+
+    /// Whether it has `hours`, in which nobody is served even without a failure.
+    fn is_down_in_all_hours(&self, affected: Affected, baseline: &Baseline, system: &System) -> bool {
+        let Some(hours) = self.hours else { return false };
+        let week = Baseline::USUAL_WEEK;
+        let outages = baseline.record.total_outages(affected, system);
+        let down: f64 = outages.within(week.start, week.end).map(|(from, to)| hours.between(from, to)).sum();
+        down > hours.between(week.start, week.end) - COINCIDENT_SECONDS
+    }
+
+    /// All interruptions of the objective's subject.
+    fn interruptions(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<Interruption> {
+        let mut all = Vec::new();
+        self.visit_subjects(rto, system, |affected, tolerated| {
+            for (start, end) in record.outages(affected, tolerated) {
+                all.push(Interruption::new(affected, start, end));
+            }
+        });
+        all
+    }
+
+    /// The user groups and features that the RTOs among some goals time.
+    pub(crate) fn timed_users(goals: &[&Self], system: &System) -> UserScope {
+        let mut scope = UserScope::default();
+        for goal in goals {
+            let Aim::Rto(rto) = goal.objective else { continue };
+            goal.visit_subjects(rto, system, |affected, _| match affected {
+                Affected::Users { group, .. } => {
+                    scope.groups.insert(group as UserGroup);
+                }
+                Affected::Feature { group, position } => {
+                    scope.groups.insert(group as UserGroup);
+                    scope.features.insert(system.user_groups()[group].features[position]);
+                }
+                Affected::Service { .. } => {}
+            });
+            for reading in &goal.readings {
+                if let Reading::Feature(feature) = *reading {
+                    scope.features.insert(feature);
+                }
+            }
+        }
+        scope
+    }
+
+    /// Visits each part of the objective's subject, with what may still be down when the clock stops: see
+    /// `TrialRecord::outages`.
+    pub(super) fn visit_subjects(&self, rto: &Rto, system: &System, mut visit: impl FnMut(Affected, f64)) {
+        let full = rto.level == ServedAt::Full;
+        if let Subject::Services(services) = &self.of {
+            for &service in services {
+                visit(Affected::Service { service, full }, 1.0 - rto.until.0);
+            }
+            return;
+        }
+        for (group, spec) in system.user_groups().iter().enumerate() {
+            match self.of {
+                Subject::Users(ref only) if !only.contains(&group) => {}
+                Subject::Feature(feature) => {
+                    if let Some(position) = spec.features.iter().position(|&one| one == feature) {
+                        visit(Affected::Feature { group, position }, 0.0);
+                    }
+                }
+                _ => visit(Affected::Users { group, full }, spec.count * (1.0 - rto.until.0)),
+            }
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The value of an RTO or an RPO for each of the services that it names, and that of an RTO for their users.
+
+use super::{Aim, Goal, Subject, data_services};
+use crate::critical_path::{Dependencies, Interruption};
+use hadr_core::ordering::SharedSort;
+use hadr_record::baseline::Affected;
+use hadr_record::{Key, Outcome, TrialRecord};
+use hadr_results::objective::note::Note;
+use hadr_results::{Held, Verdict};
+use hadr_scenario::model::ServedAt;
+use hadr_sim::system::graph::PoolId;
+use hadr_sim::system::{Service, System};
+use std::collections::BTreeMap;
+
+/// Users who are down longer by less than this factor get no note, unless they exceed the limit.
+const NOTABLY_LONGER: f64 = 1.01;
+
+impl Goal<'_> {
+    /// Whether `of` names several services.
+    pub(crate) fn has_list(&self) -> bool {
+        self.subjects.len() > 1
+    }
+
+    /// The longest interruption of each service that an RTO names, on its clock.
+    pub(crate) fn interruptions_by_service(
+        &self,
+        record: &TrialRecord,
+        system: &System,
+    ) -> BTreeMap<Service, Interruption> {
+        let mut longest = BTreeMap::new();
+        let Aim::Rto(rto) = self.objective else { return longest };
+        for interruption in self.timed_interruptions(rto, record, system) {
+            let Affected::Service { service, .. } = interruption.affected else { continue };
+            if interruption.duration() > longest.get(&service).map_or(0.0, Interruption::duration) {
+                longest.insert(service, interruption);
+            }
+        }
+        longest
+    }
+
+    /// The value of an RTO or an RPO for each service that it names, in seconds and in the order of `watches`.
+    pub(crate) fn measure_each(&self, record: &TrialRecord, system: &System) -> Vec<f64> {
+        assert!(self.limits_recovery() || self.limits_data_loss());
+        let interruptions = self.interruptions_by_service(record, system);
+        let mut values = Vec::with_capacity(self.watches().len());
+        for &service in self.watches() {
+            let seconds = if self.limits_recovery() {
+                interruptions.get(&service).map_or(0.0, Interruption::duration)
+            } else {
+                worst_data_loss(service, record, system)
+            };
+            values.push(seconds);
+        }
+        values
+    }
+
+    /// Beside an RTO of services that is met: the longest interruption of users in a covered failure in which a service
+    /// that they need fails requests, if that is longer than the services take. `number` is the objective's index.
+    pub(crate) fn users_down_longer(
+        &self,
+        number: u32,
+        verdict: &Verdict,
+        outcomes: &[Outcome],
+        system: &System,
+    ) -> Option<Note> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        if self.watches().is_empty() || verdict.verdict != Held::Met {
+            return None;
+        }
+        let full = rto.level == ServedAt::Full;
+        let users = self.users_by_service(full, system);
+        let mut of_services: f64 = 0.0;
+        let mut worst: Option<(Interruption, &Outcome)> = None;
+        for outcome in outcomes.iter().filter(|outcome| outcome.expected.contains_key(&Key::objective(number))) {
+            let record = &outcome.history;
+            of_services = of_services.max(self.measure(record, system));
+            let failing = users.iter().filter(|(service, _)| !record.service_outages(**service, full).is_empty());
+            let groups = failing.flat_map(|(_, groups)| groups).copied().collect();
+            if let Some(longest) = self.for_users(groups).longest_interruption(record, system)
+                && worst.is_none_or(|(known, _)| longest.duration() > known.duration())
+            {
+                worst = Some((longest, outcome));
+            }
+        }
+        let (longest, outcome) = worst?;
+        let duration = longest.duration();
+        let is_longer = duration > (of_services * NOTABLY_LONGER).min(self.limit().max(of_services));
+        let subject = longest.subject(system).into();
+        is_longer.then(|| Note::UsersDownLonger { subject, when: outcome.disruption.label(), duration })
+    }
+
+    /// Beside an RTO that one pool of a service with `in_each` misses: when its users are back, if that is in time.
+    pub(crate) fn users_back_sooner(&self, verdict: &Verdict, outcomes: &[Outcome], system: &System) -> Option<Note> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let subject = verdict.figure.as_ref()?.of.as_ref()?;
+        let &pool = self.watches().iter().find(|&&service| system.service(service).name == *subject)?;
+        if verdict.verdict != Held::Missed || self.subjects.contains(&subject.as_str()) {
+            return None;
+        }
+        let worst = outcomes.iter().find(|outcome| verdict.when.as_ref() == Some(&outcome.disruption.name))?;
+        let mut users = Vec::new();
+        for group in self.users_by_service(rto.level == ServedAt::Full, system).remove(&pool)? {
+            let duration = self.for_users(vec![group]).measure(&worst.history, system);
+            if duration <= self.limit() && duration < self.measure(&worst.history, system) {
+                users.push((system.user_groups()[group].name.clone(), duration));
+            }
+        }
+        users.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
+        (!users.is_empty()).then(|| Note::UsersBackSooner { subject: subject.clone(), users })
+    }
+
+    /// The same objective of some user groups.
+    fn for_users(&self, groups: Vec<usize>) -> Self {
+        let (after, then) = (self.after.clone(), self.then.clone());
+        Self { of: Subject::Users(groups), subjects: Vec::new(), readings: Vec::new(), after, then, ..*self }
+    }
+
+    /// Beside an RTO that is met: the service-wide outages of all that its subject needs. No failure stands for them.
+    pub(crate) fn uncovered_outages(&self, verdict: &Verdict, system: &System) -> Option<Note> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let stated = &system.releases[system.bad_releases..];
+        if stated.is_empty() || verdict.verdict != Held::Met {
+            return None;
+        }
+        let mut needs = Vec::new();
+        self.visit_subjects(rto, system, |subject, _| needs.push(Dependencies::of(subject, system)));
+        let mut outages = Vec::new();
+        // A corruption is a release too, but has no instances.
+        for outage in stated {
+            let mut services = outage.instances.iter().map(|&instance| system.service_of(instance));
+            if services.any(|service| needs.iter().any(|needed| needed.contain(service))) {
+                outages.push(outage.name.clone());
+            }
+        }
+        (!outages.is_empty()).then_some(Note::OutagesNotCovered { outages })
+    }
+
+    /// For each of its services: the user groups that need it, other than for a feature alone. With `full`, this
+    /// includes the groups that its outage only degrades.
+    fn users_by_service(&self, full: bool, system: &System) -> BTreeMap<Service, Vec<usize>> {
+        let mut users: BTreeMap<Service, Vec<usize>> = BTreeMap::new();
+        for group in 0..system.user_groups().len() {
+            let needed = Dependencies::of(Affected::Users { group, full }, system);
+            for &service in self.watches().iter().filter(|&&service| needed.contain(service)) {
+                let flows = system.graph.pools[PoolId(service)].flows;
+                if system.graph.flows[flows].iter().any(|flow| flow.group.0 as usize == group) {
+                    users.entry(service).or_default().push(group);
+                }
+            }
+        }
+        users
+    }
+}
+
+/// The most seconds of writes that any holder of a service's data has lost for good.
+fn worst_data_loss(service: Service, record: &TrialRecord, system: &System) -> f64 {
+    let mut worst: f64 = 0.0;
+    for holder in data_services(service, system) {
+        worst = worst.max(record.seconds_lost(holder));
+    }
+    worst
+}
