@@ -12,6 +12,7 @@ pub mod ordering;
 pub mod phrase;
 pub mod seconds;
 pub mod shell;
+pub mod sorted;
 pub mod spelling;
 pub mod text;
 pub mod value;

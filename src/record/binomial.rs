@@ -3,9 +3,9 @@
 //! If failed attempts, such as promotions, are rare, their trials form a stratum whose share is known exactly.
 
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_results::figure::spread::Spread;
 use statrs::distribution::{Beta, Binomial, ContinuousCDF, DiscreteCDF};
-use std::collections::BTreeMap;
 
 /// The one-sided significance level of each look at the data. The sample grows by half between looks. Over all
 /// looks, a failure exactly at the boundary gets either verdict in at most 1.2 % of the runs.
@@ -59,9 +59,9 @@ pub struct BinomialTest {
     common: Sample,
     rare: Sample,
     /// By bin of the histogram, and side of the limit: the highest value, and the first trial that had it.
-    examples: BTreeMap<(i32, bool), (f64, u32)>,
+    examples: SortedMap<(i32, bool), (f64, u32)>,
     /// By position in `Goal::readings`: its values above the limit, in the same trials.
-    readings: BTreeMap<u32, Vec<(f64, Stratum)>>,
+    readings: SortedMap<u32, Vec<(f64, Stratum)>>,
 }
 
 impl BinomialTest {
@@ -72,8 +72,8 @@ impl BinomialTest {
             rare_share: 0.0,
             common: Sample::default(),
             rare: Sample::default(),
-            examples: BTreeMap::new(),
-            readings: BTreeMap::new(),
+            examples: SortedMap::new(),
+            readings: SortedMap::new(),
         }
     }
 
@@ -291,7 +291,7 @@ impl BinomialTest {
     }
 
     pub fn worst_trial(&self) -> Option<u32> {
-        self.examples.last_key_value().map(|(_, &(_, trial))| trial)
+        self.examples.values().next_back().map(|&(_, trial)| trial)
     }
 
     /// (value, trial) for each value that a quantile can have.

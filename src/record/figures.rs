@@ -4,12 +4,11 @@ use super::TrialRecord;
 use super::binomial::BinomialTest;
 use super::load::Transient;
 use hadr_core::event::Action;
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::SortedMap;
 use hadr_results::figure::spread::Spread;
 use hadr_results::{ALWAYS, Disruption, Drawn, Metric, Row};
 use hadr_sim::system::{Runbook, RunbookSpec, Service, System, UserGroup, When};
 use hadr_sim::{WaitReason, Work};
-use std::collections::BTreeMap;
 
 /// The subject of a metric.
 #[doc(alias = "subject")]
@@ -77,7 +76,7 @@ impl Act {
 pub struct Outcome {
     pub disruption: Disruption,
     /// The metrics of the trial with mean times.
-    pub expected: BTreeMap<Key, f64>,
+    pub expected: SortedMap<Key, f64>,
     /// The record of the trial with mean times.
     pub history: TrialRecord,
     /// Random trials: the distribution of each metric.
@@ -87,13 +86,13 @@ pub struct Outcome {
 /// The distribution of each metric over random trials. A metric that a trial omits counts as 0 in that trial.
 #[derive(Clone, Default)]
 pub struct Figures {
-    spreads: BTreeMap<Key, Spread>,
+    spreads: SortedMap<Key, Spread>,
     trials: u32,
     /// By service: the peak load of a trial that omits it.
     normal_loads: Vec<f64>,
     /// The test of each objective. It may include more trials than the figures do.
     #[doc(hidden)]
-    pub tests: BTreeMap<Key, BinomialTest>,
+    pub tests: SortedMap<Key, BinomialTest>,
     /// The highest transient of each pool.
     #[doc(hidden)]
     pub transients: Vec<Transient>,
@@ -123,7 +122,7 @@ impl Figures {
     /// A copy of the distributions under the keys that `rename` gives.
     #[doc(hidden)]
     pub fn renamed(&self, rename: &dyn Fn(Key) -> Key) -> Self {
-        let spreads = self.spreads.iter().map(|(&key, spread)| (rename(key), spread.clone())).collect_tree();
+        let spreads = self.spreads.iter().map(|(&key, spread)| (rename(key), spread.clone())).collect();
         Self { spreads, trials: self.trials, ..Self::default() }
     }
 

@@ -3,6 +3,7 @@
 //! The topology and the replay both sample a service through this file, so that they agree.
 
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_results::failure::topology::{InstanceGroup, InstanceGroupFields, PartitionListFields, Role, Status};
 use hadr_scenario::model::Writers;
 use hadr_sim::system::graph::PoolId;
@@ -11,7 +12,6 @@ use hadr_sim::system::{
 };
 use hadr_sim::traffic::{ClassLoad, InstanceState, Origin};
 use hadr_sim::{DataStage, Trial};
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A service with more instances does not name the host of each.
@@ -36,7 +36,7 @@ impl InstanceSample {
 }
 
 /// The load that a service receives, by caller, the caller's site and the serving site.
-pub fn inbound(id: Service, trial: &Trial) -> BTreeMap<(Origin, Site, Site), f64> {
+pub fn inbound(id: Service, trial: &Trial) -> SortedMap<(Origin, Site, Site), f64> {
     let system = trial.system;
     trial.traffic.inbound(id, |placement| owner(placement, id, system), system, &trial.stages())
 }

@@ -1,11 +1,11 @@
 //! Counts the servers of a design, and adds up its prices.
 
+use hadr_core::sorted::SortedMap;
 use hadr_core::value::Price;
 use hadr_results::{Cost, CostFields, Inventory};
 use hadr_scenario::model::{DataLossCost, Scenario};
 use hadr_sim::system::{Service, ServiceSpec, System};
 use hadr_sim::{Trial, TrialSetup, Unobserved};
-use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 
 /// A price, and how many units it is paid for.
@@ -61,8 +61,8 @@ fn currency(items: &[Item], scenario: &Scenario) -> Option<String> {
 }
 
 /// The size of each autoscaled pool at the lowest demand. It can exceed the stated minimum.
-fn least_sizes(system: &System) -> BTreeMap<Service, u32> {
-    let mut sizes = BTreeMap::new();
+fn least_sizes(system: &System) -> SortedMap<Service, u32> {
+    let mut sizes = SortedMap::new();
     if system.graph.autoscalers.is_empty() {
         return sizes;
     }

@@ -11,8 +11,9 @@ use crate::structure::independence::Influence;
 use crate::{First, Runner, impact};
 use hadr_core::checkpoint::Unit;
 use hadr_core::event::Subject;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{MINUTE, YEAR};
+use hadr_core::sorted::SortedSet;
 use hadr_record::annual::{Estimates, add_rows};
 use hadr_results::annual::failback::{FailbackEffect, MissingFailback};
 use hadr_results::report::weakness::WeaknessKind;
@@ -21,7 +22,6 @@ use hadr_scenario::model::{Failback, Service, Writers};
 use hadr_scenario::query::find::{site, spots};
 use hadr_scenario::{Scenario, without_place};
 use hadr_sim::system::{self, Command, Condition, RunbookSpec, System};
-use std::collections::BTreeSet;
 
 /// A failback is reported if it saves a user group this share of its downtime, and so many seconds a year.
 const NOTABLE_SHARE: f64 = 0.2;
@@ -205,8 +205,8 @@ fn notable_saving(downtime: f64) -> f64 {
 /// The failover groups that nothing moves back, and for which it can matter which member is the primary. In file order.
 fn staying_away(scenario: &Scenario) -> Vec<&str> {
     let steps = scenario.runbooks.values().flat_map(|runbook| &runbook.steps);
-    let moved_back: BTreeSet<&str> =
-        steps.flat_map(|step| &step.orders.fail_back).map(|name| without_place(name)).collect_tree();
+    let moved_back: SortedSet<&str> =
+        steps.flat_map(|step| &step.orders.fail_back).map(|name| without_place(name)).collect();
     let mut all = Vec::new();
     for (name, service) in &scenario.services {
         let Some(failover) = &service.failover else { continue };

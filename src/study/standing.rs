@@ -4,12 +4,11 @@ use crate::Runner;
 use crate::execution::options::Asked;
 use crate::goal::Goal;
 use crate::search::pairs::Request;
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::SortedSet;
 use hadr_results::failure::overload::FULL;
 use hadr_results::{Report, Row, Scorecard};
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::System;
-use std::collections::BTreeSet;
 
 impl Runner<'_> {
     /// Simulates a design that has been run before, for the verdicts of the objectives that it has now.
@@ -41,6 +40,6 @@ pub fn unjudged_overload(scenario: &Scenario, report: &Report) -> Option<Row> {
     let system = System::new(scenario);
     let goals = Goal::all(scenario, &system);
     let limited = goals.iter().flat_map(|goal| goal.limited_pools(&system));
-    let limited: BTreeSet<&str> = limited.map(|pool| &*system.service(pool).name).collect_tree();
+    let limited: SortedSet<&str> = limited.map(|pool| &*system.service(pool).name).collect();
     Scorecard::peak_utilization(report, |pool| !limited.contains(pool)).filter(is_overload)
 }

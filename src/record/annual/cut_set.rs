@@ -1,10 +1,10 @@
 //! Downtime by cut set: the combination of failures that caused it.
 
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_results::figure::cut_set::{Cause, CauseKind, CutSet};
 use hadr_sim::system::{Component, Instance, Service, ServiceSpec, System};
 use smallvec::SmallVec;
-use std::collections::BTreeMap;
 
 /// Failed components, sorted. In a cut set, a service's first instance stands for any of its instances.
 pub(crate) type Components = SmallVec<[Component; 4]>;
@@ -19,7 +19,7 @@ pub struct CutSets {
     /// Sorted by cut set.
     sets: Vec<(Components, f64)>,
     /// After the loss of all data of a service.
-    data_losses: BTreeMap<Service, f64>,
+    data_losses: SortedMap<Service, f64>,
 }
 
 impl CutSets {

@@ -3,8 +3,8 @@
 //! A year exceeds a threshold at one moment, and takes the weight of that moment. The weighted number of such
 //! crossings per year is an unbiased estimate of the probability of exceeding the threshold.
 
+use hadr_core::sorted::SortedMap;
 use hadr_results::figure::spread::proportion_interval;
-use std::collections::BTreeMap;
 
 /// The leading bits of a downtime in seconds: 64 bins for each doubling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
@@ -52,7 +52,7 @@ impl Crossings {
 /// The steps of the sum over trials of their survival functions, and of the sum of their squares.
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(super) struct Survival {
-    steps: BTreeMap<Bin, [f64; 2]>,
+    steps: SortedMap<Bin, [f64; 2]>,
     trials: f64,
     years: f64,
 }

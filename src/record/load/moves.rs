@@ -3,14 +3,14 @@
 use super::periods::MARGIN_SECONDS;
 use super::recorder::{Recorder, Sample, index_before, unit};
 use super::servers::{self, RELATIVE_TOLERANCE, Servers};
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::{LoadMove, LoadMoveFields};
 use hadr_sim::WaitReason;
 use hadr_sim::system::graph::{PoolId, UserGroupId};
 use hadr_sim::system::{Instance, System};
 use hadr_sim::traffic::{MIN_LEVEL, PoolLoad};
 use std::cell::OnceCell;
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 /// A smaller change, as a share of a user group's peak, may be just the tiny demand that simulates a profile at zero.
@@ -47,7 +47,7 @@ impl Move {
         let [pool, _] = self.pools;
         let samples = &recorder.pools[&pool];
         let (_, before) = &samples[index_before(samples, self.record.at)];
-        let mut parts: BTreeMap<String, LoadMove> = BTreeMap::new();
+        let mut parts: SortedMap<String, LoadMove> = SortedMap::new();
         let has_moved = |group| self.record.users.contains(&system.user_group(group).name);
         let moved: Vec<_> =
             before.groups.iter().copied().filter(|&(group, load)| load > 0.0 && has_moved(group)).collect();
@@ -86,7 +86,7 @@ pub(super) fn between_pools(recorder: &Recorder, span: [f64; 2], system: &System
 
 /// The changes beyond those of demand, at the demand of the later time.
 fn net_between_pools(recorder: &Recorder, span: [f64; 2], system: &System) -> Vec<Move> {
-    let mut matcher = Matcher { recorder, span, system, alternatives: OnceCell::new(), moves: BTreeMap::new() };
+    let mut matcher = Matcher { recorder, span, system, alternatives: OnceCell::new(), moves: SortedMap::new() };
     for (group, changes) in changes_by_group(recorder, span, system) {
         matcher.match_changes(group, &changes);
     }
@@ -98,8 +98,8 @@ fn changes_by_group(
     recorder: &Recorder,
     [start, end]: [f64; 2],
     system: &System,
-) -> BTreeMap<UserGroupId, BTreeMap<PoolId, f64>> {
-    let mut changes: BTreeMap<UserGroupId, BTreeMap<PoolId, f64>> = BTreeMap::new();
+) -> SortedMap<UserGroupId, SortedMap<PoolId, f64>> {
+    let mut changes: SortedMap<UserGroupId, SortedMap<PoolId, f64>> = SortedMap::new();
     for (pool, samples) in recorder.changed_pools() {
         for (sign, time) in [(-1.0, start), (1.0, end)] {
             let (_, sample) = &samples[index_before(samples, time)];
@@ -125,14 +125,14 @@ struct Matcher<'a> {
     span: [f64; 2],
     system: &'a System,
     /// Computed on first use, since most failures do not need the alternative pools.
-    alternatives: OnceCell<BTreeSet<BTreeSet<PoolId>>>,
+    alternatives: OnceCell<SortedSet<SortedSet<PoolId>>>,
     /// By source and target, and by unit.
-    moves: BTreeMap<([PoolId; 2], String), LoadMove>,
+    moves: SortedMap<([PoolId; 2], String), LoadMove>,
 }
 
 impl Matcher<'_> {
     /// Divides the loss of each pool among its alternatives, in proportion to the gains that are still unexplained.
-    fn match_changes(&mut self, group: UserGroupId, changes: &BTreeMap<PoolId, f64>) {
+    fn match_changes(&mut self, group: UserGroupId, changes: &SortedMap<PoolId, f64>) {
         let threshold = MIN_CHANGE * self.system.graph.groups[group].peak;
         let mut gains: Vec<(PoolId, f64)> = changes.iter().map(|(&pool, &change)| (pool, change)).collect();
         gains.retain(|&(_, gain)| gain > threshold);
@@ -379,12 +379,12 @@ fn arrival(loads: impl Iterator<Item = (f64, f64)>, recorder: &Recorder) -> f64 
 }
 
 /// The sets of pools between which some traffic is routed, including their members.
-fn alternatives(system: &System) -> BTreeSet<BTreeSet<PoolId>> {
+fn alternatives(system: &System) -> SortedSet<SortedSet<PoolId>> {
     let graph = &system.graph;
     let choices = graph.edges.iter().filter(|edge| edge.routes.len() > 1).map(|edge| {
         let routes = graph.routes[edge.routes].iter();
         let mut open: Vec<PoolId> = routes.map(|route| graph.views[graph.flows[route.to].view].pool).collect();
-        let mut pools = BTreeSet::new();
+        let mut pools = SortedSet::new();
         while let Some(pool) = open.pop() {
             let is_new = pools.insert(pool);
             if is_new {
@@ -393,5 +393,5 @@ fn alternatives(system: &System) -> BTreeSet<BTreeSet<PoolId>> {
         }
         pools
     });
-    choices.collect_tree()
+    choices.collect()
 }

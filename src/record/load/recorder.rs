@@ -6,12 +6,13 @@ use crate::instances::awaits_restore;
 use crate::periods::NEGLIGIBLE_SHARE;
 use crate::trial_record::MANY_GROUPS;
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Instance, Service, System, UserGroup, UsersSpec};
 use hadr_sim::traffic::{ClassLoad, InstanceSet, InstanceState, MIN_LEVEL, PoolLoad};
 use hadr_sim::{Observer, Phases, Trial, WaitReason};
 use smallvec::SmallVec;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The part of a sample that does not depend on the pool.
@@ -26,18 +27,18 @@ pub struct Recorder {
     start: f64,
     /// The latest instant, in seconds since the failure.
     pub(super) now: f64,
-    pub(super) pools: BTreeMap<PoolId, History<PoolLoad>>,
+    pub(super) pools: SortedMap<PoolId, History<PoolLoad>>,
     /// (time, reason) of each change in the most common wait reason; none while all users are served.
     pub(super) reasons: Vec<(f64, Option<WaitReason>)>,
     /// (time, sizes) of each change in the active users of the groups whose demand varies.
     demand: Vec<(f64, Vec<f64>)>,
     /// The start and end of each collapse of a pool. The end is infinite while it lasts.
-    collapses: BTreeMap<PoolId, Vec<(f64, f64)>>,
+    collapses: SortedMap<PoolId, Vec<(f64, f64)>>,
     /// Whether the incident has changed demand.
     pub(super) has_surge: bool,
     pub(super) guests: Guests,
     /// The groups with users who wait, and how many wait for each reason since the latest instant.
-    unserved: BTreeMap<UserGroup, Vec<(WaitReason, f64)>>,
+    unserved: SortedMap<UserGroup, Vec<(WaitReason, f64)>>,
     /// Roughly the memory that the samples take, with what a report makes of them.
     pub bytes: usize,
 }
@@ -197,7 +198,7 @@ impl Recorder {
 
     fn record_reason(&mut self, trial: &Trial) {
         self.update_unserved(trial);
-        let mut waiting: BTreeMap<WaitReason, f64> = BTreeMap::new();
+        let mut waiting: SortedMap<WaitReason, f64> = SortedMap::new();
         for &(reason, users) in self.unserved.values().flatten() {
             *waiting.entry(reason).or_default() += users;
         }
@@ -212,7 +213,7 @@ impl Observer for Recorder {
     fn before(&mut self, trial: &Trial) {
         let since = std::mem::replace(&mut self.now, trial.at.now - self.start);
         // Between instants, load changes only in pools that users are signing in to, and in those that these call.
-        let mut pools = BTreeSet::new();
+        let mut pools = SortedSet::new();
         for (&pool, history) in &self.pools {
             let latest = history.latest();
             if latest.load < latest.demand {
@@ -287,7 +288,7 @@ struct HostState {
 /// Groups the hosts of a pool by their state. The load of a host is the number or the size of its guests.
 fn host_classes(service: Service, trial: &Trial) -> Vec<ClassLoad> {
     let Trial { system, health, .. } = trial;
-    let mut by_state: BTreeMap<HostState, InstanceSet> = BTreeMap::new();
+    let mut by_state: SortedMap<HostState, InstanceSet> = SortedMap::new();
     for host in system.service(service).instances.clone() {
         let slots_in_use = health.slots_in_use(host, system);
         let state = HostState { is_up: health.up(host), slots_in_use, slots: system.slots_of(host) };

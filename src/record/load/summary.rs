@@ -6,6 +6,7 @@ use super::recorder::{Recorder, Sample, index_before, unit};
 use super::servers::{self, RELATIVE_TOLERANCE, Servers};
 use super::transient::{Transients, share_above_zero};
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_results::{
     Disruption, InstanceLoadFields, LoadPoint, LoadPointFields, LoadStages, LoadStagesFields, PoolRedistribution,
     PoolRedistributionFields, RecoveryPhase, RecoveryPhaseFields, Redistribution, RedistributionFields,
@@ -70,7 +71,7 @@ pub fn summarize(recorder: &Recorder, failure: &Disruption, down: &[(f64, f64)],
 struct Step {
     span: [f64; 2],
     /// The span in which a move to or from each pool was found.
-    span_by_pool: BTreeMap<PoolId, [f64; 2]>,
+    span_by_pool: SortedMap<PoolId, [f64; 2]>,
 }
 
 impl Step {
@@ -123,7 +124,7 @@ fn moves_between_pools(
     recorder: &Recorder,
     step: [f64; 2],
     system: &System,
-) -> (Vec<Move>, BTreeMap<PoolId, [f64; 2]>) {
+) -> (Vec<Move>, SortedMap<PoolId, [f64; 2]>) {
     let mut spans = vec![step];
     for (_, samples) in recorder.changed_pools() {
         if let Some(shorter) = until_return(samples, step, recorder)
@@ -136,7 +137,7 @@ fn moves_between_pools(
     spans.shared_sort_by(|a, b| b[1].total_cmp(&a[1]));
 
     let mut moves = Vec::new();
-    let mut span_by_pool = BTreeMap::new();
+    let mut span_by_pool = SortedMap::new();
     for span in spans {
         let mut found = moves::between_pools(recorder, span, system);
         found.retain(|moved| moved.pools.iter().all(|pool| !span_by_pool.contains_key(pool)));
@@ -280,7 +281,7 @@ fn rank_moves(moves: &mut [Move], pools: &[PoolRedistribution], system: &System)
 /// the target of its first move.
 fn rank_pools(pools: &mut [PoolRedistribution], moves: &[Move], system: &System) {
     // By pool: its position among the ends of the moves, and the urgency of that move.
-    let mut ends: BTreeMap<&str, (usize, Urgency)> = BTreeMap::new();
+    let mut ends: SortedMap<&str, (usize, Urgency)> = SortedMap::new();
     for moved in moves {
         let urgency = Urgency::of_target(moved, pools, system);
         for pool in moved.pools {

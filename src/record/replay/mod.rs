@@ -5,11 +5,11 @@ mod tracer;
 mod users;
 
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::sorted::SortedSet;
 use hadr_results::ReportBuilder;
 use hadr_results::failure::replay::{Recording, Replay, Scene, TrackTable};
 use hadr_results::failure::topology::Topology;
 use hadr_sim::system::{Component, System};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use tracer::Start;
 pub use tracer::{Trace, TracedFailure, Tracer};
@@ -27,7 +27,7 @@ pub fn assemble(
     system: &System,
     report: &mut ReportBuilder,
 ) {
-    let listed: BTreeSet<&str> = report.losses.iter().map(|failure| &*failure.name).collect_tree();
+    let listed: SortedSet<&str> = report.losses.iter().map(|failure| &*failure.name).collect();
     traces.retain(|trace| listed.contains(&*trace.failure.when));
     traces.shared_sort_by(|a, b| b.severity.total_cmp(&a.severity));
 

@@ -4,6 +4,7 @@ use crate::history::History;
 use crate::instances::{self, HOSTS_NAMED, InstanceSample};
 use crate::names::{caller, site_name};
 use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::replay::{Condition, Flow, Instances, ServiceScene, TrackTable};
 use hadr_results::failure::topology::{Role, Status};
@@ -12,7 +13,6 @@ use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Component, Instance, Level, Place, Service, ServiceSpec, Site, System};
 use hadr_sim::traffic::{ClassLoad, InstanceState, Origin, PoolLoad};
 use hadr_sim::{DataStage, Trial};
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// A load that is short of its demand by less than this share has reached it.
@@ -31,7 +31,7 @@ pub(super) struct ServiceSample {
     /// By instance: a position in `classes`.
     class_of: Vec<u32>,
     /// By caller, its site and the serving site.
-    inbound: BTreeMap<(Origin, Site, Site), f64>,
+    inbound: SortedMap<(Origin, Site, Site), f64>,
     /// Whether users wait for it, so that its load can rise between instants.
     pub is_filling: bool,
     /// As in `Condition`.
@@ -244,8 +244,8 @@ impl Class {
 
 impl History<ServiceSample> {
     pub fn scene(&self, table: &mut TrackTable, system: &System) -> ServiceScene {
-        let mut sites = BTreeSet::new();
-        let mut flows = BTreeSet::new();
+        let mut sites = SortedSet::new();
+        let mut flows = SortedSet::new();
         for (_, sample) in self.iter() {
             let states = sample.classes.iter().filter_map(|class| class.state.as_ref());
             sites.extend(states.map(|state| site_of(state.place, system)));
@@ -285,7 +285,7 @@ impl History<ServiceSample> {
             }
             previous = &sample.class_of;
             // Partition refinement: each pair of a group so far and a class in this sample becomes a group.
-            let mut refined: BTreeMap<(usize, u32), usize> = BTreeMap::new();
+            let mut refined: SortedMap<(usize, u32), usize> = SortedMap::new();
             for (group, &class) in group_of.iter_mut().zip(&sample.class_of) {
                 let pair = (*group, class);
                 *group = refined.get(&pair).copied().unwrap_or(refined.len());

@@ -5,13 +5,13 @@
 use super::detection::detection_time;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::HOUR;
+use hadr_core::sorted::SortedMap;
 use hadr_sim::Source;
 use hadr_sim::engine::{Distribution, Law, mix};
 use hadr_sim::system::data::Holds;
 use hadr_sim::system::{Component, FailureMode, ModeSpec, Service, System};
 use smallvec::SmallVec;
 use statrs::distribution::{Binomial, DiscreteCDF};
-use std::collections::BTreeMap;
 use std::ops::Index;
 
 /// From Friday evening to Monday morning.
@@ -259,13 +259,13 @@ impl Hazard {
 /// The processes of a class, while they are collected.
 struct Members {
     key: u64,
-    by_component: BTreeMap<Component, Vec<Process>>,
+    by_component: SortedMap<Component, Vec<Process>>,
 }
 
 /// The processes that can be forced, by the first component and the effect of their class.
-fn members(system: &System, horizon: f64) -> BTreeMap<(Component, Effect), Members> {
-    let mut classes = BTreeMap::new();
-    let mut detection_times = BTreeMap::new();
+fn members(system: &System, horizon: f64) -> SortedMap<(Component, Effect), Members> {
+    let mut classes = SortedMap::new();
+    let mut detection_times = SortedMap::new();
     let needs_backups = !system.corruptions.is_empty()
         || (0..system.failure_modes().len() as FailureMode).any(|mode| system.mode_of(mode).destroys);
     for Hazard { source, mode, effect, lifetime, key } in Hazard::all(system) {
@@ -287,7 +287,7 @@ fn members(system: &System, horizon: f64) -> BTreeMap<(Component, Effect), Membe
             continue;
         }
 
-        let class = classes.entry((first, effect)).or_insert(Members { key, by_component: BTreeMap::new() });
+        let class = classes.entry((first, effect)).or_insert(Members { key, by_component: SortedMap::new() });
         // Most components have one mode, and a system can have very many.
         class.by_component.entry(component).or_insert_with(|| Vec::with_capacity(1)).push(process);
     }
@@ -428,9 +428,9 @@ impl Classes {
     }
 
     /// The counterpart of each class in a site and in the equal one that stands for it, in both directions.
-    pub fn exchanged(&self, site: &str, system: &System) -> BTreeMap<ClassId, ClassId> {
+    pub fn exchanged(&self, site: &str, system: &System) -> SortedMap<ClassId, ClassId> {
         let repeats = &system.repeats;
-        let mut exchanged = BTreeMap::new();
+        let mut exchanged = SortedMap::new();
         for (position, class) in self.all.iter().enumerate() {
             let component = class.first_component;
             let is_follower = repeats.standing(component, system).is_follower();

@@ -2,8 +2,8 @@
 
 use super::weights::Weighted;
 use crate::annual::MeasureId;
+use hadr_core::sorted::SortedMap;
 use hadr_sim::{Observer, Trial};
-use std::collections::BTreeMap;
 
 /// A smaller change of a share is rounding error.
 const ROUNDING_SHARE: f64 = 1e-6;
@@ -20,7 +20,7 @@ pub struct Rise {
 }
 
 /// The rises of each measure in one probe, in order of time.
-pub type Rises = BTreeMap<MeasureId, Vec<Rise>>;
+pub type Rises = SortedMap<MeasureId, Vec<Rise>>;
 
 /// The observer of a probe.
 pub struct RiseLog<'a> {

@@ -6,8 +6,8 @@ use crate::system::excess::Excess;
 use crate::system::{Component, Group, Instance, Node, NodeId, NodeSet, Replication, Service, Site, System, Who};
 use crate::{LinkUse, NormalOperation, Trial, serve, storage};
 use hadr_core::phrase::plural;
+use hadr_core::sorted::SortedSet;
 use hadr_scenario::Scenario;
-use std::collections::BTreeSet;
 
 /// The surviving copy from which a service goes on.
 #[derive(Clone, Debug)]
@@ -128,7 +128,7 @@ impl Delay {
 pub struct Exposure<'s> {
     pub system: &'s System,
     trial: Trial<'s>,
-    stateful: BTreeSet<Service>,
+    stateful: SortedSet<Service>,
     links: LinkUse,
 }
 

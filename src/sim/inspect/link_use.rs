@@ -8,7 +8,7 @@ use crate::system::writes::WriteDemand;
 use crate::system::{Channel, Group, Link, NodeId, Service, Site, System, Who};
 use crate::{NormalOperation, Trial};
 use hadr_core::seconds::WEEK;
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 /// One direction of a link with a bandwidth.
 pub struct Direction {
@@ -48,7 +48,7 @@ pub struct LinkUse {
     /// The replicas that fall ever further behind.
     pub lagging: Vec<(Group, NodeId)>,
     /// How far the peaks of demand put replicas behind.
-    pub(crate) peak_lags: BTreeMap<(Group, NodeId), Excess>,
+    pub(crate) peak_lags: SortedMap<(Group, NodeId), Excess>,
     /// The times of the week at which the lag of any replica stops rising.
     pub worst_times: Vec<f64>,
 }
@@ -71,7 +71,7 @@ impl LinkUse {
             flow.is_steady = true;
         }
 
-        let mut directions = BTreeMap::<Channel, Direction>::new();
+        let mut directions = SortedMap::<Channel, Direction>::new();
         let mut lagging = Vec::new();
         let mut lagging_paths = Vec::new();
         let shares = divide(&flows, system, &trial.health);
@@ -103,7 +103,7 @@ impl LinkUse {
     fn add_peak_lags(&mut self, trial: Trial) {
         let Trial { mut serve, at, system, health, .. } = trial;
         // By replica: (time, lag), between which the lag is linear.
-        let mut curves = BTreeMap::<(Group, NodeId), Vec<(f64, f64)>>::new();
+        let mut curves = SortedMap::<(Group, NodeId), Vec<(f64, f64)>>::new();
         serve.replay(WEEK, at, system, &health, |time, streams| {
             for (group, stream) in streams {
                 curves.entry((*group, stream.replica)).or_default().push((time, stream.backlog));
@@ -143,7 +143,7 @@ impl Direction {
 }
 
 /// Lists a service with each overloaded direction on the path to its lagging replica.
-fn note_lagging(service: Service, path: &[Channel], directions: &mut BTreeMap<Channel, Direction>) {
+fn note_lagging(service: Service, path: &[Channel], directions: &mut SortedMap<Channel, Direction>) {
     for channel in path {
         let Some(direction) = directions.get_mut(channel) else { continue };
         let is_overloaded = direction.writes > direction.bandwidth;
@@ -153,9 +153,9 @@ fn note_lagging(service: Service, path: &[Channel], directions: &mut BTreeMap<Ch
     }
 }
 
-fn full_of_logs(replicated: &BTreeMap<Channel, Direction>, trial: &Trial) -> Vec<Direction> {
+fn full_of_logs(replicated: &SortedMap<Channel, Direction>, trial: &Trial) -> Vec<Direction> {
     let system = trial.system;
-    let mut directions = BTreeMap::<Channel, Direction>::new();
+    let mut directions = SortedMap::<Channel, Direction>::new();
     for &service in system.sizes.keys().filter(|&&service| system.mean_log_rate(service) > 0.0) {
         let from = site_of(Who::Service(service), system, &trial.health);
         let sources = system.service(service).data.iter().flat_map(|data| &data.sources);
@@ -173,7 +173,7 @@ fn full_of_logs(replicated: &BTreeMap<Channel, Direction>, trial: &Trial) -> Vec
     directions.into_values().filter(|direction| direction.writes > direction.bandwidth).collect()
 }
 
-fn partial_backups(directions: &BTreeMap<Channel, Direction>, trial: &Trial) -> Vec<PartialBackup> {
+fn partial_backups(directions: &SortedMap<Channel, Direction>, trial: &Trial) -> Vec<PartialBackup> {
     let system = trial.system;
     let free = |channel: Channel| {
         let writes = directions.get(&channel).map_or(0.0, |direction| direction.writes);

@@ -1,8 +1,8 @@
 //! Whose data each link has carried in a logged trial. Times are in seconds, and rates in bytes per second.
 
 use crate::system::{Channel, Link, Service, System};
+use hadr_core::sorted::{SortedMap, SortedSet};
 use smallvec::SmallVec;
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// A link counts as full from this share of its bandwidth on, which allows for rounding.
@@ -27,7 +27,7 @@ pub struct FullLink {
     /// How long it has done so.
     pub duration: f64,
     /// The other services whose data it has carried meanwhile, in the same direction.
-    pub others: BTreeSet<Service>,
+    pub others: SortedSet<Service>,
     /// The mean rate of the service's own data, without pauses. None if that has had the whole link.
     pub share: Option<f64>,
     /// The bytes of the service that it has carried while it was full.
@@ -41,9 +41,9 @@ impl LinkHistory {
 
     /// The link that has been full for longest in a period, of those on the paths of a service's data.
     pub fn fullest(&self, service: Service, period: Range<f64>, system: &System) -> Option<FullLink> {
-        let mut full: BTreeMap<Channel, FullLink> = BTreeMap::new();
+        let mut full: SortedMap<Channel, FullLink> = SortedMap::new();
         // By channel: the bytes of the service, and the time for which it has sent them.
-        let mut sent: BTreeMap<Channel, (f64, f64)> = BTreeMap::new();
+        let mut sent: SortedMap<Channel, (f64, f64)> = SortedMap::new();
         let ends = self.0.iter().skip(1).map(|(time, _)| *time).chain([f64::INFINITY]);
         for ((start, users), end) in self.0.iter().zip(ends) {
             let duration = end.min(period.end) - start.max(period.start);
@@ -52,7 +52,7 @@ impl LinkHistory {
             }
             // A paused transfer has a wait of its own.
             let own = users.iter().filter(|user| user.service == service && user.rate > 0.0);
-            let channels: BTreeSet<Channel> = own.flat_map(|user| user.channels.iter().copied()).collect();
+            let channels: SortedSet<Channel> = own.flat_map(|user| user.channels.iter().copied()).collect();
             for channel in channels {
                 let link = channel.link;
                 let sharing = || users.iter().filter(|user| user.rate > 0.0 && user.channels.contains(&channel));
@@ -63,7 +63,7 @@ impl LinkHistory {
                 if sharing().map(|user| user.rate).sum::<f64>() < FULL * system.link(link).bandwidth {
                     continue;
                 }
-                let unused = FullLink { link, duration: 0.0, others: BTreeSet::new(), share: None, bytes: 0.0 };
+                let unused = FullLink { link, duration: 0.0, others: SortedSet::new(), share: None, bytes: 0.0 };
                 let known = full.entry(channel).or_insert(unused);
                 known.duration += duration;
                 known.bytes += own_rate * duration;

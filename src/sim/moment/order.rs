@@ -12,7 +12,7 @@ use crate::system::CheckSpec;
 use crate::system::data::Timing;
 use crate::system::{Command, Component, FailureMode, Group, Instance, Placement, Runbook, Service, Spares, UserGroup};
 use hadr_core::event::TimelineEvent;
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 /// A scheduled event. Events are never cancelled: a stage remembers the due time, and ignores a stale event.
 /// Simultaneous events are delivered in the order of the variants, so reordering them changes results.
@@ -171,7 +171,7 @@ pub struct Moment {
     pub schedule_phase: SchedulePhase,
     /// By `SourceSpec::key`: a time just after which one of its backups begins. It replaces `SchedulePhase::Oldest`,
     /// which takes a separate worst time for each damage.
-    pub backup_anchors: BTreeMap<u64, f64>,
+    pub backup_anchors: SortedMap<u64, f64>,
     /// Whether every restore takes the newest copy, however long that takes. It shows what depends on the usual choice.
     pub restores_newest: bool,
     /// The time of the first scripted action, in seconds; 0 without a script.
@@ -256,7 +256,7 @@ impl Moment {
             has_equal_shares: false,
             deviation: Deviation::default(),
             schedule_phase: SchedulePhase::Any,
-            backup_anchors: BTreeMap::new(),
+            backup_anchors: SortedMap::new(),
             restores_newest: false,
             script_start: 0.0,
             has_random_failures: false,

@@ -9,9 +9,9 @@ use crate::failover::PartitionView;
 use crate::health::Health;
 use crate::system::graph::{BranchSpec, FlowId, IdSet, PoolId, PoolKind, RouteSpec, ViewId};
 use crate::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service, Site, System, Who};
+use hadr_core::sorted::SortedMap;
 use hadr_scenario::model::Writers;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 /// The placements through which the path of a user may lead.
 ///
@@ -31,7 +31,7 @@ pub(super) struct UserPaths<'a> {
     system: &'a System,
     health: &'a Health,
     /// The results of `serving_nodes`. Each depends on those of all callers, which would take exponential time.
-    serving: RefCell<BTreeMap<Service, NodeSet>>,
+    serving: RefCell<SortedMap<Service, NodeSet>>,
 }
 
 impl<'a> UserPaths<'a> {

@@ -4,15 +4,15 @@ use crate::bandwidth::{Flow, Hold, Share};
 use crate::moment::order::Moment;
 use crate::system::{Service, System};
 use hadr_core::event::EventKind;
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 /// Empty unless the trial records a timeline.
 #[derive(Clone, Default)]
 pub(super) struct Holds {
     /// By service that has a restore or a rebuild on a link.
-    current: BTreeMap<Service, Option<Hold>>,
+    current: SortedMap<Service, Option<Hold>>,
     /// `current` at the end of the last instant.
-    logged: BTreeMap<Service, Option<Hold>>,
+    logged: SortedMap<Service, Option<Hold>>,
 }
 
 impl Holds {

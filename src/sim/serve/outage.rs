@@ -5,8 +5,8 @@ use crate::engine::on_grid;
 use crate::health::Health;
 use crate::system::graph::IdSet;
 use crate::system::{Group, Level, NeedSpec, Placement, Service, Site, System, Who};
+use hadr_core::sorted::SortedMap;
 use smallvec::SmallVec;
-use std::collections::BTreeMap;
 
 /// The state of the services at one time.
 #[derive(Clone, Copy)]
@@ -53,7 +53,7 @@ impl<'a> Outages<'a> {
 
     /// Whether a service would work for clients at `from` if the services in `repaired` did.
     pub fn would_work(self, service: Service, from: Site, repaired: &IdSet<Service>) -> bool {
-        Hypothesis { outages: self, repaired, known: BTreeMap::new() }.works(service, from)
+        Hypothesis { outages: self, repaired, known: SortedMap::new() }.works(service, from)
     }
 
     /// Whether it has a fault of its own, or any of its partitions lacks full service.
@@ -97,7 +97,7 @@ impl<'a> Outages<'a> {
 struct Hypothesis<'a> {
     outages: Outages<'a>,
     repaired: &'a IdSet<Service>,
-    known: BTreeMap<(Service, Site), bool>,
+    known: SortedMap<(Service, Site), bool>,
 }
 
 impl Hypothesis<'_> {

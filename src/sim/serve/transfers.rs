@@ -16,13 +16,13 @@ use crate::system::urgency::{Restores, Turn};
 use crate::system::writes::{Shift, Surge, WriteLevels};
 use crate::system::{Group, Service, System};
 use hadr_core::seconds::WEEK;
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 /// How the writes of a trial vary. Times are in seconds.
 #[derive(Clone)]
 pub(super) struct WriteSteps {
     surges: Vec<Surge>,
-    shifts: BTreeMap<Service, Vec<Shift>>,
+    shifts: SortedMap<Service, Vec<Shift>>,
     /// The time until which the shares hold. Infinite if no step can change them.
     pub valid_until: f64,
     scheduled: f64,
@@ -30,7 +30,7 @@ pub(super) struct WriteSteps {
 
 impl WriteSteps {
     pub const NONE: Self =
-        Self { surges: Vec::new(), shifts: BTreeMap::new(), valid_until: f64::INFINITY, scheduled: f64::INFINITY };
+        Self { surges: Vec::new(), shifts: SortedMap::new(), valid_until: f64::INFINITY, scheduled: f64::INFINITY };
 }
 
 /// The outcome of dividing the links.

@@ -5,7 +5,7 @@ use crate::memory::refill::clone_in_place;
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
 use crate::system::data::{Clash, Holds, MARGIN_SECONDS, SourceSpec, Timetable, Timing, abortable, free_start};
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 use std::ops::Range;
 
 /// In seconds. `to` is infinite while the period is open.
@@ -349,7 +349,7 @@ struct BackupSearch<'a> {
 }
 
 /// By maintenance that has aborted a backup in one search: the time before which it aborts no other.
-type AbortLimits = BTreeMap<u32, f64>;
+type AbortLimits = SortedMap<u32, f64>;
 
 impl BackupSearch<'_> {
     /// The start of the newest usable backup before the damage, if one of the backups is scheduled at `anchor`.

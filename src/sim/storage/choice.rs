@@ -15,7 +15,7 @@ use crate::moment::order::Moment;
 use crate::system::urgency::Restores;
 use crate::system::{Service, Who};
 use hadr_core::ordering::SharedSort;
-use std::collections::{BTreeMap, BTreeSet};
+use hadr_core::sorted::{SortedMap, SortedSet};
 
 /// What the restores of a trial have weighed against each other, including those that have yet to end or to begin.
 #[derive(Clone, Debug, Default)]
@@ -27,15 +27,15 @@ pub struct RestoreChoices {
     /// The slowest source of each service, made new.
     pub slowest: Vec<NewBackup>,
     /// The services whose choice depends on that of another, each with the most seconds that a copy loses.
-    pub at_risk: BTreeMap<Service, f64>,
+    pub at_risk: SortedMap<Service, f64>,
     /// Whether one of them is at risk because a more urgent restore may or may not take its link.
     pub has_link_queue: bool,
     /// The services whose restore takes a link with a bandwidth, or could with another source.
-    pub on_links: BTreeSet<Service>,
+    pub on_links: SortedSet<Service>,
     /// Whether there are several of those, and the more urgent go first.
     pub has_link_order: bool,
     /// By service: when its last restore ended. Infinite if it still needs one.
-    pub ends: BTreeMap<Service, f64>,
+    pub ends: SortedMap<Service, f64>,
 }
 
 /// A restore has taken a newer copy than the oldest backup of a schedule. A backup that began at this time would only

@@ -1,32 +1,32 @@
 //! Placement rules and automatic recovery, with names resolved.
 
 use super::{Instance, Law, Placement, Service, System};
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_core::variants::unmatched_variant;
 use hadr_scenario::model::{FailureDomain, Locality, ReschedulePolicy};
 use hadr_scenario::query::guest_size::SLOTS_PER_UNIT;
-use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
 pub struct PlacementRules {
     /// By service, up to the last one whose instances can move.
     pub rules: Vec<Option<Rules>>,
     /// By guest service with `restore.to`: its placements there.
-    pub restored_guests: BTreeMap<Service, Vec<Placement>>,
+    pub restored_guests: SortedMap<Service, Vec<Placement>>,
     /// Those of them that `in` does not allow.
-    pub only_for_restores: BTreeSet<Placement>,
+    pub only_for_restores: SortedSet<Placement>,
     /// By host pool: the distinct `evict_after` of its guests, in seconds.
-    pub eviction_timeouts: BTreeMap<Service, Vec<f64>>,
+    pub eviction_timeouts: SortedMap<Service, Vec<f64>>,
     /// By host pool whose guests have sizes: their unit.
-    pub size_units: BTreeMap<Service, String>,
+    pub size_units: SortedMap<Service, String>,
     /// By service, for those that recover without a repair.
-    pub recovery: BTreeMap<Service, Recovery>,
+    pub recovery: SortedMap<Service, Recovery>,
     /// By service: the repair after a failed start, if it has neither a failure mode nor such a recovery.
-    pub spare_repairs: BTreeMap<Service, Law>,
+    pub spare_repairs: SortedMap<Service, Law>,
     /// By failure mode, where recovery races with repair: the slower of the two. The faster one is the repair time of
     /// the mode, so that importance sampling biases the time that usually ends the failure.
-    pub cutoffs: BTreeMap<u32, Law>,
+    pub cutoffs: SortedMap<u32, Law>,
     /// By failure mode that a recovery shortens: its repair time as it is stated.
-    pub stated_repairs: BTreeMap<u32, Law>,
+    pub stated_repairs: SortedMap<u32, Law>,
 }
 
 /// Where the instances of a service may move.
@@ -110,8 +110,8 @@ impl System {
     }
 
     /// The host pools that a service can run on, in all layers.
-    pub fn pools_below(&self, service: Service) -> BTreeSet<Service> {
-        let mut pools = BTreeSet::new();
+    pub fn pools_below(&self, service: Service) -> SortedSet<Service> {
+        let mut pools = SortedSet::new();
         for mut placement in self.service(service).placements() {
             while let Some(hosts) = self.placement(placement).hosts {
                 pools.insert(self.placement(hosts).service);

@@ -1,7 +1,7 @@
 //! Finds the runbooks whose orders can end a certain wait, without a search through all runbooks.
 
 use super::{Command, Group, Runbook, RunbookSpec, Service, UserGroup};
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 /// What users can wait for an operator to do.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,11 +32,11 @@ impl Purpose {
 
 /// The orders of all runbooks, by purpose.
 #[derive(Default)]
-pub(crate) struct Purposes(BTreeMap<Purpose, Vec<(Runbook, usize)>>);
+pub(crate) struct Purposes(SortedMap<Purpose, Vec<(Runbook, usize)>>);
 
 impl Purposes {
     pub fn new(runbooks: &[RunbookSpec]) -> Self {
-        let mut steps: BTreeMap<Purpose, Vec<(Runbook, usize)>> = BTreeMap::new();
+        let mut steps: SortedMap<Purpose, Vec<(Runbook, usize)>> = SortedMap::new();
         for (runbook, spec) in (0..).zip(runbooks) {
             for (position, step) in spec.steps.iter().enumerate() {
                 for purpose in step.commands.iter().copied().filter_map(Purpose::of) {

@@ -3,9 +3,8 @@
 //! A trial simulates them all. Only studies use this, to share their work among equal sites.
 
 use super::{Component, Service, System, UserGroup};
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_scenario::{EqualSites, RepeatedSites};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The part that something plays among its counterparts in equal sites.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -48,18 +47,18 @@ pub struct RepeatedUsers {
 
 /// By index. Those that stand alone are absent.
 #[derive(Default)]
-pub struct Standings(BTreeMap<u32, Standing>);
+pub struct Standings(SortedMap<u32, Standing>);
 
 impl Standings {
     fn new<'n>(names: impl Iterator<Item = &'n String>, repeated: &RepeatedSites) -> Self {
         // By site, and by the name without that site: the index.
-        let mut by_site: BTreeMap<&str, BTreeMap<String, u32>> = BTreeMap::new();
+        let mut by_site: SortedMap<&str, SortedMap<String, u32>> = SortedMap::new();
         for (index, name) in (0..).zip(names) {
             if let Some(site) = repeated.site_of(name) {
                 by_site.entry(site).or_default().insert(repeated.neutral(name, site), index);
             }
         }
-        let mut standings = BTreeMap::new();
+        let mut standings = SortedMap::new();
         for EqualSites { sites, omitted } in &repeated.equal {
             let Some(in_first_site) = by_site.get(&*sites[0]) else { continue };
             for (name, &first) in in_first_site {
@@ -161,8 +160,8 @@ impl Repeats {
 fn repeated_users(repeated: &RepeatedSites, system: &System) -> Vec<RepeatedUsers> {
     let mut users = Vec::new();
     for (place, sites) in &repeated.places {
-        let sites: BTreeSet<&str> = sites.iter().map(String::as_str).collect_tree();
-        let mut by_name: BTreeMap<&str, Vec<UserGroup>> = BTreeMap::new();
+        let sites: SortedSet<&str> = sites.iter().map(String::as_str).collect();
+        let mut by_name: SortedMap<&str, Vec<UserGroup>> = SortedMap::new();
         for (group, spec) in (0..).zip(system.user_groups()) {
             if let Some((name, site)) = spec.name.rsplit_once('@')
                 && sites.contains(site)

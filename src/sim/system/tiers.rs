@@ -3,8 +3,8 @@
 use super::graph::Table;
 use super::{Command, Component, Runbook, Service, System};
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_scenario::Scenario;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The lowest is recovered first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,7 +65,7 @@ impl Tiers {
 /// Passes each stated tier on to all dependencies, the lowest tier first.
 fn service_tiers(scenario: &Scenario, system: &System) -> Table<Service, Tier> {
     let mut tiers: Table<Service, Tier> = system.services.iter().map(|_| Tier::LAST).collect();
-    let mut open: BTreeSet<(Tier, Service)> = BTreeSet::new();
+    let mut open: SortedSet<(Tier, Service)> = SortedSet::new();
     for (service, stated) in (0..).zip(scenario.services.values()) {
         if let Some(tier) = stated.tier {
             open.insert((Tier(tier), service));
@@ -84,7 +84,7 @@ fn service_tiers(scenario: &Scenario, system: &System) -> Table<Service, Tier> {
 
 fn transfer_ranks(scenario: &Scenario, system: &System) -> Table<Service, u32> {
     // For each entry of the file: the least (bytes, position) of its services.
-    let mut keys: BTreeMap<&str, (u64, u32)> = BTreeMap::new();
+    let mut keys: SortedMap<&str, (u64, u32)> = SortedMap::new();
     for (service, stated) in (0..).zip(scenario.services.values()) {
         let key = (stated.data.as_ref().map_or(0, |data| data.size.0 as u64), system.rank(service));
         let known = keys.entry(&system.service(service).base).or_insert(key);

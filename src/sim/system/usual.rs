@@ -4,7 +4,7 @@ use super::data::UsualBackups;
 use super::graph::PoolId;
 use super::writes::{WriteDemand, Writers};
 use super::{Service, System};
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 use std::sync::OnceLock;
 use std::thread::{self, ThreadId};
 
@@ -14,11 +14,11 @@ pub(crate) struct Usual {
     /// The thread that runs those trials. It runs no others until all parts are set.
     pub preparer: OnceLock<ThreadId>,
     /// By service whose writes come from users, and may cross a link with a bandwidth.
-    pub writes: OnceLock<BTreeMap<Service, Writers>>,
+    pub writes: OnceLock<SortedMap<Service, Writers>>,
     /// By service whose log backups grow with a demand profile.
-    pub logs: OnceLock<BTreeMap<Service, WriteDemand>>,
+    pub logs: OnceLock<SortedMap<Service, WriteDemand>>,
     /// By service whose backups periodic maintenance can abort.
-    pub backups: OnceLock<BTreeMap<Service, UsualBackups>>,
+    pub backups: OnceLock<SortedMap<Service, UsualBackups>>,
     /// By service: `System::dependencies`, without and with optional ones. It needs no trial, but a complete system.
     pub dependencies: OnceLock<Vec<[Vec<Service>; 2]>>,
 }

@@ -5,8 +5,8 @@
 use super::Service;
 use super::graph::{Graph, Profile, SurgeId, UserGroupId};
 use hadr_core::seconds::WEEK;
+use hadr_core::sorted::SortedMap;
 use hadr_scenario::DEMAND_FACTORS;
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ const LEAST_LEVEL: f64 = 1e-4;
 const LEVEL_TOLERANCE: f64 = 1e-6;
 
 /// By user group: what it causes at its own peak, as a load or as a level.
-pub(crate) type ByGroup = BTreeMap<UserGroupId, f64>;
+pub(crate) type ByGroup = SortedMap<UserGroupId, f64>;
 
 /// How the writes that a service replicates follow from the load on the services that make them.
 pub(crate) struct Writers {

@@ -10,7 +10,7 @@ use crate::moment::order::{Event, Moment};
 use crate::system::graph::{IdSet, PoolId};
 use crate::system::{Placement, Service, System};
 use hadr_core::ordering::SharedSort;
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 use std::sync::Arc;
 
 /// A placement, and the index of one of its dependencies.
@@ -21,7 +21,7 @@ pub(super) struct IdleTolerances {
     /// The tolerated dependencies that can fail requests while they are up, each before those of its callers.
     needs: Arc<[Need]>,
     /// When the tolerance of each failing one runs out, in seconds.
-    due: BTreeMap<Need, f64>,
+    due: SortedMap<Need, f64>,
     /// The time of the last review. None in a trial with random failures, which judges no recovery time.
     reviewed_at: Option<f64>,
 }
@@ -39,7 +39,7 @@ impl IdleTolerances {
         }
         let depth = |&(placement, _): &Need| system.service(system.placement(placement).service).depth;
         needs.shared_sort_by(|a, b| depth(a).cmp(&depth(b)));
-        Self { needs: needs.into(), due: BTreeMap::new(), reviewed_at: None }
+        Self { needs: needs.into(), due: SortedMap::new(), reviewed_at: None }
     }
 
     pub fn reset(&mut self) {

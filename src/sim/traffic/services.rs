@@ -8,9 +8,9 @@ use super::context::{Context, NEGLIGIBLE, Stages};
 use super::impact::{Idle, Served};
 use crate::system::graph::{FlowId, IdSet, PoolId, PoolKind, UserGroupId};
 use crate::system::{Level, Placement, Service, Site, System};
+use hadr_core::sorted::SortedMap;
 use hadr_scenario::model::StandbyServes;
 use smallvec::SmallVec;
-use std::collections::BTreeMap;
 
 impl Traffic {
     /// The shares of the requests meant for a service that get any service, and full service.
@@ -140,7 +140,7 @@ impl Traffic {
         }
         let is_cut_off = pool_works && self.is_down(id, cx);
         let (users, load_per_user) = if is_cut_off {
-            (self.meant_for(id, &mut BTreeMap::new(), cx), flow.weight.max(spec.cost))
+            (self.meant_for(id, &mut SortedMap::new(), cx), flow.weight.max(spec.cost))
         } else {
             (flow.demand - flow.locked_out(), flow.weight)
         };
@@ -152,7 +152,7 @@ impl Traffic {
 
     /// The users of a flow that is down, including those that never reach it because its callers are down with it.
     /// `known` has the results so far.
-    fn meant_for(&self, id: FlowId, known: &mut BTreeMap<FlowId, f64>, cx: &Context) -> f64 {
+    fn meant_for(&self, id: FlowId, known: &mut SortedMap<FlowId, f64>, cx: &Context) -> f64 {
         if let Some(&users) = known.get(&id) {
             return users;
         }

@@ -13,7 +13,7 @@ use crate::moment::order::{Event, Moment};
 use crate::system::{Instance, Placement, Service, System, View};
 use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 /// The number of crashes after which an instance counts as being in a loop.
 const CYCLES: u32 = 4;
@@ -31,7 +31,7 @@ pub struct CrashLoops {
     /// The instances that were ordered to stop in this instant.
     stopped: Vec<Instance>,
     /// How often each instance has crashed from overload in this trial.
-    crashes: BTreeMap<Instance, u32>,
+    crashes: SortedMap<Instance, u32>,
     streak: Option<Streak>,
 }
 
@@ -41,7 +41,7 @@ struct Streak {
     /// See `Trial::loop_state`.
     state: Vec<f64>,
     /// How often each instance has crashed in the idle instants.
-    crashes: BTreeMap<Instance, u32>,
+    crashes: SortedMap<Instance, u32>,
     /// In seconds. A health check that is due later was started by an idle instant.
     earlier_checks_until: f64,
 }
@@ -111,7 +111,7 @@ impl Trial<'_> {
 
     fn begin_streak(&mut self, state: Vec<f64>) {
         self.crash_loops.streak =
-            Some(Streak { state, crashes: BTreeMap::new(), earlier_checks_until: self.at.checks_until });
+            Some(Streak { state, crashes: SortedMap::new(), earlier_checks_until: self.at.checks_until });
     }
 
     /// Adds an idle instant to a streak. A streak that is long enough ends with an attempt to skip its further cycles.
@@ -150,7 +150,7 @@ impl Trial<'_> {
     /// Postpones the next recovery of each of these instances, unless too little time is left or a check could end.
     fn skip_cycles(&mut self, instances: impl Iterator<Item = Instance>, until: f64) {
         let system = self.system;
-        let cycles: BTreeMap<Instance, Cycle> =
+        let cycles: SortedMap<Instance, Cycle> =
             instances.map(|instance| (instance, Cycle::of(instance, &self.at, system))).collect();
         if self.at.chance != Chance::Expected && self.may_be_detected(&cycles) {
             return;
@@ -168,7 +168,7 @@ impl Trial<'_> {
     }
 
     /// Refills the calendar with `events`: without the health checks, and with the recoveries in `skips` postponed.
-    fn reschedule(&mut self, events: Vec<(f64, Event)>, skips: &BTreeMap<Instance, Skip>) {
+    fn reschedule(&mut self, events: Vec<(f64, Event)>, skips: &SortedMap<Instance, Skip>) {
         let system = self.system;
         self.at.calendar.clear();
         for (time, event) in events {
@@ -187,7 +187,7 @@ impl Trial<'_> {
     }
 
     /// Logs the skipped cycles once for each service, with the figures of its first instance.
-    fn log_skips(&mut self, skips: &BTreeMap<Instance, Skip>) {
+    fn log_skips(&mut self, skips: &SortedMap<Instance, Skip>) {
         let system = self.system;
         let mut last_logged = None;
         for (&instance, &Skip { cycles, seconds }) in skips {
@@ -201,7 +201,7 @@ impl Trial<'_> {
     }
 
     /// Whether, with random times, a health check that is under way could end before the restart that cancels it.
-    fn may_be_detected(&self, cycles: &BTreeMap<Instance, Cycle>) -> bool {
+    fn may_be_detected(&self, cycles: &SortedMap<Instance, Cycle>) -> bool {
         let system = self.system;
         let longest_cycle = cycles.values().map(Cycle::longest).fold(0.0, f64::max);
         let of_instances = self.watch.checks.detecting(system);
@@ -241,15 +241,15 @@ struct Skip {
 ///
 /// None if some instance has too few cycles left before `until`, or before the first of the `events` from outside.
 fn plan(
-    cycles: &BTreeMap<Instance, Cycle>,
+    cycles: &SortedMap<Instance, Cycle>,
     events: &[(f64, Event)],
     until: f64,
     at: &Moment,
     system: &System,
-) -> Option<BTreeMap<Instance, Skip>> {
+) -> Option<SortedMap<Instance, Skip>> {
     // The first event from outside the loop, and the next recovery timer of each instance in it.
     let mut end = until;
-    let mut timers: BTreeMap<Instance, f64> = BTreeMap::new();
+    let mut timers: SortedMap<Instance, f64> = SortedMap::new();
     for &(time, event) in events {
         if is_check(event, system) {
             continue;
@@ -264,7 +264,7 @@ fn plan(
         }
     }
 
-    let mut skips = BTreeMap::new();
+    let mut skips = SortedMap::new();
     for (&instance, cycle) in cycles {
         let time_left = end - timers.get(&instance)?;
         let count = (time_left / cycle.mean()).floor() - LAST_CYCLES;

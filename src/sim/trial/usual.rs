@@ -11,7 +11,7 @@ use crate::system::{Command, Service, System};
 use crate::traffic::Window;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{DAY, WEEK};
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 
@@ -19,8 +19,8 @@ use std::sync::atomic::AtomicBool;
 #[derive(Clone, Copy)]
 pub struct NormalOperation<'s> {
     system: &'s System,
-    writes: &'s BTreeMap<Service, Writers>,
-    backups: &'s BTreeMap<Service, UsualBackups>,
+    writes: &'s SortedMap<Service, Writers>,
+    backups: &'s SortedMap<Service, UsualBackups>,
 }
 
 impl<'s> NormalOperation<'s> {
@@ -70,16 +70,16 @@ impl<'s> NormalOperation<'s> {
     }
 }
 
-fn usual_writers(system: &System) -> BTreeMap<Service, Writers> {
-    if system.has_bandwidths { writers_at_peak(&system.writers, system) } else { BTreeMap::new() }
+fn usual_writers(system: &System) -> SortedMap<Service, Writers> {
+    if system.has_bandwidths { writers_at_peak(&system.writers, system) } else { SortedMap::new() }
 }
 
-fn usual_logs(system: &System) -> BTreeMap<Service, WriteDemand> {
-    let mut shares = BTreeMap::new();
+fn usual_logs(system: &System) -> SortedMap<Service, WriteDemand> {
+    let mut shares = SortedMap::new();
     for (&service, size) in system.sizes.iter().filter(|(_, size)| size.log_rate > 0.0) {
         shares.insert(service, size.log_writers.clone());
     }
-    let mut all = BTreeMap::new();
+    let mut all = SortedMap::new();
     for (service, writers) in writers_at_peak(&shares, system) {
         if writers.usual.has_profile() {
             all.insert(service, writers.usual);
@@ -89,8 +89,8 @@ fn usual_logs(system: &System) -> BTreeMap<Service, WriteDemand> {
 }
 
 /// `shares` has the form of `System::writers`.
-fn writers_at_peak(shares: &BTreeMap<Service, Vec<(Service, f64)>>, system: &System) -> BTreeMap<Service, Writers> {
-    let mut all = BTreeMap::new();
+fn writers_at_peak(shares: &SortedMap<Service, Vec<(Service, f64)>>, system: &System) -> SortedMap<Service, Writers> {
+    let mut all = SortedMap::new();
     if shares.is_empty() {
         return all;
     }
@@ -109,8 +109,8 @@ fn writers_at_peak(shares: &BTreeMap<Service, Vec<(Service, f64)>>, system: &Sys
     all
 }
 
-fn usual_backups(system: &System) -> BTreeMap<Service, UsualBackups> {
-    let mut rounds: BTreeMap<Service, Vec<UsualRound>> = BTreeMap::new();
+fn usual_backups(system: &System) -> SortedMap<Service, UsualBackups> {
+    let mut rounds: SortedMap<Service, Vec<UsualRound>> = SortedMap::new();
     let is_backup = |source: &SourceSpec| matches!(source.holds, Holds::Backups { .. });
     let with_backups = system.restores.keys().filter(|&&service| sources(service, system).iter().any(is_backup));
     let services: Vec<Service> = with_backups.copied().collect();
@@ -122,7 +122,7 @@ fn usual_backups(system: &System) -> BTreeMap<Service, UsualBackups> {
         }
     }
 
-    let mut all = BTreeMap::new();
+    let mut all = SortedMap::new();
     for (service, mut rounds) in rounds {
         rounds.shared_sort_by_key(|round| round.openings.map_or(usize::MAX, |openings| openings.in_week().count()));
         for (source, timetable) in timetables(service, system) {

@@ -3,9 +3,9 @@
 //! Each kind is a stratum, and gets work in proportion to its standard deviation times the root of its cost (Neyman
 //! allocation). A fixed part follows the survey instead, because a small pilot cannot show that a stratum is harmless.
 
+use hadr_core::sorted::SortedMap;
 use hadr_record::sampling::plan::Proposal;
 use hadr_sim::Action;
-use std::collections::BTreeMap;
 
 /// The part of the branches' work that follows the survey.
 const DEFENSIVE: f64 = 0.25;
@@ -49,7 +49,7 @@ pub(super) struct Stratum {
     pub count: f64,
     pub work: f64,
     /// By the position of the measure.
-    pub moments: BTreeMap<usize, Moments>,
+    pub moments: SortedMap<usize, Moments>,
 }
 
 impl Stratum {
@@ -99,7 +99,7 @@ struct Variance {
 
 impl Spread {
     /// In the order of the strata. `totals` is the unavailability by measure.
-    pub fn of_all(strata: &BTreeMap<Source, Stratum>, totals: &[f64]) -> Vec<Self> {
+    pub fn of_all(strata: &SortedMap<Source, Stratum>, totals: &[f64]) -> Vec<Self> {
         strata.values().map(|stratum| Self::new(stratum, totals)).collect()
     }
 

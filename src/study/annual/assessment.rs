@@ -4,12 +4,12 @@ use super::sampler::{Block, Sampler};
 use super::strategy::Strategy;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
+use hadr_core::sorted::SortedSet;
 use hadr_record::annual::{Estimate, Estimates, LossEstimate, LossKind, LossMeasure, LossMeasures, MeasureId, label};
 use hadr_results::figure::spread::student;
 use hadr_results::{Caveat, CaveatFields, CaveatKind, SamplingSummary, SamplingSummaryFields};
 use hadr_scenario::model::Sampling;
 use hadr_sim::system::Service;
-use std::collections::BTreeSet;
 
 /// Student's interval is unreliable if one outage makes up more of an estimate.
 const LARGEST_SHARE: f64 = 0.05;
@@ -351,7 +351,7 @@ fn gravest(mut caveats: Vec<Caveat>) -> Vec<Caveat> {
     let gravity = |caveat: &Caveat| caveat.value.unwrap_or(f64::INFINITY);
     caveats.shared_sort_by(|a, b| a.kind.cmp(&b.kind).then(gravity(b).total_cmp(&gravity(a))));
     let mut gravest: Vec<Caveat> = Vec::new();
-    let mut labels = BTreeSet::new();
+    let mut labels = SortedSet::new();
     for caveat in caveats {
         let label = (caveat.kind, caveat.of.clone(), caveat.feature.clone(), caveat.risk);
         if !labels.contains(&label) {

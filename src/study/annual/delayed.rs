@@ -5,6 +5,7 @@
 
 use super::probe::Prober;
 use super::sampler::Sampler;
+use hadr_core::sorted::SortedMap;
 use hadr_record::annual::MeasureId;
 use hadr_record::sampling::aged::{Ages, WHOLE_WAIT};
 use hadr_record::sampling::classes::{ClassId, Classes, FailureSet, NEGLIGIBLE, Process};
@@ -13,7 +14,6 @@ use hadr_record::sampling::rises::Rise;
 use hadr_sim::Source;
 use hadr_sim::engine::Distribution;
 use hadr_sim::system::{Component, FailureMode, Found, System};
-use std::collections::BTreeMap;
 
 /// The other shapes sample harm that covers a larger share of the overlap of its failures.
 const RARE: f64 = 0.05;
@@ -32,11 +32,11 @@ pub struct Delayed {
     /// The ages that the failures must reach, without any wait.
     ages: Ages,
     /// By measure: the mean share of the users who are affected once the failures have these ages.
-    affected: BTreeMap<MeasureId, f64>,
+    affected: SortedMap<MeasureId, f64>,
     /// A bound on reaching the ages through durations that are never forced.
     unforced: Odds,
     /// By measure: the guessed unavailability from all harm that is not delayed.
-    pub prompt: BTreeMap<MeasureId, f64>,
+    pub prompt: SortedMap<MeasureId, f64>,
 }
 
 /// How likely failures are to have some age.
@@ -136,7 +136,7 @@ fn ages(set: &FailureSet, measure: MeasureId, delay: f64, prober: &mut Prober) -
 
 impl Delayed {
     fn new(set: FailureSet, ages: Ages, unforced: Odds) -> Self {
-        Self { set, ages, affected: BTreeMap::new(), unforced, prompt: BTreeMap::new() }
+        Self { set, ages, affected: SortedMap::new(), unforced, prompt: SortedMap::new() }
     }
 
     pub fn measures(&self) -> impl Iterator<Item = MeasureId> {
@@ -171,7 +171,7 @@ impl Delayed {
             if probability * factor <= previous {
                 let proposal = Proposal::aged(self.set.clone(), self.ages.with_wait(wait));
                 let share = self.largest_share(probability);
-                candidates.push(Candidate { proposal, share, guesses: BTreeMap::new() });
+                candidates.push(Candidate { proposal, share, guesses: SortedMap::new() });
                 previous = probability;
             }
         }
@@ -264,7 +264,7 @@ fn forced_in_class(class: ClassId, ages: &Ages, classes: &Classes) -> Odds {
 /// The odds that a set has these ages, at least one of them through a duration that no episode forces.
 fn unforced(set: &FailureSet, ages: &Ages, measure: MeasureId, prober: &mut Prober, sampler: Sampler) -> Odds {
     let classes = sampler.classes;
-    let mut by_class = BTreeMap::new();
+    let mut by_class = SortedMap::new();
     for (class, _) in set.iter() {
         by_class.insert(class, aged_by_any_means(class, set, ages, measure, prober, sampler));
     }

@@ -6,14 +6,14 @@
 use super::sampler::Sampler;
 use super::survey::Survey;
 use crate::structure::independence::Influence;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::annual::{Counted, MeasureId};
 use hadr_record::sampling::classes::{ClassId, FailureSet, Process};
 use hadr_record::sampling::maintenance::RoundWindow;
 use hadr_record::sampling::plan::{Candidate, Proposal};
 use hadr_sim::Source;
 use hadr_sim::system::{Component, MaintenanceSpec};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// For each schedule: the most remainders of harmful sets, and the most other single failures.
 const REMAINDERS: usize = 16;
@@ -24,7 +24,7 @@ const SMALL_SHARE: f64 = 1e-3;
 const DISCOUNT: f64 = 0.1;
 
 /// The guessed unavailability by measure.
-type Guesses = BTreeMap<MeasureId, f64>;
+type Guesses = SortedMap<MeasureId, f64>;
 
 /// The guesses for a set, and the largest share that they have in the downtime of any measure during maintenance.
 struct Ranked {
@@ -40,7 +40,7 @@ pub(super) fn candidates(survey: &Survey, sampler: Sampler) -> Vec<Candidate> {
     }
     let remainders: Vec<_> = schedules.iter().map(|spec| remainders(spec, survey, sampler)).collect();
     let mut totals = vec![0.0; survey.totals.len()];
-    for guesses in remainders.iter().flat_map(BTreeMap::values) {
+    for guesses in remainders.iter().flat_map(SortedMap::values) {
         for (measure, guess) in guesses {
             totals[measure.0] += guess;
         }
@@ -85,9 +85,9 @@ fn add_candidates(
 }
 
 /// The harmful sets without one instance of the schedule.
-fn remainders(spec: &MaintenanceSpec, survey: &Survey, sampler: Sampler) -> BTreeMap<FailureSet, Guesses> {
+fn remainders(spec: &MaintenanceSpec, survey: &Survey, sampler: Sampler) -> SortedMap<FailureSet, Guesses> {
     let maintained = first_instances(spec, sampler);
-    let mut remainders: BTreeMap<FailureSet, Guesses> = BTreeMap::new();
+    let mut remainders: SortedMap<FailureSet, Guesses> = SortedMap::new();
     for (set, guesses) in survey.harmful.iter().filter(|(set, _)| set.order() > 1) {
         for (class, count) in set.iter() {
             if !maintained.contains(&sampler.classes[class].first_component) {
@@ -149,7 +149,7 @@ fn share_starting(spec: &MaintenanceSpec, set: &FailureSet, sampler: Sampler) ->
 }
 
 /// The remainders that matter most, each with its largest share of `totals`.
-fn largest(remainders: BTreeMap<FailureSet, Guesses>, totals: &[f64]) -> BTreeMap<FailureSet, Ranked> {
+fn largest(remainders: SortedMap<FailureSet, Guesses>, totals: &[f64]) -> SortedMap<FailureSet, Ranked> {
     let mut ranked = Vec::new();
     for (set, guesses) in remainders {
         let share = guesses.iter().map(|(measure, guess)| guess / totals[measure.0]).fold(0.0, f64::max);
@@ -158,7 +158,7 @@ fn largest(remainders: BTreeMap<FailureSet, Guesses>, totals: &[f64]) -> BTreeMa
         }
     }
     ranked.shared_sort_by(|(_, a), (_, b)| b.share.total_cmp(&a.share));
-    ranked.into_iter().take(REMAINDERS).collect_tree()
+    ranked.into_iter().take(REMAINDERS).collect()
 }
 
 /// The likeliest classes whose failure can interact with a schedule.
@@ -172,15 +172,15 @@ fn interacting(spec: &MaintenanceSpec, influence: &Influence, sampler: Sampler) 
 }
 
 /// The first instance of each service that a schedule maintains.
-fn first_instances(spec: &MaintenanceSpec, sampler: Sampler) -> BTreeSet<Component> {
+fn first_instances(spec: &MaintenanceSpec, sampler: Sampler) -> SortedSet<Component> {
     let system = sampler.context.system;
     let first = |&instance| Component::Instance(system.service(system.service_of(instance)).instances.start);
-    spec.instances.iter().map(first).collect_tree()
+    spec.instances.iter().map(first).collect()
 }
 
 /// A share of the guesses, also for the planned part of each user group's downtime, of which the survey knows nothing.
 fn part_of(all: &Guesses, share: f64, sampler: Sampler) -> Guesses {
-    let mut guesses: Guesses = all.iter().map(|(&measure, guess)| (measure, share * guess)).collect_tree();
+    let mut guesses: Guesses = all.iter().map(|(&measure, guess)| (measure, share * guess)).collect();
     for (position, (group, measure)) in sampler.measures.iter().enumerate() {
         if let Counted { planned: Some(true), column, .. } = *measure
             && let Some(&guess) = guesses.get(&sampler.measures.total(group, column))

@@ -5,13 +5,13 @@
 
 use super::probe::{Prober, Sequence};
 use super::sampler::Sampler;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::annual::MeasureId;
 use hadr_record::sampling::classes::{ClassId, Classes, FailureSet};
 use hadr_record::sampling::plan::{Candidate, Plan, Proposal};
 use hadr_record::sampling::shape::Shape;
 use hadr_sim::Failure;
-use std::collections::BTreeMap;
 
 /// A change that occurs more often in a trial needs no episodes.
 const MAX_PER_TRIAL: f64 = 0.5;
@@ -29,7 +29,7 @@ const MATTERS: f64 = 0.005;
 pub struct Change {
     set: FailureSet,
     /// The guessed unavailability that it adds, if it is never undone.
-    pub added: BTreeMap<MeasureId, f64>,
+    pub added: SortedMap<MeasureId, f64>,
 }
 
 impl Change {
@@ -39,7 +39,7 @@ impl Change {
     pub fn candidates(&self, totals: &[f64], sampler: Sampler) -> [Candidate; 2] {
         let share_of = |(measure, added): (&MeasureId, &f64)| added / (totals[measure.0] + added);
         let share = self.added.iter().map(share_of).fold(0.0, f64::max);
-        let halves = || self.added.iter().map(|(&measure, added)| (measure, added / 2.0)).collect_tree();
+        let halves = || self.added.iter().map(|(&measure, added)| (measure, added / 2.0)).collect();
         let cut_off = Proposal::cut_off(self.set.clone(), CUTOFF * sampler.window.to);
         [
             Candidate { proposal: Proposal::new(self.set.clone(), Shape::Lasting), share, guesses: halves() },
@@ -80,7 +80,7 @@ pub(super) fn harmful(
         // On average, half of the trial follows the change.
         let share_of_time = natural_per_trial(&set, sampler) / 2.0;
         let changed = risk(&prober.after(&failures), sampler);
-        let mut change = Change { set, added: BTreeMap::new() };
+        let mut change = Change { set, added: SortedMap::new() };
         for measure in (0..totals.len()).filter(|&measure| changed[measure] > usual[measure]) {
             let added = share_of_time * (changed[measure] - usual[measure]);
             growth[measure] += added;

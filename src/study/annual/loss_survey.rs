@@ -6,7 +6,7 @@ use super::cone::Cone;
 use super::cut_search::{CutSearch, Oracle, Severity};
 use super::probe::{Impact, Prober, Sequence};
 use super::sampler::Sampler;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
 use hadr_record::annual::{LossKind, MeasureId};
 use hadr_record::sampling::aged::Ages;
@@ -84,7 +84,7 @@ impl LossSurvey {
                 None => candidates.push(Candidate {
                     proposal,
                     share,
-                    guesses: [(harm.measure, harm.rate)].into_iter().collect_tree(),
+                    guesses: [(harm.measure, harm.rate)].into_iter().collect(),
                 }),
             }
         }

@@ -6,11 +6,11 @@
 use super::pilot;
 use super::sampler::{Sample, Sampler};
 use super::survey::{Budget, Survey};
+use hadr_core::sorted::SortedMap;
 use hadr_record::annual::Window;
 use hadr_record::sampling::plan::{Plan, TRIED};
 use hadr_scenario::model::Sampling;
 use hadr_sim::engine::{Purpose, stream};
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The work for the search for cut sets.
@@ -58,7 +58,7 @@ impl Strategy {
         let plain = Self {
             survey,
             trial_work,
-            plan: Plan::default().with_splits(BTreeMap::new(), sampler.context.system),
+            plan: Plan::default().with_splits(SortedMap::new(), sampler.context.system),
             ..Self::unplanned(sampler)
         };
         plain.improved(sampler, sampling, &sample, length)

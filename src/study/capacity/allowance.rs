@@ -1,9 +1,9 @@
 //! By how much the random trials of an RTO exceed its mean-time trials, which are all that a search runs.
 
 use super::reading::Reading;
+use hadr_core::sorted::SortedMap;
 use hadr_results::Verdict;
 use hadr_results::failure::failure_name::FailureName;
-use std::collections::BTreeMap;
 
 /// The recovery time of one failure in one design, in seconds.
 #[derive(Clone, Copy)]
@@ -15,14 +15,14 @@ struct Sample {
 
 /// The samples of one RTO, by failure without its time of the week. The first is of today's design.
 #[derive(Default)]
-pub(super) struct Allowance(BTreeMap<String, Vec<Sample>>);
+pub(super) struct Allowance(SortedMap<String, Vec<Sample>>);
 
 impl Allowance {
     /// Learns from a verdict with random trials. A later design replaces the one before, except today's.
     pub fn observe(&mut self, verdict: &Verdict) {
         // The highest value and the highest mean time can be those of different times of the week.
         // By failure: (highest value, highest mean time).
-        let mut worst: BTreeMap<&str, (f64, f64)> = BTreeMap::new();
+        let mut worst: SortedMap<&str, (f64, f64)> = SortedMap::new();
         for failure in verdict.failures.iter().filter(|failure| failure.trials > 0 && failure.mean_times.is_finite()) {
             let (value, mean_times) = worst.entry(FailureName(&failure.when).usual()).or_default();
             *value = value.max(failure.value);

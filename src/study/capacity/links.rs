@@ -7,14 +7,13 @@ use super::probe::Probe;
 use super::reading::Reading;
 use super::root::{self, LEAST, PRECISION, Shape, is_over};
 use crate::goal::saturation_of;
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::objective::saturation::Saturation;
 use hadr_results::{ALWAYS, HeadroomFields, LinkCapacity, LinkCapacityFields};
 use hadr_scenario::model::Objective;
 use hadr_scenario::{Design, without_place};
 use hadr_sim::system::{Service, System};
 use hadr_sim::{Direction, LinkUse};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The highest factor on the writes that a direction allows, and the failure that limits it.
 #[derive(Clone)]
@@ -27,14 +26,14 @@ struct Limit {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Route<'s> {
     link: &'s str,
-    senders: BTreeSet<&'s str>,
+    senders: SortedSet<&'s str>,
 }
 
 pub(super) fn headroom(probe: &Probe, system: &System, years: u32) -> Step<Vec<LinkCapacity>> {
     let design = probe.pools.design;
     let directions = LinkUse::new(system).directions;
     let routes: Vec<Route> = directions.iter().map(|direction| Route::of(direction, system)).collect();
-    let mut rpo_limits = BTreeMap::new();
+    let mut rpo_limits = SortedMap::new();
     let mut all = Vec::new();
     for (direction, route) in directions.iter().zip(&routes) {
         let full = Limit { factor: direction.bandwidth / direction.writes, when: Some(ALWAYS.into()) };
@@ -49,7 +48,7 @@ pub(super) fn headroom(probe: &Probe, system: &System, years: u32) -> Step<Vec<L
 
 impl<'s> Route<'s> {
     fn of(direction: &Direction, system: &'s System) -> Self {
-        let senders = direction.senders.iter().map(|&service| system.service(service).base.as_str()).collect_tree();
+        let senders = direction.senders.iter().map(|&service| system.service(service).base.as_str()).collect();
         Self { link: without_place(&system.link(direction.link).name), senders }
     }
 

@@ -17,6 +17,7 @@ mod slots;
 use crate::goal::Goal;
 use crate::{Asked, Request, Runner, describe};
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::inventory_of;
 use hadr_results::objective::note::Note;
 use hadr_results::{
@@ -85,7 +86,7 @@ fn run_with(standbys: &[&str], today: &Design, derive: Derive, years: u32, runne
         .build(),
         probe,
         fastest,
-        below_today: BTreeMap::new(),
+        below_today: SortedMap::new(),
     };
     let report = study.run(&system, derive, runner, asked).unwrap_or_else(|Stopped| {
         let mut report = ReportBuilder::new(study.result.inventory.clone());
@@ -123,7 +124,7 @@ struct CapacityStudy<'a> {
     /// The highest growth of any user group or data; 0 if none grows.
     fastest: f64,
     /// For each RTO or delay that random trials miss today: the demand at which they meet it, if any.
-    below_today: BTreeMap<Gauge<'a>, Option<Crossing>>,
+    below_today: SortedMap<Gauge<'a>, Option<Crossing>>,
     result: Capacity,
 }
 
@@ -205,7 +206,7 @@ impl<'a> CapacityStudy<'a> {
 
     fn find_margins(&mut self, system: &System) -> Step<()> {
         let pools = &self.probe.pools;
-        let mut all = BTreeMap::<Gauge, Headroom>::new();
+        let mut all = SortedMap::<Gauge, Headroom>::new();
         for &gauge in &self.probe.gauges {
             if let Gauge::JudgedLoad(pool) = gauge {
                 // It is costly and never below the load, so it is searched only if it refutes the margin of that.
@@ -461,7 +462,7 @@ impl<'a> CapacityStudy<'a> {
     }
 
     fn today(&self) -> Plan<'a> {
-        Plan { sizes: self.probe.pools.today.clone(), shortfalls: BTreeMap::new() }
+        Plan { sizes: self.probe.pools.today.clone(), shortfalls: SortedMap::new() }
     }
 
     fn planner(&self, demand: Demand) -> Planner<'_, 'a> {

@@ -6,11 +6,11 @@
 
 use super::reading::Reading;
 use crate::{Asked, Request, Runner};
+use hadr_core::sorted::SortedMap;
 use hadr_results::Held;
 use hadr_scenario::model::Objective;
 use hadr_scenario::{Design, Setting};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 
 /// A lower load is below this share of the other one.
@@ -25,7 +25,7 @@ pub(super) struct SideProbe<'a> {
     pub asked: Asked,
     pub stop: &'a AtomicBool,
     /// The results of `worst_ratio`, by the value of `instances`.
-    pub known: RefCell<BTreeMap<String, Option<f64>>>,
+    pub known: RefCell<SortedMap<String, Option<f64>>>,
 }
 
 impl SideProbe<'_> {

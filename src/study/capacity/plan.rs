@@ -6,9 +6,10 @@ use super::reading::Accuracy;
 use super::root::{self, Shape, is_over};
 use super::search::{AMPLE, Search};
 use super::sizes::{Key, Pool, Sizes};
+use hadr_core::sorted::SortedMap;
 use hadr_results::PoolSize;
 use hadr_sim::system::System;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// A failover group is enlarged no further for the sake of a recovery time: it has at most 64 nodes.
 const MEMBERS: u32 = 48;
@@ -21,7 +22,7 @@ const ESTIMATED_PLANS: u32 = 3;
 pub(super) struct Plan<'a> {
     pub sizes: Sizes,
     /// The limits that servers do not meet, each with the error of a larger design if that is the reason.
-    pub shortfalls: BTreeMap<Gauge<'a>, Option<String>>,
+    pub shortfalls: SortedMap<Gauge<'a>, Option<String>>,
 }
 
 #[derive(Clone, Copy)]
@@ -145,8 +146,8 @@ impl<'a> Planner<'_, 'a> {
                 return Ok(plan);
             }
             self.keep_first_spilling(&mut over);
-            let mut larger = self.enlarge(&plan.sizes, &over, Key::Instances)?;
-            plan.shortfalls.append(&mut larger.shortfalls);
+            let larger = self.enlarge(&plan.sizes, &over, Key::Instances)?;
+            plan.shortfalls.extend(larger.shortfalls);
             plan.sizes = larger.sizes;
         }
     }
@@ -230,7 +231,7 @@ impl<'a> Planner<'_, 'a> {
         // Sizes that are valid one by one may not be so together.
         let found = self.with_searches(sizes, &searches, key);
         let conflict = self.probe.check(&found).err();
-        let mut shortfalls = BTreeMap::new();
+        let mut shortfalls = SortedMap::new();
         for search in searches {
             let gauge = search.gauge;
             if let Err(obstacle) = search.result() {

@@ -14,7 +14,7 @@ use super::sizes::{Pool, Pools, Sizes};
 use super::{Step, Stopped, slots};
 use crate::goal::Goal;
 use crate::{Asked, Focus, Phase, Progress, Request, Runner};
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::TrialRecord;
 use hadr_results::failure::overload::above_capacity;
 use hadr_results::objective::exceeded::{Exceeded, ExceededKind};
@@ -24,7 +24,6 @@ use hadr_scenario::model::{AnyName, Coverage, Instances, Objective, Utilization}
 use hadr_scenario::{Design, without_place};
 use hadr_sim::system::{Service, System};
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// A smaller ratio of two utilizations may come from the bins of a quantile.
 const DISTINCT_LOADS: f64 = 1.01;
@@ -95,9 +94,9 @@ struct Run {
 
 /// The utilization objectives of one pool, each with its name.
 type Limits = Vec<(String, Objective)>;
-type Readings<'a> = BTreeMap<Gauge<'a>, Reading>;
+type Readings<'a> = SortedMap<Gauge<'a>, Reading>;
 /// By the name of the objective.
-type Verdicts<'a> = BTreeMap<&'a str, &'a Verdict>;
+type Verdicts<'a> = SortedMap<&'a str, &'a Verdict>;
 
 pub(super) struct Probe<'a> {
     pub pools: Pools<'a>,
@@ -109,9 +108,9 @@ pub(super) struct Probe<'a> {
     /// The autoscaled pools that may take a failover with too few servers, and scale out then.
     pub standbys: Vec<Pool>,
     /// By RTO or delay.
-    allowances: BTreeMap<String, Allowance>,
+    allowances: SortedMap<String, Allowance>,
     samples_loads: bool,
-    pub unsettled: RefCell<BTreeSet<String>>,
+    pub unsettled: RefCell<SortedSet<String>>,
     pub exceeded_limits: RefCell<Vec<Exceeded>>,
     /// By pool: the default limit, and then the objectives that cover it.
     limits: Vec<Limits>,
@@ -123,10 +122,10 @@ pub(super) struct Probe<'a> {
     /// For the progress report.
     expected_runs: u64,
     finished_runs: Cell<u64>,
-    known: RefCell<BTreeMap<Run, Readings<'a>>>,
-    estimates: RefCell<BTreeMap<Run, Readings<'a>>>,
+    known: RefCell<SortedMap<Run, Readings<'a>>>,
+    estimates: RefCell<SortedMap<Run, Readings<'a>>>,
     /// The worst pairs so far. A mode without an entry has no estimates.
-    worst_pairs: RefCell<BTreeMap<Mode, Focus>>,
+    worst_pairs: RefCell<SortedMap<Mode, Focus>>,
     /// Whether a pool has turned out to need its default limit, although objectives cover it.
     needs_all_defaults: Cell<bool>,
     latest: RefCell<Option<(Sizes, Design)>>,
@@ -168,7 +167,7 @@ impl<'a> Probe<'a> {
             queued,
             consumers,
             standbys: Vec::new(),
-            allowances: BTreeMap::new(),
+            allowances: SortedMap::new(),
             samples_loads: false,
             unsettled: RefCell::default(),
             exceeded_limits: RefCell::default(),
@@ -329,10 +328,10 @@ impl<'a> Probe<'a> {
     }
 
     /// The tested objectives of any design, by name.
-    pub fn read_objectives(&self, design: &Design) -> Step<BTreeMap<String, Reading>> {
+    pub fn read_objectives(&self, design: &Design) -> Step<SortedMap<String, Reading>> {
         let report = self.run(design, Mode::Actual, Request { is_covered_only: true, ..Request::default() })?;
         let tested = report.objectives.iter().filter(|verdict| verdict.verdict != Held::Untested);
-        Ok(tested.map(|verdict| (verdict.name.clone(), Reading::of(verdict))).collect_tree())
+        Ok(tested.map(|verdict| (verdict.name.clone(), Reading::of(verdict))).collect())
     }
 
     /// An invalid design has no readings.
@@ -379,7 +378,7 @@ impl<'a> Probe<'a> {
     /// Reads the gauges of a mode from the verdicts of one run. None if a pool has no limit in force.
     fn measure_objectives(&self, mut design: Design, mode: Mode, focus: Option<Focus>) -> Step<Option<Readings<'a>>> {
         let gauges: Vec<Gauge> = self.gauges.iter().copied().filter(|&gauge| self.mode_of(gauge) == mode).collect();
-        let wanted: BTreeSet<&str> = gauges.iter().flat_map(|&gauge| self.objectives_of(gauge)).collect_tree();
+        let wanted: SortedSet<&str> = gauges.iter().flat_map(|&gauge| self.objectives_of(gauge)).collect();
         design.scenario.retain_objectives(|name, _| wanted.contains(name));
         let report =
             self.run(&design, mode, Request { is_covered_only: true, focus: focus.clone(), ..Request::default() })?;
@@ -465,7 +464,7 @@ impl<'a> Probe<'a> {
         };
         let reports = slots::Reports { actual: report, with_free_slots };
         let readings = slots::read(&self.pools, &design.scenario, reports, &covers);
-        Ok(readings.into_iter().map(|(pool, reading)| (Gauge::Slots(pool), reading)).collect_tree())
+        Ok(readings.into_iter().map(|(pool, reading)| (Gauge::Slots(pool), reading)).collect())
     }
 
     /// The verdicts on the stated limits of a pool that were tested, or else that on its default limit, if any.
@@ -557,7 +556,7 @@ fn expects_guest_back(guest: &str, goals: &[Goal], system: &System, covers_failu
 }
 
 fn by_name(report: &Report) -> Verdicts<'_> {
-    report.objectives.iter().map(|verdict| (&*verdict.name, verdict)).collect_tree()
+    report.objectives.iter().map(|verdict| (&*verdict.name, verdict)).collect()
 }
 
 /// For each pool, the default limit and a copy of each utilization objective that covers it. Also returns `Probe::copies`.

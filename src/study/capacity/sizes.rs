@@ -2,13 +2,13 @@
 
 use super::passive::SideProbe;
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_results::{PoolSize, PoolSizeFields};
 use hadr_scenario::model::{Instances, PlaceName, Service};
 use hadr_scenario::query::find::{carriers, ground, host_pools, said, site};
 use hadr_scenario::query::hosts::Hosting;
 use hadr_scenario::without_place;
 use hadr_scenario::{Design, Scenario, Setting};
-use std::collections::BTreeMap;
 
 /// Hosts that may be added in a row without placing another guest: a pool may cover many zones in turn.
 const IDLE_HOSTS: u32 = 64;
@@ -66,7 +66,7 @@ pub(super) struct Pools<'a> {
     /// By pool: the host pools that it runs on.
     pub hosts: Vec<Vec<Pool>>,
     /// For each pool that has a passive site.
-    pub side_probes: BTreeMap<Pool, SideProbe<'a>>,
+    pub side_probes: SortedMap<Pool, SideProbe<'a>>,
     derive: Derive<'a>,
 }
 
@@ -81,7 +81,7 @@ impl<'a> Pools<'a> {
         }
         names.shared_sort_by_key(|name| scenario.order.service(name));
 
-        let side_probes = BTreeMap::new();
+        let side_probes = SortedMap::new();
         let mut pools = Self { design, names, today: Vec::new(), hosts: Vec::new(), side_probes, derive };
         for pool in pools.all() {
             let service = pools.service(pool);
@@ -180,7 +180,7 @@ impl<'a> Pools<'a> {
 
     /// The checked design with these sizes, and its settings. It is derived again until it has exactly these sizes.
     pub fn build(&self, sizes: &Sizes) -> Result<(Design, Vec<Setting>), String> {
-        let mut stated: BTreeMap<Pool, Naming> = BTreeMap::new();
+        let mut stated: SortedMap<Pool, Naming> = SortedMap::new();
         loop {
             let settings = self.settings(sizes, &stated);
             let design = if settings.is_empty() { self.design.clone() } else { (self.derive)(&settings)? };
@@ -202,7 +202,7 @@ impl<'a> Pools<'a> {
     }
 
     /// For the pools that differ from today, and for those in `stated`. Equal places of `in_each` share a setting.
-    fn settings(&self, sizes: &Sizes, stated: &BTreeMap<Pool, Naming>) -> Vec<Setting> {
+    fn settings(&self, sizes: &Sizes, stated: &SortedMap<Pool, Naming>) -> Vec<Setting> {
         assert_eq!(sizes.len(), self.names.len());
         let mut settings = Vec::new();
         for pool in self.all() {

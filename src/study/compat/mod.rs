@@ -7,12 +7,12 @@ pub mod cases {
     use crate::failures::modes::Effect;
     use crate::failures::singles::Singles;
     use crate::failures::{case, incident};
+    use hadr_core::sorted::SortedSet;
     use hadr_results::Loss;
     use hadr_results::failure::failure_name::at_time;
     use hadr_scenario::Scenario;
     use hadr_sim::ScriptAction;
     use hadr_sim::system::System;
-    use std::collections::BTreeSet;
 
     /// A failure or incident, and the script that injects it with mean repair times.
     pub struct Case {
@@ -45,7 +45,7 @@ pub mod cases {
     /// One case for each failure mode that keeps the data, of each class of equivalent instances, zone, site and link,
     /// and for each bad release. The site is skipped if there is only one.
     pub fn single_failures(system: &System) -> Vec<Case> {
-        let singles = Singles::new(system).all(false, &BTreeSet::new()).into_iter();
+        let singles = Singles::new(system).all(false, &SortedSet::new()).into_iter();
         singles.filter(|single| single.effect != Effect::Destruction).map(|single| Case::of(single.case)).collect()
     }
 

@@ -12,13 +12,13 @@ use crate::search::refine::exceeds;
 use crate::trial::control;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::seconds::{WEEK, YEAR};
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Baseline;
 use hadr_results::objective::condition::Otherwise;
 use hadr_scenario::Scenario;
 use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::{Deviation, Trial};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The allowed share of violations is divided among so many durations, of which any may be the long one.
 const DURATIONS: f64 = 10.0;
@@ -29,9 +29,9 @@ pub(super) type Changed<'a> = (&'a Case, &'a TrialRecord);
 #[derive(Default)]
 pub(super) struct Consequences {
     /// By the number of an objective: its worst figure above the limit, or what an annual figure would gain.
-    pub figures: BTreeMap<usize, Otherwise>,
+    pub figures: SortedMap<usize, Otherwise>,
     /// The positions of the failures that have become worse.
-    pub worse: BTreeSet<usize>,
+    pub worse: SortedSet<usize>,
 }
 
 /// Simulates other failures in the same design. `objectives` are the numbers of those to judge.
@@ -60,7 +60,7 @@ fn judge(study: &FailureStudy, evidence: &Evidence, failures: &[Changed], object
     let Context { system, goals, .. } = *study.context;
     let mut result = Consequences::default();
     // By annual objective, then by user group.
-    let mut gains: BTreeMap<usize, Vec<f64>> = BTreeMap::new();
+    let mut gains: SortedMap<usize, Vec<f64>> = SortedMap::new();
     for &number in objectives {
         let goal = &goals[number];
         let in_normal_operation = study.baseline.and_then(|baseline| goal.longest_in_baseline(baseline, system));

@@ -2,6 +2,7 @@
 
 use super::counterfactual::{self, Changed, Consequences};
 use super::evidence::Evidence;
+use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
 use hadr_results::failure::overload::FULL;
 use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
@@ -10,7 +11,6 @@ use hadr_scenario::query::check_depth::CheckDepths;
 use hadr_scenario::query::find::{OUTSIDE, spots};
 use hadr_scenario::without_place;
 use hadr_sim::system::{Component, ServiceSpec};
-use std::collections::BTreeMap;
 
 /// Conditions, each with the number of its objective.
 pub(super) type Found = Vec<(usize, VerdictCondition)>;
@@ -32,7 +32,7 @@ pub(super) fn all(evidence: &Evidence, passing: &[usize]) -> Found {
 /// Lets each overloaded service refuse the excess.
 fn served_overloads(evidence: &Evidence, objectives: &[usize]) -> Found {
     let Evidence { study, design, .. } = *evidence;
-    let mut by_entry: BTreeMap<&str, Vec<(usize, &ServiceSpec)>> = BTreeMap::new();
+    let mut by_entry: SortedMap<&str, Vec<(usize, &ServiceSpec)>> = SortedMap::new();
     for (pool, spec) in evidence.system().services.iter().enumerate() {
         if spec.capacity.is_finite() && !design.states(&format!("services.{}.overload", spec.name)) {
             by_entry.entry(&spec.base).or_default().push((pool, spec));
@@ -131,7 +131,7 @@ fn managed_services(evidence: &Evidence, passing: &[usize]) -> Found {
             is_concerned && !scenario.accepted_by(goal.name).contains(&Accepted::ManagedService)
         });
 
-        let mut worst: BTreeMap<usize, Otherwise> = BTreeMap::new();
+        let mut worst: SortedMap<usize, Otherwise> = SortedMap::new();
         for (case, record) in evidence.failures() {
             let joint = case.with_failure_in_sites(Component::Instance(spec.instances.start), system);
             if objectives.is_empty() || joint.script.len() == case.script.len() {

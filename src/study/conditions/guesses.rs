@@ -1,15 +1,15 @@
 //! Compares the guessed values with the arithmetic of a verdict.
 
 use super::relevance::Aspect;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition, guess_reason};
 use hadr_results::objective::reason::{Arithmetic, ObstacleKind, Reason, ScenarioKey, Wait, WaitKind};
 use hadr_results::{Held, Verdict};
 use hadr_scenario::{Assumption, Design, without_place};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// By the path that states the value. Entries that inherit it with `like` share it.
-pub(super) struct Guesses<'d>(BTreeMap<String, Guess<'d>>);
+pub(super) struct Guesses<'d>(SortedMap<String, Guess<'d>>);
 
 struct Guess<'d> {
     line: Option<usize>,
@@ -31,7 +31,7 @@ impl Part<'_> {
 
 impl<'d> Guesses<'d> {
     pub fn of(design: &'d Design) -> Self {
-        let mut all: BTreeMap<String, Guess> = BTreeMap::new();
+        let mut all: SortedMap<String, Guess> = SortedMap::new();
         for assumption in design.guessed() {
             let location = design.locate(&assumption.path);
             all.entry(location.path).or_insert(Guess { line: location.line, uses: Vec::new() }).uses.push(assumption);
@@ -50,8 +50,7 @@ impl<'d> Guesses<'d> {
         if self.0.is_empty() {
             return Vec::new();
         }
-        let candidates: BTreeSet<&str> =
-            candidates.iter().filter(|one| one.is_guess()).map(|one| &*one.key).collect_tree();
+        let candidates: SortedSet<&str> = candidates.iter().filter(|one| one.is_guess()).map(|one| &*one.key).collect();
         let parts = reason.map(parts).unwrap_or_default();
         let circumstances = reason.map(circumstances).unwrap_or_default();
         let is_on_load = reason.is_some_and(depends_on_load);

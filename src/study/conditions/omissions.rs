@@ -3,9 +3,9 @@
 use super::evidence::{Evidence, fails_all_members};
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
+use hadr_core::sorted::SortedSet;
 use hadr_results::objective::note::Note;
 use hadr_scenario::{Scenario, without_place};
-use std::collections::BTreeSet;
 
 pub(super) fn note(goal: &Goal, evidence: &Evidence) -> Option<Note> {
     if goal.limits_recovery() {
@@ -47,7 +47,7 @@ pub(super) fn last_users(goal: &Goal, evidence: &Evidence) -> Option<Note> {
 
 /// The entries of users, and the idle pools, whose servers take on more load after a covered failure.
 fn pools_without_capacity(goal: &Goal, evidence: &Evidence) -> Vec<String> {
-    let mut entries = BTreeSet::new();
+    let mut entries = SortedSet::new();
     for users in evidence.study.scenario.users.values() {
         entries.extend(users.fallback.iter().chain([&users.enter]).map(|name| without_place(&name.0)));
         entries.extend(users.split.keys().map(|name| without_place(name)));
@@ -76,7 +76,7 @@ fn destroyed_back_ends(goal: &Goal, evidence: &Evidence) -> Vec<String> {
     let mut destructions = evidence.covered_by(goal);
     destructions.retain(|(case, _)| case.damages_data(system));
     let needs = scenario.services.values().flat_map(|caller| caller.needs.keys());
-    let needed: BTreeSet<&String> = needs.collect();
+    let needed: SortedSet<&String> = needs.collect();
     let mut names = Vec::new();
     for (service, (name, stated)) in (0..).zip(&scenario.services) {
         let is_back_end = needed.contains(name) && stated.members.is_empty();

@@ -3,13 +3,13 @@
 use super::evidence::Evidence;
 use crate::critical_path::Dependencies;
 use crate::goal::Goal;
+use hadr_core::sorted::SortedSet;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::query::promotion::{is_promotable, omits_on_call};
 use hadr_scenario::{Scenario, without_place};
 use hadr_sim::system::dependencies::TriggerSubject;
 use hadr_sim::system::{Runbook, System, When};
-use std::collections::BTreeSet;
 
 pub(super) fn condition(goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
     let system = evidence.system();
@@ -18,7 +18,8 @@ pub(super) fn condition(goal: &Goal, evidence: &Evidence) -> Option<VerdictCondi
     if undeclared.is_empty() {
         return None;
     }
-    let mut runbooks = &used_runbooks(goal, evidence) & &undeclared;
+    let mut runbooks = used_runbooks(goal, evidence);
+    runbooks.retain(|runbook| undeclared.contains(runbook));
     // A file that names `on-call` for a task has confirmed that.
     runbooks
         .retain(|&runbook| operator_key(runbook, scenario, system).is_some_and(|key| !evidence.design.states(&key)));
@@ -37,9 +38,9 @@ pub(super) fn condition(goal: &Goal, evidence: &Evidence) -> Option<VerdictCondi
 
 /// The work during the interruptions that an RTO covers. For an objective on downtime or delay: all that its subject
 /// can need.
-pub(super) fn used_runbooks(goal: &Goal, evidence: &Evidence) -> BTreeSet<Runbook> {
+pub(super) fn used_runbooks(goal: &Goal, evidence: &Evidence) -> SortedSet<Runbook> {
     let system = evidence.system();
-    let mut used = BTreeSet::new();
+    let mut used = SortedSet::new();
     if goal.limits_load() || goal.limits_data_loss() || goal.limits_loss_frequency() {
         return used;
     }
@@ -69,8 +70,8 @@ pub(super) fn used_runbooks(goal: &Goal, evidence: &Evidence) -> BTreeSet<Runboo
 }
 
 /// The runbooks with which `on-call` ends an outage. Empty if the file declares `on-call`, or no people at all.
-fn undeclared_runbooks(scenario: &Scenario, system: &System) -> BTreeSet<Runbook> {
-    let mut all = BTreeSet::new();
+fn undeclared_runbooks(scenario: &Scenario, system: &System) -> SortedSet<Runbook> {
+    let mut all = SortedSet::new();
     if omits_on_call(scenario) {
         for (runbook, spec) in (0..).zip(&system.runbooks) {
             if system.person(spec.by).name == ON_CALL && !matches!(spec.when, When::Back(_) | When::Apart(_)) {

@@ -11,17 +11,17 @@ use crate::random_trials::run_test;
 use crate::search::refine::exceeds;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::binomial::BinomialTest;
 use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
 use hadr_scenario::model::Accepted;
 use hadr_sim::system::Component;
-use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(crate) struct MissedReadings {
     /// By objective, then by position in `Goal::readings`: the worst figure above the limit.
-    worst: BTreeMap<usize, BTreeMap<u32, Otherwise>>,
+    worst: SortedMap<usize, SortedMap<u32, Otherwise>>,
     undecided: Vec<Undecided>,
 }
 
@@ -53,7 +53,7 @@ impl MissedReadings {
             let key = Key::objective(number as u32);
             let worst = all.worst.entry(number).or_default();
             // By position: the objective's own value with mean times, in the outcome that has the worst figure.
-            let mut mean_times: BTreeMap<u32, f64> = BTreeMap::new();
+            let mut mean_times: SortedMap<u32, f64> = SortedMap::new();
             for (index, outcome) in outcomes.iter().enumerate() {
                 let test = outcome.drawn.tests.get(&key).filter(|test| test.trials() > 0);
                 let mut missed = Vec::new();
@@ -132,7 +132,7 @@ pub(super) fn common_causes(evidence: &Evidence, passing: &[usize]) -> Found {
         (goal.limits_recovery() || goal.limits_data_loss()) && !is_accepted
     });
 
-    let mut by_objective: BTreeMap<usize, Vec<VerdictCondition>> = BTreeMap::new();
+    let mut by_objective: SortedMap<usize, Vec<VerdictCondition>> = SortedMap::new();
     for common in system.commons.iter().filter(|common| common.parts.len() > 1) {
         let mut parts = Vec::new();
         for &mode in &common.parts {

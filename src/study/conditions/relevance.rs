@@ -6,12 +6,12 @@ use super::evidence::Evidence;
 use super::on_call::used_runbooks;
 use crate::goal::Goal;
 use crate::structure::independence::Influence;
+use hadr_core::sorted::SortedSet;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_scenario::{Assumption, without_place};
 use hadr_sim::Injection;
 use hadr_sim::engine::on_grid;
 use hadr_sim::system::{Component, System};
-use std::collections::BTreeSet;
 
 /// What a key describes.
 #[derive(Clone, Copy, PartialEq)]
@@ -89,7 +89,7 @@ pub(super) fn guesses(evidence: &Evidence) -> Vec<Vec<VerdictCondition>> {
 
 /// Entries or whole sections of a file, such as `services.web`.
 #[derive(Default)]
-struct Entries(BTreeSet<String>);
+struct Entries(SortedSet<String>);
 
 impl Entries {
     fn add(&mut self, section: &str, name: &str) {

@@ -5,10 +5,10 @@
 
 use super::evidence::{Evidence, promotions};
 use crate::goal::Goal;
+use hadr_core::sorted::SortedSet;
 use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
 use hadr_scenario::query::find::{site, spots};
 use hadr_sim::system::{Component, Service};
-use std::collections::BTreeSet;
 
 pub(super) fn conditions(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
     let mut all = Vec::new();
@@ -39,7 +39,7 @@ fn unstated_key(name: &str, evidence: &Evidence) -> Option<&'static str> {
         Some(voters) => ("voters", voters),
         None => ("witness", failover.witness.as_ref()?),
     };
-    let sites: BTreeSet<&str> = spots(scenario, service).iter().filter_map(|place| site(scenario, place)).collect();
+    let sites: SortedSet<&str> = spots(scenario, service).iter().filter_map(|place| site(scenario, place)).collect();
     let is_default = value.0 == "managed" && !evidence.design.states(&format!("services.{name}.failover.{key}"));
     (is_default && sites.len() == 2).then_some(key)
 }

@@ -1,12 +1,12 @@
 //! Which services and user groups a timer concerns, and how far apart they are in the graph of dependencies.
 
+use hadr_core::sorted::SortedMap;
 use hadr_record::baseline::Affected;
 use hadr_sim::journal::{Label, ServiceWait, Task};
 use hadr_sim::system::dependencies::TriggerSubject;
 use hadr_sim::system::graph::{IdSet, UserGroupId};
 use hadr_sim::system::{Command, Component, Group, NeedSpec, Place, Runbook, Service, System, UserGroup};
-use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Node {
@@ -183,12 +183,14 @@ fn targets(runbook: Runbook, system: &System) -> impl Iterator<Item = Node> {
 
 /// All that `origins` depend on, with the number of dependencies on the shortest way. `affected` decides whether features
 /// and optional dependencies count.
-pub(super) fn distances(origins: &[Node], affected: Affected, system: &System) -> BTreeMap<Node, u32> {
-    let mut distances = BTreeMap::new();
+pub(super) fn distances(origins: &[Node], affected: Affected, system: &System) -> SortedMap<Node, u32> {
+    let mut distances = SortedMap::new();
     let mut open: VecDeque<(Node, u32)> = origins.iter().map(|&origin| (origin, 0)).collect();
     while let Some((node, distance)) = open.pop_front() {
-        let Entry::Vacant(entry) = distances.entry(node) else { continue };
-        entry.insert(distance);
+        if distances.contains_key(&node) {
+            continue;
+        }
+        distances.insert(node, distance);
         let needed = match node {
             Node::Users(group) => needs_of_users(group, affected, system),
             Node::Service(service) => system.dependencies(service, counts_optional(affected)),
@@ -216,7 +218,7 @@ fn counts_optional(affected: Affected) -> bool {
 }
 
 /// Whether some of the nodes are in a place, or at both ends of a link.
-pub(super) fn touches(component: Component, nodes: &BTreeMap<Node, u32>, system: &System) -> bool {
+pub(super) fn touches(component: Component, nodes: &SortedMap<Node, u32>, system: &System) -> bool {
     let has_node_in = |place: Place| nodes.keys().any(|&node| is_in_place(node, place, system));
     match component {
         Component::Place(place) => has_node_in(place),

@@ -6,6 +6,7 @@ use hadr_core::event::{Blocker, EventKind};
 use hadr_core::numerals::count;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
+use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Affected;
 use hadr_results::objective::reason::{Obstacle, ObstacleFields, ObstacleKind, ScenarioKey};
@@ -15,7 +16,6 @@ use hadr_sim::inspect::obstacles::{self, Absence, Absences, Fault, HostShortage,
 use hadr_sim::journal::{Label, ServiceWait, Task, TaskWait};
 use hadr_sim::system::{Component, Level, Service, Site, UserGroup};
 use hadr_sim::{Lacks, Observer, PeerBackup, Trial};
-use std::collections::BTreeMap;
 
 /// The most obstacles of a path, and the most names in the text of one.
 const LISTED: usize = 4;
@@ -26,7 +26,7 @@ pub(crate) struct ObstacleProbe<'a> {
     found: Vec<Vec<obstacles::Obstacle>>,
     /// The pools that have crashed from overload and still have instances down, each with its state before the first
     /// crash.
-    crashes: BTreeMap<Service, Overload>,
+    crashes: SortedMap<Service, Overload>,
     absences: Absences,
     /// The time of the previous instant, in seconds.
     previous: f64,
@@ -37,7 +37,7 @@ impl<'a> ObstacleProbe<'a> {
         Self {
             traces,
             found: vec![Vec::new(); traces.len()],
-            crashes: BTreeMap::new(),
+            crashes: SortedMap::new(),
             absences: Absences::default(),
             previous: f64::NEG_INFINITY,
         }

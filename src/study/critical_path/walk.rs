@@ -4,6 +4,7 @@
 use super::dependencies::{Node, distances, nodes_of, touches};
 use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Affected;
 use hadr_sim::LoggedEvent;
@@ -12,7 +13,6 @@ use hadr_sim::journal::{
     TaskWait,
 };
 use hadr_sim::system::{Person, Service, System};
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A label that occurs this often on a path belongs to a loop, and gets one step.
@@ -73,7 +73,7 @@ pub(super) struct Timers<'a> {
     sorted: Vec<&'a LoggedTimer>,
     assignments: &'a [Assignment],
     /// Those that take time, by team and by the bits of their end.
-    by_end: BTreeMap<(Person, u64), Vec<&'a Assignment>>,
+    by_end: SortedMap<(Person, u64), Vec<&'a Assignment>>,
     links: &'a LinkHistory,
     log: &'a [LoggedEvent],
 }
@@ -85,7 +85,7 @@ impl<'a> Timers<'a> {
         let mut sorted: Vec<_> = journal.timers.iter().filter(has_effect).collect();
         sorted.shared_sort_by(|a, b| a.due.total_cmp(&b.due).then(a.start.total_cmp(&b.start)));
         let sorted = without_superseded(&sorted);
-        let mut by_end: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut by_end: SortedMap<_, Vec<_>> = SortedMap::new();
         for assignment in journal.assignments.iter().filter(|one| one.start < one.end) {
             by_end.entry((assignment.team, assignment.end.to_bits())).or_default().push(assignment);
         }
@@ -261,7 +261,13 @@ impl<'a> Walk<'a> {
     }
 
     /// Whether a timer is a poor explanation for an effect at `time`, although their nodes are related.
-    fn is_unlikely(self, timer: &LoggedTimer, effect: &Effect, time: f64, from_affected: &BTreeMap<Node, u32>) -> bool {
+    fn is_unlikely(
+        self,
+        timer: &LoggedTimer,
+        effect: &Effect,
+        time: f64,
+        from_affected: &SortedMap<Node, u32>,
+    ) -> bool {
         let is_still_running = timer.due > time;
         let is_repair_elsewhere =
             matches!(timer.label(), Label::Repair(component, _) if !touches(component, from_affected, self.system));
@@ -399,7 +405,7 @@ impl<'a> Walk<'a> {
         };
         let timers = &Timers {
             sorted: self.timers.sorted.iter().copied().filter(is_own).collect(),
-            by_end: BTreeMap::new(),
+            by_end: SortedMap::new(),
             ..*self.timers
         };
         let label = Label::Task(assignment.task, assignment.team, TaskWait::Act);
@@ -548,7 +554,7 @@ pub(super) fn close_gaps(steps: &mut [Step], start: f64) {
     }
 }
 
-fn shortest_distance(nodes: &[Node], distances: &BTreeMap<Node, u32>) -> Option<u32> {
+fn shortest_distance(nodes: &[Node], distances: &SortedMap<Node, u32>) -> Option<u32> {
     nodes.iter().filter_map(|node| distances.get(node).copied()).min()
 }
 

@@ -9,6 +9,7 @@ use super::work;
 use crate::goal::Goal;
 use hadr_core::checkpoint::{Checkpoint, Role, Unit};
 use hadr_core::phrase::all;
+use hadr_core::sorted::SortedSet;
 use hadr_record::annual::Estimates;
 use hadr_results::SamplingSummary;
 use hadr_results::objective::exceeded::RunawayTrial;
@@ -16,7 +17,6 @@ use hadr_sim::Trial;
 use hadr_sim::system::{Service, System};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
@@ -39,20 +39,20 @@ pub struct Context<'a> {
     pub stop: &'a AtomicBool,
     pub on_progress: &'a (dyn Fn(Progress) + Sync),
     /// Where a trial did not settle, and which services kept changing.
-    pub unsettled: Mutex<BTreeSet<String>>,
+    pub unsettled: Mutex<SortedSet<String>>,
     /// Why the first trial that exceeded a limit did so. It ends the study of the design.
     pub exceeded_limit: OnceLock<RunawayTrial>,
     /// The services that the survey of the annual estimate has seen in a crash loop.
-    pub crash_loops: Mutex<BTreeSet<Service>>,
+    pub crash_loops: Mutex<SortedSet<Service>>,
 }
 
 /// What has gone wrong in a part of the work, as in the fields of `Context`. Work directories hold these, so the order
 /// of the fields is part of their format.
 #[derive(Serialize, Deserialize)]
 struct Problems {
-    unsettled: BTreeSet<String>,
+    unsettled: SortedSet<String>,
     exceeded_limit: Option<RunawayTrial>,
-    crash_loops: BTreeSet<Service>,
+    crash_loops: SortedSet<Service>,
 }
 
 impl Context<'_> {
@@ -105,7 +105,7 @@ impl Context<'_> {
         let problems = part.into_problems();
 
         // The two systems number their services differently, so crash loops are matched by name.
-        let mut crash_loops = BTreeSet::new();
+        let mut crash_loops = SortedSet::new();
         for (service, spec) in (0..).zip(&self.system.services) {
             if problems.crash_loops.iter().any(|&looping| system.service(looping).name == spec.name) {
                 crash_loops.insert(service);
@@ -115,12 +115,12 @@ impl Context<'_> {
         result
     }
 
-    fn add_problems(&self, Problems { mut unsettled, exceeded_limit, mut crash_loops }: Problems) {
-        self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).append(&mut unsettled);
+    fn add_problems(&self, Problems { unsettled, exceeded_limit, crash_loops }: Problems) {
+        self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).extend(unsettled);
         if let Some(trial) = exceeded_limit {
             _ = self.exceeded_limit.set(trial);
         }
-        self.crash_loops.lock().unwrap_or_else(PoisonError::into_inner).append(&mut crash_loops);
+        self.crash_loops.lock().unwrap_or_else(PoisonError::into_inner).extend(crash_loops);
     }
 
     pub fn note_crash_loops(&self, trial: &Trial) {

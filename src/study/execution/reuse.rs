@@ -2,11 +2,11 @@
 //! incident that they have in common. Reuse changes no result.
 
 use hadr_core::checkpoint::digest_of;
+use hadr_core::sorted::SortedMap;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Event;
 use hadr_scenario::model::serialize::{events_digest, scenario_digest};
 use std::any::Any;
-use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// A slot is locked while its result is computed, so that a design on another thread waits for the result.
@@ -15,7 +15,7 @@ type Slot = Mutex<Option<Box<dyn Any + Send>>>;
 /// The results of one system and seed.
 pub struct Memo {
     system: String,
-    results: Mutex<BTreeMap<String, Arc<Slot>>>,
+    results: Mutex<SortedMap<String, Arc<Slot>>>,
 }
 
 impl Memo {

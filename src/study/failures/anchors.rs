@@ -7,10 +7,10 @@
 //! a backup is just too late for a damage, an outage or a round of maintenance, and only those anchors are simulated, in all combinations.
 
 use hadr_core::seconds::YEAR;
+use hadr_core::sorted::SortedMap;
 use hadr_sim::system::data::Holds;
 use hadr_sim::system::{Command, Service, System};
 use hadr_sim::{Deviation, Injection, SchedulePhase, Timing, Trial, TrialSetup, Unobserved};
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 
@@ -20,7 +20,7 @@ const MAX_TRIALS: usize = 1024;
 const TOLERANCE_SECONDS: f64 = 0.01;
 
 /// By `Timetable::key`, in seconds on the trial's clock.
-pub(super) type Anchors = BTreeMap<u64, f64>;
+pub(super) type Anchors = SortedMap<u64, f64>;
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Damage {
@@ -169,7 +169,7 @@ fn open_schedules(
             _ => None,
         })
     };
-    let mut by_storage: BTreeMap<Service, Vec<Service>> = BTreeMap::new();
+    let mut by_storage: SortedMap<Service, Vec<Service>> = SortedMap::new();
     for service in 0..system.services.len() as Service {
         by_storage.entry(system.bottom_storage(service)).or_default().push(service);
     }

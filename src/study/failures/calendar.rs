@@ -6,13 +6,13 @@ use super::schedules::{Schedule, next_multiple};
 use crate::goal::Goal;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{MINUTE, WEEK};
+use hadr_core::sorted::SortedSet;
 use hadr_core::value::{Hours, WorkWindow};
 use hadr_record::course::Track;
 use hadr_sim::system::data::common_cycle;
 use hadr_sim::system::graph::Profile;
 use hadr_sim::system::{GroupSpec, System};
 use hadr_sim::{LinkUse, NormalOperation};
-use std::collections::BTreeSet;
 
 /// What a trial can read from the calendar at one time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -197,7 +197,7 @@ impl Calendar {
             }
             starts.extend([cycle, 1.0]);
         }
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         starts.retain(|start| seen.insert(start.to_bits()));
         starts
     }
@@ -335,8 +335,8 @@ impl Calendar {
     pub fn distinct_times(&self, has_outages: bool) -> Vec<f64> {
         let starts = self.by_wait(self.periods.iter().map(|period| period.start));
         let mut times = Vec::new();
-        let mut seen_situations = BTreeSet::new();
-        let mut seen_rises = BTreeSet::new();
+        let mut seen_situations = SortedSet::new();
+        let mut seen_rises = SortedSet::new();
         let keeps_all = self.lags || has_outages;
         let is_exceeded = |situation| starts.iter().any(|&other| self.exceeds(self.situation(other), situation));
         for &start in &starts {

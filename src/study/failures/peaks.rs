@@ -2,6 +2,7 @@
 
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, WEEK};
+use hadr_core::sorted::SortedMap;
 use hadr_core::value::WorkWindow;
 use hadr_record::TrialRecord;
 use hadr_results::failure::overload::FULL;
@@ -9,7 +10,6 @@ use hadr_sim::system::graph::{Profile, UserGroupId};
 use hadr_sim::system::{Component, Service, System};
 use hadr_sim::{Injection, Trial, TrialSetup};
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 
 /// The time of failures if demand is constant: Monday 10:00, in seconds since Monday 00:00.
@@ -21,12 +21,12 @@ const COMPARED_FOR: f64 = HOUR;
 pub(crate) struct Peaks {
     overall: f64,
     /// The peak of each service whose normal load varies.
-    services: BTreeMap<Service, f64>,
+    services: SortedMap<Service, f64>,
 }
 
 impl Peaks {
     pub fn new(system: &System) -> Self {
-        let mut services = BTreeMap::new();
+        let mut services = SortedMap::new();
         if system.graph.profiled.is_empty() {
             return Self { overall: MORNING, services };
         }

@@ -3,7 +3,7 @@
 use super::case::Case;
 use super::{anchors, tipping};
 use crate::goal::Goal;
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::SortedSet;
 use hadr_results::failure::failure_name::{
     AFTER_ABORTED_BACKUP, AFTER_BACKUP, AFTER_SLOWEST_BACKUPS, BEFORE_BACKUP, BEFORE_BATCH, SLOWEST_FOR,
     before_slower_backup, read_before_slower_backup,
@@ -11,7 +11,6 @@ use hadr_results::failure::failure_name::{
 use hadr_sim::system::data::{Holds, SourceSpec, Timetable};
 use hadr_sim::system::{Replication, System};
 use hadr_sim::{Injection, NormalOperation, RestoreChoices, SchedulePhase, Timing};
-use std::collections::BTreeSet;
 
 /// The timing of a backup with `at`, in seconds.
 #[derive(Clone, Copy, PartialEq)]
@@ -86,15 +85,14 @@ pub(crate) fn untimed_intervals(system: &System) -> Vec<f64> {
 }
 
 /// The phases at which the backups without `at` are oldest, or some of them are new.
-pub(crate) fn extreme_phases(system: &System) -> BTreeSet<SchedulePhase> {
-    let mut phases: BTreeSet<SchedulePhase> = untimed_backups(system)
-        .flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)])
-        .collect_tree();
+pub(crate) fn extreme_phases(system: &System) -> SortedSet<SchedulePhase> {
+    let mut phases: SortedSet<SchedulePhase> =
+        untimed_backups(system).flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)]).collect();
     // If all services have the same backups, those of one name are the slowest.
-    let mut names = BTreeSet::new();
+    let mut names = SortedSet::new();
     for data in system.services.iter().filter_map(|service| service.data.as_ref()).filter(|data| data.sources.len() > 1)
     {
-        names.insert(BTreeSet::from_iter(data.sources.iter().map(|source| &source.name)));
+        names.insert(SortedSet::from_iter(data.sources.iter().map(|source| &source.name)));
     }
     if !phases.is_empty() && names.len() > 1 {
         phases.insert(SchedulePhase::Slowest);

@@ -8,13 +8,13 @@ use super::peaks::{self, Peaks};
 use super::script::usual_repair;
 use crate::structure::symmetry::{Outline, Role, Symmetry};
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedSet;
 use hadr_core::spelling::folded;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::{Disruption, Kind, Origin};
 use hadr_scenario::Scenario;
 use hadr_sim::Trial;
 use hadr_sim::system::{Component, Instance, Service, System};
-use std::collections::BTreeSet;
 
 pub(crate) struct Single {
     pub case: Case,
@@ -51,7 +51,7 @@ impl<'a> Singles<'a> {
 
     /// The outages, the gray failures and then the destructions. With `judges_disasters`, every site is destroyed.
     /// The `named` instances stand only for themselves.
-    pub fn all(&self, judges_disasters: bool, named: &BTreeSet<Instance>) -> Vec<Single> {
+    pub fn all(&self, judges_disasters: bool, named: &SortedSet<Instance>) -> Vec<Single> {
         let system = self.system;
         let symmetry = Symmetry::new(system).with_distinct(named);
         let mut all = Vec::new();

@@ -3,13 +3,13 @@
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use hadr_core::event::Subject;
+use hadr_core::sorted::SortedSet;
 use hadr_record::{Outcome, TrialRecord};
 use hadr_results::failure::overload::above_capacity;
 use hadr_results::objective::note::Note;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_results::{ALWAYS, BacklogFields, Held, ReportBuilder};
 use hadr_sim::system::System;
-use std::collections::BTreeSet;
 
 /// Adds the backlogs of normal operation to a report, and each backlog that a failure makes worse.
 pub(crate) fn report(normal: &TrialRecord, outcomes: &[Outcome], system: &System, report: &mut ReportBuilder) {
@@ -79,7 +79,7 @@ pub(crate) fn findings(normal: &TrialRecord, outcomes: &[Outcome], system: &Syst
             cases.push((&disruption.name, history));
         }
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     let mut all = Vec::new();
     for (when, record) in cases {
         for &(group, backlog) in &record.backlogs {

@@ -2,11 +2,11 @@
 
 use hadr_core::event::Subject;
 use hadr_core::seconds::WEEK;
+use hadr_core::sorted::SortedSet;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::{Affected, Baseline};
 use hadr_results::report::weakness::{Lack, Weakness, WeaknessKind};
 use hadr_sim::system::System;
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// Any outage in which users are down is more severe than one in which they are degraded or lack a feature.
@@ -27,7 +27,7 @@ struct Outage {
 /// The longest outage in which users are down or, without one, in which they lack anything else.
 pub(crate) fn finding(baseline: &Baseline, system: &System) -> Option<Weakness> {
     let record = &baseline.record;
-    let mut groups = BTreeSet::new();
+    let mut groups = SortedSet::new();
     let mut worst = None;
     let mut highest = Severity { is_down: false, seconds: 0.0 };
     for affected in record.subjects() {

@@ -1,14 +1,14 @@
 //! Findings about values that a scenario lists under `guessed`: an entry point, and those behind a top cause.
 
 use hadr_core::event::Subject;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::figure::cut_set::{CauseKind, CutSet};
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_results::{Report, ReportBuilder};
 use hadr_scenario::model::Service;
 use hadr_scenario::query::find::{every, find, site, spots};
 use hadr_scenario::{Assumption, Design, Scenario, without_place};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The user groups whose top cause is examined: those with the most downtime.
 const GROUPS: usize = 10;
@@ -37,7 +37,7 @@ pub(crate) fn add_findings(report: &mut ReportBuilder, design: &Design) {
     // User groups with the same top cause share one finding, but the guesses behind each of them count as decisive.
     let mut causes = Vec::new();
     let mut explained: Vec<CutSet> = Vec::new();
-    let mut decisive = BTreeSet::new();
+    let mut decisive = SortedSet::new();
     for TopCause { users, cut_set, .. } in top_causes(report) {
         let behind = Reach::new(&users, &cut_set, &design.scenario).guesses_behind(&guesses);
         let Some((first, others)) = behind.split_first() else { continue };
@@ -80,7 +80,7 @@ struct TopCause {
 
 /// The longest downtime comes first.
 fn top_causes(report: &Report) -> Vec<TopCause> {
-    let mut by_users: BTreeMap<&str, TopCause> = BTreeMap::new();
+    let mut by_users: SortedMap<&str, TopCause> = SortedMap::new();
     for row in report.rows.iter().filter(|row| row.feature.is_none()) {
         // Causes are sorted by descending downtime.
         if !by_users.contains_key(&*row.of)
@@ -101,21 +101,21 @@ fn top_causes(report: &Report) -> Vec<TopCause> {
 struct Reach<'a> {
     users: &'a str,
     /// The sites that fail, or have a zone that does.
-    sites: BTreeSet<&'a str>,
+    sites: SortedSet<&'a str>,
     /// The services of which an instance fails.
-    failed: BTreeSet<&'a str>,
+    failed: SortedSet<&'a str>,
     /// The services on a failed host, or in a failed zone.
-    occupants: BTreeSet<&'a str>,
+    occupants: SortedSet<&'a str>,
     /// The services whose `needs` lead to one of `failed` or `occupants`.
-    dependents: BTreeSet<&'a str>,
+    dependents: SortedSet<&'a str>,
 }
 
 impl<'a> Reach<'a> {
     fn new(users: &'a str, cut_set: &'a CutSet, scenario: &'a Scenario) -> Self {
-        let services: BTreeSet<&str> = cut_set.subjects(CauseKind::Instance).collect_tree();
-        let zones: BTreeSet<&str> = cut_set.subjects(CauseKind::Zone).collect_tree();
+        let services: SortedSet<&str> = cut_set.subjects(CauseKind::Instance).collect();
+        let zones: SortedSet<&str> = cut_set.subjects(CauseKind::Zone).collect();
         let sites_of_zones = zones.iter().filter_map(|zone| site(scenario, zone));
-        let sites = cut_set.subjects(CauseKind::Site).chain(sites_of_zones).collect_tree();
+        let sites = cut_set.subjects(CauseKind::Site).chain(sites_of_zones).collect();
 
         let callers = callers(users, scenario);
         let reached = || callers.keys().copied();
@@ -124,7 +124,7 @@ impl<'a> Reach<'a> {
             reached().filter(|name| is_occupant(&scenario.services[*name], &services, &zones, scenario)).collect();
         let dependents = dependents([&failed[..], &occupants].concat(), &callers);
 
-        let stated = |names: Vec<&'a str>| names.into_iter().map(without_place).collect_tree();
+        let stated = |names: Vec<&'a str>| names.into_iter().map(without_place).collect();
         Self { users, sites, failed: stated(failed), occupants: stated(occupants), dependents: stated(dependents) }
     }
 
@@ -153,7 +153,7 @@ impl<'a> Reach<'a> {
 }
 
 /// Whether a service runs on one of the failed services, or in one of the failed zones.
-fn is_occupant(service: &Service, failed: &BTreeSet<&str>, zones: &BTreeSet<&str>, scenario: &Scenario) -> bool {
+fn is_occupant(service: &Service, failed: &SortedSet<&str>, zones: &SortedSet<&str>, scenario: &Scenario) -> bool {
     let mut hosts = service.host_pools.iter().flat_map(|pool| resolve(pool, scenario));
     if hosts.any(|pool| failed.contains(pool)) {
         return true;
@@ -169,7 +169,7 @@ struct Caller<'s> {
 }
 
 /// Each service that a user group reaches, with those that use it.
-type Callers<'s> = BTreeMap<&'s str, Vec<Caller<'s>>>;
+type Callers<'s> = SortedMap<&'s str, Vec<Caller<'s>>>;
 
 /// Walks from the entries of a user group through all that they use, and records who uses each service on the way.
 fn callers<'s>(users: &str, scenario: &'s Scenario) -> Callers<'s> {
@@ -177,7 +177,7 @@ fn callers<'s>(users: &str, scenario: &'s Scenario) -> Callers<'s> {
     let entries = group.fallback.iter().chain([&group.enter]).map(|name| &name.0);
     let entries = entries.chain(group.split.keys()).chain(group.needs.keys());
     let mut callers: Callers =
-        entries.flat_map(|name| resolve(name, scenario)).map(|name| (name, Vec::new())).collect_tree();
+        entries.flat_map(|name| resolve(name, scenario)).map(|name| (name, Vec::new())).collect();
 
     let mut unvisited: Vec<&str> = callers.keys().copied().collect();
     while let Some(name) = unvisited.pop() {
@@ -203,7 +203,7 @@ fn used_services(service: &Service) -> impl Iterator<Item = (&String, bool)> {
 
 /// The services that reach any of `targets`, and whose first step on that way is a `needs`.
 fn dependents<'s>(mut targets: Vec<&'s str>, callers: &Callers<'s>) -> Vec<&'s str> {
-    let mut found = BTreeSet::new();
+    let mut found = SortedSet::new();
     while let Some(name) = targets.pop() {
         for &caller in &callers[name] {
             if !found.contains(&caller) {

@@ -1,13 +1,12 @@
 //! The finding that links which the scenario does not state decide a result.
 
 use hadr_core::event::Subject;
-use hadr_core::ordering::CollectTree;
 use hadr_core::seconds::YEAR;
+use hadr_core::sorted::SortedMap;
 use hadr_results::figure::cut_set::CauseKind;
 use hadr_results::report::weakness::WeaknessKind;
 use hadr_results::{Metric, Report, ReportBuilder, Row};
 use hadr_scenario::Design;
-use std::collections::BTreeMap;
 
 /// A larger share of a user group's annual downtime is reported.
 const DOMINANT_SHARE: f64 = 0.5;
@@ -27,10 +26,10 @@ pub(crate) fn add_finding(report: &mut ReportBuilder, design: &Design) {
         return;
     }
     let annual = || report.rows.iter().filter(|row| row.metric == Metric::Unavailability && row.feature.is_none());
-    let mut totals: BTreeMap<&str, f64> =
-        annual().filter(|row| row.because.is_none()).map(|row| (&*row.of, row.value)).collect_tree();
+    let mut totals: SortedMap<&str, f64> =
+        annual().filter(|row| row.because.is_none()).map(|row| (&*row.of, row.value)).collect();
 
-    let mut by_users: BTreeMap<&str, LinkDowntime> = BTreeMap::new();
+    let mut by_users: SortedMap<&str, LinkDowntime> = SortedMap::new();
     for row in annual() {
         // The causes of a user group are sorted by descending downtime, so the first link is that of the largest.
         if let Some(link) = implied_link(row, report, design) {

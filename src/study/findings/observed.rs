@@ -3,7 +3,7 @@
 
 use crate::failures::script::assumed_repair;
 use hadr_core::event::{EventKind, Subject, SubjectKind, TimelineEvent};
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::SortedSet;
 use hadr_record::{Outcome, TrialRecord};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
@@ -12,7 +12,6 @@ use hadr_results::{ALWAYS, Disruption, Kind, Report, ReportBuilder};
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::{Service, System};
 use hadr_sim::{LoggedEvent, NoEffect};
-use std::collections::BTreeSet;
 
 const SERVER_MTTR: &str = "assume.server.mttr";
 
@@ -42,7 +41,7 @@ pub(crate) fn collect(
 
 /// For each service, the first failure that puts it into a crash loop, unless `normal` operation does.
 fn crash_loops(normal: &TrialRecord, outcomes: &[Outcome], system: &System) -> Vec<Weakness> {
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     let mut all = Vec::new();
     let failures = outcomes.iter().map(|outcome| (&*outcome.disruption.name, &outcome.history));
     for (when, history) in std::iter::once((ALWAYS, normal)).chain(failures) {
@@ -71,7 +70,7 @@ pub(crate) fn lasting_collapses(normal: &TrialRecord, system: &System) -> Vec<We
 }
 
 /// Adds the crash loops that the annual estimate has met, unless a listed failure has them too.
-pub(crate) fn add_crash_loops(services: &BTreeSet<Service>, system: &System, report: &mut ReportBuilder) {
+pub(crate) fn add_crash_loops(services: &SortedSet<Service>, system: &System, report: &mut ReportBuilder) {
     for weakness in services.iter().map(|&service| crash_loop(service, None, system)) {
         if report.findings.iter().all(|known| known.path != weakness.path) {
             report.add_finding(weakness, None);
@@ -135,7 +134,7 @@ fn failed_steps(outcomes: &[Outcome], system: &System) -> Vec<Weakness> {
 /// week.
 fn failed_step(event: &TimelineEvent, failures: &[&Disruption]) -> Weakness {
     let when = failures[0].name.clone();
-    let distinct: BTreeSet<&str> = failures.iter().map(|failure| FailureName(&failure.name).usual()).collect_tree();
+    let distinct: SortedSet<&str> = failures.iter().map(|failure| FailureName(&failure.name).usual()).collect();
     let kind = WeaknessKind::FailedStep { when, other_failures: distinct.len() - 1, event: event.clone() };
     kind.of(event.subject.clone(), "runbooks".into())
 }

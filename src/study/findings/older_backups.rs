@@ -5,6 +5,7 @@ use crate::failures::case::Case;
 use crate::failures::{schedules, tipping};
 use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Act, Key, Outcome, TrialRecord};
 use hadr_results::figure::amount::time;
 use hadr_results::objective::note::Note;
@@ -13,7 +14,6 @@ use hadr_sim::engine::Chance;
 use hadr_sim::system::{Service, System, When};
 use hadr_sim::{OlderRestore, SchedulePhase, Trial};
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// A verdict that is far from its limit has few random trials, but the newest copies can bring it close.
 const MIN_TRIALS: u32 = 200;
@@ -122,10 +122,10 @@ fn add_notes(
 
 /// The numbers of the RTOs that too many random trials of a case exceed if they restore the newest copies. Leaves out
 /// those that are judged with mean times alone.
-fn missed_with_newest(study: &FailureStudy, case: &Case, outcome: &Outcome) -> BTreeSet<usize> {
+fn missed_with_newest(study: &FailureStudy, case: &Case, outcome: &Outcome) -> SortedSet<usize> {
     let system = study.context.system;
     let goals = study.context.goals;
-    let mut violations: BTreeMap<usize, u32> = BTreeMap::new();
+    let mut violations: SortedMap<usize, u32> = SortedMap::new();
     let mut trials = MIN_TRIALS;
     for (number, goal) in goals.iter().enumerate().filter(|(_, goal)| goal.limits_recovery()) {
         if let Some(judged) = goal.judge_failure(outcome, Key::objective(number as u32))
@@ -136,7 +136,7 @@ fn missed_with_newest(study: &FailureStudy, case: &Case, outcome: &Outcome) -> B
         }
     }
     if violations.is_empty() {
-        return BTreeSet::new();
+        return SortedSet::new();
     }
     let simulate = |study: &FailureStudy, trial: &mut Trial, number| {
         trial.at.restores_newest = true;
@@ -147,7 +147,7 @@ fn missed_with_newest(study: &FailureStudy, case: &Case, outcome: &Outcome) -> B
             *count += u32::from(goals[number].measure(&record, system) > goals[number].limit());
         }
     });
-    let mut missed = BTreeSet::new();
+    let mut missed = SortedSet::new();
     for (number, count) in violations {
         if goals[number].test().is_some_and(|test| f64::from(count) > test.allowed() * f64::from(trials)) {
             missed.insert(number);
@@ -162,7 +162,7 @@ fn note(goal: &Goal, restores: &[OlderRestore], delay: f64, system: &System) -> 
     let is_own = |older: &OlderRestore| goal.watches().contains(&older.service);
     let older = restores.iter().max_by(|a, b| is_own(a).cmp(&is_own(b)).then(a.delay.total_cmp(&b.delay)))?;
     let others =
-        BTreeSet::from_iter(restores.iter().map(|other| other.service).filter(|&other| other != older.service));
+        SortedSet::from_iter(restores.iter().map(|other| other.service).filter(|&other| other != older.service));
     Some(Note::OlderBackup {
         others: others.into_iter().map(|other| system.service(other).name.clone()).collect(),
         subject: system.service(older.service).name.clone(),

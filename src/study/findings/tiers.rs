@@ -2,15 +2,14 @@
 
 use crate::goal::Goal;
 use hadr_core::event::{EventKind, Subject};
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::Outcome;
 use hadr_results::objective::reason::ObstacleKind;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_sim::system::{Place, Service, System};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The objectives of one kind that name each service.
-type GoalsByService<'a> = BTreeMap<Service, Vec<&'a Goal<'a>>>;
+type GoalsByService<'a> = SortedMap<Service, Vec<&'a Goal<'a>>>;
 
 /// Each service that needs one with a looser RTO, directly or through others, and then likewise for RPOs.
 pub(crate) fn looser_dependencies(goals: &[Goal], system: &System) -> Vec<Weakness> {
@@ -76,8 +75,8 @@ fn conflicts(service: Service, goals: &GoalsByService, system: &System) -> Vec<C
 
 /// The direct and indirect dependencies of a service. One with members needs none of them in particular, but it needs
 /// what they all need.
-fn all_dependencies(service: Service, system: &System) -> BTreeSet<Service> {
-    let mut found = BTreeSet::new();
+fn all_dependencies(service: Service, system: &System) -> SortedSet<Service> {
+    let mut found = SortedSet::new();
     let mut open = vec![service];
     while let Some(next) = open.pop() {
         let members = &system.service(next).members;
@@ -110,7 +109,7 @@ fn shared_dependencies(services: &[Service], system: &System) -> Vec<Service> {
 /// is a finding for each pool that should have taken some of them.
 pub(crate) fn unplaced_guests(outcomes: &[Outcome], system: &System) -> Vec<Weakness> {
     let Some((outcome, guests)) = most_unplaced(outcomes, system) else { return Vec::new() };
-    let mut by_pool: BTreeMap<Service, Vec<String>> = BTreeMap::new();
+    let mut by_pool: SortedMap<Service, Vec<String>> = SortedMap::new();
     for guest in guests {
         let Some(&instance) = system.named(guest).first() else { continue };
         let Some(rules) = system.rules_of(instance) else { continue };
@@ -129,7 +128,7 @@ pub(crate) fn unplaced_guests(outcomes: &[Outcome], system: &System) -> Vec<Weak
 }
 
 /// The first failure with the most guests that find no host, and the names of those guests.
-fn most_unplaced<'a>(outcomes: &'a [Outcome], system: &System) -> Option<(&'a Outcome, BTreeSet<&'a str>)> {
+fn most_unplaced<'a>(outcomes: &'a [Outcome], system: &System) -> Option<(&'a Outcome, SortedSet<&'a str>)> {
     let guests_have_sizes = !system.placement_rules.size_units.is_empty();
     let mut worst = None;
     let mut most = 0;
@@ -140,7 +139,7 @@ fn most_unplaced<'a>(outcomes: &'a [Outcome], system: &System) -> Option<(&'a Ou
             continue;
         }
         let events = outcome.history.log.iter().filter(|logged| logged.event.kind == EventKind::HostsFull);
-        let guests: BTreeSet<&str> = events.map(|logged| &*logged.event.subject.name).collect_tree();
+        let guests: SortedSet<&str> = events.map(|logged| &*logged.event.subject.name).collect();
         if guests.len() > most {
             most = guests.len();
             worst = Some((outcome, guests));

@@ -3,13 +3,13 @@
 use super::selection::{Failed, Item, Selection};
 use super::{Aim, Goal};
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedSet;
 use hadr_record::Outcome;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::repeated::with_others;
 use hadr_results::objective::note::Note;
 use hadr_results::{Disruption, Held, Kind, Origin, Verdict};
 use hadr_sim::system::{Place, System};
-use std::collections::BTreeSet;
 
 /// The kinds that a failure can be selected by. The first that it has is the usual word for it.
 const WORDS: [Kind; 8] =
@@ -59,7 +59,7 @@ impl Goal<'_> {
             let is_above = self.measure(history, system) > self.limit() + 1e-9;
             if is_above { &mut above_limit } else { &mut within_limit }.push(usual_label(disruption, system));
         }
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         let mut other_kinds = self.unselected_above_limit(singles, system);
         for labels in [&mut above_limit, &mut other_kinds, &mut within_limit] {
             labels.retain(|label| seen.insert(label.clone()));
@@ -165,8 +165,8 @@ impl Goal<'_> {
 }
 
 /// The kinds of the failures that a selection has by name.
-fn named_kinds(selection: &Selection, singles: &[&Outcome]) -> BTreeSet<Kind> {
-    let mut kinds = BTreeSet::new();
+fn named_kinds(selection: &Selection, singles: &[&Outcome]) -> SortedSet<Kind> {
+    let mut kinds = SortedSet::new();
     for item in selection.items().iter().filter(|item| item.selector.named().is_some()) {
         if let Some(kind) = item.selector.kind() {
             kinds.insert(kind);
@@ -213,9 +213,9 @@ fn repeated_place<'s>(site: &str, system: &'s System) -> Option<&'s str> {
 }
 
 /// The names of a place, of the other sites that repeat it, and of all places that have users but no servers.
-fn places_like(place: Place, system: &System) -> BTreeSet<&str> {
+fn places_like(place: Place, system: &System) -> SortedSet<&str> {
     let name = system.place(place).name.as_str();
-    let mut names = BTreeSet::from([name]);
+    let mut names = SortedSet::from([name]);
     if let Some(repeated) = repeated_place(name, system) {
         names.extend(system.repeats.sites.places[repeated].iter().map(String::as_str));
     }

@@ -1,12 +1,12 @@
 //! The failures that the `after` or the `then` of an objective selects, resolved to the components of a system.
 
+use hadr_core::sorted::SortedSet;
 use hadr_results::failure::stress::Step;
 use hadr_results::{Disruption, Kind};
 use hadr_scenario::Scenario;
 use hadr_scenario::query::find::is_link;
 use hadr_scenario::query::selector::{Named, Selector, Target};
 use hadr_sim::system::{Component, Instance, Service, System};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A single failure, an incident, or one step of a sequence.
@@ -51,13 +51,13 @@ pub(super) struct Selection(Arc<[Item]>);
 pub(super) struct Item {
     pub selector: Selector,
     /// The names of the components that a named selector means.
-    components: BTreeSet<String>,
+    components: SortedSet<String>,
 }
 
 impl Selection {
     pub fn new(selectors: Vec<Selector>, scenario: &Scenario, system: &System) -> Self {
         let item = |selector: Selector| {
-            let mut names = BTreeSet::new();
+            let mut names = SortedSet::new();
             for target in selector.targets() {
                 names.extend(components(target, scenario, system).into_iter().map(|one| system.name_of(one)));
             }
@@ -139,8 +139,8 @@ impl Item {
 }
 
 /// The instances that an objective names one by one. No other may stand for them, nor they for another.
-pub(crate) fn named_instances(scenario: &Scenario, system: &System) -> BTreeSet<Instance> {
-    let mut instances = BTreeSet::new();
+pub(crate) fn named_instances(scenario: &Scenario, system: &System) -> SortedSet<Instance> {
+    let mut instances = SortedSet::new();
     for target in scenario.named_failures().iter().flat_map(|named| &named.targets) {
         if let Target::Instance(name) = target {
             instances.extend(system.named(name));

@@ -3,6 +3,7 @@
 use super::{Aim, Goal, Subject, data_services};
 use crate::critical_path::{Dependencies, Interruption};
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::baseline::Affected;
 use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::objective::note::Note;
@@ -10,7 +11,6 @@ use hadr_results::{Held, Verdict};
 use hadr_scenario::model::ServedAt;
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Service, System};
-use std::collections::BTreeMap;
 
 /// Users who are down longer by less than this factor get no note, unless they exceed the limit.
 const NOTABLY_LONGER: f64 = 1.01;
@@ -26,8 +26,8 @@ impl Goal<'_> {
         &self,
         record: &TrialRecord,
         system: &System,
-    ) -> BTreeMap<Service, Interruption> {
-        let mut longest = BTreeMap::new();
+    ) -> SortedMap<Service, Interruption> {
+        let mut longest = SortedMap::new();
         let Aim::Rto(rto) = self.objective else { return longest };
         for interruption in self.timed_interruptions(rto, record, system) {
             let Affected::Service { service, .. } = interruption.affected else { continue };
@@ -137,8 +137,8 @@ impl Goal<'_> {
 
     /// For each of its services: the user groups that need it, other than for a feature alone. With `full`, this
     /// includes the groups that its outage only degrades.
-    fn users_by_service(&self, full: bool, system: &System) -> BTreeMap<Service, Vec<usize>> {
-        let mut users: BTreeMap<Service, Vec<usize>> = BTreeMap::new();
+    fn users_by_service(&self, full: bool, system: &System) -> SortedMap<Service, Vec<usize>> {
+        let mut users: SortedMap<Service, Vec<usize>> = SortedMap::new();
         for group in 0..system.user_groups().len() {
             let needed = Dependencies::of(Affected::Users { group, full }, system);
             for &service in self.watches().iter().filter(|&&service| needed.contain(service)) {

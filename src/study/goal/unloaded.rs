@@ -1,6 +1,7 @@
 //! A utilization that is met while users are down, so that its pools do not have to carry them.
 
 use super::Goal;
+use hadr_core::sorted::SortedSet;
 use hadr_record::Outcome;
 use hadr_results::findings::until_repaired;
 use hadr_results::objective::note::Note;
@@ -8,7 +9,6 @@ use hadr_results::{Held, Metric, Report, Row, Verdict};
 use hadr_sim::WaitReason;
 use hadr_sim::system::System;
 use hadr_sim::system::graph::PoolId;
-use std::collections::BTreeSet;
 
 impl Goal<'_> {
     /// Beside a utilization that is met: the largest outage of its users that lasts until the repair of a covered
@@ -48,8 +48,8 @@ impl Goal<'_> {
     }
 
     /// The user groups that load a covered pool with a capacity. The load of hosts is their guests, and not users.
-    fn groups_with_load(&self, system: &System) -> BTreeSet<usize> {
-        let mut groups = BTreeSet::new();
+    fn groups_with_load(&self, system: &System) -> SortedSet<usize> {
+        let mut groups = SortedSet::new();
         for pool in self.covered_pools(system) {
             if system.service(pool).capacity.is_finite() && !system.hosts.contains_key(&pool) {
                 let flows = system.graph.pools[PoolId(pool)].flows;

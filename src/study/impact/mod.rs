@@ -23,6 +23,7 @@ use crate::trial::failure_study::FailureStudy;
 use crate::trial::{control, offered};
 use crate::{random_trials, reasons, topology};
 use hadr_core::checkpoint::{Unit, digest_of};
+use hadr_core::sorted::SortedSet;
 use hadr_core::spelling::same_name;
 use hadr_record::inventory_of;
 use hadr_record::{Key, Outcome, TrialRecord, given, replay};
@@ -35,7 +36,6 @@ use hadr_sim::system::System;
 use hadr_sim::system::repeats::Standing;
 use hadr_sim::system::shortcuts::Shortcuts;
 use outcomes::Results;
-use std::collections::BTreeSet;
 
 /// What is wanted of the failures of one design.
 #[derive(Clone, Copy)]
@@ -483,7 +483,7 @@ fn add_time_of_worst_case(verdict: &mut Verdict, cases: &[Case]) {
 
 /// Removes the cases with these names, except those that are the worst case of an objective.
 fn omit_optional(
-    mut names: BTreeSet<String>,
+    mut names: SortedSet<String>,
     cases: &mut Vec<Case>,
     outcomes: &mut Vec<Outcome>,
     report: &mut ReportBuilder,

@@ -10,7 +10,7 @@ use crate::failures::schedules::depends_on_age;
 use crate::search::coverage::{self, Unlisted, Variation};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use crate::{random_trials, reasons};
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::load::{Recorder, mark_transients, summarize};
 use hadr_record::replay::{Trace, TracedFailure, Tracer};
 use hadr_record::{Figures, Key, Outcome, TrialRecord, acts, figures};
@@ -20,7 +20,6 @@ use hadr_sim::engine::Chance;
 use hadr_sim::journal::Journal;
 use hadr_sim::system::{Command, System};
 use hadr_sim::{Injection, Trial};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The cases that the report shows. There are fewer after an interruption.
 #[derive(Default)]
@@ -34,7 +33,7 @@ pub(super) struct Results {
     pub traces: Vec<Trace>,
     has_replay: bool,
     /// The objectives that are missed only because repair times vary.
-    pub missed_by_spread: BTreeSet<Key>,
+    pub missed_by_spread: SortedSet<Key>,
     pub missed_readings: MissedReadings,
 }
 
@@ -67,7 +66,7 @@ pub(super) fn run(
     let listed = study.cases.len();
     let mut cases = study.cases.to_vec();
     let mut origins = Vec::new();
-    let mut leading = BTreeSet::new();
+    let mut leading = SortedSet::new();
     for Variation { origin, case, outcome, is_leading } in variations {
         if is_leading {
             leading.insert(cases.len());
@@ -302,11 +301,11 @@ fn triggers_one_mode(case: &Case) -> bool {
 }
 
 /// The figures of a trial, the times of its operators' acts, and its value for each objective.
-fn figures_of(study: &FailureStudy, case: &Case, record: &TrialRecord) -> BTreeMap<Key, f64> {
+fn figures_of(study: &FailureStudy, case: &Case, record: &TrialRecord) -> SortedMap<Key, f64> {
     let mut values = figures(record, study.context.system);
     values.extend(acts(record, case.at));
     values.extend(study.objective_values(case, record));
-    values.into_iter().collect_tree()
+    values.into_iter().collect()
 }
 
 /// How long a single failure has lasted, if the trial has repaired it. That can exceed the repair time, because a

@@ -4,6 +4,7 @@ use super::outages;
 use crate::failures::case::Case;
 use hadr_core::event::{EventKind, Subject, TimelineEvent};
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::periods::Periods;
 use hadr_record::{Act, Key, Of, Outcome, TrialRecord, UserGroupRecord};
 use hadr_results::failure::overload::FULL;
@@ -14,13 +15,12 @@ use hadr_results::{Course, Curve, LoadPoint, RecoveryPhase, RecoveryPhaseFields,
 use hadr_sim::system::graph::DemandStep;
 use hadr_sim::system::{Group, Runbook, System, When};
 use hadr_sim::{Injection, LoggedEvent, Trial};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Adds an outcome's rows, timeline and time series to a report. The timeline shows the steps of demand at
 /// overloads only if the report already has the load redistribution of this failure.
 pub(super) fn add_outcome(outcome: &Outcome, case: &Case, system: &System, report: &mut ReportBuilder) {
     let when = outcome.disruption.name.clone();
-    let keys: BTreeSet<Key> = outcome.expected.keys().chain(outcome.drawn.keys()).copied().collect_tree();
+    let keys: SortedSet<Key> = outcome.expected.keys().chain(outcome.drawn.keys()).copied().collect();
     for key in keys.into_iter().filter(|key| !key.is_objective()) {
         let value = outcome.expected.get(&key).copied().unwrap_or(0.0);
         let is_destroyed = match key.of {
@@ -127,7 +127,7 @@ struct Repeated<'a> {
     event: &'a TimelineEvent,
     times: u32,
     /// How many partitions each of its groups represents.
-    partitions: BTreeMap<Group, u32>,
+    partitions: SortedMap<Group, u32>,
 }
 
 /// One entry for each distinct event of an instant.
@@ -139,7 +139,7 @@ fn merged(log: &[LoggedEvent]) -> Vec<TimelineEntry> {
             earlier.times += 1;
             earlier.partitions.extend(partitions.iter().copied());
         } else {
-            distinct.push(Repeated { at: *at, event, times: 1, partitions: partitions.iter().copied().collect_tree() });
+            distinct.push(Repeated { at: *at, event, times: 1, partitions: partitions.iter().copied().collect() });
         }
     }
     let entry = |Repeated { at, event, times, partitions }: Repeated| {
@@ -265,5 +265,5 @@ pub(super) fn unrepaired(case: &Case, trial: &Trial) -> Vec<String> {
         .failures(trial.system)
         .map(|(_, component)| component)
         .filter(|&component| trial.health.is_lost(component));
-    lost.collect_tree::<BTreeSet<_>>().into_iter().map(|component| trial.system.name_of(component)).collect()
+    lost.collect::<SortedSet<_>>().into_iter().map(|component| trial.system.name_of(component)).collect()
 }

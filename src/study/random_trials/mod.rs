@@ -16,7 +16,8 @@ use crate::trial::failure_study::FailureStudy;
 pub(super) use blocks::LONG;
 use blocks::run_round;
 use counts::Interest;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Key, Outcome};
 use hadr_sim::system::Component;
 use other_times::OtherTimes;
@@ -24,7 +25,6 @@ use rounds::{Look, Round};
 use shared::Sharing;
 pub(crate) use single_test::run_test;
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Trials that look for attempts, if a single violation refutes an objective.
 const RISK_TRIALS: u32 = 64;
@@ -40,10 +40,10 @@ const REFINED: usize = 4;
 pub(super) fn run(
     study: &FailureStudy,
     outcomes: &mut [Outcome],
-    leading: &BTreeSet<usize>,
+    leading: &SortedSet<usize>,
     asked: &Asked,
     count: TrialCount,
-) -> BTreeSet<Key> {
+) -> SortedSet<Key> {
     assert_eq!(outcomes.len(), study.cases.len());
     let context = study.context;
     let influence = LazyCell::new(|| Influence::new(context.system));
@@ -67,7 +67,7 @@ pub(super) fn run(
         rounds.push(Round::first(context.seed, trials, outcome.drawn.tests.values()));
     }
     let Some(missed_by_spread) = decide(study, rounds, &reported, &interests, outcomes, asked) else {
-        return BTreeSet::new();
+        return SortedSet::new();
     };
 
     unchanged::record_checks(study);
@@ -150,11 +150,11 @@ fn decide(
     interests: &[Interest],
     outcomes: &mut [Outcome],
     asked: &Asked,
-) -> Option<BTreeSet<Key>> {
+) -> Option<SortedSet<Key>> {
     let context = study.context;
     let mut refined_by_objective = vec![0; context.goals.len()];
     let mut other_times = OtherTimes::hold_back(study, outcomes, reported, &mut rounds);
-    let mut deferred = if context.extent == Extent::Whole { BTreeSet::new() } else { milder_pairs(study, outcomes) };
+    let mut deferred = if context.extent == Extent::Whole { SortedSet::new() } else { milder_pairs(study, outcomes) };
     loop {
         let is_whole = run_round(study, &rounds, reported, outcomes, true);
         if !is_whole || context.is_stopped() {
@@ -211,10 +211,10 @@ fn cases_to_refine(
 
 /// The indices of the pairs that are not among the worst of any objective with mean times. They need no trials if one of
 /// the worst misses it.
-fn milder_pairs(study: &FailureStudy, outcomes: &[Outcome]) -> BTreeSet<usize> {
+fn milder_pairs(study: &FailureStudy, outcomes: &[Outcome]) -> SortedSet<usize> {
     const WORST: usize = 16;
     let pairs = (0..outcomes.len()).filter(|&index| outcomes[index].disruption.is_sequence());
-    let mut milder: BTreeSet<usize> = pairs.clone().collect_tree();
+    let mut milder: SortedSet<usize> = pairs.clone().collect();
     for key in (0..study.context.goals.len() as u32).map(Key::objective) {
         let mut tested: Vec<usize> =
             pairs.clone().filter(|&index| outcomes[index].drawn.tests.contains_key(&key)).collect();
@@ -313,11 +313,11 @@ fn highest_attempt_risk(study: &FailureStudy, case: &Case, outcome: &Outcome) ->
 /// The objectives that some failure misses, which decides them.
 #[derive(Default)]
 struct Missed {
-    all: BTreeSet<Key>,
+    all: SortedSet<Key>,
     /// The objectives that are known to be missed even if no repair time varies.
-    with_mean_repairs: BTreeSet<Key>,
+    with_mean_repairs: SortedSet<Key>,
     /// By objective: the highest value of any failure that misses it.
-    highest: BTreeMap<Key, f64>,
+    highest: SortedMap<Key, f64>,
 }
 
 impl Missed {
@@ -361,8 +361,8 @@ impl Missed {
     }
 
     /// The missed objectives that hold in every case whose repair times do not vary.
-    fn only_by_spread(&self, study: &FailureStudy, outcomes: &[Outcome]) -> BTreeSet<Key> {
-        let mut keys = &self.all - &self.with_mean_repairs;
+    fn only_by_spread(&self, study: &FailureStudy, outcomes: &[Outcome]) -> SortedSet<Key> {
+        let mut keys: SortedSet<Key> = self.all.difference(&self.with_mean_repairs).copied().collect();
         for (outcome, case) in outcomes.iter().zip(study.cases) {
             if !case.has_random_repairs(study.context.system) {
                 keys.retain(|key| outcome.drawn.tests.get(key).is_none_or(|test| test.holds() == Some(true)));

@@ -10,10 +10,10 @@ use super::rounds::Round;
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use crate::trial::failure_study::FailureStudy;
+use hadr_core::sorted::SortedMap;
 use hadr_record::{Key, Outcome};
 use hadr_sim::NormalOperation;
 use hadr_sim::system::System;
-use std::collections::BTreeMap;
 
 pub(super) struct OtherTimes {
     waiting: Vec<Waiting>,
@@ -30,7 +30,7 @@ struct Waiting {
 impl OtherTimes {
     /// Empties the rounds of the cases that can wait for an earlier one. `reported` has their trials for quantiles.
     pub fn hold_back(study: &FailureStudy, outcomes: &[Outcome], reported: &[u32], rounds: &mut [Round]) -> Self {
-        let mut sources: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        let mut sources: SortedMap<_, Vec<usize>> = SortedMap::new();
         let mut waiting = Vec::new();
         for (index, (case, outcome)) in study.cases.iter().zip(outcomes).enumerate() {
             if outcome.drawn.tests.is_empty() || outcome.history.has_called || case.disruption.is_scripted() {

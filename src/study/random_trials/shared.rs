@@ -3,10 +3,10 @@
 use crate::search::refine::exceeds;
 use crate::structure::equivalence::{Equivalence, Labels, Renaming};
 use crate::trial::failure_study::FailureStudy;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::{Key, Outcome};
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct Sharing {
@@ -26,7 +26,7 @@ impl Sharing {
     /// mean times confirm that.
     pub fn new(study: &FailureStudy, outcomes: &[Outcome], candidates: impl Iterator<Item = usize>) -> Self {
         let system = study.context.system;
-        let mut alike: BTreeMap<Vec<u32>, Vec<usize>> = BTreeMap::new();
+        let mut alike: SortedMap<Vec<u32>, Vec<usize>> = SortedMap::new();
         for index in candidates.filter(|&index| outcomes[index].disruption.is_standard()) {
             alike.entry(rounded_figures(&outcomes[index])).or_default().push(index);
         }
@@ -100,8 +100,8 @@ fn rounded_figures(outcome: &Outcome) -> Vec<u32> {
 }
 
 fn have_same_figures(source: &Outcome, other: &Outcome, renaming: &Renaming) -> bool {
-    let renamed: BTreeMap<Key, f64> =
-        source.expected.iter().map(|(&key, &value)| (renaming.key(key), value)).collect_tree();
+    let renamed: SortedMap<Key, f64> =
+        source.expected.iter().map(|(&key, &value)| (renaming.key(key), value)).collect();
     if renamed.len() != other.expected.len() {
         return false;
     }

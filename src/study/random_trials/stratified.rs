@@ -8,11 +8,11 @@ use super::blocks::{BLOCK, TrialResult, Use, run_trial};
 use crate::execution::progress::{Phase, Progress};
 use crate::failures::case::Case;
 use crate::trial::failure_study::FailureStudy;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Figures, Key, Outcome};
 use hadr_sim::engine::Chance;
 use hadr_sim::{Attempts, Trial};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The trial numbers in each stratum, of which the lowest is used.
 const STRATUM: u32 = 4;
@@ -96,12 +96,12 @@ struct Sample {
     /// By stratum: the number of its trial, from 0.
     numbers: Vec<u32>,
     /// The strata with the shortest and the longest repair, and some with a failed attempt.
-    extremes: BTreeSet<usize>,
+    extremes: SortedSet<usize>,
     /// The strata that have been run for the quantiles.
-    taken: BTreeSet<usize>,
+    taken: SortedSet<usize>,
     next: Stage,
     /// By figure: (stratum, value) of each trial that has it.
-    values: BTreeMap<Key, Vec<(u32, f32)>>,
+    values: SortedMap<Key, Vec<(u32, f32)>>,
 }
 
 /// A sample takes ever denser looks until its quantiles are known or no stratum is left, and then runs its extremes.
@@ -156,7 +156,7 @@ impl Sample {
         let by_repair = |a: &usize, b: &usize| chosen[*a].repair_times.total_cmp(&chosen[*b].repair_times);
         // The strata with a failed attempt come first, sorted by repair time, so the last of them have the longest.
         let rare = chosen.partition_point(|candidate| candidate.threshold < risk);
-        let mut extremes: BTreeSet<usize> = (rare.saturating_sub(RARE_TRIALS)..rare).collect_tree();
+        let mut extremes: SortedSet<usize> = (rare.saturating_sub(RARE_TRIALS)..rare).collect();
         extremes.extend((0..chosen.len()).min_by(by_repair));
         extremes.extend((0..chosen.len()).max_by(by_repair));
 
@@ -164,7 +164,7 @@ impl Sample {
         // The largest power of two that leaves at least `FIRST_LOOK` strata for the first look.
         let stride = (numbers.len() / FIRST_LOOK).checked_ilog2().map_or(1, |doublings| 1 << doublings);
         let next = Stage::Look { stride };
-        Self { case: index, numbers, extremes, taken: BTreeSet::new(), next, values: BTreeMap::new() }
+        Self { case: index, numbers, extremes, taken: SortedSet::new(), next, values: SortedMap::new() }
     }
 
     /// Begins the next stage, and returns its strata. `figures` are those of the trials so far.

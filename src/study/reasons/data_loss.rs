@@ -7,15 +7,15 @@ use super::recovery::setting;
 use crate::critical_path::Setting;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::event::EventKind;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
+use hadr_core::sorted::SortedSet;
 use hadr_record::TrialRecord;
 use hadr_results::figure::amount::{data_rate, time};
 use hadr_results::objective::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
 use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Component, Link, Service, System, Who};
 use hadr_sim::{DataHistory, LinkUse, OlderRestore, PeerBackup, RecoveryPoint, Trial};
-use std::collections::BTreeSet;
 
 /// Two sums of the same writes can differ by the rounding of event times.
 const TOLERANCE_SECONDS: f64 = 1e-4;
@@ -76,7 +76,7 @@ fn holders(service: Service, system: &System) -> Vec<Service> {
 }
 
 /// The link of a service's `route` that replication uses most in normal operation, and its other users.
-fn usual_bottleneck(service: Service, route: &[Link], system: &System) -> Option<(Link, BTreeSet<Service>)> {
+fn usual_bottleneck(service: Service, route: &[Link], system: &System) -> Option<(Link, SortedSet<Service>)> {
     let mut bottleneck = None;
     let mut highest_share = 0.0;
     for direction in LinkUse::new(system).directions {
@@ -84,7 +84,7 @@ fn usual_bottleneck(service: Service, route: &[Link], system: &System) -> Option
         let share = direction.writes / system.link(link).bandwidth;
         if share > highest_share && route.contains(&link) && direction.senders.contains(&service) {
             highest_share = share;
-            bottleneck = Some((link, direction.senders.into_iter().filter(|&other| other != service).collect_tree()));
+            bottleneck = Some((link, direction.senders.into_iter().filter(|&other| other != service).collect()));
         }
     }
     bottleneck
@@ -166,7 +166,7 @@ impl EndedTrial<'_> {
         let (link, others) = match logged.filter(|full| route.contains(&full.link)) {
             Some(full) => (full.link, full.others),
             // The journal lacks the time before the failure, in which a peak of demand can have filled the link.
-            None => usual_bottleneck(service, route, system).unwrap_or((narrowest, BTreeSet::new())),
+            None => usual_bottleneck(service, route, system).unwrap_or((narrowest, SortedSet::new())),
         };
         let name = &system.link(link).name;
         let rate = data_rate(bandwidth(link));
@@ -453,7 +453,7 @@ impl EndedTrial<'_> {
         destructions.retain(|(_, erased)| *erased > 0);
         // A component that is destroyed again erases the same instances.
         let count = destructions.len();
-        let mut seen = std::collections::BTreeSet::new();
+        let mut seen = hadr_core::sorted::SortedSet::new();
         destructions.retain(|(component, _)| seen.insert(*component));
         let loss = if destructions.len() < count { "repeated loss" } else { "loss" };
         let all = spec.instances.len() + spec.copies.len();

@@ -1,17 +1,17 @@
 //! Tracks how many seconds of writes each primary has lost during a trial, and attributes them to their causes.
 
+use hadr_core::sorted::SortedMap;
 use hadr_results::objective::reason::{Term, TermFields, TermKind};
 use hadr_scenario::Scenario;
 use hadr_scenario::query::promotion::inherited_lag;
 use hadr_sim::system::{Group, Link, NodeId, Replication, Service, Site, System, Who};
 use hadr_sim::{Observer, Trial};
-use std::collections::BTreeMap;
 
 /// Fewer seconds of writes than this are rounding error.
 pub(super) const ROUNDING_SECONDS: f64 = 1e-6;
 
 pub(super) struct Failovers<'s> {
-    accounts: BTreeMap<Group, Account>,
+    accounts: SortedMap<Group, Account>,
     scenario: &'s Scenario,
 }
 
@@ -34,11 +34,11 @@ struct Account {
     /// They add up to what the last primary lacks.
     terms: Vec<Term>,
     /// The replicas that were not current at the last write, each with the lag that it had before.
-    behind: BTreeMap<NodeId, f64>,
+    behind: SortedMap<NodeId, f64>,
     /// What waited for the link to each replica, when it was last a replica.
-    unsent: BTreeMap<NodeId, f64>,
+    unsent: SortedMap<NodeId, f64>,
     /// The links over which each replica has last been reached.
-    routes: BTreeMap<NodeId, Vec<Link>>,
+    routes: SortedMap<NodeId, Vec<Link>>,
     /// See `Loss::slow_route`.
     slow_route: Vec<Link>,
     primary: Option<NodeId>,
@@ -46,7 +46,7 @@ struct Account {
     newest_primary: Option<NodeId>,
     /// The members that hold writes which the primary lacks, each with the `terms` from before they diverged. The later
     /// terms are those writes, and so no longer apply if such a member takes over.
-    diverged: BTreeMap<NodeId, Vec<Term>>,
+    diverged: SortedMap<NodeId, Vec<Term>>,
 }
 
 impl<'s> Failovers<'s> {

@@ -5,12 +5,12 @@ use crate::critical_path::Dependencies;
 use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::event::EventKind;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, ReportBuilder};
 use hadr_sim::engine::Chance;
 use hadr_sim::{Trial, Unobserved};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// A period in which the transfer of a service is paused or throttled. Times are in seconds on the trial's clock.
 pub(super) struct Hold<'a> {
@@ -28,7 +28,7 @@ pub(super) struct Hold<'a> {
 pub(super) fn holds(record: &TrialRecord) -> Vec<Hold<'_>> {
     let mut all: Vec<Hold> = Vec::new();
     // By service: the index of its current hold.
-    let mut current: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut current: SortedMap<&str, usize> = SortedMap::new();
     for logged in record.log.iter() {
         let kind = &logged.event.kind;
         if !kind.holds_transfer() && *kind != EventKind::TransferResumed {
@@ -99,7 +99,7 @@ fn paused_services(goal: &Goal, record: &TrialRecord, study: &FailureStudy) -> V
         return Vec::new();
     }
     let dependencies = Dependencies::of(interruption.affected, system);
-    let mut needed = BTreeSet::new();
+    let mut needed = SortedSet::new();
     for (service, spec) in (0..).zip(&system.services) {
         if dependencies.contain(service) {
             needed.insert(spec.name.as_str());
@@ -116,12 +116,12 @@ fn paused_services(goal: &Goal, record: &TrialRecord, study: &FailureStudy) -> V
         paused.extend(earlier.iter().map(|hold| hold.service));
         paused.retain(|service| *service != interruption.subject(system));
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     paused.into_iter().filter(|service| seen.insert(*service)).map(String::from).collect()
 }
 
 /// Whether one of the `needed` services goes first on the link of a hold, or is resumed on it, while that hold lasts.
-fn makes_room(hold: &Hold, needed: &BTreeSet<&str>, all: &[Hold]) -> bool {
+fn makes_room(hold: &Hold, needed: &SortedSet<&str>, all: &[Hold]) -> bool {
     let period = hold.from..hold.to;
     let goes_first = |other: &Hold| needed.contains(other.behind) && period.contains(&other.from);
     let is_resumed = |other: &Hold| needed.contains(other.service) && period.contains(&other.to);

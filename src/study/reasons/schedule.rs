@@ -8,6 +8,7 @@ use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::{Act, Outcome, TrialRecord};
 use hadr_results::failure::schedule::{Activity, Schedule, ScheduledTask, ServiceRecovery};
 use hadr_results::objective::reason::{CriticalPath, Wait, WaitKind};
@@ -17,7 +18,7 @@ use hadr_sim::journal::{Label, Task, TaskWait};
 use hadr_sim::system::graph::Table;
 use hadr_sim::system::{Component, Person, Service, System};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The most schedules in a report, besides that of a failure that is asked for.
 const SCHEDULES: usize = 6;
@@ -78,7 +79,7 @@ struct Relevance {
     all: usize,
 }
 
-fn relevance(case: &Case, services: &BTreeMap<Service, Interrupted>, report: &ReportBuilder) -> Relevance {
+fn relevance(case: &Case, services: &SortedMap<Service, Interrupted>, report: &ReportBuilder) -> Relevance {
     let mut rank = Relevance { has_miss: false, in_worst_case: 0, with_rto: 0, all: services.len() };
     for goal in services.values().filter_map(|service| service.goal) {
         rank.with_rto += 1;
@@ -93,8 +94,8 @@ fn relevance(case: &Case, services: &BTreeMap<Service, Interrupted>, report: &Re
 }
 
 /// Of several interruptions of a service, keeps the one whose RTO expires first.
-fn interrupted<'a>(study: &FailureStudy<'a>, case: &Case, record: &TrialRecord) -> BTreeMap<Service, Interrupted<'a>> {
-    let mut all: BTreeMap<Service, Interrupted> = BTreeMap::new();
+fn interrupted<'a>(study: &FailureStudy<'a>, case: &Case, record: &TrialRecord) -> SortedMap<Service, Interrupted<'a>> {
+    let mut all: SortedMap<Service, Interrupted> = SortedMap::new();
     for goal in study.context.goals.iter().filter(|goal| !goal.watches().is_empty()) {
         let covering = goal.covers(&case.disruption, record).then_some(goal);
         for (service, interruption) in goal.interruptions_by_service(record, study.context.system) {

@@ -5,7 +5,8 @@
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::{Key, Outcome};
 use hadr_results::failure::schedule::ServiceFigure;
 use hadr_results::figure::spread::Spread;
@@ -14,7 +15,6 @@ use hadr_results::{ALWAYS, FailureVerdict, Held, ReportBuilder, Verdict};
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
 use hadr_sim::system::{Service, System};
-use std::collections::BTreeMap;
 
 /// The most trials of one failure that are repeated.
 const MAX_TRIALS: u32 = 200;
@@ -100,7 +100,7 @@ impl CoveredFailure<'_> {
 
 /// Only the first of several equal sites is failed, so the services of the others get the figures of its services.
 fn copy_to_equal_sites(figures: &mut [ServiceFigure], services: &[Service], system: &System) {
-    let positions: BTreeMap<Service, usize> = services.iter().copied().zip(0..).collect_tree();
+    let positions: SortedMap<Service, usize> = services.iter().copied().zip(0..).collect();
     for (&service, &position) in &positions {
         if let Some(&first) = positions.get(&system.repeats.in_failures().first_service(service)) {
             let ServiceFigure { value, verdict, .. } = figures[first];

@@ -9,6 +9,7 @@ use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
 use hadr_core::seconds::WEEK;
+use hadr_core::sorted::SortedMap;
 use hadr_core::value::Hours;
 use hadr_record::TrialRecord;
 use hadr_results::failure::failure_name::at_time;
@@ -22,7 +23,6 @@ use hadr_sim::system::graph::{PoolId, PoolKind};
 use hadr_sim::system::{Component, Instance, Service, Who};
 use hadr_sim::traffic::{ClassLoad, InstanceState, PoolLoad};
 use hadr_sim::{Admitted, Observer, Trial, TrialSetup};
-use std::collections::BTreeMap;
 
 /// The relative difference up to which two loads are equal.
 const RELATIVE_ROUNDING: f64 = 1e-5;
@@ -312,7 +312,7 @@ impl Peak<'_> {
     /// The instances that are down, by cause.
     fn absences(&self, load: &PoolLoad, trial: &Trial) -> Vec<Factor> {
         let mut total = 0;
-        let mut by_cause: BTreeMap<String, usize> = BTreeMap::new();
+        let mut by_cause: SortedMap<String, usize> = SortedMap::new();
         for class in load.classes.iter().filter(|class| class.state != InstanceState::NotProvisioned) {
             for instance in class.instances.iter() {
                 if trial.health.is_launching(instance) || self.is_in_first_start(instance, trial) {

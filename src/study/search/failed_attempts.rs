@@ -6,11 +6,11 @@
 use crate::failures::case::Case;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
 use hadr_record::binomial::{BinomialTest, SEARCHED};
 use hadr_sim::engine::Chance;
 use hadr_sim::{AttemptSet, Attempts, Deviation, Trial};
-use std::collections::BTreeMap;
 
 /// Failed attempts need no search if they are rarer than this fraction of the allowed share of violations, and the same
 /// holds for long durations. Even together, they then cannot exceed that share.
@@ -95,14 +95,14 @@ fn sample(
     test: &BinomialTest,
     study: &FailureStudy,
     trial: &mut Trial,
-) -> BTreeMap<AttemptSet, f64> {
+) -> SortedMap<AttemptSet, f64> {
     let risk = usual.attempt_risk;
     let count = ((TRIALS_PER_SHARE * risk / test.allowed()) as usize).clamp(MIN_TRIALS, MAX_TRIALS);
     // The number of a trial tells in advance whether it has a failed attempt, so only those trials are run.
     let all = (1..=SEARCHED as u32).map(|number| Chance::trial(study.context.seed, number));
     let failing = all.filter(|&chance| Attempts::threshold(chance) < risk).take(count);
 
-    let mut probabilities = BTreeMap::new();
+    let mut probabilities = SortedMap::new();
     for chance in failing.take_while(|_| !study.context.is_stopped()) {
         study.simulate(trial, case, chance, Detail::Verdicts(usual));
         // The trial now holds the attempts that failed in it. Each sampled trial stands for an equal part of the risk.

@@ -7,10 +7,10 @@ use crate::failures::case::Case;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::DAY;
+use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
-use std::collections::BTreeMap;
 
 /// The figures to maximize in a trial; none for one that does not apply to it.
 pub(super) type Values = Vec<Option<f64>>;
@@ -81,7 +81,7 @@ struct KnownTrials {
     /// Those that the calendar cannot affect.
     at_any_time: Vec<Tried>,
     /// The others. Only a start at the same time of day is compared with them.
-    by_second_of_day: BTreeMap<u32, Vec<Tried>>,
+    by_second_of_day: SortedMap<u32, Vec<Tried>>,
 }
 
 impl KnownTrials {

@@ -3,11 +3,10 @@
 //! Invariant: a footprint holds everything whose state a failure can change. If two are disjoint, then each figure of
 //! the combination is that of one of its parts. Where the rules are unsure, the footprint is larger.
 
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_sim::system::dependencies::{Dependency, TriggerSubject};
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Command, Component, RunbookSpec, Service, System, UserGroup};
-use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Element {
@@ -26,7 +25,7 @@ enum Element {
 
 /// What a failure can affect.
 #[derive(Clone, Default)]
-pub(crate) struct Footprint(BTreeSet<Element>);
+pub(crate) struct Footprint(SortedSet<Element>);
 
 impl Footprint {
     pub fn involves_operators(&self) -> bool {
@@ -62,13 +61,13 @@ impl Reach {
 /// The services and the user groups whose state can affect one user group. Places and links can affect any.
 #[derive(Default)]
 pub(crate) struct Causes {
-    pub services: BTreeSet<Service>,
+    pub services: SortedSet<Service>,
     pub users: Vec<UserGroup>,
 }
 
 /// For each element, those that it affects directly.
 #[derive(Default)]
-pub(crate) struct Influence(BTreeMap<Element, BTreeSet<Element>>);
+pub(crate) struct Influence(SortedMap<Element, SortedSet<Element>>);
 
 impl Influence {
     pub fn new(system: &System) -> Self {
@@ -96,7 +95,7 @@ impl Influence {
 
     /// What the failure of these components can affect.
     pub fn footprint(&self, components: impl IntoIterator<Item = Component>, system: &System) -> Footprint {
-        self.closure(components.into_iter().map(|component| element(component, system)).collect_tree())
+        self.closure(components.into_iter().map(|component| element(component, system)).collect())
     }
 
     /// Whether a service affects no user group, no other service, no shared bandwidth and no trigger of a stated runbook.
@@ -146,7 +145,7 @@ impl Influence {
                 continue;
             }
             let mut causes = Causes::default();
-            let Footprint(elements) = reversed.closure([Element::Users(users)].into_iter().collect_tree());
+            let Footprint(elements) = reversed.closure([Element::Users(users)].into_iter().collect());
             for element in elements {
                 match element {
                     Element::Service(service) => _ = causes.services.insert(service),
@@ -175,7 +174,7 @@ impl Influence {
     }
 
     /// These elements, and all that they affect.
-    fn closure(&self, mut reached: BTreeSet<Element>) -> Footprint {
+    fn closure(&self, mut reached: SortedSet<Element>) -> Footprint {
         let mut open: Vec<Element> = reached.iter().copied().collect();
         while let Some(next) = open.pop() {
             for &affected in self.0.get(&next).into_iter().flatten() {

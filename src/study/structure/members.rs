@@ -2,12 +2,11 @@
 //!
 //! If renumbering the members maps the partitions onto themselves, it maps each trial onto an equally likely one.
 
+use hadr_core::sorted::SortedMap;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{Balance, Enough};
 use hadr_sim::Trial;
 use hadr_sim::system::{Instance, Service, System};
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 
 /// With so many votes, a majority remains after two failures, whichever votes a dynamic quorum counts.
 const SAFE_VOTES: usize = 5;
@@ -16,8 +15,8 @@ const SAFE_VOTES: usize = 5;
 pub(crate) type MemberPair = [Instance; 2];
 
 /// For each pair of members that has symmetric ones: the first of them all.
-pub(crate) fn symmetric_pairs(scenario: &Scenario, system: &System) -> BTreeMap<MemberPair, MemberPair> {
-    let mut firsts = BTreeMap::new();
+pub(crate) fn symmetric_pairs(scenario: &Scenario, system: &System) -> SortedMap<MemberPair, MemberPair> {
+    let mut firsts = SortedMap::new();
     for (service, spec) in (0..).zip(&system.services) {
         if !are_members_alike(service, scenario, system) {
             continue;
@@ -28,8 +27,8 @@ pub(crate) fn symmetric_pairs(scenario: &Scenario, system: &System) -> BTreeMap<
         for first in (0..count * count).map(|number| [number / count, number % count]) {
             let mut open = vec![first];
             while let Some(pair) = open.pop() {
-                if let Entry::Vacant(entry) = firsts.entry(instances(pair)) {
-                    entry.insert(instances(first));
+                if !firsts.contains_key(&instances(pair)) {
+                    firsts.insert(instances(pair), instances(first));
                     open.extend(symmetries.iter().map(|renumbered| pair.map(|member| renumbered[member])));
                 }
             }
@@ -63,7 +62,7 @@ fn are_members_alike(service: Service, scenario: &Scenario, system: &System) -> 
 fn symmetries(service: Service, system: &System) -> Vec<Vec<usize>> {
     let trial = Trial::new(system);
     let partitions = |renumbered: &[usize]| {
-        let mut weights: BTreeMap<Vec<usize>, u32> = BTreeMap::new();
+        let mut weights: SortedMap<Vec<usize>, u32> = SortedMap::new();
         for layout in system.partitions_of(service).map(|group| trial.serve.partition(group).layout) {
             let holders = layout.preference.iter().filter(|&&node| layout.holders.contains(node));
             *weights.entry(holders.map(|node| renumbered[usize::from(node.0)]).collect()).or_default() += layout.weight;

@@ -1,10 +1,10 @@
 //! Which instances fail alike, so that single failures and the searches for cut sets and double failures try one of each.
 
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_sim::Trial;
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Command, Instance, Placement, Service, Site, System, Who};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The main differences between the instances of a service, in the current state of a trial.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -14,7 +14,7 @@ pub(crate) struct Role {
     /// Orders the instances by capacity.
     pub size: u64,
     /// The services that run on it, directly or through other hosts.
-    pub guests: BTreeSet<Service>,
+    pub guests: SortedSet<Service>,
 }
 
 impl Role {
@@ -32,7 +32,7 @@ impl Role {
             system.graph.pools[PoolId(service)].size_of(instance).to_bits()
         };
         let mut open = trial.health.guests_of(instance).to_vec();
-        let mut guests = BTreeSet::new();
+        let mut guests = SortedSet::new();
         while let Some(guest) = open.pop() {
             guests.insert(system.service_of(guest));
             open.extend(trial.health.guests_of(guest));
@@ -77,12 +77,12 @@ pub(crate) struct Shape {
 
 pub(crate) struct Symmetry {
     /// Copies, the nodes of failover groups, whose order decides elections, and instances that a runbook names.
-    distinct: BTreeSet<Instance>,
+    distinct: SortedSet<Instance>,
 }
 
 impl Symmetry {
     pub fn new(system: &System) -> Self {
-        let mut distinct = BTreeSet::new();
+        let mut distinct = SortedSet::new();
         for node in system.groups.iter().flat_map(|group| &group.nodes) {
             if let Who::Instance(instance) = node.who {
                 distinct.insert(instance);
@@ -102,7 +102,7 @@ impl Symmetry {
     }
 
     /// For the failures that objectives judge.
-    pub fn with_distinct(mut self, instances: &BTreeSet<Instance>) -> Self {
+    pub fn with_distinct(mut self, instances: &SortedSet<Instance>) -> Self {
         self.distinct.extend(instances);
         self
     }
@@ -122,24 +122,24 @@ impl Symmetry {
 
     /// The instances of a service that are up, in classes whose failures are equivalent. Those that have `changed` may
     /// still be starting or awaiting their health check, and so differ from the others.
-    pub fn classes(&self, service: Service, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Vec<Instance>> {
+    pub fn classes(&self, service: Service, changed: &SortedSet<Instance>, trial: &Trial) -> Vec<Vec<Instance>> {
         self.classes_of(service, changed, trial, |instance| trial.health.up(instance))
     }
 
     /// The `classes` of a healthy system, with the spares that are not running.
     pub fn provisioned_classes(&self, service: Service, healthy: &Trial) -> Vec<Vec<Instance>> {
-        self.classes_of(service, &BTreeSet::new(), healthy, |instance| healthy.health.is_provisioned(instance))
+        self.classes_of(service, &SortedSet::new(), healthy, |instance| healthy.health.is_provisioned(instance))
     }
 
     fn classes_of(
         &self,
         service: Service,
-        changed: &BTreeSet<Instance>,
+        changed: &SortedSet<Instance>,
         trial: &Trial,
         is_included: impl Fn(Instance) -> bool,
     ) -> Vec<Vec<Instance>> {
         let spec = trial.system.service(service);
-        let mut classes: BTreeMap<Vec<Shape>, Vec<Instance>> = BTreeMap::new();
+        let mut classes: SortedMap<Vec<Shape>, Vec<Instance>> = SortedMap::new();
         for instance in spec.instances.clone().chain(spec.copies.clone()).filter(|&member| is_included(member)) {
             classes.entry(self.stack(instance, changed, trial)).or_default().push(instance);
         }
@@ -149,19 +149,19 @@ impl Symmetry {
     }
 
     /// The shapes of an instance and of the hosts below it.
-    pub fn stack(&self, instance: Instance, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Shape> {
+    pub fn stack(&self, instance: Instance, changed: &SortedSet<Instance>, trial: &Trial) -> Vec<Shape> {
         let stack = std::iter::once(instance).chain(trial.health.hosts_of(instance));
         stack.map(|layer| self.shape(layer, changed, trial)).collect()
     }
 
-    fn shape(&self, instance: Instance, changed: &BTreeSet<Instance>, trial: &Trial) -> Shape {
+    fn shape(&self, instance: Instance, changed: &SortedSet<Instance>, trial: &Trial) -> Shape {
         let mut guests: Vec<Shape> =
             trial.health.guests_of(instance).iter().map(|&guest| self.shape(guest, changed, trial)).collect();
         guests.shared_sort();
         Shape {
             role: Role::of(instance, trial),
             placement: trial.health.placement_of(instance, trial.system),
-            identity: self.distinct.get(&instance).copied(),
+            identity: self.distinct.contains(&instance).then_some(instance),
             is_up: trial.health.up(instance),
             is_drained: trial.health.drains(instance),
             has_changed: changed.contains(&instance),

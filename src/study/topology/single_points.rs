@@ -8,13 +8,14 @@ use crate::execution::work;
 use crate::failures::case::{Case, LONG_FOLLOW_UP};
 use crate::structure::symmetry::Symmetry;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::Kind;
 use hadr_results::failure::topology::{SinglePoint, SinglePointFields};
 use hadr_scenario::EqualSites;
 use hadr_sim::engine::Chance;
 use hadr_sim::system::{self, Component, Instance, System};
 use hadr_sim::{EventLimit, Injection, Observer, Trial, TrialSetup};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// A smaller share of users is rounding error.
 const NEGLIGIBLE_SHARE: f64 = 1e-6;
@@ -36,23 +37,23 @@ struct Removal<'a> {
 #[derive(Default)]
 struct Harm {
     /// The user groups in which users are down.
-    outages: BTreeSet<system::UserGroup>,
+    outages: SortedSet<system::UserGroup>,
     /// (user group, index into `System::features`) of each feature that served users lack.
-    features: BTreeSet<(system::UserGroup, u32)>,
+    features: SortedSet<(system::UserGroup, u32)>,
 }
 
 /// The removals of one subject together.
 #[derive(Default)]
 struct Tally {
     harm: Harm,
-    harmful: BTreeSet<Component>,
-    harmless: BTreeSet<Component>,
+    harmful: SortedSet<Component>,
+    harmless: SortedSet<Component>,
 }
 
 /// `cases` say what can fail, and at which times of the week that is worst.
 pub(super) fn find(context: &Context, cases: &[Case]) -> Vec<SinglePoint> {
     let system = context.system;
-    let mut tallies: BTreeMap<Subject, Tally> = BTreeMap::new();
+    let mut tallies: SortedMap<Subject, Tally> = SortedMap::new();
     let simulate = |trial: &mut Trial, removal| (lasting_harm(&removal, context, trial), removal);
     let count = |(harm, removal): (Harm, _)| {
         let Removal { subject, components, .. } = removal;
@@ -140,7 +141,7 @@ fn classes((kind, name): Subject, symmetry: &Symmetry, healthy: &Trial) -> Vec<V
             let service = system.services.iter().position(|service| service.name == name);
             let service = service.expect("the failure of an instance names its service") as u32;
             let components = |class: Vec<Instance>| class.into_iter().map(Component::Instance).collect();
-            symmetry.classes(service, &BTreeSet::new(), healthy).into_iter().map(components).collect()
+            symmetry.classes(service, &SortedSet::new(), healthy).into_iter().map(components).collect()
         }
     }
 }
@@ -237,12 +238,12 @@ impl Observer for Aftermath {
 }
 
 impl Tally {
-    fn add(&mut self, mut harm: Harm, components: Vec<Component>) {
+    fn add(&mut self, harm: Harm, components: Vec<Component>) {
         let is_harmless = harm.outages.is_empty() && harm.features.is_empty();
         let list = if is_harmless { &mut self.harmless } else { &mut self.harmful };
         list.extend(components);
-        self.harm.outages.append(&mut harm.outages);
-        self.harm.features.append(&mut harm.features);
+        self.harm.outages.extend(harm.outages);
+        self.harm.features.extend(harm.features);
     }
 
     fn point(self, (kind, name): Subject, system: &System) -> Option<SinglePoint> {

@@ -2,15 +2,15 @@
 
 use crate::annual::cut_set::Components;
 use crate::inventory_of;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
+use hadr_core::sorted::SortedSet;
 use hadr_results::LostData;
 use hadr_scenario::model::{DataLossCost, LossLimit, Lost, Objective, Scenario};
 use hadr_sim::Exposure;
 use hadr_sim::system::repeats::Standing;
 use hadr_sim::system::{Component, Place, Service, System};
 use smallvec::SmallVec;
-use std::collections::BTreeSet;
 
 /// Fewer seconds of writes than this are rounding error.
 const NEGLIGIBLE_SECONDS: f64 = 1e-5;
@@ -326,7 +326,7 @@ impl DataSet {
 /// and their corruptions. They are sorted.
 fn components(services: &[Service], system: &System) -> Vec<Component> {
     let mut components = Vec::new();
-    let mut places = BTreeSet::new();
+    let mut places = SortedSet::new();
     for &member in services {
         // The servers of a service with `stored_on` hold nothing, so only its backups count.
         if system.storage_of(member).is_some() {
@@ -340,7 +340,7 @@ fn components(services: &[Service], system: &System) -> Vec<Component> {
             places.extend(backup_places(service, system));
         }
     }
-    let sites: BTreeSet<_> = places.iter().map(|&place| system.place(place).site).collect_tree();
+    let sites: SortedSet<_> = places.iter().map(|&place| system.place(place).site).collect();
     places.extend(sites.iter().filter_map(|&site| system.sites.get(site as usize)));
     components.extend(places.into_iter().map(Component::Place));
 

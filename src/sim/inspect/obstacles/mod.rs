@@ -12,7 +12,8 @@ use crate::system::{Component, Level, NeedSpec, Place, Placement, Service, Site,
 use crate::traffic::Lacks;
 use crate::trial::Trial;
 use hadr_core::event::Blocker;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use hadr_core::sorted::{SortedMap, SortedSet};
+use std::collections::VecDeque;
 
 /// A fault, and the dependencies that lead to it.
 #[derive(Clone)]
@@ -51,16 +52,16 @@ struct Visit {
 pub struct Search<'a> {
     trial: &'a Trial<'a>,
     /// The pools that have crashed from overload.
-    crashes: &'a BTreeMap<Service, Overload>,
+    crashes: &'a SortedMap<Service, Overload>,
     absences: &'a Absences,
     required: Level,
     open: VecDeque<Visit>,
-    seen: BTreeSet<(Service, Site, Relevance)>,
+    seen: SortedSet<(Service, Site, Relevance)>,
 }
 
 impl<'a> Search<'a> {
-    pub fn new(trial: &'a Trial<'a>, crashes: &'a BTreeMap<Service, Overload>, absences: &'a Absences) -> Self {
-        Self { trial, crashes, absences, required: Level::Limited, open: VecDeque::new(), seen: BTreeSet::new() }
+    pub fn new(trial: &'a Trial<'a>, crashes: &'a SortedMap<Service, Overload>, absences: &'a Absences) -> Self {
+        Self { trial, crashes, absences, required: Level::Limited, open: VecDeque::new(), seen: SortedSet::new() }
     }
 
     /// The obstacles of a user group. Those with the shortest chain of dependencies come first.

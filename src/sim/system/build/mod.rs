@@ -33,13 +33,13 @@ impl System {
         let mut builder = Builder {
             scenario,
             system: System { graph: Graph::new(&client.1), client, shortcuts, ..System::default() },
-            places: BTreeMap::new(),
+            places: SortedMap::new(),
             hosting: Hosting::new(scenario),
             stacks: Table::default(),
-            layouts: BTreeMap::new(),
+            layouts: SortedMap::new(),
             group_count: 0,
-            services: scenario.services.keys().zip(0..).map(|(name, id)| (name.as_str(), id)).collect_tree(),
-            modes: BTreeMap::new(),
+            services: scenario.services.keys().zip(0..).map(|(name, id)| (name.as_str(), id)).collect(),
+            modes: SortedMap::new(),
         };
         let spares = scenario.spares.values().map(|spares| (spares.count, Law::new(&spares.turnaround)));
         builder.system.spares = spares.collect();
@@ -50,7 +50,7 @@ impl System {
         builder.links(&repeated);
         builder.add_services();
         let stateless = scenario.services.values().zip(0..).filter(|(service, _)| service.stateful == Some(false));
-        builder.system.stateless = stateless.map(|(_, id)| id).collect_tree();
+        builder.system.stateless = stateless.map(|(_, id)| id).collect();
         builder.add_data_sizes();
         builder.system.has_bandwidths = builder.system.links.iter().any(|link| link.bandwidth.is_finite());
         builder.maintenance();
@@ -109,17 +109,17 @@ impl System {
 struct Builder<'s> {
     scenario: &'s Scenario,
     system: System,
-    places: BTreeMap<String, Place>,
+    places: SortedMap<String, Place>,
     hosting: Hosting<'s>,
     /// By placement: the host pools below it, nearest first.
     stacks: Table<Placement, Vec<&'s str>>,
-    layouts: BTreeMap<Service, layout::Layout>,
+    layouts: SortedMap<Service, layout::Layout>,
 
     /// The failover groups reserved so far. They are added after all services.
     group_count: Group,
-    services: BTreeMap<&'s str, Service>,
+    services: SortedMap<&'s str, Service>,
     /// Indices into `System::modes`, by name and by the bits of (MTBF, MTTR).
-    modes: BTreeMap<(String, [u64; 2]), u32>,
+    modes: SortedMap<(String, [u64; 2]), u32>,
 }
 
 impl Builder<'_> {

@@ -33,7 +33,7 @@ impl Builder<'_> {
     /// Replaces each failure mode of a service that a recovery ends by its shortened variant.
     fn shorten_failures(&mut self, id: Service, service: &model::Service) {
         // By the index of a mode's parameters: the index of their shortened variant, which all instances share.
-        let mut variants = BTreeMap::new();
+        let mut variants = SortedMap::new();
         for failure_mode in self.system.service(id).failure_modes() {
             let parameters = self.system.mode_of(failure_mode);
             // The platform cannot see a hidden or gray failure.

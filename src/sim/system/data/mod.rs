@@ -23,7 +23,7 @@ pub(crate) use stored_on::Arrays;
 pub(super) use stored_on::track_stored_services;
 pub use timetable::Timetable;
 
-use std::collections::BTreeSet;
+use hadr_core::sorted::SortedSet;
 
 const NEVER: Law = Law::Fixed(f64::INFINITY);
 
@@ -192,11 +192,11 @@ fn copies(id: Service, duration: Law, scenario: &Scenario, system: &System) -> V
 }
 
 /// The services that hold data, with their members.
-pub(crate) fn stateful(scenario: &Scenario, system: &System) -> BTreeSet<Service> {
+pub(crate) fn stateful(scenario: &Scenario, system: &System) -> SortedSet<Service> {
     let spec = |service: Service| system.service(service);
     let mut pending: Vec<Service> =
         (0..system.services.len() as Service).filter(|&id| scenario.holds_data(&spec(id).name)).collect();
-    let mut all = BTreeSet::new();
+    let mut all = SortedSet::new();
     while let Some(service) = pending.pop() {
         if !system.is_stateless(service) && !all.contains(&service) {
             all.insert(service);
@@ -317,7 +317,7 @@ impl System {
 
 /// A service, and all that `next` leads to from it, each once.
 fn reachable(start: Service, next: impl Fn(Service) -> Vec<Service>) -> Vec<Service> {
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     seen.insert(start);
     let mut pending = vec![start];
     while let Some(service) = pending.pop() {

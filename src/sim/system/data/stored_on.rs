@@ -2,9 +2,8 @@
 
 use super::track;
 use crate::system::{Placement, Service, System};
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::SortedSet;
 use hadr_scenario::model::Scenario;
-use std::collections::BTreeSet;
 
 /// The services whose destruction erases the volumes of a placement. The data set is not theirs, unlike that of a storage.
 pub(crate) enum Arrays {
@@ -19,7 +18,7 @@ pub(crate) enum Arrays {
 pub(in crate::system) fn track_stored_services(scenario: &Scenario, system: &mut System) {
     let stored: Vec<Service> = system.stored_on.keys().copied().collect();
     let restored = stored.iter().filter(|service| system.restores.contains_key(service));
-    let tracked: BTreeSet<Service> = restored.map(|&service| system.bottom_storage(service)).collect_tree();
+    let tracked: SortedSet<Service> = restored.map(|&service| system.bottom_storage(service)).collect();
     for service in stored {
         if tracked.contains(&system.bottom_storage(service)) {
             track(service, scenario, system);

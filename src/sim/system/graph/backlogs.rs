@@ -3,8 +3,8 @@
 use super::{BacklogId, FlowId, Graph, Id, PoolId, PoolKind, UserGroupId};
 use crate::system::System;
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::SortedSet;
 use hadr_scenario::model::{Scenario, StandbyServes};
-use std::collections::BTreeSet;
 
 pub struct BacklogSpec {
     pub group: UserGroupId,
@@ -71,9 +71,9 @@ pub(super) fn add(graph: &mut Graph, scenario: &Scenario, system: &System) {
 }
 
 /// The flows to the entry points of a user group, and all flows downstream of those.
-fn reachable_flows(group: UserGroupId, graph: &Graph) -> BTreeSet<FlowId> {
+fn reachable_flows(group: UserGroupId, graph: &Graph) -> SortedSet<FlowId> {
     let mut edges = vec![graph.entry_edge(group)];
-    let mut flows = BTreeSet::new();
+    let mut flows = SortedSet::new();
     while let Some(edge) = edges.pop() {
         for route in &graph.routes[graph.edges[edge].routes] {
             if flows.contains(&route.to) {

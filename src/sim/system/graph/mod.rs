@@ -25,6 +25,7 @@ use crate::engine::Law;
 pub(crate) use backlogs::BacklogSpec;
 pub(super) use build::build;
 pub(crate) use caches::{CacheSpec, Keys};
+use hadr_core::sorted::SortedMap;
 use hadr_scenario::model::{Overload, ReadFrom};
 pub use id_set::IdSet;
 pub use index::*;
@@ -34,7 +35,6 @@ use repoints::Repoints;
 pub(crate) use schedule::Schedule;
 use sites::SiteIndex;
 use smallvec::SmallVec;
-use std::collections::BTreeMap;
 use std::ops::Range;
 pub use surges::DemandStep;
 use surges::SurgeSpec;
@@ -58,7 +58,7 @@ pub struct Graph {
     /// The pools that take work from a backlog, sorted.
     pub consumers: Vec<PoolId>,
     /// By placement and position of the dependency. It is input for building the graph.
-    pub stated_loads: BTreeMap<(Placement, usize), StatedLoad>,
+    pub stated_loads: SortedMap<(Placement, usize), StatedLoad>,
     pub target_count: usize,
     pub cell_count: usize,
     pub partition_count: usize,

@@ -6,10 +6,10 @@
 use super::{Dominator, FlowId, Graph, Inflow, OverlapSpec, RouteId, UserGroupId};
 use crate::system::System;
 use hadr_core::ordering::SharedSort;
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 pub(super) fn add(graph: &mut Graph, system: &System) {
-    let mut by_pool: BTreeMap<_, Vec<FlowId>> = BTreeMap::new();
+    let mut by_pool: SortedMap<_, Vec<FlowId>> = SortedMap::new();
     for flow in graph.flows.ids() {
         let spec = &graph.flows[flow];
         by_pool.entry((spec.group, spec.pool)).or_default().push(flow);

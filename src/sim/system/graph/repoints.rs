@@ -1,12 +1,12 @@
 //! Where repoints can take a dependency. The graph has a route to each such service.
 
 use crate::system::Service;
-use std::collections::BTreeSet;
+use hadr_core::sorted::SortedSet;
 
 #[derive(Default)]
 pub struct Repoints {
     /// The services that any dependency names.
-    pub named: BTreeSet<Service>,
+    pub named: SortedSet<Service>,
     /// (from, to) of every repoint in a runbook or an incident.
     pub moves: Vec<(Service, Service)>,
 }

@@ -10,19 +10,19 @@ use crate::system::graph::PoolId;
 use crate::system::{Group, Instance, Level, NeedSpec, Placement, Service, Site, Who};
 use crate::traffic::context::Context;
 use crate::traffic::idle_tolerance::IdleTolerances;
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 pub(in crate::traffic) struct Idle<'a> {
     cx: Context<'a>,
     /// The share of its load that a service refuses.
     refused: &'a dyn Fn(Service) -> f64,
     tolerances: &'a IdleTolerances,
-    known: BTreeMap<(Service, Site), Served>,
+    known: SortedMap<(Service, Site), Served>,
 }
 
 impl<'a> Idle<'a> {
     pub fn new(cx: Context<'a>, refused: &'a dyn Fn(Service) -> f64, tolerances: &'a IdleTolerances) -> Self {
-        Self { cx, refused, tolerances, known: BTreeMap::new() }
+        Self { cx, refused, tolerances, known: SortedMap::new() }
     }
 
     /// For callers at a site.

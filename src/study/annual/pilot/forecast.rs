@@ -4,10 +4,9 @@ use super::Pilot;
 use crate::annual::allocation::{Allocation, Source, Spread, allocate};
 use crate::annual::sampler::{MIN_TRIALS, MIN_WORK};
 use crate::execution::context::Context;
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::SortedMap;
 use hadr_record::annual::MeasureId;
 use hadr_record::sampling::plan::Plan;
-use std::collections::BTreeMap;
 
 /// The choices for the work of the lasting episodes without their own episodes, over that of the trials.
 /// The least is one episode of full length, because a small pilot can miss their harm.
@@ -160,7 +159,7 @@ impl Pilot<'_> {
         assert_eq!(counts.len(), self.strata.len());
         assert_eq!(lasting_counts.len(), self.lasting.len());
         let mut rates = Vec::new();
-        let mut shares = BTreeMap::new();
+        let mut shares = SortedMap::new();
         for (source, count) in self.strata.keys().zip(counts).chain(self.lasting.keys().zip(lasting_counts)) {
             match source {
                 Source::Episodes(proposal) => rates.push((proposal.clone(), count / self.sampler.window.to)),
@@ -170,7 +169,7 @@ impl Pilot<'_> {
                 }
             }
         }
-        let rates = rates.into_iter().collect_tree();
+        let rates = rates.into_iter().collect();
         Plan::new(rates, self.sampler.classes).with_splits(shares, self.sampler.context.system)
     }
 }

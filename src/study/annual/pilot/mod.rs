@@ -11,10 +11,10 @@ use super::allocation::{Source, Stratum};
 use super::sampler::{MIN_TRIALS, MIN_WORK, Sampler};
 use super::survey::Survey;
 use forecast::{Forecast, LASTING_RATIOS, MAX_BRANCHES, TRIALS_PER_VARIANCE};
+use hadr_core::sorted::SortedMap;
 use hadr_record::annual::MeasureId;
 use hadr_record::sampling::plan::Plan;
 use round::MEASURING_TRIALS;
-use std::collections::BTreeMap;
 
 /// The least work in the first round, and the fewest rounds.
 const FIRST_ROUND: f64 = 10_000.0;
@@ -47,15 +47,15 @@ pub struct Choice {
 struct Pilot<'a> {
     sampler: Sampler<'a>,
     survey: &'a Survey,
-    strata: BTreeMap<Source, Stratum>,
+    strata: SortedMap<Source, Stratum>,
     /// The lasting episodes have their own budget, because they multiply the work of all the others.
-    lasting: BTreeMap<Source, Stratum>,
+    lasting: SortedMap<Source, Stratum>,
     /// The work of a plain trial.
     trial_work: f64,
     /// The lists of measures whose mean is reported for equal sites. Empty in a small system, whose branches cost little.
     equal_sites: Vec<Vec<MeasureId>>,
     /// By action: the splits in a trial if all of its attempts are split.
-    attempts: BTreeMap<Source, f64>,
+    attempts: SortedMap<Source, f64>,
     /// All rounds so far: their trials, their simulated seconds and their work.
     trials: u32,
     simulated: f64,
@@ -83,11 +83,11 @@ impl<'a> Pilot<'a> {
         Self {
             sampler,
             survey,
-            strata: BTreeMap::new(),
-            lasting: BTreeMap::new(),
+            strata: SortedMap::new(),
+            lasting: SortedMap::new(),
             trial_work,
             equal_sites: if trial_work >= LARGE_TRIAL_WORK { measures_of_equal_sites(sampler) } else { Vec::new() },
-            attempts: BTreeMap::new(),
+            attempts: SortedMap::new(),
             trials: 0,
             simulated: 0.0,
             work: 0.0,

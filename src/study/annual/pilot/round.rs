@@ -6,9 +6,9 @@ use crate::annual::allocation::{Source, Stratum};
 use crate::annual::branching::Origin;
 use crate::annual::sampler::{Sample, Sampler};
 use crate::execution::context::Context;
+use hadr_core::sorted::SortedMap;
 use hadr_record::annual::{Estimate, Estimates, Window};
 use hadr_record::sampling::plan::Plan;
-use std::collections::BTreeMap;
 
 /// The trials in a round, which may be shortened.
 const ROUND_TRIALS: f64 = 4.0;
@@ -26,7 +26,7 @@ const LASTING_MARGIN: f64 = 4.0;
 #[derive(Default)]
 struct Yields {
     /// The moments of these strata are in weighted seconds.
-    strata: BTreeMap<Source, Stratum>,
+    strata: SortedMap<Source, Stratum>,
     /// How many episodes the trials themselves had, and how many their lasting episodes.
     episodes: f64,
     nested: f64,

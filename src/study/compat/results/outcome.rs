@@ -25,7 +25,7 @@ impl Outcome {
     pub(super) fn converted(&self) -> hadr_record::Outcome {
         hadr_record::Outcome {
             disruption: Disruption::from_released(&self.loss),
-            expected: self.expected.clone(),
+            expected: self.expected.clone().into_iter().collect(),
             history: self.history.clone(),
             drawn: self.drawn.clone(),
         }

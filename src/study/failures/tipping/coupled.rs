@@ -6,10 +6,11 @@ use super::open::{MARGIN_SECONDS, OpenSchedule, has_open_choice, open_schedules,
 use super::trials::{Trials, Tried};
 use super::{extremes, jump};
 use crate::failures::anchors::{self, Anchors};
+use hadr_core::sorted::SortedSet;
 use hadr_sim::system::data::Timetable;
 use hadr_sim::system::{Service, System};
 use hadr_sim::{Injection, RestoreChoices, TippingPoint};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::ops::Range;
 
 const MAX_TRIALS: usize = 128;
@@ -147,19 +148,19 @@ fn shortest_interruptions(base: &OpenSchedule, trials: &mut Trials) -> Vec<Ancho
     }
     let (at, damage) = trials.first_damages()[base.service as usize];
     let loss_of_others = |time| {
-        let (mut losses, _) = trials.simulate(trials.all_anchors(&Anchors::from([(key, time)])));
+        let (mut losses, _) = trials.simulate(trials.all_anchors(&Anchors::from_iter([(key, time)])));
         losses.remove(base.service as usize);
         losses.into_iter().filter(|loss| loss.is_finite()).sum()
     };
     let times = jump::beside_jumps(damage.latest_start(at, lasts) - MARGIN_SECONDS, every, loss_of_others);
-    times.into_iter().map(|time| Anchors::from([(key, time)])).collect()
+    times.into_iter().map(|time| Anchors::from_iter([(key, time)])).collect()
 }
 
 /// No schedule, those of one name in all services but one, and each by itself. Several delay a restore more than one.
 fn new_together<'s>(schedules: &'s [OpenSchedule]) -> Vec<Vec<&'s OpenSchedule<'s>>> {
     let mut sets = vec![Vec::new()];
-    let services = BTreeSet::from_iter(schedules.iter().map(|schedule| schedule.service));
-    for name in BTreeSet::from_iter(schedules.iter().map(|schedule| &schedule.source.name)) {
+    let services = SortedSet::from_iter(schedules.iter().map(|schedule| schedule.service));
+    for name in SortedSet::from_iter(schedules.iter().map(|schedule| &schedule.source.name)) {
         // A service with only stated times has no schedule here, and waits for all the others.
         for except in services.iter().copied().map(Some).chain([None]) {
             let named =

@@ -7,13 +7,12 @@ use crate::failures::singles::{RowKey, Single, Singles};
 use crate::goal::named_instances;
 use crate::search::refine::are_close;
 use crate::trial::failure_study::{Detail, FailureStudy};
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_core::spelling::folded;
 use hadr_record::{Key, Of, TrialRecord, figures};
 use hadr_results::{ALWAYS, Metric};
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
-use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) struct Listing {
     /// The single failures, the incidents, then the rounds of maintenance.
@@ -58,7 +57,7 @@ impl Listing {
         let figures = figures_of_rivals(&singles, study);
 
         let mut listing = Self { listed: Vec::new(), unlisted: Vec::new() };
-        let mut rows_by_key: BTreeMap<RowKey, Vec<(usize, &Figures)>> = BTreeMap::new();
+        let mut rows_by_key: SortedMap<RowKey, Vec<(usize, &Figures)>> = SortedMap::new();
         for (index, Single { case, row_key, .. }) in singles.into_iter().enumerate() {
             // Only a failure that shares its key with another has figures.
             let (Some(key), Some(figures)) = (row_key, figures.get(&index)) else {
@@ -87,8 +86,7 @@ impl Listing {
         let system = study.context.system;
         let reserved = [ALWAYS, "year", "month"].map(String::from);
         let singles = self.listed.iter().chain(self.unlisted.iter().map(|single| &single.case));
-        let mut taken: BTreeSet<String> =
-            singles.map(|case| case.disruption.name.clone()).chain(reserved).collect_tree();
+        let mut taken: SortedSet<String> = singles.map(|case| case.disruption.name.clone()).chain(reserved).collect();
         for mut event in incident::cases(study.scenario, system).into_iter().chain(rounds) {
             let prefix = if event.disruption.is_maintenance() { "planned " } else { "incident " };
             while taken.contains(&event.disruption.name) {
@@ -109,9 +107,9 @@ fn mentions(typed: &str, site: &str) -> bool {
 }
 
 /// By index: the figures with mean times of each failure that shares its key with another.
-fn figures_of_rivals(singles: &[Single], study: &FailureStudy) -> BTreeMap<usize, Figures> {
+fn figures_of_rivals(singles: &[Single], study: &FailureStudy) -> SortedMap<usize, Figures> {
     let system = study.context.system;
-    let mut counts: BTreeMap<&RowKey, u32> = BTreeMap::new();
+    let mut counts: SortedMap<&RowKey, u32> = SortedMap::new();
     for key in singles.iter().filter_map(|single| single.row_key.as_ref()) {
         *counts.entry(key).or_default() += 1;
     }
@@ -124,7 +122,7 @@ fn figures_of_rivals(singles: &[Single], study: &FailureStudy) -> BTreeMap<usize
         figures.extend(backlog_figures(&record));
         (index, figures)
     };
-    let mut all = BTreeMap::new();
+    let mut all = SortedMap::new();
     study.map_trials(rivals, work, |(index, figures)| _ = all.insert(index, figures));
     all
 }

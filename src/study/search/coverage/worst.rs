@@ -3,12 +3,12 @@
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use crate::trial::failure_study::FailureStudy;
-use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::{FailureVerdict, Held};
 use hadr_sim::Trial;
 use hadr_sim::system::Component;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// A failure that an objective covers.
 #[derive(Clone)]
@@ -97,7 +97,7 @@ pub(crate) fn worst(
     outcomes: &[Outcome],
     origins: &[usize],
     normal: &TrialRecord,
-) -> BTreeSet<usize> {
+) -> SortedSet<usize> {
     assert_eq!(outcomes.len(), study.cases.len());
     let mut choice = Choice {
         study,
@@ -105,7 +105,7 @@ pub(crate) fn worst(
         origins,
         listed: outcomes.len() - origins.len(),
         file_positions: file_positions(study),
-        chosen: BTreeSet::new(),
+        chosen: SortedSet::new(),
     };
     for (number, goal) in (0..).zip(study.context.goals) {
         choice.add_for_objective(goal, Key::objective(number));
@@ -117,7 +117,7 @@ pub(crate) fn worst(
 /// By case: where the file has the service or site of a single failure. This breaks ties, so that names do not.
 fn file_positions(study: &FailureStudy) -> Vec<usize> {
     let system = study.context.system;
-    let mut sites = BTreeMap::new();
+    let mut sites = SortedMap::new();
     for (name, _) in study.scenario.order.sorted(&["places"], &study.scenario.places) {
         sites.insert(name, system.services.len() + sites.len());
     }
@@ -141,7 +141,7 @@ struct Choice<'a> {
     /// How many cases are listed anyway.
     listed: usize,
     file_positions: Vec<usize>,
-    chosen: BTreeSet<usize>,
+    chosen: SortedSet<usize>,
 }
 
 impl Choice<'_> {
@@ -168,9 +168,9 @@ impl Choice<'_> {
     }
 
     /// Shows the worst variation of a single failure if it misses the objective, although its row does not.
-    fn show_hidden_misses(&mut self, judged: &[Judged], worst_of_rows: &BTreeMap<usize, Judged>) {
+    fn show_hidden_misses(&mut self, judged: &[Judged], worst_of_rows: &SortedMap<usize, Judged>) {
         let missed = judged.iter().filter(|failure| failure.is_missed());
-        let missed: BTreeSet<usize> = missed.map(|failure| failure.index).collect_tree();
+        let missed: SortedSet<usize> = missed.map(|failure| failure.index).collect();
         for (&row, worst) in worst_of_rows {
             let hides_miss = missed.contains(&worst.index) && !missed.contains(&row);
             if hides_miss && !self.outcomes[row].disruption.is_sequence() {
@@ -221,8 +221,8 @@ impl Choice<'_> {
     }
 
     /// The worst of each listed case and its variations, by the index of the listed case.
-    fn worst_of_each_row(&self, judged: &[Judged]) -> BTreeMap<usize, Judged> {
-        let mut rows: BTreeMap<usize, Judged> = BTreeMap::new();
+    fn worst_of_each_row(&self, judged: &[Judged]) -> SortedMap<usize, Judged> {
+        let mut rows: SortedMap<usize, Judged> = SortedMap::new();
         for failure in judged {
             let row =
                 if failure.index < self.listed { failure.index } else { self.origins[failure.index - self.listed] };
@@ -249,13 +249,13 @@ impl Choice<'_> {
     /// The rows have the highest load of each pool in any single failure, whether or not an objective limits it.
     fn add_highest_loads(&mut self, normal: &TrialRecord) {
         let services = &self.study.context.system.services;
-        let singles: BTreeSet<usize> =
-            (0..self.outcomes.len()).filter(|&index| self.outcomes[index].disruption.is_standard()).collect_tree();
+        let singles: SortedSet<usize> =
+            (0..self.outcomes.len()).filter(|&index| self.outcomes[index].disruption.is_standard()).collect();
         for pool in (0..services.len()).filter(|&pool| services[pool].capacity.is_finite()) {
             let load = |index: usize| self.outcomes[index].history.offered_peak(pool);
             let shown = singles.iter().filter(|&&index| self.is_shown(index)).map(|&index| load(index));
             let mut highest = Highest { index: None, value: shown.fold(normal.offered_peak(pool), f64::max) };
-            for &index in singles.range(self.listed..) {
+            for &index in singles.iter().filter(|&&index| index >= self.listed) {
                 highest.raise(index, load(index));
             }
             self.chosen.extend(highest.index);

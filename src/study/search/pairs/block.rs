@@ -6,7 +6,7 @@ use super::pair::{Pair, SavedPair};
 use crate::execution::context::Context;
 use crate::failures::modes::Failure;
 use hadr_core::checkpoint::{Unit, digest_of};
-use std::collections::BTreeMap;
+use hadr_core::sorted::SortedMap;
 
 /// A block takes no further pair once it has so many trials.
 const TRIALS: u64 = 100;
@@ -61,9 +61,9 @@ impl Block {
 }
 
 /// The distinct second failures in order of appearance, and by `Candidate::key` the trials of each in all windows.
-fn second_failures(first: &First) -> (Vec<Candidate>, BTreeMap<(Failure, bool), u64>) {
+fn second_failures(first: &First) -> (Vec<Candidate>, SortedMap<(Failure, bool), u64>) {
     let mut seconds = Vec::new();
-    let mut trials = BTreeMap::new();
+    let mut trials = SortedMap::new();
     for window in &first.windows.all {
         for &second in &window.candidates {
             if !trials.contains_key(&second.key()) {

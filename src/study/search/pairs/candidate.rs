@@ -8,7 +8,7 @@ use crate::failures::script::{Action, assumed_repair, usual_repair};
 use crate::failures::singles::{instance, other_components};
 use crate::goal::named_instances;
 use crate::structure::symmetry::{Role, Symmetry};
-use hadr_core::ordering::CollectTree;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::Kind;
 use hadr_results::failure::stress::{Step, StepFields, timing};
 use hadr_scenario::Scenario;
@@ -16,7 +16,6 @@ use hadr_scenario::model::Coverage;
 use hadr_sim::Trial;
 use hadr_sim::system::repeats::Repeats;
 use hadr_sim::system::{Component, FailureMode, Instance, Service, System};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// One failure that stands for that of each component in a class of equivalent ones.
 #[derive(Clone, Copy)]
@@ -95,9 +94,9 @@ impl<'a> Candidates<'a> {
         let Some(repeats) = self.repeats else { return all };
         let system = self.system;
         let site_of = |component| repeats.sites.site_of(&system.name_of(component));
-        let distinct: BTreeSet<&str> = distinct.filter_map(site_of).collect_tree();
+        let distinct: SortedSet<&str> = distinct.filter_map(site_of).collect();
         let mut folded: Vec<Candidate> = Vec::new();
-        let mut positions: BTreeMap<FoldKey, usize> = BTreeMap::new();
+        let mut positions: SortedMap<FoldKey, usize> = SortedMap::new();
         for candidate in all {
             let Failure { component, effect, failure_mode, .. } = candidate.failure;
             let site_class = match site_of(component) {
@@ -122,7 +121,7 @@ impl<'a> Candidates<'a> {
     }
 
     /// Each failure mode of the places, links, releases and classes of instances that are up.
-    pub fn all(&self, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Candidate> {
+    pub fn all(&self, changed: &SortedSet<Instance>, trial: &Trial) -> Vec<Candidate> {
         let system = self.system;
         let others = self.others.iter().filter(|failure| !trial.health.is_lost(failure.component));
         let mut all: Vec<Candidate> = others.map(|&failure| self.one(failure, trial)).collect();
@@ -139,7 +138,7 @@ impl<'a> Candidates<'a> {
     }
 
     /// Instances without a failure mode have the usual outage, since a name may ask for it.
-    pub fn of_service(&self, service: Service, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Candidate> {
+    pub fn of_service(&self, service: Service, changed: &SortedSet<Instance>, trial: &Trial) -> Vec<Candidate> {
         let mut all = Vec::new();
         for class in self.symmetry.classes(service, changed, trial) {
             for failure in self.failures_of(Component::Instance(class[0])) {

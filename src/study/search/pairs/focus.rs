@@ -2,12 +2,12 @@
 //!
 //! Such a search runs a part of the trials of the full one. Its figures are therefore lower bounds, and no verdicts.
 
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::stress::Step;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The classes of the second failures, by that of the first. Unlike names, classes hold for a pool of any size.
 #[derive(Clone, Default, serde::Serialize)]
-pub struct Focus(BTreeMap<String, BTreeSet<String>>);
+pub struct Focus(SortedMap<String, SortedSet<String>>);
 
 impl Focus {
     /// Returns whether the pair is new.

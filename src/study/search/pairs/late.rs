@@ -15,9 +15,9 @@ use crate::goal::Goal;
 use crate::search::failed_attempts::{Combination, MEDIAN_TAIL, combinations};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::seconds::WEEK;
+use hadr_core::sorted::SortedMap;
 use hadr_record::binomial::BinomialTest;
 use hadr_sim::{Deviation, Trial};
-use std::collections::BTreeMap;
 
 /// Where the delays lie between the earliest violation and the end of the last. The later the second failure, the
 /// rarer the overlap, but the less it takes to violate the limit.
@@ -45,7 +45,7 @@ pub(super) struct LateDelays<'a> {
     candidates: &'a Candidates<'a>,
     request: &'a Request,
     /// Finished searches, by the bits of the confidence. Objectives share them.
-    searches: BTreeMap<u64, Vec<Search>>,
+    searches: SortedMap<u64, Vec<Search>>,
 }
 
 pub(super) struct Found<'a> {
@@ -61,7 +61,7 @@ impl<'a> LateDelays<'a> {
         candidates: &'a Candidates<'a>,
         request: &'a Request,
     ) -> Self {
-        Self { usual, study, candidates, request, searches: BTreeMap::new() }
+        Self { usual, study, candidates, request, searches: SortedMap::new() }
     }
 
     pub fn of_objective(&mut self, objective: usize, goal: &Goal) -> Found<'_> {

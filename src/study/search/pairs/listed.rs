@@ -11,9 +11,9 @@ use crate::search::refine::are_close;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
+use hadr_core::sorted::SortedMap;
 use hadr_results::failure::stress::{DoubleFailure, Effect, EffectFields};
 use hadr_sim::Trial;
-use std::collections::BTreeMap;
 
 /// A figure that rises by less than this factor keeps its round delay, by which rows are named.
 const NEW_TIMING: f64 = 1.005;
@@ -97,7 +97,7 @@ pub(super) fn raise_to_worst(
 
 /// The largest effect of each kind in each pair. Equal effects of pairs in the same categories form a group.
 fn groups_of_equal_effects(listed: &[DoubleFailure]) -> Vec<Vec<EffectIndex>> {
-    let mut groups: BTreeMap<_, Vec<EffectIndex>> = BTreeMap::new();
+    let mut groups: SortedMap<_, Vec<EffectIndex>> = SortedMap::new();
     for (index, pair) in listed.iter().enumerate() {
         for (rank, effect) in pair.effects.iter().enumerate() {
             let is_largest =

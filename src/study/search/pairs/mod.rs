@@ -33,6 +33,7 @@ use candidate::Candidates;
 use chains::{Chain, Link};
 pub(crate) use focus::Focus;
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::stress::{Step, Stress, StressFields};
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, Verdict};
@@ -41,7 +42,6 @@ use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use late::{Found, LateDelays};
 use pair::{Course, Pair, Worst};
 use search::Search;
-use std::collections::{BTreeMap, BTreeSet};
 use timing::Timed;
 
 /// The report has the worst pairs of each objective, and of `hadr stress`.
@@ -94,14 +94,14 @@ pub(crate) fn named(name: &str, study: &FailureStudy) -> Result<Option<Case>, St
 pub(crate) struct Pairs {
     pub cases: Vec<Case>,
     /// The names of the cases that the report needs only if one is the worst case of an objective.
-    pub optional: BTreeSet<String>,
+    pub optional: SortedSet<String>,
     pub stress: Option<Stress>,
     /// The names of all `cases`.
-    names: BTreeSet<String>,
+    names: SortedSet<String>,
     /// Whether the study has random trials.
     is_sampled: bool,
     /// By the number of each objective that covers pairs.
-    coverage: BTreeMap<usize, Coverage>,
+    coverage: SortedMap<usize, Coverage>,
 }
 
 /// How well the cases represent the pairs that an objective covers.
@@ -234,8 +234,8 @@ impl Pairs {
     /// of failure. Unless the objective `is_decided`, every distinct trial gets a case, since random times can make it the
     /// worst. Symmetric trials are not distinct.
     fn add_distinct(&mut self, covered: &[(&Pair, Worst)], is_decided: bool, builder: &CaseBuilder) -> Coverage {
-        let mut reported_categories = BTreeSet::new();
-        let mut classes = BTreeSet::new();
+        let mut reported_categories = SortedSet::new();
+        let mut classes = SortedSet::new();
         for (rank, (pair, worst)) in covered.iter().enumerate() {
             if rank == SAMPLED && !is_decided {
                 return Coverage::TooManyToSample;
@@ -314,13 +314,13 @@ struct CaseBuilder<'a> {
     study: &'a FailureStudy<'a>,
     candidates: &'a Candidates<'a>,
     search: &'a Search,
-    symmetric: &'a BTreeMap<MemberPair, MemberPair>,
+    symmetric: &'a SortedMap<MemberPair, MemberPair>,
 }
 
 impl CaseBuilder<'_> {
     /// The chains of each pair in the `covered` trials; only of the leading ones if the objective `is_missed` anyway.
     fn chains(&self, covered: &[(&Pair, Worst)], objective: usize, is_missed: bool, is_sampled: bool) -> Vec<Chain> {
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         let mut links = Vec::new();
         let mut with_damage = 0;
         for (pair, worst) in covered {
@@ -385,8 +385,8 @@ fn covered_trials(search: &Search, objective: usize) -> Vec<(&Pair, Worst)> {
 }
 
 /// For each pool, the first of these pairs that raises its utilization most.
-fn worst_by_pool<'a>(covered: &[(&'a Pair, Worst)]) -> BTreeMap<Service, (&'a Pair, Worst)> {
-    let mut pools: BTreeMap<Service, (&Pair, Worst)> = BTreeMap::new();
+fn worst_by_pool<'a>(covered: &[(&'a Pair, Worst)]) -> SortedMap<Service, (&'a Pair, Worst)> {
+    let mut pools: SortedMap<Service, (&Pair, Worst)> = SortedMap::new();
     for &(pair, _) in covered {
         for (&pool, &worst) in &pair.pools {
             if pools.get(&pool).is_none_or(|(_, known)| worst.rounded_value() > known.rounded_value()) {

@@ -3,10 +3,10 @@
 use super::candidate::Candidate;
 use super::effects::{Severity, TrialEffect};
 use super::windows::Window;
+use hadr_core::sorted::SortedMap;
 use hadr_results::failure::stress::Phase;
 use hadr_sim::system::Service;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// The trials of one ordered pair.
 pub(super) struct Pair {
@@ -16,14 +16,14 @@ pub(super) struct Pair {
     /// Only `stress` looks for them.
     pub effects: Vec<TrialEffect>,
     /// The worst values, by the number of each objective that covers the pair and by course.
-    values: BTreeMap<(usize, Course), Worst>,
+    values: SortedMap<(usize, Course), Worst>,
     /// The utilization of each pool that is higher than in either part. Only if an objective covers it.
-    pub pools: BTreeMap<Service, Worst>,
+    pub pools: SortedMap<Service, Worst>,
 }
 
 impl Pair {
     pub fn new(first: usize, second: Candidate) -> Self {
-        Self { first, second, effects: Vec::new(), values: BTreeMap::new(), pools: BTreeMap::new() }
+        Self { first, second, effects: Vec::new(), values: SortedMap::new(), pools: SortedMap::new() }
     }
 
     /// Whether it is worse than its parts, or an objective covers it.
@@ -49,8 +49,8 @@ impl Pair {
 #[derive(Serialize, Deserialize)]
 pub(super) struct SavedPair {
     effects: Vec<TrialEffect>,
-    values: BTreeMap<(usize, Course), Worst>,
-    pools: BTreeMap<Service, Worst>,
+    values: SortedMap<(usize, Course), Worst>,
+    pools: SortedMap<Service, Worst>,
 }
 
 impl From<Pair> for SavedPair {
@@ -127,7 +127,7 @@ fn to_two_digits(value: f64) -> u32 {
     (value as f32).to_bits() >> (FRACTION_BITS - KEPT_BITS)
 }
 
-fn keep_worst<K: Ord>(all: &mut BTreeMap<K, Worst>, key: K, new: Worst) {
+fn keep_worst<K: Ord>(all: &mut SortedMap<K, Worst>, key: K, new: Worst) {
     let known = all.entry(key).or_insert(new);
     if new.severity > known.severity {
         *known = new;

@@ -17,9 +17,9 @@ use crate::goal::Goal;
 use crate::search::line::highest;
 use crate::trial::failure_study::FailureStudy;
 use crate::trial::maintenance;
-use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{instead, quote};
 use hadr_core::seconds::YEAR;
+use hadr_core::sorted::SortedSet;
 use hadr_core::spelling::folded;
 use hadr_record::TrialRecord;
 use hadr_results::failure::failure_name::FailureName;
@@ -28,7 +28,6 @@ use hadr_results::{Kind, Metric};
 use hadr_scenario::query::find::is_link;
 use hadr_sim::Trial;
 use hadr_sim::system::{Component, System};
-use std::collections::BTreeSet;
 
 const MAX_STEPS: usize = 8;
 
@@ -205,10 +204,10 @@ impl Replay<'_> {
     /// One component for each class that a target admits in this state. If all are down, any one.
     fn matches(&self, target: &Target, trial: &Trial) -> Vec<Candidate> {
         let instances = target.components.iter().filter_map(|component| instance(*component));
-        let services: BTreeSet<_> = instances.map(|instance| self.system.service_of(instance)).collect_tree();
+        let services: SortedSet<_> = instances.map(|instance| self.system.service_of(instance)).collect();
         let mut classes = Vec::new();
         for service in services {
-            classes.extend(self.candidates.of_service(service, &BTreeSet::new(), trial));
+            classes.extend(self.candidates.of_service(service, &SortedSet::new(), trial));
         }
         classes.retain(|class| target.admits(class, self.system));
         if !classes.is_empty() {
@@ -407,9 +406,9 @@ impl Replay<'_> {
         }
 
         let (healthy, _) = peaks::simulate(self.system, &[], 0.0);
-        let candidates = self.candidates.all(&BTreeSet::new(), &healthy);
+        let candidates = self.candidates.all(&SortedSet::new(), &healthy);
         let steps = candidates.into_iter().map(|candidate| self.candidates.step(candidate).name);
-        let names: BTreeSet<String> = steps.chain(others).collect_tree();
+        let names: SortedSet<String> = steps.chain(others).collect();
         Err(format!("nothing is named {}: {}", quote(part), instead(part, names.iter().map(String::as_str))))
     }
 

@@ -14,10 +14,10 @@ use crate::structure::independence::{Footprint, Influence};
 use crate::trial::cache::CaseCache;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::stress::{DoubleFailure, DoubleFailureFields, Stress, StressFields, rank};
 use hadr_sim::system::Component;
 use hadr_sim::{Deviation, SchedulePhase, Trial};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The default of `study.max_pair_trials`.
 const MAX_TRIALS: u32 = 100_000;
@@ -139,7 +139,7 @@ impl Search {
     /// Of the same two components at several times of the week, the time with the most risk counts.
     fn keep_riskiest_times(&self, harmful: &mut Vec<Harmful>) {
         // Each time of the week has its own entry in `firsts`, so the inner maps are keyed by `Pair::first`.
-        let mut risks: BTreeMap<(&str, Failure), BTreeMap<usize, f64>> = BTreeMap::new();
+        let mut risks: SortedMap<(&str, Failure), SortedMap<usize, f64>> = SortedMap::new();
         for Harmful { description, position } in &*harmful {
             let pair = &self.pairs[*position];
             let by_first = risks.entry(self.components(pair)).or_default();
@@ -175,7 +175,7 @@ fn risk(pair: &DoubleFailure) -> f64 {
 }
 
 /// The lowest key with the highest risk. Single precision keeps rounding error from breaking a tie.
-fn riskiest(risks: &BTreeMap<usize, f64>) -> usize {
+fn riskiest(risks: &SortedMap<usize, f64>) -> usize {
     // `max_by` takes the last of equals, so `rev` makes it the lowest key.
     let highest = risks.iter().rev().max_by(|(_, a), (_, b)| (**a as f32).total_cmp(&(**b as f32)));
     let (&key, _) = highest.expect("a pair has at least one time");
@@ -205,9 +205,9 @@ struct Pruner<'a> {
     context: &'a Context<'a>,
     candidates: &'a Candidates<'a>,
     /// By `representative`.
-    footprints: BTreeMap<Component, Footprint>,
+    footprints: SortedMap<Component, Footprint>,
     /// `Alone::risks` of each failure that has any.
-    risks: BTreeMap<Failure, Vec<f64>>,
+    risks: SortedMap<Failure, Vec<f64>>,
     request: &'a Request,
 }
 
@@ -226,13 +226,13 @@ impl<'a> Pruner<'a> {
     fn new(context: &'a Context<'a>, candidates: &'a Candidates<'a>, firsts: &Firsts, request: &'a Request) -> Self {
         let system = context.system;
         let influence = Influence::new(system);
-        let mut footprints = BTreeMap::new();
+        let mut footprints = SortedMap::new();
         for component in firsts.failures().map(|failure| failure.component) {
             if component == representative(component, system) {
                 footprints.insert(component, influence.footprint([component], system));
             }
         }
-        let mut risks = BTreeMap::new();
+        let mut risks = SortedMap::new();
         for failure in firsts.failures() {
             if let Some(alone) = firsts.alone(failure)
                 && alone.risks.iter().any(|risk| *risk > 0.0)
@@ -277,9 +277,9 @@ impl<'a> Pruner<'a> {
 
     /// By `Candidate::key`. Each second failure is decided in the first window that has it. The order matters:
     /// the first pair that an objective covers is always tried, and `judged` collects the objectives that have one.
-    fn decisions(&self, first: &First) -> BTreeMap<(Failure, bool), Decision> {
-        let mut judged = BTreeSet::new();
-        let mut decisions = BTreeMap::new();
+    fn decisions(&self, first: &First) -> SortedMap<(Failure, bool), Decision> {
+        let mut judged = SortedSet::new();
+        let mut decisions = SortedMap::new();
         for window in &first.windows.all {
             for &second in &window.candidates {
                 if decisions.contains_key(&second.key()) {
@@ -297,7 +297,7 @@ impl<'a> Pruner<'a> {
     }
 
     /// `objectives` are those that cover the pair, and `judged` those that already have a pair with this first failure.
-    fn decide(&self, first: &First, second: Candidate, objectives: &[usize], judged: &BTreeSet<usize>) -> Decision {
+    fn decide(&self, first: &First, second: Candidate, objectives: &[usize], judged: &SortedSet<usize>) -> Decision {
         if !self.is_wanted(first, second, objectives) {
             return Decision::Unwanted;
         }

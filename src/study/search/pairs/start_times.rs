@@ -9,9 +9,9 @@ use crate::failures::schedules;
 use crate::search::line::{Line, Measured, highest};
 use crate::search::refine::Effort;
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_core::sorted::SortedSet;
 use hadr_record::TrialRecord;
 use hadr_sim::{SchedulePhase, Trial};
-use std::collections::BTreeSet;
 
 /// For each combination of duty and `hours`, the start with the longest recovery. The end of the `hours` of an objective
 /// counts too, since only a second failure can come after it.
@@ -95,7 +95,7 @@ pub(super) fn with_oldest_copies(case: &Case, study: &FailureStudy) -> Option<Ca
 
 /// The first of the times with each combination of duty and `hours`.
 pub(super) fn one_for_each_shift(times: impl Iterator<Item = f64>, calendar: &Calendar) -> Vec<f64> {
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     let mut firsts = Vec::new();
     for at in times {
         let hours = calendar.hours_at(at);

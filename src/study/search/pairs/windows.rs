@@ -11,12 +11,12 @@ use crate::goal::Goal;
 use crate::structure::symmetry::Shape;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, WEEK};
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::stress::Phase;
 use hadr_scenario::Scenario;
 use hadr_sim::system::repeats::Standing;
 use hadr_sim::system::{Command, Component, Group, Instance};
 use hadr_sim::{Deviation, Injection, Observer, SchedulePhase, Trial, TrialSetup};
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// A failure with more windows in one phase, as in a crash loop, is not searched completely.
@@ -116,7 +116,7 @@ impl Windows {
             tracer
         };
         // The first trace lists no candidates for windows that it expects to repeat. If one does not, trace again.
-        let tracer = trace(BTreeSet::new());
+        let tracer = trace(SortedSet::new());
         let mut windows = if tracer.needed.is_empty() { tracer.windows } else { trace(tracer.needed).windows };
         for time in calendar.into_iter().flat_map(Calendar::start_times) {
             windows.add_time_of_week(time - case.last_failure());
@@ -285,7 +285,7 @@ struct Tracer<'a> {
     calendar: Option<&'a Calendar>,
     /// What can fail before a round of maintenance. If it does so in the same instant, its turn comes after its repair.
     before_round: Vec<Candidate>,
-    changed: BTreeSet<Instance>,
+    changed: SortedSet<Instance>,
     /// What the case fails, and the instances that its round has changed last. Their sites are unlike any other.
     failed: Vec<Component>,
     in_turn: Vec<Instance>,
@@ -297,12 +297,12 @@ struct Tracer<'a> {
     lines: usize,
     open: Option<Open>,
     /// The position of each window of a maintenance in `windows`.
-    known: BTreeMap<WindowKey, usize>,
+    known: SortedMap<WindowKey, usize>,
     /// The subjects of the windows of a maintenance that were opened.
-    seen: BTreeSet<Subject>,
+    seen: SortedSet<Subject>,
     opened: usize,
     /// The numbers of the windows that have a known subject, but repeat no other. They need a second trace.
-    needed: BTreeSet<usize>,
+    needed: SortedSet<usize>,
     windows: Windows,
 }
 
@@ -311,7 +311,7 @@ impl<'a> Tracer<'a> {
         case: &'a Case,
         candidates: &'a Candidates<'a>,
         calendar: Option<&'a Calendar>,
-        needed: BTreeSet<usize>,
+        needed: SortedSet<usize>,
         context: &Context,
     ) -> Self {
         Self {
@@ -321,7 +321,7 @@ impl<'a> Tracer<'a> {
             is_maintenance: case.disruption.sequence.last().is_some_and(|step| step.is_maintenance),
             calendar,
             before_round: Vec::new(),
-            changed: BTreeSet::new(),
+            changed: SortedSet::new(),
             failed: case.failures(context.system).map(|(_, component)| component).collect(),
             in_turn: Vec::new(),
             turns: candidates.repeats.map(|repeats| Turns::new(case, repeats, context.system)).unwrap_or_default(),
@@ -330,8 +330,8 @@ impl<'a> Tracer<'a> {
             subject: Subject::default(),
             lines: 0,
             open: None,
-            known: BTreeMap::new(),
-            seen: BTreeSet::new(),
+            known: SortedMap::new(),
+            seen: SortedSet::new(),
             opened: 0,
             needed,
             windows: Windows { is_complete: true, ..Windows::default() },
@@ -476,7 +476,7 @@ impl<'a> Tracer<'a> {
                     is_drained: trial.health.drains(instance),
                 }
             }
-            _ => Turn::Own(self.candidates.symmetry.stack(instance, &BTreeSet::new(), trial)),
+            _ => Turn::Own(self.candidates.symmetry.stack(instance, &SortedSet::new(), trial)),
         }
     }
 
