@@ -12,6 +12,7 @@ pub mod binomial;
 mod compat;
 pub mod course;
 mod curve;
+pub mod dependencies;
 mod figures;
 mod history;
 pub mod instances;

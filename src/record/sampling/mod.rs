@@ -9,5 +9,6 @@ mod detection;
 pub mod maintenance;
 pub mod plan;
 pub mod rises;
+pub mod schedule;
 pub mod shape;
 pub mod weights;

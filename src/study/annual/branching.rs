@@ -1,11 +1,11 @@
 //! Follows a trial, and the copies that branch off from it: its episodes, and its splits at attempts.
 
-use super::schedule::{Schedule, Start};
 use crate::execution::context::Context;
 use hadr_record::annual::Tally;
 use hadr_record::sampling::attempts::Split;
 use hadr_record::sampling::classes::Classes;
 use hadr_record::sampling::plan::Proposal;
+use hadr_record::sampling::schedule::{Schedule, Start};
 use hadr_record::sampling::weights::Weighted;
 use hadr_sim::engine::{Draw, TICK};
 use hadr_sim::system::System;

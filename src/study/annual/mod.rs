@@ -18,7 +18,6 @@ pub mod pilot;
 mod probe;
 mod rounds;
 pub mod sampler;
-mod schedule;
 mod screening;
 mod strategy;
 pub mod survey;

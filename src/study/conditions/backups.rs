@@ -1,11 +1,11 @@
 //! An RPO that covers no failure which could lose its data, although the file describes backups.
 
 use super::evidence::{Evidence, promotions};
-use crate::critical_path::Dependencies;
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use hadr_core::ordering::SharedSort;
 use hadr_record::TrialRecord;
+use hadr_record::dependencies::Dependencies;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_sim::Exposure;
 use hadr_sim::system::{Component, Service, System};

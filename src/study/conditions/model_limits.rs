@@ -1,10 +1,10 @@
 //! Notes on the passes that a known limit of the model may decide. No key settles these, so they are no conditions.
 
 use super::evidence::{Evidence, fails_all_members, promotions};
-use crate::critical_path::Dependencies;
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use hadr_record::TrialRecord;
+use hadr_record::dependencies::Dependencies;
 use hadr_results::objective::note::Note;
 use hadr_sim::engine::TICK;
 use hadr_sim::system::{Component, Service, System, Who};

@@ -1,9 +1,9 @@
 //! A pass that rests on the built-in `on-call`, although the file declares its own people.
 
 use super::evidence::Evidence;
-use crate::critical_path::Dependencies;
 use crate::goal::Goal;
 use hadr_core::sorted::SortedSet;
+use hadr_record::dependencies::Dependencies;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::query::promotion::{is_promotable, omits_on_call};

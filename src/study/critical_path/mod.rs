@@ -1,18 +1,16 @@
 //! Traces an interruption in a logged trial back to its failure, and finds what was missing meanwhile.
 
 mod copies;
-mod dependencies;
 mod obstacles;
 mod repairs;
 mod waits;
 mod walk;
 
-pub(crate) use dependencies::Dependencies;
 pub(crate) use obstacles::ObstacleProbe;
 
-use dependencies::Node;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Affected;
+use hadr_record::dependencies::Node;
 use hadr_results::objective::reason::{CriticalPath, CriticalPathFields, Obstacle, Wait};
 use hadr_scenario::Scenario;
 use hadr_sim::engine::on_grid;

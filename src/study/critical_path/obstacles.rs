@@ -1,6 +1,5 @@
 //! Observes a second run of a trial, to find what is missing during the longest wait of each path.
 
-use super::dependencies::{Node, nodes_of};
 use super::{Setting, Trace, longest};
 use hadr_core::event::{Blocker, EventKind};
 use hadr_core::numerals::count;
@@ -9,6 +8,7 @@ use hadr_core::phrase::{plural, some_of};
 use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Affected;
+use hadr_record::dependencies::{Node, nodes_of};
 use hadr_results::objective::reason::{Obstacle, ObstacleFields, ObstacleKind, ScenarioKey};
 use hadr_scenario::model::Enough;
 use hadr_scenario::without_place;

@@ -1,8 +1,8 @@
 //! The words and keys of the waits that a failure or an incident brings with it: its detection, repair and later events.
 
-use super::dependencies::Node;
 use super::waits::Term;
 use super::{Interruption, Setting};
+use hadr_record::dependencies::Node;
 use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::model::{Event, Map, Rates};
 use hadr_scenario::query::find::is_link;

@@ -1,10 +1,10 @@
 //! The words and the scenario key of each label.
 
-use super::dependencies::{Node, nodes_of};
 use super::walk::Step;
 use super::{Interruption, Setting};
 use hadr_core::numerals::number;
 use hadr_core::phrase::some_of;
+use hadr_record::dependencies::{Node, nodes_of};
 use hadr_results::objective::reason::{ScenarioKey, Wait, WaitFields, WaitKind};
 use hadr_scenario::model::{self, Via};
 use hadr_scenario::without_place;

@@ -1,12 +1,12 @@
 //! Walks back through the journal of a trial: from an instant to the timer that expired at it, to the instant at which that
 //! was set, and so on. Of timers that expire together, the cause is the one that is nearest among the dependencies.
 
-use super::dependencies::{Node, distances, nodes_of, touches};
 use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Affected;
+use hadr_record::dependencies::{Node, distances, nodes_of, touches};
 use hadr_sim::LoggedEvent;
 use hadr_sim::journal::{
     Assignment, ClusterWait, FailureWait, FullLink, InstanceWait, Label, LinkHistory, LoggedTimer, ServiceWait, Task,

@@ -3,9 +3,10 @@
 //! It stands still only while the first decision is pending: from the time at which there is something to decide until
 //! it is made. So it includes all work, every later decision, and whatever the first one has had to wait for.
 
-use crate::critical_path::{Dependencies, Interruption};
+use crate::critical_path::Interruption;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Affected;
+use hadr_record::dependencies::Dependencies;
 use hadr_record::recoveries::Recovery;
 use hadr_sim::Decision;
 use hadr_sim::system::System;

@@ -1,8 +1,9 @@
 //! What the conditions of a verdict need to know about its objective.
 
 use super::{Aim, Goal, Subject};
-use crate::critical_path::{Dependencies, Interruption};
+use crate::critical_path::Interruption;
 use hadr_record::baseline::Affected;
+use hadr_record::dependencies::Dependencies;
 use hadr_record::{Counted, TrialRecord};
 use hadr_results::objective::condition::Otherwise;
 use hadr_sim::system::System;

@@ -1,9 +1,10 @@
 //! The stricter readings of an RTO or an RPO, and their values in one trial.
 
 use super::{Aim, Goal, Subject};
-use crate::critical_path::{Dependencies, Interruption};
+use crate::critical_path::Interruption;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Affected;
+use hadr_record::dependencies::Dependencies;
 use hadr_scenario::model::{Accepted, ReadFrom, Rto, ServedAt, Since};
 use hadr_scenario::without_place;
 use hadr_sim::system::{Service, System};

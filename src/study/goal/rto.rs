@@ -1,10 +1,11 @@
 //! The interruptions that a recovery time objective covers, and when its clock runs.
 
 use super::{Aim, Goal, Reading, Subject};
-use crate::critical_path::{Dependencies, Interruption};
+use crate::critical_path::Interruption;
 use hadr_core::event::EventKind;
 use hadr_core::value::Until;
 use hadr_record::baseline::{Affected, Baseline};
+use hadr_record::dependencies::Dependencies;
 use hadr_record::scope::UserScope;
 use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::objective::note::Note;

@@ -1,10 +1,11 @@
 //! The value of an RTO or an RPO for each of the services that it names, and that of an RTO for their users.
 
 use super::{Aim, Goal, Subject, data_services};
-use crate::critical_path::{Dependencies, Interruption};
+use crate::critical_path::Interruption;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
 use hadr_record::baseline::Affected;
+use hadr_record::dependencies::Dependencies;
 use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, Verdict};

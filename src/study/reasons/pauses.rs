@@ -1,11 +1,11 @@
 //! Notes an RTO that is met only because less urgent transfers are paused.
 
 use super::deciding::DecidingTrial;
-use crate::critical_path::Dependencies;
 use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::event::EventKind;
 use hadr_core::sorted::{SortedMap, SortedSet};
+use hadr_record::dependencies::Dependencies;
 use hadr_record::{Key, Outcome, TrialRecord};
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, ReportBuilder};

@@ -1,7 +1,7 @@
 //! Which services and user groups a timer concerns, and how far apart they are in the graph of dependencies.
 
+use crate::baseline::Affected;
 use hadr_core::sorted::SortedMap;
-use hadr_record::baseline::Affected;
 use hadr_sim::journal::{Label, ServiceWait, Task};
 use hadr_sim::system::dependencies::TriggerSubject;
 use hadr_sim::system::graph::{IdSet, UserGroupId};
@@ -9,7 +9,7 @@ use hadr_sim::system::{Command, Component, Group, NeedSpec, Place, Runbook, Serv
 use std::collections::VecDeque;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Node {
+pub enum Node {
     Service(Service),
     Users(UserGroup),
 }
@@ -33,7 +33,7 @@ impl From<Affected> for Node {
 }
 
 /// Some subjects, and all that they need directly or through others.
-pub(crate) struct Dependencies {
+pub struct Dependencies {
     /// The subjects that are user groups.
     users: Vec<UserGroup>,
     services: IdSet<Service>,
@@ -123,7 +123,7 @@ fn with_needs(mut open: Vec<Service>, counts_optional: bool, system: &System) ->
 }
 
 /// Empty for what can concern anything: a place, a link, maintenance, demand and the script.
-pub(super) fn nodes_of(label: Label, system: &System) -> Vec<Node> {
+pub fn nodes_of(label: Label, system: &System) -> Vec<Node> {
     match label {
         Label::NextEvent | Label::Demand | Label::Maintenance(..) => Vec::new(),
         Label::Repair(component, _) => of_component(component, system),
@@ -183,7 +183,7 @@ fn targets(runbook: Runbook, system: &System) -> impl Iterator<Item = Node> {
 
 /// All that `origins` depend on, with the number of dependencies on the shortest way. `affected` decides whether features
 /// and optional dependencies count.
-pub(super) fn distances(origins: &[Node], affected: Affected, system: &System) -> SortedMap<Node, u32> {
+pub fn distances(origins: &[Node], affected: Affected, system: &System) -> SortedMap<Node, u32> {
     let mut distances = SortedMap::new();
     let mut open: VecDeque<(Node, u32)> = origins.iter().map(|&origin| (origin, 0)).collect();
     while let Some((node, distance)) = open.pop_front() {
@@ -218,7 +218,7 @@ fn counts_optional(affected: Affected) -> bool {
 }
 
 /// Whether some of the nodes are in a place, or at both ends of a link.
-pub(super) fn touches(component: Component, nodes: &SortedMap<Node, u32>, system: &System) -> bool {
+pub fn touches(component: Component, nodes: &SortedMap<Node, u32>, system: &System) -> bool {
     let has_node_in = |place: Place| nodes.keys().any(|&node| is_in_place(node, place, system));
     match component {
         Component::Place(place) => has_node_in(place),

@@ -4,11 +4,11 @@
 //! the components and the length of the trial evenly. Each by itself has the distribution of its proposal, and trials
 //! share no random numbers, so the estimate stays unbiased and its interval valid.
 
+use super::classes::{Classes, FailureSet};
+use super::maintenance::DrawnAt;
+use super::plan::{Plan, Proposal};
+use super::shape::Failures;
 use hadr_core::seconds::YEAR;
-use hadr_record::sampling::classes::{Classes, FailureSet};
-use hadr_record::sampling::maintenance::DrawnAt;
-use hadr_record::sampling::plan::{Plan, Proposal};
-use hadr_record::sampling::shape::Failures;
 use hadr_sim::engine::{Chance, Draw, Purpose, numbered_stream, stream};
 use rand::RngExt;
 use smallvec::SmallVec;
@@ -25,7 +25,7 @@ const POSITION_STEP: f64 = 1.732_050_807_568_877_2;
 
 /// A scheduled episode.
 #[derive(Clone, Copy)]
-pub(super) struct Start<'a> {
+pub struct Start<'a> {
     pub at: f64,
     pub proposal: &'a Proposal,
     /// Seeds its random numbers.
@@ -66,7 +66,7 @@ fn overlap(failures: &Failures) -> f64 {
 /// The remaining episodes of a trial, in order. Each proposal has its own random stream, so designs with different plans
 /// still share most episodes.
 #[derive(Clone)]
-pub(super) struct Schedule<'a> {
+pub struct Schedule<'a> {
     plan: &'a Plan,
     classes: &'a Classes,
     stream: u64,
