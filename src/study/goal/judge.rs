@@ -197,7 +197,7 @@ impl Goal<'_> {
     pub(crate) fn incidents_outside_hours(&self, outcomes: &[Outcome]) -> Option<Note> {
         let mut incidents = Vec::new();
         for Outcome { disruption, history, .. } in outcomes.iter().filter(|outcome| outcome.disruption.is_scripted()) {
-            if self.covers_at_some_time(disruption, history) && !self.covers(disruption, history) {
+            if self.covers_at_some_time(disruption, super::has_failback(history)) && !self.covers(disruption, history) {
                 incidents.push(disruption.of.clone());
             }
         }

@@ -128,7 +128,8 @@ impl<'s> Goal<'s> {
 
     /// Whether the objective covers this failure.
     pub(crate) fn covers(&self, failure: &Disruption, record: &TrialRecord) -> bool {
-        self.covers_at_some_time(failure, record) && record.start.is_none_or(|start| self.covers_start(start))
+        self.covers_at_some_time(failure, has_failback(record))
+            && record.start.is_none_or(|start| self.covers_start(start))
     }
 
     /// Whether it covers any failures that another objective covers too.
@@ -174,11 +175,11 @@ impl<'s> Goal<'s> {
     /// Whether the objective is judged for each failure, and may cover `failure` at some time of the week.
     pub(crate) fn may_cover(&self, failure: &Disruption) -> bool {
         let awaits_failback = self.is_on_failbacks() && failure.is_standard() && !self.is_question(failure);
-        self.test().is_some() && (awaits_failback || self.covers_at_some_time(failure, &TrialRecord::default()))
+        self.test().is_some() && (awaits_failback || self.covers_at_some_time(failure, false))
     }
 
-    /// Like `covers`, but ignores the objective's `hours`.
-    fn covers_at_some_time(&self, failure: &Disruption, record: &TrialRecord) -> bool {
+    /// Like `covers`, but ignores the objective's `hours`. `has_failback` is whether its trial has one.
+    fn covers_at_some_time(&self, failure: &Disruption, has_failback: bool) -> bool {
         if self.covers_all {
             return true;
         }
@@ -188,7 +189,7 @@ impl<'s> Goal<'s> {
         let can_be_in_pair = failure.kind() != Kind::Incident && !failure.is_hypothetical();
         let alone = Failed::alone(failure);
         match (self.coverage, &failure.sequence[..]) {
-            (Coverage::Single, []) => self.covers_alone(failure, record),
+            (Coverage::Single, []) => self.covers_alone(failure, has_failback),
             // A single failure stands for those of its pairs in which the two failures do not interact.
             (Coverage::Double, []) => can_be_in_pair && (self.after.selects(alone) || self.then.selects(alone)),
             (Coverage::DuringMaintenance, []) => can_be_in_pair && self.after.selects(alone) && !self.is_confined,
@@ -202,7 +203,7 @@ impl<'s> Goal<'s> {
     }
 
     /// Whether an objective on single failures covers this one.
-    fn covers_alone(&self, failure: &Disruption, record: &TrialRecord) -> bool {
+    fn covers_alone(&self, failure: &Disruption, has_failback: bool) -> bool {
         if self.objective.is_annual() {
             return false;
         }
@@ -214,7 +215,6 @@ impl<'s> Goal<'s> {
                 .iter()
                 .any(|item| item.selector.asks_for(Kind::Disaster) && item.selects(failed));
         }
-        let has_failback = record.works.iter().any(|run| run.gives_back);
         self.after.selects(failed) || (self.is_on_failbacks() && has_failback)
     }
 
@@ -562,4 +562,8 @@ fn data_services(service: Service, system: &System) -> Vec<Service> {
         return vec![service];
     }
     spec.members.iter().flat_map(|&member| data_services(member, system)).collect()
+}
+
+fn has_failback(record: &TrialRecord) -> bool {
+    record.works.iter().any(|run| run.gives_back)
 }
