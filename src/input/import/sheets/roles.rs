@@ -2,6 +2,7 @@
 
 use crate::cells::headings::{without_remark, words};
 use crate::cells::units::{Unit, size_unit};
+use std::sync::LazyLock;
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Role {
@@ -195,12 +196,19 @@ pub(super) fn significant_words(text: &str) -> Vec<String> {
 
 /// The role that has these words as a name, and the rank of that name.
 fn usual(words: &[String]) -> Option<(Role, usize)> {
+    // Every header is looked up many times, so the lists are split once.
+    static NAMES: LazyLock<[Vec<&str>; ROLES.len()]> =
+        LazyLock::new(|| ROLES.map(|(_, _, names)| names.split_whitespace().collect()));
+
     let key = words.concat();
-    ROLES.into_iter().find_map(|(role, _, names)| {
+    for ((role, ..), names) in ROLES.into_iter().zip(&*NAMES) {
         // As in `Dependency 2`.
         let key = key.trim_end_matches(|c: char| role.is_dependency() && c.is_ascii_digit());
-        Some((role, names.split_whitespace().position(|known| known == key)?))
-    })
+        if let Some(rank) = names.iter().position(|&known| known == key) {
+            return Some((role, rank));
+        }
+    }
+    None
 }
 
 /// Like `usual`, for a name with further words that leave its role as it is.
