@@ -7,6 +7,7 @@ pub mod checkpoint;
 pub mod event;
 pub mod graph;
 pub mod hashing;
+pub mod invariants;
 pub mod numerals;
 pub mod ordering;
 pub mod phrase;

@@ -2,6 +2,7 @@
 //!
 //! The topology and the replay both sample a service through this file, so that they agree.
 
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
 use hadr_results::failure::topology::{InstanceGroup, InstanceGroupFields, PartitionListFields, Role, Status};
@@ -295,7 +296,7 @@ fn node(group: Group, instance: Instance, system: &System) -> Option<NodeId> {
 
 /// `2-4,7` for sorted indices, of which `first` is number 1.
 fn ranges(indices: &[u32], first: u32) -> String {
-    debug_assert!(indices.is_sorted());
+    debug_check!(indices.is_sorted());
     let range = |run: &[u32]| match *run {
         [from, .., to] => format!("{}-{}", from - first + 1, to - first + 1),
         _ => (run[0] - first + 1).to_string(),

@@ -8,6 +8,7 @@ use super::engine::on_grid;
 use super::health::Health;
 use super::system::urgency::Turn;
 use super::system::{Channel, Link, Service, Site, System};
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use smallvec::SmallVec;
 
@@ -255,7 +256,7 @@ impl Unsent {
 
     /// Moves the start of a growing amount back to an earlier time.
     pub fn backdate(&mut self, since: f64) {
-        debug_assert!(self.rate <= 0.0);
+        debug_check!(self.rate <= 0.0);
         self.since = since;
     }
 

@@ -2,6 +2,7 @@
 
 use crate::annual::data_risk;
 use crate::objective::objectives;
+use hadr_core::debug_check;
 use hadr_core::phrase::one_line;
 use hadr_results::failure::repeated::SiteTotal;
 use hadr_results::{Change, Drawn, Metric, Report, Row, Scorecard, Verdict};
@@ -45,7 +46,7 @@ pub fn csv(report: &Report) -> String {
     for (metric, row) in report.repeated().totals.iter().flat_map(SiteTotal::rows) {
         records.push(with_metric(metric, variant, &row));
     }
-    debug_assert!(records.iter().all(|record| record.len() == COLUMNS.split(',').count()));
+    debug_check!(records.iter().all(|record| record.len() == COLUMNS.split(',').count()));
     write(COLUMNS, records.into_iter())
 }
 

@@ -3,6 +3,7 @@
 use super::periods::MARGIN_SECONDS;
 use super::recorder::{Recorder, Sample, index_before, unit};
 use super::servers::{self, RELATIVE_TOLERANCE, Servers};
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::{LoadMove, LoadMoveFields};
@@ -164,7 +165,7 @@ impl Matcher<'_> {
     }
 
     fn add(&mut self, from: PoolId, to: PoolId, group: UserGroupId, users: f64) {
-        debug_assert_ne!(from, to, "a pool either gains or loses");
+        debug_check!(from != to, "a pool either gains or loses");
         let system = self.system;
         let [start, end] = self.span;
         let unit = unit_of_group(group, to, system);

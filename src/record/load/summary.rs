@@ -5,6 +5,7 @@ use super::periods::{MARGIN_SECONDS, Periods, until_return};
 use super::recorder::{Recorder, Sample, index_before, unit};
 use super::servers::{self, RELATIVE_TOLERANCE, Servers};
 use super::transient::{Transients, share_above_zero};
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
 use hadr_results::{
@@ -183,7 +184,7 @@ fn summarize_pool(
     let mut instances = Vec::new();
     if alike.len() > 1 {
         for servers in alike {
-            debug_assert_eq!(servers.series.len(), samples.len());
+            debug_check!(servers.series.len() == samples.len());
             instances.push(
                 InstanceLoadFields {
                     instances: servers::name(&servers.instances, system),

@@ -3,6 +3,7 @@
 //! An episode picks the components of a class at random, so they need not have the same effect.
 
 use super::detection::detection_time;
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::HOUR;
 use hadr_core::sorted::SortedMap;
@@ -378,7 +379,7 @@ impl Classes {
         for ((first_component, _), Members { key, by_component }) in members(system, horizon) {
             all.push(Class::new(ClassId(all.len()), key, first_component, by_component.into_values().collect()));
         }
-        debug_assert!(all.is_sorted_by_key(|class| class.first_component));
+        debug_check!(all.is_sorted_by_key(|class| class.first_component));
 
         let mut positions = Vec::new();
         for modes in all.iter().flat_map(|class| &class.components) {
@@ -387,7 +388,7 @@ impl Classes {
             }
         }
         positions.shared_sort_by(|a, b| a.source.cmp(&b.source));
-        debug_assert!(positions.is_sorted_by(|a, b| a.source < b.source), "a source has one process");
+        debug_check!(positions.is_sorted_by(|a, b| a.source < b.source), "a source has one process");
         Self { all, positions }
     }
 

@@ -8,6 +8,7 @@ use super::classes::{Classes, FailureSet};
 use super::maintenance::DrawnAt;
 use super::plan::{Plan, Proposal};
 use super::shape::Failures;
+use hadr_core::debug_check;
 use hadr_core::seconds::YEAR;
 use hadr_sim::engine::{Chance, Draw, Purpose, numbered_stream, stream};
 use rand::RngExt;
@@ -41,7 +42,7 @@ impl Start<'_> {
     /// Draws up to `most` candidates, and takes the one with the episode's rank by how long all its failures overlap
     /// (ranked set sampling: McIntyre, 1952). That stratifies repair times of any distribution.
     pub fn draw(&self, classes: &Classes, most: usize, chance: Chance, random: &mut Draw) -> Failures {
-        debug_assert!(self.count > 0, "it is one of its proposal's episodes");
+        debug_check!(self.count > 0, "it is one of its proposal's episodes");
         let candidates = (3 * self.count - 2).min(most);
         let origin = DrawnAt { start: self.at, choice: self.component, chance };
         let mut drawn: SmallVec<[Failures; 8]> = SmallVec::with_capacity(candidates);
@@ -115,7 +116,7 @@ impl<'a> Schedule<'a> {
     /// The episodes of the slice with this number, in order of time.
     fn slice(&self, number: u32) -> Vec<Start<'a>> {
         let slice = self.slice_start(number)..self.slice_start(number + 1).min(self.times.end);
-        debug_assert!(!slice.is_empty());
+        debug_check!(!slice.is_empty());
         let mut starts = Vec::new();
         for proposals in self.plan.rates().chunk_by(|(a, _), (b, _)| a.set == b.set) {
             self.add_episodes_of_set(proposals, &slice, number, &mut starts);

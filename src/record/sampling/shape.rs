@@ -4,6 +4,7 @@
 //! the estimate.
 
 use super::classes::{ClassId, Classes, FailureSet, Process};
+use hadr_core::debug_check;
 use hadr_core::seconds::HOUR;
 use hadr_sim::Failure;
 use hadr_sim::engine::{Draw, on_grid};
@@ -148,7 +149,7 @@ impl Shape {
     /// The density of `draw` over the natural density, summed over all ways to complete `last` to the set with earlier
     /// failures. It assumes one episode per second for each choice of components. `earlier` is sorted by component.
     pub fn likelihood_ratio(self, set: &FailureSet, last: &Observed, earlier: &[Observed]) -> f64 {
-        debug_assert!(earlier.is_sorted_by_key(Observed::component));
+        debug_check!(earlier.is_sorted_by_key(Observed::component));
         let likelihood = Likelihood { shape: self, set, last, earlier };
         match self {
             Self::Trigger | Self::Spaced | Self::Lasting => likelihood.of_trigger(),

@@ -20,6 +20,7 @@ use super::classes::Classes;
 use super::plan::{ClassFilter, Plan, Proposal};
 use super::shape::{Failures, Observed, Shape};
 use crate::annual::Ledger;
+use hadr_core::debug_check;
 use hadr_core::seconds::HOUR;
 use hadr_sim::engine::{Chance, TICK};
 use hadr_sim::system::System;
@@ -311,7 +312,7 @@ impl<'a> Weighted<'a> {
     /// Closes the clusters that end by `now`, each at its own time.
     #[inline]
     fn advance(&mut self, now: f64) {
-        debug_assert!(!self.clusters.iter().any(|cluster| cluster.cooled_at < self.first_cooled_at));
+        debug_check!(!self.clusters.iter().any(|cluster| cluster.cooled_at < self.first_cooled_at));
         if self.first_cooled_at <= now {
             self.close_clusters(now);
         }
@@ -494,7 +495,7 @@ impl<'a> Weighted<'a> {
     fn remember(&mut self, last: Observed<'a>) {
         let position = self.recent.partition_point(|observed| observed.component() <= last.component());
         self.recent.insert(position, last);
-        debug_assert!(self.recent.is_sorted_by_key(Observed::component));
+        debug_check!(self.recent.is_sorted_by_key(Observed::component));
     }
 
     /// The proposal of this episode, if this is the last of its failures and all the others have occurred.
@@ -508,7 +509,7 @@ impl<'a> Weighted<'a> {
     /// Replaces `found` with the recent failures that any of these proposals could have forced together with `last`.
     fn find_companions(&self, last: &Observed, proposals: &[(Proposal, f64)], found: &mut Companions<'a>) {
         let set = &proposals[0].0.set;
-        debug_assert!(proposals.iter().all(|(proposal, _)| proposal.set == *set));
+        debug_check!(proposals.iter().all(|(proposal, _)| proposal.set == *set));
         found.clear();
         for (class, count) in set.iter() {
             let needs_no_other = count <= usize::from(class == last.process.class);

@@ -5,6 +5,7 @@
 
 use super::users::Impact;
 use super::{MANY_GROUPS, TrialRecord};
+use hadr_core::debug_check;
 use hadr_sim::engine::on_grid;
 use hadr_sim::system::UserGroup;
 use hadr_sim::system::graph::UserGroupId;
@@ -102,7 +103,7 @@ impl TrialRecord {
             if concerned.as_ref().is_none_or(|concerned| concerned.contains(group)) {
                 groups.push(group);
             } else {
-                debug_assert!(
+                debug_check!(
                     needs_emptied_storage(group, trial) || self.kinds[group as usize].has_reasons(&phases.of(group)),
                     "an instant changes only the phases of the groups that it concerns"
                 );

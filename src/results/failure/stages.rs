@@ -1,6 +1,7 @@
 //! Partial recovery: splits an outage into stages, each with its number of affected users and its duration.
 
 use crate::Curve;
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 
 /// A constant number of users is a stage if it lasts at least `MIN_SECONDS` and `MIN_SHARE` of the outage. That leaves
@@ -40,7 +41,7 @@ pub fn total(curves: &[&Curve]) -> Vec<[f64; 3]> {
 
 /// [users down, users degraded] at a time. The first and the last point also hold beyond the curve.
 fn interpolate(points: &[[f64; 3]], time: f64, is_after_step: bool) -> [f64; 2] {
-    debug_assert!(!points.is_empty());
+    debug_check!(!points.is_empty());
     let next = points.partition_point(|&[at, ..]| at < time || is_after_step && at == time);
     let [start, down, degraded] = points[next.saturating_sub(1)];
     let [end, next_down, next_degraded] = points[next.min(points.len() - 1)];

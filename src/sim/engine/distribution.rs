@@ -2,6 +2,7 @@
 
 use super::TICK;
 use super::chance::{Chance, Draw, Law};
+use hadr_core::debug_check;
 use rand::{RngExt, TryRng};
 use rand_distr::{Distribution as _, Gamma, StandardNormal};
 use statrs::function::{
@@ -136,7 +137,7 @@ impl Distribution {
 
     /// The mean of `max(value - time, 0)`, which is the integral of `survival` from `time` on.
     pub fn excess(&self, time: f64) -> f64 {
-        debug_assert!(time >= 0.0);
+        debug_check!(time >= 0.0);
         let survival = self.survival(time);
         match *self {
             _ if survival == 0.0 => 0.0,

@@ -12,6 +12,7 @@ use crate::memory::tracked::Tracked;
 use crate::moment::order::Moment;
 use crate::system::graph::{Id, Table};
 use crate::system::{Group, NodeSet, Service, System};
+use hadr_core::invariants;
 use hadr_core::seconds::DAY;
 use std::sync::Arc;
 
@@ -299,8 +300,9 @@ impl Cluster {
             data.writers = writers;
             data.working = working;
             data.is_reporting = is_reporting;
-            #[cfg(debug_assertions)]
-            self.check_invariants(id);
+            if invariants::ARE_CHECKED {
+                self.check_invariants(id);
+            }
         }
         let partition = &mut self.partitions[id];
         partition.is_dirty = false;
@@ -314,7 +316,6 @@ impl Cluster {
         self.partitions[id].data.used = used;
     }
 
-    #[cfg(debug_assertions)]
     fn check_invariants(&self, id: PartitionId) {
         let view = self.view(id);
         let name = &self.spec.name;

@@ -11,6 +11,7 @@ use crate::bandwidth::Unsent;
 use crate::journal::ClusterWait;
 use crate::memory::refill::clone_in_place;
 use crate::system::{NodeId, NodeSet};
+use hadr_core::debug_check;
 
 #[derive(Default)]
 pub(super) struct Partition {
@@ -257,7 +258,7 @@ impl Partition {
     }
 
     pub fn stand_for_election(&mut self, node: NodeId, due: f64) {
-        debug_assert!(matches!(self.members[node].role, Role::Standby));
+        debug_check!(matches!(self.members[node].role, Role::Standby));
         self.set_role(node, Role::Candidate { due });
     }
 

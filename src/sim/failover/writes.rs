@@ -4,6 +4,7 @@
 use super::by_node::Sparse;
 use crate::memory::refill::clone_in_place;
 use crate::system::{Node, NodeId, NodeSet};
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use smallvec::SmallVec;
 use std::ops::Range;
@@ -98,7 +99,7 @@ impl WriteLog {
     fn common_segments(&self, a: NodeId, b: NodeId) -> usize {
         let known = self.shared.of(a, b);
         let common = known + common_prefix(&self.logs[a][known..], &self.logs[b][known..]);
-        debug_assert_eq!(common, common_prefix(&self.logs[a], &self.logs[b]));
+        debug_check!(common == common_prefix(&self.logs[a], &self.logs[b]));
         common
     }
 
@@ -338,7 +339,7 @@ fn missing(writes: &[Segment], log: &[Segment]) -> f64 {
     for segment in &writes[common..] {
         let is_same = |&position: &usize| log[position].term == segment.term && log[position].from == segment.from;
         let position = (next..log.len()).chain(0..next).find(is_same);
-        debug_assert_eq!(position.map(|position| &log[position]), find(log, segment));
+        debug_check!(position.map(|position| &log[position]) == find(log, segment));
         let mut held_until = segment.from;
         if let Some(position) = position {
             held_until = log[position].to.min(segment.to);

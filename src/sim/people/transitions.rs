@@ -10,6 +10,7 @@ use super::{Decision, People, RunbookState, Source, State, Work};
 use crate::journal::{Task, TaskWait};
 use crate::moment::order::Event;
 use crate::system::{Command, Runbook, When};
+use hadr_core::debug_check;
 use hadr_core::event::{EventKind, StepFault};
 
 /// What decides the next transition of a runbook, besides its state.
@@ -53,7 +54,7 @@ impl People {
 
             let is_triggered = !before.has_begun() && self.is_triggered(context);
             if before == State::Idle && !is_triggered {
-                debug_assert!(!self.runbook_states[runbook].is_held && !self.blocked.contains_key(&runbook));
+                debug_check!(!self.runbook_states[runbook].is_held && !self.blocked.contains_key(&runbook));
                 return Pause::AtRest;
             }
             let conditions = self.conditions(before, is_triggered, source, context);

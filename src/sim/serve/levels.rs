@@ -3,6 +3,7 @@
 use super::Serve;
 use crate::health::Health;
 use crate::system::{Group, Level, Placement, Service, Site, System, Who};
+use hadr_core::debug_check;
 use hadr_scenario::model::StandbyServes;
 
 impl Serve {
@@ -65,7 +66,7 @@ impl Serve {
             let spec = system.service(service);
             let is_limited = self.has_limited_standbys && self.has_degraded_standby(service, system);
             if spec.each_counts && spec.members.is_empty() && !is_limited {
-                debug_assert!(self.level[service] == self.level_from(service, from, system, health), "a stale level");
+                debug_check!(self.level[service] == self.level_from(service, from, system, health), "a stale level");
                 return self.level[service];
             }
         }

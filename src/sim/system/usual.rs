@@ -4,6 +4,7 @@ use super::data::UsualBackups;
 use super::graph::PoolId;
 use super::writes::{WriteDemand, Writers};
 use super::{Service, System};
+use hadr_core::debug_check;
 use hadr_core::sorted::SortedMap;
 use std::sync::OnceLock;
 use std::thread::{self, ThreadId};
@@ -27,7 +28,7 @@ impl Usual {
     /// None only in the trials that determine the parts.
     fn read<'a, T>(&self, part: &'a OnceLock<T>) -> Option<&'a T> {
         let value = part.get();
-        debug_assert!(
+        debug_check!(
             value.is_some() || self.preparer.get() == Some(&thread::current().id()),
             "normal operation is read before `NormalOperation::of` has determined it"
         );

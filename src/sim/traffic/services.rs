@@ -8,6 +8,7 @@ use super::context::{Context, NEGLIGIBLE, Stages};
 use super::impact::{Idle, Served};
 use crate::system::graph::{FlowId, IdSet, PoolId, PoolKind, UserGroupId};
 use crate::system::{Level, Placement, Service, Site, System};
+use hadr_core::debug_check;
 use hadr_core::sorted::SortedMap;
 use hadr_scenario::model::StandbyServes;
 use smallvec::SmallVec;
@@ -67,7 +68,7 @@ impl Traffic {
         if flows().any(fails) || !flows().any(has_requests) {
             return self.served_by(service, system, stages);
         }
-        debug_assert!(self.served_by(service, system, stages).full > 1.0 - 1e-9, "only new requests can fail");
+        debug_check!(self.served_by(service, system, stages).full > 1.0 - 1e-9, "only new requests can fail");
         Served::ALL
     }
 

@@ -6,6 +6,7 @@ use super::reading::Accuracy;
 use super::root::{self, Shape, is_over};
 use super::search::{AMPLE, Search};
 use super::sizes::{Key, Pool, Sizes};
+use hadr_core::debug_check;
 use hadr_core::sorted::SortedMap;
 use hadr_results::PoolSize;
 use hadr_sim::system::System;
@@ -352,7 +353,7 @@ impl<'a> Planner<'_, 'a> {
         let mut scaled = sizes.clone();
         for &(pool, key) in levers {
             let size = key.of(sizes[pool]);
-            debug_assert!(size <= largest);
+            debug_check!(size <= largest);
             let mut share = (f64::from(added) * f64::from(size) / f64::from(largest)).ceil() as u32;
             if self.probe.pools.service(pool).failover.is_some() {
                 share = share.min(MEMBERS.saturating_sub(size));

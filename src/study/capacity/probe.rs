@@ -14,6 +14,7 @@ use super::sizes::{Pool, Pools, Sizes};
 use super::{Step, Stopped, slots};
 use crate::goal::Goal;
 use crate::{Asked, Focus, Phase, Progress, Request, Runner};
+use hadr_core::debug_check;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::TrialRecord;
 use hadr_results::failure::overload::above_capacity;
@@ -340,7 +341,7 @@ impl<'a> Probe<'a> {
             return Ok(Readings::new());
         }
         let (checked, mut design) = self.latest.borrow().clone().expect("`check` keeps a valid design");
-        debug_assert!(checked == *sizes);
+        debug_check!(checked == *sizes);
         design.scenario.scale_demand((demand.factor, demand.years));
         if mode.serves_all_users() {
             design.scenario.serve_all_users();

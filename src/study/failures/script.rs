@@ -1,5 +1,6 @@
 //! The scripted actions that end a failure, destroy a component or keep demand moving.
 
+use hadr_core::debug_check;
 use hadr_scenario::Scenario;
 use hadr_sim::engine::{Chance, Law, Purpose, stream};
 use hadr_sim::system::{Command, Component, FailureMode, Instance, System};
@@ -11,7 +12,7 @@ const RECREATION: f64 = 1e-3;
 
 /// An action of a script, whose time may differ between trials.
 #[derive(Clone, Copy)]
-pub(crate) struct Action {
+pub struct Action {
     action: Injection,
     /// The action comes `delay` after this time, in seconds on the trial's clock.
     at: f64,
@@ -165,6 +166,6 @@ pub(crate) fn usual_rebuilding(component: Component, at: f64, system: &System) -
 ///
 /// A scripted trial follows the profiles only between its first action and its last.
 pub(crate) fn follow_demand(period: Range<f64>) -> [(f64, Injection); 2] {
-    debug_assert!(period.start <= period.end);
+    debug_check!(period.start <= period.end);
     [(period.start, Injection::FollowDemand), (period.end, Injection::FollowDemand)]
 }

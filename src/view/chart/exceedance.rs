@@ -10,6 +10,7 @@ use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, TEXT};
 use super::subject::{Downtime, label};
 use crate::objective::objectives::breaches;
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Share;
 use hadr_results::figure::amount::{availability, percent, time};
@@ -185,7 +186,7 @@ fn keep_falling(chances: &mut Vec<Chance>) {
 
 /// Earlier results bound each chance on its own, but none exceeds that of a shorter duration.
 fn tighten_bounds(chances: &mut [Chance]) {
-    debug_assert!(chances.is_sorted_by(|a, b| a.downtime.total_cmp(&b.downtime).is_le()));
+    debug_check!(chances.is_sorted_by(|a, b| a.downtime.total_cmp(&b.downtime).is_le()));
     let mut bound = 1.0_f64;
     for chance in chances {
         let Some((_, high)) = &mut chance.interval else { continue };

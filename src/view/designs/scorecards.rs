@@ -4,6 +4,7 @@ use crate::failure::overload::{brief, height};
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use crate::objective::objectives::is_rough;
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::comparison::series::{Point, Series};
@@ -280,7 +281,7 @@ fn layout(
     matters: Option<f64>,
     layout: Layout,
 ) -> Table {
-    debug_assert!(columns.iter().all(|column| column.series.points.len() == designs.len()));
+    debug_check!(columns.iter().all(|column| column.series.points.len() == designs.len()));
     let has_expected_cost =
         designs.iter().any(|(_, scorecard)| cost(scorecard).is_some_and(|cost| cost.expected().is_some()));
     let mut head = vec![heading, "servers", "cost/year"];

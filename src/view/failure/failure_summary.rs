@@ -4,6 +4,7 @@ use super::cohorts::{self, Cohort};
 use super::overload::height;
 use super::phases::slowest;
 use crate::format::terms;
+use hadr_core::debug_check;
 use hadr_core::numerals::with_unit;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::some_of;
@@ -266,7 +267,7 @@ impl<'a> FailureSummary<'a> {
         awaits_repair: bool,
         is_estate: bool,
     ) -> Self {
-        debug_assert!(rows.iter().all(|row| row.when == failure.name));
+        debug_check!(rows.iter().all(|row| row.when == failure.name));
         let mut recovery_time: f64 = 0.0;
         let mut worst_recovery_time: f64 = 0.0;
         let mut time_degraded: f64 = 0.0;

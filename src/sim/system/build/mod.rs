@@ -14,6 +14,7 @@ mod users;
 use super::graph::Table;
 use super::shortcuts::{Shortcut, Shortcuts};
 use super::*;
+use hadr_core::debug_check;
 use hadr_core::ordering::CollectTree;
 use hadr_scenario::RepeatedSites;
 use hadr_scenario::model::Scenario;
@@ -78,9 +79,9 @@ impl System {
             spec.each_counts = spec.placements().len() > 1 || !spec.groups.is_empty() || spec.data.is_some();
         }
         for place in system.places.iter().filter(|place| system.unused_sites.contains(&place.site)) {
-            debug_assert!(place.spots.is_empty() && !place.keeps, "{} is in use", place.name);
+            debug_check!(place.spots.is_empty() && !place.keeps, "{} is in use", place.name);
         }
-        debug_assert!(system.has_distinct_keys(), "independent components have their own random streams");
+        debug_check!(system.has_distinct_keys(), "independent components have their own random streams");
         system.probes = super::probes::Probes::new(scenario, system);
         system.tiers = tiers::Tiers::new(scenario, system);
         system.purposes = super::purposes::Purposes::new(&system.runbooks);

@@ -1,5 +1,6 @@
 //! Typed indices, and the tables and ranges that accept only one type of index.
 
+use hadr_core::debug_check;
 use std::marker::PhantomData;
 use std::ops::{Deref, DerefMut, Index, IndexMut, Range};
 
@@ -82,7 +83,7 @@ impl<I: Id> Ids<I> {
 
     #[inline]
     pub fn at(self, offset: usize) -> I {
-        debug_assert!(offset < self.len());
+        debug_check!(offset < self.len());
         I::new(self.start as usize + offset)
     }
 

@@ -7,6 +7,7 @@ use super::Backlog;
 use crate::memory::refill::clone_in_place;
 use crate::system::graph::{BacklogId, Graph, Id, UserGroupId};
 use crate::traffic::Traffic;
+use hadr_core::debug_check;
 use hadr_core::event::BacklogState;
 
 #[derive(Default)]
@@ -44,7 +45,7 @@ impl Traffic {
             let level = self.demand.level(graph.backlogs[id].group);
             active.resting_level = Some(level.max(active.resting_level.unwrap_or(0.0)));
         }
-        debug_assert!(
+        debug_check!(
             graph.backlogs.ids().all(|id| active.ids.binary_search(&id).is_ok() || self.keeps_pace(id, graph)),
             "a change of demand marks its user group as changed"
         );

@@ -7,6 +7,7 @@ use crate::traffic::Traffic;
 use crate::traffic::context::{Context, NEGLIGIBLE};
 use crate::traffic::mix::{ByNode, Mix};
 use crate::traffic::pool::Cell;
+use hadr_core::debug_check;
 use smallvec::smallvec;
 
 impl Traffic {
@@ -39,7 +40,7 @@ impl Traffic {
         let requested = |id: FlowId, cell: &Cell| requested_users(id, cell, &self.pools);
         let first = limits.len();
         let other_loads = self.requested.by_class(consumer, cx.graph);
-        debug_assert!(
+        debug_check!(
             other_loads
                 .iter()
                 .zip(self.other_loads(consumer, active.iter().copied(), requested, cx.graph))

@@ -1,6 +1,7 @@
 //! A set of instances as runs of consecutive ones, so that a large pool with few exceptions takes little memory.
 
 use crate::system::Instance;
+use hadr_core::debug_check;
 use smallvec::SmallVec;
 use std::ops::Range;
 
@@ -11,7 +12,7 @@ pub struct InstanceSet(SmallVec<[Range<Instance>; 2]>);
 impl InstanceSet {
     /// Adds a run that follows all others.
     pub fn push(&mut self, run: Range<Instance>) {
-        debug_assert!(!run.is_empty() && self.0.last().is_none_or(|last| last.end <= run.start));
+        debug_check!(!run.is_empty() && self.0.last().is_none_or(|last| last.end <= run.start));
         match self.0.last_mut() {
             Some(last) if last.end == run.start => last.end = run.end,
             _ => self.0.push(run),

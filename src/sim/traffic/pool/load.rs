@@ -6,6 +6,7 @@ use crate::system::graph::{FlowId, Graph, PoolId, PoolSpec, ViewId, ViewSpec};
 use crate::system::{Instance, UserGroup};
 use crate::traffic::context::Context;
 use crate::traffic::view::Views;
+use hadr_core::debug_check;
 use smallvec::SmallVec;
 use std::ops::Range;
 
@@ -96,7 +97,7 @@ impl Pools {
         let mut by_class: SmallVec<[Option<f64>; 4]> = SmallVec::from_elem(None, pool.classes.len());
         let by_class = by_class.as_mut_slice();
         for (view, spec) in pool.views.iter().zip(&cx.graph.views[pool.views]) {
-            debug_assert_eq!(spec.targets.len(), by_class.len());
+            debug_check!(spec.targets.len() == by_class.len());
             for (class_load, load) in by_class.iter_mut().zip(self.loads_by_class(spec, views, cx.graph)) {
                 *class_load = load;
             }

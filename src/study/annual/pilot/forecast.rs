@@ -4,6 +4,7 @@ use super::Pilot;
 use crate::annual::allocation::{Allocation, Source, Spread, allocate};
 use crate::annual::sampler::{MIN_TRIALS, MIN_WORK};
 use crate::execution::context::Context;
+use hadr_core::debug_check;
 use hadr_core::sorted::SortedMap;
 use hadr_record::annual::MeasureId;
 use hadr_record::sampling::plan::Plan;
@@ -107,7 +108,7 @@ impl Pilot<'_> {
         let work = |_: &Context, (): &mut (), &ratio: &f64| self.budgets(ratio, lasting_ratios, &spreads, &natural);
         self.sampler.context.share(ratios.iter(), || (), work, |batch| budgets.extend(batch));
         if budgets.is_empty() {
-            debug_assert!(self.sampler.context.is_stopped());
+            debug_check!(self.sampler.context.is_stopped());
             budgets = self.budgets(ratios[0], lasting_ratios, &spreads, &natural);
         }
         let cheapest = budgets

@@ -1,5 +1,6 @@
 //! Merges the effects that the trials of one double failure have shown.
 
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_results::Metric;
 use hadr_results::failure::stress::{BinaryEffect, Effect, rank};
@@ -56,7 +57,7 @@ pub(super) struct Severity {
 impl Severity {
     /// Neither may be negative.
     pub fn new(figure: f64, window_length: f64) -> Self {
-        debug_assert!(window_length >= 0.0);
+        debug_check!(window_length >= 0.0);
         Self { figure: (figure as f32).to_bits(), window_length: window_length.to_bits() }
     }
 }

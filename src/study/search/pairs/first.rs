@@ -14,6 +14,7 @@ use crate::goal::Goal;
 use crate::structure::independence::{Footprint, Influence};
 use crate::trial::failure_study::{Detail, FailureStudy};
 use crate::trial::maintenance;
+use hadr_core::debug_check;
 use hadr_core::seconds::MINUTE;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::stress::Step;
@@ -245,7 +246,7 @@ pub(super) fn other_times(case: &Case, calendar: &Calendar, distinct: &[f64], sy
 impl First {
     /// How a sequence names it.
     pub fn step(&self) -> &Step {
-        debug_assert_eq!(self.case.disruption.sequence.len(), 1);
+        debug_check!(self.case.disruption.sequence.len() == 1);
         &self.case.disruption.sequence[0]
     }
 

@@ -2,6 +2,7 @@
 
 use crate::search::line::highest;
 use crate::search::refine;
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
 use hadr_core::sorted::SortedMap;
@@ -197,7 +198,7 @@ impl Harm {
         }
 
         let all = [down.0, features.0, degraded.0, data.0, loads.0].concat();
-        debug_assert!(all.is_sorted_by_key(|(subject, _)| *subject));
+        debug_check!(all.is_sorted_by_key(|(subject, _)| *subject));
         Self(all)
     }
 

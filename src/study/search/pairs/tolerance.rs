@@ -4,6 +4,7 @@ use crate::execution::context::Context;
 use crate::failures::peaks::Peaks;
 use crate::failures::script::follow_demand;
 use crate::structure::symmetry::Symmetry;
+use hadr_core::debug_check;
 use hadr_core::seconds::WEEK;
 use hadr_core::sorted::SortedSet;
 use hadr_record::{TrialRecord, UserGroupRecord};
@@ -175,7 +176,7 @@ impl Tester<'_> {
 
     /// Runs for `duration` seconds from the time of the first failure.
     fn run(&self, failures: &[Failure], duration: f64, trial: &mut Trial) -> TrialRecord {
-        debug_assert!(duration <= OBSERVED.end, "demand follows its profile throughout the trial");
+        debug_check!(duration <= OBSERVED.end, "demand follows its profile throughout the trial");
         let [start, end] = follow_demand((self.at - 1.0).max(0.0)..self.at + OBSERVED.end + 1.0);
         let mut script = vec![start];
         for failure in failures {

@@ -9,6 +9,7 @@ use crate::failures::modes::Effect;
 use crate::failures::schedules;
 use crate::goal::Goal;
 use crate::structure::symmetry::Shape;
+use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, WEEK};
 use hadr_core::sorted::{SortedMap, SortedSet};
@@ -494,7 +495,7 @@ impl<'a> Tracer<'a> {
 
     /// Adds the first window: the instant of the failure. What could fail just before a round can fail in it too.
     fn add_simultaneous(&mut self, present: &[Candidate]) {
-        debug_assert!(self.windows.all.is_empty());
+        debug_check!(self.windows.all.is_empty());
         let mut candidates = present.to_vec();
         for earlier in std::mem::take(&mut self.before_round) {
             if present.iter().all(|other| other.key() != earlier.key()) {
