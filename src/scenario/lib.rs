@@ -29,7 +29,7 @@ pub use design::Design;
 pub use design::setting::Setting;
 pub use design::variants::Selection;
 pub use expand::complete::Assumption;
-pub use expand::data::{default_lag, defaults, product, products, source};
+pub use expand::data::{PRODUCTS, PRODUCTS_YAML, default_lag, defaults, product, products, source};
 pub use expand::shorthands::objective_entry;
 pub use grammar::shape;
 pub use model::extension::FileOrder;

@@ -1,5 +1,6 @@
-//! Studies a design: chooses which trials to run, and turns what they record into a report of the impact of each
-//! failure and incident, with the annual estimate. It knows nothing of input formats, or of how a report is rendered.
+//! Studies a design: chooses which trials to run, judges the objectives by what `hadr-record` has observed in them, and
+//! reports the impact of each failure and incident, with the annual estimate. It knows nothing of input formats, or of
+//! how a report is rendered.
 //!
 //! This crate is internal to `hadr`, and can change in any release.
 
@@ -10,7 +11,7 @@ mod conditions;
 mod critical_path;
 pub mod execution;
 mod failback;
-mod failures;
+pub mod failures;
 mod findings;
 pub mod goal;
 mod impact;

@@ -3,6 +3,7 @@
 use crate::support::{MustReplace, baseline, read, try_read};
 use hadr::scenario::schema;
 use hadr::scenario::value::Hours;
+use hadr_scenario::shape;
 
 const FILE: &str = "
 hadr: 1
@@ -59,4 +60,18 @@ fn new_keys_are_in_the_schema_of_their_released_type() {
         definitions["objective"]["properties"]["total_loss"]["description"],
         "How often all data of a service may be lost."
     );
+}
+
+#[test]
+fn objectives_are_the_only_choice_with_new_alternatives() {
+    // A choice with a new alternative has no value to give its released type, and only objectives can be left out.
+    let choices = shape::objects().values().flat_map(|object| &object.fields).filter_map(|field| {
+        let mut shape = &field.shape;
+        while let shape::Shape::List(item, _) | shape::Shape::Names(item) = shape {
+            shape = item;
+        }
+        if let shape::Shape::Choice(choice) = shape { Some(choice) } else { None }
+    });
+    let extended = choices.filter(|choice| choice.fields.iter().any(|field| field.is_extension));
+    assert_eq!(extended.map(|choice| &*choice.name).collect::<Vec<_>>(), ["objective"]);
 }

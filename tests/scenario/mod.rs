@@ -6,3 +6,4 @@ mod input;
 mod keys;
 mod language;
 mod names;
+mod products;

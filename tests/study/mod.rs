@@ -21,6 +21,7 @@ mod log_backups;
 mod named_failures;
 mod never_fails;
 mod optimize;
+mod random_schedules;
 mod reasons;
 mod reference;
 mod repeated;

@@ -1,6 +1,6 @@
 //! Annual downtime and data loss: accounting within a trial, estimates over trials, and the rows that report them.
 //!
-//! Downtime is booked with a weight. This module does not know where the weight comes from: see `study::annual`.
+//! Downtime is booked with a weight. This module does not know where the weight comes from: see `sampling`.
 
 mod account;
 mod attribution;

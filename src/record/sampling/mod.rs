@@ -1,4 +1,4 @@
-//! Importance sampling as one trial sees it: the distributions from which forced failures are drawn, and the observer
+//! Importance sampling as one trial sees it: the distributions and times of its forced failures, and the observer
 //! whose weights undo the forcing. `study::annual` chooses the plan, and runs the trials.
 
 pub mod aged;

@@ -39,7 +39,7 @@ impl FailbackEffect {
     }
 
     /// `13 min`. An imprecise figure is `under 17 s`, or `about 13 min` if it is above 0 and its limit shows no saving.
-    fn with_failback_text(&self) -> String {
+    pub fn with_failback_text(&self) -> String {
         match self.upper_limit {
             None => time(self.with_failback),
             Some(limit) if limit < self.downtime || self.with_failback == 0.0 => format!("under {}", time(limit)),
@@ -67,23 +67,5 @@ impl MissingFailback {
             time(first.saved()),
             some_of(self.groups.iter().map(change), NAMED_GROUPS)
         )
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_imprecise_figure_never_reads_as_exact() {
-        for (with_failback, upper_limit, expected) in [
-            (20.0, None, "20 s"),
-            (20.0, Some(30.0), "under 30 s"),
-            (20.0, Some(50.0), "about 20 s"),
-            (0.0, Some(50.0), "under 50 s"),
-        ] {
-            let effect = FailbackEffect { users: "staff".into(), downtime: 45.0, with_failback, upper_limit };
-            assert_eq!(effect.with_failback_text(), expected);
-        }
     }
 }

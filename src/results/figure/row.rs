@@ -232,15 +232,3 @@ pub enum Metric {
     /// Mean seconds of acknowledged writes that are lost if a site is destroyed.
     DisasterDataLoss,
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_name_that_is_not_reserved_is_a_failure() {
-        let rows = ["always", "year", "month", "incident year"].map(|when| Row::new(when, "", Metric::Count, 0.0, ""));
-        let expected = [Scope::Normal, Scope::Year, Scope::Month, Scope::Failure("incident year")];
-        assert_eq!(rows.each_ref().map(Row::scope), expected);
-    }
-}

@@ -13,7 +13,7 @@ use hadr_core::value::{Law, Span, same_word};
 use std::collections::BTreeMap;
 use std::sync::{LazyLock, OnceLock};
 
-const PRODUCTS_YAML: &str = include_str!("../products.yaml");
+pub const PRODUCTS_YAML: &str = include_str!("../products.yaml");
 
 /// The provenance of a value in `defaults.yaml` or `products.yaml`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -182,9 +182,9 @@ static DEFAULTS: LazyLock<Data> = LazyLock::new(|| {
 });
 
 /// An entry of `products.yaml`.
-struct Product {
-    section: &'static str,
-    name: &'static str,
+pub struct Product {
+    pub section: &'static str,
+    pub name: &'static str,
     /// The range of its lines, in bytes.
     start: usize,
     end: usize,
@@ -192,7 +192,7 @@ struct Product {
 }
 
 /// In the order of the file, where a section begins without indentation, and a product with two spaces.
-static PRODUCTS: LazyLock<Vec<Product>> = LazyLock::new(|| {
+pub static PRODUCTS: LazyLock<Vec<Product>> = LazyLock::new(|| {
     let mut products: Vec<Product> = Vec::new();
     let mut section = "";
     let mut end = 0;
@@ -212,11 +212,15 @@ static PRODUCTS: LazyLock<Vec<Product>> = LazyLock::new(|| {
 
 impl Product {
     /// Its value as it is written, with its positions in the whole file.
-    fn read(&self, problems: &mut Problems) -> Node<'static> {
+    pub fn read(&self, problems: &mut Problems) -> Node<'static> {
         let mut entry = yaml::read(File::Products, &PRODUCTS_YAML[self.start..self.end], problems).expect("valid YAML");
         let mut value = take_map(&mut entry, self.name);
         shift(&mut value, self.start as u32);
         value
+    }
+
+    pub fn has_profile(&self) -> bool {
+        self.parsed().profile.is_some()
     }
 
     fn parsed(&self) -> &Data {
@@ -288,21 +292,4 @@ fn take_sources(node: &mut Node<'static>, sources: &mut BTreeMap<u32, Source>) -
         }
     }
     Vec::new()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_product_is_valid_and_reads_as_in_the_whole_file() {
-        let problems = &mut Problems::default();
-        let file = yaml::read(File::Products, PRODUCTS_YAML, problems).expect("valid YAML");
-        assert_eq!(problems.errors(), 0);
-        assert_eq!(file.children().flat_map(Node::entries).count(), PRODUCTS.len());
-        for product in PRODUCTS.iter() {
-            assert_eq!(Some(&product.read(problems)), file.descend(&[product.section, product.name]));
-            assert_eq!(product.parsed().profile.is_some(), product.section == "failover");
-        }
-    }
 }

@@ -67,22 +67,3 @@ fn has_new_kind(objective: &Value) -> bool {
     let kinds = &shape::objects()["objective"].fields;
     kinds.iter().any(|kind| kind.is_extension && objective.get(&kind.name).is_some())
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn objectives_are_the_only_choice_with_new_alternatives() {
-        // A choice with a new alternative has no value to give its released type, and only objectives can be left out.
-        let choices = shape::objects().values().flat_map(|object| &object.fields).filter_map(|field| {
-            let mut shape = &field.shape;
-            while let shape::Shape::List(item, _) | shape::Shape::Names(item) = shape {
-                shape = item;
-            }
-            if let shape::Shape::Choice(choice) = shape { Some(choice) } else { None }
-        });
-        let extended = choices.filter(|choice| choice.fields.iter().any(|field| field.is_extension));
-        assert_eq!(extended.map(|choice| &*choice.name).collect::<Vec<_>>(), ["objective"]);
-    }
-}

@@ -5,6 +5,6 @@
 pub mod draft;
 pub(crate) mod json;
 pub(crate) mod limits;
-pub(crate) mod problem;
-pub(crate) mod tree;
-pub(crate) mod yaml;
+pub mod problem;
+pub mod tree;
+pub mod yaml;

@@ -1,4 +1,4 @@
-//! The timers and tasks of a logged trial, from which `record::critical_path` traces a recovery.
+//! The timers and tasks of a logged trial, from which `study::critical_path` traces a recovery.
 //!
 //! Nothing happens between instants, so whatever begins at a time was caused by a timer that expired at that time. That
 //! also holds for the end of a wait for a host, a vote, a link or a dependency. Times are in seconds, on the clock's grid.

@@ -25,7 +25,7 @@ pub(crate) const LONG_FOLLOW_UP: f64 = 365.0 * DAY;
 pub(crate) type Script = [(f64, Injection)];
 
 #[derive(Clone)]
-pub(crate) struct Case {
+pub struct Case {
     pub disruption: Disruption,
     /// The timed actions, with mean repair times or with the repair times of `deviation`.
     pub script: Vec<(f64, Injection)>,

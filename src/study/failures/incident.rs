@@ -10,7 +10,7 @@ use hadr_sim::system::{Component, Place, System};
 use hadr_sim::{Injection, Timing};
 
 /// One case for each scripted incident of the scenario.
-pub(crate) fn cases(scenario: &Scenario, system: &System) -> Vec<Case> {
+pub fn cases(scenario: &Scenario, system: &System) -> Vec<Case> {
     let mut cases = Vec::new();
     for (name, events) in &scenario.incidents {
         let mut all = actions(events, scenario, system);

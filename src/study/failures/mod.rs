@@ -2,12 +2,12 @@
 
 mod anchors;
 pub(super) mod calendar;
-pub(super) mod case;
-pub(super) mod incident;
+pub mod case;
+pub mod incident;
 pub(super) mod kinds;
 pub(super) mod modes;
 pub(super) mod peaks;
-pub(super) mod schedules;
+pub mod schedules;
 pub(super) mod script;
 pub(super) mod singles;
 pub(super) mod tipping;

@@ -74,7 +74,7 @@ pub(crate) fn has_backup_phases(system: &System) -> bool {
 }
 
 /// The distinct intervals of the backups without `at`, in seconds.
-pub(crate) fn untimed_intervals(system: &System) -> Vec<f64> {
+pub fn untimed_intervals(system: &System) -> Vec<f64> {
     let mut intervals = Vec::new();
     for Timetable { every, at, .. } in sources(system).flat_map(Timetable::all) {
         if at.is_none() && !intervals.contains(&every) {
@@ -85,7 +85,7 @@ pub(crate) fn untimed_intervals(system: &System) -> Vec<f64> {
 }
 
 /// The phases at which the backups without `at` are oldest, or some of them are new.
-pub(crate) fn extreme_phases(system: &System) -> SortedSet<SchedulePhase> {
+pub fn extreme_phases(system: &System) -> SortedSet<SchedulePhase> {
     let mut phases: SortedSet<SchedulePhase> =
         untimed_backups(system).flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)]).collect();
     // If all services have the same backups, those of one name are the slowest.
@@ -107,12 +107,7 @@ pub(crate) fn needs_slowest_phase(choices: &RestoreChoices) -> bool {
 
 /// The tipping phases at which a backup can lose more than in the trial of a case, which has made these `choices` and
 /// has these `losses` by service.
-pub(crate) fn tipping_phases(
-    case: &Case,
-    choices: &RestoreChoices,
-    losses: &[f64],
-    system: &System,
-) -> Vec<SchedulePhase> {
+pub fn tipping_phases(case: &Case, choices: &RestoreChoices, losses: &[f64], system: &System) -> Vec<SchedulePhase> {
     if case.phase != SchedulePhase::Oldest {
         return Vec::from_iter(case.next_tipping_phase(system));
     }
@@ -127,12 +122,7 @@ pub(crate) fn tipping_phases(
 }
 
 /// The phases at which a restore can end later than at the `extreme_phases`. The arguments are as for `tipping_phases`.
-pub(crate) fn slow_phases(
-    case: &Case,
-    choices: &RestoreChoices,
-    losses: &[f64],
-    system: &System,
-) -> Vec<SchedulePhase> {
+pub fn slow_phases(case: &Case, choices: &RestoreChoices, losses: &[f64], system: &System) -> Vec<SchedulePhase> {
     assert_eq!(case.phase, SchedulePhase::Oldest, "no other phase reports the choices");
     let services = tipping::searched_services(&case.script, losses, choices, system);
     services.into_iter().map(SchedulePhase::SlowestFor).collect()
@@ -217,7 +207,7 @@ fn age_prolongs_restore(system: &System) -> bool {
 }
 
 /// The same case at a phase of its schedules, which its name states.
-pub(crate) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Case {
+pub fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Case {
     if phase == case.phase {
         return case.clone();
     }

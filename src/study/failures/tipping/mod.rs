@@ -9,8 +9,6 @@ mod extremes;
 mod jump;
 mod open;
 mod slowest;
-#[cfg(test)]
-mod tests;
 mod trials;
 
 pub(crate) use coupled::{unsearched_loss, varies_choices};

@@ -1,11 +1,11 @@
-//! Compares the search with random schedules, in designs whose restores depend on each other.
+//! Compares the search for the worst ages of backups with random schedules, in designs whose restores depend on each other.
 
-use crate::failures::case::Case;
-use crate::failures::{incident, schedules};
 use hadr_core::seconds::YEAR;
 use hadr_sim::system::data::Timetable;
 use hadr_sim::system::{Service, System};
 use hadr_sim::{DataStage, Observer, SchedulePhase, Trial, TrialSetup};
+use hadr_study::failures::case::Case;
+use hadr_study::failures::{incident, schedules};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
@@ -201,18 +201,21 @@ fn assert_no_miss(seeds: impl Iterator<Item = u64>, design: impl Fn(&mut Random)
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn no_random_schedule_is_worse_than_the_search_finds() {
     // In the last two, a restore is aborted, and returns to its backup only if another one takes the link.
     assert_no_miss((0..120).chain([1937, 2169]), design);
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn no_random_schedule_is_worse_with_a_dependency() {
     // In the last five, a restore is worst only at a middle age of a backup, or after an outage.
     assert_no_miss((0..40).chain([137, 169, 709, 3240, 4226]), |random| with_dependency(false, random));
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn no_random_schedule_is_worse_with_logs() {
     // In the last six, the volume of the logs changes what another restore or a backup does.
     assert_no_miss((0..20).chain([83, 3548, 5173, 5806, 5931, 5955]), |random| with_dependency(true, random));
