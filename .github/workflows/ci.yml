@@ -115,7 +115,7 @@ jobs:
       - uses: Swatinem/rust-cache@v2
         with:
           save-if: ${{ github.event_name == 'push' }}
-      - run: cargo test --locked
+      - run: cargo test --locked -- --include-ignored
 
   fresh-seeds:
     name: fresh seeds (${{ matrix.suite }})
@@ -152,8 +152,9 @@ jobs:
           # Each run has its own million seeds, so a repeated job draws the same cases.
           settings=(HADR_FULL=1 "HADR_SEED=$((GITHUB_RUN_NUMBER * 1000000))" ${CASES:+"HADR_CASES=$CASES"})
           mkdir -p target/tmp
-          echo "${settings[*]} cargo test --test main $FILTER" | tee target/tmp/tests.log
-          env "${settings[@]}" cargo test --locked --test main "$FILTER" 2>&1 | tee -a target/tmp/tests.log
+          echo "${settings[*]} cargo test --test main $FILTER -- --include-ignored" | tee target/tmp/tests.log
+          env "${settings[@]}" cargo test --locked --test main "$FILTER" -- --include-ignored 2>&1 |
+            tee -a target/tmp/tests.log
       - name: Keep the failing cases
         if: ${{ !success() }}
         uses: actions/upload-artifact@v4

@@ -95,6 +95,7 @@ fn an_input_file_is_never_overwritten() {
 
 #[cfg(feature = "charts")]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_saved_result_gives_the_same_report_and_charts_as_its_scenario() {
     let directory = temp_dir();
     let pool = argument(POOL);
@@ -118,6 +119,7 @@ fn a_saved_result_gives_the_same_report_and_charts_as_its_scenario() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_run_ends_with_the_variants_of_the_file() {
     let stdout = hadr(&format!("run {DESIGNS}")).exits(0).stdout;
     let (_, designs) = stdout.split_once("\nVARIANTS").expect("the file has a variant");
@@ -127,6 +129,7 @@ fn a_run_ends_with_the_variants_of_the_file() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_setting_gives_the_same_result_as_a_variant() {
     let run = |options: &str| hadr(&format!("run {DESIGNS} {options}"));
     let as_variant = run("--variant 'three servers' --format csv").exits(0).stdout;
@@ -138,6 +141,7 @@ fn a_setting_gives_the_same_result_as_a_variant() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_sweep_has_one_row_per_value() {
     let stdout = hadr(&format!("sweep {DESIGNS} -P services.web.instances=2..4")).exits(0).stdout;
     let utilizations: Vec<_> = stdout
@@ -183,6 +187,7 @@ fn a_file_does_not_differ_from_itself() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_change_is_compared_with_the_earlier_file() {
     let worse = hadr(&format!("run {ALONE} --against {PAIR} --format markdown")).exits(4).stdout;
     assert!(worse.contains("new single points of failure: database/1\n"), "{worse}");
@@ -328,6 +333,7 @@ fn the_file_may_follow_the_timeline_flag() {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_full_disk_is_an_error_and_a_closed_pipe_is_not() {
     hadr(&format!("run {POOL} -o /dev/full")).exits(1);
     let run = || command(&format!("run {POOL}"));
@@ -389,6 +395,7 @@ fn an_interrupt_after_the_timeline_says_that_the_objectives_are_not_judged() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn counting_instants_is_repeatable_and_changes_no_output() {
     let run = |options: &str| hadr(&format!("run tests/fixtures/cli/pair.yaml --threads 1 {options}"));
     let [plain, counted, again] = ["", "--count-instants", "--count-instants"].map(run);

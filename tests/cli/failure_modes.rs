@@ -17,6 +17,7 @@ study: {year: {trials: 2}, incidents: {trials: 2}}
 ";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_first_mode_means_the_same_as_the_component_alone() {
     let directory = temp_dir();
     fs::write(directory.path().join("office.yaml"), OFFICE).unwrap();

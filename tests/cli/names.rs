@@ -85,6 +85,7 @@ mod suggestions {
     }
 
     #[test]
+    #[ignore = "slow: run with --include-ignored"]
     fn the_pair_that_stress_suggests_is_replayed_by_every_command() {
         for name in AWKWARD {
             let project = Project::new(&pool(name));
@@ -104,6 +105,7 @@ mod suggestions {
     }
 
     #[test]
+    #[ignore = "slow: run with --include-ignored"]
     fn the_options_that_capacity_and_optimize_suggest_give_their_design() {
         for name in AWKWARD {
             let mut scenario = pool(name);
@@ -126,6 +128,7 @@ mod suggestions {
     }
 
     #[test]
+    #[ignore = "slow: run with --include-ignored"]
     fn the_failures_that_run_suggests_have_a_timeline() {
         for name in AWKWARD {
             let mut scenario = pool("web");
@@ -141,6 +144,7 @@ mod suggestions {
     }
 
     #[test]
+    #[ignore = "slow: run with --include-ignored"]
     fn the_trial_that_a_missed_objective_suggests_is_replayed() {
         for name in AWKWARD {
             let mut scenario = pool(name);
@@ -158,6 +162,7 @@ mod suggestions {
     }
 
     #[test]
+    #[ignore = "slow: run with --include-ignored"]
     fn the_commands_for_new_files_and_work_directories_run() {
         let project = Project::new(&pool("web"));
         let manifest = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}}";
@@ -191,6 +196,7 @@ fn the_keywords_of_a_sequence_ignore_case() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn names_on_the_command_line_match_in_either_unicode_form() {
     for [written, typed] in [FORMS, [FORMS[1], FORMS[0]]] {
         let mut scenario = pool(written);
@@ -262,6 +268,7 @@ fn control_and_bidirectional_characters_become_spaces_in_html() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_byte_order_mark_is_all_that_distinguishes_csv_for_excel() {
     let project = Project::new(&pool(FORMS[0]));
     for command in ["run FILE --trials 1", "stress FILE", "plan FILE --trials 1"] {

@@ -8,6 +8,7 @@ const SHOP: &str = "hadr: 1\nservices: {web: {instances: 2}}\nusers: {all: {coun
                     study: {incidents: {trials: 2}, year: {trials: 2, horizon: 1 month, sampling: plain}}\n";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_scenario_is_replaced_only_with_force() {
     let directory = temp_dir();
     let path = |name: &str| directory.path().join(name);
@@ -92,6 +93,7 @@ fn an_interrupted_study_keeps_the_complete_result() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_saved_result_opens_at_a_size_that_other_input_may_not_have() {
     let directory = temp_dir();
     let path = |name: &str| directory.path().join(name);

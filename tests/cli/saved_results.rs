@@ -11,6 +11,7 @@ study: {incidents: {trials: 2}, year: {trials: 2, horizon: 1 month, sampling: pl
 ";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_saved_result_gives_the_files_of_its_study() {
     let directory = temp_dir();
     let path = |name: &str| directory.path().join(name);

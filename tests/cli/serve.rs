@@ -139,6 +139,7 @@ fn no_route_reads_or_writes_another_file() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn size_time_and_connections_are_limited() {
     let server = Server::start(POOL);
     let line = format!("GET /{}/ HTTP/1.1\r\nHost: 127.0.0.1:{}\r\n", server.token, server.port);
@@ -166,6 +167,7 @@ fn size_time_and_connections_are_limited() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_edit_repeats_only_the_studies_of_the_designs_that_it_changes() {
     let server = Server::start(POOL);
     assert_eq!(server.tallies(""), "[[1,1],[0,1]]");
@@ -216,6 +218,7 @@ fn a_stopped_study_ends_its_download_and_can_be_resumed() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn reasons_fixes_and_downloads_have_the_lines_of_the_current_text() {
     let (baseline, _) = POOL.split_once("what_if").unwrap();
     let crowded = baseline.must_replace("1800", "2700");
@@ -257,6 +260,7 @@ fn stating_a_default_repeats_the_study_since_it_can_settle_a_condition() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn charts_are_those_of_the_command() {
     let server = Server::start(POOL);
     let directory = server.directory.path();

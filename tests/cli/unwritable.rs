@@ -41,6 +41,7 @@ fn an_unwritable_output_is_named_as_typed_before_the_simulation() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_result_is_kept_if_its_file_becomes_unwritable() {
     for (command, suffix) in COMMANDS {
         for (obstacle, refuge) in [(format!("mkdir out/a.{suffix}"), "out"), ("rmdir out".into(), ".")] {

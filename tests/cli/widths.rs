@@ -34,6 +34,7 @@ const LOG: &str =
     "service,start,minutes\nstorefront-servers,2024-02-01 10:00,30\nstorefront-servers,2024-09-01 10:00,50\n";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_command_fits_80_columns() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("shop.yaml"), SHOP).unwrap();

@@ -45,6 +45,7 @@ impl Shell {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn shards_merge_to_the_bytes_of_one_process() {
     let uncertain = "run pool.yaml -P 'services.web.health_check.noticed_after={between: [5 s, 20 s]}'";
     for (study, counts) in [
@@ -84,6 +85,7 @@ fn a_longer_run_reuses_the_blocks_of_a_shorter_one() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn further_rounds_end_where_one_process_stops() {
     let shell = Shell::new(&POOL.must_replace("trials: 12", "precision: 7%"));
     shell.shards("run pool.yaml", "work", 3);
@@ -101,6 +103,7 @@ fn further_rounds_end_where_one_process_stops() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn unusable_blocks_are_named_and_repaired() {
     let shell = Shell::new(POOL);
     shell.shards("run pool.yaml", "work", 3);

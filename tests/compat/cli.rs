@@ -11,6 +11,7 @@ const STUDIES: [&str; 4] = [
 ];
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn commands_and_flags_are_accepted() {
     for line in [
         "-h",
@@ -53,6 +54,7 @@ fn run_flags_take_effect() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_study_writes_every_format() {
     let formats = [
         ("text", "txt", "staff"),
@@ -75,6 +77,7 @@ fn every_study_writes_every_format() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn exit_codes_keep_their_meaning() {
     for (code, line) in [
         (0, "compare pair.yaml pair.yaml"),
@@ -111,6 +114,7 @@ fn an_interrupt_exits_with_130() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_released_command_lists_its_flags() {
     let released = [V0_3, V0_4, V0_5, V0_6, V0_7, V0_8].map(|release| release.fixture("flags.txt")).concat();
     let distinct: BTreeSet<&str> = released.lines().collect();
@@ -149,6 +153,7 @@ fn commands_of_0_3_take_their_values() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn commands_of_0_4_take_their_values() {
     for study in ["stress pool.yaml", "capacity pool.yaml --growth 20% --years 1"] {
         for (format, marker) in [("txt", "web"), ("md", "|"), ("html", "<html"), ("svg", "</svg>"), ("png", "PNG")] {
@@ -216,6 +221,7 @@ fn commands_of_0_6_take_their_values() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn commands_of_0_7_take_their_values() {
     for book in ["plan.xlsx", "plan.xls", "plan.ods", "plan.md"] {
         let mut import = V0_7.hadr(&format!("import {book} --sheet Applications --sheet Dependencies -o -"));

@@ -49,6 +49,7 @@ fn every_saved_value_survives_a_round_trip() {
 /// and omission of a design, and for each of their enumerated values. Those of later releases have only what they
 /// added, which in 0.6 includes every kind of entry in a reason, and in 0.8 every kind of condition.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn results_since_0_5_are_written_back_equal() {
     let names = |release: Release| {
         let saved = release.results.iter().map(|(name, ..)| *name);
@@ -66,6 +67,7 @@ fn results_since_0_5_are_written_back_equal() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn saved_results_render_as_reports() {
     for (release, name, ..) in results() {
         let page = release.written(&format!("report {name} -o"), "saved.html");
@@ -75,6 +77,7 @@ fn saved_results_render_as_reports() {
 
 #[cfg(feature = "charts")]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn saved_results_render_as_charts() {
     for (release, name, ..) in results() {
         let specific: &[&str] = match (release.folder, name) {
@@ -127,6 +130,7 @@ fn each_time_in_a_drill_of_0_7_is_shown_with_its_step() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn released_json_keys_are_still_written_with_their_types() {
     for (release, name, line, code) in results().into_iter().chain(OTHER_JSON) {
         let released = parse(&release.fixture(name));
@@ -221,6 +225,7 @@ fn released_scenario_keys_and_values_are_kept() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn released_csv_columns_come_first() {
     let assert_prefix = |released: String, current: String| {
         let [released, current] = [released, current].map(|csv| format!("{},", csv.lines().next().expect("a header")));
@@ -274,6 +279,7 @@ fn released_csv_records_are_still_written() {
 
 /// The causes and thresholds in `because` depend on the random trials, so only `when`, `metric` and `unit` are pinned.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn csv_metrics_since_0_5_are_still_written() {
     let metrics = |text: String| -> BTreeSet<String> {
         let records = csv::Reader::from_reader(text.as_bytes()).into_records().map(|record| record.expect("a record"));

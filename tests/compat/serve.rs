@@ -33,6 +33,7 @@ fn released_json_keys_are_still_served_with_their_types() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_routes_of_0_8_still_answer() {
     let server = Server::start();
     for (route, query) in

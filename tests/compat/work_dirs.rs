@@ -96,6 +96,7 @@ fn direct(release: Release, study: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_study_is_recomputed_and_its_blocks_are_kept() {
     for (release, name, study) in STUDIES {
         let expected = direct(release, study);
@@ -130,6 +131,7 @@ fn released_trials_are_not_mixed_with_new_ones() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_released_shard_does_not_complete_a_new_one() {
     for release in [V0_7, V0_8] {
         let work_dir = WorkDir::new(release, "one-shard");
@@ -152,6 +154,7 @@ fn a_finished_result_stays_and_opens() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_commands_that_a_release_printed_still_finish_the_study() {
     // 0.3 began this one, and 0.4 planned its second round.
     let mut continued = WorkDir { release: V0_4, folder: scratch(), released: Vec::new() };
@@ -169,6 +172,7 @@ fn the_commands_that_a_release_printed_still_finish_the_study() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_study_continues_as_the_latest_release_left_it() {
     for (release, trials) in [(V0_4, 6), (V0_5, 8), (V0_6, 10), (V0_7, 12), (V0_8, 14)] {
         let expected = direct(release, &format!("run pool.yaml -P study.year.trials={trials}"));

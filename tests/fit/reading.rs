@@ -32,6 +32,7 @@ fn separators_and_encodings_do_not_matter() {
 
 /// The start is 2024-03-25 at 14:30 UTC, when New York has summer time and Berlin does not.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn dates_are_read_in_their_spelling_and_zone() {
     for (start, flags) in [
         ("2024-03-25T14:30:00.000Z", ""),

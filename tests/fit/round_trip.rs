@@ -324,6 +324,7 @@ impl Layout {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_layout_and_locale_gives_the_known_figures_sampled() {
     let random = &mut Random::seed_from_u64(1);
     for _ in 0..sample_size(40, 250) {
@@ -346,6 +347,7 @@ fn every_layout_and_locale_gives_the_known_figures_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_locale_that_is_not_understood_is_refused_with_its_cell() {
     let random = &mut Random::seed_from_u64(2);
     for _ in 0..100 {
@@ -361,6 +363,7 @@ fn a_locale_that_is_not_understood_is_refused_with_its_cell() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_duration_that_contradicts_the_end_is_named() {
     let random = &mut Random::seed_from_u64(3);
     for _ in 0..50 {

@@ -64,6 +64,7 @@ fn suggested<'m>(message: &'m str, flag: &str, after: &str) -> &'m str {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_suggested_map_runs() {
     for name in awkward_names() {
         let folder = Folder::with(&format!("service,start,minutes\n{},2024-01-15 09:00,45", quoted(&name)));
@@ -77,6 +78,7 @@ fn a_suggested_map_runs() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_suggested_command_names_the_columns_that_hold_times() {
     let runs = |log: &str, options: &str| {
         let folder = Folder::with(log);
@@ -128,6 +130,7 @@ fn a_suggested_command_keeps_the_other_options() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_suggested_skip_of_planned_work_runs() {
     for value in ["Planned maintenance", "Wartung", "Scheduled", "DB maintenance, part 2"] {
         let rows = format!("2024-01-15 09:00,45,Unplanned maintenance\n2024-02-15 09:00,240,{}", quoted(value));
@@ -138,6 +141,7 @@ fn the_suggested_skip_of_planned_work_runs() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_options_in_warnings_run() {
     for name in awkward_names() {
         let checks = format!(

@@ -119,6 +119,7 @@ fn effect(imported: &Imported) -> (Vec<&str>, &[String]) {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn each_modeled_attribute_changes_the_scenario_or_the_warnings() {
     // Each attempt costs an import, so the values that most often have an effect come first.
     let values = [json!(7), json!(true), json!("changed"), Value::Null, json!(false), json!([{"changed": 7}])];

@@ -16,6 +16,7 @@ fn hadr(folder: &TempDir, line: &str, code: i32) -> String {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn init_writes_a_scenario_that_runs_and_never_overwrites() {
     let folder = tempdir().unwrap();
     assert!(hadr(&folder, "init", 0).contains("hadr run scenario.yaml"));
@@ -85,6 +86,7 @@ fn old_flags_are_translated_or_explained() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn commands_convert_old_scenarios_with_a_note() {
     let folder = tempdir().unwrap();
     let three = text("v01/scenarios/one-crew-five-servers.json").must_replace("500 y", "5 y").must_replace("400", "20");
@@ -105,6 +107,7 @@ fn commands_convert_old_scenarios_with_a_note() {
 
 #[cfg(feature = "charts")]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn old_results_open_under_their_old_chart_names() {
     let folder = tempdir().unwrap();
     for (result, charts) in [

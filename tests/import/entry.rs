@@ -81,6 +81,7 @@ fn an_input_without_a_workload_is_refused() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_repeats_guesses_until_they_are_confirmed() {
     let folder = temp_dir();
     std::fs::write(folder.path().join("input.json"), list(&private()).to_string()).unwrap();

@@ -61,6 +61,7 @@ fn most_of_the_last_tier_does_not_fit() {
 
 /// The restore of 4 h is urgent too, so it begins between 2:00 and 3:30, when the other four of tier 1 are done.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_urgent_application_waits_for_the_restore_of_what_it_needs() {
     let report = answer("licence server");
     let [licences, wms] = ["licences users", "wms users"].map(|users| recovery(&report, DISASTER, users) / HOUR);

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 /// Every recovery time of 0.1 is either reproduced, or listed with both figures in `v01/README.md`.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_scenarios_of_0_1_run_and_match_or_are_explained() {
     let run = |file: std::path::PathBuf| {
         let model = Model::load(&file).unwrap();

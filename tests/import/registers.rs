@@ -14,6 +14,7 @@ fn doubts(imported: &Imported) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn only_what_leaves_the_site_survives_it() {
     let header = "Application,RTO,RPO,Backup frequency,Primary Site,DR Site,Backup Location,Replication";
     // Whether it recovers, keeps its data, and is in doubt.
@@ -167,6 +168,7 @@ login,9 h,2 days,London,Leeds,daily,not tested,mail"
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_automatic_failover_waits_for_nobody() {
     for (cells, minutes) in [
         ("Active/Active,Leeds,2 h,10 min", 10.0),
@@ -208,6 +210,7 @@ fn a_list_without_guests_is_a_scenario_without_warnings() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_chart_of_annual_downtime_says_that_it_rests_on_guesses() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("s.yaml"), sheet("Name,RTO,Protection\na,9 h,replication").scenario).unwrap();

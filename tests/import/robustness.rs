@@ -26,6 +26,7 @@ fn scenarios_are_valid_and_say_where_each_line_came_from() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn no_secret_leaks_from_intact_or_damaged_input() {
     for text in FILES.map(text) {
         let damaged = text.match_indices(SECRET).flat_map(|(at, _)| {

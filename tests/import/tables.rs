@@ -41,6 +41,7 @@ fn a_total_needs_no_calculated_value() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn nor_does_the_total_of_a_log() {
     let temporary = temp_dir();
     let directory = temporary.path();

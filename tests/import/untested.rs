@@ -15,6 +15,7 @@ fn an_unreadable_target_is_untested_whatever_fails() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_list_with_an_unreadable_target_does_not_exit_with_0() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("s.yaml"), sheet(LIST).scenario).unwrap();

@@ -19,6 +19,7 @@ fn read(name: &str, bytes: &[u8], sheets: &[&str]) -> Result<Imported, String> {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_format_gives_the_scenario_of_the_plain_list() {
     let plain = "Application,Tier,RTO,RPO,Recovery,Users,Needs\ndirectory,0,3 h,24 h,30 min\n\
         erp,1,4 h,24 h,67.5 min,800,directory;DNS\ncrm,1,4 h,24 h,3 h,200\nwiki,3,72 h,72 h,2 h,50";

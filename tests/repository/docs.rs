@@ -1,5 +1,5 @@
-//! Checks the manual against the program. `HADR_RENEW=1 cargo test --test main docs::` rewrites the output that it
-//! shows.
+//! Checks the manual against the program. `HADR_RENEW=1 cargo test --test main docs:: -- --include-ignored` rewrites
+//! the output that it shows.
 //!
 //! In the pages that are followed:
 //! - a `yaml` or `csv` block that starts with `# NAME` is that file, and one with `# NAME, continued` is added to it;
@@ -16,16 +16,19 @@ const FENCE: &str = "```";
 const OMITTED: &str = "...";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_readme_shows_real_output() {
     follow("README.md");
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_tutorial_shows_real_output() {
     follow("docs/tutorial.md");
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_recipes_show_real_output() {
     follow("docs/recipes.md");
 }

@@ -16,6 +16,7 @@ const ROUNDING: Tolerance = Tolerance::Mixed(1e-6);
 const FLAGSHIP: &str = "scenarios/lync-paired-datacenters.yaml";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_failure_of_every_scenario_has_the_state_that_show_prints() {
     let mut compared = 0;
     for (file, report) in SHIPPED_BASELINES.iter() {
@@ -34,6 +35,7 @@ fn every_failure_of_every_scenario_has_the_state_that_show_prints() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_state_at_each_event_is_that_of_a_trial_which_ends_there() {
     let cases = [
         (FLAGSHIP, "site lisbon"),
@@ -151,6 +153,7 @@ fn a_result_without_a_replay_or_with_a_damaged_one_gives_a_page() {
 
 /// Each server has two tracks, with a step of four numbers for each other one: at least 5 million numbers for 800.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_replay_of_maintenance_is_cut_short_only_in_a_large_fleet() {
     for (servers, is_cut_short) in [(100, false), (800, true)] {
         let scenario = format!(

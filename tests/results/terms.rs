@@ -335,6 +335,7 @@ fn an_overload_names_its_pool_and_the_refused_load() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_terms_of_the_shipped_scenarios_give_their_figures_sampled() {
     let mut checked = 0;
     for (path, model) in SHIPPED_MODELS.iter() {
@@ -402,6 +403,7 @@ fn no_failure_is_blamed_for_what_normal_operation_misses() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn no_failure_is_blamed_for_a_normal_peak_of_a_compared_design() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("s.yaml"), POOL).unwrap();

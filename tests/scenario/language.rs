@@ -20,6 +20,7 @@ fn diagnostics(file: &Path) -> Problems {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn shipped_scenarios_have_no_warnings() {
     check_files(&files("scenarios"), &|file| assert_eq!(diagnostics(file).render(false), ""));
 }
@@ -38,7 +39,7 @@ fn equivalent_files_give_the_same_last_design() {
     }
 }
 
-/// `HADR_RENEW=1 cargo test --test main language::` rewrites the expected messages, for review.
+/// `HADR_RENEW=1 cargo test --test main language:: -- --include-ignored` rewrites the expected messages, for review.
 #[test]
 fn each_invalid_file_gives_its_expected_messages() {
     check_files(&files("tests/fixtures/bad"), &|file| {
@@ -49,6 +50,7 @@ fn each_invalid_file_gives_its_expected_messages() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_chain_of_ten_thousand_dependencies_gives_one_error() {
     let need = |number: usize| format!("  s{number}: {{needs: s{}}}\n", number + 1);
     let needs: String = (0..10_000).map(need).collect();

@@ -30,6 +30,7 @@ fn transient(report: &Report) -> Option<&str> {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_sustained_load_is_judged() {
     let ramp = ["services.web.sign_in_rate_each=2000 users/s"];
     let large = ["services.web.instances={north: 20, south: 20}", "services.web.capacity_each=100 users"];

@@ -30,7 +30,8 @@
 //! The tables in `tests/fixtures/measured` list failovers of real clusters, with the measurements as the fourth
 //! column. hadr must predict their distribution from the configuration alone.
 //!
-//! `HADR_ONLY=kafka,galera cargo test --test main answers::` selects the tables whose names contain one of these words.
+//! `HADR_ONLY=kafka,galera cargo test --test main answers:: -- --include-ignored` selects the tables whose names
+//! contain one of these words.
 
 use crate::support::{self, catch_panic, files, is_full_size, read_text, sample_size, widened};
 use hadr::results::amount::YEAR;
@@ -59,11 +60,13 @@ fn answers_with_mean_times_match() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn answers_match_sampled() {
     check_answers(true);
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn real_failovers_are_predicted_sampled() {
     let mut measured = Vec::new();
     let mut mismatched = Vec::new();

@@ -433,6 +433,7 @@ fn stepped_figures(rates: impl Fn(usize) -> [usize; 2], limit: usize, watched: R
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn random_weeks_with_other_users_agree_with_a_stepped_queue() {
     const DAY: usize = 24 * 60;
     const WEEK: usize = 7 * DAY;

@@ -101,6 +101,7 @@ fn each_trial_has_the_downtime_of_stepping_through_its_loop() {
 
 /// Random restarts, and repairs that beat a restart, move the phase of each server.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn random_cycles_have_the_mean_downtime_of_stepping_through_them() {
     const TRIALS: u32 = 50;
     for settings in ["restart: {uniform: [2 s, 8 s]}", "restart: 5 s, mttr: 20 min", "mttr: {uniform: [4 s, 6 s]}"] {
@@ -129,6 +130,7 @@ fn the_report_names_the_loop_and_has_a_short_timeline() {
 
 /// Users are down while any of the four servers is, and for a few seconds more.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_annual_estimate_of_a_crash_loop_is_that_of_a_series_system() {
     let text = "
         hadr: 1
@@ -144,6 +146,7 @@ fn the_annual_estimate_of_a_crash_loop_is_that_of_a_series_system() {
 
 /// The repair of the crash, an hour after it, must not end the later failure.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_crash_that_a_restart_has_ended_is_not_repaired_again() {
     let text = "
         hadr: 1
@@ -159,6 +162,7 @@ fn a_crash_that_a_restart_has_ended_is_not_repaired_again() {
 
 /// Each site crashes under the users of both, and again after every repair. No search could try all of those states.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_search_for_pairs_does_not_step_through_a_loop() {
     let text = "
         hadr: 1

@@ -9,6 +9,7 @@ fn run(text: &str, threads: usize) -> Report {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_very_long_failure_with_a_demand_profile_is_an_error_at_any_thread_count() {
     let text = "
         hadr: 1
@@ -33,6 +34,7 @@ fn a_very_long_failure_with_a_demand_profile_is_an_error_at_any_thread_count() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_limit_gives_one_message_and_exit_code_3_in_every_command() {
     let text = "
         hadr: 1
@@ -55,6 +57,7 @@ fn a_limit_gives_one_message_and_exit_code_3_in_every_command() {
 
 /// A record of every server in each state of the round would exceed the limit on memory.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_maintenance_of_a_large_pool_is_within_the_limits() {
     let text = "
         hadr: 1
@@ -74,6 +77,7 @@ fn the_maintenance_of_a_large_pool_is_within_the_limits() {
 /// After two failures, each server that restarts alone is overloaded again. No single failure starts that loop.
 /// Servers are up while they await their check, so no cycle is skipped.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_failures_remain_if_the_annual_estimate_exceeds_a_limit() {
     let text = "
         hadr: 1
@@ -90,6 +94,7 @@ fn the_failures_remain_if_the_annual_estimate_exceeds_a_limit() {
 
 /// Six promotions a day each fall into the cluster of a failed one. Splitting at all of them would never end.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn splits_within_splits_are_few() {
     let text = "
         hadr: 1

@@ -26,6 +26,7 @@ struct Case {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn both_kinds_of_health_check_match_the_site_failovers() {
     const REQUESTS_PER_SECOND: f64 = 4.0;
     for (lab, count) in [("sites", 16), ("sites-blind", 12)] {
@@ -78,6 +79,7 @@ fn short_queues_refuse_and_long_ones_collapse() {
 
 /// If a rule changes these figures, the manual can no longer call them a blind test of it.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_blind_predictions_follow_from_the_present_rules() {
     const ROUNDING: Tolerance = Tolerance::Absolute(0.01);
     let recorded = grouped("blind-predictions", &["case"]);

@@ -112,6 +112,7 @@ fn assert_db_is_back_after(exact: f64, text: &str) {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn manual_recoveries_follow_each_other() {
     for relation in [DIRECT, INDIRECT, THROUGH_HOST] {
         for db in MANUAL {

@@ -43,6 +43,7 @@ fn an_rpo_is_judged_on_the_probability_of_failed_restores() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn failed_restores_match_their_closed_forms_in_the_annual_estimate_sampled() {
     // Per year. A second failure during the recovery adds under 0.1%.
     let rate = 0.2;

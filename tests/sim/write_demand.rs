@@ -150,6 +150,7 @@ fn the_lag_drains_when_the_users_have_returned() {
 
 /// At the factor f, the last write of a peak waits 6 h × (1.2 f - 1), which with the usual 1 s reaches 4 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_link_has_headroom_until_its_lag_misses_an_rpo() {
     let link = |settings: &str| {
         let text =

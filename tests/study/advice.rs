@@ -19,6 +19,7 @@ fn assert_same_summary(text: &str) {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_summary_is_the_same_without_percentiles_sampled() {
     let objectives = "objectives: {back: {rto: {at_most: 2 days, after: instance}}, kept: {rpo: {at_most: 1 h}}}";
     Cases::new(sample_size(3, 30)).check(|seed| {
@@ -115,6 +116,7 @@ objectives: {{{objectives}}}
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_standby_gets_a_higher_maximum_if_its_objectives_allow_that() {
     for further in ["", "room: {utilization: 100%, after: instance}"] {
         let report = capacity(&standby(&format!("back: {{rto: 30 min, after: site}}, {further}")), 0.4);
@@ -171,6 +173,7 @@ fn an_inherited_size_for_one_place_is_no_surprise() {
 
 /// The first server that passes its health check is offered all the load, however many there are.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_peak_that_no_size_removes_is_named() {
     let text = standby("room: {utilization: 100%, of: app@main, after: site}").replace("instances: 3", "instances: 9");
     let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.1, 1).unwrap();
@@ -187,6 +190,7 @@ fn a_peak_that_no_size_removes_is_named() {
 
 /// That peak counts only once it exceeds the 1,000 requests/s of one server, which is 25% above 800.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_margin_ends_where_a_brief_peak_begins_to_refuse_users() {
     let text = standby("room: {utilization: 70%, of: app@main, after: site}").replace("6000", "800");
     let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.1, 1).unwrap();

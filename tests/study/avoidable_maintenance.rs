@@ -65,6 +65,7 @@ fn a_backup_that_fits_between_no_two_rounds_is_never_complete() {
 /// Half of all starts would meet the reboot, and leave no backup. With one, a disk costs 5.25 h a month, and the reboots
 /// 5 h, which is 1.4% of the time. A single trial of the 20 without backups would add about 4.5%.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_annual_estimate_keeps_them_apart() {
     let disks = [
         "services.erp.backups.tape.duration=12 h",

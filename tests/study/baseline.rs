@@ -95,6 +95,7 @@ fn an_outage_is_not_divided_by_a_time_in_which_nobody_is_served_anyway() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_design_that_never_recovers_without_a_failure_misses_its_rto() {
     let too_small = without_autoscaler().must_replace("250 users", "50 users");
     let crashes = without_autoscaler().must_replace("refuse, start: 20 s", "crash, restart: 25 min");
@@ -111,6 +112,7 @@ fn a_design_that_never_recovers_without_a_failure_misses_its_rto() {
 
 /// In the peak, nobody is served anyway. At any other time, the second failure lasts until the first repair.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_peak_that_crashes_a_pool_hides_no_pair() {
     let crashes = without_autoscaler().must_replace("refuse, start: 20 s", "crash, restart: 25 min");
     let pair = crashes.must_replace("instances: 3, failover: patroni", "instances: 2, mttr: 20 min");

@@ -60,6 +60,7 @@ fn assert_reproduces(model: &Model, report: &Report) {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn one_of_two_sites_must_carry_all_users() {
     let model = model(&read_text(PAIRED));
     let report = study(&model, 0.2, 3);
@@ -177,6 +178,7 @@ fn each_group_grows_at_its_own_rate() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn added_guests_need_slots_after_a_failure() {
     let services = "node: {instances: 4, capacity_each: 2 instances, reschedule: kubernetes}, \
                     web: {runs_on: node, instances: 4, capacity_each: 1000 users}";
@@ -221,6 +223,7 @@ fn servers_shorten_a_sign_in_queue() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_plan_allows_for_the_random_trials_of_an_rto() {
     // The 95% quantile of the detection is 114 s, which leaves 492 users for each server: 1,700 need four, not three.
     let report = Study::new(&sign_in("{uniform: [0 s, 120 s]}")).capacity(0.7, 1).unwrap();
@@ -323,6 +326,7 @@ fn impossible_questions_are_refused() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_exit_code_is_the_verdict_of_the_proposed_design_at_any_thread_count() {
     let run = |options: &str| hadr(&format!("capacity {PAIRED} --years 1 --trials 1 --format json {options}"));
     assert_eq!(run("--growth 20% --threads 1").exits(4).stdout, run("--growth 20% --threads 3").exits(4).stdout);

@@ -32,6 +32,7 @@ fn a_consumer_gets_the_servers_that_its_delay_needs() {
 
 /// The backlog holds an hour of 550 jobs/s, so `n - 1` servers must take the rest.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_delay_is_not_met_by_rejecting_work() {
     assert_eq!(sizes(&plan(&BATCH.must_replace("unlimited", "1980000 jobs"))), [6, 7, 8, 9]);
 }
@@ -45,6 +46,7 @@ fn work_that_waits_within_its_delay_is_no_overload() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn no_headroom_is_claimed_beside_a_missed_objective() {
     let text = "hadr: 1
 services: {db: {capacity_each: 1000 users, stateful: true, failures: {disk: {mtbf: 3 years, mttr: 1 h, destroys: true}}}}

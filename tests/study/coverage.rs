@@ -79,6 +79,7 @@ objectives: {back: {rto: 60 h}}
 
 /// A nightly batch loads one of two servers to 180%, and the office to 90%.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn hours_of_a_utilization_select_the_load() {
     let text = |hours: &str| {
         format!(

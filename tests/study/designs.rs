@@ -41,6 +41,7 @@ fn a_design_does_not_differ_from_itself() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn compared_figures_name_their_user_group_and_pool() {
     let text = "{hadr: 1, services: {
         web:  {instances: 3, capacity_each: 1000 users, needs: {cache: {then: limited}}},

@@ -105,6 +105,7 @@ fn every_format_reports_the_data_loss_of_a_single_server_with_an_rpo() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn destroying_failure_modes_match_their_closed_forms_sampled() {
     let text = "hadr: 1
 places:

@@ -17,6 +17,7 @@ what_if:
 ";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn events_and_results_are_in_the_same_order_at_any_thread_count() {
     let model = model(SHOP);
     let run = |threads| {

@@ -104,6 +104,7 @@ fn giving_up_the_second_site_is_no_fix() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_limit_on_losses_notes_a_site_that_nothing_destroys() {
     let text = "hadr: 1
 places: [dc, vault]

@@ -195,6 +195,7 @@ fn there_is_no_second_estimate_if_no_saving_could_be_reported() {
 
 /// `db` fails back, and `tool` does not.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn there_is_no_second_estimate_for_a_service_that_cannot_matter_to_users() {
     let tool = "  tool: {in: [east, west], failover: {decided_by: admin, promotion: 1 s}}\npeople:";
     let unused = with_failback(TWO_SITES).must_replace("20 years", "5 years").must_replace("people:", tool);
@@ -221,6 +222,7 @@ fn there_is_no_second_estimate_for_a_service_that_cannot_matter_to_users() {
 
 /// A failback spares `eastern` nearly all its downtime, and adds to that of `western`, which must not end the estimate.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_clear_saving_is_found_if_the_estimates_choose_their_trials() {
     let model = model(&TWO_SITES.must_replace("20 years, trials: 12", "5 years"));
     for seed in 0..3 {
@@ -242,6 +244,7 @@ fn trials_of_last_estimate(text: &str) -> (u64, Report) {
 
 /// A failback leaves `v` about 0.1 s a year of its 5.5 min, and ±25% of that would take over 1,000 trials.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_negligible_downtime_is_given_by_a_limit() {
     let (trials, report) = trials_of_last_estimate(&read_text("tests/fixtures/annual/moved-primaries.yaml"));
     assert!(trials < u64::from(report.sampling[0].trials), "{trials}");

@@ -11,6 +11,7 @@ fn verdicts(scenario: &str, seed: u64, trials: Option<u32>) -> Vec<Verdict> {
 /// With mean times, the repair ends every outage after 10 min. On duty, the administrator notices before that in
 /// 1 - exp(-10 / 120) = 8% of the trials, and begins a promotion of 3 h. A small sample of that start often has none.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_violation_that_needs_a_short_notice_is_found_sampled() {
     let scenario = "
         hadr: 1
@@ -116,6 +117,7 @@ fn a_sign_in_queue_keeps_its_length() {
 /// In exp(-2.4) = 9% of the trials, the repair comes during the move. Each minute before it sends 200 users into the
 /// queue of `spare`, for 400 s, which users who moved late in a merged cohort would skip.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_repair_during_a_move_into_a_sign_in_queue_keeps_its_verdict() {
     let scenario = "
         hadr: 1

@@ -42,6 +42,7 @@ objectives:
 
 /// Each file says why it fails, and has a line `# fix of OBJECTIVE: SETTING; SETTING` for each objective.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn each_weakness_gets_its_fix_and_the_diff_passes_sampled() {
     let paths = files("tests/fixtures/fixes", ".yaml");
     assert!(paths.len() > 10);
@@ -56,6 +57,7 @@ fn each_weakness_gets_its_fix_and_the_diff_passes_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn shipped_designs_get_their_fix_without_the_help_of_variants_sampled() {
     let cases = [
         ("daily-peak", "headroom", "services.web.instances=4"),
@@ -95,6 +97,7 @@ fn the_cheapest_variant_that_passes_comes_first() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_variant_that_asks_less_is_no_fix() {
     let cases = [
         (POOL, "headroom", "{users: {staff: {count: 100}}}"),
@@ -111,6 +114,7 @@ fn a_variant_that_asks_less_is_no_fix() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_change_that_loses_a_pass_or_overloads_a_pool_is_no_fix() {
     let standby = "what_if: {pair: {services: {orders: {instances: 2, failover: patroni}}}}";
     let first_variant = |text: &str| explain(&model(text), "back").fixes[0].variant.clone();
@@ -137,6 +141,7 @@ fn a_fix_leaves_the_services_that_are_like_its_own() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_new_copy_keeps_the_work_of_its_team_and_names_what_it_assumes() {
     let copy = |name: &str| {
         format!(
@@ -156,6 +161,7 @@ fn a_new_copy_keeps_the_work_of_its_team_and_names_what_it_assumes() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn shorter_work_is_a_requirement_of_the_service_that_misses() {
     let fix = assert_fix(ESTATE, "", "back", "services.ledger.restore.duration=2 h");
     assert_eq!(fix.requirements, ["`services.ledger.restore.duration: 2 h` instead of 4 h"]);
@@ -166,6 +172,7 @@ fn shorter_work_is_a_requirement_of_the_service_that_misses() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_setting_comes_before_a_site_and_a_server_before_larger_ones() {
     let fixes = |name: &str, objective: &str| {
         explain(&model(&read_text(format!("tests/fixtures/fixes/{name}.yaml"))), objective).fixes
@@ -181,6 +188,7 @@ fn a_setting_comes_before_a_site_and_a_server_before_larger_ones() {
 /// The busiest server has 7 of 12 partitions, and 4,083 users at 85 % need 4,804. With 5,000 users, an even split gives
 /// 2,500 of 3,000.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_capacity_has_two_digits_and_an_even_split_can_suffice() {
     let text = read_text("tests/fixtures/fixes/uneven-halves.yaml");
     let fixes = explain(&model(&text), "headroom").fixes;
@@ -194,6 +202,7 @@ fn a_capacity_has_two_digits_and_an_even_split_can_suffice() {
 /// Lisbon has three of five members, or four of seven, and with them the quorum. The busiest survivor in one site has
 /// 4 of the 10 partitions with six members (90 %), and 3 with eight (68 %).
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_count_that_loses_the_quorum_gives_way_to_the_next() {
     let text = read_text("tests/fixtures/fixes/even-members.yaml");
     assert_fix(&text, "", "headroom", "services.mailbox.instances=6");

@@ -45,6 +45,7 @@ fn cost(scorecard: &Scorecard) -> f64 {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_search_agrees_with_an_exhaustive_sweep_sampled() {
     let grid = ["services.web.instances=2..7", "services.db.instances=2..4"];
     for users in sample_size(vec![3000], vec![1500, 3000, 4500, 20_000]) {
@@ -81,6 +82,7 @@ fn the_search_agrees_with_an_exhaustive_sweep_sampled() {
 
 /// Two large servers survive a zone at 75%: 1000 + 3 × 228 + 3 × 500 dollars. Six small ones would cost 36 more.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_answer_names_the_variant_and_what_blocks_the_next_cheaper_design() {
     let (_, text) = search(&model(SHOP), &["services.web.instances=2..7"]);
     assert_says(&text, &["objectives: large servers, web=3 (6 servers, $3,184 per year)"]);
@@ -92,6 +94,7 @@ fn the_answer_names_the_variant_and_what_blocks_the_next_cheaper_design() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_variant_inherits_the_keys_of_a_setting_that_it_does_not_override() {
     let text = SHOP.to_owned()
         + "  slow detection: {services: {db: {failover: {detect: {noticed_after: 20 s}}}}}\n"
@@ -177,6 +180,7 @@ fn inconclusive_is_not_a_pass() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn neither_overload_nor_a_dropped_objective_passes() {
     let unlimited = model(&SHOP.must_replace(", headroom: {utilization: 80%}", "")).without_variants();
     assert_eq!(search(&unlimited, &["services.web.instances=2..6"]).0.chosen().unwrap().title, "web=5");
@@ -201,6 +205,7 @@ fn without_a_pass_the_closest_design_is_reported() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn rejected_designs_are_compared_without_downtime() {
     let priced = model(SHOP).without_variants().set("users.staff.downtime_cost", "$100k/h").unwrap();
     let (found, text) = search(&priced.set("users.staff.count", 8500).unwrap(), &["services.web.instances=2..17"]);
@@ -208,6 +213,7 @@ fn rejected_designs_are_compared_without_downtime() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn invalid_and_coinciding_candidates_do_not_hide_others() {
     let variants = "  strict: {services: {web: {min_available: 3}}}\n  nine: {services: {web: {instances: 9}}}";
     let (found, _) = search(&model(&format!("{SHOP}{variants}")), &["services.web.instances=2,3"]);

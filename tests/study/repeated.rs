@@ -155,6 +155,7 @@ fn shared_people_and_spares_give_the_mean_of_the_written_out_file() {
 
 /// One server has room for half of the 120 users. Exactly one of the two is down for 2 × 0.1 × 0.9 of the time.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn sites_compete_for_capacity() {
     let settings = [
         "services.sales={instances: 2, capacity_each: 60 users, overload: refuse, mtbf: 900 days, mttr: 100 days}",
@@ -312,6 +313,7 @@ fn an_outage_for_some_users_of_all_sites_counts_by_their_share() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_command_shows_one_row_and_the_timeline_of_any_site() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("chain.yaml"), CHAIN.must_replace("trials: 24", "trials: 4")).expect("a file");
@@ -380,6 +382,7 @@ fn the_rare_outages_of_every_site_are_forced() {
 /// A store is down for 8.0 h a year by its server, and 4.1 h by its router, whose repair of a day outlasts the 4 h offline
 /// with the probability e^(−1/6). Each site adds 14 h / 43, of which the head office 4 h less. Both lines add 0.1 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_retail_chain_agrees_with_arithmetic() {
     let text = read_text("scenarios/retail-chain.yaml");
     assert!(text.lines().count() <= 50);

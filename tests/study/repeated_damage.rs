@@ -41,6 +41,7 @@ fn no_random_trial_loses_more() {
 
 /// All times are whole hours, so the worst `at` is a second after one.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_loss_is_that_of_the_worst_stated_time() {
     let corrupted = TWICE.must_replace("{duration: 1 h}", "{duration: 1 h, noticed_after: 2 h}");
     let with_guest = "services:\n  vm: {in: main, failures: {}, stored_on: db}";

@@ -720,6 +720,7 @@ fn a_note_names_all_services_whose_newer_backups_would_delay_the_recovery() {
 
 /// Random trials draw the ages of these backups, and so can take all three clouds: 0.5 + 5 + 3 + 10 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_pass_that_includes_all_slow_sources_has_no_note_about_them() {
     let mut text = "
 hadr: 1

@@ -40,6 +40,7 @@ const ALONE: &str = "
 
 /// The highest of 1,000 exponential times is below 5.4 means in 1% of the samples: (1 - e^-5.4)^1000.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn stratified_repair_times_need_an_eighth_of_the_trials() {
     let samples = assert_accurate(ALONE, "instance files/1", SEEDS, |share| -4.0 * HOUR * (1.0 - share).ln());
     assert!(samples.iter().all(|drawn| drawn.trials == 125), "{samples:?}");
@@ -60,6 +61,7 @@ fn with_promotion(promotion: &str) -> String {
 
 /// The promotion time is drawn during the trial, so the strata know nothing of it.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_time_that_is_not_stratified_gets_the_trials_that_it_needs_sampled() {
     let seeds = sample_size(30, SEEDS);
     let wide =

@@ -131,6 +131,7 @@ objectives: {back: {rto: 2 h, after: instance, since: decision}}";
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn all_work_counts_however_late_a_team_decides_sampled() {
     Cases::new(sample_size(24, 200)).check(|seed| {
         let Chain { text, work } = Chain::new(&mut Random::new(seed));

@@ -281,6 +281,7 @@ objectives: {back: {rto: 4 h, after: incident, of: erp}}",
 
 /// Each restore is ordered in the same instant, and then waits for the directory.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_hundred_restores_can_begin_in_one_instant() {
     let more: String = (0..100).map(|number| format!("  app{number}: {{like: crm}}\n")).collect();
     let scenario = ESTATE.must_replace("users:", &format!("{more}users:")).must_replace("count: 1,", "count: 200,");

@@ -430,6 +430,7 @@ impl Estate {
 /// by side, that needs a second person who happens to be free, since no restore is interrupted. The bound is then the
 /// time with one person.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn more_people_do_not_delay_the_most_urgent_service_sampled() {
     Cases::new(sample_size(10, 200)).check(|seed| {
         let mut estate = Estate::new(&mut Random::new(seed));
@@ -451,6 +452,7 @@ fn more_people_do_not_delay_the_most_urgent_service_sampled() {
 /// One person needs the sum of the restores of tier 1. With more, whoever ends one takes the next that can begin, so
 /// one is always under way, and the first of them on the links runs as fast as it would alone, whatever the sizes.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn more_people_do_not_delay_the_most_urgent_tier_sampled() {
     Cases::new(sample_size(10, 200)).check(|seed| {
         let estate = Estate::new(&mut Random::new(seed));

@@ -216,6 +216,7 @@ what_if:
 
 /// Equal designs differ significantly for one seed in twenty.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn costs_that_differ_only_by_noise_are_a_tie() {
     const SEEDS: u64 = 16;
     let mut significant = BTreeSet::new();

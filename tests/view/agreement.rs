@@ -8,6 +8,7 @@ use hadr::{Report, Study, view};
 use serde_json::Value;
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn all_views_of_each_shipped_scenario_agree_sampled() {
     let trials = sample_size(0, 2);
     for (path, model) in SHIPPED_MODELS.iter() {

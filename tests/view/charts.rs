@@ -209,6 +209,7 @@ fn a_tornado_shows_which_end_is_doubled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn extreme_results_stay_readable() {
     let long = "a <very> long & winding name, ".repeat(4);
     let text = ERP.must_replace("staff", &format!("'{long}'")).must_replace("app", &"application".repeat(4));
@@ -239,6 +240,7 @@ fn extreme_results_stay_readable() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn results_without_scorecards_are_drawn() {
     let released = |name| saved(&format!("tests/compat/v0.2/{name}.json"));
     let reports = [released("sweep"), released("sensitivity"), report("lync"), company(100), Report::default()];

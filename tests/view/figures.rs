@@ -74,6 +74,7 @@ fn worst<'a>(report: &'a Report, feature: &str) -> &'a Row {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn tabulated_and_plotted_values_are_those_of_a_direct_run() {
     for seed in 0..3 {
         let model = model(&generate(seed));
@@ -158,6 +159,7 @@ fn check_sides_in_panels(svg: &Svg) -> usize {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn each_mark_lies_on_the_side_of_its_limit_that_its_verdict_says_sampled() {
     let mut checked = [0; 5];
     let mut verdicts = Vec::<Verdict>::new();
@@ -184,6 +186,7 @@ const CHAIN: &str = "{hadr: 1, study: {year: {trials: 200, sampling: plain}}, us
     objectives: {slo: {availability: {at_least: 99.8%, of: checkout}}}}";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn each_tornado_bar_agrees_with_a_direct_run() {
     let generated = generate(3).split("what_if").next().unwrap().must_replace("  db: {}\n", "  db: {sla: 99%}\n");
     for (text, objective, top) in [(CHAIN, "slo", "payments"), (&generated, "second", "db")] {

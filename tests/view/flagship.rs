@@ -6,9 +6,34 @@ use hadr::view::chart::{self, Chart, Format};
 use hadr::{Study, view};
 use std::path::Path;
 
+const FLAGSHIP: &str = "scenarios/lync-paired-datacenters.yaml";
+
 #[test]
+fn the_flagship_meets_its_objectives_on_failures() {
+    let baseline = model(&read_text(FLAGSHIP)).without_variants();
+    let report = Study::new(&baseline).without_annual_estimate().run().expect("a report");
+    let text = view::answer(&report, false);
+    for (objective, result) in [
+        ("failback in 90 min", "recovery 80 min"),
+        ("calls within 10 min", "recovery 8.1 min"),
+        ("pool failover in 30 min", "recovery 22 min"),
+        ("data loss within 30 min", "data loss 2.5 min"),
+        ("back end within 5 min", "recovery 13 s"),
+    ] {
+        assert_says(&text, &[&format!("PASS {objective} {result}")]);
+    }
+    // 25,000 and then 50,000 users share 8 servers.
+    assert_says(&text, &["front-end@porto 8 3,125 → 6,250 users 47% → 94%"]);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_flagship_shows_what_each_mechanism_is_worth() {
-    let report = Study::new(&model(&read_text("scenarios/lync-paired-datacenters.yaml"))).run().expect("a report");
+    let report = Study::new(&model(&read_text(FLAGSHIP))).run().expect("a report");
+    for objective in &report.objectives {
+        assert_eq!(report.conditions(objective), Some(&[][..]), "{}", objective.name);
+    }
+
     let chart = Chart::new(&report, Format::Svg);
     let images = [
         ("availability", chart.availability(false)),

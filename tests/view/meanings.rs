@@ -77,6 +77,7 @@ objectives: {rto: 3 h}";
 
 /// The delayed copy does not help against ransomware that is noticed after days, which causes nearly all downtime.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn noise_is_not_reported_as_the_effect_of_a_variant() {
     let report = Study::new(&hadr::Model::load("scenarios/ransomware-drill.yaml").unwrap()).trials(0).run().unwrap();
     assert_says(&view::full(&report, false), &["no delayed copy: recovery time"]);

@@ -1,5 +1,5 @@
 //! Text, Markdown, HTML and charts of a report. `tests/fixtures/reports` has saved reports and their expected output;
-//! `HADR_RENEW=1 cargo test --test main view::` rewrites the output, for review.
+//! `HADR_RENEW=1 cargo test --test main view:: -- --include-ignored` rewrites the output, for review.
 
 #[cfg(feature = "charts")]
 mod against;
@@ -142,6 +142,7 @@ fn two_sites_are_listed_and_sixty_are_merged() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_overload_in_normal_operation_is_not_attributed_to_a_failure() {
     let report = simulate(
         "{hadr: 1, places: [north, south], services: {
@@ -264,6 +265,7 @@ fn infinite_values_survive_a_json_round_trip() {
 
 #[cfg(feature = "charts")]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_html_report_is_self_contained_and_starts_with_the_summary() {
     for report in [report("web-shop"), report("lync"), company(300), Report::default()] {
         let page = view::page(&report);

@@ -30,6 +30,7 @@ fn a_refusing_pool_is_shown_above_its_capacity() {
 
 /// Two of the nodes leave a capacity of 800 for 900, until their pods are rescheduled.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn refusal_does_not_raise_the_failures_that_a_pool_tolerates() {
     let tolerance = |overload: &str| {
         let setting = format!("-P services.shop.overload={overload}");

@@ -58,6 +58,7 @@ fn a_cost_is_the_stack_of_its_parts() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn recovery_times_are_ranked_and_their_names_are_whole() {
     for (path, report) in SHIPPED_BASELINES.iter() {
         let svg = Svg::new(chart(report).losses());
@@ -153,6 +154,7 @@ fn a_percentile_of_a_small_sample_is_marked_in_every_view() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_timeline_of_an_estate_shows_its_outage() {
     let report = mean_times(&read_text("scenarios/application-estate.yaml"));
     let words = Svg::new(chart(&report).timeline(None)).words();

@@ -36,6 +36,7 @@ fn it_says_whether_the_design_passes_why_not_and_what_the_deciding_failure_does(
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_bar_is_to_scale_up_to_its_limit_and_longer_for_a_larger_miss() {
     let with_rpo = |limit: &str| bar(&mean_times(&ERP.must_replace("rpo: 10 s", &format!("rpo: {limit}"))), "writes");
     let lengths = ["2 min", "1 min", "28 s", "10 s", "1 s"].map(with_rpo);

@@ -176,6 +176,7 @@ fn a_run_has_one_outline() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_comparison_has_one_outline() {
     for command in ["run variants.yaml", "run small.yaml --against shop.yaml", "compare shop.yaml small.yaml"] {
         assert_one_outline(command, Some("Designs"));

@@ -182,6 +182,7 @@ objectives: {back: {rto: 1 week}}
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_charts_of_each_shipped_scenario_draw_their_titles() {
     for (path, report) in SHIPPED_BASELINES.iter() {
         println!("{}", path.display());

@@ -102,6 +102,7 @@ fn a_horizon_of_365_days_has_quantiles_and_a_shorter_one_says_why_not() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_figure_that_depends_on_the_horizon_is_flagged_sampled() {
     let is_flagged = |text: &str, horizon: &str| {
         let mut model = model(text).set("study.year.horizon", horizon).unwrap().without_variants();
@@ -119,6 +120,7 @@ fn a_figure_that_depends_on_the_horizon_is_flagged_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_recommendation_states_what_it_gives_up() {
     let text = "{hadr: 1, users: {staff: {count: 900, enter: web}}, features: {find: {needs: search}},
         services: {web: {instances: 3, capacity_each: 1000 users, cost_each: $100/year}, search: {instances: 2, cost_each: $50/year}},
@@ -136,6 +138,7 @@ fn a_recommendation_states_what_it_gives_up() {
 
 /// Renaming a service gives it other random numbers, and changes nothing else.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn noise_marks_a_design_for_at_most_one_seed_in_twenty_sampled() {
     let list = |each: &dyn Fn(u32) -> String| (0..12).map(each).collect::<Vec<_>>().join(", ");
     let [first, second] = ["a", "b"].map(|prefix| {
@@ -184,6 +187,7 @@ fn a_change_is_marked_although_another_user_group_becomes_the_worst() {
 
 /// 1% of 40 hours a week is 21 h a year, not 88 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn downtime_in_service_hours_counts_only_those_hours() {
     let report = run(
         "{hadr: 1, places: {dc: {failures: {}}}, users: {staff: {count: 10, enter: web}}, services: {web: {sla: 99%}},

@@ -39,6 +39,7 @@ pub fn outputs(report: &Report) -> String {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn results_use_standard_terms() {
     let study = "study: {year: {trials: 2, sampling: plain}, incidents: {trials: 2}}";
     let mut all = outputs(&super::simulate(&format!(

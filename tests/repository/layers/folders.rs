@@ -42,7 +42,7 @@ fn each_folder_imports_only_the_earlier_ones_that_it_names() {
         for module in &order {
             let path = format!("src/{member}/{module}/mod.rs");
             let source = Path::new(&path).exists().then(|| read_text(&path));
-            faults.extend(violations(&graph, member, &order, module, source.as_deref()));
+            faults.extend(violations(graph, member, &order, module, source.as_deref()));
         }
     }
     assert_eq!(faults, [""; 0]);

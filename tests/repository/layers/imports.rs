@@ -3,6 +3,7 @@
 use crate::support::{read_text, rust_files};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::LazyLock;
 
 /// The path of a file's module, which begins with the folder of its crate.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +43,13 @@ pub struct Graph {
 }
 
 impl Graph {
-    pub fn of_sources() -> Self {
+    /// The graph of `src`, read once for all tests.
+    pub fn of_sources() -> &'static Self {
+        static GRAPH: LazyLock<Graph> = LazyLock::new(Graph::read_sources);
+        &GRAPH
+    }
+
+    fn read_sources() -> Self {
         let mut sources = Vec::new();
         for file in rust_files("src") {
             let relative = file.strip_prefix("src").expect("a source file").with_extension("");

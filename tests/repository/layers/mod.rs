@@ -18,7 +18,6 @@ const LAYERS: &[(&str, &str, &[&str])] = &[
     ("input", "fit", &["cells", "tabular"]),
     ("input", "legacy", &[]),
     ("input", "import", &["cells", "tabular", "legacy"]),
-    ("study", "record", &[]),
     ("hadr", "fix", &[]),
     ("hadr", "facade", &["fix"]),
 ];
@@ -32,7 +31,7 @@ fn each_layer_imports_only_what_it_may() {
     assert!(graph.imports().count() > 1000, "the imports were not found");
     let of_program = graph.imports().filter(|(from, _)| from.is_within(&["hadr", "cli"]));
     assert!(of_program.count() > 100, "the program was not read");
-    assert_eq!(forbidden_imports(&graph), [""; 0]);
+    assert_eq!(forbidden_imports(graph), [""; 0]);
 }
 
 #[test]
@@ -45,7 +44,7 @@ fn layers_import_only_earlier_layers() {
 
 #[test]
 fn no_files_import_each_other_in_a_cycle() {
-    assert_eq!(files_on_cycles(&Graph::of_sources()), [""; 0]);
+    assert_eq!(files_on_cycles(Graph::of_sources()), [""; 0]);
 }
 
 #[test]

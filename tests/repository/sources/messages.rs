@@ -53,6 +53,7 @@ const MAY_READ_SENTENCES: &[&str] = &[
 ];
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn no_code_parses_or_compares_a_message() {
     let mut found = Vec::new();
     let sources = rust_files("src");

@@ -6,6 +6,7 @@ use crate::support::{read_text, rust_files};
 
 /// `#[deprecated]` has no effect on a `pub use`, nor on a path through a deprecated module.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn only_compat_files_use_the_replaced_names() {
     let sources = rust_files("src");
     assert!(sources.iter().any(|file| file.ends_with("sim/compat.rs")), "the sources were not found");
@@ -60,6 +61,38 @@ fn every_test_file_is_a_module() {
         let is_declared = parents.iter().any(|parent| parent.exists() && read_text(parent).contains(&declaration));
         assert!(is_declared, "{} has no `{declaration}`", file.display());
     }
+}
+
+/// Cargo builds no test program for a crate with `test = false`, so a unit test in it would silently never run.
+#[test]
+fn a_crate_without_a_test_program_has_no_unit_test() {
+    for member in ["results", "scenario"] {
+        assert!(read_text(format!("src/{member}/Cargo.toml")).contains("\ntest = false"), "{member}");
+        for file in rust_files(&format!("src/{member}")) {
+            assert!(!read_text(&file).contains("#[test]"), "move the tests of {} to `tests/`", file.display());
+        }
+    }
+}
+
+/// Development builds enable debug assertions only in `core`, so one elsewhere would silently check nothing.
+#[test]
+fn invariants_are_checked_with_debug_check() {
+    for file in rust_files("src").iter().filter(|file| !file.ends_with("core/invariants.rs")) {
+        assert!(!read_text(file).contains("debug_assert"), "use `hadr_core::debug_check!` in {}", file.display());
+    }
+}
+
+/// CI runs all ignored tests, so that attribute can only mean the slow tier.
+#[test]
+fn only_slow_tests_are_ignored() {
+    let mut slow = 0;
+    for file in rust_files("src").iter().chain(&rust_files("tests")) {
+        for line in read_text(file).lines().map(str::trim).filter(|line| line.starts_with("#[ignore")) {
+            assert_eq!(line, r#"#[ignore = "slow: run with --include-ignored"]"#, "{}", file.display());
+            slow += 1;
+        }
+    }
+    assert!(slow > 0, "the slow tests were not found");
 }
 
 /// The replaced names in a line of code, outside its comment and its string literals.

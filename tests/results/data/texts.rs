@@ -14,12 +14,14 @@ static EVENTS: LazyLock<Templates> = LazyLock::new(|| Templates::read("events"))
 static FINDINGS: LazyLock<Templates> = LazyLock::new(|| Templates::read("findings"));
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_data_of_shipped_scenarios_agrees_with_their_text() {
     let kinds = check_all(SHIPPED_MODELS.iter().flat_map(|(_, model)| model.designs()).cloned());
     assert!(kinds.len() >= 30, "{kinds:?}");
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_data_of_scenarios_with_known_answers_agrees_with_their_text() {
     let kinds = check_all(files("tests/fixtures/answers", ".yaml").iter().flat_map(|file| designs(&read_text(file))));
     assert!(kinds.len() >= 45, "{kinds:?}");

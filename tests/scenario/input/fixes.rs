@@ -108,6 +108,7 @@ fn apply_all(text: &str, refused: &mut Vec<String>) -> usize {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_fixes_for_all_invalid_files_are_accepted() {
     let mut refused = Vec::new();
     let count: usize =
@@ -117,6 +118,7 @@ fn the_fixes_for_all_invalid_files_are_accepted() {
 
 /// Each line has a path, a value that is refused or questioned there, and the first suggestion.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn typed_values_get_the_fix_that_was_meant() {
     let mut refused = Vec::new();
     for line in

@@ -9,6 +9,7 @@ fn repeat(count: usize, item: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn input_beyond_a_limit_is_refused() {
     let names = repeat(1_001, "n#, ");
     for (text, expected) in [

@@ -82,6 +82,7 @@ fn a_list_of_days_is_the_union_of_its_days() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_range_with_one_suffix_is_corrected_to_the_shorter_reading() {
     let dial = |hour: u32| ((hour + 11) % 12 + 1, if hour < 12 { "am" } else { "pm" });
     for begin in 0..24 {

@@ -90,8 +90,17 @@ const FORMATS: &[Format] = &[
 ];
 
 #[test]
+fn a_few_mutated_inputs_are_read_or_refused() {
+    check_mutations(&Cases::new(15));
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
 fn mutated_input_is_read_or_refused_sampled() {
-    let cases = Cases::new(sample_size(100, 400));
+    check_mutations(&Cases::new(sample_size(100, 400)));
+}
+
+fn check_mutations(cases: &Cases) {
     let samples: Vec<Vec<Vec<u8>>> = FORMATS.iter().map(Format::load).collect();
     let turns: Vec<usize> = FORMATS.iter().enumerate().flat_map(|(index, format)| vec![index; format.weight]).collect();
     let acceptances = cases.check(|seed| {

@@ -42,6 +42,7 @@ fn compared(report: Report) -> Vec<[String; 2]> {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_command_simulates_the_value_of_its_setting() {
     let directory = directory();
     for variant in ["", "--variant six", "--variant larger"] {
@@ -73,6 +74,7 @@ fn compared_variants_inherit_a_setting_unless_they_override_it() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_settings_of_each_candidate_select_its_design() {
     let file = model(FILE);
     for values in [&[2][..], &[2, 4], &[6, 5]] {

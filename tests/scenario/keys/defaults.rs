@@ -122,6 +122,7 @@ fn listed(design: &Design) -> BTreeSet<&str> {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_default_is_listed_if_and_only_if_it_changes_the_result() {
     let mut wrong = Vec::new();
     let mut seen = BTreeSet::new();

@@ -36,6 +36,7 @@ fn another_language_version_is_refused() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn each_key_changes_the_result() {
     assert_all(COUNTS, |entry| {
         let [one, other] = entry.runs()?;
@@ -51,6 +52,7 @@ fn each_key_changes_the_result() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_unused_value_changes_nothing_and_gets_a_warning() {
     assert_all(UNUSED, |entry| {
         let [one, other] = entry.runs()?;

@@ -7,6 +7,7 @@ use crate::support::{Cases, Random, sample_size};
 const TRIALS_PER_DESIGN: usize = 10;
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn data_stays_on_its_storage_sampled() {
     Cases::new(sample_size(60, 600)).map(|seed| {
         let random = &mut Random::new(seed);

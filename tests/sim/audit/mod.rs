@@ -40,6 +40,7 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex;
 
+const FEW_TRIALS: u64 = 200;
 const SMALL_TRIALS: u64 = 2_000;
 const FULL_TRIALS: u64 = 14_000;
 /// So many consecutive seeds share a design.
@@ -61,8 +62,17 @@ fn laws() -> Vec<Box<dyn Law>> {
 }
 
 #[test]
+fn a_few_trials_keep_the_laws() {
+    audit_all(&Cases::new(FEW_TRIALS));
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
 fn nothing_comes_from_nowhere_sampled() {
-    let cases = Cases::new(sample_size(SMALL_TRIALS, FULL_TRIALS));
+    audit_all(&Cases::new(sample_size(SMALL_TRIALS, FULL_TRIALS)));
+}
+
+fn audit_all(cases: &Cases) {
     let tally = Mutex::new(Tally::default());
     cases.map_groups(TRIALS_PER_DESIGN, |seeds| {
         let (design, scripts) = draw(seeds);

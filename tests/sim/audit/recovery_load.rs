@@ -20,6 +20,7 @@ const USERS: f64 = 600.0;
 const ROUNDING: f64 = 1e-3;
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn recovery_load_is_lawful_sampled() {
     let mut collapses = 0;
     let mut sign_ins = 0.0;

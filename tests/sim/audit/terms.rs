@@ -5,6 +5,7 @@ use crate::support::{Cases, Random, check_terms, run_failures, sample_size, try_
 use hadr::study::Asked;
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_terms_of_an_incident_give_its_figures_sampled() {
     let cases = Cases::new(sample_size(40, 400));
     let figures = cases.check(|seed| {

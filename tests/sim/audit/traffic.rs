@@ -5,6 +5,7 @@ use super::{assert_lawful, generator, servers, yaml};
 use crate::support::{Random, baseline, run_mean_times, sample_size};
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn only_the_part_that_can_do_work_drains_it_sampled() {
     audit(sample_size(30, 400), queue);
 }

@@ -5,6 +5,7 @@ use crate::support::{MustReplace, sample_size};
 use hadr::sim::engine::mix;
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn sign_in_dependencies_and_repoints_keep_the_invariants_sampled() {
     check_all(sample_size(4, 50), system, &check_system);
 }

@@ -51,6 +51,7 @@ pub fn scenario(seed: u64) -> String {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn placement_and_cluster_settings_keep_the_invariants_sampled() {
     super::check_all(sample_size(4, 20), scenario, &super::check_system);
 }

@@ -46,6 +46,7 @@ struct Design {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_manual_recovery_is_the_same_by_every_way_sampled() {
     Cases::new(sample_size(8, 80)).check(|seed| {
         let design = Design::new(seed);

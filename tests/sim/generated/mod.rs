@@ -43,6 +43,7 @@ pub const GENERATORS: [fn(u64) -> String; 10] = [
 ];
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn small_systems_keep_the_invariants_and_recover_sampled() {
     check_all(sample_size(20, 400), system, &check_system);
 }
@@ -68,6 +69,7 @@ fn repeated_places_keep_the_invariants_in_combination_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn recovery_load_keeps_the_invariants_in_combination_sampled() {
     check_all(sample_size(2, 12), |seed| load::with_recovery_load(&mut Generator(mix(seed))), &check_system);
 }
@@ -92,6 +94,7 @@ fn check_all(count: u64, system: fn(u64) -> String, check: &(dyn Fn(u64, &str) +
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn rare_systems_keep_the_invariants_and_recover() {
     check_regressions("generated", &|text| check_system(stated_seed(text), text));
 }

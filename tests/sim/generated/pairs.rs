@@ -14,6 +14,7 @@ use hadr::study::cases::single_failures;
 const CLEAR: f64 = 900.0;
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn pruning_loses_no_double_failure_sampled() {
     check_all(sample_size(1, 6), features::scenario, &check);
     if is_full_size() {

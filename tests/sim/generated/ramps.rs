@@ -63,6 +63,7 @@ fn total(report: &Report, like: &Row, value: fn(&Row) -> f64) -> f64 {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn ramps_have_the_figures_of_their_steps_sampled() {
     check_all(sample_size(15, 100), scenario, &|seed, text| {
         let run = |asked: Asked| run_failures(baseline(text), &Asked { seed: Some(seed), threads: 1, ..asked });
@@ -91,6 +92,7 @@ fn with_objective(seed: u64, rto: &str) -> String {
 
 /// The verdict is missed in the first trial, and so has its value.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_rto_ends_at_the_same_step_of_a_ramp_sampled() {
     check_all(sample_size(4, 50), |seed| with_objective(seed, "at_most: 0.1 s, confidence: 100%"), &|seed, text| {
         for incident in ["site and server", "two servers"] {

@@ -5,6 +5,7 @@ use hadr::scenario::{Design, Scenario};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn renaming_changes_no_figure_of_a_generated_system_sampled() {
     super::check_all(sample_size(4, 24), super::features::scenario, &|seed, text| {
         compare(&format!("system {seed}"), text)
@@ -15,6 +16,7 @@ fn renaming_changes_no_figure_of_a_generated_system_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn renaming_changes_no_figure_of_a_shipped_scenario() {
     for path in [files("scenarios", ".yaml"), files("tests/fixtures/answers", ".yaml")].concat() {
         let name = path.to_string_lossy();

@@ -72,6 +72,7 @@ fn a_timeline_counts_all_equal_partitions() {
 
 /// With `restart_first`, every partition is updated after every change. It has no effect on crashes.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn skipping_partitions_changes_nothing() {
     for seed in 0..60 {
         let product = ["kafka", "lync-front-end-pool", "exchange-dag", "etcd"][seed as usize % 4];

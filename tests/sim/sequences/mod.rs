@@ -55,6 +55,7 @@ fn failover_is_live_safe_and_convergent_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn regressions() {
     check_regressions("sequences", &|file| {
         let (text, sequences) = saved::read(file);

@@ -516,6 +516,7 @@ fn a_restore_that_waits_for_an_unreachable_backup_is_no_stall() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn good_data_comes_only_from_a_copy_or_backup_within_reach_sampled() {
     super::batches().check(run_batch);
 }

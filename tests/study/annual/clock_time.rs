@@ -40,6 +40,7 @@ fn assert_misses(text: &str, share: f64) {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_outage_at_night_counts_in_full() {
     assert_misses(SUNDAYS, 1.0);
     assert_misses(&with_term(SUNDAYS, "hours: 24x7"), 1.0);

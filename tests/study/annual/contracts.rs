@@ -75,6 +75,7 @@ fn a_yearly_maintenance_misses_one_month_of_every_year() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_limit_judges_the_share_of_months() {
     for (limit, held) in [("5%", Held::Missed), ("12%", Held::Met)] {
         let report = run(&with_terms(&format!("missed_at_most: {limit}")));
@@ -86,6 +87,7 @@ fn a_limit_judges_the_share_of_months() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn each_user_group_is_paid_the_lowest_tier_that_applies() {
     let [one, two] = poisson(0.5);
     let exact = 12.0 * (1000.0 * (one - two) + 3000.0 * two);
@@ -98,6 +100,7 @@ fn each_user_group_is_paid_the_lowest_tier_that_applies() {
 
 /// The credits are $6,900 a year, and all but vanish with a second server.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn credits_pay_for_a_second_server_only_if_it_costs_less() {
     for (price, winner) in [("$4000", "pair"), ("$10000", "baseline")] {
         let text = with_terms(CREDITS).must_replace("app: {", &format!("app: {{cost_each: {price}/year, "));
@@ -125,6 +128,7 @@ fn terms_that_cannot_apply_are_refused() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_second_server_is_proposed_for_too_many_missed_months() {
     let model = model(&with_terms("missed_at_most: 5%"));
     let explanation = Study::new(&model).trials(1).explain(&Inquiry::default()).expect("an explanation");

@@ -145,6 +145,7 @@ fn two_sites_lose_all_data_if_both_are_destroyed() {
 
 /// With a mean of 3 days, only one attack in 19,000 is noticed so late.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn ransomware_loses_all_data_if_it_outlasts_the_retention() {
     for mean_days in [10.0, 3.0] {
         let noticed_after = format!("{{exponential: {mean_days} days}}");
@@ -171,6 +172,7 @@ fn all_data_is_lost_if_every_restore_fails() {
 
 /// Every attack loses everything. Most long trials have one, and most short ones end before it is noticed.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_frequency_does_not_depend_on_the_horizon() {
     for horizon in ["30 days", "50 years"] {
         let text = RANSOMWARE.must_replace("study: {year: {trials: 400}}", "");
@@ -232,6 +234,7 @@ fn only_losses_beyond_the_rpo_count() {
 
 /// No attack outlasts the retention. The forced ones bound that far below what the simulated years alone would.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_loss_that_never_occurs_is_bounded() {
     let objective = ("objectives.durable", "{total_loss: once in 20000 years}");
     let text = RANSOMWARE.must_replace("study: {year: {trials: 400}}", "");
@@ -253,6 +256,7 @@ fn losses_have_a_price_per_event_and_per_hour_of_writes() {
 
 /// Total losses cost $1M × 5.2% / 20 years = $2,620 a year. A backup that is kept for a year ends them.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_second_backup_wins_if_it_costs_less_than_the_losses_that_it_prevents() {
     let directory = temp_dir();
     for (price, winner) in [(1000, "yearly"), (5000, "baseline")] {
@@ -271,6 +275,7 @@ fn a_second_backup_wins_if_it_costs_less_than_the_losses_that_it_prevents() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_missed_limit_sets_the_exit_code_and_binds_the_variants() {
     let directory = temp_dir();
     let text = format!(
@@ -297,6 +302,7 @@ fn a_corruption_is_tried_alone_and_covered_by_after_data() {
 
 /// The nightly backups last 30 days, and the weekly ones 90: P = e^(−keep / 10) · (10 / every) · (e^(every / 10) − 1).
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_ransomware_drill_shows_that_an_offline_backup_pays() {
     let model = hadr::Model::load("scenarios/ransomware-drill.yaml").expect("the scenario is valid");
     let report = Study::new(&model).trials(1).run().expect("a report");
@@ -333,6 +339,7 @@ fn other_ways_to_state_a_rate_of_corruption_get_the_right_one() {
 
 /// Site b has no backup for 15 days on average after its fire, and a fire in site a then loses all data.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_rebuilt_site_lacks_its_backups_until_the_next_one() {
     let text = "
         hadr: 1

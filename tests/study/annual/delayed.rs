@@ -22,6 +22,7 @@ const OBJECTIVE: &str = "objectives: {up: {availability: 99.9999998%}}\n";
 
 /// The mean excess over 72 h is (80 h - 72 h)³ / (3 × 80 h × 80 h) and (73 h - 72 h)² / (2 × 73 h).
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_end_of_a_bounded_repair_time_is_sampled() {
     for (mttr, excess) in [("triangular: [0 h, 0 h, 80 h]", 512.0 / 19_200.0), ("uniform: [0 h, 73 h]", 1.0 / 146.0)] {
         let text = tolerant(&format!("{{failures: {{crash: {{mtbf: 1000000 h, mttr: {{{mttr}}}}}}}}}"), "");
@@ -45,6 +46,7 @@ fn a_long_wait_that_is_not_forced_is_bounded() {
 
 /// Both repairs after a common cause outlast 72 h with the rate 1 / 1,000 h × exp(-72 / 5), and then take 5 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn long_repairs_after_a_common_cause_are_bounded() {
     let store = "{instances: 2, failures: {crash: {mtbf: 1000 h, mttr: 10 h, beta: 99%}}}";
     assert_unresolved(&run(&tolerant(store, OBJECTIVE), 1, &["study.year.trials=20"]), 3.7e-9);

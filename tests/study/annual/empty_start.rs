@@ -27,6 +27,7 @@ fn run(text: &str) -> Report {
 
 /// Two years up and three days down, in turn.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_empty_start_ends_only_the_annual_downtime() {
     let cluster = ORDERS
         .must_replace("    failures: {}\n", "    failures: {}\n    instances: 2\n    failover: {voters: managed}\n");
@@ -62,6 +63,7 @@ fn an_empty_start_ends_only_the_annual_downtime() {
 
 /// An endless outage takes half the horizon: 0.1% of one year at this rate, and 1% of ten.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_recommendation_says_if_the_horizon_has_chosen_it() {
     let ending = ORDERS.must_replace("2 years", "500 years").must_replace("99%, rto: 30 days, rpo: 30 days", "99.7%")
         + "what_if: {tape: {services: {orders: {backups: {tape: {every: 1 day, cost: $6000/year}}}}}}\n";

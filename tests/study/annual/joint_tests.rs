@@ -35,6 +35,7 @@ fn assert_mean(text: &str, cycle: f64, down: impl Fn(f64) -> f64) {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_pair_is_tested_together_however_it_is_written() {
     for text in [
         scenario(ONE_SITE, &format!("app: {{instances: 2, {HIDDEN}}}")),

@@ -27,6 +27,7 @@ fn lower_half_width(row: &Row) -> f64 {
 
 /// Of 240 correct intervals, more than 24 miss in 0.05 % of all runs.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn equal_groups_share_a_variance_and_cover_the_exact_value() {
     let down = 10.0_f64 / 10_010.0;
     let exact = 3.0 * down.powi(2) - 2.0 * down.powi(3);
@@ -75,6 +76,7 @@ fn a_cut_set_of_far_links_and_sites_is_found() {
 /// Each of 40 branches needs a service in the eastern hub. It is down with its own site, with both of its links, or with
 /// the eastern link and the western hub.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_upper_limit_of_a_large_system_is_close_to_its_estimate() {
     let mut places = String::from("east: {failures: {}}, west: {}, ");
     let mut links = String::from("core: {between: [east, west], mtbf: 1000000 h}, ");
@@ -105,6 +107,7 @@ fn the_upper_limit_of_a_large_system_is_close_to_its_estimate() {
 
 /// A trial has 3,000 × 24 failures and 12,000 outages, so eight give about ±1%.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn eight_long_trials_end_an_estimate_only_if_they_leave_no_doubt() {
     let pool = "hadr: 1
 places: {hall: {failures: {}}}
@@ -127,6 +130,7 @@ study: {year: {horizon: 3000 years, sampling: plain}}
 /// A trial has 12 × 1,750 failures and as many repairs, so the pilot plans for the mean over the sites. Without
 /// episodes, it would have only four outages.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_plan_for_many_equal_sites_reaches_its_precision_with_any_number_of_threads() {
     let sites = model(
         "hadr: 1

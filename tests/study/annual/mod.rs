@@ -50,6 +50,7 @@ fn cut_sets<'a>(report: &'a Report, of: &str, feature: Option<&str>) -> Vec<(&'a
 /// The models share the other half, for their mean errors. These shrink with the root of the number of seeds, but not
 /// of user groups, which share their trials. The benchmark has 200 seeds for each model.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn intervals_cover_the_exact_values_sampled() {
     let seeds: u32 = sample_size(1, 2);
     let names = names();
@@ -70,6 +71,7 @@ fn intervals_cover_the_exact_values_sampled() {
 
 /// A site fails together with the server of the *other* site: 3.714e-5 · 8.07e-4 each.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn cut_sets_are_ranked_and_include_asymmetric_ones() {
     let report = run(&model("two-sites"), 1, &["study.year.precision=1 %"]);
     let mut found = cut_sets(&report, "customers", None);
@@ -108,6 +110,7 @@ fn the_start_of_an_instance_is_charged_to_the_failure_that_stopped_it() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn plain_sampling_is_chosen_where_outages_are_frequent() {
     let method = |setting| run(&model("two-nines"), 1, &[setting]).sampling[0].method;
     assert_eq!(
@@ -124,6 +127,7 @@ fn the_only_site_can_be_the_top_cause() {
 
 /// Annual downtime is compound Poisson: P(more than t) = Σ Poisson(n; rate) · P(Gamma(n, mttr) > t).
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn outages_have_their_frequency_duration_and_distribution_sampled() {
     let trials = format!("study.year.trials={}", sample_size(200, 600));
     for sampling in ["study.year.sampling=importance", "study.year.sampling=plain"] {
@@ -158,6 +162,7 @@ fn rare_years_have_their_probability() {
 /// The primary moves once in 3,000 years and then depends on the link for the rest of the trial: on average 5 years in
 /// 3,000, times 12 / 1892. Nothing else costs a thousandth of that. The operator leaves it there, since `local` reaches it.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_rare_failover_that_is_never_undone_is_sampled() {
     let text = "
         hadr: 1
@@ -170,6 +175,7 @@ fn a_rare_failover_that_is_never_undone_is_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_missed_precision_says_how_to_continue() {
     let text = model("two-of-four");
     let report = run(&text, 1, &["study.year.trials=40", "study.year.precision=1 %"]);
@@ -199,6 +205,7 @@ fn plain_sampling_warns_of_unobserved_outages() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn recovery_verdicts_do_not_depend_on_the_seed_sampled() {
     for (success, expected, seeds) in [(92, Held::Missed, 60), (98, Held::Met, 60), (95, Held::Undecided, 3)] {
         let text = format!(
@@ -223,6 +230,7 @@ fn worst_case(report: &Report) -> &FailureVerdict {
 
 /// A promotion fails once in 100,000 times, so ordinary trials never meet it.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_rare_failed_attempt_decides_a_verdict_and_can_be_replayed() {
     let text = |success: &str, confidence: &str| {
         format!(
@@ -279,6 +287,7 @@ fn a_threshold_that_every_year_exceeds_has_probability_one() {
 /// The designs have different plans and trial counts.
 /// Of 30 correct intervals, more than 6 miss in under 0.1 % of runs, as do more than 2 of 4.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn intervals_of_differences_cover_the_exact_difference_sampled() {
     let text = model("two-of-three");
     let down = 13.0_f64 / 1013.0;
@@ -301,6 +310,7 @@ fn intervals_of_differences_cover_the_exact_difference_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn variants_threads_and_the_stop_rule_do_not_change_the_trials() {
     let alone = run(&model("two-sites"), 1, &[]);
     let more = format!(
@@ -342,6 +352,7 @@ fn a_result_from_a_newer_format_is_refused() {
 
 /// Frequent tiny outages of `web` add 1e-8, and make a run that misses the rest look precise.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn rare_causes_are_found_behind_frequent_ones() {
     let cases = [
         // Each guest is down by itself or with its host: (2e-4)².

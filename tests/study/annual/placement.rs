@@ -22,6 +22,7 @@ fn capped(mtbf: f64, mttr: f64, limit: f64) -> f64 {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_failure_ends_with_the_repair_or_the_replacement() {
     for mttr in [0.8, 100.0] {
         let pair = format!("app: {{instances: 2, replaced_after: 1 h, failures: {{crash: {{mttr: {mttr} h}}}}}}");

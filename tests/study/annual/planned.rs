@@ -32,6 +32,7 @@ study: {{year: {{trials: 12, horizon: 5 years, sampling: plain}}}}"
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn maintenance_neither_takes_over_nor_prolongs_a_restore() {
     let report = run(&model("patched-restore"), 1, &[]);
     assert_near!(planned(&report), 0.9879e-3, Relative(0.03));
@@ -129,6 +130,7 @@ study: {year: {trials: 2, horizon: 1 year}}";
 
 /// Plain trials would need centuries for one such outage. The exact values are those of the model without q² and q³.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn failures_during_each_schedule_are_forced() {
     let report = run(&model("three-schedules"), 1, &[]);
     let rows = report.rows.iter().filter(|row| row.metric == Metric::Unavailability);

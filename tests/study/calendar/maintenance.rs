@@ -78,6 +78,7 @@ fn a_timeline_shows_the_window() {
 /// Users are down while one server is in maintenance and the other has failed. In a round of d = 2 h for each, with the
 /// rate λ and the repair time r = 1 h, that is 2 λ r (d - r / 2) = 3 λ h². Both fail together for λ² r² of all time.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn failures_are_forced_in_the_window() {
     let web = "instances: 2, mtbf: 100 years, mttr: {uniform: [1 h, 1 h]}";
     let rate = 1.0 / (100.0 * 8_766.0);

@@ -30,6 +30,7 @@ fn rows(report: &Report, metric: &str) -> Vec<(String, f64)> {
 /// outages whose squares add up to about 37 h². So 95% of the years have under 20.9 + 1.75 × 6.1 = 31.5 h, and the median
 /// is 20.4 h. None of this depends on the demand at other times.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn only_the_hours_of_an_objective_count() {
     for demand in ["", ", demand: {base: 10%, periods: [Mon-Fri 09:00-17:00]}"] {
         let report = estimate(&OFFICE.must_replace(" DEMAND", demand));

@@ -126,10 +126,20 @@ impl Generated {
     }
 }
 
+const FULL: u64 = 150;
+
 #[test]
+fn a_few_passes_list_exactly_what_would_reverse_them() {
+    check_conditions(&Cases::new(3));
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_pass_lists_exactly_what_would_reverse_it_sampled() {
-    const FULL: u64 = 150;
-    let cases = Cases::new(sample_size(12, FULL));
+    check_conditions(&Cases::new(sample_size(12, FULL)));
+}
+
+fn check_conditions(cases: &Cases) {
     let seen = cases.check(|seed| {
         let design = generate(&mut Random::new(seed));
         let text = &design.text;

@@ -14,6 +14,12 @@ const CHANGE: f64 = 1.0 / 64.0;
 const SMALL_DESIGNS: u64 = 24;
 
 #[test]
+fn only_the_times_on_the_path_decide_the_recovery_of_a_few_designs() {
+    Cases::new(3).check(check_path);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
 fn only_the_times_on_the_path_decide_the_recovery_sampled() {
     let cases = Cases::new(sample_size(SMALL_DESIGNS, 150));
     let kinds: BTreeSet<WaitKind> = cases.check(check_path).into_iter().flatten().collect();

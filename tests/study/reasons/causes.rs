@@ -71,6 +71,7 @@ objectives: {goal: {rto: 1 h, after: site}}";
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn annual_downtime_names_a_missing_failback() {
     let text = "hadr: 1
 places: [hq, dr]

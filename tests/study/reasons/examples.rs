@@ -224,6 +224,7 @@ fn users_behind_one_link_need_only_what_a_second_link_would_not_restore() {
 
 /// Four servers survive a zone, and carry 2,000 of 2,400 requests/s.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn capacity_tries_less_demand_before_it_says_that_none_helps() {
     let text = "hadr: 1
 places: {region: {zones: 3}}

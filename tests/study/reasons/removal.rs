@@ -28,16 +28,19 @@ const REMOVALS: [(&str, &str); 16] = [
 ];
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_rto_improves_without_its_cause_sampled() {
     check(sample_size(40, 400), Design::rto, in_incident);
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_delay_improves_without_its_cause_sampled() {
     check(sample_size(30, 300), Design::delay, in_incident);
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_rpo_improves_without_its_cause_sampled() {
     check(sample_size(20, 200), Design::rpo, in_incident);
 }

@@ -146,6 +146,7 @@ fn repair_times_are_drawn() {
 /// Off duty, the operator needs 15 min and a call-in with σ = ln 6 / 1.645 = 1.09. That exceeds 100 min in
 /// 1 - Φ(ln(85 / 20) / σ) = 9% of the trials. Only 37% of the drawn repairs take that long, which would leave 3%.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn short_drawn_repairs_do_not_hide_a_slow_failover() {
     for repair in ["", ", repair: on-call"] {
         let scenario = "

@@ -56,6 +56,7 @@ fn assert_longest(scenario: &str, seconds: usize) {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_start_and_the_delay_of_a_pair_are_searched_together() {
     for levels in [&[55, 60, 70, 100, 50][..], &[100], &[90, 30, 85, 80, 25, 100]] {
         for minutes in [20, 120] {
@@ -66,6 +67,7 @@ fn the_start_and_the_delay_of_a_pair_are_searched_together() {
 
 /// Either promotion fails in 10% of the trials, but both in only 1%.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn so_are_they_after_a_failed_promotion() {
     let levels = &[55, 60, 70, 100, 50];
     let seconds = longest(levels, &[120, 1]).max(longest(levels, &[1, 120]));

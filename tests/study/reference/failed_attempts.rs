@@ -8,6 +8,7 @@ const USERS: &str = "users: {staff: {count: 3600, enter: db, demand: {base: 10%,
 
 /// The number of tries is geometric, and each takes 3 h. The last can end when the peak begins.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_retry_of_a_step_can_end_in_a_peak() {
     for (success, confidence, tries) in [(80, 90, 2), (60, 90, 3), (95, 99, 2), (30, 80, 5), (99, 95, 1)] {
         let scenario = format!(
@@ -26,6 +27,7 @@ fn the_retry_of_a_step_can_end_in_a_peak() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_manual_recovery_of_a_promotion_can_end_in_a_peak() {
     for (success, confidence) in [("85%", "95%"), ("99.99%", "100%")] {
         let scenario = format!(

@@ -34,6 +34,7 @@ fn no_scripted_failure_during_maintenance_exceeds_its_objective_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_service_survives_the_failures_that_stress_says_it_tolerates_sampled() {
     let design = |seed| draw(seed, Options::Regular, &["objectives on all pairs"], 100).with("objectives: null");
     Check::new("tolerance", "stress", 5).skipping_up_to(0.5).run(design, |design, _| tolerance(design));

@@ -33,6 +33,7 @@ const EXCLUDED: [(&[&str], &str); 9] = [
 ];
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_generator_uses_every_key_that_is_not_excluded() {
     let schema = hadr::scenario::schema();
     let all = all_keys(&schema);

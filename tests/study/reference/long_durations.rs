@@ -19,6 +19,7 @@ pub fn capacity(scenario: &str, limit: &str) -> Capacity {
 
 /// A repair that ends at 09:00 is followed by 2 h of sign-ins, so the 95th percentile is 8.6 h + 2 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_long_repair_can_end_in_a_peak() {
     let scenario = "
         hadr: 1
@@ -47,6 +48,7 @@ fn a_slow_operator_can_fail_over_in_a_peak() {
 
 /// Three turns of 20 to 120 min take over 4 h in 28% of the rounds, and over 5.5 h in 0.45%.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_long_round_can_run_into_a_peak() {
     let scenario = "
         hadr: 1
@@ -66,6 +68,7 @@ fn a_long_round_can_run_into_a_peak() {
 
 /// The link is still down after 7 h in a quarter of the trials, and never after 9 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_second_failure_can_extend_a_long_outage() {
     let scenario = "
         hadr: 1
@@ -79,6 +82,7 @@ fn a_second_failure_can_extend_a_long_outage() {
 
 /// The copy falls behind by over 8 h in 20% of the link's failures, and by over 25 h in 0.7%.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_copy_falls_behind_for_as_long_as_its_link_is_down() {
     let scenario = "
         hadr: 1
@@ -112,6 +116,7 @@ fn a_slower_repair_does_not_rescue_a_long_round() {
 
 /// From Fri 12:00, 42.5% of the restores wait for Monday, and 7% of all trials take over 70 h. From 10:00, 4.5% do.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_likeliest_violation_need_not_be_the_longest() {
     let scenario = "
         hadr: 1

@@ -21,6 +21,7 @@ const PAIRS: usize = 150;
 const LIMITS: Limits = Limits { cases: 6, factors: [0.8, 1.05, 1.5, 4.0] };
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_single_failures_sampled() {
     let design = |seed| with_near_limits(draw(seed, Options::Any, &["objectives"; 3], 400), &LIMITS, seed);
     Check::new("singles", "run --trials 0", 84)
@@ -29,6 +30,7 @@ fn run_agrees_on_single_failures_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_services_sampled() {
     let sections = ["partial failures", "objectives on services", "objectives on services"];
     let design = |seed| with_near_limits(draw(seed, Options::Any, &sections, 400), &LIMITS, seed);
@@ -44,6 +46,7 @@ fn run_agrees_on_pairs_and_maintenance_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn stress_agrees_on_pairs_and_maintenance_sampled() {
     // Other designs than those of `run`.
     let design = |seed| design_with_pairs(seed + 1_000_000);
@@ -60,6 +63,7 @@ fn run_agrees_on_maintenance_in_windows_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_contracts_and_failbacks_sampled() {
     let sections = ["contracts and failbacks", "objectives on all failures"];
     Check::new("contracts", "run --trials 0", 10).run(
@@ -69,6 +73,7 @@ fn run_agrees_on_contracts_and_failbacks_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_repeated_places_sampled() {
     let design = |seed: u64| {
         let objectives = if seed % 3 == 2 { "objectives on pairs" } else { "objectives" };
@@ -79,6 +84,7 @@ fn run_agrees_on_repeated_places_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_slow_recoveries_sampled() {
     Check::new("slow", "run --trials 0", 40).run(
         |seed| whole_design("slow recoveries", &mut Random::new(seed)),
@@ -87,6 +93,7 @@ fn run_agrees_on_slow_recoveries_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_outages_without_a_failure_sampled() {
     Check::new("baseline", "run --trials 0", 24).run(
         |seed| whole_design("outages without a failure", &mut Random::new(seed)),
@@ -95,6 +102,7 @@ fn run_agrees_on_outages_without_a_failure_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_pairs_that_depend_on_their_start_sampled() {
     Check::new("timed", "run --trials 0", 10).run(
         |seed| whole_design("timed pairs", &mut Random::new(seed)),
@@ -103,6 +111,7 @@ fn run_agrees_on_pairs_that_depend_on_their_start_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_two_destructions_sampled() {
     Check::new("destructions", "run --trials 0", 10).run(
         |seed| whole_design("two destructions", &mut Random::new(seed)),
@@ -111,6 +120,7 @@ fn run_agrees_on_two_destructions_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_times_since_a_decision_sampled() {
     Check::new("decisions", "run --trials 0", 60).skipping_up_to(0.0).run(
         |seed| whole_design("decisions", &mut Random::new(seed)),
@@ -127,12 +137,14 @@ fn run_agrees_on_crash_loops_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_combined_schedules_sampled() {
     Check::new("schedules", "run --trials 0", 40)
         .run(|seed| draw_scheduled(seed, 8), |design, random| compare(design, random, || product::run(design, &[])));
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_pairs_that_are_mild_at_their_usual_time() {
     check_regressions("reference", &|text| {
         let design = Tree::from_file(text);
@@ -146,6 +158,7 @@ fn run_agrees_on_pairs_that_are_mild_at_their_usual_time() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_agrees_on_named_failures_sampled() {
     let design = |seed: u64| {
         let sections: &[&str] = match seed % 4 {

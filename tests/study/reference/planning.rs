@@ -22,6 +22,7 @@ fn the_margin_of_capacity_agrees_with_the_judge_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_plan_of_capacity_agrees_with_the_judge_sampled() {
     let check = Check::new("plan", "capacity --growth 40% --years 2", 5).skipping_up_to(0.5);
     check.run(|seed| design_with_load(seed, Options::Regular), |design, _| plan(design, by_judge));
@@ -35,18 +36,21 @@ fn optimize_picks_the_cheapest_design_that_the_judge_passes_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_margin_of_capacity_agrees_with_run_sampled() {
     let check = Check::new("margin-run", "capacity --growth 25% --years 1", 10).skipping_up_to(0.5);
     check.run(|seed: u64| design_with_load(!seed, Options::Regular), |design, _| margin(design, by_run));
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_plan_of_capacity_agrees_with_run_sampled() {
     let check = Check::new("plan-run", "capacity --growth 40% --years 2", 10).skipping_up_to(0.5);
     check.run(|seed: u64| design_with_load(!seed, Options::Regular), |design, _| plan(design, by_run));
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn run_passes_until_the_first_pool_runs_out_sampled() {
     let design = |seed| {
         let random = &mut Random::new(seed);
@@ -58,6 +62,7 @@ fn run_passes_until_the_first_pool_runs_out_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn sweep_and_optimize_agree_with_run_sampled() {
     let design = |seed: u64| resizable_design(!seed, Options::Regular).with("objectives.all.utilization.at_most: 100%");
     let check = Check::new("search", "optimize -P services.front.instances=1..4", 10).skipping_up_to(0.5);

@@ -28,12 +28,14 @@ const EARLY_CASES: usize = 5;
 const LIMITS: Limits = Limits { cases: usize::MAX, factors: [1.05, 1.3, 2.0, 6.0] };
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn verdicts_on_single_failures_hold_in_random_trials_sampled() {
     let design = |seed| with_near_limits(draw(seed, Options::Any, &["objectives"; 2], 80), &LIMITS, seed);
     Check::new("random-singles", "run", 8).expecting_both_verdicts().run(design, compare);
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn verdicts_on_pairs_hold_in_random_trials_sampled() {
     let design = |seed| match seed % 10 {
         0 => whole_design("two promotions", &mut Random::new(seed)),
@@ -49,6 +51,7 @@ fn verdicts_hold_where_long_durations_move_the_worst_time_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn verdicts_on_combined_schedules_hold_in_random_trials_sampled() {
     let design = |seed| with_near_limits(draw_scheduled(seed, 25), &LIMITS, seed);
     Check::new("random-schedules", "run", 8).run(design, compare);

@@ -17,6 +17,7 @@ fn renaming_changes_nothing_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn renaming_changes_nothing_in_stress_sampled() {
     let design = |seed| draw(seed, Options::Regular, &["objectives on pairs"], 100);
     Check::new("rename-stress", "stress", 5).run(design, |design, _| {
@@ -151,6 +152,7 @@ fn the_case_that_a_verdict_names_can_be_replayed_sampled() {
 
 #[cfg(feature = "charts")]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_saved_result_has_the_same_report_sampled() {
     let design = |seed: u64| draw(seed, Options::Any, &[["objectives", "objectives on pairs"][seed as usize % 2]], 60);
     Check::new("saved-result", "run --trials 0", 10).run(design, |design, random| {

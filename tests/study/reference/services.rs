@@ -13,6 +13,7 @@ const RECONNECTION: f64 = 120.0;
 const KINDS: [&str; 3] = ["instance", "link", "release"];
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_service_is_down_for_as_long_as_the_users_who_enter_it_sampled() {
     let design = |seed| draw(seed, Options::Any, &["partial failures"], usize::MAX);
     Check::new("service-as-users", "run --trials 0", 60).run(design, |design, random| {

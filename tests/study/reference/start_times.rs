@@ -25,6 +25,7 @@ fn a_peak_can_keep_the_clock_of_an_rto_running() {
 
 /// A smaller standby stays primary, and refuses users in each peak of 4 h. What is refused anyway does not count.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_failover_at_night_can_leave_too_little_for_the_day() {
     let scenario = "
         hadr: 1
@@ -40,6 +41,7 @@ fn a_failover_at_night_can_leave_too_little_for_the_day() {
 
 /// A call late on Friday waits 66 h. The repair takes 2 h, and the catch-up a tenth of both: 74.8 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_second_failure_can_follow_the_longest_wait_for_a_vendor() {
     let scenario = "
         hadr: 1
@@ -59,6 +61,7 @@ fn a_second_failure_can_follow_the_longest_wait_for_a_vendor() {
 
 /// A cut in the evening aborts a backup, so a fire can cost two days and 10 min. One in the morning aborts none.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_first_failure_can_abort_the_backup_that_the_second_needs() {
     let scenario = "
         hadr: 1
@@ -125,6 +128,7 @@ fn a_recovery_at_low_demand_can_last_into_a_peak() {
 /// One server is too few from 08:00 to 13:00, which are no major changes of the profile. The link is down for 100 min
 /// before or after that.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_pair_finds_the_minor_changes_of_an_hourly_profile() {
     let levels = [45, 48, 55, 70, 100, 80, 60, 47, 30];
     let period = |(hour, level)| format!("{{hours: Wed {hour:02}:00-{:02}:00, level: {level}%}}", hour + 1);
@@ -144,6 +148,7 @@ fn a_pair_finds_the_minor_changes_of_an_hourly_profile() {
 
 /// Three servers are enough until 17:00, and two of them then get 2,140 users, or one does. At the peak there are more.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn any_rise_of_demand_can_be_the_worst_for_a_pool_that_scales() {
     let scenario = "
         hadr: 1

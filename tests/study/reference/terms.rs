@@ -9,6 +9,7 @@ use crate::support::check_terms;
 const OBJECTIVES: &str = "objectives: {kept: {rpo: {at_most: 0 s}}, load: {utilization: {at_most: 1%}}}";
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_terms_give_the_figure_sampled() {
     let design = |seed| draw(seed, Options::Any, &["objectives"; 3], 200).with(OBJECTIVES);
     Check::new("terms", "explain --no-fix", 40).run(design, |design, random| {

@@ -18,6 +18,7 @@ const RPO: &str = "objectives.kept.rpo: {at_most: 1 h, of: orders}";
 
 /// A higher figure would turn a pass into a failure for any limit between the two.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn narrower_hours_raise_no_figure_sampled() {
     Check::new("narrower", "run --trials 0", 24).run(design, |design, random| {
         let mut wider = product::run(design, &[])?.objectives;
@@ -33,6 +34,7 @@ fn narrower_hours_raise_no_figure_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn narrower_hours_fail_no_objective_in_random_trials_sampled() {
     let run = |design: &Tree| product::ask(design, &[], |study| study.trials(1).run()).map(|report| report.objectives);
     let design = |seed| scheduled_design(seed, &[]).with(RTO).with(RPO);
@@ -78,6 +80,7 @@ fn unrelated_users_change_no_verdict_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_worst_case_replays_to_its_figure_sampled() {
     let design = |seed| scheduled_design(seed, &[]);
     Check::new("replayed-figure", "run --trials 0", 16).run(design, |design, random| {
@@ -93,6 +96,7 @@ fn the_worst_case_replays_to_its_figure_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_pair_without_times_is_replayed_at_its_worst_sampled() {
     let design = |seed| whole_design("stateless pairs", &mut Random::new(seed));
     Check::new("typed-pair", "run --trials 0", 10).run(design, |design, _| {
@@ -107,6 +111,7 @@ fn a_pair_without_times_is_replayed_at_its_worst_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn stress_lists_the_figures_of_an_objective_on_pairs_sampled() {
     let design = |seed: u64| match seed % 2 {
         0 => whole_design("timed pairs", &mut Random::new(seed)).with("objectives: null"),

@@ -57,6 +57,7 @@ fn changed(model: &Model, design: &Summary) -> Model {
 
 /// 7% of failed promotions exceed the 5% that the objective allows, although no trial with mean times has one.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn sensitivity_finds_the_input_of_an_attempt() {
     let report = Study::new(&model(FAILED_PROMOTION)).without_annual_estimate().sensitivity().unwrap();
     assert_eq!(report.objectives[0].verdict, Held::Met);
@@ -67,6 +68,7 @@ fn sensitivity_finds_the_input_of_an_attempt() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn reused_trials_give_the_verdicts_of_a_design_on_its_own_sampled() {
     let mut texts = vec![RACE.to_owned(), RETENTION.to_owned(), FAILED_PROMOTION.must_replace("96.5%", "90%")];
     let shipped = ["ransomware-drill", "daily-peak", "shared-database", "warm-standby", "kubernetes-three-zones"];
@@ -87,6 +89,7 @@ fn reused_trials_give_the_verdicts_of_a_design_on_its_own_sampled() {
 
 /// A stated number of trials turns screening off. An effect is listed from 10%, or from 60 s a year.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn screening_hides_no_annual_effect_sampled() {
     let model = model(TWO_TIERS);
     let mut screened = 0;
@@ -114,6 +117,7 @@ fn screening_hides_no_annual_effect_sampled() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_run_until_decided_ends_early_only_with_a_wide_margin() {
     let model = model(&format!("{TWO_TIERS}study: {{year: {{precision: 1%}}}}"));
     let whole = Study::new(&model).trials(0).run().unwrap();
@@ -128,6 +132,7 @@ fn a_run_until_decided_ends_early_only_with_a_wide_margin() {
 
 /// 1,000 users need three servers of 400, and two more to lose.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn optimize_until_decided_chooses_the_same_design() {
     let model =
         model(&TWO_TIERS.must_replace("{up:", "{n2: {utilization: 100%, after: instance, then: instance}, up:"));
@@ -150,6 +155,7 @@ fn optimize_until_decided_chooses_the_same_design() {
 
 /// Sign-ins that outlast a short peak, in single failures and in pairs.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_ceiling_of_peak_demand_changes_no_figure_sampled() {
     let mut random = crate::support::Random::new(68);
     for _ in 0..sample_size(2, 16) {
@@ -180,6 +186,7 @@ objectives:
 
 /// A price of its own makes each site differ from the others, and changes nothing else.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn equal_sites_under_maintenance_have_the_pairs_and_single_points_of_distinct_ones() {
     let text = "
 hadr: 1
@@ -214,6 +221,7 @@ fn assert_same_pairs(text: &str, sites: u32, factor: f64) {
 
 /// A promotion of 1 min meets the RTO, and one of 30 min does not. Only the annual estimate finds the miss.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_miss_that_depends_on_an_uncertain_input_decides_no_run() {
     let text = FAILED_PROMOTION
         .must_replace("{duration: 1 min, success: 96.5%, else: 1 h}", "{between: [1 min, 30 min]}")
@@ -225,6 +233,7 @@ fn a_miss_that_depends_on_an_uncertain_input_decides_no_run() {
 
 /// With a price, a site gets failures of its own. They are those of the site that stood for it.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_site_that_leaves_its_equals_under_maintenance_changes_no_figure() {
     let text = "
 hadr: 1

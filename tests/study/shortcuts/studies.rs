@@ -54,6 +54,7 @@ fn with_profile(seed: u64) -> String {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_whole_search_finds_nothing_above_the_ceiling_sampled() {
     check(sample_size(6, 120), &[Shortcut::Ceiling], with_profile, compare_searches);
 }
@@ -100,6 +101,7 @@ objectives: {{room: {{utilization: 100%, after: instance, then: instance}}}}
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn symmetric_pairs_have_the_same_load_sampled() {
     check(sample_size(1, 10), &[Shortcut::SymmetricPairs], partitioned, |seed, text| {
         let mut design = baseline(text);

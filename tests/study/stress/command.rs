@@ -6,6 +6,7 @@ use std::fs;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_exit_code_follows_the_objectives_on_double_failures() {
     let directory = temp_dir();
     fs::write(
@@ -24,6 +25,7 @@ fn the_exit_code_follows_the_objectives_on_double_failures() {
 
 #[cfg(feature = "charts")]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_format_has_the_pairs_and_keeps_names_as_text() {
     let directory = temp_dir();
     fs::write(directory.path().join("s.yaml"), two_sites("").must_replace("east", "e<b>st")).unwrap();

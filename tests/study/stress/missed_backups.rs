@@ -49,6 +49,7 @@ fn stated(times: [&str; 4]) -> Vec<String> {
 const CLOUD_LOSS_HOURS: f64 = 12.5 - (4.0 + 40.0 / 60.0);
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_slow_source_of_the_first_restore_allows_a_later_second_failure() {
     assert_near!(hours(&["services.mes.restore.from=cloud".into()]), CLOUD_LOSS_HOURS, Absolute(0.002));
     assert_near!(hours(&[]), CLOUD_LOSS_HOURS + 7.0, Absolute(0.002));
@@ -95,6 +96,7 @@ fn random_incidents(count: usize, random: &mut Random) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn no_incident_with_the_same_failures_loses_more_sampled() {
     let mut faults = Vec::new();
     for seed in 0..sample_size(2, 30) {

@@ -204,6 +204,7 @@ users: {staff: {count: 1, enter: vm}}";
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_result_is_the_same_at_any_thread_count_and_reads_back() {
     let model = model(&two_sites("objectives: {n2: {rto: {at_most: 1 h, after: instance, then: instance}}}"));
     let [one, three] = [1, 3].map(|threads| Study::new(&model).threads(threads).stress().unwrap());
@@ -212,6 +213,7 @@ fn the_result_is_the_same_at_any_thread_count_and_reads_back() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn shards_divide_the_search_and_merge_to_the_same_bytes() {
     use hadr::{Analysis, Error, Event, Shard};
     use std::sync::atomic::{AtomicU64, Ordering::Relaxed};

@@ -68,6 +68,7 @@ objectives: {own: {rpo: {at_most: 1 h, after: link, then: site}}}";
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_pair_that_holds_with_mean_times_gets_random_trials() {
     // The second failure needs the operator, who takes 20 min on average, but over 45 min in 10% of the trials.
     let text = mirror(
@@ -99,6 +100,7 @@ fn during_maintenance_adds_one_failure_to_a_round() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_search_that_is_cut_short_is_no_pass() {
     let text = two_sites("objectives: {own: {rto: {at_most: 1 year, failures: 2}}}");
     assert_eq!(verdict(&text).verdict, Held::Met);
@@ -136,6 +138,7 @@ fn impossible_options_are_errors() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn capacity_sizes_for_a_site_and_a_server() {
     let model = model(&two_sites("objectives: {own: {utilization: {at_most: 100%, after: site, then: instance}}}"));
     let report = Study::new(&model).trials(1).capacity(0.5, 1).unwrap();

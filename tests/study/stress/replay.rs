@@ -54,6 +54,7 @@ fn alternative_phases_give_a_time_in_one_of_them() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_listed_pair_replays_with_its_figures() {
     let patched =
         pool("instances: 3, capacity_each: 2000 users", "maintenance: {os: {of: web, every: 30 days, duration: 1 h}}");

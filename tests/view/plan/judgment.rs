@@ -119,6 +119,7 @@ fn a_drill_is_read_from_any_table() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_rto_that_no_step_measures_is_untested() {
     let directory = temp_dir();
     let scenario = argument("scenarios/lync-paired-datacenters.yaml");

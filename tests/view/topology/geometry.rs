@@ -109,6 +109,7 @@ fn generated(services: usize, sites: usize, zones: usize, prefix: &str) -> Repor
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn nothing_overlaps_at_30_services() {
     let long = "WWW-customer-identity-and-access-management-";
     for (sites, zones, prefix) in [(1, 0, ""), (1, 3, ""), (2, 12, long), (4, 2, long)] {
@@ -132,6 +133,7 @@ fn a_system_too_large_for_one_picture_says_what_is_left_out() {
 
 /// Also compares each state with the load table, which is recorded in another trial.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_shipped_scenario_has_a_clean_diagram() {
     for (path, report) in SHIPPED_BASELINES.iter() {
         check(report, None);

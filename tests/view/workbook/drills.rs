@@ -19,6 +19,7 @@ fn filled_in(blank: &Book, minutes: f64) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_drill_reads_back_like_its_csv() {
     let directory = temp_dir();
     let path = |name: &str| directory.path().join(name);
@@ -39,6 +40,7 @@ fn a_drill_reads_back_like_its_csv() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn not_even_force_replaces_a_filled_in_drill() {
     let directory = temp_dir();
     fs::write(directory.path().join("s.yaml"), ESTATE).unwrap();

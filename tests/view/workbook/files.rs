@@ -42,8 +42,9 @@ fn a_text_stays_a_text() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_results_of_all_releases_give_workbooks() {
-    for release in 2..=7 {
+    for release in 2..=8 {
         let paths = files(&format!("tests/compat/v0.{release}"), "json");
         let reports = Vec::from_iter(paths.iter().flat_map(|path| hadr::read_report("old", &fs::read(path).unwrap())));
         assert!(!reports.is_empty());
@@ -60,6 +61,7 @@ fn the_results_of_all_releases_give_workbooks() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_workbook_that_another_program_saved_is_replaced_only_with_force() {
     let directory = temp_dir();
     let path = directory.path().join("s.xlsx");

@@ -40,6 +40,7 @@ fn every_key_of_the_schema_has_one_heading_of_its_own() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_example_is_accepted() {
     let keys = outline::keys();
     let examples = Examples::new(texts_by_key(EXAMPLES, &keys));
@@ -54,6 +55,7 @@ fn every_example_is_accepted() {
 
 /// Unlike those of `defaults.yaml`, the defaults in doc comments could differ from what the program does.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_described_default_gives_the_same_result_as_no_value() {
     let examples = Examples::new(BTreeMap::new());
     let mut checked = 0;
