@@ -333,10 +333,10 @@ fn the_file_may_follow_the_timeline_flag() {
 
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "slow: run with --include-ignored"]
 fn a_full_disk_is_an_error_and_a_closed_pipe_is_not() {
-    hadr(&format!("run {POOL} -o /dev/full")).exits(1);
-    let run = || command(&format!("run {POOL}"));
+    let study = format!("run {POOL} --trials 1 -P study.year.trials=1");
+    hadr(&format!("{study} -o /dev/full")).exits(1);
+    let run = || command(&study);
     let full = fs::File::options().write(true).open("/dev/full").expect("Linux has /dev/full");
     let status = run().stdout(full).stderr(Stdio::null()).status().expect("the program starts");
     assert_eq!(status.code(), Some(1));
@@ -397,7 +397,7 @@ fn an_interrupt_after_the_timeline_says_that_the_objectives_are_not_judged() {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn counting_instants_is_repeatable_and_changes_no_output() {
-    let run = |options: &str| hadr(&format!("run tests/fixtures/cli/pair.yaml --threads 1 {options}"));
+    let run = |options: &str| hadr(&format!("run tests/fixtures/cli/pair.yaml --threads 1 --trials 20 {options}"));
     let [plain, counted, again] = ["", "--count-instants", "--count-instants"].map(run);
     assert_eq!((&counted.stdout, &counted.stderr), (&plain.stdout, &again.stderr));
     let count = counted.stderr.lines().find_map(|line| line.strip_prefix("instants: ")).expect("a count");

@@ -123,7 +123,9 @@ fn a_drill_is_read_from_any_table() {
 fn an_rto_that_no_step_measures_is_untested() {
     let directory = temp_dir();
     let scenario = argument("scenarios/lync-paired-datacenters.yaml");
-    let plan = |options| hadr_in(directory.path(), &format!("plan {scenario} --when 'site lisbon' {options}")).exits(0);
+    let plan = |options| {
+        hadr_in(directory.path(), &format!("plan {scenario} --when 'site lisbon' --trials 1 {options}")).exits(0)
+    };
     plan("-o d.csv");
     let punctual = plan("--measured d.csv --column measured=expected").stdout;
     assert_says(&punctual, &["**UNTESTED: the drill met 1 of 3 RTOs", "“failback in 90 min” of 1:30:00: UNTESTED"]);
