@@ -1,8 +1,8 @@
 //! A map and a set that keep their items in a sorted vector.
 //!
-//! They have the methods and the order of `BTreeMap` and `BTreeSet`, each instance of which compiles to several times as
-//! much code. Inserting or removing an item moves all later ones, so use the standard types for a collection that can
-//! hold an item for each instance, partition or trial, and that changes in any order.
+//! They have the order and the usual methods of `BTreeMap` and `BTreeSet`, which compile to several times as much code
+//! for each type of item. Inserting or removing an item moves all later ones, so use the standard types for a
+//! collection that can hold an item for each instance, partition or trial, and that changes in any order.
 
 mod map;
 mod set;

@@ -16,8 +16,8 @@ pub use links::{FullLink, LinkHistory};
 
 use super::engine::on_grid;
 use super::system::Person;
-use hadr_core::sorted::SortedMap;
 use smallvec::{SmallVec, smallvec};
+use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
@@ -26,7 +26,7 @@ pub struct Journal {
     /// In the order in which they began.
     pub assignments: Vec<Assignment>,
     pub links: LinkHistory,
-    queued: SortedMap<Task, Queued>,
+    queued: BTreeMap<Task, Queued>,
 }
 
 /// The wait of a task for a free person.

@@ -14,6 +14,7 @@ use crate::system::{Instance, Placement, Service, System, View};
 use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
+use std::collections::BTreeMap;
 
 /// The number of crashes after which an instance counts as being in a loop.
 const CYCLES: u32 = 4;
@@ -31,7 +32,7 @@ pub struct CrashLoops {
     /// The instances that were ordered to stop in this instant.
     stopped: Vec<Instance>,
     /// How often each instance has crashed from overload in this trial.
-    crashes: SortedMap<Instance, u32>,
+    crashes: BTreeMap<Instance, u32>,
     streak: Option<Streak>,
 }
 
@@ -41,7 +42,7 @@ struct Streak {
     /// See `Trial::loop_state`.
     state: Vec<f64>,
     /// How often each instance has crashed in the idle instants.
-    crashes: SortedMap<Instance, u32>,
+    crashes: BTreeMap<Instance, u32>,
     /// In seconds. A health check that is due later was started by an idle instant.
     earlier_checks_until: f64,
 }
@@ -111,7 +112,7 @@ impl Trial<'_> {
 
     fn begin_streak(&mut self, state: Vec<f64>) {
         self.crash_loops.streak =
-            Some(Streak { state, crashes: SortedMap::new(), earlier_checks_until: self.at.checks_until });
+            Some(Streak { state, crashes: BTreeMap::new(), earlier_checks_until: self.at.checks_until });
     }
 
     /// Adds an idle instant to a streak. A streak that is long enough ends with an attempt to skip its further cycles.
@@ -249,7 +250,7 @@ fn plan(
 ) -> Option<SortedMap<Instance, Skip>> {
     // The first event from outside the loop, and the next recovery timer of each instance in it.
     let mut end = until;
-    let mut timers: SortedMap<Instance, f64> = SortedMap::new();
+    let mut timers: BTreeMap<Instance, f64> = BTreeMap::new();
     for &(time, event) in events {
         if is_check(event, system) {
             continue;

@@ -5,6 +5,7 @@ use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_sim::Trial;
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Command, Instance, Placement, Service, Site, System, Who};
+use std::collections::BTreeSet;
 
 /// The main differences between the instances of a service, in the current state of a trial.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -122,19 +123,19 @@ impl Symmetry {
 
     /// The instances of a service that are up, in classes whose failures are equivalent. Those that have `changed` may
     /// still be starting or awaiting their health check, and so differ from the others.
-    pub fn classes(&self, service: Service, changed: &SortedSet<Instance>, trial: &Trial) -> Vec<Vec<Instance>> {
+    pub fn classes(&self, service: Service, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Vec<Instance>> {
         self.classes_of(service, changed, trial, |instance| trial.health.up(instance))
     }
 
     /// The `classes` of a healthy system, with the spares that are not running.
     pub fn provisioned_classes(&self, service: Service, healthy: &Trial) -> Vec<Vec<Instance>> {
-        self.classes_of(service, &SortedSet::new(), healthy, |instance| healthy.health.is_provisioned(instance))
+        self.classes_of(service, &BTreeSet::new(), healthy, |instance| healthy.health.is_provisioned(instance))
     }
 
     fn classes_of(
         &self,
         service: Service,
-        changed: &SortedSet<Instance>,
+        changed: &BTreeSet<Instance>,
         trial: &Trial,
         is_included: impl Fn(Instance) -> bool,
     ) -> Vec<Vec<Instance>> {
@@ -149,12 +150,12 @@ impl Symmetry {
     }
 
     /// The shapes of an instance and of the hosts below it.
-    pub fn stack(&self, instance: Instance, changed: &SortedSet<Instance>, trial: &Trial) -> Vec<Shape> {
+    pub fn stack(&self, instance: Instance, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Shape> {
         let stack = std::iter::once(instance).chain(trial.health.hosts_of(instance));
         stack.map(|layer| self.shape(layer, changed, trial)).collect()
     }
 
-    fn shape(&self, instance: Instance, changed: &SortedSet<Instance>, trial: &Trial) -> Shape {
+    fn shape(&self, instance: Instance, changed: &BTreeSet<Instance>, trial: &Trial) -> Shape {
         let mut guests: Vec<Shape> =
             trial.health.guests_of(instance).iter().map(|&guest| self.shape(guest, changed, trial)).collect();
         guests.shared_sort();

@@ -141,7 +141,7 @@ fn classes((kind, name): Subject, symmetry: &Symmetry, healthy: &Trial) -> Vec<V
             let service = system.services.iter().position(|service| service.name == name);
             let service = service.expect("the failure of an instance names its service") as u32;
             let components = |class: Vec<Instance>| class.into_iter().map(Component::Instance).collect();
-            symmetry.classes(service, &SortedSet::new(), healthy).into_iter().map(components).collect()
+            symmetry.classes(service, &BTreeSet::new(), healthy).into_iter().map(components).collect()
         }
     }
 }

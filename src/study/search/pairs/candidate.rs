@@ -16,6 +16,7 @@ use hadr_scenario::model::Coverage;
 use hadr_sim::Trial;
 use hadr_sim::system::repeats::Repeats;
 use hadr_sim::system::{Component, FailureMode, Instance, Service, System};
+use std::collections::BTreeSet;
 
 /// One failure that stands for that of each component in a class of equivalent ones.
 #[derive(Clone, Copy)]
@@ -121,7 +122,7 @@ impl<'a> Candidates<'a> {
     }
 
     /// Each failure mode of the places, links, releases and classes of instances that are up.
-    pub fn all(&self, changed: &SortedSet<Instance>, trial: &Trial) -> Vec<Candidate> {
+    pub fn all(&self, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Candidate> {
         let system = self.system;
         let others = self.others.iter().filter(|failure| !trial.health.is_lost(failure.component));
         let mut all: Vec<Candidate> = others.map(|&failure| self.one(failure, trial)).collect();
@@ -138,7 +139,7 @@ impl<'a> Candidates<'a> {
     }
 
     /// Instances without a failure mode have the usual outage, since a name may ask for it.
-    pub fn of_service(&self, service: Service, changed: &SortedSet<Instance>, trial: &Trial) -> Vec<Candidate> {
+    pub fn of_service(&self, service: Service, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Candidate> {
         let mut all = Vec::new();
         for class in self.symmetry.classes(service, changed, trial) {
             for failure in self.failures_of(Component::Instance(class[0])) {

@@ -16,11 +16,11 @@ use crate::trial::failure_study::{Detail, FailureStudy};
 use crate::trial::maintenance;
 use hadr_core::debug_check;
 use hadr_core::seconds::MINUTE;
-use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::stress::Step;
 use hadr_sim::engine::Chance;
 use hadr_sim::system::{Component, Instance, Service, System};
 use hadr_sim::{Deviation, Trial};
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) struct First {
     pub case: Case,
@@ -59,7 +59,7 @@ pub(super) struct Firsts {
     /// The failures, the rounds of maintenance, and then both at other times of the week. A stopped study has fewer.
     pub all: Vec<First>,
     /// For each failure of a healthy system, the position of its class in `all`.
-    positions: SortedMap<Failure, usize>,
+    positions: BTreeMap<Failure, usize>,
 }
 
 impl Firsts {
@@ -124,7 +124,7 @@ impl Firsts {
 /// What can fail in a `healthy` system. Of equal sites, two keep their candidates. The first begins the pairs of all of
 /// them, and the second is needed only for the figures of its failures alone.
 fn initial_failures(candidates: &Candidates, healthy: &Trial, system: &System) -> Vec<Candidate> {
-    let unfolded = candidates.all(&SortedSet::new(), healthy);
+    let unfolded = candidates.all(&BTreeSet::new(), healthy);
     let is_follower = |component| system.repeats.in_failures().standing(component, system).is_follower();
     let components = unfolded.iter().map(|candidate| candidate.failure.component);
     let distinct = components.filter(|&component| !is_follower(component));
@@ -132,13 +132,13 @@ fn initial_failures(candidates: &Candidates, healthy: &Trial, system: &System) -
 }
 
 /// For each failure, the position in `classes` of the one that stands for it.
-fn class_positions(classes: &[Candidate], candidates: &Candidates, healthy: &Trial) -> SortedMap<Failure, usize> {
-    let mut positions = SortedMap::new();
+fn class_positions(classes: &[Candidate], candidates: &Candidates, healthy: &Trial) -> BTreeMap<Failure, usize> {
+    let mut positions = BTreeMap::new();
     for (position, class) in classes.iter().enumerate() {
         positions.insert(class.failure, position);
     }
     for service in 0..healthy.system.services.len() as Service {
-        for class in candidates.symmetry.classes(service, &SortedSet::new(), healthy) {
+        for class in candidates.symmetry.classes(service, &BTreeSet::new(), healthy) {
             share_positions(&class, candidates, &mut positions);
         }
     }
@@ -147,7 +147,7 @@ fn class_positions(classes: &[Candidate], candidates: &Candidates, healthy: &Tri
 
 /// Only the first of a class of equivalent instances is simulated. Gives each failure of the others the position of the
 /// same failure of that one. All instances of a service list their failures in the same order.
-fn share_positions(class: &[Instance], candidates: &Candidates, positions: &mut SortedMap<Failure, usize>) {
+fn share_positions(class: &[Instance], candidates: &Candidates, positions: &mut BTreeMap<Failure, usize>) {
     let simulated = candidates.failures_of(Component::Instance(class[0]));
     for &instance in &class[1..] {
         let failures = candidates.failures_of(Component::Instance(instance));

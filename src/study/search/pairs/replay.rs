@@ -28,6 +28,7 @@ use hadr_results::{Kind, Metric};
 use hadr_scenario::query::find::is_link;
 use hadr_sim::Trial;
 use hadr_sim::system::{Component, System};
+use std::collections::BTreeSet;
 
 const MAX_STEPS: usize = 8;
 
@@ -207,7 +208,7 @@ impl Replay<'_> {
         let services: SortedSet<_> = instances.map(|instance| self.system.service_of(instance)).collect();
         let mut classes = Vec::new();
         for service in services {
-            classes.extend(self.candidates.of_service(service, &SortedSet::new(), trial));
+            classes.extend(self.candidates.of_service(service, &BTreeSet::new(), trial));
         }
         classes.retain(|class| target.admits(class, self.system));
         if !classes.is_empty() {
@@ -406,7 +407,7 @@ impl Replay<'_> {
         }
 
         let (healthy, _) = peaks::simulate(self.system, &[], 0.0);
-        let candidates = self.candidates.all(&SortedSet::new(), &healthy);
+        let candidates = self.candidates.all(&BTreeSet::new(), &healthy);
         let steps = candidates.into_iter().map(|candidate| self.candidates.step(candidate).name);
         let names: SortedSet<String> = steps.chain(others).collect();
         Err(format!("nothing is named {}: {}", quote(part), instead(part, names.iter().map(String::as_str))))

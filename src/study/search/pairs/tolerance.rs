@@ -6,7 +6,6 @@ use crate::failures::script::follow_demand;
 use crate::structure::symmetry::Symmetry;
 use hadr_core::debug_check;
 use hadr_core::seconds::WEEK;
-use hadr_core::sorted::SortedSet;
 use hadr_record::{TrialRecord, UserGroupRecord};
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stress::{Shortfall, Tolerance, ToleranceFields};
@@ -15,6 +14,7 @@ use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::system::{Component, Instance, Level, Service, System};
 use hadr_sim::{Injection, Trial, TrialSetup};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// After the first failure, a week passes until the second, one until all failovers are done, and one is observed.
@@ -101,7 +101,7 @@ impl Tester<'_> {
         trial: &mut Trial,
     ) -> Vec<Vec<Instance>> {
         self.run(failures, duration, trial);
-        self.symmetry.classes(service, &SortedSet::new(), trial)
+        self.symmetry.classes(service, &BTreeSet::new(), trial)
     }
 
     fn single_shortfall(&self, service: Service, classes: &[Vec<Instance>], trial: &mut Trial) -> Option<Shortfall> {

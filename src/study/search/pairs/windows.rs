@@ -18,6 +18,7 @@ use hadr_scenario::Scenario;
 use hadr_sim::system::repeats::Standing;
 use hadr_sim::system::{Command, Component, Group, Instance};
 use hadr_sim::{Deviation, Injection, Observer, SchedulePhase, Trial, TrialSetup};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// A failure with more windows in one phase, as in a crash loop, is not searched completely.
@@ -286,7 +287,7 @@ struct Tracer<'a> {
     calendar: Option<&'a Calendar>,
     /// What can fail before a round of maintenance. If it does so in the same instant, its turn comes after its repair.
     before_round: Vec<Candidate>,
-    changed: SortedSet<Instance>,
+    changed: BTreeSet<Instance>,
     /// What the case fails, and the instances that its round has changed last. Their sites are unlike any other.
     failed: Vec<Component>,
     in_turn: Vec<Instance>,
@@ -322,7 +323,7 @@ impl<'a> Tracer<'a> {
             is_maintenance: case.disruption.sequence.last().is_some_and(|step| step.is_maintenance),
             calendar,
             before_round: Vec::new(),
-            changed: SortedSet::new(),
+            changed: BTreeSet::new(),
             failed: case.failures(context.system).map(|(_, component)| component).collect(),
             in_turn: Vec::new(),
             turns: candidates.repeats.map(|repeats| Turns::new(case, repeats, context.system)).unwrap_or_default(),
@@ -477,7 +478,7 @@ impl<'a> Tracer<'a> {
                     is_drained: trial.health.drains(instance),
                 }
             }
-            _ => Turn::Own(self.candidates.symmetry.stack(instance, &SortedSet::new(), trial)),
+            _ => Turn::Own(self.candidates.symmetry.stack(instance, &BTreeSet::new(), trial)),
         }
     }
 
