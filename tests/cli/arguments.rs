@@ -403,3 +403,19 @@ fn counting_instants_is_repeatable_and_changes_no_output() {
     let count = counted.stderr.lines().find_map(|line| line.strip_prefix("instants: ")).expect("a count");
     assert!(count.parse::<u64>().unwrap() > 0);
 }
+
+/// One trial gives no confidence interval, so it decides no objective on availability.
+#[test]
+fn an_inconclusive_verdict_exits_with_5() {
+    let directory = temp_dir();
+    let pool = "
+        hadr: 1
+        services: {app: {instances: 2, mtbf: 10 days, mttr: 1 h}}
+        users: {staff: {count: 10, enter: app}}
+        objectives: {up: {availability: 99.99%}}
+        study: {year: {trials: 1}}";
+    fs::write(directory.path().join("pool.yaml"), pool).unwrap();
+    for command in ["run pool.yaml", "optimize pool.yaml -P services.app.instances=2,3"] {
+        assert_says(&hadr_in(directory.path(), command).exits(5).stdout, &["INCONCLUSIVE"]);
+    }
+}

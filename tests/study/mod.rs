@@ -17,6 +17,7 @@ mod exemptions;
 mod failback;
 mod fewer_instants;
 mod fixes;
+mod latent_failures;
 mod log_backups;
 mod named_failures;
 mod never_fails;

@@ -43,6 +43,11 @@ pub const GENERATORS: [fn(u64) -> String; 10] = [
 ];
 
 #[test]
+fn a_few_small_systems_keep_the_invariants_and_recover() {
+    check_all(3, system, &check_system);
+}
+
+#[test]
 #[ignore = "slow: run with --include-ignored"]
 fn small_systems_keep_the_invariants_and_recover_sampled() {
     check_all(sample_size(20, 400), system, &check_system);

@@ -5,7 +5,7 @@
 
 use super::events::{Event, Sequence, with_incidents};
 use super::{BATCH, saved};
-use crate::support::{Random, read_text};
+use crate::support::{Cases, Random, read_text};
 use hadr::scenario;
 use hadr::sim::engine::Chance;
 use hadr::sim::system::{Component, Level, System, Who};
@@ -513,6 +513,11 @@ fn a_restore_that_waits_for_an_unreachable_backup_is_no_stall() {
     };
     let violation = first_violation(&design, &sequences, |_| true).map(|(_, violation)| violation);
     assert!(violation.is_none(), "{violation:?}");
+}
+
+#[test]
+fn good_data_comes_only_from_within_reach_in_a_few_systems() {
+    Cases::new(3).check(run_batch);
 }
 
 #[test]

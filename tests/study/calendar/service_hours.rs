@@ -53,3 +53,13 @@ fn views_of_a_saved_result_show_them() {
     assert_says(&view::markdown(&saved), &["staff, in the hours of open | 100% |"]);
     assert_says(&view::csv(&saved), &[",service hours,open,,db,unavailability,"]);
 }
+
+/// The week begins on Monday, so these hours lie in two weeks.
+#[test]
+fn hours_that_begin_on_sunday_continue_on_monday() {
+    let night: hadr::scenario::value::Hours = "Sun 22:00-02:00".parse().unwrap();
+    for monday in [0.0, 168.0, 1_680.0] {
+        let within = |from: f64, to: f64| night.between((monday + from) * HOUR, (monday + to) * HOUR) / HOUR;
+        assert_eq!([within(0.5, 1.5), within(1.0, 100.0), within(160.0, 169.0)], [1.0, 1.0, 3.0]);
+    }
+}
