@@ -60,7 +60,7 @@ pub struct BinomialTest {
     rare: Sample,
     /// By bin of the histogram, and side of the limit: the highest value, and the first trial that had it.
     examples: SortedMap<(i32, bool), (f64, u32)>,
-    /// By position in `Goal::readings`: its values above the limit, in the same trials.
+    /// By position in the stricter readings of its objective: their values above the limit, in the same trials.
     readings: SortedMap<u32, Vec<(f64, Stratum)>>,
 }
 

@@ -209,7 +209,7 @@ impl Key {
         Self::new(Of::Objective(number), Metric::TimeToRecover)
     }
 
-    /// The key of a stricter reading of an objective. Its `feature` is the position in `Goal::readings`.
+    /// The key of a stricter reading of an objective. Its `feature` is the position among these readings.
     #[doc(hidden)]
     pub fn reading(number: u32, position: u32) -> Self {
         Self { feature: Some(position), ..Self::objective(number) }

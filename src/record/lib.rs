@@ -1,8 +1,8 @@
-//! Observes trials, and computes the figures of [`results`](hadr_results) from what they record. It neither chooses
-//! trials nor judges objectives: `hadr-study` does both.
+//! Observes trials, and computes the figures of [`results`](hadr_results) and their statistics from what they record.
+//! It knows nothing of objectives: `hadr-study` chooses the trials, and judges them by these figures.
 //!
 //! Observers run at every instant, so this crate is optimized in development builds too. Code that runs once for each
-//! failure or study belongs in `hadr-study`, which compiles faster.
+//! failure belongs in `hadr-study`, which compiles faster, as does an observer that serves one search or explanation.
 //!
 //! This crate is internal to `hadr`, and can change in any release.
 
