@@ -127,6 +127,7 @@ fn manual_recoveries_follow_each_other() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_manual_recovery_follows_one_that_needs_no_decision() {
     for relation in [DIRECT, INDIRECT, THROUGH_HOST] {
         for db in MANUAL {

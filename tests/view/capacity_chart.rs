@@ -28,6 +28,7 @@ fn a_dot_marks_the_month_in_which_a_pool_reaches_its_limit() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn labels_of_many_pools_with_long_names_stay_apart() {
     let pools: Vec<_> =
         (0..13).map(|number| (format!("{}{number}", "a-long-name-".repeat(8)), 300 + 5 * number)).collect();

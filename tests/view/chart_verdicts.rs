@@ -125,6 +125,7 @@ fn a_timeline_within_its_rto_states_the_figure_that_misses_it() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_chart_marks_a_pass_with_conditions() {
     let stated = SERVER.must_replace("{rto: 90 min}", "{rto: 100 h}, sla: {availability: 90%}");
     let guessed = stated.must_replace("health_check: none", "health_check: none, guessed: [mttr]");

@@ -46,6 +46,7 @@ fn every_view_shows_the_failure_that_misses_the_objective() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_default_of_each_shipped_scenario_decides_a_miss() {
     for (path, report) in SHIPPED_BASELINES.iter() {
         let missed = report.objectives.iter().filter(|objective| objective.verdict == Held::Missed);

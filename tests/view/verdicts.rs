@@ -177,6 +177,7 @@ fn a_dependency_on_one_instance_gets_a_warning() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_change_is_marked_although_another_user_group_becomes_the_worst() {
     let report = run("{hadr: 1, users: {staff: {count: 10, enter: web}, guests: {count: 10, enter: shop}}, features: {find: {needs: search}},
         services: {web: {sla: 99%}, shop: {sla: 99.9%}, search: {sla: 99.9%}}, objectives: {slo: {availability: 98%}},

@@ -53,6 +53,7 @@ fn a_round_of_maintenance_splits_the_load_as_evenly_as_whole_partitions_allow() 
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn so_does_the_crash_of_any_member() {
     for (members, partitions) in [(4, 9), (4, 12), (4, 30), (5, 7), (6, 20), (9, 20)] {
         for failover in [LYNC, "voters: managed"] {

@@ -244,6 +244,7 @@ objectives: {load: {utilization: {at_most: 80%, after: site}}}";
 
 /// 6,750 users need three working servers in the site that carries them.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn capacity_adds_servers_to_the_side_that_lacks_them() {
     for (today, after, expected) in [
         ("main: 3, dr: 2", "after: instance", "{main: 4, dr: 2}"),

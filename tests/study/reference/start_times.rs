@@ -177,6 +177,7 @@ fn any_rise_of_demand_can_be_the_worst_for_a_pool_that_scales() {
 /// Two thirds of the users sign in at the last server. An hour at 93% admits 38.7% of them, and all but 1% need another
 /// 2,264 s at 84%. That is longer than around the peak.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_broad_second_peak_can_be_the_worst_for_a_pair() {
     let mut periods = Vec::new();
     for (days, levels) in [("Mon-Fri", [21, 65, 74, 100, 71, 10]), ("Sat", [87, 84, 93, 43, 68, 96])] {

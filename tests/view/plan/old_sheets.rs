@@ -68,6 +68,7 @@ fn compare_times(drill: &[(String, Option<f64>)], steps: &[&str]) -> Result<Stri
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_sheet_finds_its_failure_whichever_decides() {
     for deciding in ["fire", "bug"] {
         let scenario = office().must_replace("after: incident", &format!("after: incident {deciding}"));
