@@ -9,6 +9,7 @@ pub mod annual;
 pub mod comparison;
 mod compat;
 mod error;
+pub mod estate;
 pub mod failure;
 mod fields;
 pub mod figure;

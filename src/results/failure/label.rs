@@ -50,10 +50,26 @@ impl super::stress::Step {
     }
 }
 
+/// The title of a place, or else its key.
+pub fn site<'a>(report: &'a Report, place: &'a str) -> &'a str {
+    let declared = report.extension().declared.as_ref();
+    declared.and_then(|declared| declared.site_titles.get(place)).map_or(place, String::as_str)
+}
+
+/// The label of a failure, or a text that begins with it, with the title of its site: `disaster Leeds`.
+pub fn with_site_title(report: &Report, failure: &Loss, label: &str) -> String {
+    if matches!(failure.kind, Kind::Site | Kind::Disaster)
+        && let Some(rest) = label.strip_prefix(&format!("{} {}", failure.kind, failure.of))
+    {
+        return format!("{} {}{rest}", failure.kind, site(report, &failure.of));
+    }
+    label.into()
+}
+
 /// The `when` of a row or a verdict. An incident keeps its name, whatever that resembles.
 pub fn failure(report: &Report, name: &str) -> String {
     match (report.losses.iter().find(|failure| failure.name == name), name) {
-        (Some(failure), _) => failure.label(),
+        (Some(failure), _) => with_site_title(report, failure, &failure.label()),
         (None, ALWAYS) => "normal operation".into(),
         (None, "any loss") => "any failure".into(),
         // A failure that only a compared design has.
@@ -73,7 +89,10 @@ pub fn worst_case(report: &Report, verdict: &Verdict) -> Option<String> {
     };
     match FailureName(timed).primary() {
         Some(instance) if label != when => Some(format!("primary {instance}")),
-        _ => Some(timed.into()),
+        _ => {
+            let failure = report.losses.iter().find(|failure| failure.name == when);
+            Some(failure.map_or(timed.into(), |failure| with_site_title(report, failure, timed)))
+        }
     }
 }
 
@@ -106,10 +125,12 @@ pub fn occasion(report: &Report, name: &str) -> String {
     if let Some(component) = FailureName(usual).destroyed()
         && found.is_none_or(|failure| failure.kind == Kind::Disaster)
     {
-        return format!("if {component} is destroyed{variation}");
+        return format!("if {} is destroyed{variation}", site(report, component));
     }
     match found {
-        Some(failure) if failure.names_component() => format!("after {}", failure.sentence()),
+        Some(failure) if failure.names_component() => {
+            format!("after {}", with_site_title(report, failure, &failure.sentence()))
+        }
         None if name == ALWAYS => "in normal operation".into(),
         _ => format!("during \"{}\"", failure(report, name)),
     }

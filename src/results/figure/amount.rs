@@ -2,6 +2,7 @@
 
 use crate::{Metric, Row};
 use hadr_core::numerals::{self, fixed, magnitude, number, trim_zeros};
+use hadr_core::seconds::{DAY, HOUR, MINUTE};
 
 /// A Julian year, in seconds.
 pub const YEAR: f64 = hadr_core::seconds::YEAR;
@@ -33,6 +34,44 @@ pub fn times<const N: usize>(seconds: [f64; N]) -> [String; N] {
 /// A duration with `digits` significant digits.
 pub fn time_in(seconds: f64, digits: i32) -> String {
     numerals::duration(seconds, digits)
+}
+
+/// A duration as a recovery plan states it: `45 s`, `10 min`, `4 h 15 min`, `72 h`, `4 days 2 h`.
+pub fn hours(seconds: f64) -> String {
+    if seconds.is_infinite() {
+        "never".into()
+    } else if seconds < MINUTE {
+        time(seconds)
+    } else if seconds < 10.0 * MINUTE {
+        in_whole_units(seconds.round())
+    } else {
+        in_whole_units((seconds / MINUTE).round() * MINUTE)
+    }
+}
+
+/// [`hours`], but a value above its limit never reads like that limit.
+pub fn hours_beside(value: f64, limit: f64) -> String {
+    if value <= limit || hours(value) != hours(limit) {
+        hours(value)
+    } else if value < MINUTE {
+        times_beside(value, limit)
+    } else {
+        in_whole_units(value.ceil())
+    }
+}
+
+fn in_whole_units(seconds: f64) -> String {
+    /// Targets of up to three days are usually stated in hours.
+    const LEAST_DAYS: f64 = 4.0;
+    let mut rest = seconds;
+    let mut parts = Vec::new();
+    for (size, least, name) in [(DAY, LEAST_DAYS, "days"), (HOUR, 1.0, "h"), (MINUTE, 1.0, "min"), (1.0, 1.0, "s")] {
+        if rest >= least * size {
+            parts.push(format!("{} {name}", (rest / size).floor()));
+            rest %= size;
+        }
+    }
+    parts.join(" ")
 }
 
 /// A duration as an adverbial: `for 14 h`, or `indefinitely`.

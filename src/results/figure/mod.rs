@@ -7,5 +7,6 @@ pub mod cut_set;
 pub mod frequency;
 pub(crate) mod identity;
 pub(crate) mod lost_data;
+pub mod parameter;
 pub(crate) mod row;
 pub mod spread;

@@ -9,6 +9,7 @@ use crate::failure::failure_name::FailureName;
 use crate::failure::overload;
 use crate::failure::stages::stages;
 use crate::objective::reason::WaitKind;
+use crate::report::declared::Declared;
 use crate::report::weakness::{Weakness, WeaknessKind};
 use hadr_core::event::{Subject, SubjectKind};
 use hadr_core::ordering::{CollectTree, SharedSort};
@@ -37,6 +38,10 @@ pub fn find(report: &mut Report, design: &Design) {
 
 /// Like `find`, but keeps the findings that the report has.
 pub fn add_derived(report: &mut ReportBuilder, design: &Design) {
+    // Findings name sites by their titles.
+    let declared = Declared::new(design, &report.objectives);
+    report.extension_mut().declared = (declared != Declared::default()).then_some(declared);
+
     let mut all = outages_until_repair(report);
     all.extend(overloads(report, design));
     all.extend(undrained_maintenance(report, design));

@@ -126,3 +126,9 @@ pub(crate) fn cause_label(report: &Report, because: &str) -> String {
         label::failure(report, because)
     }
 }
+
+/// Until 0.9, an untested objective did not save its services. One that an import wrote is named after its only one.
+pub(crate) fn untested_service<'a>(report: &Report, verdict: &'a Verdict) -> Option<&'a str> {
+    let name = verdict.name.strip_prefix("rto of ").or(verdict.name.strip_prefix("rpo of "))?;
+    report.topology.as_ref()?.services.iter().any(|service| service.name == name).then_some(name)
+}

@@ -7,6 +7,7 @@
 //! Callers may edit the public fields. So data is kept with the text that was made from it, and is ignored once the
 //! report says something else.
 
+use super::declared::Declared;
 use super::standing::Standing;
 use super::weakness::Weakness;
 use crate::Finding;
@@ -62,6 +63,8 @@ pub(crate) struct Extension {
     /// That of the failure which decides the most services comes first.
     pub(crate) schedules: Vec<Schedule>,
     pub(crate) repeated: Repeated,
+    /// None in results from before 0.9, and if it would be empty.
+    pub(crate) declared: Option<Declared>,
     /// None in results of earlier releases, and in studies that show no failure.
     pub(crate) replay: Option<Replay>,
     /// Saved only in the scorecard of the design.

@@ -4,6 +4,7 @@
 
 mod accessors;
 pub(crate) mod builder;
+pub(crate) mod declared;
 mod details;
 mod earlier;
 pub(crate) mod extension;

@@ -1,6 +1,6 @@
 //! A report as it is saved: its public fields, with the members of its companion beside them.
 //!
-//! May use `figure`, `objective`, `failure`, `annual`, `report`, `comparison` and `studies`.
+//! May use `figure`, `objective`, `failure`, `annual`, `report`, `estate`, `comparison` and `studies`.
 
 mod beside;
 mod entries;
@@ -11,6 +11,7 @@ use super::{
     Optimization, Redistribution, Report, SamplingSummary,
 };
 use crate::annual::mean_downtime::MeanDowntime;
+use crate::estate::{self, Application, Headline, Question};
 use crate::failure::backlog::Backlog;
 use crate::failure::occurrence::Occurrence;
 use crate::failure::repeated::Repeated;
@@ -19,6 +20,7 @@ use crate::failure::schedule::Schedule;
 use crate::failure::stress::Stress;
 use crate::failure::topology::Topology;
 use crate::objective::contract::Contract;
+use crate::report::declared::Declared;
 use crate::report::extension::Extension;
 use crate::studies::calibration::Calibration;
 use entries::{SavedFinding, SavedLimit, SavedRow, SavedTimeline, SavedVerdict};
@@ -51,6 +53,15 @@ struct Saved<'a> {
     losses: Cow<'a, [Loss]>,
     rows: Vec<SavedRow<'a>>,
     objectives: Vec<SavedVerdict<'a>>,
+    /// These three follow from the objectives, so they are only written.
+    #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
+    headline: Option<Headline>,
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    applications: Vec<Application>,
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    questions: Vec<Question>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    declared: Option<Cow<'a, Declared>>,
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     sampling: Cow<'a, [SamplingSummary]>,
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
@@ -106,6 +117,7 @@ struct Saved<'a> {
 
 impl<'a> Saved<'a> {
     fn new(report: &'a Report) -> Self {
+        let applications = estate::applications(report);
         Self {
             hadr: Borrowed(&report.hadr),
             format_version: report.format_version,
@@ -121,6 +133,10 @@ impl<'a> Saved<'a> {
             losses: Borrowed(&report.losses),
             rows: report.rows.iter().map(|row| SavedRow::new(row, report)).collect(),
             objectives: report.objectives.iter().map(|verdict| SavedVerdict::new(verdict, report)).collect(),
+            headline: estate::is_estate(report).then(|| Headline::of(report, &applications)),
+            applications,
+            questions: estate::questions(report),
+            declared: report.extension().declared.as_ref().map(Borrowed),
             sampling: Borrowed(&report.sampling),
             omitted_causes: Borrowed(&report.omitted_causes),
             findings: report.findings_with_data().map(SavedFinding::new).collect(),
@@ -163,6 +179,7 @@ impl<'a> Saved<'a> {
             downtime_costs: self.downtime_costs.into_owned(),
             schedules: self.schedules.into_owned(),
             repeated: self.repeated.into_owned(),
+            declared: self.declared.map(Cow::into_owned),
             ..Extension::default()
         };
         extension.elapsed = self.elapsed.into_iter().map(|row| row.unpack(&mut extension)).collect();

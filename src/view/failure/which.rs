@@ -5,7 +5,7 @@ use super::failure_summary::summarize_failures;
 use hadr_core::phrase::{instead, one_line, quote};
 use hadr_core::spelling::{folded, same_name};
 use hadr_results::failure::failure_name::FailureName;
-use hadr_results::failure::label::worst_case;
+use hadr_results::failure::label::{with_site_title, worst_case};
 use hadr_results::failure::stress::Step;
 use hadr_results::{Kind, Loss, Report};
 
@@ -57,11 +57,11 @@ fn matches<'a>(report: &'a Report, when: &str) -> Vec<&'a Loss> {
     let by_precedence: [Vec<&Loss>; 9] = [
         matching(&|failure| failure.name == when),
         matching(&|failure| same_name(&failure.name, when) || same_name(&failure.label(), when)),
-        matching(&|failure| folded_names(failure).contains(&typed)),
+        matching(&|failure| folded_names(report, failure).contains(&typed)),
         matching(&|failure| is_named_with_time(report, failure, &typed)),
         matching(&|failure| is_of_component(failure, &typed)),
         Vec::from_iter(representative(report, &typed)),
-        usual_first(matching(&|failure| !failure.is_sequence() && has_words(failure, &typed))),
+        usual_first(matching(&|failure| !failure.is_sequence() && has_words(report, failure, &typed))),
         matching(&|failure| failure.is_sequence() && has_steps(failure, &typed)),
         usual_first(matching(&|failure| is_named_as_in_after(failure, &typed))),
     ];
@@ -85,8 +85,8 @@ fn usual_first(mut found: Vec<&Loss>) -> Vec<&Loss> {
 }
 
 /// The stored and the displayed name.
-fn folded_names(failure: &Loss) -> [String; 2] {
-    [folded(&failure.name), folded(&failure.label())]
+fn folded_names(report: &Report, failure: &Loss) -> [String; 2] {
+    [folded(&failure.name), folded(&with_site_title(report, failure, &failure.label()))]
 }
 
 /// Whether a verdict shows it as `typed`, with its usual time.
@@ -109,8 +109,8 @@ fn is_named_as_in_after(failure: &Loss, typed: &str) -> bool {
     !failure.is_sequence() && (is_named(&failure.kind) || has_class)
 }
 
-fn has_words(failure: &Loss, typed: &str) -> bool {
-    folded_names(failure).iter().any(|name| typed.split_whitespace().all(|word| name.contains(word)))
+fn has_words(report: &Report, failure: &Loss, typed: &str) -> bool {
+    folded_names(report, failure).iter().any(|name| typed.split_whitespace().all(|word| name.contains(word)))
 }
 
 /// The time and the numbers of instances may be left out, but another order is another sequence.

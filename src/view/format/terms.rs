@@ -12,6 +12,7 @@ use hadr_results::objective::contract::share_text;
 
 use hadr_results::comparison::series::{Point, Series};
 pub(crate) use hadr_results::failure::label::{failure, failure_with_time, occasion, phase, worst_case};
+pub use hadr_results::figure::parameter::parameter;
 use hadr_results::{FULL_SERVICE, Figure, Held, Judged, Metric, OmittedCause, Report, Row, Summary};
 
 /// The title of a compared design.
@@ -207,53 +208,6 @@ pub(crate) fn setting(path: &str, value: &str) -> String {
         }
         _ => format!("{} {value}", parameter(path)),
     }
-}
-
-/// A scenario path in words: `web health check interval` for `services.web.health_check.interval`.
-pub fn parameter(path: &str) -> String {
-    /// The keys whose entries users name.
-    const MAPS: [&str; 15] = [
-        "services",
-        "users",
-        "people",
-        "places",
-        "links",
-        "incidents",
-        "runbooks",
-        "maintenance",
-        "bad_releases",
-        "objectives",
-        "failures",
-        "outages",
-        "corruptions",
-        "copies",
-        "backups",
-    ];
-    let mut words = Vec::new();
-    let mut place = None;
-    let mut keys = path.split('.');
-    while let Some(key) = keys.next() {
-        words.push(match key {
-            "assume" | "via" => continue,
-            "in_each" => {
-                place = Some(format!("in {}", keys.next().unwrap_or("each")));
-                continue;
-            }
-            "tolerate" if path.contains(".needs.") => continue,
-            "needs" if path.ends_with(".tolerate") => "running time without".into(),
-            _ if MAPS.contains(&key) => keys.next().unwrap_or(key).into(),
-            "mtbf" | "mttr" | "dns" | "ttl" | "sla" | "rto" | "rpo" => key.to_uppercase(),
-            "notice" | "decide" | "act" => format!("time to {key}"),
-            "detect" => "detection".into(),
-            "for" | "takes" => "duration".into(),
-            "capacity_each" => "capacity per server".into(),
-            "cost_each" => "cost per server".into(),
-            "sign_in_rate_each" => "sign-in rate per server".into(),
-            _ => key.replace('_', " "),
-        });
-    }
-    words.extend(place);
-    words.join(" ")
 }
 
 /// A step of a plan as 0.2 worded it, in today's words. Saved drills name their steps by this text.

@@ -1,0 +1,174 @@
+//! One result for each application, from all the RTOs and RPOs that name it.
+
+use super::main_wait::MainWait;
+use super::subjects::implied_applications;
+use super::topics::may_affect;
+use crate::failure::schedule::ServiceFigure;
+use crate::figure::amount::{hours, hours_beside};
+use crate::objective::note::Note;
+use crate::report::declared::Declared;
+use crate::{Figure, Held, Metric, Report, Verdict};
+use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_scenario::without_place;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct Application {
+    /// That of its service.
+    pub name: String,
+    pub tier: Option<u32>,
+    /// The worse of its RTO and its RPO. None without a target.
+    pub verdict: Option<Held>,
+    /// Whether something unconfirmed could reverse that verdict.
+    pub is_conditional: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rto: Option<TargetResult>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rpo: Option<TargetResult>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub main_wait: Option<MainWait>,
+}
+
+/// An RTO or an RPO, in seconds. Of several, it is the one with the worst verdict, and then the strictest.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct TargetResult {
+    pub objective: String,
+    /// None for a target that an import could not read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<f64>,
+    /// None if it is untested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<f64>,
+    pub verdict: Held,
+    pub is_conditional: bool,
+    /// Whether an infinite data loss is a lag without bound, and not the loss of all data.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_unbounded_lag: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why_untested: Option<String>,
+}
+
+/// The worst verdicts come first, then the lowest tiers, then the earliest recoveries. Empty unless an RTO or an RPO
+/// names a service.
+pub fn applications(report: &Report) -> Vec<Application> {
+    let declared = Declared::of(report);
+    let mut by_name: BTreeMap<String, Application> = BTreeMap::new();
+    for objective in &report.objectives {
+        let mut figures = report.service_figures(objective).to_vec();
+        for service in declared.untested.get(&objective.name).into_iter().flatten() {
+            figures.push(ServiceFigure { service: service.clone(), value: 0.0, verdict: Held::Untested });
+        }
+        for figure in figures {
+            let result = TargetResult::new(report, &declared, objective, &figure);
+            let Application { rto, rpo, .. } = by_name.entry(figure.service).or_default();
+            let target = if objective.metric == Metric::DataLost { rpo } else { rto };
+            *target = Some(result.worse(target.take()));
+        }
+    }
+    if by_name.is_empty() {
+        return Vec::new();
+    }
+
+    let named: BTreeSet<String> = by_name.keys().cloned().collect_tree();
+    for service in implied_applications(report, &declared).into_iter().filter(|service| !named.contains(*service)) {
+        by_name.entry(without_place(service).into()).or_default();
+    }
+    let mut all = Vec::new();
+    for (name, mut application) in by_name {
+        application.tier = declared.tiers.get(&name).copied();
+        application.name = name;
+        application.complete(report);
+        all.push(application);
+    }
+    all.shared_sort_by_key(|one| {
+        // Times are not negative, so their bits sort as they do.
+        let recovery_time = one.rto.as_ref().and_then(|rto| rto.value).map(f64::to_bits);
+        (one.verdict.map_or(usize::MAX, Held::rank), one.tier.unwrap_or(u32::MAX), recovery_time)
+    });
+    all
+}
+
+impl Application {
+    pub fn is_late(&self) -> bool {
+        self.rto.as_ref().is_some_and(|rto| rto.verdict == Held::Missed)
+    }
+
+    pub fn loses_too_much(&self) -> bool {
+        self.rpo.as_ref().is_some_and(|rpo| rpo.verdict == Held::Missed)
+    }
+
+    pub fn targets(&self) -> impl Iterator<Item = &TargetResult> {
+        self.rto.iter().chain(&self.rpo)
+    }
+
+    /// The RTO and the recovery time, in hours and days. Both are empty without an RTO.
+    pub fn rto_texts(&self) -> [String; 2] {
+        self.rto.as_ref().map(|rto| rto.texts("never")).unwrap_or_default()
+    }
+
+    /// The RPO and the data loss, in hours and days. Both are empty without an RPO.
+    pub fn rpo_texts(&self) -> [String; 2] {
+        let Some(rpo) = &self.rpo else { return Default::default() };
+        rpo.texts(if rpo.is_unbounded_lag { "unbounded" } else { "all data" })
+    }
+
+    /// Derives the rest from its name and its targets.
+    fn complete(&mut self, report: &Report) {
+        self.verdict = Held::worst(self.targets().map(|target| target.verdict));
+        // One certain miss decides, whereas a pass needs both targets.
+        self.is_conditional = match self.verdict {
+            Some(Held::Met) => self.targets().any(|target| target.is_conditional),
+            Some(Held::Missed) => self.targets().all(|target| target.verdict != Held::Missed || target.is_conditional),
+            _ => false,
+        };
+        if let Some(TargetResult { objective, value: Some(recovery_time), .. }) = &self.rto {
+            self.main_wait = MainWait::of(report, &self.name, objective, *recovery_time);
+        }
+    }
+}
+
+impl TargetResult {
+    fn new(report: &Report, declared: &Declared, objective: &Verdict, figure: &ServiceFigure) -> Self {
+        let why_untested = report.notes(objective).iter().find_map(|note| match note {
+            Note::MarkedUntested { reason } => Some(reason.clone()),
+            _ => None,
+        });
+        // A study finds the conditions of a whole objective, and not those of a service that passes while others miss.
+        let is_conditional = if figure.verdict == objective.verdict {
+            report.is_conditional(objective)
+        } else {
+            figure.verdict == Held::Met
+                && declared.guesses.iter().any(|guess| may_affect(guess, objective, &figure.service))
+        };
+        let is_blamed = |judged: Figure| judged.is_unbounded_lag() && judged.id.of.as_ref() == Some(&figure.service);
+        Self {
+            objective: objective.name.clone(),
+            limit: (objective.limit > 0.0 || why_untested.is_none()).then_some(objective.limit),
+            value: (figure.verdict != Held::Untested).then_some(figure.value),
+            verdict: figure.verdict,
+            is_conditional,
+            is_unbounded_lag: objective.judged(&[]).is_some_and(is_blamed),
+            why_untested,
+        }
+    }
+
+    /// A pass keeps the conditions of the other pass.
+    fn worse(self, known: Option<Self>) -> Self {
+        let Some(known) = known else { return self };
+        let has_condition = self.is_conditional || known.is_conditional;
+        let rank = |one: &Self| (one.verdict.rank(), one.limit);
+        let mut worse = if rank(&self) < rank(&known) { self } else { known };
+        worse.is_conditional |= worse.verdict == Held::Met && has_condition;
+        worse
+    }
+
+    fn texts(&self, without_end: &str) -> [String; 2] {
+        let result = match self.value {
+            None => "not tested".into(),
+            Some(f64::INFINITY) => without_end.into(),
+            Some(value) => hours_beside(value, self.limit.unwrap_or(f64::INFINITY)),
+        };
+        [self.limit.map_or("n/a".into(), hours), result]
+    }
+}

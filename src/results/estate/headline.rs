@@ -1,0 +1,121 @@
+//! The verdict on an estate in a sentence, which counts applications.
+
+use super::application::Application;
+use super::subjects::named_services;
+use crate::failure::failure_name::FailureName;
+use crate::failure::label::occasion;
+use crate::{Held, Report, Verdict};
+use hadr_core::phrase::{one_line, plural};
+use serde::Serialize;
+use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Headline {
+    /// The worst of all objectives.
+    pub verdict: Option<Held>,
+    /// `If Leeds is destroyed, 7 of 25 applications are late and 1 loses too much data`.
+    pub text: String,
+    /// A sentence on the applications that `text` does not count. It may be empty.
+    pub detail: String,
+    pub applications: usize,
+    pub late: usize,
+    pub losing_data: usize,
+    /// The missed objectives that name no application.
+    pub other_missed: usize,
+}
+
+impl Headline {
+    pub fn of(report: &Report, applications: &[Application]) -> Self {
+        let (others, targets): (Vec<&Verdict>, Vec<&Verdict>) =
+            report.objectives.iter().partition(|objective| named_services(report, objective).is_empty());
+        let count_others = |held| others.iter().filter(|objective| objective.verdict == held).count();
+        let late = applications.iter().filter(|one| one.is_late()).count();
+        let losing_data = applications.iter().filter(|one| one.loses_too_much()).count();
+
+        let [mut text, detail] = tally(applications, late, losing_data);
+        if let Some(failure) = only_failure(&targets) {
+            let occasion = occasion(report, failure);
+            let (initial, rest) = occasion.split_at(1);
+            text = format!("{}{rest}, {text}", initial.to_uppercase());
+        }
+        for (held, word) in [(Held::Missed, "missed"), (Held::Undecided, "inconclusive"), (Held::Untested, "untested")]
+        {
+            let count = count_others(held);
+            if count > 0 {
+                text += &format!("; {} {} {word}", plural(count, "other objective"), agree(count, ["is", "are"]));
+            }
+        }
+        Self {
+            verdict: Held::worst(report.objectives.iter().map(|objective| objective.verdict)),
+            text: one_line(&text),
+            detail,
+            applications: applications.len(),
+            late,
+            losing_data,
+            other_missed: count_others(Held::Missed),
+        }
+    }
+}
+
+/// The counts of the headline, and the sentence with the others. Without a miss, the headline has all of them, so that
+/// no view shows the passes without what limits them.
+fn tally(applications: &[Application], late: usize, losing_data: usize) -> [String; 2] {
+    const LATE: [&str; 2] = ["is late", "are late"];
+    const LOSING: [&str; 2] = ["loses too much data", "lose too much data"];
+    const PASSING: [&str; 2] = ["meets its targets", "meet their targets"];
+    let with = |verdict: Option<Held>| applications.iter().filter(move |one| one.verdict == verdict);
+    let clause = |count: usize, forms| format!("{count} {}", agree(count, forms));
+    let of_all =
+        |count, forms| format!("{count} of {} {}", plural(applications.len(), "application"), agree(count, forms));
+
+    let passing = with(Some(Held::Met)).count();
+    let conditions = match with(Some(Held::Met)).filter(|one| one.is_conditional).count() {
+        0 => String::new(),
+        count if count == passing => ", with conditions".into(),
+        count => format!(", {count} of them with conditions"),
+    };
+    let mut rest = Vec::new();
+    for (verdict, forms) in [
+        (Some(Held::Undecided), ["is inconclusive", "are inconclusive"]),
+        (Some(Held::Untested), ["is untested", "are untested"]),
+        (None, ["has no target", "have no target"]),
+    ] {
+        if let count @ 1.. = with(verdict).count() {
+            rest.push(clause(count, forms));
+        }
+    }
+    let misses = match (late, losing_data) {
+        (0, 0) => {
+            rest.insert(0, of_all(passing, PASSING) + &conditions);
+            return [rest.join("; "), String::new()];
+        }
+        (_, 0) => of_all(late, LATE),
+        (0, _) => of_all(losing_data, LOSING),
+        _ => format!("{} and {}", of_all(late, LATE), clause(losing_data, LOSING)),
+    };
+    if passing > 0 {
+        rest.insert(0, clause(passing, PASSING) + &conditions);
+    }
+    if let both @ 1.. = late + losing_data - with(Some(Held::Missed)).count() {
+        rest.insert(0, clause(both, ["misses both targets", "miss both targets"]));
+    }
+    [misses, if rest.is_empty() { String::new() } else { rest.join("; ") + "." }]
+}
+
+/// The singular or the plural.
+fn agree(count: usize, [one, several]: [&'static str; 2]) -> &'static str {
+    if count == 1 { one } else { several }
+}
+
+/// The failure behind every miss or, without a miss, behind every figure. None if there are several.
+fn only_failure<'a>(targets: &[&'a Verdict]) -> Option<&'a str> {
+    let has_miss = targets.iter().any(|objective| objective.verdict == Held::Missed);
+    let counts = |verdict: Held, value: f64| if has_miss { verdict == Held::Missed } else { value > 0.0 };
+    let mut names = BTreeSet::new();
+    for objective in targets.iter().filter(|objective| counts(objective.verdict, objective.value)) {
+        let failures = objective.failures.iter().filter(|failure| counts(failure.verdict, failure.value));
+        names
+            .extend(failures.map(|failure| &failure.when).chain(&objective.when).map(|when| FailureName(when).usual()));
+    }
+    if names.len() == 1 { names.pop_first() } else { None }
+}

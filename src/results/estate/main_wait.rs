@@ -1,0 +1,73 @@
+//! What takes the most time in the recovery of an application.
+
+use crate::Report;
+use crate::failure::failure_name::FailureName;
+use crate::failure::schedule::{Activity, ServiceRecovery};
+use serde::Serialize;
+
+/// A typical recovery explains a judged time only if it is at least this share of it. Otherwise a rare event decides,
+/// or a failure that has no schedule.
+const LEAST_SHARE: f64 = 0.5;
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct MainWait {
+    /// The failure whose schedule has it.
+    pub when: String,
+    /// None without a recovery.
+    pub activity: Option<Activity>,
+    /// The team, link or component for which it waits longest, or what is missing for good.
+    pub subject: Option<String>,
+    /// In seconds.
+    pub duration: f64,
+    /// A word or two for a table: `people`.
+    pub text: String,
+}
+
+impl MainWait {
+    /// From the longest recovery of a service among the failures that its RTO covers.
+    pub(super) fn of(report: &Report, service: &str, objective: &str, judged_seconds: f64) -> Option<Self> {
+        let covered = &report.objectives.iter().find(|one| one.name == objective)?.failures;
+        let length = |recovery: &ServiceRecovery| recovery.to - recovery.from;
+        let mut longest: Option<(&str, &ServiceRecovery)> = None;
+        for schedule in report.schedules() {
+            if let Some(recovery) = schedule.services.iter().find(|recovery| recovery.service == service)
+                && covered.iter().any(|failure| failure.when == schedule.when)
+                && longest.is_none_or(|(_, known)| length(recovery) > length(known))
+            {
+                longest = Some((&schedule.when, recovery));
+            }
+        }
+        let (when, recovery) = longest?;
+        if length(recovery) < LEAST_SHARE * judged_seconds {
+            return None;
+        }
+        let subject = recovery.waited_for.clone();
+        let Some((activity, duration)) = longest_activity(recovery) else {
+            let text = subject.clone()?;
+            return Some(Self { when: when.into(), activity: None, subject, duration: length(recovery), text });
+        };
+        let awaits_end_of_failure = subject.as_deref() == Some(FailureName(when).usual());
+        let text = match activity {
+            Activity::Decision => "decision",
+            Activity::Repair => "repair",
+            Activity::Dependency if awaits_end_of_failure => "repair",
+            Activity::Dependency => "dependency",
+            Activity::BusyTeam => "people",
+            Activity::BusyLink => "bandwidth",
+            Activity::Work => "own work",
+        };
+        Some(Self { when: when.into(), activity: Some(activity), subject, duration, text: text.into() })
+    }
+}
+
+/// With its total, in seconds.
+fn longest_activity(recovery: &ServiceRecovery) -> Option<(Activity, f64)> {
+    let mut totals: Vec<(Activity, f64)> = Vec::new();
+    for &(from, to, activity) in &recovery.stages {
+        match totals.iter_mut().find(|(known, _)| *known == activity) {
+            Some((_, total)) => *total += to - from,
+            None => totals.push((activity, to - from)),
+        }
+    }
+    totals.into_iter().max_by(|a, b| a.1.total_cmp(&b.1))
+}

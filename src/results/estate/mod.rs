@@ -1,0 +1,18 @@
+//! A report as a continuity planner reads it: a result for each application, their count, and the open questions.
+//!
+//! All of it follows from the report, so it is written to the JSON but never read from there.
+//!
+//! May use `figure`, `objective`, `failure` and `report`.
+
+mod application;
+mod headline;
+mod main_wait;
+mod questions;
+mod subjects;
+mod topics;
+
+pub use application::{Application, TargetResult, applications};
+pub use headline::Headline;
+pub use main_wait::MainWait;
+pub use questions::{Question, questions, requirements};
+pub use subjects::{guests, is_estate, named_services, objective_label};

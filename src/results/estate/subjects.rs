@@ -1,0 +1,73 @@
+//! Which services are applications, and which objectives are about them.
+
+use crate::failure::topology::{Caller, DependencyKind, Topology};
+use crate::report::declared::Declared;
+use crate::{Held, Metric, Report, Verdict};
+use hadr_core::phrase::some_of;
+use hadr_scenario::without_place;
+use std::collections::BTreeSet;
+
+/// Fewer services with a target are more likely the layers of one system, whose objectives say more than a table.
+const LEAST_APPLICATIONS: usize = 5;
+/// The most applications in the label of an objective.
+const NAMED: usize = 4;
+
+/// Whether RTOs and RPOs name so many services that views begin with these, and not with the objectives.
+pub fn is_estate(report: &Report) -> bool {
+    // A study that skips the figures of each service knows only the untested ones.
+    if report.objectives.iter().all(|objective| report.service_figures(objective).is_empty()) {
+        return false;
+    }
+    let mut services = BTreeSet::new();
+    report.objectives.iter().any(|objective| {
+        services.extend(named_services(report, objective).iter().map(|name| without_place(name).to_owned()));
+        services.len() >= LEAST_APPLICATIONS
+    })
+}
+
+/// The services to which an objective gives a result. Empty unless it is an RTO or an RPO.
+pub fn named_services(report: &Report, objective: &Verdict) -> Vec<String> {
+    if objective.verdict == Held::Untested
+        && let Some(services) = Declared::of(report).untested.get(&objective.name)
+    {
+        return services.clone();
+    }
+    report.service_figures(objective).iter().map(|figure| figure.service.clone()).collect()
+}
+
+/// In an estate, `RTO of ERP, CRM`. Otherwise, and for any other objective, its name.
+pub fn objective_label(report: &Report, objective: &Verdict) -> String {
+    let services = named_services(report, objective);
+    if services.is_empty() || !is_estate(report) {
+        return objective.name.clone();
+    }
+    let figures = report.service_figures(objective);
+    let passes = |service: &String| figures.iter().any(|one| one.service == *service && one.verdict == Held::Met);
+    let (passing, others): (Vec<String>, Vec<String>) = services.into_iter().partition(passes);
+    // A verdict beside the label must not seem to be that of a service which passes.
+    let shown = if others.is_empty() { passing } else { others };
+    let kind = if objective.metric == Metric::DataLost { "RPO" } else { "RTO" };
+    format!("{kind} of {}", some_of(shown, NAMED))
+}
+
+/// The services that run on hosts.
+pub fn guests(topology: &Topology) -> BTreeSet<&str> {
+    let mut guests = BTreeSet::new();
+    for dependency in topology.dependencies.iter().filter(|one| one.kind == DependencyKind::Host) {
+        if let Caller::Service(name) = &dependency.from {
+            guests.insert(name.as_str());
+        }
+    }
+    guests
+}
+
+/// The services that are applications even without a target: those with a tier, on hosts, or that users enter.
+pub(super) fn implied_applications<'a>(report: &'a Report, declared: &'a Declared) -> Vec<&'a str> {
+    let mut services: Vec<&str> = declared.tiers.keys().map(String::as_str).collect();
+    if let Some(topology) = &report.topology {
+        services.extend(guests(topology));
+        let entries = topology.dependencies.iter().filter(|one| one.kind == DependencyKind::Entry);
+        services.extend(entries.filter_map(|entry| entry.to.first()).map(String::as_str));
+    }
+    services
+}

@@ -1,0 +1,48 @@
+//! The name of an input, for a reader who does not know the keys of a scenario.
+
+/// A scenario path in words: `web health check interval` for `services.web.health_check.interval`.
+pub fn parameter(path: &str) -> String {
+    /// The keys whose entries users name.
+    const MAPS: [&str; 15] = [
+        "services",
+        "users",
+        "people",
+        "places",
+        "links",
+        "incidents",
+        "runbooks",
+        "maintenance",
+        "bad_releases",
+        "objectives",
+        "failures",
+        "outages",
+        "corruptions",
+        "copies",
+        "backups",
+    ];
+    let mut words = Vec::new();
+    let mut place = None;
+    let mut keys = path.split('.');
+    while let Some(key) = keys.next() {
+        words.push(match key {
+            "assume" | "via" => continue,
+            "in_each" => {
+                place = Some(format!("in {}", keys.next().unwrap_or("each")));
+                continue;
+            }
+            "tolerate" if path.contains(".needs.") => continue,
+            "needs" if path.ends_with(".tolerate") => "running time without".into(),
+            _ if MAPS.contains(&key) => keys.next().unwrap_or(key).into(),
+            "mtbf" | "mttr" | "dns" | "ttl" | "sla" | "rto" | "rpo" => key.to_uppercase(),
+            "notice" | "decide" | "act" => format!("time to {key}"),
+            "detect" => "detection".into(),
+            "for" | "takes" => "duration".into(),
+            "capacity_each" => "capacity per server".into(),
+            "cost_each" => "cost per server".into(),
+            "sign_in_rate_each" => "sign-in rate per server".into(),
+            _ => key.replace('_', " "),
+        });
+    }
+    words.extend(place);
+    words.join(" ")
+}
