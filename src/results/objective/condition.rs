@@ -27,6 +27,9 @@ pub struct VerdictCondition {
     pub line: Option<usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub otherwise: Option<Otherwise>,
+    /// The time that a guess has replaced. That guess is a requirement.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub was: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -127,7 +130,7 @@ impl ConditionKind {
 
 impl VerdictCondition {
     pub fn new(kind: ConditionKind, subjects: Vec<String>, key: String, otherwise: Option<Otherwise>) -> Self {
-        Self { kind, subjects, key, line: None, otherwise }
+        Self { kind, subjects, key, line: None, otherwise, was: None }
     }
 
     pub fn is_guess(&self) -> bool {
@@ -139,6 +142,12 @@ impl VerdictCondition {
             ConditionKind::Guessed { doubt, .. } => doubt.as_deref(),
             _ => None,
         }
+    }
+
+    /// The words for a shortened time that nobody has confirmed.
+    pub fn requirement(&self) -> Option<String> {
+        let ConditionKind::Guessed { value, .. } = &self.kind else { return None };
+        Some(requirement(&self.key, value, self.was.as_ref()?))
     }
 
     /// Whether it could reverse its verdict.
@@ -160,6 +169,9 @@ impl VerdictCondition {
     /// Its sentence, without a period. Unless it is a doubt, it begins with a word of ours.
     pub fn clause(&self) -> String {
         let key = &self.key;
+        if let Some(requirement) = self.requirement() {
+            return format!("the result {requirement}");
+        }
         let subjects = some_of(&self.subjects, NAMED);
         let result = self.otherwise.as_ref().map_or("the limit is exceeded".into(), Otherwise::clause);
         one_line(&match &self.kind {
@@ -267,9 +279,10 @@ impl Otherwise {
     }
 }
 
-/// One clause for each doubt, one for all other guesses, and one for each other condition.
+/// One clause for each doubt or requirement, one for all other guesses, and one for each other condition.
 pub fn clauses(conditions: &[&VerdictCondition]) -> Vec<String> {
-    let (doubts, rest): (Vec<&VerdictCondition>, Vec<_>) = conditions.iter().partition(|one| one.doubt().is_some());
+    let (doubts, rest): (Vec<&VerdictCondition>, Vec<_>) =
+        conditions.iter().partition(|one| one.doubt().is_some() || one.was.is_some());
     let (guessed, others): (Vec<&VerdictCondition>, Vec<_>) = rest.iter().partition(|one| one.is_guess());
     let mut all: Vec<String> = doubts.into_iter().map(VerdictCondition::clause).collect();
     if !guessed.is_empty() {
@@ -295,6 +308,39 @@ fn guesses(guessed: &[&VerdictCondition]) -> String {
         )
     } else {
         format!("the stated values alone exceed the limit, but the result includes the guessed {values}")
+    }
+}
+
+/// `requires ERP to fail over in 20 min instead of 90 min, which is not tested`
+pub fn requirement(path: &str, value: &str, was: &str) -> String {
+    one_line(&format!("requires {}, which is not tested", required_value(path, value, was)))
+}
+
+/// `ERP to fail over in 20 min instead of 90 min`. It names the key only if that has no words.
+pub fn required_value(path: &str, value: &str, was: &str) -> String {
+    const VERBS: [(&str, &str); 12] = [
+        (".failover.promotion", "fail over in"),
+        (".restore", "be restored in"),
+        (".failover.replication.asynchronous.lag", "replicate with a lag of"),
+        (".data.throughput", "be copied at"),
+        (".reschedule.start", "restart a guest in"),
+        (".start", "start in"),
+        (".notice", "notice a failure in"),
+        (".decide", "decide in"),
+        (".act", "act in"),
+        (".call_in", "come in within"),
+        (".response", "respond in"),
+        (".bandwidth", "carry"),
+    ];
+    let (section, within) = path.split_once('.').unwrap_or_default();
+    let within = within.strip_suffix(".duration").unwrap_or(within);
+    let named = VERBS.iter().find_map(|(keys, verb)| Some((within.strip_suffix(keys)?.trim_matches('"'), verb)));
+    match named {
+        _ if path == "assume.data.throughput" => format!("data to be restored at {value} instead of {was}"),
+        Some((name, verb)) if section != "assume" && !name.contains(".copies.") && !name.contains(".in_each.") => {
+            format!("{name} to {verb} {value} instead of {was}")
+        }
+        _ => format!("`{path}: {value}` instead of {was}"),
     }
 }
 

@@ -22,7 +22,7 @@ impl Setting {
     /// none, or if the result is impossible. Of an `sla` or a `success`, the complement is multiplied.
     pub fn scaled(&self, factor: f64) -> Option<Self> {
         let key = self.path.rsplit('.').next().unwrap_or_default();
-        let is_demand = self.path.starts_with("users.");
+        let is_demand = self.path.trim_start_matches("assume.").starts_with("users.");
         let is_data = self.path.rsplit('.').nth(1) == Some("data");
         let value = match key {
             "sla" | "success" => probability(&self.value, |up| 1.0 - factor * (1.0 - up)),
@@ -143,8 +143,8 @@ pub(crate) fn stated(path: &str, node: &Node<'_>, all: &mut Vec<Setting>) {
             stated(&format!("{path}.{number}"), item, all);
         }
     }
-    // A price looks like a rate, but does not affect availability.
-    for entry in node.entries().iter().filter(|entry| !currency::is_price(entry)) {
+    // A price looks like a rate, but does not affect availability. Nor does the former time of a guess.
+    for entry in node.entries().iter().filter(|entry| !currency::is_price(entry) && entry.name != "guessed") {
         stated(&format!("{path}.{}", entry.name), &entry.value, all);
     }
 }

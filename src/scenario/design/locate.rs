@@ -16,6 +16,10 @@ impl Design {
     /// `path` names its entry as results do: `services.web@lisbon.start`.
     #[doc(hidden)]
     pub fn locate(&self, path: &str) -> Location {
+        let is_taken = |takers: &[String]| takers.binary_search_by(|taker| taker.as_str().cmp(path)).is_ok();
+        if let Some((default, _)) = self.takers.iter().find(|(_, takers)| is_taken(takers)) {
+            return self.locate(default);
+        }
         let is_stated = self.states(path);
         let general = without_places(path);
         let defaults: Vec<&Assumption> = self.assumed.iter().filter(|one| one.is_within(&general)).collect();
@@ -92,7 +96,7 @@ impl Design {
     }
 
     /// (section, entry, key within that entry). The name of an entry may contain dots.
-    fn split<'p>(&self, path: &'p str) -> Option<(&'p str, &'p str, &'p str)> {
+    pub(crate) fn split<'p>(&self, path: &'p str) -> Option<(&'p str, &'p str, &'p str)> {
         let (section, rest) = path.split_once('.')?;
         let (dot, _) = rest.rmatch_indices('.').find(|&(dot, _)| self.has_entry(section, &rest[..dot]))?;
         Some((section, &rest[..dot], &rest[dot + 1..]))

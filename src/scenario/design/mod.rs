@@ -16,8 +16,9 @@ use crate::expand::families::Families;
 use crate::expand::guess::{self, guesses};
 use crate::expand::reopened::Reopened;
 use crate::expand::repeat::{self, Counts};
+use crate::expand::shared::{self, Takers};
 use crate::expand::shorthands::CountsPerPlace;
-use crate::expand::{data, deserialize, load_units, merge, profile, shorthands};
+use crate::expand::{data, deserialize, load_units, merge, profile, recovery_order, shorthands};
 use crate::grammar::path::without_places;
 use crate::grammar::shape;
 use crate::model::order::NameOrder;
@@ -48,6 +49,9 @@ pub struct Design {
     lines: SharedHashMap<String, usize>,
     /// By path: the product profile that an object is `like`.
     products: HashMap<String, String>,
+    /// By path: the `was` of a guess.
+    former_values: HashMap<String, String>,
+    pub(super) takers: Takers,
     pub(super) origins: Origins,
     /// The keys that a place of `in_each` sets for itself: `web@lisbon.instances`.
     overrides: HashSet<String>,
@@ -110,6 +114,32 @@ impl Design {
     #[doc(hidden)]
     pub fn guessed(&self) -> impl Iterator<Item = &Assumption> {
         self.assumed.iter().filter(|one| one.assumed && self.lines.contains_key(&one.path))
+    }
+
+    /// The time that a guess has replaced, which makes that guess a requirement.
+    #[doc(hidden)]
+    pub fn former_value(&self, path: &str) -> Option<&str> {
+        self.former_values.get(path).map(String::as_str)
+    }
+
+    /// The paths that take the value of a default such as `assume.data.throughput`. Empty for any other path.
+    #[doc(hidden)]
+    pub fn takers(&self, path: &str) -> &[String] {
+        self.takers.get(path).map_or(&[], Vec::as_slice)
+    }
+
+    /// Like `guessed`, but a default is replaced by its value in each entry that takes it. Each comes with the path of
+    /// its guess.
+    #[doc(hidden)]
+    pub fn uses_of_guesses(&self) -> Vec<(&str, Assumption)> {
+        let mut uses = Vec::new();
+        for guess in self.guessed() {
+            let paths = self.takers.get(&*guess.path).map_or(std::slice::from_ref(&guess.path), Vec::as_slice);
+            for path in paths {
+                uses.push((&*guess.path, Assumption { path: without_places(path), ..guess.clone() }));
+            }
+        }
+        uses
     }
 
     /// Why the product of a service can acknowledge a write that is on no disk, if it can.
@@ -178,6 +208,7 @@ pub(super) struct Draft<'t> {
     site_keys: HashSet<String>,
     counts_per_place: CountsPerPlace,
     counts: Counts,
+    takers: Takers,
 }
 
 impl<'t> Draft<'t> {
@@ -204,8 +235,19 @@ impl<'t> Draft<'t> {
         let counts_per_place = shorthands::counts_per_place(&tree);
         shorthands::expand(&mut tree, budget, problems)?;
         merge::add_implied(&mut tree);
+        let takers = shared::inherit(&mut tree, budget, problems)?;
         total.add(&tree, 1 + guess::count(&tree), problems)?;
-        Some(Self { name: name.to_owned(), tree, parents, families, overrides, site_keys, counts_per_place, counts })
+        Some(Self {
+            name: name.to_owned(),
+            tree,
+            parents,
+            families,
+            overrides,
+            site_keys,
+            counts_per_place,
+            counts,
+            takers,
+        })
     }
 
     pub fn complete(
@@ -216,7 +258,7 @@ impl<'t> Draft<'t> {
         unknown: &mut UnknownFailures,
         problems: &mut Problems,
     ) -> Option<Design> {
-        let Self { name, mut tree, parents, families, overrides, site_keys, counts_per_place, counts } = self;
+        let Self { name, mut tree, parents, families, overrides, site_keys, counts_per_place, counts, takers } = self;
         problems.has_repeated_places = !counts.0.is_empty();
         profile::apply(&mut tree);
         let order = order.extended(&tree, counts.0);
@@ -246,6 +288,7 @@ impl<'t> Draft<'t> {
             standby::mark_groups(&mut scenario, &|name| is_shared_disk(name, tree, &notes));
             stored_on::mark_storage(&mut scenario);
             guest_size::mark_pools(&mut scenario);
+            recovery_order::apply(&mut scenario, tree);
             Some(scenario)
         };
         let mut guesses: Vec<Scenario> = guesses(&tree).iter().filter_map(scenario).collect();
@@ -253,14 +296,23 @@ impl<'t> Draft<'t> {
         let ignored = check(&scenario, &notes, problems);
         if problems.errors() == 0 {
             unknown.add(&scenario, &notes, problems);
+            recovery_order::check_names(&scenario, &tree, problems);
         }
-        let unused = if problems.errors() == 0 { Unused::of(&scenario) } else { Unused::default() };
+        let mut unused = if problems.errors() == 0 { Unused::of(&scenario) } else { Unused::default() };
+        let is_untaken = |path: &str| takers.get(path).is_some_and(Vec::is_empty);
+        for default in takers.keys().filter(|default| is_untaken(default)) {
+            // A guess that every entry has answered for itself is no mistake.
+            if notes.guessed.iter().all(|guess| guess.path != *default) {
+                unused.add_untaken(default);
+            }
+        }
         warnings.add(&name, (&scenario, &tree), &unused, &notes.positions);
         let demand = scenario.stated_demand();
         for sample in guesses.iter_mut().chain([&mut scenario]) {
             sample.scale_demand(demand);
         }
-        let Notes { positions, mut defaults, guessed, products, .. } = notes;
+        let Notes { positions, mut defaults, mut guessed, former_values, products, .. } = notes;
+        guessed.retain(|guess| !is_untaken(&guess.path));
         defaults.retain(|(path, _)| !unused.contains(path) && !is_inherited_check(path, &scenario));
         defaults.retain(|(path, _)| !is_replaced_by_size(path, &scenario));
         let mut assumed = BTreeMap::new();
@@ -289,6 +341,8 @@ impl<'t> Draft<'t> {
             ignored,
             lines,
             products,
+            former_values,
+            takers,
             origins,
             overrides,
             counts_per_place,

@@ -1,9 +1,11 @@
-//! The entries that inherit a value through `like`, and the settings that keep a change from reaching them.
+//! The entries that inherit a value through `like` or `assume`, and the settings that keep a change from reaching them.
 
 use super::long_form;
 use crate::design::Design;
 use crate::design::setting::Setting;
 use crate::expand::families::prefixes;
+use crate::grammar::path::without_places;
+use crate::without_place;
 
 impl Design {
     /// The entry that has the value at a path, and all that inherit it, each with its own path to the value. Empty if
@@ -12,6 +14,12 @@ impl Design {
     pub fn sharers(&self, path: &str) -> Vec<(&str, String)> {
         let families = &self.origins.families;
         let mut all = Vec::new();
+        for taker in self.takers(path) {
+            if all.is_empty() {
+                all.push(("assume", path.into()));
+            }
+            all.extend(self.split(taker).map(|(_, name, _)| (without_place(name), without_places(taker))));
+        }
         let mut open = families.heirs(path);
         all.extend(open.first().and_then(|first| Some((families.parent(first.section, first.heir)?, path.into()))));
         while !open.is_empty() {

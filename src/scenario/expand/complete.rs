@@ -46,6 +46,8 @@ pub struct Notes {
     pub defaults: Vec<(String, Assumption)>,
     /// The stated values that are marked as guessed.
     pub guessed: Vec<Assumption>,
+    /// The `was` of those that have one.
+    pub former_values: HashMap<String, String>,
     /// Every reference by name, as (path, type name such as `PlaceName`, the name).
     pub names: Vec<(String, &'static str, String)>,
 }
@@ -269,7 +271,14 @@ impl<'p> Completer<'p> {
                 continue;
             };
             let path = without_places(&format!("{}.{name}", self.path)).trim_start_matches('.').to_owned();
-            let source = guess.get("source").and_then(Node::text).unwrap_or("marked as guessed").to_owned();
+            if let Some(former) = guess.get("was").and_then(Node::text) {
+                self.notes.former_values.insert(path.clone(), former.into());
+            }
+            let source = match (guess.get("source").and_then(Node::text), self.notes.former_values.get(&path)) {
+                (Some(source), _) => source.into(),
+                (None, Some(former)) => format!("a requirement that is not tested; it was {former}"),
+                (None, None) => "marked as guessed".into(),
+            };
             let assumption = Assumption { path, value: value.to_string(), source, assumed: true, decides: false };
             self.notes.guessed.push(assumption);
         }

@@ -10,6 +10,7 @@
 //! - `x-or-never`: optional times that can be `never`, which also overrides a product profile.
 
 use crate::model::extension::ScenarioExtension;
+use crate::model::shared::AssumeExtension;
 use crate::model::{Kind, Scenario};
 use hadr_core::phrase::{either, quote};
 use hadr_core::value::{Afr, same_word};
@@ -106,6 +107,7 @@ pub fn objects() -> &'static BTreeMap<String, Arc<Object>> {
     static OBJECTS: LazyLock<BTreeMap<String, Arc<Object>>> = LazyLock::new(|| {
         let mut generator = schemars::SchemaGenerator::default();
         generator.subschema_for::<ScenarioExtension>();
+        generator.subschema_for::<AssumeExtension>();
         generator.subschema_for::<Kind>();
         let root = generator.into_root_schema_for::<Scenario>().to_value();
         let all = Types { schemas: &root["$defs"], objects: RefCell::default(), texts: RefCell::default() };
@@ -342,10 +344,14 @@ fn shorthands(name: &str, all: &Types) -> Vec<Field> {
 
 /// The key that marks values as guessed.
 fn guessed() -> Field {
+    let was = "The time that it replaces. The new one is then shown as a requirement that is not tested.";
     let guess = Object {
         name: "guess".into(),
         description: "A value that was guessed.".into(),
-        fields: vec![Field::optional("source", "What the guess is based on.", text("", &json!({})))],
+        fields: vec![
+            Field::optional("source", "What the guess is based on.", text("", &json!({}))),
+            Field::optional("was", was, text("", &json!({}))),
+        ],
         bare: Some("source".into()),
         like: None,
         any_of: Vec::new(),

@@ -34,6 +34,9 @@ pub(crate) struct ScenarioExtension {
     pub maintenance: super::Map<MaintenanceExtension>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub users: super::Map<UsersExtension>,
+    /// Titles change no figure, and must not tell equal sites apart.
+    #[serde(default, skip_serializing)]
+    pub places: super::Map<PlaceExtension>,
     /// The `count` of each place that has one. The scenario has its sites instead.
     #[serde(skip_deserializing, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(skip)]
@@ -63,6 +66,7 @@ impl ScenarioExtension {
             service.restore.take_if(|restore| *restore == RestoreExtension::default());
             service.failover.take_if(|failover| *failover == FailoverExtension::default());
         }
+        self.places.retain(|_, place| place.title.is_some());
         self.people.retain(|_, person| *person != PersonExtension::default());
         self.runbooks.retain(|_, runbook| *runbook != RunbookExtension::default());
         self.maintenance.retain(|_, maintenance| *maintenance != MaintenanceExtension::default());
@@ -77,6 +81,12 @@ impl ScenarioExtension {
         let failbacks = self.services.values().filter_map(|service| service.failover.as_ref()?.failback_at);
         self.runbooks.values().filter_map(|runbook| runbook.at).chain(failbacks)
     }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct PlaceExtension {
+    /// What reports call the site. Default: its key.
+    pub title: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -299,6 +309,10 @@ impl FileOrder {
 
     pub(super) fn extension(&self) -> &ScenarioExtension {
         &self.extension
+    }
+
+    pub(crate) fn put_services_first(&mut self, names: &[String]) {
+        self.names.put_services_first(names);
     }
 
     pub(crate) fn cover_only_site(&mut self) {

@@ -10,6 +10,14 @@ use super::{
 use hadr_core::value::{Factor, Hours, Law, LoadRatio, Span, WorkWindow};
 
 impl Scenario {
+    /// The `title` of a site. The sites of a place with a `count` have none.
+    pub fn place_title(&self, site: &str) -> Option<&str> {
+        if super::site_number(site, self.place_counts()).is_some() {
+            return None;
+        }
+        self.extension().places.get(site)?.title.as_deref()
+    }
+
     /// The `untested` of the RTO or RPO with this name: why it is not judged.
     pub fn why_untested(&self, objective: &str) -> Option<&str> {
         let extension = self.extension().objectives.get(objective)?;

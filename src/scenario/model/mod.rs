@@ -27,6 +27,7 @@ mod places;
 mod recovery;
 pub mod serialize;
 mod service;
+pub(crate) mod shared;
 pub(crate) mod size;
 pub(crate) mod stated;
 mod study;

@@ -27,6 +27,8 @@ pub(crate) struct NameOrder {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 enum Position {
+    /// Moved ahead by `assume.recovery_order`.
+    First(usize),
     File(Place),
     /// Added by a variant, a setting, `like` or a default.
     Added(Place),
@@ -49,6 +51,15 @@ impl NameOrder {
         order.record(design, Position::Added, DEPTH);
         order.inherit(self, &counts);
         Self { counts, ..order }
+    }
+
+    /// Ignores the names that are no services.
+    pub(crate) fn put_services_first(&mut self, names: &[String]) {
+        for (rank, name) in names.iter().enumerate() {
+            if let Some(service) = self.children.get_mut(SERVICES).and_then(|all| all.children.get_mut(name)) {
+                service.position = service.position.min(Position::First(rank));
+            }
+        }
     }
 
     pub(crate) fn counts(&self) -> &Map<u32> {

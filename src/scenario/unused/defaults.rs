@@ -53,6 +53,9 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
 
     let sites: Vec<_> = scenario.places.values().map(|site| site.failures.as_ref()).collect();
     rates(unused, "site", &sites);
+    for site in scenario.extension().places.keys().filter(|site| scenario.place_title(site).is_none()) {
+        unused.add(&format!("places.{site}"), &["title"], "repeated sites go by their numbers", REMOVE);
+    }
 
     let zones = scenario.places.values().filter(|site| site.zones.is_some());
     rates(unused, "zone", &zones.map(|_| None).collect::<Vec<_>>());

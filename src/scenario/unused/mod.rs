@@ -63,6 +63,12 @@ impl Unused {
         self.along(path).any(|(_, cause)| cause.is_unread)
     }
 
+    /// Adds a default of `assume` that no entry takes.
+    pub fn add_untaken(&mut self, path: &str) {
+        let (owner, key) = path.rsplit_once('.').expect("it lies below `assume`");
+        self.add(owner, &[key], "no entry takes this default", REMOVE);
+    }
+
     /// The keys that are `path` or contain it, the outermost first.
     fn along(&self, path: &str) -> impl Iterator<Item = (&String, &Cause)> {
         let ends = path.match_indices('.').map(|(end, _)| end).chain([path.len()]);

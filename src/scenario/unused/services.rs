@@ -80,6 +80,10 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         let uses_check = !unused.contains(&format!("{owner}.health_check.noticed_after"));
         inherits_check |= uses_check && !service.health_check_is_stated && service.members.is_empty();
     }
+    if !has_contention {
+        let message = "`recovery_order` has no effect: nothing waits for people, a link or room on a host";
+        unused.add_misleading("assume", "recovery_order", message.into(), "remove it, or give a team a `count`");
+    }
     if !inherits_check {
         unused.add("assume", &["health_check"], "every service that needs one has its own", REMOVE);
     }

@@ -1,0 +1,84 @@
+//! Applies `assume.recovery_order`, by reordering the services as if the file declared them so.
+
+use crate::model::shared::RecoveryOrder;
+use crate::model::{Objective, Scenario, without_place};
+use crate::syntax::problem::Problems;
+use crate::syntax::tree::Node;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{instead, quote};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The path of the key.
+pub const RECOVERY_ORDER: &str = "assume.recovery_order";
+
+pub(crate) fn apply(scenario: &mut Scenario, design: &Node<'_>) {
+    let first = match design.at(RECOVERY_ORDER).and_then(|order| order.read().ok()) {
+        Some(RecoveryOrder::Rto) => by_rto(scenario),
+        Some(RecoveryOrder::First(names)) => names,
+        Some(RecoveryOrder::Listed) | None => return,
+    };
+    scenario.order.put_services_first(&first);
+}
+
+pub(crate) fn check_names(scenario: &Scenario, design: &Node<'_>, problems: &mut Problems) {
+    let Some(list) = design.at(RECOVERY_ORDER).and_then(|order| order.child("$list")) else { return };
+    let known: BTreeSet<&str> = scenario.services.keys().map(|name| without_place(name)).collect();
+    for item in list.children() {
+        if let Some(name) = item.text().filter(|name| !known.contains(name))
+            && !problems.are_many()
+        {
+            let help = instead(name, known.iter().copied());
+            problems.error(item.place, format!("unknown service {}", quote(name)), help);
+        }
+    }
+}
+
+/// The services that an RTO waits for, without their places.
+fn by_rto(scenario: &Scenario) -> Vec<String> {
+    let mut limits = Vec::new();
+    for (name, objective) in &scenario.objectives {
+        if let Objective::Rto(rto) = objective
+            && scenario.why_untested(name).is_none()
+        {
+            limits.push((rto.at_most.0, scenario.subjects_of(name)));
+        }
+    }
+    limits.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
+
+    let needs = direct_needs(scenario);
+    // The bits of a time that is not negative are in its order.
+    let mut deadlines: BTreeMap<&str, u64> = BTreeMap::new();
+    for (limit, mut open) in limits {
+        if open.is_empty() {
+            open.extend(scenario.users.keys().map(String::as_str));
+        }
+        while let Some(name) = open.pop().map(without_place) {
+            if !deadlines.contains_key(name) {
+                deadlines.insert(name, limit.to_bits());
+                open.extend(needs.get(name).into_iter().flatten());
+            }
+        }
+    }
+    let mut names = Vec::from_iter(deadlines.keys().copied());
+    names.shared_sort_by_key(|name| (deadlines[name], scenario.order.service(name)));
+    names.into_iter().map(String::from).collect()
+}
+
+/// By service, user group or feature without its place: the services without which it is down.
+fn direct_needs(scenario: &Scenario) -> BTreeMap<&str, Vec<&str>> {
+    let mut all: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (name, service) in &scenario.services {
+        let needs = all.entry(without_place(name)).or_default();
+        needs.extend(service.needs.iter().filter(|(_, need)| need.then.is_none()).map(|(name, _)| name.as_str()));
+        needs.extend(service.members.iter().chain(&service.host_pools).map(|name| name.0.as_str()));
+    }
+    for (name, users) in &scenario.users {
+        let entries = users.fallback.iter().chain([&users.enter]).map(|entry| &entry.0);
+        let needs = entries.chain(users.split.keys()).chain(users.needs.keys());
+        all.entry(without_place(name)).or_default().extend(needs.map(String::as_str));
+    }
+    for (name, feature) in &scenario.features {
+        all.entry(name).or_default().extend(feature.needs.keys().map(String::as_str));
+    }
+    all
+}
