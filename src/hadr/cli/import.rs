@@ -29,8 +29,8 @@ pub struct Import {
     #[arg(long = "entry", value_name = "NAME")]
     entries: Vec<String>,
     /// Name the column of a role in a table: name, tier, rto, rpo, recovery, memory, data-size, users, protection, lag,
-    /// backup-interval, log-interval, failover, site, dr-site, backup-site, needs, needed-by, caller, callee or
-    /// relation
+    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, needs, needed-by, caller, callee
+    /// or relation
     #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
     columns: Vec<(String, String)>,
     /// The sheet of a workbook or the table of a Markdown page; repeat it for several. By default, the one that fits

@@ -62,6 +62,7 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
     };
     let detail = match role {
         Role::Tier => Some(named_tiers(sheet, warnings)),
+        Role::Order => Some("the lowest first within its tier".into()),
         Role::Rto
         | Role::Rpo
         | Role::Recovery

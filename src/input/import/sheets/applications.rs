@@ -31,6 +31,8 @@ const RESERVED: [&str; 3] = ["local", "managed", "<<"];
 pub(super) struct Application {
     pub name: String,
     pub tier: Option<u32>,
+    /// Its turn within its tier, if the list states one.
+    pub order: Option<u32>,
     pub rto: Option<Span>,
     pub rpo: Option<Span>,
     /// The work of one person to bring it back, once its dependencies are up.
@@ -82,6 +84,11 @@ impl Application {
         !self.is_hosted() && !self.is_automatic
     }
 
+    /// Whether the team fails it over or restores it.
+    pub fn needs_people(&self) -> bool {
+        self.is_guest() || self.has_backups()
+    }
+
     pub fn has_failover(&self) -> bool {
         matches!(self.protection, Some(Protection::Replication | Protection::Stateless))
     }
@@ -95,6 +102,10 @@ impl Application {
     /// Whether it has backups, stated or guessed.
     pub fn has_backups(&self) -> bool {
         matches!(self.protection, None | Some(Protection::Backup)) || self.has_standby_and_backups()
+    }
+
+    pub fn restore_work(&self) -> Option<Span> {
+        if self.has_failover() { self.restore } else { self.recovery }
     }
 
     /// Whether a restore takes time to copy its data.
@@ -122,6 +133,7 @@ impl Application {
     }
 }
 
+/// Sorted by name, so that nothing which follows depends on the order of the rows.
 pub(super) fn read(sheets: &[Sheet], mistakes: &mut Mistakes, warnings: &mut Warnings) -> Vec<Application> {
     let mut applications = Vec::new();
     let main_site = sites::main_site(sheets);
@@ -142,6 +154,7 @@ pub(super) fn read(sheets: &[Sheet], mistakes: &mut Mistakes, warnings: &mut War
                 .application(&main_site),
         );
     }
+    applications.sort_by_cached_key(|one| key(&one.name));
     add_suspects(sheets, &mut applications);
     applications
 }
@@ -216,6 +229,7 @@ impl<'r> RowReader<'r> {
         let mut application = Application {
             name: service_name(self.text(Role::Name)),
             tier,
+            order: self.value(Role::Order, Cell::tier),
             rto: self.target(Role::Rto, tier),
             rpo: self.target(Role::Rpo, tier),
             users: self.value(Role::Users, Cell::count),

@@ -89,7 +89,7 @@ fn of_value(sheet: &Sheet, row: &Row, role: Role) -> Option<Doubt> {
     };
     // An unreadable cell is a mistake, an untested target or a suspect, as its role decides.
     match role {
-        Role::Tier => _ = cell.tier().ok()?,
+        Role::Tier | Role::Order => _ = cell.tier().ok()?,
         Role::Rto | Role::Rpo => _ = cell.target().ok()?,
         Role::Recovery | Role::Failover | Role::Lag => _ = cell.duration().ok()?,
         Role::Memory | Role::DataSize => _ = cell.size().ok()?,

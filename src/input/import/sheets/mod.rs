@@ -21,7 +21,8 @@
 //! | `account` | says how each table was understood |
 //! | `survey` | lists the tables and their columns, for a page in which to choose them |
 //! | `review` | warns of what the list leaves open |
-//! | `write`, `objectives` | write the applications as a scenario with two sites, and their targets |
+//! | `order` | sorts the applications for their recovery |
+//! | `write`, `guesses`, `objectives` | write the applications as a scenario with two sites, their shared guesses and their targets |
 
 mod account;
 mod appearance;
@@ -31,11 +32,13 @@ mod columns;
 mod dependencies;
 mod descriptions;
 mod doubts;
+mod guesses;
 mod joining;
 mod losses;
 mod mistakes;
 mod names;
 mod objectives;
+mod order;
 mod phrases;
 mod protections;
 mod relations;
@@ -94,8 +97,10 @@ pub(super) fn import(
     mistakes.into_result()?;
     applications::share_doubts(&mut applications);
     review::add_warnings(&applications, bandwidth, &mut warnings);
+    let order = order::Order::of(&applications, &mut warnings);
+    let titles = write::Titles { list: titles::of_list(sheets), sites: sites::titles(sheets) };
     Ok(Imported {
-        scenario: write::scenario(&applications, bandwidth, &warnings),
+        scenario: write::scenario(&applications, &order, &titles, bandwidth, &warnings),
         warnings: warnings.lines(),
         notes,
         imported: applications.len(),

@@ -1,6 +1,7 @@
 //! Writes the targets of applications as objectives, and marks what doubtful cells can decide.
 
 use super::applications::{Application, UntestedTarget};
+use super::guesses::SharedGuess;
 use super::roles::Role;
 use hadr_core::phrase::some_of;
 use hadr_core::value::Span;
@@ -10,19 +11,21 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const NAMED_DOUBTS: usize = 5;
 
-pub(super) fn write(draft: &mut Draft, applications: &[Application]) {
+pub(super) fn write(draft: &mut Draft, applications: &[Application], shared: &[SharedGuess]) {
     let mut doubted = doubted_values(applications);
     objectives(draft, applications, &mut doubted);
-    if !doubted.is_empty() {
+    if !doubted.is_empty() || !shared.is_empty() {
         draft.section("guessed");
+    }
+    for guess in shared {
+        draft.inline(1, guess.path, &json!(format!("the list does not state {}", guess.gap)), "");
     }
     for (path, doubts) in doubted {
         draft.inline(1, &path, &json!(some_of(doubts, NAMED_DOUBTS)), "");
     }
 }
 
-/// The doubts about a value, by the path of that value. The marks are written at the top level,
-/// where no service inherits them through `like`.
+/// The doubts about a value, by the path of that value.
 type Doubted<'a> = BTreeMap<String, BTreeSet<&'a str>>;
 
 /// The stated times and sizes that may be misread. They also concern the applications that wait for these.

@@ -84,10 +84,10 @@ pub(super) fn add_warnings(applications: &[Application], bandwidth: Option<&str>
     }
     let copying = if bandwidth.is_some() {
         "the backups of these are guessed to be in `vault`, so their restores share the bandwidth, in addition to the \
-        work of recovery; correct `backups.offsite.in` and `data.throughput`"
+        work of recovery; correct `assume.backup.in` and `assume.data.throughput`"
     } else {
         "a restore of these copies their data at a guessed 1 Gbit/s, in addition to the work of recovery; correct \
-        `data.throughput`"
+        `assume.data.throughput`"
     };
     for application in applications.iter().filter(|one| one.copies_data()) {
         warnings.add(copying, &application.name);

@@ -19,6 +19,8 @@ pub(super) enum Role {
     BackupInterval,
     LogInterval,
     Failover,
+    /// The order of recovery within a tier.
+    Order,
     Site,
     RecoverySite,
     BackupSite,
@@ -31,7 +33,7 @@ pub(super) enum Role {
 }
 
 /// Each role, its word in `--column`, and the usual names of its column, of which the first one present is used.
-pub(super) const ROLES: [(Role, &str, &str); 21] = [
+pub(super) const ROLES: [(Role, &str, &str); 22] = [
     (
         Role::Name,
         "name",
@@ -63,9 +65,10 @@ pub(super) const ROLES: [(Role, &str, &str); 21] = [
     (Role::Protection, "protection", "protection dataprotection drmethod recoverymethod drstrategy recoverystrategy"),
     (Role::Lag, "lag", "replicationlag lag"),
     (Role::BackupInterval, "backup-interval", "backupinterval backupfrequency backupcadence"),
-    // `supplements` knows the names of these five.
+    // `supplements` knows the names of these six.
     (Role::LogInterval, "log-interval", ""),
     (Role::Failover, "failover", ""),
+    (Role::Order, "order", ""),
     (Role::Site, "site", ""),
     (Role::RecoverySite, "dr-site", ""),
     (Role::BackupSite, "backup-site", ""),
@@ -127,7 +130,10 @@ impl Role {
 
     /// Whether its column neither makes a table a list, nor can refuse one.
     pub fn is_supplement(self) -> bool {
-        matches!(self, Self::LogInterval | Self::Failover | Self::Site | Self::RecoverySite | Self::BackupSite)
+        matches!(
+            self,
+            Self::LogInterval | Self::Failover | Self::Order | Self::Site | Self::RecoverySite | Self::BackupSite
+        )
     }
 
     /// Whether its cells name other applications. Only such a role may have several columns.

@@ -28,6 +28,8 @@ pub(in crate::import) struct Sheet<'t> {
     pub(super) rows: Vec<Row>,
     /// The tier that its title states, if no column does.
     pub(super) tier: Option<u32>,
+    /// The first line above its header that has a single text.
+    pub(super) caption: Option<String>,
     pub(super) has_header: bool,
     /// Whether its protections are descriptions, of which some may not be understood.
     pub(super) has_descriptions: bool,
@@ -189,6 +191,7 @@ impl<'t> Sheet<'t> {
             columns,
             rows: Vec::new(),
             tier: None,
+            caption: None,
             has_header: layout.has_header(),
             has_descriptions: false,
             separator: layout.separator,
@@ -218,6 +221,10 @@ impl<'t> Sheet<'t> {
                     file.locate(at)
                 ));
             } else if at < layout.header {
+                let filled: BTreeSet<&str> = texts().filter(|text| !text.is_empty()).collect();
+                if sheet.caption.is_none() && filled.len() == 1 {
+                    sheet.caption = filled.first().map(|text| text.trim_start_matches(['#', ' ']).into());
+                }
                 warnings.add("lines above the header were left out", &file.locate(at));
             } else {
                 sheet
@@ -247,7 +254,18 @@ impl<'t> Sheet<'t> {
             header.truncate(span.end);
             let rows = rows.into_iter().map(|(at, cells)| Row::new(cells, at)).collect();
             let (tier, has_header, has_descriptions) = (None, true, false);
-            sheets.push(Self { file, header, at, columns, rows, tier, has_header, has_descriptions, separator });
+            sheets.push(Self {
+                file,
+                header,
+                at,
+                columns,
+                rows,
+                tier,
+                caption: None,
+                has_header,
+                has_descriptions,
+                separator,
+            });
         }
         sheets
     }

@@ -4,11 +4,13 @@
 
 use super::joining::Source;
 use super::protections::fails_over_automatically;
-use super::remarks::{NOT_IN_SERVICE, is_denial, is_unknown, note};
+use super::remarks::{NOT_IN_SERVICE, is_denial, is_unknown, note, without_note};
 use super::roles::{Role, is_among};
 use super::sheet::{Sheet, Suspect};
 use crate::cells::headings::words;
+use crate::import::warnings::label;
 use hadr_core::ordering::CollectTree;
+use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
 
 const OWN_SITE: &str = "local locally onsite onprem onpremise onpremises same";
@@ -40,7 +42,7 @@ enum Place {
     Other,
 }
 
-/// The primary site of most rows, which `prod` stands for. The first wins a tie.
+/// The primary site of most rows, which `prod` stands for. The first in the alphabet wins a tie.
 pub(super) fn main_site(sheets: &[Sheet]) -> Name {
     let rows = sheets.iter().flat_map(|sheet| sheet.rows.iter().map(move |row| (sheet, row)));
     let names: Vec<Name> =
@@ -49,7 +51,31 @@ pub(super) fn main_site(sheets: &[Sheet]) -> Name {
     for name in &names {
         *counts.entry(name).or_default() += 1;
     }
-    names.iter().rev().max_by_key(|name| counts[*name]).cloned().unwrap_or_default()
+    names.iter().min_by_key(|name| (Reverse(counts[*name]), *name)).cloned().unwrap_or_default()
+}
+
+/// What the list calls `prod` and `dr`. Since `dr` stands for every recovery site, it has a title only if most rows agree.
+pub(super) fn titles(sheets: &[Sheet]) -> [Option<String>; 2] {
+    let main = main_site(sheets);
+    let mut texts = [Vec::new(), Vec::new()];
+    for sheet in sheets {
+        for row in sheet.rows.iter().filter(|row| !is_hosted((sheet, row))) {
+            if !main.is_empty() && name((sheet, row), Role::Site) == main {
+                texts[0].push(sheet.text(row, Role::Site));
+            }
+            if place((sheet, row), Role::RecoverySite, &main) == Place::Other {
+                texts[1].push(without_note(sheet.text(row, Role::RecoverySite)));
+            }
+        }
+    }
+    texts.map(|mut texts| {
+        texts.sort_unstable();
+        let usual = texts.chunk_by(|a, b| a == b).max_by_key(|equal| equal.len())?[0];
+        let name = name_in(usual);
+        let is_majority = 2 * texts.iter().filter(|text| name_in(text) == name).count() > texts.len();
+        let is_name = !name.iter().all(|word| is_among(word, "yes y x true both dr prod"));
+        (is_majority && is_name).then(|| label(usual))
+    })
 }
 
 /// Whether the primary site is that of a provider, as in `SaaS` or `Vendor hosted`. A cloud alone may hold own servers.

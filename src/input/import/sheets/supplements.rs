@@ -1,5 +1,5 @@
-//! Finds the columns of sites, of log backups and of the failover time. What is unclear in them is a doubt, never a
-//! mistake.
+//! Finds the columns of sites, of log backups, of the failover time and of the order. What is unclear in them is a
+//! doubt, never a mistake.
 
 use super::columns::Choices;
 use super::names::key;
@@ -13,11 +13,13 @@ pub(super) const DOUBTFUL: &str = "these cells put verdicts in doubt";
 
 const PLACES: &str = "site location datacenter datacentre center centre dc region";
 /// A header has a word of each list, and no other words than these, `EXTRAS` and `FACTS`.
-const HEADERS: [(Role, &[&str]); 10] = [
+const HEADERS: [(Role, &[&str]); 12] = [
     (Role::LogInterval, &[LOGS, "backup backups archive archiving frequency interval"]),
     (Role::LogInterval, &["point", "time", "recovery restore"]),
     (Role::LogInterval, &["pitr"]),
     (Role::Failover, &["failover switchover", "time duration"]),
+    (Role::Order, &["order sequence seq rank priority wave", "recovery restore restoration start startup boot dr"]),
+    (Role::Order, &["order sequence", "order sequence within tier"]),
     (Role::Site, &["primary production prod main home hosting active", PLACES]),
     (Role::Site, &[PLACES]),
     (Role::RecoverySite, &["dr disaster recovery secondary standby failover alternate", PLACES]),
@@ -67,6 +69,7 @@ pub(super) fn doubt_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
                 let unreadable = sheet.cell(row, role).and_then(|mut cell| match role {
                     Role::Failover => cell.duration().err(),
                     Role::LogInterval => cell.logs().err(),
+                    Role::Order => cell.tier().err().map(|_| "is not a number"),
                     _ => None,
                 });
                 if let Some(problem) = unreadable.or((*first != text).then_some("differs from an earlier row")) {

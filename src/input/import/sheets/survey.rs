@@ -94,6 +94,7 @@ fn label(role: Role) -> &'static str {
         Role::Protection => "Protection",
         Role::Lag => "Replication lag",
         Role::BackupInterval => "Backup interval",
+        Role::Order => "Order within a tier",
         Role::LogInterval => "Log backup interval",
         Role::Failover => "Failover time",
         Role::Site => "Primary site",

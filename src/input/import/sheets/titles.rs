@@ -1,12 +1,12 @@
-//! Leaves out the section headings and the footnotes of a list, which look like applications that have only a name.
+//! Finds the title of a list. Leaves out its section headings and footnotes, which look like applications with only a name.
 
 use super::dependencies;
 use super::names::key;
 use super::remarks::without_note;
-use super::roles::Role;
+use super::roles::{Role, is_among};
 use super::sheet::{Row, Sheet};
 use crate::cells::headings::words;
-use crate::import::warnings::Warnings;
+use crate::import::warnings::{Warnings, label};
 use crate::tabular::cell;
 use hadr_core::phrase::nearest;
 use std::collections::{BTreeSet, HashSet};
@@ -15,6 +15,18 @@ const LEFT_OUT: &str = "these rows have only a name, and nothing needs them, so 
     notes; fill in a cell of any that is an application";
 /// Each is compared with every such row. A list with more is refused.
 const MAX_UNKNOWN_NAMES: usize = 200;
+
+/// The line above the header, or else the name of the sheet. Those of one table among several are no title of the whole.
+pub(super) fn of_list(sheets: &[Sheet]) -> Option<String> {
+    const UNNAMED: &str = "sheet table tabelle feuil hoja blad foglio";
+    let mut titles = BTreeSet::new();
+    for sheet in sheets.iter().filter(|sheet| sheet.is_list()) {
+        titles.insert(sheet.caption.as_deref().unwrap_or(sheet.file.title()));
+    }
+    let title = titles.pop_first()?;
+    let letters: String = title.to_lowercase().matches(char::is_alphabetic).collect();
+    (titles.is_empty() && !letters.is_empty() && !is_among(&letters, UNNAMED)).then(|| label(title))
+}
 
 /// In a list without targets, a row with only a name is as good as any other.
 pub(super) fn leave_out(sheets: &mut [Sheet], warnings: &mut Warnings) {

@@ -1,44 +1,56 @@
 //! Writes applications as a scenario with a production site and a recovery site.
-//!
-//! Every guess is a constant. One that followed from an RTO or an RPO would make that objective pass.
 
-use super::applications::{Application, GUESSED_BACKUP_INTERVAL, GUESSED_LOG_INTERVAL};
+use super::applications::{Application, GUESSED_LOG_INTERVAL};
+use super::guesses::{self, GUESSED_LAG, Open};
 use super::objectives;
+use super::order::Order;
 use super::protections::Protection;
 use crate::import::warnings::Warnings;
-use hadr_core::seconds::{DAY, HOUR};
+use hadr_core::seconds::DAY;
 use hadr_core::value::Span;
 use hadr_scenario::syntax::draft::Draft;
 use serde_json::{Value, json};
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 
 const SITES: [&str; 2] = ["prod", "dr"];
 /// Holds the backups whose restore crosses a link.
 const VAULT: &str = "vault";
-const GUESSED_RECOVERY: Span = Span(4.0 * HOUR);
-const GUESSED_AUTOMATIC_FAILOVER: Span = Span(300.0);
-const GUESSED_LAG: Span = Span(HOUR);
-const GUESSED_THROUGHPUT: &str = "1 Gbit/s";
 const GUESSED_SLA: &str = "99.9%";
-const GUESSED_USERS: u32 = 100;
 /// That of a scenario which states no `keep`.
 const DEFAULT_RETENTION: Span = Span(30.0 * DAY);
 
 /// The keys of an entry, in the order in which they are written. A null value is left out.
 type Settings = Vec<(&'static str, Value)>;
 
-pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, warnings: &Warnings) -> String {
+/// What the list calls itself, and its two sites.
+pub(super) struct Titles {
+    pub list: Option<String>,
+    pub sites: [Option<String>; 2],
+}
+
+pub(super) fn scenario(
+    applications: &[Application],
+    order: &Order,
+    titles: &Titles,
+    bandwidth: Option<&str>,
+    warnings: &Warnings,
+) -> String {
     let mut draft = Draft::default();
     draft.comment("Written by `hadr import`. Check each guessed value, then remove it from `guessed`.");
-    draft.comment("A change to the first application of a tier also applies to those that are `like` it.");
+    draft.comment("A value under `assume` applies to each entry that does not state its own.");
     warnings.write(&mut draft, 10);
     draft.entry(0, "hadr", &1.into());
-    draft.entry(0, "title", &"Imported from a list of applications".into());
+    draft.entry(0, "title", &titles.list.as_deref().unwrap_or("Recovery of applications").into());
     let has_vault = bandwidth.is_some() && applications.iter().any(Application::copies_data);
     let places: Vec<&str> = SITES.into_iter().chain(has_vault.then_some(VAULT)).collect();
     if applications.iter().all(Application::is_hosted) {
         // A managed service is in the only site, whose failures its SLA already includes.
         draft.entry(0, "places", &json!({"providers": {"failures": "none"}}));
+    } else if titles.sites.iter().any(Option::is_some) {
+        draft.open(0, "places", "");
+        for (position, place) in places.iter().enumerate() {
+            draft.inline(1, place, &json!({"title": titles.sites.get(position)}), "");
+        }
     } else {
         draft.entry(0, "places", &json!(places));
     }
@@ -47,8 +59,18 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
     let platform = Platform {
         storage: names.unused("storage"),
         hosts: names.unused("hosts"),
-        bandwidth: bandwidth.map(String::from),
+        backup_site: if has_vault { VAULT } else { SITES[1] },
     };
+    let entered = with_users(applications);
+    let shares_backup_site = applications.iter().any(|one| one.has_backups() && platform.backup_site_of(one).is_none());
+    let open = Open {
+        order: order.stated,
+        bandwidth,
+        backup_site: shares_backup_site.then_some(platform.backup_site),
+        has_uncounted_users: entered.iter().any(|one| one.users.is_none()),
+    };
+    let shared = guesses::shared(applications, &open);
+    guesses::write(&mut draft, &shared);
     if let Some(bandwidth) = bandwidth
         && !applications.iter().all(Application::is_hosted)
     {
@@ -67,9 +89,9 @@ pub(super) fn scenario(applications: &[Application], bandwidth: Option<&str>, wa
     for name in unlisted {
         draft.inline(1, name, &json!({"sla": "100%", "guessed": ["sla"]}), "has no row");
     }
-    services(&mut draft, applications, &platform);
-    users(&mut draft, applications, &mut names);
-    objectives::write(&mut draft, applications);
+    services(&mut draft, applications, order, &platform);
+    users(&mut draft, &entered, &mut names);
+    objectives::write(&mut draft, applications, &shared);
     draft.finish()
 }
 
@@ -84,12 +106,11 @@ impl Names {
 }
 
 fn people(draft: &mut Draft, applications: &[Application]) {
-    let has_guests = applications.iter().any(Application::is_guest);
-    if !has_guests && !applications.iter().any(Application::has_backups) {
+    if !applications.iter().any(Application::needs_people) {
         return;
     }
     draft.section("people");
-    if has_guests {
+    if applications.iter().any(Application::is_guest) {
         let manager = json!({"notice": "15 min", "decide": "45 min", "guessed": ["notice", "decide"]});
         draft.inline(1, "manager", &manager, "declares the disaster");
     }
@@ -98,14 +119,24 @@ fn people(draft: &mut Draft, applications: &[Application]) {
     draft.inline(1, "team", &team, "one application each at a time");
 }
 
-/// The names of the services on which all applications run, and the bandwidth of their links.
+/// The names of the services on which all applications run, and the guessed site of their backups.
 struct Platform {
     storage: String,
     hosts: String,
-    bandwidth: Option<String>,
+    backup_site: &'static str,
 }
 
 impl Platform {
+    /// None if it is the shared guess.
+    fn backup_site_of(&self, application: &Application) -> Option<&'static str> {
+        let is_shared = match self.backup_site {
+            _ if !application.sites.has_offsite_backups => return Some(SITES[0]),
+            VAULT => application.copies_data(),
+            _ => !application.sites.is_backup_site_stated,
+        };
+        (!is_shared).then_some(SITES[1])
+    }
+
     fn write(&self, draft: &mut Draft, applications: &[Application]) {
         let holds_data = applications.iter().any(Application::is_on_shared_storage);
         // Hosts that can have no guest would be an error.
@@ -113,10 +144,9 @@ impl Platform {
         let failover = json!({
             "decided_by": "manager",
             "promotion": "30 min",
-            "failback": "immediate",
             "replication": holds_data.then(|| replication(GUESSED_LAG)),
         });
-        let mut guessed = vec!["mtbf", "failover.failback", "failover.promotion.duration"];
+        let mut guessed = vec!["mtbf", "failover.promotion.duration"];
         guessed.extend(holds_data.then_some("failover.replication.asynchronous.lag"));
         let storage = vec![
             ("in", json!(SITES)),
@@ -140,25 +170,30 @@ fn sites(has_recovery_site: bool) -> &'static [&'static str] {
     if has_recovery_site { &SITES } else { &SITES[..1] }
 }
 
-/// The first application of each kind is written in full, and the others are `like` it.
-fn services(draft: &mut Draft, applications: &[Application], platform: &Platform) {
-    let mut firsts: HashMap<_, (&str, Settings)> = HashMap::new();
-    for application in applications {
-        let Application { name, tier, data_size, protection, recovery, lag, backup_interval, .. } = application;
+/// Each application states its own cells, so that an edit changes no other. Only providers share a guess through `like`.
+fn services(draft: &mut Draft, applications: &[Application], order: &Order, platform: &Platform) {
+    // Without a team, nothing waits, and a tier would have no effect.
+    let has_team = applications.iter().any(Application::needs_people);
+    let mut first_hosted = None;
+    for application in &order.applications {
         let listed = application.needs.iter().map(|need| &applications[*need].name);
         let needs: Vec<&String> = listed.chain(&application.unlisted_needs).collect();
+        let tier = if has_team { application.tier } else { None };
         if application.is_hosted() {
-            draft.inline(
-                1,
-                name,
-                &json!({"sla": GUESSED_SLA, "needs": needs, "guessed": ["sla"]}),
-                "run by a provider",
-            );
+            let entry = match first_hosted {
+                // One without a tier must not inherit that of the first.
+                Some((first, has_tier)) if has_tier == tier.is_some() => {
+                    json!({"like": first, "tier": tier, "needs": needs})
+                }
+                _ => {
+                    first_hosted = Some((&application.name, tier.is_some()));
+                    json!({"sla": GUESSED_SLA, "tier": tier, "needs": needs, "guessed": ["sla"]})
+                }
+            };
+            draft.inline(1, &application.name, &entry, "run by a provider");
             continue;
         }
         let memory = if application.is_guest() { &application.memory } else { &None };
-        // A tier only orders those that wait for people or hosts.
-        let tier = if application.is_guest() || application.has_backups() { *tier } else { None };
         let mut settings = vec![
             ("tier", json!(tier)),
             ("size_each", json!(memory)),
@@ -167,26 +202,7 @@ fn services(draft: &mut Draft, applications: &[Application], platform: &Platform
             ("in", json!(sites(application.sites.has_recovery_site))),
         ];
         settings.extend(recovery_settings(application, platform));
-        // Applications of one kind have the same keys and guesses, so none inherits a value that its row lacks.
-        let kind = (
-            tier,
-            protection,
-            application.sites,
-            longer_retention(application).is_some(),
-            [application.is_synchronous, application.is_automatic, application.has_backups(), application.has_logs],
-            [memory, data_size].map(Option::is_some),
-            [recovery, &application.restore, lag, backup_interval, &application.log_interval].map(Option::is_some),
-        );
-        if let Some((first, inherited)) = firsts.get(&kind) {
-            let mut own = json!({"like": first, "size_each": memory, "needs": needs});
-            for (key, value) in settings.into_iter().filter(|setting| !inherited.contains(setting)) {
-                own[key] = value;
-            }
-            draft.inline(1, name, &own, "");
-        } else {
-            block(draft, name, &settings, "");
-            firsts.insert(kind, (name, settings));
-        }
+        block(draft, &application.name, &settings, "");
     }
 }
 
@@ -204,24 +220,16 @@ fn recovery_settings(application: &Application, platform: &Platform) -> Settings
         settings.extend(backup_settings(application, platform, &mut guessed));
     }
     if let Some(size) = &application.data_size {
-        let throughput = platform.bandwidth.as_deref().unwrap_or(GUESSED_THROUGHPUT);
-        settings.push(("data", json!({"size": size, "throughput": throughput})));
-        guessed.push("data.throughput".into());
+        settings.push(("data", json!({"size": size})));
     }
     settings.push(("guessed", json!((!guessed.is_empty()).then_some(guessed))));
     settings
 }
 
 fn failover_settings(application: &Application, platform: &Platform, guessed: &mut Vec<String>) -> Settings {
-    guessed.push("failover.failback".into());
-    let guess = if application.is_automatic { GUESSED_AUTOMATIC_FAILOVER } else { GUESSED_RECOVERY };
-    let promotion = or_guess(application.recovery, guess, "failover.promotion.duration", guessed);
-    let mut failover = json!({"promotion": promotion.to_string(), "failback": "immediate"});
+    let mut failover = json!({"promotion": text(application.recovery)});
     let mut settings = Settings::new();
-    if application.is_automatic {
-        failover["witness"] = json!("managed");
-        guessed.push("failover.witness".into());
-    } else {
+    if !application.is_automatic {
         failover["decided_by"] = json!("team");
         settings.push(("placement", json!({"within": "site"})));
     }
@@ -236,7 +244,7 @@ fn failover_settings(application: &Application, platform: &Platform, guessed: &m
         failover["replication"] = if application.is_synchronous {
             json!("synchronous")
         } else {
-            replication(or_guess(application.lag, GUESSED_LAG, "failover.replication.asynchronous.lag", guessed))
+            text(application.lag).map_or(json!("asynchronous"), |lag| replication(&lag))
         };
     }
     settings.push(("failover", failover));
@@ -245,29 +253,22 @@ fn failover_settings(application: &Application, platform: &Platform, guessed: &m
 
 fn backup_settings(application: &Application, platform: &Platform, guessed: &mut Vec<String>) -> Settings {
     let name = application.backup_name();
-    let every =
-        or_guess(application.backup_interval, GUESSED_BACKUP_INTERVAL, &format!("backups.{name}.every"), guessed);
-    let logs_every = application.has_logs.then(|| {
-        or_guess(application.log_interval, GUESSED_LOG_INTERVAL, &format!("backups.{name}.logs_every"), guessed)
-    });
-    let work = if application.has_failover() { application.restore } else { application.recovery };
-    let duration = or_guess(work, GUESSED_RECOVERY, "restore.duration", guessed);
-    let place = if !application.sites.has_offsite_backups {
-        SITES[0]
-    } else if platform.bandwidth.is_some() && application.copies_data() {
-        VAULT
-    } else {
-        SITES[1]
-    };
-    if place == VAULT || !application.sites.is_backup_site_stated {
-        guessed.push(format!("backups.{name}.in"));
+    let place = platform.backup_site_of(application);
+    let keep = longer_retention(application);
+    let logs_every = application.has_logs.then(|| application.log_interval.unwrap_or(GUESSED_LOG_INTERVAL));
+    for (key, is_guessed) in [
+        ("logs_every", application.has_logs && application.log_interval.is_none()),
+        ("in", place.is_some() && !application.sites.is_backup_site_stated),
+        ("keep", keep.is_some()),
+    ] {
+        if is_guessed {
+            guessed.push(format!("backups.{name}.{key}"));
+        }
     }
-    let keep = longer_retention(application).map(|retention| retention.to_string());
-    guessed.extend(keep.is_some().then(|| format!("backups.{name}.keep")));
-    let logs_every = logs_every.map(|interval| interval.to_string());
+    let [every, logs_every, keep] = [application.backup_interval, logs_every, keep].map(text);
     vec![
-        ("backups", json!({name: {"every": every.to_string(), "logs_every": logs_every, "keep": keep, "in": place}})),
-        ("restore", json!({"decided_by": "team", "duration": duration.to_string()})),
+        ("backups", json!({name: {"every": every, "logs_every": logs_every, "keep": keep, "in": place}})),
+        ("restore", json!({"decided_by": "team", "duration": text(application.restore_work())})),
     ]
 }
 
@@ -276,32 +277,33 @@ fn longer_retention(application: &Application) -> Option<Span> {
     application.backup_interval.map(|every| Span(2.0 * every.0)).filter(|keep| keep.0 > DEFAULT_RETENTION.0)
 }
 
-fn or_guess(stated: Option<Span>, guess: Span, key: &str, guessed: &mut Vec<String>) -> Span {
-    if stated.is_none() {
-        guessed.push(key.into());
-    }
-    stated.unwrap_or(guess)
+fn text(time: Option<Span>) -> Option<String> {
+    time.map(|time| time.to_string())
 }
 
-fn replication(lag: Span) -> Value {
-    json!({"asynchronous": {"lag": lag.to_string()}})
+fn replication(lag: &str) -> Value {
+    json!({"asynchronous": {"lag": lag}})
 }
 
 /// Where other rows have counts, an application without one that others need is taken to have no users of its own.
-fn users(draft: &mut Draft, applications: &[Application], names: &mut Names) {
+fn with_users(applications: &[Application]) -> Vec<&Application> {
     let has_counts = applications.iter().any(|one| one.users.is_some());
     let needed: HashSet<&usize> = applications.iter().flat_map(|one| &one.needs).collect();
-    if applications.iter().any(|one| one.users != Some(0)) {
+    let mut entered = Vec::new();
+    for (position, application) in applications.iter().enumerate() {
+        if application.users.map_or(!has_counts || !needed.contains(&position), |count| count > 0) {
+            entered.push(application);
+        }
+    }
+    entered
+}
+
+fn users(draft: &mut Draft, entered: &[&Application], names: &mut Names) {
+    if !entered.is_empty() {
         draft.section("users");
     }
-    for (position, Application { name, users, .. }) in applications.iter().enumerate() {
-        let group = match users {
-            Some(0) => continue,
-            Some(count) => json!({"count": count, "enter": name}),
-            None if has_counts && needed.contains(&position) => continue,
-            None => json!({"count": GUESSED_USERS, "enter": name, "guessed": ["count"]}),
-        };
-        draft.inline(1, &names.unused(&format!("{name} users")), &group, "");
+    for Application { name, users, .. } in entered {
+        draft.inline(1, &names.unused(&format!("{name} users")), &json!({"count": users, "enter": name}), "");
     }
 }
 
