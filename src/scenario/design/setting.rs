@@ -289,6 +289,10 @@ fn check_names(steps: &[Step<'_, '_>], value: &Node<'_>, problems: &mut Problems
     let Some((depth, step)) = steps.iter().enumerate().find(|(_, step)| step.is_name && step.value().is_none()) else {
         return;
     };
+    // These names are paths, which are checked with the design.
+    if steps[depth - 1].key == "guessed" && value.kind != Kind::Null {
+        return;
+    }
     let implied = match data::defaults("scenario") {
         Some(defaults) if depth == 1 => defaults.get(steps[0].key),
         _ => None,
