@@ -10,7 +10,8 @@ pub use hadr_input::drill::measured;
 pub use hadr_view::page;
 #[doc(hidden)]
 pub use hadr_view::{
-    TextStyle, capacity_summary, design_title, drilled_failure, failures, is_unedited_workbook, stress_verdict, title,
+    TextStyle, capacity_summary, design_title, drilled_failure, failures, is_unedited_workbook, narrowed_to,
+    setting_text, stress_verdict, title,
 };
 pub use hadr_view::{
     TopologyError, answer, assumed, calibration, capacity, caveats, csv, designs, drill, explanation, explanation_json,

@@ -29,6 +29,7 @@ pub use failure::which::which;
 pub use format::style::TextStyle;
 #[doc(hidden)]
 pub use format::terms::design as design_title;
+pub use format::terms::setting as setting_text;
 use hadr_results::Report;
 pub use objective::explanation::explanation_json;
 pub use outline::markdown::markdown;
@@ -44,7 +45,7 @@ pub use text::{
     answer, assumed, calibration, capacity, designs, explanation, failures, full, optimization, sensitivity, stress,
     stress_verdict, sweep, timeline, title, topology, verdict,
 };
-pub use topology::{TopologyError, mermaid, mermaid_warning};
+pub use topology::{TopologyError, mermaid, mermaid_warning, narrowed_to};
 pub use workbook::checksum::is_unedited_workbook;
 pub use workbook::plan::plan_workbook;
 pub use workbook::workbook;

@@ -2,12 +2,12 @@ use super::end::{End, Failure};
 use super::input::{read, saved_result};
 use super::options::{Grid, Sampling, Selection};
 use super::output::{Output, Overwrite, check_distinct, suffix, write_each};
-use super::picture::Kind;
+use super::picture::{Kind, checked};
 use super::supervise::analyze;
 use super::target::say_verdict;
 use clap::Args;
 use hadr::view::chart::{self, Format};
-use hadr::{Analysis, Report};
+use hadr::{Analysis, Model, Report};
 use std::path::{Path, PathBuf};
 
 /// Draw a 16:9 chart from a scenario or a saved result
@@ -15,8 +15,8 @@ use std::path::{Path, PathBuf};
 pub struct Chart {
     /// A scenario, or a result in JSON; `-` is the standard input
     file: String,
-    /// By default `objectives` after a run that has some, `backtest` after a fit, `cost` after a search, `designs` if
-    /// there are several, as in a sweep, or else `availability`
+    /// By default `recovery` for many applications, `objectives` after another run that has some, `backtest` after a
+    /// fit, `cost` after a search, `designs` if there are several, as in a sweep, or else `availability`
     #[arg(value_enum)]
     chart: Option<Kind>,
     /// The picture: .svg or .png. May be repeated
@@ -30,6 +30,9 @@ pub struct Chart {
     /// The objective, feature or user group to show, or the pool of a load chart; by default, what decides
     #[arg(long, value_name = "NAME")]
     of: Option<String>,
+    /// The earlier scenario or result for `changes`; by default, the scenario without `-P` and `--variant`
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["when", "of", "full"])]
+    before: Option<String>,
     /// The title; by default, the result in a sentence
     #[arg(long, value_name = "TEXT")]
     title: Option<String>,
@@ -45,31 +48,59 @@ pub struct Chart {
 impl Chart {
     pub fn run(&self) -> Result<End, Failure> {
         check_distinct(&self.output)?;
+        if self.before.is_some() && self.kind() != Some(Kind::Changes) {
+            return Err(Failure::usage("`--before` is only for the chart `changes`: leave it out, or draw that"));
+        }
+        let inputs: Vec<&str> = self.before.iter().chain([&self.file]).map(String::as_str).collect();
         let outputs =
-            self.output.iter().map(|path| Ok((format(path)?, Output::new(Some(path), &[&self.file], self.overwrite)?)));
+            self.output.iter().map(|path| Ok((format(path)?, Output::new(Some(path), &inputs, self.overwrite)?)));
         let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
         let bytes = read(&self.file)?;
         let saved = saved_result(&self.file, &bytes)?;
         let or_limit = if saved.is_some() { Failure::or_saved_limit } else { Failure::or_limit };
+        if saved.is_some() {
+            self.selection.check_saved_result()?;
+        }
+        let before = self.earlier_result(&bytes)?;
         let (report, when, end) = match saved {
-            Some(report) => {
-                self.selection.check_saved_result()?;
-                (report, self.when.clone(), End::Fine)
-            }
+            Some(report) => (report, self.when.clone(), End::Fine),
             None => {
                 let (report, when) = self.simulate(&bytes)?;
                 let end = End::without_verdict(&report);
                 (report, when, end)
             }
         };
-        let kind = self.chart.unwrap_or(Kind::default_for(&report, self.full || self.of.is_some()));
+        let kind = self.kind().unwrap_or(Kind::default_for(&report, self.full || self.of.is_some()));
         write_each(outputs, |(format, output)| {
             let chart = chart::Chart::new(&report, format).title(self.title.as_deref()).of(self.of.as_deref());
+            if let Some(before) = &before {
+                let changes = self.selection.settings.iter().map(|one| hadr::view::setting_text(&one.path, &one.value));
+                return output.write_result(&report, &checked(chart.changes(before, &Vec::from_iter(changes)))?);
+            }
             let when = when.as_deref();
             let picture = kind.draw(chart, when, self.full).map_err(|failure| or_limit(failure, &report, when))?;
             output.write_result(&report, &picture)
         })?;
         Ok(end)
+    }
+
+    fn kind(&self) -> Option<Kind> {
+        self.chart.or(self.before.is_some().then_some(Kind::Changes))
+    }
+
+    /// What `changes` compares with. None for another chart, and if nothing names an earlier design.
+    fn earlier_result(&self, bytes: &[u8]) -> Result<Option<Report>, Failure> {
+        let is_changed = self.selection.variant.is_some() || !self.selection.settings.is_empty();
+        let (file, bytes) = match &self.before {
+            Some(file) => (file, read(file)?),
+            None if is_changed && self.chart == Some(Kind::Changes) => (&self.file, bytes.to_vec()),
+            None => return Ok(None),
+        };
+        if let Some(report) = saved_result(file, &bytes)? {
+            return Ok(Some(report));
+        }
+        let model = Model::parse_variant(file, &bytes, "", &[])?;
+        analyze(self.sampling.study(&model), &Analysis::Run).map(Some)
     }
 
     /// Runs the study that the chart needs. Also returns `--when` as that study spells it.
@@ -82,7 +113,7 @@ impl Chart {
             let grid = Grid { file, variant, parameters: parameters.collect::<Result<_, _>>()? };
             Ok::<_, Failure>((grid.load(bytes)?, analysis(grid.parameters)))
         };
-        let (model, analysis) = match self.chart {
+        let (model, analysis) = match self.kind() {
             Some(Kind::Sweep) => grid(Analysis::Sweep)?,
             Some(Kind::Cost) if !self.selection.settings.is_empty() => grid(Analysis::Optimize)?,
             Some(Kind::Backtest) => return Err(Failure::usage("this chart needs a log: draw it with `hadr fit`")),

@@ -18,6 +18,8 @@ pub enum Kind {
     Load,
     /// When each service with an RTO is back after a failure, and what it waited for
     Recovery,
+    /// Before and after: the recovery of each service in two designs, against its RTO
+    Changes,
     /// Downtime per year against the target
     Availability,
     /// The distribution of downtime over years, or over the months of an agreement
@@ -52,6 +54,9 @@ impl Kind {
             _ if report.stress.is_some() => Self::Stress,
             _ if report.capacity.is_some() => Self::Capacity,
             (Some(_), _) => Self::Cost,
+            _ if is_run && !has_options && chart::Chart::new(report, chart::Format::Svg).begins_with_recovery() => {
+                Self::Recovery
+            }
             _ if is_run && !has_options && !report.objectives.is_empty() => Self::Objectives,
             (None, Some(_)) => Self::Designs,
             (None, None) => Self::Availability,
@@ -64,6 +69,7 @@ impl Kind {
             Self::Timeline => chart.timeline(when),
             Self::Load => chart.load(when),
             Self::Recovery => chart.recovery(when),
+            Self::Changes => Err("this chart needs an earlier design: name it with `--before`, or change a scenario with `-P` or `--variant`".into()),
             Self::Designs => chart.designs(),
             Self::Availability => chart.availability(full),
             Self::Exceedance => chart.exceedance(),
@@ -76,10 +82,15 @@ impl Kind {
             Self::Backtest => chart.backtest(),
             Self::Tornado => chart.tornado(),
         };
-        let picture = picture.map_err(Failure::usage)?;
-        if let Some(warning) = chart::warning(&picture) {
-            say(&format!("warning: {warning}"));
-        }
-        Ok(picture)
+        checked(picture)
     }
+}
+
+/// Warns of letters that a picture lacks.
+pub fn checked(picture: Result<Vec<u8>, String>) -> Result<Vec<u8>, Failure> {
+    let picture = picture.map_err(Failure::usage)?;
+    if let Some(warning) = chart::warning(&picture) {
+        say(&format!("warning: {warning}"));
+    }
+    Ok(picture)
 }

@@ -16,6 +16,12 @@ pub struct Show {
     /// Show what is down and where the load went during this failure, incident or sequence ("A, then B")
     #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
+    /// Show only this service and what it needs
+    #[arg(long, value_name = "NAME")]
+    of: Option<String>,
+    /// Draw every server and dependency, instead of a tile with the verdict of each application
+    #[arg(long)]
+    full: bool,
     /// A diagram as .svg, .png or .mmd (Mermaid), or the tables as .txt. May be repeated
     #[arg(short, long, value_name = "FILE", default_value = "-", hide_default_value = true)]
     output: Vec<PathBuf>,
@@ -52,7 +58,7 @@ impl Show {
             None => {
                 let model = self.selection.load_one(&self.file, &bytes)?;
                 when = when.map(|when| model.failure_name(&when));
-                let report = self.simulate(&model, when.as_deref())?;
+                let report = self.simulate(&model, when.as_deref(), &outputs)?;
                 // A diagram of a partial run would miss single points of failure.
                 if report.interrupted {
                     return Ok(End::without_verdict(&report));
@@ -61,43 +67,60 @@ impl Show {
             }
         };
         let when = when.as_deref();
+        let narrowed =
+            self.of.as_ref().map(|name| view::narrowed_to(&report, name)).transpose().map_err(Failure::usage)?;
+        let shown = narrowed.as_ref().unwrap_or(&report);
+        let refused = |error: view::TopologyError| Failure::usage(error.to_string());
         write_each(outputs, |(format, output)| {
             let content = match format {
-                Format::Text => output.style().topology(&report, when).map(String::into_bytes),
-                Format::Mermaid => view::mermaid(&report, when).map(|diagram| {
+                Format::Text => output.style().topology(shown, when).map(String::into_bytes).map_err(refused),
+                Format::Mermaid => view::mermaid(shown, when).map_err(refused).map(|diagram| {
                     if let Some(text) = view::mermaid_warning(&diagram) {
                         say(&format!("warning: {text}"));
                     }
                     diagram.into_bytes()
                 }),
                 #[cfg(feature = "charts")]
-                Format::Picture(format) => view::chart::topology(&report, when, format).inspect(|picture| {
-                    if let Some(text) = view::chart::warning(picture) {
-                        say(&format!("warning: {text}"));
-                    }
-                }),
+                Format::Picture(format) => {
+                    let chart = view::chart::Chart::new(&report, format).of(self.of.as_deref());
+                    super::picture::checked(chart.diagram(when, self.full))
+                }
             };
-            output.write_result(
-                &report,
-                &content.map_err(|error| or_limit(Failure::usage(error.to_string()), &report, when))?,
-            )
+            output.write_result(&report, &content.map_err(|failure| or_limit(failure, &report, when))?)
         })?;
         Ok(end)
     }
 
-    /// Runs each failure once, with mean times.
-    fn simulate(&self, model: &Model, when: Option<&str>) -> Result<Report, Failure> {
-        let study = || Study::new(model).threads(self.threads.count()).trials(0).without_annual_estimate();
-        if when.is_none() {
-            return analyze(study().without_double_failures(), &Analysis::Run);
+    /// Runs each failure once, with mean times, unless an output shows verdicts.
+    fn simulate(&self, model: &Model, when: Option<&str>, outputs: &[(Format, Output)]) -> Result<Report, Failure> {
+        let whole = || Study::new(model).threads(self.threads.count());
+        let study = || whole().trials(0).without_annual_estimate();
+        let first = if when.is_none() { study().without_double_failures() } else { study().replay(when) };
+        let mut report = analyze(first, &Analysis::Run)?;
+        let shows_verdicts = outputs.iter().any(|(format, _)| match format {
+            Format::Text | Format::Mermaid => false,
+            #[cfg(feature = "charts")]
+            Format::Picture(format) => {
+                !self.full && view::chart::Chart::new(&report, *format).of(self.of.as_deref()).has_map()
+            }
+        });
+        if shows_verdicts && !report.interrupted {
+            report = analyze(whole().replay(when), &Analysis::Run)?;
         }
-        let report = analyze(study().replay(when), &Analysis::Run)?;
-        if report.interrupted || !report.exceeded_limits.is_empty() {
+        if when.is_none() || report.interrupted || !report.exceeded_limits.is_empty() {
             return Ok(report);
         }
         // The report of a large system does not store the state of every failure.
         let when = view::which(&report, when).map_err(Failure::usage)?;
-        analyze(study().only(when), &Analysis::Run)
+        if report.topology.as_ref().is_some_and(|topology| topology.during(when).is_some()) {
+            return Ok(report);
+        }
+        let single = analyze(study().only(when), &Analysis::Run)?;
+        if !shows_verdicts || single.interrupted {
+            return Ok(single);
+        }
+        report.topology = single.topology;
+        Ok(report)
     }
 }
 

@@ -18,6 +18,16 @@ pub(crate) struct Declared {
     /// By untested RTO or RPO: the services that it names. A tested one has a figure for each.
     pub untested: BTreeMap<String, Vec<String>>,
     pub guesses: Vec<Guess>,
+    /// The services whose failover has replication.
+    pub replicated: Vec<String>,
+}
+
+impl Report {
+    /// Empty in a result from before 0.9.
+    #[doc(hidden)]
+    pub fn replicated_services(&self) -> &[String] {
+        self.extension().declared.as_ref().map_or(&[], |declared| &declared.replicated)
+    }
 }
 
 /// A value that is listed under `guessed`.
@@ -44,6 +54,9 @@ impl Declared {
         let mut declared = Self::default();
         for (name, service) in &scenario.services {
             declared.tiers.extend(service.tier.map(|tier| (name.clone(), tier)));
+            if service.failover.as_ref().is_some_and(|failover| failover.replication.is_some()) {
+                declared.replicated.push(name.clone());
+            }
         }
         for objective in objectives.iter().filter(|objective| is_untested_target(objective)) {
             let services = named_services(design, &objective.name);

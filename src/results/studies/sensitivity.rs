@@ -1,7 +1,7 @@
 //! The effect of halving and doubling each input on each figure.
 
 use crate::comparison::series::{Point, Series};
-use crate::{Comparison, Judged, Scorecard};
+use crate::{Comparison, Held, Judged, Scorecard};
 use hadr_core::ordering::SharedSort;
 use hadr_scenario::Setting;
 use std::collections::BTreeMap;
@@ -59,7 +59,7 @@ impl<'a> Sensitivity<'a> {
         input.designs.map(|design| design.is_some_and(has_figures))
     }
 
-    /// The inputs with a significant effect on a figure, the strongest first.
+    /// The inputs with a significant effect on a figure, or that reverse its verdict, the strongest first.
     pub fn swings<'s>(&'s self, series: &'s Series) -> Vec<Swing<'s>> {
         let end = |design: usize| {
             let matters = if series.ratio(design) >= LEAST_RATIO { 0.0 } else { self.matters };
@@ -68,7 +68,13 @@ impl<'a> Sensitivity<'a> {
         let mut swings = Vec::new();
         for input in &self.inputs {
             let swing = Swing { input, ends: input.designs.map(|design| end(design?)) };
-            if swing.is_significant() {
+            // Close to a limit, a small effect decides.
+            let verdict = |point: &Point| point.objective.as_ref().map(|objective| objective.verdict);
+            let before = series.known().next().and_then(verdict);
+            let is_reversal = |end: &Point| {
+                matches!(before.zip(verdict(end)), Some((Held::Met, Held::Missed) | (Held::Missed, Held::Met)))
+            };
+            if swing.is_significant() || swing.ends.iter().flatten().any(|(end, _)| is_reversal(end)) {
                 swings.push(swing);
             }
         }

@@ -13,10 +13,11 @@ use super::{palette, panels};
 use crate::annual::year::{by_feature, downtimes};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{cut, one_line, plural, some_of};
+use hadr_core::phrase::{cut, one_line, some_of};
 use hadr_core::seconds::YEAR;
 use hadr_results::comparison::series::Series;
 use hadr_results::{Figure, Held, Judged, Metric, Report, Verdict};
+use std::cmp::Reverse;
 
 const ABOUT: &str = "Downtime per user, with 95% confidence intervals";
 const ABOUT_ASSUMED: &str = "Downtime per user at partly assumed failure rates, with 95% confidence intervals";
@@ -42,7 +43,8 @@ impl Chart<'_> {
         let missing = designs.iter().filter(|design| design.card.objectives.iter().any(is_hidden_miss));
         let missing: Vec<String> = missing.map(|design| one_line(&cut(&design.title, 30))).collect();
         let slide = |title, about: &str| {
-            let mut slide = Slide { notes: Vec::from_iter(recommendation.clone()), ..self.slide(title, about) };
+            let mut slide = self.slide(title, about);
+            slide.notes.extend(recommendation.clone());
             if !missing.is_empty() {
                 slide.notes.push(format!("Missing other objectives: {}", some_of(&missing, 3)));
             }
@@ -54,23 +56,12 @@ impl Chart<'_> {
             [] => Err(NO_YEAR.into()),
             [only] => self.one_series(slide(tally(only), ABOUT), &designs, only),
             _ => {
-                series.shared_sort_by_key(|panel| std::cmp::Reverse(panel.relevance()));
-                // Repeated panels give way first, unless they show a miss.
-                while series.len() > panels::MOST
-                    && let Some(repeated) = (0..series.len()).rfind(|&at| {
-                        !series[at].relevance()[1] && series[..at].iter().any(|earlier| series[at].resembles(earlier))
-                    })
-                {
-                    series.remove(repeated);
-                }
-                let hidden = series.split_off(series.len().min(panels::MOST));
+                let hidden = keep_worst(&mut series);
                 let title = largest_change(&designs, &series, comparison.matters);
                 let mut slide =
                     slide(title, "Downtime per year, of the user group with the most; each panel has its own scale");
                 panels::explain(&mut slide, &designs, &series);
-                if !hidden.is_empty() {
-                    slide.notes.push(format!("{} not shown", plural(hidden.len(), "more panel")));
-                }
+                slide.omit_panels(&hidden);
                 slide.render(self.format, |area| panels::draw(area, BODY, &designs, &series, self.report))
             }
         }
@@ -91,13 +82,19 @@ impl Chart<'_> {
         let report = self.report;
         let decisive = self.decisive_downtime()?;
         let mut entries = self.entries(full);
-        let hidden = entries.split_off(entries.len().min(rows::MOST));
+        let hidden = rows::keep_first(&mut entries, rows::MOST, |_, entry| {
+            (
+                rows::precedence(entry.verdict()),
+                entry.figure.id != decisive.figure.id,
+                Reverse(entry.figure.value.to_bits()),
+            )
+        });
         let (subject, title) = title(report, &entries, &decisive.figure).ok_or(NO_YEAR)?;
         // The intervals cover only sampling error, and a slide is read without the list of assumptions.
         let has_assumed_rate =
             report.assumed.iter().any(|one| one.path.ends_with(".mtbf") || one.path.ends_with(".sla"));
-        let mut slide = self.slide(title, if has_assumed_rate { ABOUT_ASSUMED } else { ABOUT });
-        slide.omit(hidden.len());
+        let mut slide = self.annual_slide(title, if has_assumed_rate { ABOUT_ASSUMED } else { ABOUT }, &subject.figure);
+        slide.omit_judged("row", hidden.iter().map(Entry::verdict));
         slide.notes.extend(self.contract_note());
         slide.notes.extend(terms::omitted_causes(report));
         // Shares of the demand, or of different hours, have no common axis of time.
@@ -179,6 +176,14 @@ impl Chart<'_> {
         by_group.shared_sort_by_key(|(group, _)| *group);
         by_group.into_iter().map(|(_, figure)| figure).collect()
     }
+}
+
+/// Keeps the panels that show a miss, and then those with the most downtime. Returns the others.
+fn keep_worst(all: &mut Vec<Series>) -> Vec<Series> {
+    let misses = |series: &Series| series.relevance()[1];
+    let downtime = |series: &Series| series.known().next().map_or(0.0, |point| point.figure.value);
+    all.shared_sort_by(|a, b| misses(b).cmp(&misses(a)).then(downtime(b).total_cmp(&downtime(a))));
+    all.split_off(all.len().min(panels::MOST))
 }
 
 /// An availability objective, and the figure that it judged.

@@ -32,19 +32,21 @@ impl Chart<'_> {
         let total = subject.measure.seconds(decisive.figure.value);
         let causes = top_causes(report, &decisive);
         let worse = worse_feature(report, &decisive.figure);
-        let scope = if worse.is_some() { format!(" ({})", label(&decisive.figure, 40)) } else { String::new() };
+        let scope =
+            if worse.is_some() { format!(" ({})", label(&decisive.figure, 40)) } else { self.scope(&decisive.figure) };
         let title = match causes.first() {
             Some(top) => {
                 format!("Top cause of downtime{scope}: {} ({})", cut(&top.name, 60), percent(top.downtime / total))
             }
-            None if total > 0.0 => format!("{} of downtime per year", time(total)),
-            None => "No downtime was observed".into(),
+            None if total > 0.0 => format!("{} of downtime per year{scope}", time(total)),
+            None => format!("No downtime was observed{scope}"),
         };
         let top_row = (!causes.is_empty()).then_some(1);
         let bars = with_total(causes, total);
         let objective = decisive.objective.as_ref();
         let limit = objective.map(|objective| Limit::of(report, objective).per_year(&subject.measure));
-        let mut slide = self.slide(title, &format!("Downtime by cause ({})", label(&decisive.figure, 50)));
+        let mut slide =
+            self.annual_slide(title, &format!("Downtime by cause ({})", label(&decisive.figure, 50)), &decisive.figure);
         let is_objective_named = report.objectives.iter().any(|objective| self.is_of(&objective.name));
         if is_objective_named && limit.is_none() {
             slide.notes.push("All downtime, also what the objective does not count".into());

@@ -32,10 +32,12 @@ impl Chart<'_> {
         if self.of.is_none() && shared_currency(&all).is_some() {
             return self.cost_bars(&all, &designs, 0);
         }
-        let series = self.deciding_series(&designs)?;
+        let mut series = self.deciding_series(&designs)?;
+        let hidden = series.split_off(series.len().min(panels::MOST));
         if self.is_in_report && designs.len() <= FEW && !series.is_empty() {
             let mut slide = self.slide(range_of(&series[0]), ABOUT);
             panels::explain(&mut slide, &designs, &series);
+            slide.omit_panels(&hidden);
             slide.explain_marks(&series);
             return slide.render(self.format, |area| panels::draw(area, BODY, &designs, &series, self.report));
         }
@@ -55,7 +57,7 @@ impl Chart<'_> {
             let measure = &series.measure;
             (series.objective().is_none(), !measure.is_frequency(), !measure.counts_misses(), !measure.is_annual())
         });
-        Ok(Series::most_relevant(all, panels::MOST))
+        Ok(Series::most_relevant(all, usize::MAX))
     }
 
     /// The baseline of a sensitivity analysis, and the changes with the largest effect. None is a design to recommend.

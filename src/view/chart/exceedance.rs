@@ -102,8 +102,8 @@ impl Chart<'_> {
             None => typical_year(decisive.rows, &subject),
         };
         let about = format!("Distribution of annual downtime ({}), with 95% confidence intervals", label(&subject, 36));
-        let mut slide = self.slide(title, &about);
-        slide.notes = notes;
+        let mut slide = self.annual_slide(title + &self.scope(&subject), &about, &subject);
+        slide.notes.extend(notes);
         let limit = objective.map(|objective| Limit::of(report, objective).per_year(&subject.id.measure));
         let axes = ["Downtime per user in one year", "Chance of exceeding it"].map(String::from);
         slide.render(self.format, |area| Distribution { axes, chances, limit, mark }.draw(area))
@@ -128,7 +128,7 @@ impl Chart<'_> {
         let title =
             format!("{} have more than the {} of downtime that {target} allows", how_many(missed), time(allowed));
         let about = format!("Downtime in single {periods} ({}), with 95% confidence intervals", label(missed, 36));
-        let mut slide = self.slide(capitalized(title), &about);
+        let mut slide = self.annual_slide(capitalized(title) + &self.scope(missed), &about, missed);
         let mut objectives = self.report.objectives.iter();
         if let Some(objective) = objectives.find(|objective| objective.name == contract.objective)
             && objective.metric == Metric::Breach

@@ -58,6 +58,18 @@ impl Letters {
         pairs.iter().map(distinct).collect()
     }
 
+    /// As many whole clauses as fit `max_width` pixels, and the number of the others.
+    pub(super) fn list(&self, clauses: &[String], max_width: f64) -> String {
+        let clauses: Vec<&str> = clauses.iter().map(|clause| clause.trim_end_matches('.')).collect();
+        let rest = |shown: usize| match clauses.len().saturating_sub(shown) {
+            0 => String::new(),
+            hidden => format!("; and {hidden} more"),
+        };
+        let mut texts = (1..=clauses.len()).rev().map(|shown| clauses[..shown].join("; ") + &rest(shown));
+        let first = || self.name(clauses.first().unwrap_or(&""), max_width - self.width(&rest(1))) + &rest(1);
+        texts.find(|text| self.width(text) <= max_width).unwrap_or_else(first)
+    }
+
     /// Wraps a text into at most `most` lines of `max_width` pixels, and truncates the last.
     pub fn lines(&self, text: &str, max_width: f64, most: usize) -> Vec<String> {
         let mut lines = vec![String::new()];

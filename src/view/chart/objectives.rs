@@ -15,11 +15,14 @@ use crate::replay::remark;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
 use hadr_core::value::Share;
+use hadr_results::estate::{is_estate, objective_label};
 use hadr_results::failure::overload::{PoolOverload, overloads};
 use hadr_results::figure::amount::{availability, percent, time, times_beside};
 use hadr_results::figure::frequency;
 use hadr_results::{Held, Metric, Redistribution, Report, Verdict};
 
+/// The passes of an estate fill only so many rows, which leaves room for the reasons of its misses.
+const ESTATE_ROWS: usize = 14;
 /// The most risks of data loss.
 const RISKS: usize = 2;
 /// Marks the bar of an overload, as it does its line on a screen.
@@ -36,7 +39,10 @@ impl Chart<'_> {
         let mut entries = self.objective_entries(&summary)?;
         let mut slide = self.slide(summary.headline.text(), "Each result against its limit");
         slide.explain_conditions(report.objectives.iter().any(|objective| report.is_conditional(objective)));
-        let hidden = entries.split_off(entries.len().min(MOST));
+        let pass = palette::of_verdict(Some(Held::Met));
+        let unmet = entries.iter().filter(|entry| entry.color != pass).count();
+        let most = if is_estate(report) { unmet.clamp(ESTATE_ROWS, MOST) } else { MOST };
+        let hidden = entries.split_off(entries.len().min(most));
         let hidden: Vec<&str> = hidden.iter().map(|entry| entry.word.trim_end_matches('*')).collect();
         for same in hidden.chunk_by(|a, b| a == b) {
             slide.notes.push(match same[0] {
@@ -110,7 +116,7 @@ impl Entry {
         Self {
             word: verdict_word(objective.verdict, report.is_conditional(objective)),
             color: palette::of_verdict(Some(objective.verdict)),
-            name: one_line(&objective.name),
+            name: one_line(&objective_label(report, objective)),
             result,
             limit,
             used: (objective.verdict != Held::Untested).then_some(used(objective)),

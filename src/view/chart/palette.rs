@@ -10,7 +10,7 @@ use plotters::style::RGBColor;
 
 pub(super) const BLUE: RGBColor = RGBColor(0, 114, 178);
 pub(super) const AMBER: RGBColor = RGBColor(230, 159, 0);
-/// Only for the diagram, which has no verdicts.
+/// Only for the diagram with wires, which has no verdicts.
 pub(super) const GREEN: RGBColor = RGBColor(0, 158, 115);
 pub(super) const PURPLE: RGBColor = RGBColor(204, 121, 167);
 pub(super) const SKY: RGBColor = RGBColor(86, 180, 233);

@@ -1,20 +1,22 @@
 //! When each service is back after a failure: what it waited for, its own recovery, and its RTO.
 
+use super::estate::{deciding_figure, tier_name};
 use super::letters::INK;
 use super::palette::{AMBER, BLUE, OCHER, PURPLE, SKY, SLATE, VIOLET};
 use super::plot::Plot;
 use super::request::Chart;
-use super::rows::{Cell, MOST, Rows, positions};
+use super::rows::{Cell, MOST, Rows, keep_first, positions, precedence};
 use super::scale::Scale;
 use super::slide::Drawn;
 use crate::failure::alike::together;
-use crate::failure::timeline::clock;
 use crate::failure::which::which_drawn;
 use crate::format::terms;
-use hadr_core::phrase::{plural, some_of};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{cut, plural, some_of};
+use hadr_results::estate::{Application, Headline, applications, is_estate};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::schedule::{Activity, Schedule, ServiceRecovery};
-use hadr_results::figure::amount::time;
+use hadr_results::figure::amount::{hours, hours_beside};
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::objective_entry;
 use plotters::style::RGBColor;
@@ -29,13 +31,17 @@ const PARTS: [(Activity, RGBColor, &str); 6] = [
     (Activity::Work, BLUE, "its own recovery"),
 ];
 
-/// One service with its RTO.
+/// One application in one failure.
 #[derive(Clone, Copy)]
 struct Entry<'a> {
-    recovery: &'a ServiceRecovery,
+    /// Its verdict is on all its targets, and all the failures that they cover.
+    application: &'a Application,
+    /// None if the failure does not interrupt it, or its recovery is not simulated.
+    recovery: Option<&'a ServiceRecovery>,
+    /// The RTO that covers this failure.
     objective: Option<&'a Verdict>,
-    verdict: Option<Held>,
-    is_conditional: bool,
+    /// Whether it is late, and this failure is a cause.
+    misses_here: bool,
     /// The failure, without its time.
     failure: &'a str,
 }
@@ -48,48 +54,60 @@ struct Line<'a> {
 
 impl Chart<'_> {
     /// The recovery of each service that an RTO names, after the failure `when`. By default, that is the one that
-    /// decides among those in which such a service misses its RTO, or else among all that interrupt such services. Too
-    /// many for a slide are grouped by tier.
+    /// decides among those in which such a service misses its RTO, or else among all that interrupt such services. If
+    /// there are too many for a slide, those that pass are grouped by tier.
     pub fn recovery(&self, when: Option<&str>) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let schedule = schedule(report, when)?;
-        let all: Vec<Entry> = schedule.services.iter().map(|recovery| Entry::new(recovery, schedule, report)).collect();
+        let applications = applications(report);
+        let schedule = schedule(report, &applications, when)?;
+        let all = entries(report, &applications, schedule);
         let entries: Vec<Entry> =
             all.iter().copied().filter(|entry| self.of.is_none() || self.is_of(&entry.tier())).collect();
         if entries.is_empty() {
             return Err(self.unknown(all.iter().map(Entry::tier).collect::<Vec<_>>().iter().map(String::as_str)));
         }
         let about = format!("Typical recovery after {}", terms::failure(report, &schedule.when));
-        let mut slide = self.slide(title(&entries), &about);
+        let is_whole_estate = is_estate(report) && when.is_none() && self.of.is_none();
+        let verdict = if is_whole_estate { Headline::of(report, &applications).text } else { tally(&entries) };
+        let mut slide = self.slide(verdict + &last_recovery(&entries), &about);
         for (part, color, name) in PARTS {
             if entries.iter().flat_map(Entry::parts).any(|stage| stage.2 == part) {
                 slide.legend.push((color, name.into()));
             }
         }
-        if entries.iter().any(|entry| entry.recovery.to.is_infinite()) {
+        if entries.iter().any(|entry| entry.back_after() == Some(f64::INFINITY)) {
             slide.legend.push((VIOLET, "no recovery".into()));
         }
         slide.legend.push((INK, "RTO".into()));
-        slide.explain_conditions(entries.iter().any(|entry| entry.is_conditional));
-        if entries.iter().any(|entry| entry.verdict == Some(Held::Missed) && !entry.is_late()) {
-            slide.notes.push("Verdicts are on random trials".into());
+        slide.explain_conditions(entries.iter().any(|entry| entry.application.is_conditional));
+        if entries.iter().any(|entry| entry.application.is_late() && !entry.is_late()) {
+            slide.notes.push("Verdicts are on random trials of all covered failures".into());
         }
         let mut lines = lines(&entries);
-        slide.omit(lines.len().saturating_sub(MOST));
-        lines.truncate(MOST);
+        let hidden = keep_first(&mut lines, MOST, |_, line| precedence(line.verdict()));
+        slide.omit_judged(
+            "service",
+            hidden.iter().flat_map(|line| &line.entries).map(|entry| entry.application.verdict),
+        );
         let end = axis_end(&entries);
         slide.render(self.format, |area| {
             let mut plot = table(&lines).plot(area, Scale::seconds("Time since the failure", end))?;
             positions(&lines).try_for_each(|(y, line)| line.draw(&mut plot, y, end))
         })
     }
+
+    /// Whether `recovery` is the chart with which this result begins.
+    #[doc(hidden)]
+    pub fn begins_with_recovery(&self) -> bool {
+        is_estate(self.report) && schedule(self.report, &applications(self.report), None).is_ok()
+    }
 }
 
-fn schedule<'a>(report: &'a Report, when: Option<&str>) -> Result<&'a Schedule, String> {
+fn schedule<'a>(report: &'a Report, applications: &[Application], when: Option<&str>) -> Result<&'a Schedule, String> {
     let drawable = |name: &str| report.schedule(name).filter(|schedule| !schedule.services.is_empty());
     let shows_miss = |name: &str| {
         let Some(schedule) = drawable(name) else { return false };
-        schedule.services.iter().any(|recovery| Entry::new(recovery, schedule, report).verdict == Some(Held::Missed))
+        entries(report, applications, schedule).iter().any(|entry| entry.misses_here)
     };
     // Services that are all back in time would reassure a reader, although another failure misses their RTO.
     let name = if report.losses.iter().any(|failure| shows_miss(&failure.name)) {
@@ -101,26 +119,36 @@ fn schedule<'a>(report: &'a Report, when: Option<&str>) -> Result<&'a Schedule, 
     drawable(name).ok_or_else(|| help.into())
 }
 
-impl<'a> Entry<'a> {
-    fn new(recovery: &'a ServiceRecovery, schedule: &'a Schedule, report: &'a Report) -> Self {
-        let objective = report.objectives.iter().find(|objective| recovery.objective.as_ref() == Some(&objective.name));
-        let failure = FailureName(&schedule.when).usual();
-        let mut entry = Self { recovery, objective, verdict: None, is_conditional: false, failure };
-        let Some(objective) = objective else { return entry };
-        let of_failure = objective.failures.iter().find(|failure| failure.when == schedule.when);
-        let of_service = report.service_figures(objective).iter().find(|figure| figure.service == recovery.service);
-        // It misses its RTO here only if both the failure and the service do.
-        let verdicts =
-            of_failure.map(|failure| failure.verdict).into_iter().chain(of_service.map(|figure| figure.verdict));
-        entry.verdict = verdicts.max_by_key(|verdict| verdict.rank());
-        entry.is_conditional = report.is_conditional(objective);
-        entry
+/// The interrupted applications, in the order of their recovery, and then the others of an estate.
+fn entries<'a>(report: &'a Report, applications: &'a [Application], schedule: &'a Schedule) -> Vec<Entry<'a>> {
+    let failure = FailureName(&schedule.when).usual();
+    let shows_all = is_estate(report);
+    let mut all = Vec::new();
+    for application in applications {
+        let position = schedule.services.iter().position(|recovery| recovery.service == application.name);
+        if position.is_none() && !shows_all {
+            continue;
+        }
+        // The schedule has only the wait of an untested application for what it needs.
+        let is_untested = application.rto.as_ref().is_some_and(|rto| rto.value.is_none());
+        let recovery = if is_untested { None } else { position.map(|at| &schedule.services[at]) };
+        let name = recovery.and_then(|recovery| recovery.objective.as_ref());
+        let objective = report.objectives.iter().find(|objective| name == Some(&objective.name));
+        let mut entry = Entry { application, recovery, objective, misses_here: false, failure };
+        let decides = application.main_wait.as_ref().is_some_and(|wait| wait.when == schedule.when);
+        entry.misses_here = application.is_late() && (decides || entry.is_late());
+        all.push(((recovery.is_none(), position), entry));
     }
+    all.shared_sort_by_key(|(order, _)| *order);
+    all.into_iter().map(|(_, entry)| entry).collect()
+}
 
+impl Entry<'_> {
     /// (start, end, activity). A wait for the end of the failure itself, such as a site's outage, is drawn as a repair.
     fn parts(&self) -> Vec<(f64, f64, Activity)> {
-        let mut parts = self.recovery.stages.clone();
-        if self.recovery.waited_for.as_deref() == Some(self.failure) {
+        let Some(recovery) = self.recovery else { return Vec::new() };
+        let mut parts = recovery.stages.clone();
+        if recovery.waited_for.as_deref() == Some(self.failure) {
             let waits = parts.iter_mut().filter(|stage| stage.2 == Activity::Dependency);
             if let Some(longest) = waits.max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0))) {
                 longest.2 = Activity::Repair;
@@ -129,105 +157,156 @@ impl<'a> Entry<'a> {
         parts
     }
 
+    fn back_after(&self) -> Option<f64> {
+        self.recovery.map(|recovery| recovery.to)
+    }
+
     /// The seconds that its RTO counts.
     fn counted(&self) -> Option<f64> {
-        self.objective.map(|_| self.recovery.to - self.recovery.from)
+        self.objective.and(self.recovery).map(|recovery| recovery.to - recovery.from)
+    }
+
+    fn limit(&self) -> Option<f64> {
+        if self.recovery.is_some() { Some(self.objective?.limit) } else { self.application.rto.as_ref()?.limit }
     }
 
     fn deadline(&self) -> Option<f64> {
-        self.objective.map(|objective| self.recovery.from + objective.limit)
+        Some(self.recovery?.from + self.objective?.limit)
     }
 
+    /// In the trial that is drawn.
     fn is_late(&self) -> bool {
-        self.deadline().is_some_and(|deadline| self.recovery.to > deadline)
+        self.back_after().zip(self.deadline()).is_some_and(|(back, deadline)| back > deadline)
     }
 
     /// Without a `tier`, the services of one objective belong together.
     fn tier(&self) -> String {
-        match (self.recovery.tier, self.objective) {
-            (Some(tier), _) => format!("tier {tier}"),
+        match (self.application.tier, self.objective) {
             (None, Some(objective)) => objective_entry(&objective.name).into(),
-            (None, None) => "no tier".into(),
+            (tier, _) => tier_name(tier),
         }
+    }
+
+    fn time_text(&self, seconds: f64) -> String {
+        if seconds.is_finite() { hours_beside(seconds, self.limit().unwrap_or(f64::INFINITY)) } else { "never".into() }
     }
 }
 
-fn missed<'a>(entries: &[Entry<'a>]) -> Vec<&'a str> {
-    entries.iter().filter(|entry| entry.verdict == Some(Held::Missed)).map(|entry| &*entry.recovery.service).collect()
-}
-
-fn title(entries: &[Entry]) -> String {
-    let all = plural(entries.len(), "service");
-    let lost = entries.iter().filter(|entry| entry.recovery.to.is_infinite()).count();
-    let last = entries.iter().map(|entry| entry.recovery.to).fold(0.0, f64::max);
-    let end = match (lost, entries.len()) {
-        (0, 1) => format!("it is back after {}", time(last)),
-        (0, _) => format!("all are back after {}", time(last)),
-        _ => format!("{lost} without recovery"),
-    };
-    match &missed(entries)[..] {
-        [] if entries.iter().all(|entry| entry.verdict == Some(Held::Met)) => {
-            format!("Every RTO of {all} is met; {end}")
-        }
-        [] => format!("{all} down; {end}"),
-        names => format!("RTO missed by {} of {all} ({}); {end}", names.len(), some_of(names, 3)),
+fn tally(entries: &[Entry]) -> String {
+    let all = plural(entries.iter().filter(|entry| entry.recovery.is_some()).count(), "service");
+    let late: Vec<String> =
+        entries.iter().filter(|entry| entry.misses_here).map(|entry| cut(&entry.application.name, 30)).collect();
+    if !late.is_empty() {
+        format!("RTO missed by {} of {all} ({})", late.len(), some_of(&late, 3))
+    } else if entries.iter().all(|entry| entry.objective.is_some() && entry.application.verdict == Some(Held::Met)) {
+        format!("Every RTO of {all} is met")
+    } else {
+        format!("{all} down")
     }
 }
 
+/// The end of the title.
+fn last_recovery(entries: &[Entry]) -> String {
+    let times: Vec<f64> = entries.iter().filter_map(Entry::back_after).collect();
+    let Some(last) = times.iter().copied().reduce(f64::max) else { return String::new() };
+    match times.iter().filter(|time| time.is_infinite()).count() {
+        0 if entries.len() == 1 => format!("; it is back after {}", hours(last)),
+        0 if entries.len() == times.len() => format!("; all are back after {}", hours(last)),
+        0 => format!("; the last tested one is back after {}", hours(last)),
+        lost => format!("; {lost} without recovery"),
+    }
+}
+
+/// Of too many entries, those that do not pass get rows as far as there is room, and the others share those of their tiers.
 fn lines<'a>(entries: &[Entry<'a>]) -> Vec<Line<'a>> {
-    if entries.len() <= MOST {
-        return entries
-            .iter()
-            .map(|&entry| Line { name: entry.recovery.service.clone(), entries: vec![entry] })
-            .collect();
+    let are_alike = |a: &Entry, b: &Entry| a.tier() == b.tier() && a.application.verdict == b.application.verdict;
+    let mut single = entries.to_vec();
+    let mut grouped = Vec::new();
+    if entries.len() > MOST {
+        let unmet = entries.iter().filter(|entry| !matches!(entry.application.verdict, None | Some(Held::Met))).count();
+        let room = MOST.saturating_sub(together(entries.iter().copied(), are_alike).len());
+        grouped = keep_first(&mut single, unmet.min(room), |_, entry| precedence(entry.application.verdict));
     }
-    let tiers = together(entries.iter().copied(), |a, b| a.tier() == b.tier());
-    let name = |tier: &[Entry]| format!("{} ({})", tier[0].tier(), plural(tier.len(), "service"));
-    tiers.into_iter().map(|entries| Line { name: name(&entries), entries }).collect()
+    let mut lines = Vec::new();
+    for entries in single.iter().map(|entry| vec![*entry]).chain(together(grouped, are_alike)) {
+        let name = match &entries[..] {
+            [only] => only.application.name.clone(),
+            _ => format!("{} ({})", entries[0].tier(), plural(entries.len(), "service")),
+        };
+        lines.push(Line { name, entries });
+    }
+    lines
 }
 
 /// An RTO far beyond the last recovery would squeeze all bars, and is left to the table.
 fn axis_end(entries: &[Entry]) -> f64 {
-    let last = entries.iter().map(|entry| entry.recovery.to).filter(|to| to.is_finite()).fold(0.0, f64::max);
+    let last = entries.iter().filter_map(Entry::back_after).filter(|to| to.is_finite()).fold(0.0, f64::max);
     let deadlines = entries.iter().filter_map(Entry::deadline).filter(|at| last == 0.0 || *at <= 1.5 * last);
     1.04 * deadlines.fold(last, f64::max)
 }
 
 fn table(lines: &[Line]) -> Rows {
-    let last = |line: &Line| line.entries[line.entries.len() - 1].recovery.clone();
     let rto = |line: &Line| {
-        let limits = || line.entries.iter().filter_map(|entry| Some(entry.objective?.limit));
+        let limits = || line.entries.iter().filter_map(Entry::limit);
         match limits().reduce(f64::min).zip(limits().reduce(f64::max)) {
-            Some((low, high)) if low < high => format!("{} to {}", time(low), time(high)),
-            Some((only, _)) => clock(only, 0),
+            Some((low, high)) if low < high => format!("{} to {}", hours(low), hours(high)),
+            Some((only, _)) => hours(only),
             None => String::new(),
         }
     };
     let mut entries = lines.iter().flat_map(|line| &line.entries);
-    let counts_less = entries.any(|entry| entry.objective.is_some() && entry.recovery.from > 0.0);
+    let counts_less = entries.any(|entry| entry.objective.is_some() && entry.counted() < entry.back_after());
     let counted = |line: &Line| match line.entries.iter().filter_map(Entry::counted).reduce(f64::max) {
-        Some(seconds) if counts_less => clock(seconds, 0),
+        Some(seconds) if counts_less => line.last().time_text(seconds),
         _ => String::new(),
     };
-    let verdict = |line: &Line| {
-        let is_conditional = line.entries.iter().any(|entry| entry.verdict.is_some() && entry.is_conditional);
-        let mut cell =
-            Cell::verdict(Held::worst(line.entries.iter().filter_map(|entry| entry.verdict)), is_conditional);
-        if let (count @ 1.., 2..) = (missed(&line.entries).len(), line.entries.len()) {
-            cell.text = format!("{count} {}", cell.text);
-        }
-        cell
+    let back_after = |entry: &Entry| match (entry.back_after(), &entry.application.rto) {
+        (Some(seconds), _) => entry.time_text(seconds),
+        (None, Some(rto)) => if rto.value.is_some() { "stays up" } else { "not tested" }.into(),
+        (None, None) => String::new(),
+    };
+    let verdict =
+        |line: &Line| Cell::verdict(line.verdict(), line.entries.iter().any(|entry| entry.application.is_conditional));
+    let has_reason = lines.iter().any(|line| line.hidden_reason().is_some());
+    let remark = |line: &Line| match line.hidden_reason() {
+        Some(text) => Cell { text, bold: false, ..verdict(line) },
+        None => line.last().recovery.and_then(|recovery| recovery.waited_for.clone()).unwrap_or_default().into(),
     };
     Rows::new(lines.iter().map(|line| line.name.clone()))
-        .highlight((0..lines.len()).filter(|&row| !missed(&lines[row].entries).is_empty()))
-        .column("Longest\nwait for", lines.iter().map(|line| last(line).waited_for.unwrap_or_default()))
-        .column("Back after\n(h:mm:ss)", lines.iter().map(|line| clock(last(line).to, 0)))
+        .highlight((0..lines.len()).filter(|&row| lines[row].verdict() == Some(Held::Missed)))
+        .column(
+            if has_reason { "Longest wait for,\nor what decides" } else { "Longest\nwait for" },
+            lines.iter().map(remark),
+        )
+        .column("Back after", lines.iter().map(|line| back_after(line.last())))
         .column("The RTO\ncounts", lines.iter().map(counted))
         .column("RTO", lines.iter().map(rto))
         .column("", lines.iter().map(verdict))
 }
 
 impl Line<'_> {
+    /// All its entries have the same.
+    fn verdict(&self) -> Option<Held> {
+        self.entries[0].application.verdict
+    }
+
+    /// The entry that is back last.
+    fn last(&self) -> &Entry<'_> {
+        self.entries.iter().rfind(|entry| entry.recovery.is_some()).unwrap_or(&self.entries[0])
+    }
+
+    /// Why a single application does not pass, if its bar does not show that.
+    fn hidden_reason(&self) -> Option<String> {
+        let [entry] = &self.entries[..] else { return None };
+        let is_evident = match self.verdict()? {
+            Held::Met => true,
+            Held::Missed => entry.is_late(),
+            Held::Undecided => false,
+            Held::Untested => entry.recovery.is_none(),
+        };
+        (!is_evident).then(|| deciding_figure(entry.application))
+    }
+
     /// The services of a tier share the height of its row.
     fn draw(&self, plot: &mut Plot, y: f64, end: f64) -> Drawn {
         const HEIGHT: f64 = 0.76;
@@ -243,8 +322,8 @@ impl Line<'_> {
                     plot.bar(corners(run[0].0, run[run.len() - 1].1), color)?;
                 }
             }
-            if entry.recovery.to.is_infinite() {
-                plot.bar(corners(entry.recovery.from, end), VIOLET)?;
+            if let Some(recovery) = entry.recovery.filter(|recovery| recovery.to.is_infinite()) {
+                plot.bar(corners(recovery.from, end), VIOLET)?;
             }
             if let Some(at) = entry.deadline().filter(|at| *at <= end) {
                 plot.bar(corners(at - end / 500.0, at + end / 500.0), INK)?;

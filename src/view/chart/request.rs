@@ -14,7 +14,7 @@ use hadr_scenario::without_place;
 pub struct Chart<'a> {
     pub(super) report: &'a Report,
     pub(super) format: Format,
-    title: Option<&'a str>,
+    pub(super) title: Option<&'a str>,
     pub(super) of: Option<&'a str>,
     /// Whether the text around it has the table of the designs, and the recommendation.
     pub(super) is_in_report: bool,

@@ -5,7 +5,8 @@ use super::letters::{INK, Letters};
 use super::palette::{self, SHADE};
 use super::plot::{LINE, Plot, axis_height};
 use super::scale::Scale;
-use super::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT, widest, write};
+use super::slide::{Area, BODY, Drawn, Frame, NOTE, TEN_POINTS, TEXT, widest, write};
+use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::one_line;
 use hadr_results::Held;
 use plotters::prelude::{Color, RGBColor, Rectangle};
@@ -83,7 +84,7 @@ impl Rows {
         let plot = Plot::new(area, frame, scale, rows, letters)?;
         for (y, (name, shortened)) in positions(self.names.iter().zip(letters.names(&self.names, names))) {
             let whole = |letters| Some((wrapped(name, letters, names, height)?, letters));
-            let smaller = Letters { size: letters.size.min(13.0), ..letters };
+            let smaller = Letters { size: letters.size.min(TEN_POINTS), ..letters };
             let (text, letters) = whole(letters).or_else(|| whole(smaller)).unwrap_or((shortened, letters));
             write(area, &text, (frame.left - 10, plot.pixel((0.0, y)).1), HPos::Right, letters)?;
         }
@@ -123,10 +124,10 @@ impl Rows {
     fn letters(&self, height: f64) -> Letters {
         let fits = |letters: &Letters| {
             let (names, columns) = self.widths(*letters);
-            letters.size + 3.0 <= height && names + columns.iter().sum::<f64>() + PLOT <= BODY.width()
+            letters.size + 2.5 <= height && names + columns.iter().sum::<f64>() + PLOT <= BODY.width()
         };
         let sized = |size| Letters { size, ..TEXT };
-        [16.0, 15.0, 14.0, 13.0].map(sized).into_iter().find(fits).unwrap_or(sized(12.0))
+        [16.0, 15.0, 14.0, TEN_POINTS].map(sized).into_iter().find(fits).unwrap_or(sized(12.0))
     }
 
     fn widths(&self, letters: Letters) -> (f64, Vec<f64>) {
@@ -164,4 +165,19 @@ fn heading_style(cells: Letters) -> Letters {
 /// Each item with the y of its row.
 pub(super) fn positions<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = (f64, T)> {
     (0..).map(f64::from).zip(items)
+}
+
+/// Keeps the `most` items with the lowest keys, in their order, and returns the others.
+pub(super) fn keep_first<T, K: Ord>(items: &mut Vec<T>, most: usize, key: impl Fn(usize, &T) -> K) -> Vec<T> {
+    let mut ranked: Vec<(usize, T)> = items.drain(..).enumerate().collect();
+    ranked.shared_sort_by_key(|(position, item)| key(*position, item));
+    let hidden = ranked.split_off(most.min(ranked.len()));
+    ranked.shared_sort_by_key(|(position, _)| *position);
+    items.extend(ranked.into_iter().map(|(_, item)| item));
+    hidden.into_iter().map(|(_, item)| item).collect()
+}
+
+/// The order in which verdicts get rows: a miss first, and no verdict last.
+pub(super) fn precedence(verdict: Option<Held>) -> usize {
+    verdict.map_or(usize::MAX, Held::rank)
 }

@@ -4,13 +4,16 @@ use super::Format;
 use super::canvas::{Canvas, SLIDE, font};
 use super::conditions::FOOTNOTE;
 use super::letters::{INK, Letters, SOFT};
-use super::paper::Paper;
+use super::palette::OCHER;
+use super::paper::{At, Paper};
 use crate::designs::scorecards::mark_meaning;
-use hadr_results::Report;
+use crate::format::terms;
+use hadr_core::phrase::{one_line, plural};
 use hadr_results::comparison::series::Series;
+use hadr_results::estate::{questions, requirements};
+use hadr_results::{Held, Report};
 use plotters::coord::Shift;
-use plotters::prelude::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea, RGBColor, Rectangle};
-use plotters::style::Color;
+use plotters::prelude::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea, RGBColor};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use std::convert::Infallible;
 
@@ -21,7 +24,11 @@ pub(super) const TEXT: Letters = Letters { size: 15.0, bold: false, color: INK }
 pub(super) const NOTE: Letters = Letters { size: 14.0, color: SOFT, ..TEXT };
 /// Between the subtitle and the footer.
 pub(super) const BODY: Frame = Frame { left: 40, top: 96, right: 1240, bottom: 676 };
-const FOOTER: i32 = 698;
+/// The size of letters that are 10 pt on a slide of 13.33 inches.
+pub(super) const TEN_POINTS: f64 = 13.4;
+/// In pixels: the lines of the header, and the middle of the footer above the lower edge.
+const HEADER: f64 = 82.0;
+const FOOTER: i32 = 22;
 
 /// A rectangle on the slide, in pixels.
 #[derive(Clone, Copy)]
@@ -66,30 +73,63 @@ pub(super) struct Slide {
     pub subtitle: String,
     pub legend: Vec<(RGBColor, String)>,
     pub notes: Vec<String>,
+    /// What did not fit. It precedes the notes, since a long footer is cut at its end.
+    omissions: Vec<String>,
+    /// The untested requirements of the design, which no slide may lose.
+    requirements: Vec<String>,
+    is_any_conditional: bool,
+    guesses: usize,
 }
 
 impl Slide {
     /// `about` says what is plotted.
     pub fn new(report: &Report, title: String, about: &str) -> Self {
-        let doubt = (report.interrupted || !report.unsettled.is_empty() || !report.exceeded_limits.is_empty())
-            .then_some("INCOMPLETE RUN");
+        let doubt = is_incomplete(report).then_some("INCOMPLETE RUN");
         let parts = [doubt, Some(about), report.variant.as_deref(), Some(&report.title)];
         let parts: Vec<&str> = parts.into_iter().flatten().filter(|part| !part.is_empty()).collect();
-        Self { title, subtitle: parts.join(" · "), ..Self::default() }
+        Self {
+            title,
+            subtitle: parts.join(" · "),
+            requirements: requirements(report),
+            guesses: questions(report).len(),
+            ..Self::default()
+        }
     }
 
     /// Notes how many rows or series did not fit.
     pub fn omit(&mut self, hidden: usize) {
         if hidden > 0 {
-            self.notes.push(format!("{hidden} more not shown"));
+            self.omissions.push(format!("{hidden} more not shown"));
         }
     }
 
-    /// Notes what `*` means. That comes first, since a long footer is cut at its end.
-    pub fn explain_conditions(&mut self, is_any_conditional: bool) {
-        if is_any_conditional {
-            self.notes.insert(0, FOOTNOTE.into());
+    /// Notes what did not fit, and how much of that is no pass: `5 more RTOs not shown (1 FAIL)`.
+    pub fn omit_judged(&mut self, noun: &str, hidden: impl IntoIterator<Item = Option<Held>>) {
+        let hidden: Vec<Option<Held>> = hidden.into_iter().collect();
+        if hidden.is_empty() {
+            return;
         }
+        let mut counts = Vec::new();
+        for held in [Held::Missed, Held::Undecided, Held::Untested] {
+            let count = hidden.iter().filter(|verdict| **verdict == Some(held)).count();
+            if count > 0 {
+                counts.push(format!("{count} {}", terms::verdict(held).0));
+            }
+        }
+        let counts = if counts.is_empty() { String::new() } else { format!(" ({})", counts.join(", ")) };
+        self.omissions.push(format!("{} not shown{counts}", plural(hidden.len(), &format!("more {noun}"))));
+    }
+
+    /// Each counts with the worst verdict of its designs.
+    pub fn omit_panels(&mut self, hidden: &[Series]) {
+        let worst =
+            |series: &Series| Held::worst(series.known().filter_map(|point| Some(point.objective.as_ref()?.verdict)));
+        self.omit_judged("panel", hidden.iter().map(worst));
+    }
+
+    /// Notes what `*` means.
+    pub fn explain_conditions(&mut self, is_any_conditional: bool) {
+        self.is_any_conditional |= is_any_conditional;
     }
 
     /// Notes what `~` means, if a figure of these series has one.
@@ -98,32 +138,81 @@ impl Slide {
     }
 
     pub fn render(&self, format: Format, body: impl FnOnce(&Area) -> Drawn) -> Result<Vec<u8>, String> {
-        let mut paper = Paper::default();
-        let draw = |area: Area| self.draw(&area).and_then(|()| body(&area));
-        draw(Canvas(&mut paper).into_drawing_area()).map_err(|error| error.to_string())?;
+        let mut paper = self.paper(SLIDE.1.into());
+        body(&Canvas(&mut paper).into_drawing_area()).map_err(|error| error.to_string())?;
         paper.picture((SLIDE.0.into(), SLIDE.1.into()), format)
     }
 
-    fn draw(&self, area: &Area) -> Drawn {
-        let title = Letters { size: 25.0, bold: true, ..TEXT };
-        let title = title.scaled((BODY.width() / title.width(&self.title)).clamp(0.75, 1.0) - 0.001);
-        for (text, letters, y) in [(&self.title, title, 33), (&self.subtitle, Letters { size: 16.0, ..NOTE }, 66)] {
-            write(area, &letters.fit(text, BODY.width()), (BODY.left, y), HPos::Left, letters)?;
+    /// All but the body, for a picture of this height.
+    pub fn paper(&self, height: f64) -> Paper {
+        let mut paper = Paper::default();
+        self.draw_header(&mut paper);
+        self.draw_footer(height - f64::from(FOOTER), &mut paper);
+        paper
+    }
+
+    fn draw_header(&self, paper: &mut Paper) {
+        let mut lines = title_lines(&one_line(&self.title));
+        let subtitle = Letters { size: 16.0, ..NOTE };
+        let subtitle = if subtitle.width(&self.subtitle) <= BODY.width() { subtitle } else { NOTE };
+        lines.push((subtitle.fit(&self.subtitle, BODY.width()), subtitle));
+        if !self.requirements.is_empty() {
+            lines.push((NOTE.list(&self.requirements, BODY.width()), Letters { color: OCHER, ..NOTE }));
         }
-        let mut x = BODY.left;
-        for (color, name) in &self.legend {
-            let name = NOTE.name(name, 260.0);
-            area.draw(&Rectangle::new([(x, FOOTER - 6), (x + 12, FOOTER + 6)], color.filled()))?;
-            write(area, &name, (x + 18, FOOTER), HPos::Left, Letters { color: INK, ..NOTE })?;
-            x += NOTE.width(&name) as i32 + 40;
+        let pitch = (HEADER / (lines.len() as f64 + 0.2)).min(33.0);
+        let first = if lines.len() > 2 { 0.8 * pitch } else { pitch };
+        for (number, (text, letters)) in (0..).map(f64::from).zip(lines) {
+            paper.text(&text, (BODY.left.into(), first + number * pitch), At::Left, letters);
         }
-        write(
-            area,
-            &NOTE.fit(&self.notes.join(" · "), (BODY.right - x).into()),
-            (BODY.right, FOOTER),
-            HPos::Right,
-            NOTE,
-        )
+    }
+
+    /// The notes that have no room beside the legend get a second line.
+    fn draw_footer(&self, middle: f64, paper: &mut Paper) {
+        let mut notes = Vec::from_iter(self.is_any_conditional.then(|| FOOTNOTE.to_owned()));
+        notes.extend(self.omissions.iter().cloned());
+        if self.guesses > 0 {
+            notes.push(format!("the design has {}", plural(self.guesses, "guessed value")));
+        }
+        notes.extend(self.notes.iter().cloned());
+        let names: Vec<String> = self.legend.iter().map(|(_, name)| NOTE.name(name, 260.0)).collect();
+        let width = |name: &String| NOTE.width(name).floor() + 40.0;
+        let room = BODY.width() - names.iter().map(width).sum::<f64>();
+        let beside = (1..=notes.len()).take_while(|&count| NOTE.width(&notes[..count].join(" · ")) <= room).count();
+        let y = if beside < notes.len() { middle - 9.0 } else { middle };
+        let mut x = f64::from(BODY.left);
+        for ((color, _), name) in self.legend.iter().zip(&names) {
+            paper.area(vec![(x, y - 6.0), (x + 12.0, y - 6.0), (x + 12.0, y + 6.0), (x, y + 6.0)], *color);
+            paper.text(name, (x + 18.0, y), At::Left, Letters { color: INK, ..NOTE });
+            x += width(name);
+        }
+        for (line, y) in [(&notes[..beside], y), (&notes[beside..], y + 19.0)] {
+            if !line.is_empty() {
+                paper.text(&NOTE.fit(&line.join(" · "), BODY.width()), (BODY.right.into(), y), At::Right, NOTE);
+            }
+        }
+    }
+}
+
+pub(super) fn is_incomplete(report: &Report) -> bool {
+    report.interrupted || !report.unsettled.is_empty() || !report.exceeded_limits.is_empty()
+}
+
+/// A long title shrinks, and then takes two lines. Its figure is often last, so even a longer one keeps its end.
+fn title_lines(title: &str) -> Vec<(String, Letters)> {
+    let largest = Letters { size: 25.0, bold: true, ..TEXT };
+    let letters = largest.scaled((BODY.width() / largest.width(title)).clamp(0.75, 1.0) - 0.001);
+    let fits = |text: &str| letters.width(text) <= BODY.width();
+    if fits(title) {
+        return vec![(title.into(), letters)];
+    }
+    let breaks = |mark: &'static str| {
+        title.rmatch_indices(mark).map(move |(at, _)| (title[..=at].trim_end(), &title[at + mark.len()..]))
+    };
+    let mut clauses = ["; ", ": ", ", "].into_iter().flat_map(breaks);
+    let halves = clauses.find(|(first, second)| fits(first) && fits(second));
+    match halves.or_else(|| breaks(" ").find(|(first, _)| fits(first))) {
+        Some((first, second)) => vec![(first.into(), letters), (letters.name(second, BODY.width()), letters)],
+        None => vec![(letters.name(title, BODY.width()), letters)],
     }
 }
 

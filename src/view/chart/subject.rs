@@ -1,12 +1,18 @@
 //! Chooses what a chart shows: the figures that `of` names, or else those that decide.
 
 use super::request::Chart;
+use super::slide::Slide;
 use crate::format::terms;
-use hadr_core::phrase::cut;
+use crate::topology::needs::needed_by;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{cut, some_of};
 use hadr_core::spelling::respell;
 use hadr_results::comparison::series::Series;
+use hadr_results::estate::questions;
+use hadr_results::failure::topology::Caller;
 use hadr_results::objective::contract::Contract;
 use hadr_results::{Figure, FigureFields, Metric, Report, Row, Scorecard, Verdict};
+use hadr_scenario::without_place;
 
 pub(super) const NO_YEAR: &str = "the result has no annual estimate: let `hadr run` finish on a scenario with users";
 
@@ -27,6 +33,41 @@ impl Chart<'_> {
             all.splice(0..0, Series::downtime(designs, Some(name)));
         }
         if all.is_empty() { Err(error) } else { Ok(all) }
+    }
+
+    /// ` (staff, calls)` for the title of an annual figure; empty if the result has only one user group.
+    pub(super) fn scope(&self, figure: &Figure) -> String {
+        let has_others = self.report.downtime().iter().any(|other| other.id.of != figure.id.of);
+        if has_others || figure.id.measure.feature.is_some() {
+            format!(" ({})", label(figure, 40))
+        } else {
+            String::new()
+        }
+    }
+
+    /// The slide of an annual figure, which says if the failure rate of something that its users need is a guess.
+    pub(super) fn annual_slide(&self, title: String, about: &str, figure: &Figure) -> Slide {
+        let report = self.report;
+        let users = figure.id.of.clone().map(Caller::Users);
+        let needed = report.topology.as_ref().zip(users).map(|(topology, users)| needed_by(topology, vec![users]));
+        let guessed: Vec<String> = questions(report).into_iter().flat_map(|question| question.paths).collect();
+        let mut rates = Vec::new();
+        for guess in report.assumed.iter().filter(|one| guessed.contains(&one.path)) {
+            let is_of = |name: &&str| guess.path.starts_with(&format!("services.{}.", without_place(name)));
+            let is_needed =
+                !guess.path.starts_with("services.") || needed.as_ref().is_none_or(|all| all.iter().any(is_of));
+            if is_needed && guess.path.split('.').skip(2).any(|key| ["sla", "mtbf", "mttr", "outages"].contains(&key)) {
+                rates.push(guess);
+            }
+        }
+        if rates.is_empty() {
+            return self.slide(title, about);
+        }
+        rates.shared_sort_by_key(|guess| !guess.decides);
+        let mut slide = self.slide(format!("{title}, on guessed values"), about);
+        let rates = rates.iter().map(|guess| terms::setting(&guess.path, &guess.value));
+        slide.notes.push(format!("guessed: {}", some_of(rates, 2)));
+        slide
     }
 
     /// The agreement with the most misses, of those that `of` admits.

@@ -2,50 +2,63 @@
 
 use super::contender::{caption, quantity};
 use super::limits::{Limit, axis_end};
-use super::palette::{AMBER, BLUE, SLATE};
+use super::palette::{self, AMBER, BLUE, SLATE};
 use super::plot::Plot;
 use super::request::Chart;
-use super::rows::{Rows, positions};
+use super::rows::{Cell, Rows, keep_first, positions};
 use super::scale::Scale;
 use super::slide::{Drawn, NOTE};
 use crate::designs::scorecards::mark;
 use crate::format::terms;
 use crate::studies::sensitivity::{Amounts, is_complement, source};
-use hadr_core::phrase::{cut, plural};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{cut, plural, some_of};
 use hadr_results::comparison::series::{Point, Series};
+use hadr_results::estate::objective_label;
 use hadr_results::figure::amount::{frequency, percent};
 use hadr_results::studies::sensitivity::{Sensitivity, Swing};
-use hadr_results::{Metric, Report};
+use hadr_results::{Held, Metric, Report};
 
 const ROWS: usize = 12;
 
 impl Chart<'_> {
-    /// The figure of the objective with the least margin that some input changes, or else another figure.
+    /// The figure of an objective whose verdict some input changes; or else of the one with the least margin that some
+    /// input affects, or another figure.
     pub fn tornado(&self) -> Result<Vec<u8>, String> {
         let help = "the result is no sensitivity analysis: create one with `hadr sensitivity FILE -o result.json`";
         let comparison = self.report.comparison.as_ref().ok_or(help)?;
         let study = Sensitivity::new(comparison).ok_or(help)?;
         let scorecards = comparison.scorecards();
-        let all = self.select(study.series.clone(), &scorecards.iter().collect::<Vec<_>>())?;
+        let mut all = self.select(study.series.clone(), &scorecards.iter().collect::<Vec<_>>())?;
+        all.shared_sort_by_key(|series| !is_reversible(series));
         let series = all.iter().find(|series| !study.swings(series).is_empty()).or(all.first()).ok_or(help)?;
-        let swings = study.swings(series);
+        let mut swings = study.swings(series);
         let baseline = series.known().next().ok_or(help)?;
-        let shown = &swings[..swings.len().min(ROWS)];
+        let reverses = |swing: &Swing| swing.ends.iter().flatten().any(|(end, _)| held(end) != held(baseline));
+        let hidden = keep_first(&mut swings, ROWS, |position, swing| position > 0 && !reverses(swing));
+        let shown = &swings[..];
         let title = match shown.first() {
             Some(swing) => format!("{} is most sensitive to {}", subject(series), cut(&name(swing), 60)),
             None => "No input has a significant effect when halved or doubled".into(),
         };
         let mut slide = self.slide(title, "Each input halved and doubled, one at a time");
         slide.legend = vec![(BLUE, "input halved".into()), (AMBER, "input doubled".into()), (SLATE, "result".into())];
-        slide.omit(swings.len() - shown.len());
+        let worst = |swing: &Swing| Held::worst(swing.ends.iter().flatten().filter_map(|(end, _)| held(end)));
+        slide.omit_judged("input", hidden.iter().map(worst));
+        let reversible = study.series.iter().filter(|other| is_reversible(other)).filter_map(Series::objective);
+        let others = reversible.filter(|other| series.objective().is_none_or(|drawn| drawn.name != other.name));
+        let others: Vec<String> = others.map(|other| format!("“{}”", objective_label(self.report, other))).collect();
+        if !others.is_empty() {
+            slide.notes.push(format!("inputs also change the verdict of {}", some_of(others, 2)));
+        }
         slide.explain_marks([series]);
         if shown.iter().flat_map(|swing| swing.ends).flatten().any(|(end, _)| end.figure.value.is_infinite()) {
             slide.notes.push("a bar that reaches the edge has no end".into());
         }
-        assert!(swings.len() <= study.inputs.len());
-        let weak = study.inputs.len() - swings.len();
+        assert!(shown.len() + hidden.len() <= study.inputs.len());
+        let weak = study.inputs.len() - shown.len() - hidden.len();
         if weak > 0 {
-            slide.notes.push(format!("{} with a small effect or none", plural(weak, "other input")));
+            slide.notes.push(format!("{} with a small effect or none on this figure", plural(weak, "other input")));
         }
         let limit = limit(self.report, series, baseline);
         let scale = scale(series, baseline, shown, limit.as_ref());
@@ -56,6 +69,16 @@ impl Chart<'_> {
             plot.x_lines(limit.as_slice())
         })
     }
+}
+
+fn held(point: &Point) -> Option<Held> {
+    point.objective.as_ref().map(|objective| objective.verdict)
+}
+
+/// Whether some input changes the verdict of its objective.
+fn is_reversible(series: &Series) -> bool {
+    let baseline = series.known().next().and_then(held);
+    series.known().any(|point| held(point) != baseline)
 }
 
 /// In the unit of the axis.
@@ -126,9 +149,18 @@ fn name(swing: &Swing) -> String {
 }
 
 fn table(report: &Report, series: &Series, swings: &[Swing], amounts: Amounts) -> Rows {
-    let text = move |end: &Point| format!("{}{}", mark(series, end), amounts.text(end));
-    let ends =
-        |side: usize| swings.iter().map(move |swing| swing.ends[side].map(|(end, _)| text(end)).unwrap_or_default());
+    let baseline = series.known().next().and_then(held);
+    let cell = move |end: &Point| {
+        let mut cell = Cell::from(format!("{}{}", mark(series, end), amounts.text(end)));
+        if let Some(verdict) = held(end).filter(|verdict| Some(*verdict) != baseline) {
+            cell.text += &format!(" {}", terms::verdict(verdict).0);
+            cell.color = palette::of_verdict(Some(verdict));
+        }
+        cell
+    };
+    let ends = |side: usize| {
+        swings.iter().map(move |swing| swing.ends[side].map_or(String::new().into(), |(end, _)| cell(end)))
+    };
     Rows::new(swings.iter().map(name))
         .column("If halved", ends(0))
         .column("If doubled", ends(1))

@@ -198,7 +198,7 @@ pub(crate) fn swept_design(design: &Summary, swept: &[&str]) -> String {
 }
 
 /// `7 app servers in west`, or `web MTTR 2 h`.
-pub(crate) fn setting(path: &str, value: &str) -> String {
+pub fn setting(path: &str, value: &str) -> String {
     let keys: Vec<&str> = path.split('.').collect();
     let servers = |count, service: &str| plural(count, &format!("{service} server"));
     match (&keys[..], value.parse()) {

@@ -31,6 +31,7 @@ fn render(report: &Report, picture: &Picture) -> (&'static str, Result<Vec<u8>, 
         Picture::RecoveryTimes => ("Recovery time by failure", chart.losses()),
         Picture::Sensitivity => ("Sensitivity", chart.tornado()),
         Picture::Timeline(when) => ("Timeline", chart.timeline(Some(when))),
+        Picture::Topology(when) if chart.has_map() => ("Topology", chart.diagram(when.as_deref(), false)),
         Picture::Topology(when) => {
             let scene = Scene::new(report, when.as_deref()).map(Scene::at_deciding_moment);
             let svg = scene.and_then(|scene| topology::draw(&scene, "", Format::Svg));
@@ -60,9 +61,10 @@ pub(super) fn of_estate(report: &Report) -> Option<Markup> {
     Some(figure("chart", label, &svg.ok()?))
 }
 
-/// Whether an objective covers several services.
+/// Whether objectives cover many services, or one covers several.
 fn is_estate(report: &Report) -> bool {
-    report.objectives.iter().any(|objective| report.service_figures(objective).len() > 1)
+    hadr_results::estate::is_estate(report)
+        || report.objectives.iter().any(|objective| report.service_figures(objective).len() > 1)
 }
 
 /// The SVG backend has escaped the text in the chart. It shrinks to the width of a phone, so it can be enlarged.

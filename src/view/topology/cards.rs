@@ -6,6 +6,7 @@ use hadr_core::numerals::with_unit;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::plural;
 use hadr_core::variants::unmatched_variant;
+use hadr_results::failure::label;
 use hadr_results::failure::topology::{
     Caller, InstanceGroup, Role, Service, ServiceState, Site, Status, Usage, UserGroup,
 };
@@ -22,6 +23,8 @@ pub(crate) struct Card<'a> {
     pub site: Option<&'a str>,
     pub title: String,
     pub notes: Vec<(Ink, String)>,
+    /// The largest flows from other sites, in words. Arrows show them too.
+    pub remote_callers: Vec<String>,
     pub instances: Vec<&'a InstanceGroup>,
     /// That of the guests' sizes, if the instances are hosts of such guests.
     pub size_unit: Option<&'a str>,
@@ -47,6 +50,7 @@ fn of_users<'a>(users: &UserGroup, scene: &'a Scene) -> Card<'a> {
         site: users.place.as_ref().and_then(|place| scene.topology.site_of(place)).map(|site| &*site.name),
         title: users.name.clone(),
         notes: std::iter::once(size).chain(impact(users, scene)).collect(),
+        remote_callers: Vec::new(),
         instances: Vec::new(),
         size_unit: None,
         has_mixed_units: false,
@@ -68,7 +72,7 @@ fn of_service<'a>(service: &'a Service, site: &'a Site, scene: &'a Scene) -> Opt
     let instances: Vec<_> = state.instances.iter().filter(|group| site.contains(&group.place)).collect();
     let backups = service.backups.iter().filter(|(_, place)| site.contains(place));
     let backups: Vec<_> = backups.map(|(name, _)| (Ink::Faint, format!("backup: {name}"))).collect();
-    let is_group = state.instances.is_empty() && group_site(service, scene) == site.name;
+    let is_group = state.instances.is_empty() && service.site == site.name;
     let runs_here = is_group || !instances.is_empty();
     if !runs_here && backups.is_empty() {
         return None;
@@ -76,7 +80,9 @@ fn of_service<'a>(service: &'a Service, site: &'a Site, scene: &'a Scene) -> Opt
     let kind = if is_group { Some("group of services") } else { service.managed.then_some("managed") };
     let facts = [load(service, site, scene), kind.map(String::from), hosts(&instances)];
     let mut notes: Vec<_> = facts.into_iter().flatten().map(|fact| (Ink::Faint, fact)).chain(backups).collect();
-    notes.extend(remote_callers(state, site).into_iter().map(|text| (Ink::Doubtful, text)));
+    if is_group && let Some(other) = serving_site(service, scene) {
+        notes.push((Ink::Doubtful, format!("now in {}", label::site(scene.report, other))));
+    }
     let is_evident = !is_group && instances.iter().all(|group| group.status == Status::Down);
     if !is_evident && let Some((ink, text)) = condition(service, state) {
         notes.push((ink, text.into()));
@@ -86,6 +92,7 @@ fn of_service<'a>(service: &'a Service, site: &'a Site, scene: &'a Scene) -> Opt
         site: Some(&site.name),
         title: local_name(&service.name, &site.name).into(),
         notes,
+        remote_callers: remote_callers(state, site, scene),
         instances,
         size_unit: service.size_unit.as_deref(),
         has_mixed_units: scene.has_mixed_units(&service.name),
@@ -93,14 +100,14 @@ fn of_service<'a>(service: &'a Service, site: &'a Site, scene: &'a Scene) -> Opt
     })
 }
 
-/// A group of services has no servers. While its usual site is down, it is drawn where its traffic goes.
-fn group_site<'a>(group: &'a Service, scene: &'a Scene) -> &'a str {
+/// A group of services has no servers. While its usual site is down, it is in the one where its traffic goes.
+fn serving_site<'a>(group: &Service, scene: &'a Scene) -> Option<&'a str> {
     if !scene.state.places_down.contains(&group.site) {
-        return &group.site;
+        return None;
     }
     let caller = Caller::Service(group.name.clone());
     let traffic = scene.state.services.values().flat_map(|state| &state.inbound);
-    traffic.filter(|flow| flow.from == caller).find_map(|flow| flow.to_site.as_deref()).unwrap_or(&group.site)
+    traffic.filter(|flow| flow.from == caller).find_map(|flow| flow.to_site.as_deref())
 }
 
 /// `web` for `web@lisbon` in `lisbon`.
@@ -149,13 +156,18 @@ fn hosts(instances: &[&InstanceGroup]) -> Option<String> {
 }
 
 /// `400 from dc1 (app)`, the largest first.
-fn remote_callers(state: &ServiceState, site: &Site) -> Vec<String> {
+fn remote_callers(state: &ServiceState, site: &Site, scene: &Scene) -> Vec<String> {
     let mut remote: Vec<_> =
         state.inbound.iter().filter(|flow| flow.crossing().is_some_and(|(_, to)| to == site.name)).collect();
     remote.shared_sort_by(|a, b| b.load.total_cmp(&a.load));
     let listed = remote.iter().take(LISTED).map(|flow| {
         let from = flow.from_site.as_deref().unwrap_or_default();
-        format!("{} from {from} ({})", count(flow.load), local_name(flow.from.name(), from))
+        format!(
+            "{} from {} ({})",
+            count(flow.load),
+            label::site(scene.report, from),
+            local_name(flow.from.name(), from)
+        )
     });
     listed.chain((remote.len() > LISTED).then(|| plural(remote.len() - LISTED, "more remote caller"))).collect()
 }

@@ -4,7 +4,7 @@ use super::cards::Card;
 use super::scene::Scene;
 use hadr_core::ordering::CollectTree;
 use hadr_core::variants::unmatched_variant;
-use hadr_results::failure::topology::{Caller, Dependency, DependencyKind, Role};
+use hadr_results::failure::topology::{Caller, Dependency, DependencyKind, Role, Status};
 use hadr_scenario::without_place;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -53,11 +53,58 @@ pub(crate) fn edges(cards: &[Card], scene: &Scene) -> Edges {
             edges.extend(replicas.map(|replica| ((primary, replica), EdgeKind::Replication)));
         }
     }
+    // An earlier result tells a replicated group only by its store.
+    let stores = scene.topology.dependencies.iter().filter(|one| one.kind == DependencyKind::ReplicationStore);
+    for service in
+        stores.map(|store| store.from.name()).chain(scene.report.replicated_services().iter().map(String::as_str))
+    {
+        add_replication(service, scene, &index, &mut edges);
+    }
     for dependency in &scene.topology.dependencies {
         add_unused(dependency, &index, &mut edges);
     }
     add_alternatives(&scene.topology.dependencies, &index, &mut edges);
     edges
+}
+
+/// The replication that has no single primary instance: between the members of a group, between several writers, and
+/// of partitions.
+fn add_replication(service: &str, scene: &Scene, index: &Index, edges: &mut Edges) {
+    let caller = Caller::Service(service.into());
+    let dependencies = scene.topology.dependencies.iter().filter(|dependency| dependency.from == caller);
+    let mut copies: Vec<CardId> = index.of(&caller).filter(|&id| index.has_role(id, takes_copies)).collect();
+    let mut writers: Vec<CardId> = index.of(&caller).filter(|&id| index.has_role(id, takes_writes)).collect();
+    let members = dependencies.filter(|dependency| dependency.kind == DependencyKind::Members);
+    for member in members.flat_map(|dependency| &dependency.to) {
+        let state = scene.service(member);
+        let Some(card) = index.running(&Caller::Service(member.clone())).next() else { continue };
+        if state.status != Status::Down {
+            copies.push(card);
+        }
+        if state.inbound.iter().any(|flow| flow.from == caller) {
+            writers.push(card);
+        }
+    }
+    let is_cut = |ends: [CardId; 2]| {
+        let mut down = scene.topology.links.iter().filter(|link| scene.state.links_down.contains(&link.name));
+        down.any(|link| link.between.iter().all(|site| ends.iter().any(|id| index.cards[id.0].site == Some(site))))
+    };
+    // Arrows to and from the first writer stand for those between all sites.
+    for &from in &writers {
+        for &to in &copies {
+            if from != to && [from, to].contains(&writers[0]) && !is_cut([from, to]) {
+                edges.entry((from, to)).or_insert(EdgeKind::Replication);
+            }
+        }
+    }
+}
+
+fn takes_writes(role: &Role) -> bool {
+    *role == Role::Primary || matches!(role, Role::Partitions { primary, .. } if primary.count > 0)
+}
+
+fn takes_copies(role: &Role) -> bool {
+    *role == Role::Primary || is_replica(role) || matches!(role, Role::Partitions { replica, .. } if replica.count > 0)
 }
 
 /// Draws each alternative of a dependency, unless the caller's counterpart in another place already leads there: those

@@ -6,6 +6,7 @@ use super::scene::{Scene, TopologyError, link_label};
 use crate::format::table::Ink;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::one_line;
+use hadr_results::failure::label;
 use hadr_results::failure::topology::{Caller, Status};
 use hadr_results::{Kind, Report};
 use std::collections::BTreeSet;
@@ -25,8 +26,10 @@ pub fn mermaid(report: &Report, when: Option<&str>) -> Result<String, TopologyEr
     let mut lines = vec![format!("%% {}", escape(&scene.caption()))];
     lines.extend(nodes(None));
     for (id, site) in sites.iter().enumerate() {
-        lines
-            .push(format!("subgraph s{id}[\"{}\"]", escape(&flagged(&site.name, scene.alert(Kind::Site, &site.name)))));
+        lines.push(format!(
+            "subgraph s{id}[\"{}\"]",
+            escape(&flagged(label::site(report, &site.name), scene.alert(Kind::Site, &site.name)))
+        ));
         lines.extend(nodes(Some(&*site.name)).map(|node| format!("  {node}")));
         lines.push("end".into());
     }
@@ -64,6 +67,7 @@ pub fn mermaid_warning(diagram: &str) -> Option<String> {
 fn node(id: usize, card: &Card, scene: &Scene) -> String {
     let mut lines = vec![flagged(&card.title, card.is_single_point.then_some("SPOF"))];
     lines.extend(card.notes.iter().map(|(_, note)| note.clone()));
+    lines.extend(card.remote_callers.iter().cloned());
     let mut is_alert = card.is_single_point || card.notes.iter().any(|(ink, _)| *ink == Ink::Bad);
     for place in card.instances.iter().map(|group| &*group.place).collect_tree::<BTreeSet<_>>() {
         for alike in tally(card, card.instances.iter().copied().filter(|group| group.place == place)) {

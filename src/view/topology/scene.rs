@@ -48,6 +48,21 @@ impl<'a> Scene<'a> {
         Ok(Self { report, topology, when, state, moment: None })
     }
 
+    /// Normal operation, and then each distinct state that a stored failure leads to.
+    #[cfg(feature = "charts")]
+    pub fn stored_states(&self) -> impl Iterator<Item = Self> {
+        let Self { report, topology, .. } = *self;
+        let failures = topology.failures.iter().enumerate().filter_map(move |(position, failure)| {
+            let is_repeated = topology.failures[..position].iter().any(|earlier| earlier.state == failure.state);
+            if is_repeated {
+                return None;
+            }
+            Some((Some(&*failure.when), topology.during(&failure.when)?))
+        });
+        let states = std::iter::once((None, topology.normal.clone())).chain(failures);
+        states.map(move |(when, state)| Self { report, topology, when, state, moment: None })
+    }
+
     pub fn service(&self, name: &str) -> &ServiceState {
         state_of(&self.state, name)
     }

@@ -3,7 +3,7 @@
 use crate::chart::canvas::font;
 use crate::chart::letters::Letters;
 use crate::chart::palette::PHASES;
-use crate::chart::slide::{Area, Drawn, TEXT};
+use crate::chart::slide::{Area, Drawn, TEN_POINTS, TEXT};
 use crate::failure::alike::together;
 use crate::failure::phases::Phase;
 use hadr_core::ordering::SharedSort;
@@ -14,7 +14,6 @@ use plotters::prelude::{Color, RGBColor, Rectangle};
 /// In pixels.
 const SWATCH: i32 = 20;
 const GAP: i32 = 24;
-const LEGIBLE: f64 = 12.0;
 const OTHER: &str = "other";
 
 pub(super) struct Legend<'a> {
@@ -34,7 +33,7 @@ impl<'a> Legend<'a> {
         totals.shared_sort_by(|a, b| a.1.total_cmp(&b.1));
         let mut legend = Self { phases, names, width };
         for (shortest, _) in totals {
-            if legend.names.len() < PHASES.len() && legend.letters().size >= LEGIBLE {
+            if legend.names.len() < PHASES.len() && legend.letters().size >= TEN_POINTS {
                 break;
             }
             legend.names.retain(|name| *name != shortest);
@@ -57,7 +56,7 @@ impl<'a> Legend<'a> {
         }
         let Some(cause) = obstacle.map(one_line) else { return Ok(()) };
         let size = letters.size * (f64::from(left + self.width - x) / letters.width(&cause)).min(1.0);
-        if size >= LEGIBLE {
+        if size >= TEN_POINTS {
             area.draw_text(&cause, &font(Letters { size, ..letters }), (x, y))?;
         }
         Ok(())

@@ -106,12 +106,15 @@ impl Series<'_> {
         !is_overloaded && VISIBLE * level < self.before()
     }
 
-    /// The names and the fall, in `width` pixels.
-    pub fn fall_label(&self, letters: Letters, width: f64) -> String {
+    /// The names and the fall, in `width` pixels. `end` is the load where the labeled curve ends.
+    pub fn fall_label(&self, end: f64, letters: Letters, width: f64) -> String {
         let first = self.pools[0];
         let text =
             |load| if first.stages.peak.utilization.is_some() { percent(load) } else { amount(load, &first.unit) };
-        let fall = format!(": from {} to {}", text(self.before()), text(self.lowest()));
+        let mut fall = format!(": from {} to {}", text(self.before()), text(self.lowest()));
+        if text(end) != text(self.lowest()) {
+            fall += &format!(", then {}", text(end));
+        }
         letters.name(&self.names(), width - letters.width(&fall)) + &fall
     }
 

@@ -15,6 +15,7 @@ use crate::failure::load::{amount, is_host, sentence};
 use crate::failure::overload;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, plural};
+use hadr_results::failure::label::with_site_title;
 use hadr_results::failure::overload::{FULL, PoolOverload, collapses, is_at_capacity};
 use hadr_results::figure::amount::{count, percent};
 use hadr_results::{Redistribution, Report};
@@ -46,7 +47,7 @@ struct Curves<'a> {
 impl Chart<'_> {
     pub(super) fn servers(&self, load: &Redistribution, summary: &FailureSummary) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let failure = cut(&summary.failure.sentence(), 48);
+        let failure = cut(&with_site_title(report, summary.failure, &summary.failure.sentence()), 48);
         let mut shown = ranked(series(report, load));
         let Some(first) = shown.first() else {
             let is_mixed = load.pools.iter().any(|pool| pool.has_mixed_units);
@@ -78,10 +79,8 @@ impl Chart<'_> {
             slide.notes.push(format!("{} not shown{}", plural(others, "more pool"), highest.unwrap_or_default()));
         }
         targets.retain(|target| shown.iter().any(|series| target.applies_to(series)));
-        if targets.len() > TARGETS {
-            slide.notes.push(format!("{} not shown", plural(targets.len() - TARGETS, "more limit")));
-            targets.truncate(TARGETS);
-        }
+        let further = targets.split_off(targets.len().min(TARGETS));
+        slide.omit_judged("limit", further.iter().map(|target| target.verdict));
         slide.explain_conditions(
             targets.iter().any(|target| target.verdict.is_some() && report.is_conditional(target.objective)),
         );
@@ -227,7 +226,8 @@ impl Curves<'_> {
                 plot.curve_label(&text, &[(x, series.highest())], letters)?;
             }
             let (text, level) = if rank > 0 && series.falls() {
-                (series.fall_label(letters, LABEL), series.lowest())
+                let end = window.clip(&series.points).last().map_or(series.lowest(), |(_, load)| *load);
+                (series.fall_label(end, letters, LABEL), series.lowest())
             } else {
                 (series.peak_label(letters, LABEL) + if collapses { ", without retries" } else { "" }, series.peak())
             };

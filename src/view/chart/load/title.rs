@@ -4,6 +4,7 @@ use crate::failure::failure_summary::FailureSummary;
 use crate::failure::overload;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{cut, one_line};
+use hadr_results::failure::label::with_site_title;
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::failure::stages;
 use hadr_results::figure::amount::{count, data, lasting, time};
@@ -57,7 +58,8 @@ pub(super) fn titles(
         None if down == 0.0 || impaired.is_infinite() => format!("{outage}, degraded {}", lasting(impaired)),
         None => format!("{outage}, full service after {}", time(full_service)),
     };
-    let title = format!("{}: {recovery}", cut(&summary.failure.sentence(), 48));
+    let title =
+        format!("{}: {recovery}", cut(&with_site_title(report, summary.failure, &summary.failure.sentence()), 48));
 
     let affected = Some(summary.affected_text()).filter(|users| !users.is_empty());
     let data_loss = (summary.data_loss > 0.0).then(|| format!("data loss: {}", data(summary.data_loss)));

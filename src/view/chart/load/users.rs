@@ -10,10 +10,11 @@ use crate::chart::letters::{INK, Letters, SOFT};
 use crate::chart::palette::{self, AMBER, BLUE, OCHER, PURPLE, VIOLET};
 use crate::chart::request;
 use crate::chart::scale::Clamped;
-use crate::chart::slide::{Area, Drawn, TEXT};
+use crate::chart::slide::{Area, Drawn, TEN_POINTS, TEXT};
 use crate::failure::phases::{phases, slowest};
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{cut, one_line, plural};
+use hadr_core::phrase::{cut, one_line};
+use hadr_results::estate::objective_label;
 use hadr_results::failure::replay::caption::BacklogCurve;
 use hadr_results::figure::amount::{count, time, times_beside};
 use hadr_results::{Held, RtoMark};
@@ -41,10 +42,7 @@ impl request::Chart<'_> {
             slide.notes.push(format!("Triangle: at {}, {}", time(moment.at), moment.text));
         }
         slide.explain_conditions(content.objectives.iter().any(|rto| content.is_conditional(rto)));
-        let hidden = content.load.rto.len() - content.objectives.len();
-        if hidden > 0 {
-            slide.notes.push(format!("{} not shown", plural(hidden, "more RTO")));
-        }
+        slide.omit_judged("RTO", content.hidden.iter().map(|rto| Some(rto.verdict)));
         slide.render(self.format, |area| draw(content, area))
     }
 }
@@ -146,7 +144,7 @@ impl Column<'_> {
             };
             chart.draw_series(spans.filter(|(left, right, _)| left < right).map(bar))?;
             if self.is_first {
-                label(&mut chart, &track.label, (0.0, y + 0.5), HPos::Left, Letters { size: 13.0, ..TEXT })?;
+                label(&mut chart, &track.label, (0.0, y + 0.5), HPos::Left, Letters { size: TEN_POINTS, ..TEXT })?;
             }
         }
         Ok(())
@@ -190,7 +188,7 @@ impl Column<'_> {
         if self.is_first {
             self.impact_labels(&mut chart)?;
             if let Some(&(_, before)) = full.first().filter(|(_, share)| *share >= 50.0) {
-                let letters = Letters { size: 12.0, color: BLUE, bold: true };
+                let letters = Letters { size: TEN_POINTS, color: BLUE, bold: true };
                 label(&mut chart, "served", (left, before - 8.0), HPos::Left, letters)?;
             }
         }
@@ -287,8 +285,9 @@ fn caption(rto: &RtoMark, took: Option<f64>, windows: &[Window], content: &Conte
     let word = |held| verdict_word(held, content.is_conditional(rto));
     let recovery =
         |seconds: f64| if seconds.is_finite() { times_beside(seconds, rto.limit) } else { "no recovery".into() };
-    let mut text = format!("{} · RTO {}{place}: {}", cut(&rto.objective, 44), time(rto.limit), word(rto.verdict));
     let objective = content.objective(rto);
+    let name = objective.map_or_else(|| rto.objective.clone(), |objective| objective_label(content.report, objective));
+    let mut text = format!("{} · RTO {}{place}: {}", cut(&name, 60), time(rto.limit), word(rto.verdict));
     if let Some(took) = took {
         let case = objective.and_then(|objective| judged::case(objective, &content.load.when));
         text += &match (rto.verdict, took <= rto.limit, objective.zip(case)) {

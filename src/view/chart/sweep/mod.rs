@@ -7,7 +7,6 @@ use super::contender::{Contender, ONE_DESIGN, caption, cards, headline, legend};
 use super::limits::Limit;
 use super::panels;
 use super::request::Chart;
-use super::slide::Slide;
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::cut_middle;
@@ -31,7 +30,8 @@ impl Chart<'_> {
             });
             each.collect::<Vec<_>>().join(", ")
         };
-        let series = Series::most_relevant(self.select(Series::all(&cards(&all)), &cards(&all))?, PANELS);
+        let mut series = Series::most_relevant(self.select(Series::all(&cards(&all)), &cards(&all))?, usize::MAX);
+        let hidden = series.split_off(series.len().min(PANELS));
         let slide = |about: &str| {
             let mut slide = self.slide(headline(&all, &series, settings), about);
             slide.explain_marks(&series);
@@ -40,16 +40,18 @@ impl Chart<'_> {
         };
         match (&parameters[..], series.first()) {
             ([parameter], Some(_)) => {
-                Slide { legend: panels::colors(&series), ..slide(&format!("Sweep of {}", parameter.name)) }
-                    .render(self.format, |area| curves::draw(area, parameter, &all, &series, self.report))
+                let mut slide = slide(&format!("Sweep of {}", parameter.name));
+                slide.legend = panels::colors(&series);
+                slide.omit_panels(&hidden);
+                slide.render(self.format, |area| curves::draw(area, parameter, &all, &series, self.report))
             }
             ([across, down], Some(first)) => {
                 let limit =
                     Limit::shared(self.report, first).map(|limit| format!(" ({})", limit.label)).unwrap_or_default();
-                let slide =
+                let mut slide =
                     slide(&format!("{}{limit}, or the figure of the objective that a cell names", caption(first)));
-                Slide { legend: legend(all.iter().map(Contender::legend_entry)), ..slide }
-                    .render(self.format, |area| grid::draw(area, [across, down], &all, first))
+                slide.legend = legend(all.iter().map(Contender::legend_entry));
+                slide.render(self.format, |area| grid::draw(area, [across, down], &all, first))
             }
             _ => self.designs(),
         }

@@ -15,6 +15,7 @@ const TEXT_WIDTH: (f64, f64) = (80.0, 230.0);
 const LINE_HEIGHT: f64 = 17.0;
 const CHIP_HEIGHT: f64 = 22.0;
 const CHIP_GAP: f64 = 4.0;
+const NOTE_LINES: usize = 4;
 const NOTE_GAP: f64 = 12.0;
 /// More instances in one place share a chip.
 const SINGLE_CHIPS: usize = 4;
@@ -125,18 +126,29 @@ pub(super) fn chips_width<'a>(card: &Card, instances: impl Iterator<Item = &'a I
     widths.iter().copied().fold(widths.iter().sum::<f64>().min(TEXT_WIDTH.1), f64::max) + 2.0 * PADDING
 }
 
+/// The width below which a chip of these instances would be cut.
+pub(super) fn widest_chip<'a>(card: &Card, instances: impl Iterator<Item = &'a InstanceGroup>) -> f64 {
+    tally(card, instances).iter().map(|tally| chip_width(&chip_text(tally))).fold(0.0, f64::max) + 2.0 * PADDING
+}
+
+/// A card is as wide as in normal operation, so the notes of a failure may take several lines.
 fn labels(card: &Card, max_width: f64) -> Vec<Label> {
-    let notes = card.notes.iter().map(|(ink, text)| {
+    let doubtful = Letters { color: ORANGE, ..NOTE };
+    let mut labels = vec![Label::new(&card.title, NAME, card.is_single_point.then_some("SPOF"), max_width)];
+    for (ink, text) in &card.notes {
         let letters = match ink {
             Ink::Bad => Letters { color: RED, bold: true, ..NOTE },
-            Ink::Doubtful => Letters { color: ORANGE, ..NOTE },
+            Ink::Doubtful => doubtful,
             _ => NOTE,
         };
-        Label::new(text, letters, None, max_width)
-    });
-    std::iter::once(Label::new(&card.title, NAME, card.is_single_point.then_some("SPOF"), max_width))
-        .chain(notes)
-        .collect()
+        labels.extend(
+            letters.lines(text, max_width, NOTE_LINES).iter().map(|line| Label::new(line, letters, None, max_width)),
+        );
+    }
+    if card.remote_callers.iter().all(|text| doubtful.width(text) <= max_width) {
+        labels.extend(card.remote_callers.iter().map(|text| Label::new(text, doubtful, None, max_width)));
+    }
+    labels
 }
 
 fn chip_text(tally: &Tally) -> String {

@@ -1,7 +1,7 @@
 //! Below the sites: the links between them, the legend, and what was left out.
 
 use super::card::ChipKind;
-use super::grid::Grid;
+use super::grid::{Content, Grid};
 use super::select::Selection;
 use super::style::{Label, MARGIN, NOTE, ORANGE, Pen, RED, Span, Tracks, badge, wrap};
 use crate::chart::letters::Letters;
@@ -20,14 +20,8 @@ const MAX_LINKS: usize = 10;
 const SYMBOL_WIDTH: f64 = 38.0;
 
 /// Returns its bottom.
-pub(super) fn draw(
-    selection: &Selection,
-    grid: &Grid,
-    edges: &Edges,
-    scene: &Scene,
-    top: f64,
-    paper: &mut Paper,
-) -> f64 {
+pub(super) fn draw(content: &Content, grid: &Grid, top: f64, paper: &mut Paper) -> f64 {
+    let Content { scene, selection, edges, .. } = content;
     let mut links: Vec<(&Link, Span)> =
         scene.topology.links.iter().filter_map(|link| Some((link, span(link, grid)?))).collect();
     links.shared_sort_by_key(|(link, x)| (scene.alert(Kind::Link, &link.name).is_none(), x.length() as u64));

@@ -2,18 +2,21 @@
 //!
 //! From the top, the rows hold the users outside all sites, the headings of the sites, the users in them, and the
 //! tiers. A tier that is too wide for its site takes several rows.
+//!
+//! One layout serves several states. The first decides the order, and the others get the least room that they need.
 
-use super::card::{PADDING, Shape, chips_width, text_width};
-use super::nets::Net;
-use super::select::Selection;
+use super::card::{PADDING, Shape, chips_width, text_width, widest_chip};
+use super::nets::{Net, bundle};
+use super::routing::Board;
+use super::select::{Selection, select};
 use super::site::{CARD_GAP, Column};
 use super::style::{MARGIN, PITCH, Span, Tracks, wrap};
 use crate::topology::cards::Card;
-use crate::topology::edges::CardId;
+use crate::topology::edges::{CardId, Edges, edges};
 use crate::topology::scene::Scene;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::failure::topology::Caller;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 const MIN_WIDTH: f64 = 960.0;
@@ -25,6 +28,22 @@ const SITE_GAP: f64 = 30.0;
 /// Zones are combined beyond this many in the diagram, or this many cards in their site.
 const MAX_ZONES: usize = 9;
 const MAX_ZONED_CARDS: usize = 18;
+
+/// The cards and arrows of one state.
+pub(super) struct Content<'a> {
+    pub scene: &'a Scene<'a>,
+    pub selection: Selection<'a>,
+    pub edges: Edges,
+    pub nets: Vec<Net>,
+}
+
+impl<'a> Content<'a> {
+    pub fn new(scene: &'a Scene) -> Self {
+        let selection = select(scene);
+        let edges = edges(&selection.cards, scene);
+        Self { scene, selection, nets: bundle(&edges), edges }
+    }
+}
 
 pub(super) struct Grid<'a> {
     pub columns: Vec<Column<'a>>,
@@ -53,21 +72,50 @@ struct Item {
 }
 
 impl<'a> Grid<'a> {
-    pub fn new(selection: &Selection<'a>, nets: &[Net], scene: &'a Scene) -> Self {
-        let mut columns = columns(selection, scene);
-        let cards = selection.cards.iter().enumerate();
-        let items = cards.map(|(id, card)| item(card, ports(CardId(id), nets), &mut columns, scene)).collect();
-        let mut layout = Layout { columns, items, nets };
+    /// One for each of the states, which have the same sites. A card has the same place in all.
+    pub fn of_each(states: &[Content<'a>]) -> Vec<Self> {
+        let mut layout = Layout {
+            columns: columns(&states[0].selection, states[0].scene),
+            items: Vec::new(),
+            nets: &states[0].nets,
+        };
+        let mut positions = BTreeMap::new();
+        for Content { scene, selection, nets, .. } in states {
+            for (id, card) in selection.cards.iter().enumerate() {
+                let position = *positions.entry((&card.of, card.site)).or_insert_with(|| {
+                    layout.items.push(item(card, &mut layout.columns, scene));
+                    layout.items.len() - 1
+                });
+                layout.items[position].make_room(card, ports(CardId(id), nets), &mut layout.columns, scene);
+            }
+            for column in &mut layout.columns {
+                column.scene = scene;
+                column.fit_headings();
+            }
+        }
         layout.widen_columns();
         let site_rows = layout.place_tiers();
         let width = layout.place_columns(site_rows);
         let header_row = layout.place_outside_users(width);
-        let Layout { columns, items, .. } = layout;
-        let cards = items.iter().zip(&selection.cards).map(|(item, card)| {
-            let zones = item.column.map(|column| columns[column].zone_spans()).unwrap_or_default();
-            Placed { row: item.row + item.column.map_or(0, |_| header_row), shape: Shape::new(card, item.x, &zones) }
-        });
-        Self { cards: cards.collect(), columns, rows: header_row + site_rows, header_row, width }
+        let mut grids = Vec::new();
+        for Content { scene, selection, .. } in states {
+            let cards = selection.cards.iter().map(|card| {
+                let item = &layout.items[positions[&(&card.of, card.site)]];
+                let zones = item.column.map(|column| layout.columns[column].zone_spans()).unwrap_or_default();
+                Placed {
+                    row: item.row + item.column.map_or(0, |_| header_row),
+                    shape: Shape::new(card, item.x, &zones),
+                }
+            });
+            let columns = layout.columns.iter().map(|column| Column { scene, ..*column }).collect();
+            grids.push(Self { cards: cards.collect(), columns, rows: header_row + site_rows, header_row, width });
+        }
+        grids
+    }
+
+    pub fn board(&self) -> Board {
+        let cards = self.cards.iter().map(|placed| (placed.row, placed.shape.x)).collect();
+        Board { cards, obstacles: (0..self.rows).map(|row| self.obstacles(row)).collect(), width: self.width }
     }
 
     fn shapes(&self, row: usize) -> impl Iterator<Item = &Shape> {
@@ -83,7 +131,7 @@ impl<'a> Grid<'a> {
     }
 
     /// Where no line may pass through a row.
-    pub fn obstacles(&self, row: usize) -> Vec<Span> {
+    fn obstacles(&self, row: usize) -> Vec<Span> {
         let mut obstacles: Vec<Span> = self.shapes(row).map(|shape| shape.x).collect();
         if row == self.header_row {
             obstacles.extend(self.columns.iter().flat_map(Column::heading_spans));
@@ -107,9 +155,9 @@ fn ports(id: CardId, nets: &[Net]) -> usize {
 }
 
 /// Measures a card, and widens its column to fit.
-fn item(card: &Card, ports: usize, columns: &mut [Column], scene: &Scene) -> Item {
+fn item(card: &Card, columns: &mut [Column], scene: &Scene) -> Item {
     let column = columns.iter().position(|column| card.site == Some(&column.site.name));
-    let width = text_width(card).max(2.0 * (ports as f64 * PITCH + PADDING));
+    let width = text_width(card);
     let mut item = Item { column, tier: tier(card, scene), zones: None, width, x: Span::default(), row: 0 };
     let Some(index) = column else { return item };
     let column = &mut columns[index];
@@ -120,9 +168,24 @@ fn item(card: &Card, ports: usize, columns: &mut [Column], scene: &Scene) -> Ite
     }
     let outside_zones = card.instances.iter().copied().filter(|group| !zones.contains(&group.place));
     item.width = width.max(chips_width(card, outside_zones));
-    item.zones = covered_zones(card, zones, scene);
-    column.require(item.width, item.zones.clone().map_or(0, Iterator::count));
     item
+}
+
+impl Item {
+    /// Widens it and its column for the card of one state, at which so many lines end.
+    fn make_room(&mut self, card: &Card, ports: usize, columns: &mut [Column], scene: &Scene) {
+        self.width = self.width.max(2.0 * (ports as f64 * PITCH + PADDING));
+        let Some(column) = self.column.map(|index| &mut columns[index]) else { return };
+        let zones = column.zones;
+        for zone in zones {
+            column.require(widest_chip(card, card.instances.iter().copied().filter(|group| group.place == *zone)), 1);
+        }
+        let outside_zones = card.instances.iter().copied().filter(|group| !zones.contains(&group.place));
+        self.width = self.width.max(widest_chip(card, outside_zones));
+        let covered = self.zones.take().into_iter().chain(covered_zones(card, zones, scene));
+        self.zones = covered.reduce(|a, b| *a.start().min(b.start())..=*a.end().max(b.end()));
+        column.require(self.width, self.zones.clone().map_or(0, Iterator::count));
+    }
 }
 
 /// None for users.
@@ -176,7 +239,6 @@ impl Layout<'_, '_> {
             let cards = self.items.iter().filter(|item| item.column == Some(index)).count() as f64;
             let limit = (CONTENT_WIDTH.1 / sites).max(0.6 * ROOMY_CARD * cards.sqrt());
             let column = &mut self.columns[index];
-            column.fit_headings();
             column.require(if column.zones.is_empty() { widest.min(limit) } else { 0.0 }, 0);
         }
         let total: f64 = self.columns.iter().map(|column| column.content.length()).sum();

@@ -3,7 +3,6 @@
 //! Gap `n` lies above row `n`. A net has a horizontal track in each gap in which it meets a card, and one vertical
 //! trunk that joins these tracks and passes between the cards. Within a gap, each vertical lane belongs to one net.
 
-use super::grid::Grid;
 use super::nets::Net;
 use super::style::{PITCH, Pen, Span, Tracks};
 use crate::chart::paper::Paper;
@@ -16,6 +15,16 @@ use std::ops::RangeInclusive;
 const STUB: f64 = 14.0;
 /// Between a trunk and what it passes.
 const CLEARANCE: f64 = 5.9;
+
+/// What lines connect and avoid.
+#[derive(PartialEq)]
+pub(super) struct Board {
+    /// By `CardId`: the row and the horizontal position.
+    pub cards: Vec<(usize, Span)>,
+    /// By row: where no line may pass.
+    pub obstacles: Vec<Vec<Span>>,
+    pub width: f64,
+}
 
 /// A vertical line at a multiple of `PITCH`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -86,21 +95,20 @@ pub(super) struct Routes {
 }
 
 impl Routes {
-    pub fn new(nets: &[Net], grid: &Grid) -> Self {
-        let blocked =
-            |row| grid.obstacles(row).into_iter().flat_map(|x| Lane::within(x.inset(-CLEARANCE))).collect_tree();
-        let gaps = vec![Gap::default(); grid.rows + 1];
-        let mut routes = Self { routes: Vec::new(), gaps, blocked: (0..grid.rows).map(blocked).collect() };
+    pub fn new(nets: &[Net], board: &Board) -> Self {
+        let blocked = |row: &Vec<Span>| row.iter().flat_map(|x| Lane::within(x.inset(-CLEARANCE))).collect_tree();
+        let gaps = vec![Gap::default(); board.obstacles.len() + 1];
+        let mut routes = Self { routes: Vec::new(), gaps, blocked: board.obstacles.iter().map(blocked).collect() };
         for net in nets {
-            routes.add(net, grid);
+            routes.add(net, board);
         }
         routes
     }
 
-    fn add(&mut self, net: &Net, grid: &Grid) {
-        let terminals = terminals(net, grid);
+    fn add(&mut self, net: &Net, board: &Board) {
+        let terminals = terminals(net, board);
         let gaps = terminals[0].gap..=terminals[terminals.len() - 1].gap;
-        let trunk = self.trunk(&terminals, gaps.clone(), grid.width);
+        let trunk = self.trunk(&terminals, gaps.clone(), board.width);
         let branches = terminals.chunk_by(|a, b| a.gap == b.gap).map(|in_gap| self.branch(in_gap, trunk)).collect();
         for gap in &mut self.gaps[gaps] {
             gap.taken.insert(trunk);
@@ -153,11 +161,11 @@ impl Routes {
 }
 
 /// Sorted by gap. Lines leave a card at its bottom, and enter at its top unless they come from below or beside it.
-fn terminals(net: &Net, grid: &Grid) -> Vec<Terminal> {
+fn terminals(net: &Net, board: &Board) -> Vec<Terminal> {
     let terminal = |id: &CardId, is_target: bool| {
-        let card = &grid.cards[id.0];
-        let is_on_top = is_target && net.sources.iter().any(|source| grid.cards[source.0].row < card.row);
-        Terminal { row: card.row, gap: card.row + usize::from(!is_on_top), range: card.shape.x.inset(PITCH), is_target }
+        let (row, x) = board.cards[id.0];
+        let is_on_top = is_target && net.sources.iter().any(|source| board.cards[source.0].0 < row);
+        Terminal { row, gap: row + usize::from(!is_on_top), range: x.inset(PITCH), is_target }
     };
     let sources = net.sources.iter().map(|id| terminal(id, false));
     let mut terminals: Vec<_> = sources.chain(net.targets.iter().map(|id| terminal(id, true))).collect();

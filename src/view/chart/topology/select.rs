@@ -1,8 +1,8 @@
 //! Chooses what to draw of a system that is too large for one picture.
 
+use crate::chart::rows::keep_first;
 use crate::topology::cards::{Card, cards};
 use crate::topology::scene::Scene;
-use hadr_core::ordering::SharedSort;
 use hadr_core::variants::unmatched_variant;
 use hadr_results::failure::topology::{Caller, Site};
 use std::cmp::Reverse;
@@ -46,10 +46,7 @@ pub(super) fn select<'a>(scene: &'a Scene) -> Selection<'a> {
 }
 
 /// The items with the highest keys, in their original order.
-fn best<T, K: Ord>(items: Vec<T>, limit: usize, key: impl Fn(&T) -> K) -> Vec<T> {
-    let mut items: Vec<(usize, T)> = items.into_iter().enumerate().collect();
-    items.shared_sort_by_key(|(_, item)| Reverse(key(item)));
-    items.truncate(limit);
-    items.shared_sort_by_key(|(index, _)| *index);
-    items.into_iter().map(|(_, item)| item).collect()
+fn best<T, K: Ord>(mut items: Vec<T>, limit: usize, key: impl Fn(&T) -> K) -> Vec<T> {
+    keep_first(&mut items, limit, |_, item| Reverse(key(item)));
+    items
 }

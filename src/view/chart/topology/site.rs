@@ -6,6 +6,7 @@ use crate::chart::letters::Letters;
 use crate::chart::paper::Paper;
 use crate::topology::scene::Scene;
 use hadr_results::Kind;
+use hadr_results::failure::label;
 use hadr_results::failure::topology::Site;
 use plotters::style::RGBColor;
 
@@ -14,6 +15,7 @@ pub(super) const CARD_GAP: f64 = 22.0;
 const NAME_WIDTH: f64 = 360.0;
 const HEADING_HEIGHT: f64 = 26.0;
 
+#[derive(Clone, Copy)]
 pub(super) struct Column<'a> {
     pub site: &'a Site,
     /// Empty if the site has none, or they are combined.
@@ -21,7 +23,7 @@ pub(super) struct Column<'a> {
     /// Where cards can be.
     pub content: Span,
     pub frame: Span,
-    scene: &'a Scene<'a>,
+    pub scene: &'a Scene<'a>,
 }
 
 impl<'a> Column<'a> {
@@ -54,7 +56,12 @@ impl<'a> Column<'a> {
         let scene = self.scene;
         let name = &self.site.name;
         let left = self.content.from;
-        let title = Label::new(name, Letters { size: 16.0, ..NAME }, scene.alert(Kind::Site, name), NAME_WIDTH);
+        let title = Label::new(
+            label::site(scene.report, name),
+            Letters { size: 16.0, ..NAME },
+            scene.alert(Kind::Site, name),
+            NAME_WIDTH,
+        );
         let is_site_down = scene.state.places_down.contains(name);
         let alert = |zone: &str| if is_site_down { None } else { scene.alert(Kind::Zone, zone) };
         let mut labels = vec![(title, left, 0)];

@@ -22,7 +22,7 @@ pub(super) const NOTE: Letters = Letters { size: 12.0, ..CAPTION };
 pub(super) type Point = (f64, f64);
 
 /// An interval on either axis.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, PartialEq)]
 pub(super) struct Span {
     pub from: f64,
     pub to: f64,

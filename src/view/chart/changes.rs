@@ -1,0 +1,170 @@
+//! Before and after: the recovery time of each application in two designs, against its RTO.
+
+use super::letters::INK;
+use super::palette::{self, SLATE};
+use super::plot::Plot;
+use super::request::Chart;
+use super::rows::{Cell, MOST, Rows, positions, precedence};
+use super::scale::Scale;
+use super::slide::{BODY, Drawn, NOTE, is_incomplete};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::plural;
+use hadr_results::estate::{Application, Headline, applications};
+use hadr_results::{Held, Report};
+use plotters::prelude::{Circle, Color, PathElement, WHITE};
+
+/// The axis ends at so many doublings of the RTO.
+const DOUBLINGS: f64 = 6.0;
+
+/// One application. At least one of the designs has it.
+struct Pair<'a> {
+    name: &'a str,
+    before: Option<&'a Application>,
+    after: Option<&'a Application>,
+}
+
+impl Chart<'_> {
+    /// Each application in the design `before` and in this one, with both recovery times against its RTO. `changes` says
+    /// in words what differs, and may be empty.
+    pub fn changes(&self, before: &Report, changes: &[String]) -> Result<Vec<u8>, String> {
+        if self.of.is_some() {
+            return Err(self.unknown([]));
+        }
+        let [earlier, later] = [before, self.report].map(applications);
+        let mut pairs = pairs(&earlier, &later);
+        if !pairs.iter().any(|pair| pair.before.is_some() && pair.after.is_some()) {
+            return Err(
+                "this chart needs a service with an RTO or RPO in both designs, such as `{rto: 4 h, of: [erp, crm]}`"
+                    .into(),
+            );
+        }
+        let about = if changes.is_empty() { "Before and after".into() } else { NOTE.list(changes, 0.8 * BODY.width()) };
+        let doubt = if is_incomplete(before) { "INCOMPLETE RUN BEFORE · " } else { "" };
+        let mut slide = self.slide(title([before, self.report], [&earlier, &later]), &format!("{doubt}{about}"));
+        let hidden = pairs.split_off(pairs.len().min(MOST));
+        slide.omit_judged("application", hidden.iter().map(|pair| pair.verdicts()[1]));
+        slide.explain_conditions(pairs.iter().flat_map(Pair::both).flatten().any(|one| one.is_conditional));
+        slide.notes.push("ring: before, dot: after; shaded rows change their verdict".into());
+        slide.render(self.format, |area| {
+            let mut plot = table(&pairs).plot(area, scale(&pairs))?;
+            plot.dashed((1.0, -0.5), (1.0, pairs.len() as f64 - 0.5))?;
+            positions(&pairs).try_for_each(|(y, pair)| pair.draw(&mut plot, y))
+        })
+    }
+}
+
+/// Misses come first, a new one before the others, and then the verdicts that change.
+fn pairs<'a>(before: &'a [Application], after: &'a [Application]) -> Vec<Pair<'a>> {
+    let find = |all: &'a [Application], name: &str| all.iter().find(|application| application.name == name);
+    let removed = before.iter().filter(|application| find(after, &application.name).is_none());
+    let names = after.iter().chain(removed).map(|application| &*application.name);
+    let mut pairs: Vec<Pair> =
+        names.map(|name| Pair { name, before: find(before, name), after: find(after, name) }).collect();
+    pairs.shared_sort_by_key(|pair| {
+        let [before, after] = pair.verdicts();
+        (after != Some(Held::Missed), before == after, precedence(after))
+    });
+    pairs
+}
+
+/// `Of 25 applications, late: 7 → 2; losing too much data: 1 → 0`. Each array has the earlier design first.
+fn title(reports: [&Report; 2], all: [&[Application]; 2]) -> String {
+    let [before, after] = [0, 1].map(|side| Headline::of(reports[side], all[side]));
+    let with = |held| all.map(|side| side.iter().filter(|application| application.verdict == Some(held)).count());
+    let mut title = format!("Of {}, late: {} → {}", plural(after.applications, "application"), before.late, after.late);
+    let counts = [
+        ("losing too much data", [before.losing_data, after.losing_data]),
+        ("inconclusive", with(Held::Undecided)),
+        ("untested", with(Held::Untested)),
+        ("other missed objectives", [before.other_missed, after.other_missed]),
+    ];
+    for (name, counts) in counts.into_iter().filter(|(_, counts)| *counts != [0, 0]) {
+        title += &format!("; {name}: {}", change(counts.map(|count| count.to_string())));
+    }
+    title
+}
+
+/// `24 h → 4 h`, or one text if there is no other.
+fn change(texts: [String; 2]) -> String {
+    let mut texts = Vec::from(texts);
+    texts.retain(|text| !text.is_empty());
+    texts.dedup();
+    texts.join(" → ")
+}
+
+/// Where a recovery time is drawn: its share of the RTO up to 1, and then 1 more for each doubling.
+fn position(application: &Application) -> Option<f64> {
+    let rto = application.rto.as_ref()?;
+    let (value, limit) = rto.value.zip(rto.limit)?;
+    Some(match value {
+        0.0 | f64::INFINITY => value,
+        _ if value <= limit => value / limit,
+        _ => 1.0 + (value / limit).log2().min(DOUBLINGS),
+    })
+}
+
+fn scale(pairs: &[Pair]) -> Scale {
+    let all = || pairs.iter().flat_map(Pair::both).flatten().filter_map(position);
+    let mut end = all().filter(|at| at.is_finite()).fold(2.0, f64::max) + 0.1;
+    let mut ticks = vec![(0.0, "0".to_owned()), (1.0, "RTO".to_owned())];
+    for doublings in (1..end as u32).map(f64::from) {
+        ticks
+            .push((1.0 + doublings, format!("{}{}×", if doublings == DOUBLINGS { "≥" } else { "" }, doublings.exp2())));
+    }
+    if all().any(f64::is_infinite) {
+        end *= 1.25;
+        ticks.push((end, "never".into()));
+    }
+    Scale::marked("Recovery time (log scale beyond the RTO)", 0.0..end, ticks)
+}
+
+fn table(pairs: &[Pair]) -> Rows {
+    let recovery = |one: Option<&Application>| one.map_or("not listed".into(), |one| one.rto_texts()[1].clone());
+    let verdict = |one: Option<&Application>| {
+        Cell::verdict(one.and_then(|one| one.verdict), one.is_some_and(|one| one.is_conditional))
+    };
+    Rows::new(pairs.iter().map(|pair| pair.name.to_owned()))
+        .highlight((0..pairs.len()).filter(|&row| pairs[row].verdicts()[0] != pairs[row].verdicts()[1]))
+        .column("Recovery\nbefore", pairs.iter().map(|pair| recovery(pair.before)))
+        .column("Recovery\nafter", pairs.iter().map(|pair| recovery(pair.after)))
+        .column("RTO", pairs.iter().map(|pair| pair.changes(Application::rto_texts)[0].clone()))
+        .column("Data lost\n(RPO)", pairs.iter().map(Pair::data_loss))
+        .column("Before", pairs.iter().map(|pair| verdict(pair.before)))
+        .column("After", pairs.iter().map(|pair| verdict(pair.after)))
+}
+
+impl<'a> Pair<'a> {
+    fn both(&self) -> [Option<&'a Application>; 2] {
+        [self.before, self.after]
+    }
+
+    fn verdicts(&self) -> [Option<Held>; 2] {
+        self.both().map(|application| application?.verdict)
+    }
+
+    /// Of the limit and of the result of a target.
+    fn changes(&self, texts: fn(&Application) -> [String; 2]) -> [String; 2] {
+        let [[old_limit, old_result], [limit, result]] = self.both().map(|one| one.map(texts).unwrap_or_default());
+        [change([old_limit, limit]), change([old_result, result])]
+    }
+
+    /// Empty unless one of the designs loses too much.
+    fn data_loss(&self) -> String {
+        if !self.both().into_iter().flatten().any(Application::loses_too_much) {
+            return String::new();
+        }
+        let [limit, result] = self.changes(Application::rpo_texts);
+        format!("{result} ({limit})")
+    }
+
+    fn draw(&self, plot: &mut Plot, y: f64) -> Drawn {
+        let [before, after] = self.both().map(|application| Some((position(application?)?, y)));
+        plot.chart
+            .draw_series(before.zip(after).map(|(from, to)| PathElement::new([from, to], SLATE.stroke_width(2))))?;
+        if let Some(point) = before {
+            plot.chart.draw_series([Circle::new(point, 7, INK.filled()), Circle::new(point, 5, WHITE.filled())])?;
+        }
+        let verdict = self.after.and_then(|application| Some(application.rto.as_ref()?.verdict));
+        after.map_or(Ok(()), |point| plot.dot(point, palette::of_verdict(verdict)))
+    }
+}

@@ -1,0 +1,83 @@
+//! An estate on one slide: a band for each tier, and a tile for each application.
+
+use super::style::{Span, panel};
+use super::tile::{LINE, Tile};
+use crate::chart::canvas::SLIDE;
+use crate::chart::estate::tier_name;
+use crate::chart::letters::Letters;
+use crate::chart::palette::SHADE;
+use crate::chart::paper::At;
+use crate::chart::request::Chart;
+use crate::chart::slide::{BODY, NOTE};
+use crate::topology::scene::Scene;
+use hadr_results::estate::{Application, Headline, applications};
+
+/// In pixels: the name of a tier, the gap between bands, and the lowest, a roomy and the highest row of tiles.
+const LABEL: f64 = 68.0;
+const GAP: f64 = 6.0;
+const LOWEST: f64 = LINE + 5.0;
+const ROOMY: f64 = 3.0 * LINE + 12.0;
+const HIGHEST: f64 = 96.0;
+/// Tiles in a row. With more, most names would be cut.
+const COLUMNS: usize = 5;
+
+impl Chart<'_> {
+    pub(super) fn map(&self, scene: &Scene) -> Result<Vec<u8>, String> {
+        let all = applications(self.report);
+        let headline = Headline::of(self.report, &all);
+        let about = match scene.when {
+            Some(_) => format!("{}; verdicts are on all covered failures", scene.caption()),
+            None => "Applications by tier, with recovery time against the RTO".into(),
+        };
+        let mut slide = self.slide(headline.text, &about);
+        slide.explain_conditions(all.iter().any(|application| application.is_conditional));
+
+        // The worst verdicts come first, and so are left out last.
+        let mut shown: Vec<&Application> = Vec::new();
+        for application in &all {
+            let position = shown.partition_point(|other| tier_order(other) <= tier_order(application));
+            shown.insert(position, application);
+            if row_height(&shown, COLUMNS) < LOWEST {
+                shown.remove(position);
+                break;
+            }
+        }
+        slide.omit_judged("application", all[shown.len()..].iter().map(|application| application.verdict));
+        let columns = if row_height(&shown, COLUMNS - 1) >= ROOMY { COLUMNS - 1 } else { COLUMNS };
+        let height = row_height(&shown, columns).min(HIGHEST);
+        let width = (BODY.width() - LABEL) / columns as f64;
+        let inset = if height >= ROOMY { 4.0 } else { 1.0 };
+
+        let mut paper = slide.paper(SLIDE.1.into());
+        let (left, mut top) = (f64::from(BODY.left), f64::from(BODY.top));
+        for tier in shown.chunk_by(|a, b| a.tier == b.tier) {
+            let band = Span::new(top, height * tier.len().div_ceil(columns) as f64);
+            panel(Span::new(left, BODY.width()), band, SHADE, &mut paper);
+            let letters = Letters { bold: true, ..NOTE };
+            paper.text(
+                &letters.name(&tier_name(tier[0].tier), LABEL),
+                (left + LABEL / 2.0, band.middle()),
+                At::Middle,
+                letters,
+            );
+            for (position, application) in tier.iter().enumerate() {
+                let x = Span::new(left + LABEL + width * (position % columns) as f64, width);
+                let y = Span::new(top + height * (position / columns) as f64, height);
+                Tile::new(&application.name, Some(application), scene).draw(x.inset(3.0), y.inset(inset), &mut paper);
+            }
+            top = band.to + GAP;
+        }
+        paper.picture((SLIDE.0.into(), SLIDE.1.into()), self.format)
+    }
+}
+
+fn tier_order(application: &Application) -> (bool, Option<u32>) {
+    (application.tier.is_none(), application.tier)
+}
+
+/// The height at which the rows of these applications, sorted by tier, fill the slide.
+fn row_height(applications: &[&Application], columns: usize) -> f64 {
+    let tiers = || applications.chunk_by(|a, b| a.tier == b.tier);
+    let rows: usize = tiers().map(|tier| tier.len().div_ceil(columns)).sum();
+    (BODY.height() - GAP * (tiers().count() as f64 - 1.0)) / rows as f64
+}

@@ -1,0 +1,69 @@
+//! The part of a topology that one service or user group needs.
+
+use super::scene::TopologyError;
+use hadr_core::phrase::{instead, quote};
+use hadr_core::spelling::same_name;
+use hadr_results::failure::topology::{Caller, DependencyKind, Topology};
+use hadr_results::{Kind, Report};
+use hadr_scenario::without_place;
+use std::collections::BTreeSet;
+
+/// A report whose topology has only the service `name`, what that needs, and the users who enter it.
+pub fn narrowed_to(report: &Report, name: &str) -> Result<Report, String> {
+    let whole = report.topology.as_ref().ok_or_else(|| TopologyError::Missing.to_string())?;
+    let roots = services_named(whole, name)?;
+    let mut services = needed_by(whole, roots.iter().map(|root| Caller::Service((*root).into())).collect());
+    services.extend(&roots);
+    let mut callers: Vec<Caller> = services.iter().map(|service| Caller::Service((*service).into())).collect();
+    for entry in whole.dependencies.iter().filter(|dependency| dependency.kind == DependencyKind::Entry) {
+        if entry.to.iter().any(|to| roots.contains(&&**to)) {
+            callers.push(entry.from.clone());
+        }
+    }
+
+    let mut topology = whole.clone();
+    topology.services.retain(|service| services.contains(&*service.name));
+    topology.users.retain(|users| callers.contains(&Caller::Users(users.name.clone())));
+    topology.single_points.retain(|point| point.kind != Kind::Service || services.contains(&*point.of));
+    topology.dependencies.retain_mut(|dependency| {
+        dependency.to.retain(|to| services.contains(&**to));
+        callers.contains(&dependency.from) && !dependency.to.is_empty()
+    });
+    for state in topology.failures.iter_mut().map(|failure| &mut failure.state).chain([&mut topology.normal]) {
+        state.services.retain(|service, state| {
+            state.inbound.retain(|flow| callers.contains(&flow.from));
+            services.contains(&**service)
+        });
+    }
+    let groups = || topology.normal.services.values().flat_map(|state| &state.instances);
+    topology.sites.retain(|site| !site.external || groups().any(|group| site.contains(&group.place)));
+    let mut narrowed = report.clone();
+    narrowed.topology = Some(topology);
+    Ok(narrowed)
+}
+
+/// At least one. A name without a place stands for the service in each place.
+pub(crate) fn services_named<'a>(topology: &'a Topology, name: &str) -> Result<Vec<&'a str>, String> {
+    let all = topology.services.iter().map(|service| &*service.name);
+    let named: Vec<&str> =
+        all.clone().filter(|one| same_name(one, name) || same_name(without_place(one), name)).collect();
+    if named.is_empty() {
+        return Err(format!("there is no service {}: {}", quote(name), instead(name, all)));
+    }
+    Ok(named)
+}
+
+/// The services that the callers depend on, directly or through others.
+pub(crate) fn needed_by(topology: &Topology, mut callers: Vec<Caller>) -> BTreeSet<&str> {
+    let mut needed = BTreeSet::new();
+    while let Some(caller) = callers.pop() {
+        for dependency in topology.dependencies.iter().filter(|dependency| dependency.from == caller) {
+            for target in &dependency.to {
+                if needed.insert(&**target) {
+                    callers.push(Caller::Service(target.clone()));
+                }
+            }
+        }
+    }
+    needed
+}
