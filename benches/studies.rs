@@ -5,6 +5,7 @@
 //!     cargo bench --bench studies -- flagship   `lync-paired-datacenters` with its variants
 //!     cargo bench --bench studies -- stress     double failures of the flagship and of a company of 500 servers
 //!     cargo bench --bench studies -- capacity   the flagship with 20% growth for three years
+//!     cargo bench --bench studies -- explain    the fixes of an imported list of 25 applications
 //!     cargo bench --bench studies -- optimize   what a search saves over a sweep
 //!     cargo bench --bench studies -- shards     what shards cost over one process
 //!
@@ -14,7 +15,8 @@
 
 mod support;
 
-use hadr::{Analysis, Error, Model, Parameter, Shard, Study, view};
+use hadr::{Analysis, Error, Event, Inquiry, Model, Parameter, Shard, Study, view};
+use std::sync::OnceLock;
 use support::{company, cpu_seconds, peak_megabytes, wall_seconds};
 
 const FLAGSHIP: &str = "scenarios/lync-paired-datacenters.yaml";
@@ -30,11 +32,13 @@ fn main() -> Result<(), Error> {
             ("flagship", _) => whole_study("lync-paired-datacenters", &std::fs::read(FLAGSHIP).expect("a scenario"))?,
             ("stress", _) => stress()?,
             ("capacity", _) => capacity()?,
+            ("explain", _) => explain()?,
             ("optimize", _) => optimize()?,
             ("shards", _) => shards()?,
             (_, Ok(servers)) => whole_study(&format!("company of {servers} servers"), company(servers).as_bytes())?,
             _ => panic!(
-                "unknown argument `{argument}`: use flagship, stress, capacity, optimize, shards or a number of servers"
+                "unknown argument `{argument}`: use flagship, stress, capacity, explain, optimize, shards or a \
+                 number of servers"
             ),
         }
     }
@@ -73,6 +77,23 @@ fn capacity() -> Result<(), Error> {
     let model = Model::load(FLAGSHIP)?;
     let (report, seconds) = timed(cpu_seconds, || Study::new(&model).threads(1).capacity(0.2, 3))?;
     println!("{}: {seconds:.1} s, {} objectives", model.name(), report.objectives.len());
+    Ok(())
+}
+
+fn explain() -> Result<(), Error> {
+    const LIST: &str = "tests/fixtures/import/estate/applications.xlsx";
+    let imported = hadr::import::import(&[(LIST, &std::fs::read(LIST).expect("a list"))]).expect("it is valid");
+    let model = Model::parse("applications.yaml", imported.scenario)?;
+    let start = cpu_seconds();
+    let first_fix = OnceLock::new();
+    let study = Study::new(&model).threads(1).without_percentiles().on_event(|event| {
+        if matches!(event, Event::Explanation(so_far) if !so_far.estate_fixes.is_empty()) {
+            first_fix.get_or_init(|| cpu_seconds() - start);
+        }
+    });
+    let (_, seconds) = timed(cpu_seconds, || study.explain(&Inquiry::default()))?;
+    let first = first_fix.get().expect("the list has a fix");
+    println!("explain: first fix {first:.1} s (target 5 s), all {seconds:.1} s (target 20 s)");
     Ok(())
 }
 

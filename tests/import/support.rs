@@ -133,3 +133,8 @@ pub fn doubts(imported: &Imported) -> Vec<String> {
     let limits = model.design().guessed().filter(|guess| guess.path.starts_with("objectives."));
     limits.map(|guess| format!("{}: {}", guess.path, guess.source)).collect()
 }
+
+/// 25 applications in Leeds and Reading.
+pub fn register() -> Imported {
+    import(&[("applications.xlsx", &std::fs::read(path("estate/applications.xlsx")).unwrap())]).unwrap()
+}

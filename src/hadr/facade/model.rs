@@ -317,7 +317,7 @@ fn unknown_variant<'n>(name: &str, known: impl Iterator<Item = &'n str>) -> Erro
 
 /// Whether a setting describes the system, rather than the question asked of it.
 fn is_input(setting: &Setting) -> bool {
-    !["objectives", "incidents", "study"].iter().any(|section| setting.path.starts_with(section))
+    !["objectives", "incidents", "study", "guessed"].iter().any(|section| setting.path.starts_with(section))
 }
 
 impl TryFrom<Source> for Model {

@@ -26,14 +26,15 @@ pub(super) fn people(clues: &Clues) -> Vec<Remedy> {
     if clues.may_wait_for(&[WaitKind::SparePart]) {
         stocks.extend(clues.scenario.spares.iter().map(|(name, spares)| ("spares", name, spares.count)));
     }
-    let mut all = Vec::new();
-    for (section, name, old) in stocks {
-        all.push(Remedy::new(larger(old as usize).map(|new| {
-            Edit::new(format!("give {name} {new} {section} instead of {old}"))
-                .set(format!("{section}.{}.count", key(name)), new)
-        })));
-    }
-    all
+    stocks.into_iter().map(|(section, name, old)| larger_stock(section, name, old)).collect()
+}
+
+/// `section` is `people` or `spares`.
+pub(super) fn larger_stock(section: &str, name: &str, old: u32) -> Remedy {
+    Remedy::new(larger(old as usize).map(|new| {
+        Edit::new(format!("give {name} {new} {section} instead of {old}"))
+            .set(format!("{section}.{}.count", key(name)), new)
+    }))
 }
 
 /// More hosts for guests that find no room.

@@ -8,6 +8,7 @@ mod clues;
 mod clusters;
 mod counts;
 mod diff;
+pub(crate) mod estate;
 mod failover;
 mod links;
 mod operations;
@@ -36,9 +37,10 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
 /// From the smallest kind of change to the largest, each with what it usually takes.
-const RULES: [(Means, Rule); 33] = [
+const RULES: [(Means, Rule); 34] = [
     (Means::Setting, failover::failbacks),
     (Means::Setting, operations::tiers),
+    (Means::Setting, operations::recovery_order),
     (Means::Setting, failover::forced_failovers),
     (Means::Setting, traffic::load_shedding),
     (Means::Setting, traffic::deep_checks),

@@ -8,7 +8,7 @@ use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::model::Objective;
 use hadr_scenario::query::find;
 use hadr_scenario::syntax::draft::scalar;
-use hadr_scenario::without_place;
+use hadr_scenario::{RECOVERY_ORDER, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The usual times in which somebody on call comes in, the longest first.
@@ -66,6 +66,15 @@ pub(super) fn fallbacks(clues: &Clues) -> Vec<Remedy> {
         }
     }
     all
+}
+
+pub(super) fn recovery_order(clues: &Clues) -> Vec<Remedy> {
+    let is_queued = clues.waits.iter().any(|wait| wait.kind == WaitKind::BusyTeam);
+    Vec::from_iter(is_queued.then(shortest_rto_first))
+}
+
+pub(super) fn shortest_rto_first() -> Remedy {
+    Remedy::new([Edit::new("in each tier, take the shortest RTO first".into()).set(RECOVERY_ORDER.into(), "rto")])
 }
 
 /// Tiers decide who gets people, links and room on hosts. The first tier goes to the service that misses most, or else

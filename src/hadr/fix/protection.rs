@@ -106,7 +106,7 @@ pub(super) fn copies(clues: &Clues) -> Vec<Remedy> {
     for (name, service) in with_data(clues) {
         let Some((mut edit, promotion)) = new_copy(clues, name, service) else { continue };
         if let Some(Work { person, time }) = of_new_copy(clues, name) {
-            let is_guessed = clues.design.guessed().any(|guess| guess.is_within(&time.path));
+            let is_guessed = clues.design.uses_of_guesses().iter().any(|(_, guess)| guess.is_within(&time.path));
             let source = if is_guessed { "guessed" } else { "stated" };
             let caveat = format!("promoting a copy is taken to need the {source} {} of work by {person}", time.value);
             edit = edit.set(promotion, &time.value).caveat(caveat);
@@ -123,7 +123,9 @@ pub(super) fn quicker_copies(clues: &Clues) -> Vec<Remedy> {
         let Some(((edit, path), work)) = new_copy(clues, name, service).zip(of_new_copy(clues, name)) else { continue };
         all.push(Remedy::new(shorter(work.time, LEAST_CONFIGURED, 0.0).into_iter().map(|time| {
             let requirement = format!("`{path}: {time}` instead of the {} of work by {}", work.time.value, work.person);
-            edit.clone().set(path.clone(), time).requiring(requirement)
+            let words = Some(format!("{name} to fail over in {time} instead of {}", work.time.value));
+            let edit = Edit { words, ..edit.clone() }.set(path.clone(), time).requiring(requirement);
+            edit.replacing(clues.design, &path, &work.time.value)
         })));
     }
     all

@@ -25,6 +25,10 @@ pub(crate) struct Edit {
     pub text: String,
     /// What follows "it passes with".
     pub requirement: Option<String>,
+    /// That requirement without keys.
+    pub words: Option<String>,
+    /// Whether the requirement only has to be configured.
+    pub is_configured: bool,
     pub settings: Vec<Setting>,
     pub caveats: Vec<String>,
 }
@@ -41,6 +45,18 @@ impl Edit {
     pub fn set(mut self, path: String, value: impl ToString) -> Self {
         self.settings.push(Setting { path, value: value.to_string() });
         self
+    }
+
+    /// Marks the new value at a path as a requirement, so that it stays a condition. `path` must be in its long form.
+    pub fn replacing(self, design: &Design, path: &str, old: &str) -> Self {
+        if design.former_value(path).is_some() {
+            return self;
+        }
+        let marked = path.replace(".in_each.", "@");
+        // A key in quotes cannot hold a quote, so such a name gets the mark in its own entry.
+        let entry_end = marked.rfind('"').and_then(|quote| Some(quote + marked[quote..].find('.')? + 1));
+        let (entry, within) = marked.split_at(entry_end.unwrap_or(0));
+        self.set(format!("{entry}guessed.\"{within}\".was"), scalar(old))
     }
 
     pub fn caveat(mut self, text: String) -> Self {
@@ -147,6 +163,31 @@ impl Plan {
 
     pub fn requirements(&self) -> Vec<String> {
         self.edits().filter_map(|edit| edit.requirement.clone()).collect()
+    }
+
+    /// All its edits in one sentence.
+    pub fn summary(&self) -> String {
+        let mut clauses = self.changes();
+        let mut required = Vec::new();
+        for edit in self.edits() {
+            match (&edit.words, &edit.requirement) {
+                (Some(words), _) if edit.is_configured => clauses.push(words.clone()),
+                (Some(text), _) | (None, Some(text)) => required.push(text.as_str()),
+                (None, None) => {}
+            }
+        }
+        if !required.is_empty() {
+            clauses.push(format!("require {}", required.join(", and ")));
+        }
+        let mut sentence = clauses.join("; ");
+        if let Some(first) = sentence.get_mut(..1) {
+            first.make_ascii_uppercase();
+        }
+        sentence
+    }
+
+    pub fn is_requirement(&self) -> bool {
+        self.edits().any(|edit| edit.requirement.is_some() && !edit.is_configured)
     }
 
     fn edits(&self) -> impl Iterator<Item = &Edit> {

@@ -8,8 +8,9 @@ use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
 use hadr_results::Metric;
 use hadr_results::figure::amount::data_rate;
+use hadr_results::objective::condition::required_value;
 use hadr_results::objective::reason::WaitKind;
-use hadr_scenario::{Assumption, Setting, without_place};
+use hadr_scenario::{Assumption, Design, Setting, without_place};
 
 /// The keys of times that are a matter of configuration, and can be cut to this share.
 const CONFIGURED: [&str; 8] =
@@ -19,13 +20,15 @@ pub(super) const LEAST_CONFIGURED: f64 = 0.005;
 const LEAST_WORK: f64 = 0.2;
 /// The keys of times that need only be set, and are tried before anything is added.
 const SETTINGS: [&str; 4] = ["every", "logs_every", "ttl", "evict_after"];
+/// The keys of other values that anyone can set, and that so need no test.
+const TIMERS: [&str; 8] = ["restart_first", "interval", "tested", "timeout", "renew", "poll", "retry", "keep"];
 /// Backups that are more frequent than this are an engineering task, in seconds.
-const USUAL_BACKUP_INTERVAL: f64 = HOUR;
+pub(super) const USUAL_BACKUP_INTERVAL: f64 = HOUR;
 /// The same for log backups.
-const USUAL_LOG_INTERVAL: f64 = 60.0;
+pub(super) const USUAL_LOG_INTERVAL: f64 = 60.0;
 /// Keys on a path that make its value a premise, or that gain nothing by being shorter.
 const FIXED: [&str; 9] = ["failures", "outages", "mtbf", "mttr", "afr", "tolerate", "keep", "turnaround", "repair"];
-const CAPACITY_FACTORS: [f64; 7] = [1.25, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0];
+pub(super) const CAPACITY_FACTORS: [f64; 7] = [1.25, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0];
 /// The largest factor for what one server or consumer handles: the next size of machine. Links and storage come in
 /// wider ranges.
 const LARGER_SERVER: f64 = 2.0;
@@ -232,11 +235,34 @@ fn requirement(clues: &Clues, path: &str, old: &str, values: Vec<String>) -> Rem
     let is_assumed = clues.design.assumed.iter().any(|default| default.assumed && default.path == path);
     let is_scripted = clues.verdict.when.as_ref().is_some_and(|when| clues.scenario.incidents.contains_key(when));
     let edit = |new: String| {
-        let mut edit = Edit::default().requiring(format!("`{path}: {new}` instead of {old}")).set(path.into(), new);
+        let mut edit = required(clues.design, path, old, &new);
         if is_scripted && last_key(path) == "every" {
             edit = edit.caveat("this holds for the incident's own time; at another, the copy can be older".into());
         }
         if is_assumed { edit.caveat(format!("`{path}` is only assumed, so measure it first")) } else { edit }
     };
     Remedy::new(values.into_iter().map(edit))
+}
+
+/// Sets one value. A time or a speed that somebody has to achieve is marked as such.
+pub(super) fn required(design: &Design, path: &str, old: &str, new: &str) -> Edit {
+    let edit = Edit::default().requiring(format!("`{path}: {new}` instead of {old}")).set(path.into(), new);
+    let key = last_key(path);
+    if SETTINGS.contains(&key) || TIMERS.contains(&key) {
+        let words = match (path.strip_prefix("services.").and_then(|rest| rest.rsplit_once(".backups.")), key) {
+            (Some((name, _)), "every") => format!("back up {name} every {new} instead of every {old}"),
+            (Some((name, _)), "logs_every") => format!("back up the logs of {name} every {new} instead of every {old}"),
+            _ => format!("set `{path}: {new}` instead of {old}"),
+        };
+        return Edit { words: Some(words), is_configured: true, ..edit };
+    }
+    let edit = Edit { words: Some(required_value(path, new, old)), ..edit };
+    if ["capacity_each", "drain", "bandwidth"].contains(&key) {
+        return edit;
+    }
+    // A short form leaves out the last key, and the number of an only step.
+    let owners = [path.to_owned(), path.replace(".steps.", ".steps.1."), path.replace('"', "")];
+    let mut long_forms = owners.iter().flat_map(|owner| [".duration", ".base", ""].map(|key| format!("{owner}{key}")));
+    let stated = long_forms.find(|long| design.states(&long.replace(".in_each.", "@")));
+    edit.replacing(design, stated.as_deref().unwrap_or(path), old)
 }

@@ -1,5 +1,6 @@
 //! The result of `Study::explain`: the reasons of verdicts, and changes that pass.
 
+use crate::estate::Application;
 use crate::fields::{fields, macro_rules_derive};
 use crate::objective::reason::Reason;
 use crate::{Inventory, Metric, Report, Verdict};
@@ -17,6 +18,9 @@ pub struct Explanation {
     pub when: Option<String>,
     /// The objectives that were asked for.
     pub objectives: Vec<ExplainedObjective>,
+    /// Where objectives name many services: the changes of order, people, bandwidth and backups that leave fewer of
+    /// them [late](Fix::late), the fewest first. Such a fix need not meet an objective, and can lose a PASS.
+    pub estate_fixes: Vec<Fix>,
     /// With `when`: those figures of the failure that none of `objectives` limits, in its trial with mean times.
     pub figures: Vec<ExplainedFigure>,
     /// The run that gave the verdicts. It has an annual estimate only if an objective needs one.
@@ -66,13 +70,17 @@ pub struct ExplainedFigure {
 pub struct Fix {
     /// The variant of the file that is the fix; none if `settings` are.
     pub variant: Option<String>,
+    /// The whole fix in one sentence, without a period: `Back up Payroll every 4 h instead of every 24 h`.
+    pub summary: String,
+    /// Whether it needs a time or a capacity that may be out of reach.
+    pub is_requirement: bool,
     /// What to change in the design, for people: `run 6 instances of web instead of 4`.
     pub changes: Vec<String>,
     /// The times and capacities that must be achieved, for people.
     pub requirements: Vec<String>,
     /// What the fix takes for granted, for people.
     pub caveats: Vec<String>,
-    /// The changes and requirements, as `-P` takes them.
+    /// The changes and requirements, as `-P` takes them. They mark each shortened time under `guessed`.
     pub settings: Vec<Setting>,
     /// The same as an edit of the file. Empty for a variant, and where the text cannot be edited exactly.
     pub diff: Vec<Hunk>,
@@ -80,6 +88,11 @@ pub struct Fix {
     pub command: String,
     /// The verdicts on all objectives with the fix, each with only its worst case.
     pub objectives: Vec<Verdict>,
+    /// The applications that miss their RTO or RPO with the fix. Empty unless objectives name many services.
+    pub late: Vec<String>,
+    /// The result of each of those services with the fix.
+    #[doc(hidden)]
+    pub applications: Vec<Application>,
     /// The size and cost of the fixed design.
     pub inventory: Inventory,
     /// The added cost of infrastructure per year; none if the scenario has no prices.

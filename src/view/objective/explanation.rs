@@ -7,6 +7,7 @@ use crate::format::table::Ink;
 use crate::format::terms;
 use crate::format::wrap::wrap;
 use hadr_core::phrase::{one_line, plural, quote, some_of};
+use hadr_results::estate::{Application, applications, is_estate, objective_label};
 use hadr_results::figure::amount::{data, percent, time};
 use hadr_results::studies::explanation::{ExplainedFigure, ExplainedObjective, Explanation, Fix, Hunk};
 use hadr_results::{Condition, Held, Kind, Metric, Report, Verdict};
@@ -38,18 +39,29 @@ impl TextStyle {
 /// fix of a later objective may meet them too.
 fn fixes(explanation: &Explanation, style: TextStyle) -> Vec<String> {
     let objectives = &explanation.objectives;
+    let report = &explanation.report;
+    let label = |verdict: &Verdict| match objective_label(report, verdict) {
+        name if name == verdict.name => quote(&name),
+        words => format!("the {}", one_line(&words)),
+    };
     let subject = |verdict: &Verdict| {
-        if objectives.len() > 1 { format!("for {}, ", quote(&verdict.name)) } else { String::new() }
+        if objectives.len() > 1 { format!("for {}, ", label(verdict)) } else { String::new() }
     };
     let reference = |opening: &str, owner: &Verdict, number: usize| {
         let which = if number == 0 { "fix" } else { "alternative" };
-        style.paragraph(Ink::Plain, &format!("{opening}the {which} for {} meets it too", quote(&owner.name)), HANG)
+        style.paragraph(Ink::Plain, &format!("{opening}the {which} for {} meets it too", label(owner)), HANG)
     };
     let mut parts = Vec::new();
+    for (number, fix) in (1..).zip(&explanation.estate_fixes) {
+        parts.push(estate_block(report, fix, &format!("fix {number}: "), style));
+    }
     // Each with its objective, and its position among the fixes of that.
     let mut shown: Vec<(&Fix, &Verdict, usize)> = Vec::new();
     for ExplainedObjective { verdict, fixes, .. } in objectives {
         for (number, fix) in fixes.iter().enumerate() {
+            if explanation.estate_fixes.iter().any(|known| known.command == fix.command) {
+                continue;
+            }
             let opening =
                 if number == 0 { format!("help: {}", subject(verdict)) } else { "note: alternatively, ".into() };
             match shown.iter().find(|(known, ..)| known.command == fix.command && known.caveats == fix.caveats) {
@@ -130,11 +142,53 @@ pub(crate) fn proposal(fix: &Fix) -> String {
     clauses.join("; ")
 }
 
+/// A fix in words, with what becomes of the applications.
+fn estate_block(report: &Report, fix: &Fix, opening: &str, style: TextStyle) -> String {
+    const NAMED: usize = 5;
+    let before = applications(report);
+    let was_late = |name: &str| before.iter().any(|one| one.name == name && one.verdict == Some(Held::Missed));
+    let count_before = before.iter().filter(|one| one.verdict == Some(Held::Missed)).count();
+    let mut summary = fix.summary.clone();
+    if let Some(first) = summary.get_mut(..1) {
+        first.make_ascii_lowercase();
+    }
+    let mut text = style.paragraph(Ink::Plain, &one_line(&format!("{opening}{summary}")), HANG);
+    let failing = fix.late.len();
+    let verb = if failing == 1 { "misses" } else { "miss" };
+    let total = before.len();
+    text +=
+        &remark(style, &format!("verified: {failing} of {total} applications {verb} a target (was {count_before})"));
+    for (heading, verdict, was_missed) in [
+        ("now met", Held::Met, true),
+        ("now inconclusive", Held::Undecided, true),
+        ("still missed", Held::Missed, true),
+        ("newly missed", Held::Missed, false),
+    ] {
+        let is_meant = |one: &&Application| one.verdict == Some(verdict) && was_late(&one.name) == was_missed;
+        let names: Vec<String> = fix.applications.iter().filter(is_meant).map(|one| one_line(&one.name)).collect();
+        if !names.is_empty() {
+            text += &remark(style, &format!("{heading}: {}", some_of(names, NAMED)));
+        }
+    }
+    if fix.is_requirement {
+        text += &remark(style, "check: this is a requirement, and no test shows that it can be met");
+    }
+    text + &closing(report, fix, style)
+}
+
 fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &str, style: TextStyle) -> String {
+    if is_estate(&explanation.report) && !explanation.report.service_figures(missed).is_empty() {
+        return estate_block(&explanation.report, fix, opening, style);
+    }
     let mut text = style.paragraph(Ink::Plain, &format!("{opening}{}", proposal(fix)), HANG);
     text += &diff(explanation.file.as_deref().unwrap_or_default(), &fix.diff, style.color);
     text += &remark(style, &format!("verified: {}", outcome(&explanation.report, missed, fix)));
-    text += &remark(style, &format!("cost: {}", cost(&explanation.report, fix)));
+    text + &closing(&explanation.report, fix, style)
+}
+
+/// The cost, the caveats and the command.
+fn closing(report: &Report, fix: &Fix, style: TextStyle) -> String {
+    let mut text = remark(style, &format!("cost: {}", cost(report, fix)));
     for caveat in &fix.caveats {
         text += &remark(style, &format!("check: {caveat}"));
     }

@@ -1,6 +1,7 @@
 //! Chooses the fixes of a missed objective, and confirms each with a full run.
 
-use super::search::{Reach, Search, edited, has_new_overload, is_reliable};
+use super::estate;
+use super::search::{Reach, Search, built, edited, has_new_overload, is_reliable};
 use super::side_effects::has_side_effect;
 use super::simulator::{Simulator, Times};
 use crate::facade::baseline::{Baseline, omissions};
@@ -10,6 +11,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
 use hadr_core::shell::{design_options, shell_file};
 use hadr_record::inventory_of;
+use hadr_results::estate::{Application, applications, is_estate};
 use hadr_results::objective::reason::Reason;
 use hadr_results::studies::explanation::{Fix, FixFields, Hunk};
 use hadr_results::{Held, Inventory, Report, Verdict};
@@ -43,6 +45,10 @@ struct Outcome {
     /// By objective: the clauses of its conditions. The reason already says which values are guessed.
     conditions: BTreeMap<String, Vec<String>>,
     inventory: Inventory,
+    /// Empty unless the design is an estate.
+    applications: Vec<Application>,
+    /// Whether an objective on applications has a worse verdict.
+    is_trade_off: bool,
     /// The failures that the change adds, and that exceed the limit of an objective which does not name them.
     uncovered: Vec<String>,
 }
@@ -71,11 +77,43 @@ pub(super) struct Fixer<'a> {
     simulator: &'a Simulator<'a>,
     /// By the digest of a design: its full run; none if it makes something worse.
     confirmed: BTreeMap<String, Option<Outcome>>,
+    is_estate: bool,
+    /// Those of the confirmed fixes for the whole estate, the simplest first.
+    estate_plans: Vec<(Plan, Model)>,
 }
 
 impl<'a> Fixer<'a> {
     pub fn new(model: &'a Model, report: Report, simulator: &'a Simulator<'a>) -> Self {
-        Self { model, report: Rc::new(report), simulator, confirmed: BTreeMap::new() }
+        let is_estate = is_estate(&report);
+        Self {
+            model,
+            report: Rc::new(report),
+            simulator,
+            confirmed: BTreeMap::new(),
+            is_estate,
+            estate_plans: Vec::new(),
+        }
+    }
+
+    /// Passes on the fixes with which an estate misses fewer targets, by the applications that remain late.
+    pub fn find_for_estate(&mut self, missed: &[&Verdict], on_fix: &mut dyn FnMut(Fix)) {
+        let misses_before = missed_targets(&applications(&self.report));
+        let candidates = estate::candidates(self.model, &self.report, missed, self.simulator);
+        let mut waiting: Vec<Fix> = Vec::new();
+        for (position, estate::Candidate { plan, .. }) in candidates.iter().enumerate() {
+            if let Some(model) = built(self.model, plan)
+                && let Some(outcome) = self.outcome(model.design())
+                && missed_targets(&outcome.applications) < misses_before
+            {
+                waiting.push(self.describe(&model, plan, outcome, None));
+                self.estate_plans.push((plan.clone(), model));
+            }
+            // A full run can find more misses than the probes, and the next candidate may then be better.
+            let next = candidates.get(position + 1).map_or(usize::MAX, |next| next.late);
+            waiting.shared_sort_by_key(|fix| fix.late.len());
+            waiting.extract_if(.., |fix| fix.late.len() <= next).for_each(&mut *on_fix);
+        }
+        self.estate_plans.shared_sort_by_key(|(plan, _)| plan.remedies.len());
     }
 
     /// Passes on each fix as soon as it is confirmed: the first that is found, and one of a later kind that needs only
@@ -93,6 +131,7 @@ impl<'a> Fixer<'a> {
             if found.designs.is_empty() {
                 found.passes = 0;
                 self.try_variants(&mut search, objective, &mut found);
+                self.try_estate_plans(objective, &mut found);
             }
             while found.passes < PASSES.len() && self.run_pass(&mut search, objective, &mut found) {
                 found.passes += 1;
@@ -110,11 +149,21 @@ impl<'a> Fixer<'a> {
         }
     }
 
+    fn try_estate_plans(&mut self, objective: &str, found: &mut Found) {
+        for (plan, model) in self.estate_plans.clone() {
+            if let Some(fix) = self.confirm(&model, objective, &plan) {
+                return found.add(model, fix);
+            }
+        }
+    }
+
     /// Runs the next pass, unless there are enough fixes. Returns false if mean times have misled it.
     fn run_pass(&mut self, search: &mut Search, objective: &str, found: &mut Found) -> bool {
         let reach = PASSES[found.passes];
-        // An alternative is not worth further annual estimates, and a new place is none to an addition.
+        // An alternative is not worth further annual estimates or runs of an estate, and a new place is none to an
+        // addition.
         let is_one_enough = search.is_annual()
+            || self.is_estate
             || reach.first == ALL
             || reach.first == [Means::Place] && found.by == Some(Means::Addition);
         if found.designs.len() >= if is_one_enough { 1 } else { 2 } {
@@ -165,20 +214,38 @@ impl<'a> Fixer<'a> {
         known.iter().all(|path| new.contains(path)) && inventory(later).rank() >= inventory(earlier).rank()
     }
 
-    /// The full run of a changed design. None if the change makes something worse.
-    fn run_in_full(&self, design: &Design, adds_site: bool) -> Option<Outcome> {
+    fn outcome(&mut self, design: &Design) -> Option<Outcome> {
+        let digest = scenario_digest(&design.scenario);
+        if !self.confirmed.contains_key(&digest) {
+            self.confirmed.insert(digest.clone(), self.run_in_full(design));
+        }
+        self.confirmed[&digest].clone()
+    }
+
+    fn adds_site(&self, design: &Design) -> bool {
+        !self.simulator.covers_sites && design.is_judged_on_sites()
+    }
+
+    /// The full run of a changed design. None if the change makes something worse, other than an application's verdict.
+    fn run_in_full(&self, design: &Design) -> Option<Outcome> {
         let after = self.simulator.full_run(design);
-        let is_acceptable = if adds_site {
+        let mut before = Rc::clone(&self.report);
+        if self.adds_site(design) {
             // With a second site, the objectives cover an outage of the first, so the original is judged on it too.
             let mut original = self.model.design().clone();
             original.cover_only_site();
-            is_no_worse(&self.simulator.full_run(&original), &after)
-        } else {
-            is_no_worse(&self.report, &after)
-        };
-        if !is_acceptable {
+            before = Rc::new(self.simulator.full_run(&original));
+        }
+        let worse = worse_verdicts(&before, &after);
+        if !is_reliable(&after)
+            || has_new_overload(&before, &after)
+            || worse.iter().any(|verdict| before.service_figures(verdict).is_empty())
+            || has_side_effect(&before, &after)
+        {
             return None;
         }
+        let is_trade_off = !worse.is_empty();
+        let applications = if self.is_estate { applications(&after) } else { Vec::new() };
         let verdicts = after.objectives.iter().map(Verdict::brief).collect();
         let reason = |verdict: &Verdict| Some((verdict.name.clone(), after.reason(&verdict.name)?.clone()));
         let reasons = after.objectives.iter().filter_map(reason).collect();
@@ -189,7 +256,15 @@ impl<'a> Fixer<'a> {
             conditions
                 .insert(verdict.name.clone(), unguessed.map(|one| format!("condition: {}", one.clause())).collect());
         }
-        Some(Outcome { verdicts, reasons, conditions, inventory: after.inventory?.detached(), uncovered })
+        Some(Outcome {
+            verdicts,
+            reasons,
+            conditions,
+            inventory: after.inventory?.detached(),
+            applications,
+            is_trade_off,
+            uncovered,
+        })
     }
 
     /// See `Outcome::uncovered`.
@@ -206,20 +281,15 @@ impl<'a> Fixer<'a> {
 
     /// The fix, if a full run meets the objective. `fixed` is a variant, or the model with the edits of `plan`.
     fn confirm(&mut self, fixed: &Model, objective: &str, plan: &Plan) -> Option<Fix> {
-        let design = fixed.design();
-        let adds_site = !self.simulator.covers_sites && design.is_judged_on_sites();
-        let digest = scenario_digest(&design.scenario);
-        if !self.confirmed.contains_key(&digest) {
-            let outcome = self.run_in_full(design, adds_site);
-            self.confirmed.insert(digest.clone(), outcome);
-        }
-        let Outcome { verdicts: objectives, reasons, conditions, inventory, uncovered } =
-            self.confirmed[&digest].clone()?;
-        let is_met = objectives.iter().any(|verdict| verdict.name == objective && verdict.verdict == Held::Met);
-        if !is_met {
-            return None;
-        }
+        let outcome = self.outcome(fixed.design())?;
+        let is_met = outcome.verdicts.iter().any(|verdict| verdict.name == objective && verdict.verdict == Held::Met);
+        (is_met && !outcome.is_trade_off).then(|| self.describe(fixed, plan, outcome, Some(objective)))
+    }
 
+    /// Without an `objective`, the fix has the conditions of all that it newly meets.
+    fn describe(&self, fixed: &Model, plan: &Plan, outcome: Outcome, objective: Option<&str>) -> Fix {
+        let design = fixed.design();
+        let Outcome { verdicts: objectives, reasons, conditions, inventory, applications, uncovered, .. } = outcome;
         let price = |inventory: &Inventory| inventory.cost.as_ref().map(|cost| cost.infrastructure);
         let old_price = self.report.inventory.as_ref().and_then(price).unwrap_or(0.0);
         let original = self.model.design();
@@ -227,30 +297,39 @@ impl<'a> Fixer<'a> {
         let mut caveats = plan.caveats(original);
         caveats.extend(self.inherited_edits(design, &settings));
         if !settings.is_empty() {
-            caveats.extend(assumed_values(original, design, &settings, reasons.get(objective)));
+            caveats.extend(assumed_values(original, design, &settings, objective.and_then(|name| reasons.get(name))));
         }
-        caveats.extend_from_slice(&conditions[objective]);
+        let is_meant = |old: &&Verdict| objective.map_or(old.verdict == Held::Missed, |name| name == old.name);
+        for clause in self.report.objectives.iter().filter(is_meant).flat_map(|old| &conditions[&old.name]) {
+            if !caveats.contains(clause) {
+                caveats.push(clause.clone());
+            }
+        }
         if !uncovered.is_empty() {
             caveats.push(format!("not covered, and above the limit: {}", uncovered.join(", ")));
         }
-        if adds_site {
+        if self.adds_site(design) {
             caveats.push("with a second site in use, the objectives cover site outages too".into());
         }
-        Some(
-            FixFields {
-                variant: (design.name != self.model.design().name).then(|| design.name.clone()),
-                changes: plan.changes(),
-                requirements: plan.requirements(),
-                caveats,
-                diff: self.diff(fixed, &settings).unwrap_or_default(),
-                command: self.command(fixed),
-                added_cost: price(&inventory).map(|price| price - old_price),
-                settings,
-                objectives,
-                inventory,
-            }
-            .build(),
-        )
+        let variant = (design.name != original.name).then(|| design.name.clone());
+        let late = applications.iter().filter(|one| one.verdict == Some(Held::Missed));
+        FixFields {
+            summary: variant.as_ref().map_or_else(|| plan.summary(), |name| format!("Use the variant \"{name}\"")),
+            variant,
+            is_requirement: plan.is_requirement(),
+            late: late.map(|one| one.name.clone()).collect(),
+            applications,
+            changes: plan.changes(),
+            requirements: plan.requirements(),
+            caveats,
+            diff: self.diff(fixed, &settings).unwrap_or_default(),
+            command: self.command(fixed),
+            added_cost: price(&inventory).map(|price| price - old_price),
+            settings,
+            objectives,
+            inventory,
+        }
+        .build()
     }
 
     /// A caveat if the settings change services that they do not name, as when one merges an object of its own with theirs.
@@ -307,13 +386,15 @@ fn inventory(design: &Design) -> Inventory {
     inventory_of(&design.scenario, &System::new(&design.scenario))
 }
 
-fn is_no_worse(before: &Report, after: &Report) -> bool {
-    let is_kept = |old: &Verdict| {
+fn worse_verdicts<'r>(before: &'r Report, after: &Report) -> Vec<&'r Verdict> {
+    let is_worse = |old: &&Verdict| {
         let new = after.objectives.iter().find(|new| new.name == old.name);
-        new.is_some_and(|new| new.verdict.rank() >= old.verdict.rank())
+        new.is_none_or(|new| new.verdict.rank() < old.verdict.rank())
     };
-    is_reliable(after)
-        && !has_new_overload(before, after)
-        && before.objectives.iter().all(is_kept)
-        && !has_side_effect(before, after)
+    before.objectives.iter().filter(is_worse).collect()
+}
+
+/// An inconclusive target is no gain over a missed one.
+fn missed_targets(applications: &[Application]) -> usize {
+    applications.iter().flat_map(Application::targets).filter(|target| target.verdict != Held::Met).count()
 }

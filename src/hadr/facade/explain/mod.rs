@@ -1,5 +1,6 @@
 //! Explains verdicts, and finds changes that meet missed objectives.
 
+mod estate;
 mod failure;
 mod fixes;
 mod search;
@@ -14,6 +15,7 @@ use fixes::Fixer;
 use hadr_core::phrase::{instead, one_line};
 use hadr_core::spelling::folded;
 use hadr_results::Error;
+use hadr_results::estate::is_estate;
 use hadr_results::studies::explanation::{ExplainedObjectiveFields, Explanation, ExplanationFields};
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::objective_entry;
@@ -29,6 +31,7 @@ pub struct Inquiry {
     objective: Option<String>,
     when: Option<String>,
     skips_fixes: bool,
+    skips_single_objectives: bool,
 }
 
 impl Inquiry {
@@ -45,6 +48,12 @@ impl Inquiry {
     /// Only the reasons.
     pub fn without_fixes(self) -> Self {
         Self { skips_fixes: true, ..self }
+    }
+
+    /// No search for the fixes of single objectives.
+    #[doc(hidden)]
+    pub fn only_estate_fixes(self) -> Self {
+        Self { skips_single_objectives: true, ..self }
     }
 
     /// The reasons that a result holds, without simulating.
@@ -102,8 +111,18 @@ pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
         return Ok(explanation);
     }
     let mut fixer = Fixer::new(model, explanation.report.clone(), simulator);
+    let mut missed: Vec<Verdict> = explanation.objectives.iter().map(|one| one.verdict.clone()).collect();
+    missed.retain(|verdict| verdict.verdict == Held::Missed);
+    if is_estate(&explanation.report) && !missed.is_empty() && !simulator.is_stopped() {
+        (simulator.on_event)(Event::Explanation(&explanation));
+        fixer.find_for_estate(&Vec::from_iter(&missed), &mut |fix| {
+            explanation.estate_fixes.push(fix);
+            (simulator.on_event)(Event::Explanation(&explanation));
+        });
+    }
     for position in 0..explanation.objectives.len() {
-        if explanation.objectives[position].verdict.verdict == Held::Missed && !simulator.is_stopped() {
+        let is_missed = explanation.objectives[position].verdict.verdict == Held::Missed;
+        if is_missed && !inquiry.skips_single_objectives && !simulator.is_stopped() {
             (simulator.on_event)(Event::Explanation(&explanation));
             let name = explanation.objectives[position].verdict.name.clone();
             fixer.find(&name, &mut |fix| {
@@ -128,6 +147,14 @@ fn reasons(report: Report, is_wanted: &dyn Fn(&Verdict) -> bool) -> Explanation 
         .build()
     };
     let objectives = report.objectives.iter().filter(|verdict| is_wanted(verdict)).map(explained).collect();
-    ExplanationFields { file: None, when: None, objectives, figures: Vec::new(), report, measured: Report::default() }
-        .build()
+    ExplanationFields {
+        file: None,
+        when: None,
+        objectives,
+        estate_fixes: Vec::new(),
+        figures: Vec::new(),
+        report,
+        measured: Report::default(),
+    }
+    .build()
 }

@@ -10,8 +10,9 @@ use crate::facade::model::Model;
 use crate::facade::session::Event;
 use crate::fix::{Clues, Means, Plan, Remedy, obstacles, remedies};
 use hadr_core::ordering::SharedSort;
+use hadr_results::estate::is_estate;
 use hadr_results::failure::overload::{above_capacity, overloads};
-use hadr_results::{Held, Report, Scope, Verdict};
+use hadr_results::{Held, Metric, Report, Scope, Verdict};
 use hadr_scenario::Setting;
 use hadr_scenario::model::serialize::scenario_digest;
 use std::collections::BTreeMap;
@@ -52,6 +53,8 @@ pub(super) struct Search<'a> {
     probes: BTreeMap<(String, Option<String>), Rc<Report>>,
     probes_left: usize,
     pub times: Times,
+    /// Whether probes keep to the deciding failure, and leave the others to the full run.
+    is_narrow: bool,
 }
 
 impl<'a> Search<'a> {
@@ -63,7 +66,8 @@ impl<'a> Search<'a> {
         times: Times,
     ) -> Self {
         let missed = report.objectives.iter().find(|verdict| verdict.name == objective).expect("it has been judged");
-        Self { model, report, missed, simulator, probes: BTreeMap::new(), probes_left: 0, times }
+        let is_narrow = times == Times::Mean && missed.metric == Metric::TimeToRecover && is_estate(report);
+        Self { model, report, missed, simulator, probes: BTreeMap::new(), probes_left: 0, times, is_narrow }
     }
 
     /// Whether the trial with mean times misses the objective too, and by about as much. False for a pair, whose
@@ -86,7 +90,7 @@ impl<'a> Search<'a> {
 
     /// Whether a design meets the objective in every case, without a new overload.
     pub fn passes(&mut self, model: &Model) -> bool {
-        [deciding_case(self.missed), None].into_iter().all(|case| {
+        [deciding_case(self.missed), self.widest_case()].into_iter().all(|case| {
             let report = self.probe(model, case);
             self.verdict(&report).verdict == Held::Met
                 && is_reliable(&report)
@@ -138,7 +142,7 @@ impl<'a> Search<'a> {
             if self.is_over() {
                 return false;
             }
-            let report = self.probe(model, None);
+            let report = self.probe(model, self.widest_case());
             if self.extend((plan, model, &report), Reach { first: further, further, depth: depth - 1 }, accept) {
                 return true;
             }
@@ -155,12 +159,12 @@ impl<'a> Search<'a> {
     /// Relaxes a plan that passes, and returns whether that or a slightly stronger one is accepted.
     fn offer(&mut self, plan: Plan, accept: Accept) -> bool {
         let relaxed = self.relax(plan.clone());
-        if self.build(&relaxed).is_some_and(|model| accept(&model, &relaxed)) {
+        if built(self.model, &relaxed).is_some_and(|model| accept(&model, &relaxed)) {
             return true;
         }
         for stronger in relaxed.next_towards(&plan, RETRIES) {
             if !self.simulator.is_stopped()
-                && let Some(model) = self.build(&stronger)
+                && let Some(model) = built(self.model, &stronger)
                 && self.passes(&model)
                 && accept(&model, &stronger)
             {
@@ -168,6 +172,11 @@ impl<'a> Search<'a> {
             }
         }
         false
+    }
+
+    /// None stands for all cases.
+    fn widest_case(&self) -> Option<&'a str> {
+        if self.is_narrow { deciding_case(self.missed) } else { None }
     }
 
     fn is_over(&self) -> bool {
@@ -190,7 +199,7 @@ impl<'a> Search<'a> {
         let mut extended: Option<(Plan, Model)> = None;
         for mut remedy in group {
             while let Some(longer) = extended.as_ref().map_or(plan, |(plan, _)| plan).with(&remedy) {
-                if let Some(model) = self.build(&longer) {
+                if let Some(model) = built(self.model, &longer) {
                     extended = Some((longer, model));
                     break;
                 }
@@ -208,7 +217,7 @@ impl<'a> Search<'a> {
             while low < high && !self.simulator.is_stopped() {
                 // Most fixes are near the mild end.
                 let middle = low + (high - low) / 3;
-                if self.build(&plan.weakened(position, middle)).is_some_and(|model| self.passes(&model)) {
+                if built(self.model, &plan.weakened(position, middle)).is_some_and(|model| self.passes(&model)) {
                     high = middle;
                 } else {
                     low = middle + 1;
@@ -217,12 +226,6 @@ impl<'a> Search<'a> {
             plan = plan.weakened(position, high);
         }
         plan
-    }
-
-    /// None if the edits give an error or a new warning.
-    fn build(&self, plan: &Plan) -> Option<Model> {
-        let model = edited(self.model, &self.model.design().name, &plan.settings_for(self.model.design()));
-        model.filter(|model| model.warnings().beyond(self.model.warnings()).next().is_none())
     }
 
     /// An edit can rename a case, as when an instance becomes a primary. Then all cases are judged.
@@ -246,7 +249,13 @@ impl<'a> Search<'a> {
     }
 }
 
-fn deciding_case(verdict: &Verdict) -> Option<&str> {
+/// None if the edits give an error or a new warning.
+pub(super) fn built(original: &Model, plan: &Plan) -> Option<Model> {
+    let model = edited(original, &original.design().name, &plan.settings_for(original.design()));
+    model.filter(|model| model.warnings().beyond(original.warnings()).next().is_none())
+}
+
+pub(super) fn deciding_case(verdict: &Verdict) -> Option<&str> {
     verdict.when.as_deref().filter(|when| verdict.verdict != Held::Met && matches!(Scope::of(when), Scope::Failure(_)))
 }
 

@@ -2,6 +2,7 @@
 
 use crate::facade::session::Event;
 use hadr_results::{Report, Verdict};
+use hadr_scenario::model::Objective;
 use hadr_scenario::{Design, Scenario};
 use hadr_study::{Asked, Progress, Runner};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -67,6 +68,25 @@ impl Simulator<'_> {
 
     /// Judges one objective: in all failures, or with its reason in `only` one.
     pub fn probe(&self, design: &Design, objective: &Verdict, only: Option<&str>, times: Times) -> Report {
+        // A loss of writes counts from the RPO.
+        let is_kept = |name: &str| name == objective.name || objective.is_frequency();
+        self.probe_some(design, &is_kept, objective.is_annual(), only, times)
+    }
+
+    /// Judges all RTOs in one failure.
+    pub fn probe_rtos(&self, design: &Design, only: &str, times: Times) -> Report {
+        let is_rto = |name: &str| matches!(design.scenario.objectives.get(name), Some(Objective::Rto(_)));
+        self.probe_some(design, &is_rto, false, Some(only), times)
+    }
+
+    fn probe_some(
+        &self,
+        design: &Design,
+        is_kept: &dyn Fn(&str) -> bool,
+        is_annual: bool,
+        only: Option<&str>,
+        times: Times,
+    ) -> Report {
         let mut design = self.as_judged(design);
         let mut runner = self.runner();
         runner.request.skips_percentiles = true;
@@ -75,10 +95,9 @@ impl Simulator<'_> {
             Times::Random => self.asked.trials.unwrap_or(1).min(1),
         };
         for scenario in design.guesses.iter_mut().chain([&mut design.scenario]) {
-            // A loss of writes counts from the RPO.
-            keep_objectives(scenario, &|name| name == objective.name || objective.is_frequency());
+            keep_objectives(scenario, is_kept);
         }
-        if objective.is_annual() {
+        if is_annual {
             runner.skips_year = false;
             trials = 0;
         }

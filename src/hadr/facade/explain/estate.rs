@@ -1,0 +1,149 @@
+//! Searches for plans that leave fewer applications of an estate late.
+//!
+//! One trial of a deciding failure gives the recovery time of every application, so a remedy is probed once for all
+//! objectives. Backup intervals follow from the RPOs, and need no probe.
+
+use super::search::{built, deciding_case, is_reliable};
+use super::simulator::{Simulator, Times};
+use crate::facade::model::Model;
+use crate::facade::session::Event;
+use crate::fix::{Plan, Remedy, estate};
+use hadr_core::ordering::SharedSort;
+use hadr_results::estate::{Application, applications};
+use hadr_results::{Metric, Report, Verdict};
+use hadr_scenario::model::serialize::scenario_digest;
+use std::collections::{BTreeMap, BTreeSet};
+
+type Names = BTreeSet<String>;
+
+pub(super) struct Candidate {
+    pub plan: Plan,
+    /// How many applications its probes leave with a missed RTO or RPO.
+    pub late: usize,
+}
+
+/// The plans that help with some `missed` objectives: each remedy alone, and all together if that is better.
+/// The best comes first, and of equals the cheapest.
+pub(super) fn candidates(model: &Model, report: &Report, missed: &[&Verdict], simulator: &Simulator) -> Vec<Candidate> {
+    let all = applications(report);
+    let is_asked = |objective: &str| missed.iter().any(|verdict| verdict.name == objective);
+    let late: Names = all.iter().filter(|one| one.is_late()).map(|one| one.name.clone()).collect();
+    let mut losing: Vec<&Application> = all.iter().filter(|one| one.loses_too_much()).collect();
+    let mut with_loss: Names = losing.iter().map(|one| one.name.clone()).collect();
+    losing.retain(|one| one.rpo.as_ref().is_some_and(|rpo| is_asked(&rpo.objective)));
+
+    let mut found = Vec::new();
+    let mut together = (Plan::default(), late.clone());
+    if let Some(mut search) = Search::new(model, report, &all, missed, simulator) {
+        for remedy in estate::for_recovery(model.design()) {
+            if let Some((plan, late)) = search.improved(&Plan::default(), &remedy) {
+                found.push(Candidate { plan, late: late.union(&with_loss).count() });
+            }
+            together = search.improved(&together.0, &remedy).unwrap_or(together);
+        }
+    }
+    let (backups, protected) = estate::backups(model.design(), &losing);
+    if let Some(plan) = Plan::default().with(&backups) {
+        with_loss.retain(|name| !protected.contains(&name.as_str()));
+        found.push(Candidate { plan, late: late.union(&with_loss).count() });
+        together.0.remedies.push(backups);
+    }
+    let together = Candidate { plan: together.0, late: together.1.union(&with_loss).count() };
+    if together.plan.remedies.len() > 1 && found.iter().all(|alone| together.late < alone.late) {
+        found.push(together);
+    }
+    found.shared_sort_by_key(|candidate| candidate.late);
+    found
+}
+
+struct Search<'a> {
+    model: &'a Model,
+    simulator: &'a Simulator<'a>,
+    /// The first missed RTO, for the reports of progress.
+    objective: &'a str,
+    /// The failures that decide the missed RTOs.
+    cases: BTreeSet<&'a str>,
+    /// The late applications of other objectives than those that are asked for. Helping them is no gain.
+    others: Names,
+    times: Times,
+    /// By the digest of a design: its late applications; none if a trial went wrong.
+    probes: BTreeMap<String, Option<Names>>,
+}
+
+impl<'a> Search<'a> {
+    /// None if no RTO is among the `missed`.
+    fn new(
+        model: &'a Model,
+        report: &'a Report,
+        all: &[Application],
+        missed: &[&'a Verdict],
+        simulator: &'a Simulator<'a>,
+    ) -> Option<Self> {
+        let is_rto =
+            |verdict: &&Verdict| verdict.metric == Metric::TimeToRecover && !report.service_figures(verdict).is_empty();
+        let objective = &missed.iter().copied().find(is_rto)?.name;
+        let cases = report.objectives.iter().filter(is_rto).filter_map(deciding_case).collect();
+        let mut late = all.iter().filter(|one| one.is_late());
+        let is_asked = |one: &Application| {
+            missed.iter().flat_map(|verdict| report.service_figures(verdict)).any(|figure| figure.service == one.name)
+        };
+        let others = late.clone().filter(|one| !is_asked(one)).map(|one| one.name.clone()).collect();
+        let mut search =
+            Self { model, simulator, objective, cases, others, times: Times::Mean, probes: BTreeMap::new() };
+        let with_mean_times = search.late(&Plan::default())?;
+        if !late.all(|one| with_mean_times.contains(&one.name)) {
+            search.times = Times::Random;
+            search.probes.clear();
+        }
+        Some(search)
+    }
+
+    /// Adds the mildest edit of a remedy that does as well as its strongest, and returns who is then late. None if the
+    /// remedy does not help.
+    fn improved(&mut self, plan: &Plan, remedy: &Remedy) -> Option<(Plan, Names)> {
+        let before = self.count(plan).filter(|count| *count > 0)?;
+        let strongest = plan.with(remedy)?;
+        let fewest = self.count(&strongest).filter(|count| *count < before)?;
+        let position = plan.remedies.len();
+        let mut low = 1;
+        let mut high = remedy.edits.len();
+        while low < high {
+            // Most fixes are near the mild end.
+            let middle = low + (high - low) / 3;
+            if self.count(&strongest.weakened(position, middle)).is_some_and(|count| count <= fewest) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        let relaxed = strongest.weakened(position, high);
+        let late = self.late(&relaxed)?;
+        Some((relaxed, late))
+    }
+
+    fn count(&mut self, plan: &Plan) -> Option<usize> {
+        Some(self.late(plan)?.difference(&self.others).count())
+    }
+
+    fn late(&mut self, plan: &Plan) -> Option<Names> {
+        let model = built(self.model, plan)?;
+        let digest = scenario_digest(&model.design().scenario);
+        if !self.probes.contains_key(&digest) {
+            (self.simulator.on_event)(Event::FixSearch { objective: self.objective, tried: self.probes.len() });
+            self.probes.insert(digest.clone(), self.probe(&model));
+        }
+        self.probes[&digest].clone()
+    }
+
+    fn probe(&self, model: &Model) -> Option<Names> {
+        let mut late = Names::new();
+        for case in &self.cases {
+            let report = self.simulator.probe_rtos(model.design(), case, self.times);
+            if !is_reliable(&report) || report.losses.is_empty() {
+                return None;
+            }
+            late.extend(applications(&report).into_iter().filter(Application::is_late).map(|one| one.name));
+        }
+        Some(late)
+    }
+}
