@@ -1,7 +1,7 @@
 //! The order of recovery in an imported list, its shared guesses and its titles.
 
 use super::support::{assert_warns, body, model, recovery, register, sheet, study};
-use crate::support::cases::Cases;
+use crate::support::Cases;
 use crate::support::{assert_says, study_mean_times};
 use hadr::{Model, Report};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -60,7 +60,7 @@ fn shuffled_rows_give_the_same_scenario() {
         for row in 0..12 {
             let pick = |column: &str, cells: &[&'static str]| cells[draw(row, column) % cells.len()];
             let need = draw(row, "need") % 12;
-            let cells = [
+            let cells: [&str; 8] = [
                 &format!("app {row}"),
                 pick("tier", &["1", "2", ""]),
                 pick("rto", &["4 h", "8 h", "24 h", ""]),
