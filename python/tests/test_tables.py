@@ -93,3 +93,17 @@ def test_candidates_count_their_missed_objectives(shop: hadr.Scenario) -> None:
     designs = shop.optimize("services.web.instances", [5, 6], trials=5).designs
     assert [design["missed"] for design in designs] == [1, 0]
     assert _tables._missed({"evaluation": "skipped", "scorecard": {"objectives": []}}) is None
+
+
+def test_an_earlier_result_has_a_row_for_each_application() -> None:
+    report = hadr.load_report(ROOT / "tests/compat/v0.8/estate.json")
+    assert "applications" not in report.data
+    figures = {
+        (row["objectives.name"], row["service"]): (row["value"], row["verdict"])
+        for row in report.table("objectives.services")
+    }
+    timed = [row for row in report.applications if row["rto.objective"]]
+    assert len(timed) > 1
+    for row in timed:
+        assert (row["rto.value"], row["rto.verdict"]) == figures[row["rto.objective"], row["name"]]
+    assert hadr.load_report(STORED / "capacity.json").questions == []

@@ -1,7 +1,7 @@
 //! How times, counts and availabilities are written.
 
 use hadr_results::annual::failback::FailbackEffect;
-use hadr_results::figure::amount::{Yearly, availability, beside, count, time, yearly};
+use hadr_results::figure::amount::{Yearly, availability, beside, count, hours, hours_beside, time, yearly};
 use hadr_results::{Metric, Row, Scope};
 
 #[test]
@@ -66,4 +66,11 @@ fn every_name_that_is_not_reserved_is_a_failure() {
     let rows = ["always", "year", "month", "incident year"].map(|when| Row::new(when, "", Metric::Count, 0.0, ""));
     let expected = [Scope::Normal, Scope::Year, Scope::Month, Scope::Failure("incident year")];
     assert_eq!(rows.each_ref().map(Row::scope), expected);
+}
+
+#[test]
+fn a_plan_has_hours_and_days_and_no_miss_reads_like_its_limit() {
+    let texts = [0.0, 45.0, 90.0, 611.0, 15_300.0, 86_399.0, 259_200.0, 352_800.0, f64::INFINITY].map(hours);
+    assert_eq!(texts.join(", "), "0 s, 45 s, 1 min 30 s, 10 min, 4 h 15 min, 24 h, 72 h, 4 days 2 h, never");
+    assert_eq!([14_399.0, 14_400.2].map(|value| hours_beside(value, 14_400.0)), ["4 h", "4 h 1 s"]);
 }

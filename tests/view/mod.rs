@@ -4,6 +4,7 @@
 #[cfg(feature = "charts")]
 mod against;
 mod agreement;
+mod applications;
 #[cfg(feature = "charts")]
 mod capacity_chart;
 #[cfg(feature = "charts")]

@@ -5,6 +5,7 @@ use hadr::phrase::length;
 use hadr::results::{Held, Report};
 use hadr::view::TextStyle;
 use hadr::{Study, view};
+use hadr_results::estate;
 use hadr_results::objective::note;
 
 fn mean_times(text: &str) -> Report {
@@ -25,6 +26,10 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
         for width in [80, 100, 140] {
             let text = TextStyle::new(false).with_width(width).answer(report);
             assert!(text.lines().all(|line| length(line) <= width), "{}:\n{text}", path.display());
+            if estate::is_estate(report) {
+                assert_has_each_application(report, &text);
+                continue;
+            }
             let rows = |word: &str| text.split("\n\n").next().unwrap().matches(&format!("\n  {word} ")).count();
             for (word, held) in [("PASS", Held::Met), ("FAIL", Held::Missed), ("UNTESTED", Held::Untested)] {
                 assert_eq!(rows(word), count(held), "{text}");
@@ -53,6 +58,17 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
             assert!(text.lines().count() <= (most + warnings).min(30 + report.objectives.len()), "{text}");
         }
     }
+}
+
+/// In an estate, the verdicts are those of the services that its objectives name.
+fn assert_has_each_application(report: &hadr::results::Report, text: &str) {
+    let figures: Vec<_> = report.objectives.iter().flat_map(|objective| report.service_figures(objective)).collect();
+    for service in figures.iter().map(|figure| &figure.service) {
+        let misses = figures.iter().any(|figure| figure.service == *service && figure.verdict == Held::Missed);
+        let row = super::line(text, &format!("  {service}  "));
+        assert!(row.starts_with(if misses { "FAIL" } else { "PASS" }), "{text}");
+    }
+    assert!(text.lines().count() <= FIXED_LINES + estate::applications(report).len(), "{text}");
 }
 
 #[test]

@@ -52,6 +52,16 @@ class Report:
         return _tables.verdicts(self.data)
 
     @property
+    def applications(self) -> Table:
+        """The verdict, RTO, RPO and main wait of each application, the worst first."""
+        return self._derived("applications")
+
+    @property
+    def questions(self) -> Table:
+        """Each guess once, in words. Those that can change a verdict come first."""
+        return self._derived("questions")
+
+    @property
     def reasons(self) -> Table:
         """The terms of each objective's value and what causes them, each with its key and line in the scenario."""
         return _tables.reasons(self.data["objectives"])
@@ -128,6 +138,13 @@ class Report:
     def _entries(self, key: str) -> Table:
         # The JSON may omit an empty list.
         return self.table(key) if key in self.data else []
+
+    def _derived(self, key: str) -> Table:
+        # An earlier release did not write it, but the command derives it from that result.
+        data = self.data
+        if key not in data:
+            data = _tables.with_infinities(json.loads(self._render("report", "current.json")))
+        return _tables.select(data, key) if key in data else []
 
     def _render(self, command: str, name: str, options: Sequence[str] = (), operands: Sequence[str] = ()) -> bytes:
         inputs = {_RESULT: self._formats[".json"]}

@@ -1,8 +1,11 @@
 //! Results name a component's first failure mode by the component alone, but users may state that mode too.
+//! They name a site by its key, but views show its title.
 
 use super::model::Model;
 use hadr_core::spelling::folded;
 use hadr_results::Kind;
+use hadr_results::failure::failure_name::FailureName;
+use hadr_scenario::Scenario;
 use hadr_sim::system::{Component, System};
 
 impl Model {
@@ -10,6 +13,7 @@ impl Model {
     #[doc(hidden)]
     pub fn failure_name(&self, typed: &str) -> String {
         let scenario = &self.design().scenario;
+        let typed = &*with_site_key(typed, scenario);
         if !typed.contains(" (") {
             return typed.into();
         }
@@ -29,6 +33,17 @@ impl Model {
         }
         name
     }
+}
+
+/// `disaster prod` for `disaster Leeds`. The key of a place and the name of an incident take precedence over a title.
+fn with_site_key(typed: &str, scenario: &Scenario) -> String {
+    let name = FailureName(typed);
+    let Some((kind @ ("site" | "disaster"), site)) = name.usual().split_once(' ') else { return typed.into() };
+    if scenario.places.contains_key(site) || scenario.incidents.contains_key(typed) {
+        return typed.into();
+    }
+    let has_title = |key: &&String| scenario.place_title(key).is_some_and(|title| folded(title) == folded(site));
+    scenario.places.keys().find(has_title).map_or(typed.into(), |key| format!("{kind} {key}{}", name.variation()))
 }
 
 /// The mode that the component at the end of `text` fails in if none is stated.

@@ -3,7 +3,7 @@
 //!
 //! Random streams are keyed by component name, so designs share common random numbers and are compared in pairs.
 //!
-//! May use `fields`, `figure`, `objective`, `failure`, `annual`, `report` and `findings`.
+//! May use `fields`, `figure`, `objective`, `failure`, `annual`, `report`, `estate` and `findings`.
 
 mod change;
 mod cost;

@@ -1,5 +1,6 @@
 //! The headline figures of a design: one line of a design table.
 
+use crate::estate::{applications, is_estate, objective_label};
 use crate::failure::overload::FULL;
 use crate::fields::{fields, macro_rules_derive};
 use crate::objective::contract::Contract;
@@ -83,7 +84,7 @@ impl Scorecard {
             demand,
             data_risks: report.data_risks().iter().map(DataRisk::without_causes).collect(),
             main_causes: main_causes(report),
-            standing: report.extension().standing.clone(),
+            standing: standing(report),
         }
     }
 
@@ -209,4 +210,15 @@ fn main_causes(report: &Report) -> BTreeMap<String, String> {
         }
     }
     causes
+}
+
+fn standing(report: &Report) -> Standing {
+    let mut standing = report.standing().clone();
+    if is_estate(report) {
+        let failing = applications(report).into_iter().filter(|one| one.verdict == Some(Held::Missed));
+        standing.failing_applications = Some(failing.map(|one| one.name).collect());
+        standing.labels.extend(report.objectives.iter().map(|one| (one.name.clone(), objective_label(report, one))));
+        standing.labels.retain(|name, label| name != label);
+    }
+    standing
 }

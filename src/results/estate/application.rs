@@ -1,12 +1,12 @@
 //! One result for each application, from all the RTOs and RPOs that name it.
 
 use super::main_wait::MainWait;
-use super::subjects::implied_applications;
 use super::topics::may_affect;
 use crate::failure::schedule::ServiceFigure;
 use crate::figure::amount::{hours, hours_beside};
 use crate::objective::note::Note;
 use crate::report::declared::Declared;
+use crate::report::subjects::implied_applications;
 use crate::{Figure, Held, Metric, Report, Verdict};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_scenario::without_place;
@@ -52,9 +52,14 @@ pub struct TargetResult {
 /// The worst verdicts come first, then the lowest tiers, then the earliest recoveries. Empty unless an RTO or an RPO
 /// names a service.
 pub fn applications(report: &Report) -> Vec<Application> {
+    applications_of(report, &Vec::from_iter(&report.objectives))
+}
+
+/// [`applications`] by some of the objectives, such as those that cover one failure.
+pub fn applications_of(report: &Report, objectives: &[&Verdict]) -> Vec<Application> {
     let declared = Declared::of(report);
     let mut by_name: BTreeMap<String, Application> = BTreeMap::new();
-    for objective in &report.objectives {
+    for objective in objectives {
         let mut figures = report.service_figures(objective).to_vec();
         for service in declared.untested.get(&objective.name).into_iter().flatten() {
             figures.push(ServiceFigure { service: service.clone(), value: 0.0, verdict: Held::Untested });
@@ -87,6 +92,12 @@ pub fn applications(report: &Report) -> Vec<Application> {
         (one.verdict.map_or(usize::MAX, Held::rank), one.tier.unwrap_or(u32::MAX), recovery_time)
     });
     all
+}
+
+/// Whether the conditions of an objective are those of one of its services. A study finds those of a miss for its worst
+/// service alone, and none for an inconclusive verdict.
+pub(super) fn shares_conditions(objective: &Verdict, figure: &ServiceFigure) -> bool {
+    objective.verdict == Held::Met || (objective.verdict == Held::Missed && figure.value >= objective.value)
 }
 
 impl Application {
@@ -134,11 +145,10 @@ impl TargetResult {
             Note::MarkedUntested { reason } => Some(reason.clone()),
             _ => None,
         });
-        // A study finds the conditions of a whole objective, and not those of a service that passes while others miss.
-        let is_conditional = if figure.verdict == objective.verdict {
+        let is_conditional = if shares_conditions(objective, figure) {
             report.is_conditional(objective)
         } else {
-            figure.verdict == Held::Met
+            matches!(figure.verdict, Held::Met | Held::Missed)
                 && declared.guesses.iter().any(|guess| may_affect(guess, objective, &figure.service))
         };
         let is_blamed = |judged: Figure| judged.is_unbounded_lag() && judged.id.of.as_ref() == Some(&figure.service);
@@ -157,7 +167,7 @@ impl TargetResult {
     fn worse(self, known: Option<Self>) -> Self {
         let Some(known) = known else { return self };
         let has_condition = self.is_conditional || known.is_conditional;
-        let rank = |one: &Self| (one.verdict.rank(), one.limit);
+        let rank = |one: &Self| (one.verdict.rank(), one.limit, one.objective.clone());
         let mut worse = if rank(&self) < rank(&known) { self } else { known };
         worse.is_conditional |= worse.verdict == Held::Met && has_condition;
         worse

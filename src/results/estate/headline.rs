@@ -1,9 +1,9 @@
 //! The verdict on an estate in a sentence, which counts applications.
 
 use super::application::Application;
-use super::subjects::named_services;
 use crate::failure::failure_name::FailureName;
 use crate::failure::label::occasion;
+use crate::report::subjects::named_services;
 use crate::{Held, Report, Verdict};
 use hadr_core::phrase::{one_line, plural};
 use serde::Serialize;
@@ -26,8 +26,13 @@ pub struct Headline {
 
 impl Headline {
     pub fn of(report: &Report, applications: &[Application]) -> Self {
+        Self::among(report, &Vec::from_iter(&report.objectives), applications)
+    }
+
+    /// For the applications of some of the objectives.
+    pub fn among(report: &Report, objectives: &[&Verdict], applications: &[Application]) -> Self {
         let (others, targets): (Vec<&Verdict>, Vec<&Verdict>) =
-            report.objectives.iter().partition(|objective| named_services(report, objective).is_empty());
+            objectives.iter().partition(|objective| named_services(report, objective).is_empty());
         let count_others = |held| others.iter().filter(|objective| objective.verdict == held).count();
         let late = applications.iter().filter(|one| one.is_late()).count();
         let losing_data = applications.iter().filter(|one| one.loses_too_much()).count();
@@ -46,7 +51,7 @@ impl Headline {
             }
         }
         Self {
-            verdict: Held::worst(report.objectives.iter().map(|objective| objective.verdict)),
+            verdict: Held::worst(objectives.iter().map(|objective| objective.verdict)),
             text: one_line(&text),
             detail,
             applications: applications.len(),

@@ -8,11 +8,10 @@ mod application;
 mod headline;
 mod main_wait;
 mod questions;
-mod subjects;
 mod topics;
 
-pub use application::{Application, TargetResult, applications};
+pub use crate::report::subjects::{guests, is_estate, named_services, objective_label};
+pub use application::{Application, TargetResult, applications, applications_of};
 pub use headline::Headline;
 pub use main_wait::MainWait;
 pub use questions::{Question, questions, requirements};
-pub use subjects::{guests, is_estate, named_services, objective_label};

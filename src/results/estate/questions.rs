@@ -1,12 +1,14 @@
 //! The guesses of a scenario as questions. Applications that share a guess share its question.
 
-use super::subjects::named_services;
+use super::application::{applications, shares_conditions};
 use super::topics::{Effect, Topic, answer, entry, may_affect};
 use crate::failure::label::site;
 use crate::figure::parameter::parameter;
+use crate::objective::condition::requirement;
 use crate::objective::reason::{Arithmetic, ScenarioKey};
 use crate::report::declared::{Declared, Guess};
-use crate::{Held, Report, Verdict};
+use crate::report::subjects::named_services;
+use crate::{Report, Verdict};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{one_line, plural, some_of};
 use serde::Serialize;
@@ -17,7 +19,7 @@ const MOST_ASKED: usize = 8;
 /// More subjects than this are counted.
 const NAMED: usize = 2;
 const NAMED_REASONS: usize = 5;
-/// A guess that is no term of a figure, but shapes it, ranks like a term with this share of its limit.
+/// A guess that shapes a whole recovery ranks as if it took so much more of a limit.
 const STRUCTURAL_WEIGHT: f64 = 0.5;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -52,8 +54,7 @@ struct Group<'a> {
 /// Those that can change a verdict come first, by the largest share of a limit that each takes.
 pub fn questions(report: &Report) -> Vec<Question> {
     let declared = Declared::of(report);
-    let applications: BTreeSet<String> =
-        report.objectives.iter().flat_map(|objective| named_services(report, objective)).collect_tree();
+    let applications: BTreeSet<String> = applications(report).into_iter().map(|one| one.name).collect_tree();
     let mut groups: Vec<Group> = Vec::new();
     for guess in declared.guesses.iter().filter(|guess| guess.was.is_none()) {
         let group = Group::new(guess, report, &applications);
@@ -79,10 +80,12 @@ pub fn questions(report: &Report) -> Vec<Question> {
 /// A sentence for each time that the scenario requires in place of a known one.
 pub fn requirements(report: &Report) -> Vec<String> {
     let mut sentences = Vec::new();
-    for Guess { path, value, was, .. } in &Declared::of(report).guesses {
-        let Some(was) = was else { continue };
-        let subject = parameter(path);
-        sentences.push(one_line(&format!("This requires {subject} of {value} instead of {was}, which is not tested.")));
+    for guess in &Declared::of(report).guesses {
+        let Some(was) = &guess.was else { continue };
+        let sentence = format!("This result {}.", requirement(&guess.key, &answer(guess), was));
+        if !sentences.contains(&sentence) {
+            sentences.push(sentence);
+        }
     }
     sentences
 }
@@ -136,20 +139,17 @@ impl<'a> Group<'a> {
                 None => share > 0.0,
             };
             if is_condition || self.may_affect_unchecked(report, objective) {
-                shares.push(if self.is_structural { STRUCTURAL_WEIGHT } else { share });
+                shares.push(if self.is_structural { share + STRUCTURAL_WEIGHT } else { share });
             }
         }
         shares.into_iter().reduce(f64::max)
     }
 
-    /// The conditions of a miss are those of its worst service alone, and an inconclusive verdict has none.
+    /// Whether it may affect a service whose conditions no study has found.
     fn may_affect_unchecked(&self, report: &Report, objective: &Verdict) -> bool {
-        let is_checked = |value: f64| match objective.verdict {
-            Held::Met => report.conditions(objective).is_some(),
-            Held::Missed => value == objective.value,
-            Held::Undecided | Held::Untested => false,
-        };
-        let mut unchecked = report.service_figures(objective).iter().filter(|figure| !is_checked(figure.value));
+        let has_conditions = report.conditions(objective).is_some();
+        let figures = report.service_figures(objective).iter();
+        let mut unchecked = figures.filter(|figure| !has_conditions || !shares_conditions(objective, figure));
         unchecked.any(|figure| self.guesses.iter().any(|guess| may_affect(guess, objective, &figure.service)))
     }
 
@@ -157,7 +157,7 @@ impl<'a> Group<'a> {
         let first = self.guesses[0];
         let subjects = Vec::from_iter(self.subjects);
         let named = if subjects.len() <= NAMED {
-            subjects.join(" and ")
+            subjects.join(", ")
         } else if first.takers.first().unwrap_or(&first.path).starts_with("users.") {
             format!("each of {} groups", subjects.len())
         } else if self.is_on_applications {

@@ -2,15 +2,15 @@
 
 use crate::report::declared::Guess;
 use crate::{Metric, Verdict};
-use hadr_scenario::without_place;
+use hadr_scenario::{RECOVERY_ORDER, without_place};
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Effect {
     RecoveryTime,
     DataLoss,
-    /// It is no term of a figure, but decides who waits.
+    /// It decides who waits.
     Order,
-    /// It is no term of a figure, but decides whether there is anything to recover.
+    /// It decides whether there is anything to recover.
     Survival,
     /// At most on annual figures, or on what follows a recovery.
     Other,
@@ -18,7 +18,7 @@ pub(super) enum Effect {
 
 /// (section, key, effect, question). In a key, `*` is the name of a backup. In a question, `{}` is its subjects.
 const TOPICS: &[(&str, &str, Effect, &str)] = &[
-    ("people", "count", Effect::RecoveryTime, "How many people work in “{}”?"),
+    ("people", "count", Effect::Order, "How many people work in “{}”?"),
     ("people", "notice", Effect::RecoveryTime, "How soon does “{}” notice a failure?"),
     ("people", "decide", Effect::RecoveryTime, "How long does “{}” take to decide?"),
     ("links", "bandwidth", Effect::RecoveryTime, "How fast is the link {}?"),
@@ -42,8 +42,6 @@ const TOPICS: &[(&str, &str, Effect, &str)] = &[
     ("services", "sla", Effect::Other, "What availability is promised for {}?"),
 ];
 
-pub(super) const ORDER: &str = "assume.recovery_order";
-
 pub(super) struct Topic<'a> {
     pub effect: Effect,
     pub question: &'static str,
@@ -54,7 +52,7 @@ pub(super) struct Topic<'a> {
 impl<'a> Topic<'a> {
     /// None for a key without words of its own.
     pub fn of(guess: &'a Guess) -> Option<Self> {
-        if guess.path == ORDER {
+        if guess.path == RECOVERY_ORDER {
             let question = "In which order is each tier recovered?";
             return Some(Self { effect: Effect::Order, question, subjects: Vec::new() });
         }
@@ -98,10 +96,15 @@ pub(super) fn may_affect(guess: &Guess, objective: &Verdict, service: &str) -> b
 /// A value without the syntax of a scenario.
 pub(super) fn answer(guess: &Guess) -> String {
     match guess.value.as_str() {
-        "rto" if guess.path == ORDER => "shortest RTO first".into(),
-        "listed" if guess.path == ORDER => "as listed".into(),
+        "rto" if guess.path == RECOVERY_ORDER => "shortest RTO first".into(),
+        "listed" if guess.path == RECOVERY_ORDER => "as listed".into(),
         "managed" if guess.path.ends_with(".witness") => "outside these sites".into(),
         "immediate" => "at once".into(),
-        value => value.trim_start_matches("{like:").replace(['{', '}', '[', ']'], "").trim().into(),
+        value => value
+            .trim_start_matches("{like:")
+            .trim_start_matches("{duration:")
+            .replace(['{', '}', '[', ']'], "")
+            .trim()
+            .into(),
     }
 }

@@ -1,12 +1,11 @@
 //! What a scenario states and no trial measures, as far as views need it to speak in the words of its author.
 
-use super::earlier;
 use crate::objective::condition::guess_reason;
 use crate::{Held, Metric, Report, Verdict};
+use hadr_core::phrase::one_line;
 use hadr_scenario::{Design, without_place};
 use serde::{Deserialize, Serialize};
-use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -52,6 +51,9 @@ impl Declared {
     pub fn new(design: &Design, objectives: &[Verdict]) -> Self {
         let scenario = &design.scenario;
         let mut declared = Self::default();
+        for place in scenario.places.keys() {
+            declared.site_titles.extend(scenario.place_title(place).map(|title| (place.clone(), one_line(title))));
+        }
         for (name, service) in &scenario.services {
             declared.tiers.extend(service.tier.map(|tier| (name.clone(), tier)));
             if service.failover.as_ref().is_some_and(|failover| failover.replication.is_some()) {
@@ -70,43 +72,15 @@ impl Declared {
                 key: design.locate(&guess.path).path,
                 value: guess.value.clone(),
                 reason: guess_reason(guess).map(String::from),
-                ..Guess::default()
+                takers: design.takers(&guess.path).to_vec(),
+                was: design.former_value(&guess.path).map(String::from),
             });
         }
         declared
     }
-
-    /// A result from before 0.9 has none, but shows most of it elsewhere.
-    pub fn of(report: &Report) -> Cow<'_, Self> {
-        if let Some(declared) = &report.extension().declared {
-            return Cow::Borrowed(declared);
-        }
-        let mut declared = Self::default();
-        for recovery in report.schedules().iter().flat_map(|schedule| &schedule.services) {
-            declared.tiers.extend(recovery.tier.map(|tier| (recovery.service.clone(), tier)));
-        }
-        let mut guessed_keys = BTreeSet::new();
-        for objective in &report.objectives {
-            let conditions = report.conditions(objective).unwrap_or_default();
-            guessed_keys.extend(conditions.iter().filter(|one| one.is_guess()).map(|one| &one.key));
-            if is_untested_target(objective)
-                && let Some(service) = earlier::untested_service(report, objective)
-            {
-                declared.untested.insert(objective.name.clone(), vec![service.into()]);
-            }
-        }
-        for assumption in &report.assumed {
-            let reason = guess_reason(assumption).map(String::from);
-            if reason.is_none() || guessed_keys.contains(&assumption.path) {
-                let (path, value) = (assumption.path.clone(), assumption.value.clone());
-                declared.guesses.push(Guess { key: path.clone(), path, value, reason, ..Guess::default() });
-            }
-        }
-        Cow::Owned(declared)
-    }
 }
 
-fn is_untested_target(objective: &Verdict) -> bool {
+pub(super) fn is_untested_target(objective: &Verdict) -> bool {
     let is_target = matches!(objective.metric, Metric::TimeToRecover | Metric::DataLost) && !objective.is_annual();
     is_target && objective.verdict == Held::Untested
 }

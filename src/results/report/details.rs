@@ -7,8 +7,9 @@ use super::earlier;
 use super::extension::{Extension, ObjectiveData};
 use super::weakness::{Weakness, WeaknessKind};
 use crate::annual::failback::MissingFailback;
+use crate::failure::label::site;
 use crate::failure::timeline::TimelineEntry;
-use crate::figure::cut_set::CutSet;
+use crate::figure::cut_set::{CauseKind, CutSet};
 use crate::figure::lost_data::LostData;
 use crate::objective::bottleneck::Bottleneck;
 use crate::objective::condition::VerdictCondition;
@@ -85,7 +86,13 @@ impl Report {
     #[doc(hidden)]
     pub fn cause_label(&self, because: &str) -> String {
         match self.extension().cut_sets.get(because).and_then(|same| same.values().next()) {
-            Some(cut_set) => cut_set.label(),
+            Some(cut_set) => {
+                let mut titled = cut_set.clone();
+                for cause in titled.0.iter_mut().filter(|cause| cause.kind == CauseKind::Site) {
+                    cause.subject = site(self, &cause.subject).into();
+                }
+                titled.label()
+            }
             None if because == PLANNED => "planned maintenance".into(),
             None => earlier::cause_label(self, because),
         }

@@ -1,11 +1,15 @@
 //! Recovers what earlier results did not save: the identity of figures before 0.4, and the data behind sentences before
 //! 0.5. Entries that a caller of the library has written lack the same. No other code may read a sentence of a report.
 
+use super::declared::{Declared, Guess, is_untested_target};
 use super::extension::ObjectiveData;
 use crate::failure::label;
 use crate::figure::cut_set::{Cause, CauseKind, CutSet};
 use crate::figure::identity::{Figure, FigureId, Measure, Statistic};
+use crate::objective::condition::guess_reason;
 use crate::{Finding, Held, Metric, PLANNED, Report, Row, Scope, Verdict};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 impl Verdict {
     /// The figure of a verdict that has it only in its note.
@@ -127,8 +131,39 @@ pub(crate) fn cause_label(report: &Report, because: &str) -> String {
     }
 }
 
+impl Declared {
+    /// A result from before 0.9 has none, but shows most of it elsewhere.
+    pub fn of(report: &Report) -> Cow<'_, Self> {
+        if let Some(declared) = &report.extension().declared {
+            return Cow::Borrowed(declared);
+        }
+        let mut declared = Self::default();
+        for recovery in report.schedules().iter().flat_map(|schedule| &schedule.services) {
+            declared.tiers.extend(recovery.tier.map(|tier| (recovery.service.clone(), tier)));
+        }
+        let mut guessed_keys = BTreeSet::new();
+        for objective in &report.objectives {
+            let conditions = report.conditions(objective).unwrap_or_default();
+            guessed_keys.extend(conditions.iter().filter(|one| one.is_guess()).map(|one| &one.key));
+            if is_untested_target(objective)
+                && let Some(service) = untested_service(report, objective)
+            {
+                declared.untested.insert(objective.name.clone(), vec![service.into()]);
+            }
+        }
+        for assumption in &report.assumed {
+            let reason = guess_reason(assumption).map(String::from);
+            if reason.is_none() || guessed_keys.contains(&assumption.path) {
+                let (path, value) = (assumption.path.clone(), assumption.value.clone());
+                declared.guesses.push(Guess { key: path.clone(), path, value, reason, ..Guess::default() });
+            }
+        }
+        Cow::Owned(declared)
+    }
+}
+
 /// Until 0.9, an untested objective did not save its services. One that an import wrote is named after its only one.
-pub(crate) fn untested_service<'a>(report: &Report, verdict: &'a Verdict) -> Option<&'a str> {
+fn untested_service<'a>(report: &Report, verdict: &'a Verdict) -> Option<&'a str> {
     let name = verdict.name.strip_prefix("rto of ").or(verdict.name.strip_prefix("rpo of "))?;
     report.topology.as_ref()?.services.iter().any(|service| service.name == name).then_some(name)
 }

@@ -11,4 +11,5 @@ pub(crate) mod extension;
 pub(crate) mod inventory;
 pub(crate) mod lookup;
 pub mod standing;
+pub(crate) mod subjects;
 pub mod weakness;

@@ -19,6 +19,12 @@ pub struct Standing {
     /// The objectives whose verdicts have conditions. They are only shown, and rule out no design.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub conditional: Vec<String>,
+    /// Of an estate: the applications that miss a target.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failing_applications: Option<Vec<String>>,
+    /// Of an estate: what is shown in place of the name of an objective, by that name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub labels: BTreeMap<String, String>,
     /// The design's verdicts by the objectives of the baseline. Empty if it has all of those objectives itself.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub baseline_objectives: Vec<Verdict>,
@@ -44,6 +50,10 @@ pub struct Standing {
 }
 
 impl Standing {
+    pub fn label<'a>(&'a self, objective: &'a Verdict) -> &'a str {
+        self.labels.get(&objective.name).unwrap_or(&objective.name)
+    }
+
     /// Adds those that are not listed yet.
     #[doc(hidden)]
     pub fn add_left_out(&mut self, further: Vec<LeftOut>) {

@@ -1,5 +1,6 @@
 //! The findings of a report as data, and their text.
 
+use super::subjects::objective_label;
 use crate::Report;
 use crate::annual::failback;
 use crate::failure::failure_name::at_time;
@@ -404,6 +405,8 @@ impl Weakness {
                 time(*downtime)
             ),
             DecisiveAssumption { value, duration, .. } => {
+                let objective = report.objectives.iter().find(|objective| objective.name == self.subject.name);
+                let it = objective.map_or(it.to_string(), |objective| objective_label(report, objective));
                 format!("{it}: the verdict depends on an assumed {value}, which accounts for {}", time(*duration))
             }
             NoEffect { when, event } => format!("{when}: {event}"),

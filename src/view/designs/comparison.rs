@@ -140,7 +140,8 @@ fn describe_design(comparison: &Comparison, design: usize) -> String {
     let names: Vec<String> = missed
         .iter()
         .map(|(objective, figure)| {
-            format!("{} ({}{})", objective.name, rough_mark(objective), terms::amount_beside(figure, objective.limit))
+            let label = summary.scorecard.as_ref().map_or(&*objective.name, |card| card.standing.label(objective));
+            format!("{label} ({}{})", rough_mark(objective), terms::amount_beside(figure, objective.limit))
         })
         .collect();
     let start = if is_new && !names.is_empty() { format!(" misses {};", names.join(", ")) } else { String::new() };

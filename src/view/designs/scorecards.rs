@@ -348,7 +348,7 @@ pub(crate) fn status_text(word: &str, obstacles: &str, scorecard: &Scorecard) ->
 /// The names of the objectives that give a design its verdict, unless that is a pass.
 pub(crate) fn obstacles(scorecard: &Scorecard) -> Vec<String> {
     let worst = scorecard.unmet().filter(|objective| Some(objective.verdict) == scorecard.verdict());
-    worst.map(|objective| objective.name.clone()).collect()
+    worst.map(|objective| scorecard.standing.label(objective).into()).collect()
 }
 
 /// `overloads web (150%, over capacity for 14 h)`. Results saved before 0.8 have no duration.

@@ -133,7 +133,11 @@ fn main_change(comparison: &Comparison, variant: &Summary) -> String {
 fn differences(baseline: &Scorecard, variant: &Scorecard, columns: &[Series], matters: f64) -> Vec<String> {
     let is_about =
         |series: &Series, objective: &Verdict| series.objective().is_some_and(|own| own.name == objective.name);
+    let applications = application_changes(baseline, variant);
+    let is_counted =
+        |objective: &Verdict| applications.is_some() && variant.standing.labels.contains_key(&objective.name);
     let mut objectives: Vec<&Verdict> = variant.objectives.iter().collect();
+    objectives.retain(|objective| !is_counted(objective) || !matches!(objective.verdict, Held::Met | Held::Missed));
     objectives.shared_sort_by(|a, b| a.by_margin(b));
     let [mut mended, mut broken, mut still_missed, mut open] = [const { Vec::new() }; 4];
     for objective in objectives {
@@ -159,6 +163,7 @@ fn differences(baseline: &Scorecard, variant: &Scorecard, columns: &[Series], ma
         let mut changed = changed_series(baseline, variant, matters, direction);
         changed.retain(|series| columns.iter().all(|column| column.measure != series.measure));
         changed.retain(|series| !still_missed.iter().any(|objective| is_about(series, objective)));
+        changed.retain(|series| !series.objective().is_some_and(is_counted));
         // A design that does not fail over loses no writes only because it takes none.
         if direction == Judged::Better && broken.iter().any(|objective| objective.metric == Metric::TimeToRecover) {
             changed.retain(|series| series.measure.metric != Metric::DataLost);
@@ -170,7 +175,24 @@ fn differences(baseline: &Scorecard, variant: &Scorecard, columns: &[Series], ma
     // What decides the verdict comes first.
     let changes = if broken.is_empty() { [gain, loss] } else { [loss, gain] };
     let unmet = [list("still misses", &still_missed, 1), list("is not shown to meet", &open, 1)];
-    changes.into_iter().chain(unmet).flatten().collect()
+    [applications].into_iter().chain(changes).chain(unmet).flatten().collect()
+}
+
+/// `failing applications 3 → 2 (no longer ERP)`. None unless both designs are estates.
+fn application_changes(baseline: &Scorecard, variant: &Scorecard) -> Option<String> {
+    let before = baseline.standing.failing_applications.as_ref()?;
+    let after = variant.standing.failing_applications.as_ref()?;
+    let mut changes = Vec::new();
+    for (lead, these, others) in [("now", after, before), ("no longer", before, after)] {
+        let names: Vec<&String> = these.iter().filter(|name| !others.contains(name)).collect();
+        if !names.is_empty() {
+            changes.push(format!("{lead} {}", some_of(names, NAMED)));
+        }
+    }
+    if changes.is_empty() {
+        return Some(format!("failing applications: still {}", after.len()));
+    }
+    Some(format!("failing applications {} → {} ({})", before.len(), after.len(), changes.join("; ")))
 }
 
 /// `downtime 2 h → 45 h a year (staff)`, for a series of the baseline and the `variant`.
@@ -212,5 +234,5 @@ fn with_figure(objective: &Verdict, scorecard: &Scorecard) -> String {
         };
         format!(" ({}{}{period})", rough_mark(objective), terms::amount_beside(&figure, objective.limit))
     });
-    format!("“{}”{}", objective.name, figure.unwrap_or_default())
+    format!("“{}”{}", scorecard.standing.label(objective), figure.unwrap_or_default())
 }

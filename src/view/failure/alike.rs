@@ -110,7 +110,7 @@ impl Alike<'_> {
     /// The group's name in at most `width` columns: `zone east-a and 2 like it`.
     pub fn name(&self, width: usize) -> String {
         let others = and_like_it("", self.count());
-        cut_middle(&self.0[0].failure.label(), width.saturating_sub(length(&others))) + &others
+        cut_middle(&self.0[0].label, width.saturating_sub(length(&others))) + &others
     }
 }
 

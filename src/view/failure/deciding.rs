@@ -4,6 +4,7 @@ use super::failure_summary::FailureSummary;
 use super::{backlog, scope};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line};
+use hadr_results::estate::objective_label;
 use hadr_results::failure::overload::overloads;
 use hadr_results::figure::cut_set::{CauseKind, CutSet};
 use hadr_results::objective::note::Note;
@@ -79,7 +80,7 @@ pub(crate) fn moment(report: &Report, when: &str) -> Option<Moment> {
     for objective in missed(report).filter(|objective| objective.when.as_deref() == Some(when)) {
         let subject = objective.figure.as_ref().and_then(|id| id.of.as_deref());
         let moment = match objective.metric {
-            Metric::TimeToRecover => deadline(load, &objective.name),
+            Metric::TimeToRecover => deadline(report, load, objective),
             // Only random trials miss it, and the report shows none of those.
             Metric::Utilization if objective.worst_case().is_some_and(|case| case.mean_times <= objective.limit) => {
                 None
@@ -158,10 +159,12 @@ fn refuses(report: &Report, when: &str) -> bool {
 }
 
 /// None if the trial that the report shows recovers in time.
-fn deadline(load: &Redistribution, objective: &str) -> Option<Moment> {
-    let mark = load.rto.iter().find(|mark| mark.objective == objective)?;
-    let took = load.recovery_times.get(objective)?.unwrap_or(f64::INFINITY);
-    let text = format!("the RTO of “{}” expires", name(objective));
+fn deadline(report: &Report, load: &Redistribution, objective: &Verdict) -> Option<Moment> {
+    let mark = load.rto.iter().find(|mark| mark.objective == objective.name)?;
+    let took = load.recovery_times.get(&objective.name)?.unwrap_or(f64::INFINITY);
+    let label = objective_label(report, objective);
+    let rto = if label == objective.name { format!("RTO of “{}”", name(&label)) } else { name(&label) };
+    let text = format!("the {rto} expires");
     (took > mark.limit).then_some(Moment { at: mark.from + mark.limit, text })
 }
 

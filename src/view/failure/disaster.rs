@@ -1,6 +1,7 @@
 //! The data loss if a site is destroyed.
 
 use crate::format::table::{Cell, Ink, Table};
+use hadr_results::failure::label::site;
 use hadr_results::figure::amount::{data, time};
 use hadr_results::{Disaster, DisasterLoss, Report};
 
@@ -24,7 +25,12 @@ fn heading(report: &Report) -> Option<Table> {
 }
 
 fn unaffected(report: &Report, disaster: &Disaster) -> Vec<Cell> {
-    vec![format!("  {}", report.repeated().site_label(&disaster.site)).into(), "none".into(), "".into(), "".into()]
+    vec![
+        format!("  {}", site(report, &report.repeated().site_label(&disaster.site))).into(),
+        "none".into(),
+        "".into(),
+        "".into(),
+    ]
 }
 
 fn cells(report: &Report, disaster: &Disaster, loss: &DisasterLoss) -> Vec<Cell> {
@@ -36,7 +42,7 @@ fn cells(report: &Report, disaster: &Disaster, loss: &DisasterLoss) -> Vec<Cell>
         mean => time(mean).into(),
     };
     vec![
-        format!("  {}", report.repeated().site_label(&disaster.site)).into(),
+        format!("  {}", site(report, &report.repeated().site_label(&disaster.site))).into(),
         amount,
         loss.service.as_str().into(),
         loss.survivor.as_deref().unwrap_or("none").into(),

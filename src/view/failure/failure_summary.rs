@@ -9,6 +9,7 @@ use hadr_core::numerals::with_unit;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::some_of;
 use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::label::with_site_title;
 use hadr_results::failure::occurrence::Occurrence;
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stages::{stages, total, users_down_for};
@@ -31,6 +32,9 @@ pub(crate) const DEGRADED: &str = "degraded";
 #[derive(Clone, Debug)]
 pub struct FailureSummary<'a> {
     pub failure: &'a Loss,
+    /// Those of the failure, with the title of its site.
+    pub label: String,
+    pub sentence: String,
     /// The failures that it stands for: itself, and the same one in each equal site.
     pub count: u32,
     /// The peak number of users who are down or degraded, by unit.
@@ -260,6 +264,7 @@ impl<'a> FailureSummary<'a> {
 
     /// `rows` and `curves` are those of this failure, and `peak` is the highest utilization that it raises.
     fn new(
+        report: &Report,
         failure: &'a Loss,
         rows: &[&'a Row],
         curves: &[Curve],
@@ -298,6 +303,8 @@ impl<'a> FailureSummary<'a> {
         }
         Self {
             failure,
+            label: with_site_title(report, failure, &failure.label()),
+            sentence: with_site_title(report, failure, &failure.sentence()),
             count: 1,
             occurrence: Occurrence::default(),
             shrinking: split_shrinking_stages(&mut stages, curves),
@@ -517,7 +524,7 @@ pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
         let own_curves = curves.get(name).copied().unwrap_or_default();
         let peak = peaks.get(name).copied().unwrap_or_default();
         let summary =
-            FailureSummary::new(failure, own_rows, own_curves, peak, awaiting_repair.contains(name), is_estate);
+            FailureSummary::new(report, failure, own_rows, own_curves, peak, awaiting_repair.contains(name), is_estate);
         let count = report.repeated().failure_count(name);
         // A result without critical paths keeps the phase in which users spend the most time.
         let bottleneck = if summary.recovery_time > NEGLIGIBLE_SECONDS { slowest(report, name) } else { None };

@@ -4,6 +4,7 @@ use super::alike::components;
 use super::failure_summary::{FailureSummary, summarize_failures};
 use hadr_core::phrase::plural;
 use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::label;
 use hadr_results::failure::label::worst_case;
 use hadr_results::figure::amount::count;
 use hadr_results::figure::frequency::how_often;
@@ -110,7 +111,7 @@ pub(crate) fn of_failures(report: &Report, worst: &str, others: &[&str]) -> Opti
     report.occurrences().first_key_value()?;
     let failure =
         report.losses.iter().find(|failure| failure.name == worst).filter(|failure| !failure.is_sequence())?;
-    let label = failure.label();
+    let label = label::failure(report, &failure.name);
     let name = FailureName(&label).usual();
 
     // By failure, whatever its time: the components that it stands for, and the rate of each.

@@ -107,8 +107,8 @@ pub fn impact_sentence(report: &Report, summary: &FailureSummary) -> String {
     let label = failure_with_time(report, &failure.name);
     let subject = if failure.lasts > 0.0 && !failure.is_sequence() {
         let comma = if failure.names_component() { "" } else { "," };
-        let start = label.strip_prefix(&failure.label()).unwrap_or_default();
-        format!("{}{start}{comma} {}", failure.sentence(), lasting(failure.lasts))
+        let start = label.strip_prefix(&summary.label).unwrap_or_default();
+        format!("{}{start}{comma} {}", summary.sentence, lasting(failure.lasts))
     } else {
         label
     };

@@ -25,6 +25,16 @@ pub(crate) fn is_baseline(title: &str) -> bool {
     design(title) == "baseline"
 }
 
+/// For a text that begins with a word of ours, and not with a name.
+pub(crate) fn sentence(text: &str) -> String {
+    capitalized(text) + "."
+}
+
+pub(crate) fn capitalized(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
+}
+
 /// The word for a verdict, and its color.
 pub(crate) fn verdict(held: Held) -> (&'static str, Ink) {
     match held {

@@ -1,14 +1,19 @@
 //! The conditions of all verdicts, each stated once: with its objective, or with the names of those that share it.
+//!
+//! An estate has no row for each objective, so all its conditions count as shared, and it asks its guesses as questions.
 
 use super::reason_lines::listed;
 use hadr_core::phrase::{one_line, some_of};
+use hadr_results::estate::{is_estate, named_services, objective_label, requirements};
 use hadr_results::objective::condition::{VerdictCondition, clauses};
-use hadr_results::{Report, Verdict};
+use hadr_results::{Held, Report, Verdict};
 
 /// The most objectives that a shared condition names.
 const NAMED: usize = 4;
 
 pub(crate) struct Conditions<'a> {
+    report: &'a Report,
+    is_estate: bool,
     groups: Vec<Group<'a>>,
 }
 
@@ -22,8 +27,12 @@ impl<'a> Conditions<'a> {
     /// A shared condition has the figure of the first of its `objectives`.
     pub fn of(report: &'a Report, objectives: &[&'a Verdict]) -> Self {
         let mut distinct: Vec<(&VerdictCondition, Vec<&str>)> = Vec::new();
+        let is_estate = is_estate(report);
         for objective in objectives {
             for condition in report.conditions(objective).unwrap_or_default() {
+                if is_estate && (condition.is_guess() || is_outranked(report, objective)) {
+                    continue;
+                }
                 match distinct.iter_mut().find(|(known, _)| known.is_shared_with(condition)) {
                     Some((_, names)) => names.push(&objective.name),
                     None => distinct.push((condition, vec![&objective.name])),
@@ -37,11 +46,16 @@ impl<'a> Conditions<'a> {
                 None => groups.push(Group { objectives, conditions: vec![condition] }),
             }
         }
-        Self { groups }
+        Self { report, is_estate, groups }
     }
 
     /// The clauses of the conditions that no other objective has.
     pub fn only_of(&self, objective: &Verdict) -> Vec<String> {
+        if self.is_estate {
+            let mut conditions = self.report.conditions(objective).unwrap_or_default().iter();
+            let rests_on_guess = conditions.any(|one| one.is_guess() && one.is_decisive());
+            return Vec::from_iter(rests_on_guess.then(|| "condition: the verdict may rest on a guess".into()));
+        }
         let Some(group) = self.groups.iter().find(|group| group.objectives == [&objective.name]) else {
             return Vec::new();
         };
@@ -51,15 +65,29 @@ impl<'a> Conditions<'a> {
 
     /// The sentences of the other conditions.
     pub fn shared(&self) -> Vec<String> {
-        let mut sentences = Vec::new();
-        for group in self.groups.iter().filter(|group| group.objectives.len() > 1) {
-            let names: Vec<String> = group.objectives.iter().map(|name| format!("“{}”", one_line(name))).collect();
+        let mut sentences = if self.is_estate { requirements(self.report) } else { Vec::new() };
+        for group in self.groups.iter().filter(|group| self.is_estate || group.objectives.len() > 1) {
+            let names: Vec<String> =
+                group.objectives.iter().map(|name| format!("“{}”", one_line(&self.label(name)))).collect();
             let names = if names.len() > NAMED { some_of(&names, NAMED) } else { listed(&names).unwrap_or_default() };
             let lead = if group.is_decisive() { "Condition of" } else { "For" };
             sentences.extend(clauses(&group.conditions).iter().map(|clause| format!("{lead} {names}: {clause}.")));
         }
         sentences
     }
+
+    fn label(&self, name: &str) -> String {
+        let objective = self.report.objectives.iter().find(|objective| objective.name == name);
+        objective_label(self.report, objective.expect("the objectives are those of the report"))
+    }
+}
+
+/// Whether no row shows a pass, because the same applications have an untested target of its kind.
+fn is_outranked(report: &Report, pass: &Verdict) -> bool {
+    let services = named_services(report, pass);
+    let mut untested =
+        report.objectives.iter().filter(|one| one.verdict == Held::Untested && one.metric == pass.metric);
+    !services.is_empty() && untested.any(|other| named_services(report, other) == services)
 }
 
 impl Group<'_> {

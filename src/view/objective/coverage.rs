@@ -2,7 +2,8 @@
 
 use hadr_core::phrase::{one_line, some_of};
 use hadr_results::Report;
-use hadr_results::failure::topology::{Caller, DependencyKind, Topology};
+use hadr_results::estate::{guests, is_estate};
+use hadr_results::failure::topology::Topology;
 use std::collections::BTreeSet;
 
 /// The most names in a sentence.
@@ -25,7 +26,8 @@ pub(crate) fn gaps(report: &Report) -> Vec<String> {
         return Vec::new();
     }
     let mut gaps = Vec::new();
-    if judged.len() < guests.len() {
+    // The table of a larger estate has a row for each.
+    if judged.len() < guests.len() && !is_estate(report) {
         let names = some_of(guests.difference(&judged).map(|name| one_line(name)), SHOWN);
         gaps.push(format!(
             "No objective judges {} of {} applications: {names}.",
@@ -39,16 +41,6 @@ pub(crate) fn gaps(report: &Report) -> Vec<String> {
         gaps.push(format!("Assumed to stay up in a disaster: {}.", some_of(outside.into_iter().map(one_line), SHOWN)));
     }
     gaps
-}
-
-pub(crate) fn guests(topology: &Topology) -> BTreeSet<&str> {
-    let mut guests = BTreeSet::new();
-    for dependency in topology.dependencies.iter().filter(|one| one.kind == DependencyKind::Host) {
-        if let Caller::Service(name) = &dependency.from {
-            guests.insert(name.as_str());
-        }
-    }
-    guests
 }
 
 /// The managed services that no disaster reaches.

@@ -2,12 +2,15 @@
 //!
 //! May use `format`, `failure` and `annual`.
 
+pub(crate) mod applications;
 mod caveats;
 pub(crate) mod conditions;
 pub(crate) mod coverage;
+pub(crate) mod estate;
 pub(crate) mod explanation;
 pub(crate) mod findings;
 pub(crate) mod objectives;
+pub(crate) mod questions;
 pub mod reason;
 pub(crate) mod reason_lines;
 pub(crate) mod summary;

@@ -10,6 +10,7 @@ use crate::format::wrap::wrap;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{length, plural, some_of};
 use hadr_core::variants::unmatched_variant;
+use hadr_results::estate::objective_label;
 use hadr_results::figure::amount::{beside, count, moment, percent};
 use hadr_results::objective::reason::{
     Arithmetic, Breakdown, CriticalPath, Factor, LoadRatio, Reason, ScenarioKey, Wait,
@@ -32,7 +33,7 @@ pub fn arithmetic(report: &Report, verdict: &Verdict) -> String {
 impl TextStyle {
     pub fn explained(self, report: &Report, verdict: &Verdict) -> String {
         let (word, _) = terms::verdict(verdict.verdict);
-        let mut lines = vec![format!("{}: {}", verdict.name, result(report, verdict))];
+        let mut lines = vec![format!("{}: {}", objective_label(report, verdict), result(report, verdict))];
         lines.extend(worst_case(report, verdict).map(|when| format!("worst case: {when}")));
         lines.extend(violations(report, verdict).map(|[how_often, _]| how_often));
         lines.extend(note(report, verdict));
@@ -80,7 +81,7 @@ pub(crate) fn blocks(report: &Report, detail: Detail) -> Vec<Block> {
         let (word, _) = terms::verdict(verdict.verdict);
         let when = worst_case(report, verdict).map(|when| format!("Worst case: {when}. ")).unwrap_or_default();
         let part = vec![
-            Block::Heading(format!("{word} {}: {}", verdict.name, result(report, verdict))),
+            Block::Heading(format!("{word} {}: {}", objective_label(report, verdict), result(report, verdict))),
             Block::Paragraph(Ink::Faint, when + &source(verdict, reason)),
             Block::Table(detail.shorten(table(verdict, reason))),
         ];
@@ -107,7 +108,7 @@ fn misses_of_other_designs(report: &Report) -> Vec<String> {
                 let title = terms::design(&design.title);
                 items.push(format!(
                     "{title}, {} ({}): {}",
-                    objective.name,
+                    objective.label.as_ref().unwrap_or(&objective.name),
                     objective.result,
                     objective.reason.join(" ")
                 ));

@@ -27,7 +27,6 @@ pub(crate) fn lines(report: &Report, verdict: &Verdict) -> Vec<String> {
 }
 
 /// `lines` as one text, for a reader who does not have the scenario.
-#[cfg(feature = "charts")]
 pub(crate) fn for_slide(report: &Report, verdict: &Verdict) -> String {
     let Some(mut reason) = report.reason(&verdict.name).cloned() else { return String::new() };
     for key in reason.keys_mut() {

@@ -2,6 +2,7 @@
 //! lay it out, so they cannot disagree on a verdict or on what limits it.
 
 use super::conditions::Conditions;
+use super::estate::Estate;
 use super::findings::{Doubted, doubts};
 use super::{caveats, coverage};
 use crate::failure::failure_summary::{FailureSummary, summarize_failures};
@@ -10,6 +11,7 @@ use crate::format::table::Ink;
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_results::estate::{is_estate, named_services};
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::{Held, Report, Verdict};
 
@@ -18,6 +20,8 @@ const OVERLOADS: usize = 4;
 
 pub(crate) struct Summary<'a> {
     pub headline: Headline,
+    /// If objectives name many services, views begin with this, and list only the other objectives.
+    pub estate: Option<Estate>,
     /// Misses come first, those on stated values before the others, and then the objectives that are nearest to their limits.
     pub objectives: Vec<Judgment<'a>>,
     /// What qualifies the verdict, and belongs to no single objective.
@@ -38,6 +42,7 @@ pub(crate) struct Headline {
 }
 
 /// An objective, with what limits its verdict.
+#[derive(Clone)]
 pub(crate) struct Judgment<'a> {
     pub objective: &'a Verdict,
     /// Clauses that begin with a word of ours. The conditions that it shares with no other objective come first.
@@ -65,8 +70,10 @@ impl<'a> Summary<'a> {
             Judgment { objective, caveats, own_conditions }
         };
         let failures = summarize_failures(report);
+        let estate = is_estate(report).then(|| Estate::new(report, &objectives));
         Self {
-            headline: Headline::of(report),
+            headline: estate.as_ref().map_or_else(|| Headline::of(report), Headline::of_estate),
+            estate,
             objectives: objectives.into_iter().map(judgment).collect(),
             notes: notes(report, &conditions),
             downtime_doubts: doubts(report, Doubted::AnnualDowntime),
@@ -75,12 +82,22 @@ impl<'a> Summary<'a> {
         }
     }
 
+    /// The objectives that have a row of their own: in an estate, those that name no application.
+    pub fn listed(&self, report: &Report) -> Vec<Judgment<'a>> {
+        let is_listed = |one: &&Judgment| self.estate.is_none() || named_services(report, one.objective).is_empty();
+        self.objectives.iter().filter(is_listed).cloned().collect()
+    }
+
     pub fn deciding_failure(&self) -> Option<&FailureSummary<'a>> {
         self.failures.iter().find(|summary| Some(&*summary.failure.name) == self.deciding)
     }
 }
 
 impl Headline {
+    pub fn of_estate(estate: &Estate) -> Self {
+        Self { verdict: estate.headline.verdict, tally: estate.headline.text.clone() }
+    }
+
     fn of(report: &Report) -> Self {
         let verdict = Held::worst(report.objectives.iter().map(|objective| objective.verdict));
         let (counted, outcome) = match verdict {

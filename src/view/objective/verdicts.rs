@@ -1,12 +1,15 @@
 //! The verdict on a screen: each objective as a bar against its limit, with the reason for a miss and every caveat.
 
 use super::caveats::shortened;
+use super::estate::Estate;
 use super::objectives::{self, endless, has_saturated_link, violations, worst_case};
-use super::reason_lines;
 use super::summary::{Judgment, Summary, used};
+use super::{applications, questions, reason_lines};
+use crate::format::block::{Detail, REST};
 use crate::format::style::TextStyle;
-use crate::format::table::{Cell, Table};
+use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
+pub(crate) use crate::format::terms::{capitalized, sentence};
 use hadr_core::numerals::number;
 use hadr_core::phrase::length;
 use hadr_results::annual::data_risk::estimate_text;
@@ -17,6 +20,8 @@ use hadr_results::{Held, Kind, Loss, Metric, Report, Scope, Verdict};
 /// The length of a bar that reaches the limit.
 const BAR: usize = 10;
 const BAR_COLUMN: usize = 5;
+/// The most remarks below a table of applications.
+const REMARKS: usize = 6;
 
 impl TextStyle {
     /// The objectives for a screen that has no failure of its own, with how often those occur that miss one.
@@ -30,15 +35,35 @@ impl TextStyle {
     pub(crate) fn objectives(self, report: &Report, summary: &Summary, footnotes: &[String]) -> String {
         let period = if summary.objectives.is_empty() { "." } else { "" };
         let mut text = self.paragraph(summary.headline.ink(), &(summary.headline.text() + period), 2);
-        if !summary.objectives.is_empty() {
-            let mut table = table(report, &summary.objectives, self.width);
+        text.extend(summary.estate.as_ref().map(|estate| self.applications(estate)));
+        let listed = summary.listed(report);
+        if !listed.is_empty() {
+            let mut table = table(report, &listed, self.width);
             for footnote in footnotes {
                 table.note(&sentence(footnote));
             }
             text += &self.table(&table.narrowed(self.width, &[BAR_COLUMN]));
         }
         text.extend(summary.notes.iter().map(|note| self.warning(&note.text)));
+        if let Some(table) =
+            summary.estate.as_ref().and_then(|estate| questions::asked(&estate.questions, "see --assumed"))
+        {
+            text += &format!("\n{}", self.table(&table));
+        }
         text
+    }
+
+    fn applications(self, estate: &Estate) -> String {
+        let mut table =
+            applications::table(&estate.applications, applications::SCREEN_ROWS, Detail::Screen { width: self.width });
+        for remark in estate.remarks.iter().take(REMARKS) {
+            table.note(remark);
+        }
+        table.more(estate.remarks.len().saturating_sub(REMARKS), REST);
+        let hint = if estate.untested().is_empty() { "" } else { " Reasons: see --full." };
+        let detail = format!("{}{hint}", estate.headline.detail);
+        let lead = if detail.is_empty() { String::new() } else { self.paragraph(Ink::Plain, detail.trim_start(), 2) };
+        lead + &self.table(&table)
     }
 }
 
@@ -194,14 +219,4 @@ pub(crate) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
         sentences.extend(pool.map(|pool| format!("The busiest pool is {pool}.")));
     }
     sentences
-}
-
-/// For a text that begins with a word of ours, and not with a name.
-pub(crate) fn sentence(text: &str) -> String {
-    capitalized(text) + "."
-}
-
-pub(crate) fn capitalized(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
 }

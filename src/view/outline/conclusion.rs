@@ -22,12 +22,16 @@ pub fn of_stress(report: &Report) -> Option<String> {
     Some(one_line(&found))
 }
 
-/// What follows the headline in a document: the largest miss, and the most downtime.
+/// What follows the headline in a document: the largest miss, and the most downtime; or the other applications.
 pub(super) fn detail(report: &Report, summary: &Summary) -> String {
     let mut sentences = Vec::new();
     if let Some(worst) = summary.objectives.first().map(|judgment| judgment.objective) {
         if report.stress.is_some() {
             sentences.push(summary.headline.text() + ".");
+        }
+        if let Some(estate) = &summary.estate {
+            sentences.push(estate.headline.detail.clone());
+            return one_line(sentences.join(" ").trim());
         }
         if worst.verdict == Held::Missed {
             sentences.push(format!("The largest miss is “{}” ({}).", worst.name, result(report, worst)));

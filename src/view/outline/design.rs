@@ -115,7 +115,7 @@ pub(super) fn findings(report: &Report, detail: Detail) -> Vec<Block> {
 pub(super) fn assumptions(report: &Report, detail: Detail) -> Vec<Block> {
     let without_sources = || Block::Paragraph(Ink::Plain, "The scenario names no sources.".into());
     let mut blocks = vec![Block::list(report.sources.clone()).unwrap_or_else(without_sources)];
-    for table in assumed::tables(report).into_iter().flatten() {
+    for table in assumed::tables(report) {
         blocks.push(Block::Table(detail.shorten(table)));
     }
     blocks

@@ -60,7 +60,7 @@ impl Outline {
         let panels = design::panels(report, &summary.failures, detail);
         let mut outline = Self {
             title: title::heading(report),
-            opening: summary::opening(report, &summary),
+            opening: summary::opening(report, &summary, detail),
             summary: summary::blocks(report, &summary.failures),
             sections: Vec::new(),
             footer: format!("hadr {}, random seed {}", hadr_core::phrase::one_line(&report.hadr), report.seed),

@@ -6,17 +6,19 @@ use crate::designs::recommendation::{missing_failback, recommendation, tradeoff}
 use crate::failure::alike::fold_places;
 use crate::failure::failure_summary::FailureSummary;
 use crate::failure::timeline::impact_sentence;
-use crate::format::block::{Block, Setting};
+use crate::format::block::{Block, Detail, Setting};
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
-use crate::objective::objectives;
 use crate::objective::summary::{Judgment, Summary};
+use crate::objective::{applications, objectives, questions};
 use crate::studies::capacity;
 use crate::summary::title::{inventory, reliability_warnings};
 use crate::summary::{assumed, consequences, impact};
 use crate::topology::single_point_names;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
+use hadr_results::estate;
+use hadr_results::failure::label::site;
 use hadr_results::{Assumption, Kind, Loss, Report};
 
 // These limits keep the summary on one printed page. Later sections are complete.
@@ -27,14 +29,21 @@ const NAMES: usize = 5;
 const FINDINGS: usize = 3;
 const ASSUMPTIONS: usize = 6;
 
-pub(crate) fn opening(report: &Report, summary: &Summary) -> Vec<Block> {
+pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec<Block> {
     let mut blocks = capacity_result(report);
-    for text in [report.question.clone(), inventory(report)].into_iter().flatten() {
+    for text in [report.question.clone(), applications::sites(report), inventory(report)].into_iter().flatten() {
         blocks.push(Block::Paragraph(Ink::Faint, text));
     }
     let headline = conclusion::of_stress(report).unwrap_or_else(|| summary.headline.text() + ".");
     blocks.push(Block::Verdict { ink: summary.headline.ink(), headline, detail: conclusion::detail(report, summary) });
+    if let Some(estate) = &summary.estate {
+        blocks.push(Block::Table(applications::table(&estate.applications, detail.rows(usize::MAX), detail)));
+        blocks.extend(Block::list([estate.remarks.clone(), estate.untested()].concat()));
+    }
     blocks.extend(limitations(report, summary));
+    if let Some(estate) = &summary.estate {
+        blocks.extend(questions::asked(&estate.questions, "see “Sources and assumptions”").map(Block::Table));
+    }
     blocks.extend(other_designs(report));
     blocks.extend(scope(report).map(|text| Block::Paragraph(Ink::Faint, text)));
     let caveats = sampling::doubts(report);
@@ -42,8 +51,9 @@ pub(crate) fn opening(report: &Report, summary: &Summary) -> Vec<Block> {
         blocks.push(Block::Warning(caveats.join(" ")));
     }
     blocks.extend(summary.downtime_doubts.iter().cloned().map(Block::Warning));
-    if !summary.objectives.is_empty() {
-        blocks.push(Block::Table(objective_table(report, summary)));
+    let listed = summary.listed(report);
+    if !listed.is_empty() {
+        blocks.push(Block::Table(objective_table(report, &listed)));
     }
     if let Some(deciding) = summary.deciding_failure() {
         let headline = consequences::heading(report, deciding, &summary.failures) + ".";
@@ -53,9 +63,9 @@ pub(crate) fn opening(report: &Report, summary: &Summary) -> Vec<Block> {
     blocks
 }
 
-fn objective_table(report: &Report, summary: &Summary) -> Table {
+fn objective_table(report: &Report, judgments: &[Judgment]) -> Table {
     let mut table = Table::text(&["OBJECTIVES", "verdict", "result", "worst case", "missed in", "note"]);
-    for Judgment { objective, caveats, .. } in &summary.objectives {
+    for Judgment { objective, caveats, .. } in judgments {
         let (word, ink) = terms::verdict(objective.verdict);
         // The result and the caveats of an agreement say how often it is missed.
         let has_contract = report.contract(objective).is_some();
@@ -180,7 +190,8 @@ fn total_data_loss(report: &Report) -> Option<String> {
         let lost = disaster.services.iter().filter(|loss| loss.mean.is_infinite());
         let services: Vec<&str> = lost.map(|loss| &*loss.service).collect();
         if !services.is_empty() {
-            sites.push(format!("{} ({})", report.repeated().site_label(&disaster.site), some_of(services, NAMES)));
+            let label = report.repeated().site_label(&disaster.site);
+            sites.push(format!("{} ({})", site(report, &label), some_of(services, NAMES)));
         }
     }
     (!sites.is_empty()).then(|| format!("Total data loss if a site is destroyed: {}", some_of(sites, NAMES)))
@@ -200,6 +211,10 @@ fn key_assumptions(report: &Report) -> Vec<&Assumption> {
         _ => None,
     };
     let mut key: Vec<&Assumption> = report.assumed.iter().filter(|assumption| rank(assumption).is_some()).collect();
+    if estate::is_estate(report) {
+        let asked = estate::questions(report);
+        key.retain(|assumption| !asked.iter().any(|question| question.paths.contains(&assumption.path)));
+    }
     key.shared_sort_by_key(|assumption| rank(assumption));
     key.truncate(ASSUMPTIONS);
     key

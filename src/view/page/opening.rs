@@ -1,7 +1,7 @@
 //! The first screen: whether the design passes, why not, what its deciding failure does, and its annual downtime.
 
 use super::bars::{badge, gauge, share_of_limit};
-use super::{impact, pictures};
+use super::{applications, impact, pictures};
 use crate::annual::{outages, sampling};
 use crate::designs::scorecards;
 use crate::failure::failure_summary::FailureSummary;
@@ -9,6 +9,7 @@ use crate::format::block::{Block, Picture};
 use crate::format::markup::Backticks;
 use crate::format::table::Ink;
 use crate::format::terms;
+use crate::objective::applications::sites;
 use crate::objective::summary::{Judgment, Summary};
 use crate::objective::{objectives, verdicts};
 use crate::outline::{conclusion, summary};
@@ -34,14 +35,19 @@ pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl F
     let summary = Summary::of(report);
     let status = summary.headline.verdict.map(terms::verdict);
     let headline = conclusion::of_stress(report).unwrap_or_else(|| summary.headline.tally.clone());
-    let context = [report.question.clone(), swept_values(report), title::inventory(report)];
+    let context = [report.question.clone(), swept_values(report), sites(report), title::inventory(report)];
     let context: Vec<String> = context.into_iter().flatten().collect();
     let choice = summary::other_designs(report).map(|choice| blocks(&[choice])).unwrap_or_default();
+    let limitations = blocks(&summary::limitations(report, &summary));
     html! {
         (blocks(&summary::capacity_result(report)))
         h2.conclusion { @if let Some(status) = status { (badge(status)) " " } span { (backticks.html(headline.trim_end_matches('.'))) } }
+        @if let Some(estate) = &summary.estate { p { (estate.headline.detail) } }
         @if !context.is_empty() { p.faint { (backticks.html(&context.join(" · "))) } }
-        (blocks(&summary::limitations(report, &summary)))
+        @match &summary.estate {
+            Some(estate) => (applications::panels(estate, &limitations, backticks)),
+            None => (limitations),
+        }
         (answers(report, &summary, &choice, backticks))
     }
 }
@@ -72,14 +78,16 @@ fn answers(report: &Report, summary: &Summary, choice: &Markup, backticks: Backt
         }
     };
     let downtime = downtime(report, summary, backticks);
-    let misses = report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).count();
-    let has_room = report.objectives.len() + (ROWS_OF_MISS - 1) * misses <= FULL_COLUMN;
+    let listed = summary.listed(report);
+    let misses = listed.iter().filter(|one| one.objective.verdict == Held::Missed).count();
+    let has_room = listed.len() + (ROWS_OF_MISS - 1) * misses <= FULL_COLUMN;
 
-    let has_objectives = !report.objectives.is_empty();
-    let verdicts = if has_objectives {
-        objective_list(report, &summary.objectives, backticks)
-    } else {
+    let verdicts = if report.objectives.is_empty() {
         worst_failures(&summary.failures, backticks)
+    } else if listed.is_empty() {
+        Markup::default()
+    } else {
+        objective_list(report, &listed, backticks)
     };
     let mut left = vec![verdicts];
     let mut right = Vec::new();
@@ -160,7 +168,7 @@ fn worst_failures(failures: &[FailureSummary], backticks: Backticks) -> Markup {
                 h3 { "Worst failures" small { (failures.len().min(FAILURES)) " of " (failures.len()) ", with typical times" } }
                 ol.rows.impacts {
                     @for summary in failures.iter().take(FAILURES) {
-                        li { b { (one_line(&summary.failure.label())) } p.faint { (backticks.html(&summary.describe())) } }
+                        li { b { (one_line(&summary.label)) } p.faint { (backticks.html(&summary.describe())) } }
                     }
                 }
             }

@@ -11,7 +11,9 @@ use super::wording::Wording;
 use crate::failure::load;
 use crate::failure::timeline::clock;
 use crate::format::terms;
-use hadr_core::phrase::{one_line, plural};
+use crate::objective::applications::NAMED;
+use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_results::estate::{is_estate, named_services};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::topology::{Caller, DependencyKind};
 use hadr_results::figure::amount::time;
@@ -75,7 +77,10 @@ pub(crate) fn judge(report: &Report, when: &str, matching: &Matching) -> Judgmen
             verdict = Held::Undecided;
         }
         let (word, _) = terms::verdict(verdict);
-        lines.push(format!("RTO “{}” of {}: {word}, {text}", objective.name, clock(objective.limit, 0)));
+        let services = named_services(report, objective);
+        let name =
+            if is_estate(report) && !services.is_empty() { some_of(services, NAMED) } else { objective.name.clone() };
+        lines.push(format!("RTO “{name}” of {}: {word}, {text}", clock(objective.limit, 0)));
         verdicts.push(verdict);
     }
     let mut headline = headline(&verdicts);

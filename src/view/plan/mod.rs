@@ -14,15 +14,20 @@ use crate::failure::failure_summary::{FailureSummary, summarize_failures};
 use crate::failure::load;
 use crate::failure::timeline::{self, events, impact_sentence};
 use crate::failure::which::which;
+use crate::format::block::Detail;
 use crate::format::markup::Backticks;
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
-use crate::objective::objectives;
+use crate::objective::conditions::Conditions;
+use crate::objective::estate::Estate;
+use crate::objective::summary::Headline;
+use crate::objective::{applications, objectives, questions};
 use crate::summary::title::reliability_warnings;
 use drilled::{Choice, choose};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{instead, one_line};
+use hadr_results::estate::{applications_of, is_estate, named_services};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stages::stages;
@@ -82,6 +87,13 @@ impl Writer {
         }
     }
 
+    fn detail(self) -> Detail {
+        match self {
+            Self::Markdown(_) => Detail::FULL,
+            Self::Text(style) => Detail::Screen { width: style.width },
+        }
+    }
+
     fn table(self, table: &Table) -> String {
         match self {
             Self::Markdown(backticks) => table.markdown(backticks),
@@ -97,7 +109,7 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
     let title = if report.title.is_empty() { String::new() } else { format!("{}. ", report.title) };
     let sheet = Sheet::new(drill);
     let matching = (!drill.is_empty()).then(|| Matching::new(report, name, &sheet));
-    let mut parts = vec![writer.marked(&format!("Recovery plan: {}", summary.failure.label()), ["# ", ""])];
+    let mut parts = vec![writer.marked(&format!("Recovery plan: {}", summary.label), ["# ", ""])];
     if let Some(matching) = &matching {
         let judgment = judgment::judge(report, name, matching);
         parts.push(writer.marked(&judgment.headline, ["**"; 2]));
@@ -105,8 +117,16 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
             parts.push(judgment.lines.iter().map(|line| writer.item(line)).collect());
         }
     }
-    parts
-        .push(writer.paragraph(&format!("{title}Times count from the failure (h:mm:ss), until the end of each step.")));
+    let planned = schedule::planned(report);
+    let mut by_service = applications_of(report, &planned);
+    by_service.retain(|application| application.verdict.is_some());
+    if is_estate(report) {
+        parts.extend(estate_parts(report, &planned, if drill.is_empty() { "" } else { "Simulated: " }, writer));
+        by_service.clear();
+    }
+    let sites = applications::sites(report).map(|sites| sites + ". ").unwrap_or_default();
+    let preface = format!("{title}{sites}Times count from the failure (h:mm:ss), until the end of each step.");
+    parts.push(writer.paragraph(&preface));
     parts.extend(reliability_warnings(report).map(|(_, text)| writer.paragraph(&text)));
     parts.extend(warning.map(|text| writer.paragraph(&format!("Warning: {text}."))));
     let impact = impact_sentence(report, &summary);
@@ -126,7 +146,10 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
     let simulated = |heading: &str| if drill.is_empty() { heading.into() } else { format!("{heading} (simulated)") };
     let sections = [
         (simulated("Objectives"), Some(target_lines(report, &summary).iter().map(|line| writer.item(line)).collect())),
-        (simulated("Required and achieved"), schedule::by_service(report).map(table)),
+        (
+            simulated("Required and achieved"),
+            (by_service.len() > 1).then(|| table(applications::table(&by_service, usize::MAX, writer.detail()))),
+        ),
         (simulated("Schedule"), report.schedule(name).and_then(schedule::by_person).map(table)),
         ("Steps".into(), Some(steps)),
         (simulated("User impact"), (!summary.affected.is_empty()).then(|| table(user_impact(report, name, rows())))),
@@ -135,11 +158,29 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
         ("Expected timeline".into(), events(report, name, true).map(table)),
     ];
     for (heading, body) in sections {
-        if let Some(body) = body {
+        if let Some(body) = body.filter(|body: &String| !body.is_empty()) {
             parts.extend([writer.marked(&heading, ["## ", ""]), body]);
         }
     }
     Ok(parts.join("\n"))
+}
+
+/// The headline after the words `lead`, the applications, and what qualifies them.
+fn estate_parts(report: &Report, objectives: &[&Verdict], lead: &str, writer: Writer) -> Vec<String> {
+    let estate = Estate::new(report, objectives);
+    let headline = format!("{lead}{}. {}", Headline::of_estate(&estate).text(), estate.headline.detail);
+    let mut parts = vec![
+        writer.marked(headline.trim_end(), ["**"; 2]),
+        writer.table(&applications::table(&estate.applications, usize::MAX, writer.detail())),
+        estate_notes(report, objectives, &estate).iter().map(|note| writer.item(note)).collect(),
+    ];
+    parts.extend(questions::asked(&estate.questions, "see hadr run --assumed").map(|table| writer.table(&table)));
+    parts.retain(|part| !part.is_empty());
+    parts
+}
+
+pub(crate) fn estate_notes(report: &Report, objectives: &[&Verdict], estate: &Estate) -> Vec<String> {
+    [Conditions::of(report, objectives).shared(), estate.remarks.clone(), estate.untested()].concat()
 }
 
 /// The failure `when`, or else the one that fits the drill or decides.
@@ -172,8 +213,11 @@ pub(crate) fn covers(objective: &Verdict, summary: &FailureSummary) -> bool {
         && objective.when.as_deref().is_some_and(|when| !is_unrelated(when))
 }
 
-/// The RTOs, RPOs and utilization limits, and the pools that exceed their capacity.
+/// The RTOs, RPOs and utilization limits, and the pools that exceed their capacity. Those of the applications of an
+/// estate are left to its table.
 pub(crate) fn target_lines(report: &Report, summary: &FailureSummary) -> Vec<String> {
+    let is_estate = is_estate(report);
+    let is_listed = |objective: &&Verdict| !is_estate || named_services(report, objective).is_empty();
     let mut lines = Vec::new();
     for (label, metric) in
         [("RTO", Metric::TimeToRecover), ("RPO", Metric::DataLost), ("Utilization", Metric::Utilization)]
@@ -186,7 +230,7 @@ pub(crate) fn target_lines(report: &Report, summary: &FailureSummary) -> Vec<Str
         if covering.is_empty() && metric != Metric::Utilization {
             lines.push(format!("{label}: no objective covers this failure"));
         }
-        lines.extend(covering.into_iter().map(|objective| {
+        lines.extend(covering.into_iter().filter(is_listed).map(|objective| {
             let other = objective
                 .when
                 .as_deref()
@@ -198,7 +242,7 @@ pub(crate) fn target_lines(report: &Report, summary: &FailureSummary) -> Vec<Str
         }));
     }
     let marked = report.objectives.iter().filter(|objective| objectives::is_marked_untested(report, objective));
-    let names: Vec<String> = marked.map(|objective| format!("“{}”", objective.name)).collect();
+    let names: Vec<String> = marked.filter(is_listed).map(|objective| format!("“{}”", objective.name)).collect();
     if !names.is_empty() {
         lines.push(format!("Marked as untested: {}", names.join(", ")));
     }
@@ -245,7 +289,10 @@ fn compare_with_drill(report: &Report, failure: &Loss, matching: &Matching, writ
     let matched = matching.pairs().count();
     let all = matching.step_of_row.len();
     let rows = if all == 1 { "row" } else { "rows" };
-    let fit = format!("The plan for “{}” matches {matched} of {all} {rows} in the drill sheet.", failure.label());
+    let fit = format!(
+        "The plan for “{}” matches {matched} of {all} {rows} in the drill sheet.",
+        terms::failure(report, &failure.name)
+    );
     let mut parts = vec![writer.paragraph(&fit), compare_times(&steps, writer)];
     if matched < all {
         let mut table = Table::new(&["unmatched row", "measured"]);

@@ -5,12 +5,14 @@ use crate::failure::timeline::clock;
 use crate::failure::which::which;
 use crate::format::table::{Cell, Table};
 use crate::format::terms;
+use crate::objective::applications::{conditions, main_wait};
+use crate::objective::objectives::is_marked_untested;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
-use hadr_results::failure::schedule::{Activity, Schedule, ServiceFigure};
+use hadr_results::estate::{TargetResult, applications_of, requirements};
+use hadr_results::failure::schedule::{Activity, Schedule};
 use hadr_results::figure::amount::time;
-use hadr_results::{Figure, Held, Metric, Report, Verdict};
-use std::collections::BTreeMap;
+use hadr_results::{Held, Report, Verdict};
 
 /// The most services in a note.
 const NAMED: usize = 12;
@@ -26,18 +28,24 @@ pub fn schedule_csv(report: &Report, when: Option<&str>) -> Result<String, Strin
 
 /// The required and the achieved RTO and RPO of each service that an objective names, as CSV. Times are h:mm:ss.
 pub fn targets_csv(report: &Report) -> String {
+    let mut applications = applications_of(report, &planned(report));
+    // In the order of recovery. Times are not negative, so their bits sort as they do.
+    let recovery_time = |rto: &TargetResult| rto.value.map_or(u64::MAX, f64::to_bits);
+    applications.shared_sort_by_key(|one| (one.rto.as_ref().map(recovery_time), one.name.clone()));
+    let requirements = requirements(report);
     let mut records = Vec::new();
-    for (service, targets) in targets(report) {
-        let mut record = vec![service.to_owned()];
-        for target in targets {
-            let cells = target.map(|(objective, figure)| {
-                [clock(objective.limit, 0), achieved(objective, figure), terms::verdict(figure.verdict).0.into()]
-            });
-            record.extend(cells.unwrap_or_default());
+    for application in &applications {
+        let Some(verdict) = application.verdict else { continue };
+        let mut record = vec![application.name.clone()];
+        for (target, without_end) in [(&application.rto, "never"), (&application.rpo, "all data")] {
+            record.extend(target.as_ref().map(|target| cells(target, without_end)).unwrap_or_default());
         }
+        record.extend([terms::verdict(verdict).0, main_wait(application)].map(String::from));
+        record.push(conditions(application, &requirements));
         records.push(record);
     }
-    csv::write("service,rto,recovery_time,rto_verdict,rpo,data_loss,rpo_verdict", records.into_iter())
+    let header = "service,rto,recovery_time,rto_verdict,rpo,data_loss,rpo_verdict,verdict,main_wait,conditions";
+    csv::write(header, records.into_iter())
 }
 
 /// None unless several people work, or one has several tasks.
@@ -69,53 +77,19 @@ fn waits_for_links(schedule: &Schedule) -> Option<String> {
     (!waits.is_empty()).then(|| format!("Paused while more urgent transfers use a link: {}.", some_of(waits, NAMED)))
 }
 
-/// None unless objectives name several services.
-pub(crate) fn by_service(report: &Report) -> Option<Table> {
-    let all = targets(report);
-    let mut table = Table::new(&["service", "RTO", "recovery time", "RPO", "data loss", "verdict"]);
-    for (service, targets) in &all {
-        let mut cells = vec![Cell::from(service)];
-        for target in targets {
-            let texts = target.map(|(objective, figure)| [clock(objective.limit, 0), achieved(objective, figure)]);
-            cells.extend(texts.unwrap_or_default().map(Cell::from));
-        }
-        let worst = Held::worst(targets.iter().flatten().map(|(_, figure)| figure.verdict));
-        cells.extend(worst.map(terms::verdict).map(|(word, ink)| Cell::new(word, ink)));
-        table.row(cells);
-    }
-    (all.len() > 1).then_some(table)
+/// The objectives of a plan. It simulates one failure, so one that is untested without a mark covers only others.
+pub(crate) fn planned(report: &Report) -> Vec<&Verdict> {
+    let applies = |one: &&Verdict| one.verdict != Held::Untested || is_marked_untested(report, one);
+    report.objectives.iter().filter(applies).collect()
 }
 
-fn achieved(objective: &Verdict, figure: &ServiceFigure) -> String {
-    if objective.metric != Metric::DataLost || figure.value.is_finite() {
-        return clock(figure.value, 0);
-    }
-    if has_unbounded_lag(objective, figure) { "unbounded".into() } else { "all data".into() }
-}
-
-/// Whether an infinite data loss of a service is a lag without bound, and not the loss of all its data.
-pub(crate) fn has_unbounded_lag(objective: &Verdict, figure: &ServiceFigure) -> bool {
-    let is_blamed = |judged: Figure| judged.is_unbounded_lag() && judged.id.of.as_ref() == Some(&figure.service);
-    objective.judged(&[]).is_some_and(is_blamed)
-}
-
-/// The RTO and the RPO of a service. Of several, each is the one with the worst verdict, and then the strictest.
-pub(crate) type Targets<'a> = [Option<(&'a Verdict, &'a ServiceFigure)>; 2];
-
-/// In the order of recovery.
-pub(crate) fn targets(report: &Report) -> Vec<(&str, Targets<'_>)> {
-    let rank = |(objective, figure): (&Verdict, &ServiceFigure)| (figure.verdict.rank(), objective.limit);
-    let mut by_service: BTreeMap<&str, Targets> = BTreeMap::new();
-    for objective in &report.objectives {
-        for figure in report.service_figures(objective) {
-            let [rto, rpo] = by_service.entry(&figure.service).or_default();
-            let target = if objective.metric == Metric::DataLost { rpo } else { rto };
-            if target.is_none_or(|known| rank((objective, figure)) < rank(known)) {
-                *target = Some((objective, figure));
-            }
-        }
-    }
-    let mut all = Vec::from_iter(by_service);
-    all.shared_sort_by_key(|(_, [rto, _])| rto.map(|(_, figure)| figure.value.to_bits()));
-    all
+/// The limit, the figure and the verdict.
+fn cells(target: &TargetResult, without_end: &str) -> [String; 3] {
+    let achieved = match target.value {
+        None => String::new(),
+        Some(f64::INFINITY) if target.is_unbounded_lag => "unbounded".into(),
+        Some(f64::INFINITY) => without_end.into(),
+        Some(seconds) => clock(seconds, 0),
+    };
+    [target.limit.map(|limit| clock(limit, 0)).unwrap_or_default(), achieved, terms::verdict(target.verdict).0.into()]
 }

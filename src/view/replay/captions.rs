@@ -14,6 +14,7 @@ use crate::summary::title;
 use crate::topology::cards::utilization;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::plural;
+use hadr_results::estate::objective_label;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::{FULL, overloads};
 use hadr_results::failure::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
@@ -98,6 +99,7 @@ fn objective(judgment: &Judgment, report: &Report, backticks: Backticks) -> Obje
     let is_bound = verdict.value == 0.0 && verdict.interval.is_some_and(|(_, high)| high > 0.0);
     ObjectiveCaption {
         name: verdict.name.clone(),
+        label: Some(objective_label(report, verdict)).filter(|label| *label != verdict.name),
         verdict: verdict.verdict,
         word: terms::verdict(verdict.verdict).0.into(),
         value: if is_measured && !is_bound { value } else { String::new() },
@@ -150,8 +152,8 @@ fn failure(summary: &FailureSummary) -> FailureCaption {
     ];
     FailureCaption {
         when: failure.name.clone(),
-        label: failure.label(),
-        title: failure.sentence(),
+        label: summary.label.clone(),
+        title: summary.sentence.clone(),
         duration,
         impact: impact(summary),
         recovery,

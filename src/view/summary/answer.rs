@@ -24,7 +24,10 @@ impl TextStyle {
         if summary.objectives.is_empty() {
             sections.extend(impact::worst_failures(&summary.failures, self.width).map(|table| self.table(&table)));
         }
-        sections.extend(deciding.map(|failure| consequences::print(report, failure, &summary.failures, self)));
+        // A table of applications says already what the failure does to them.
+        if summary.estate.is_none() || summary.listed(report).iter().any(|one| !one.objective.is_annual()) {
+            sections.extend(deciding.map(|failure| consequences::print(report, failure, &summary.failures, self)));
+        }
         sections.push(self.annual_figures(report, &summary));
         if let Some(comparison) = &report.comparison {
             let table =
@@ -42,7 +45,13 @@ impl TextStyle {
     fn annual_figures(self, report: &Report, summary: &Summary) -> String {
         let mut text = year::summary(report).map(|table| self.table(&table)).unwrap_or_default();
         text.extend(data_risk::sentence(report).map(|sentence| self.paragraph(Ink::Plain, &(sentence + "."), 2)));
-        text.extend(summary.downtime_doubts.iter().map(|doubt| self.warning(doubt)));
+        match summary.downtime_doubts.len() {
+            // Each application of an estate can have the same doubt.
+            count @ 2.. if summary.estate.is_some() => {
+                text += &self.warning(&format!("{count} causes of downtime rest on assumed values: see --full"));
+            }
+            _ => text.extend(summary.downtime_doubts.iter().map(|doubt| self.warning(doubt))),
+        }
         let caveats = sampling::statements(report);
         // More trials are worth a line only if they may decide a verdict.
         if report.objectives.iter().any(|objective| objective.is_annual() && objective.verdict == Held::Undecided) {

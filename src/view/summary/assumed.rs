@@ -2,6 +2,8 @@
 
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
+use crate::objective::questions::with_keys;
+use hadr_results::estate::{is_estate, questions};
 use hadr_results::{Assumption, Report};
 
 pub(crate) const NONE: &str = "The scenario uses no defaults.";
@@ -12,18 +14,26 @@ impl TextStyle {
         if report.assumed.is_empty() {
             text += &format!("\n{NONE}\n");
         }
-        for table in tables(report).into_iter().flatten() {
+        for table in tables(report) {
             text += &format!("\n{}", self.table(&table));
         }
         text
     }
 }
 
-/// The key assumptions and the other defaults. An empty table is none.
-pub fn tables(report: &Report) -> [Option<Table>; 2] {
+/// The questions of an estate, the key assumptions and the other defaults. No table is empty.
+pub fn tables(report: &Report) -> Vec<Table> {
+    let mut tables = Vec::new();
+    if is_estate(report) {
+        tables.extend(with_keys(&questions(report)));
+    }
     let (decisive, others): (Vec<_>, Vec<_>) = report.assumed.iter().partition(|assumption| assumption.decides);
-    [("KEY ASSUMPTIONS", decisive), ("DEFAULTS USED", others)]
-        .map(|(heading, assumptions)| (!assumptions.is_empty()).then(|| list(heading, &assumptions)))
+    for (heading, assumptions) in [("KEY ASSUMPTIONS", decisive), ("DEFAULTS USED", others)] {
+        if !assumptions.is_empty() {
+            tables.push(list(heading, &assumptions));
+        }
+    }
+    tables
 }
 
 fn list(heading: &str, assumptions: &[&Assumption]) -> Table {

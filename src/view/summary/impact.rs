@@ -92,7 +92,7 @@ impl<'a> Groups<'a> {
         let mut harmless = Vec::new();
         let mut tolerated = Vec::new();
         for summary in others {
-            let name = and_like_it(&summary.failure.label(), summary.count);
+            let name = and_like_it(&summary.label, summary.count);
             match summary.occurrence.harmless_for {
                 Some(seconds) => tolerated.push(format!("{name} (over {})", time(seconds))),
                 None => harmless.push(name),
@@ -186,7 +186,7 @@ fn cells(line: &Alike, layout: Layout) -> Vec<Cell> {
         None => "",
     };
     vec![
-        Cell::new(format!("{mark} {}", and_like_it(&summary.failure.label(), line.components())), ink),
+        Cell::new(format!("{mark} {}", and_like_it(&summary.label, line.components())), ink),
         line.per_year().map(once_in).unwrap_or_default().into(),
         affected.into(),
         Cell::new(if_any(summary.recovery_time, or_never(summary.recovery_time)), ink),

@@ -1,51 +1,57 @@
-//! A row for each application: a service that an RTO or an RPO names, that users enter, or that runs on hosts.
+//! A row for each application, and one for each question.
 
 use super::sheet::{Record, Sheet, Unit};
 use super::user_groups::UserGroup;
-use super::verdicts;
-use crate::objective::coverage::guests;
-use crate::objective::objectives;
-use crate::plan::schedule::{Targets, has_unbounded_lag, targets};
+use super::verdicts::qualified;
+use crate::objective::applications::{conditions, figure_ink, main_wait};
 use hadr_core::ordering::CollectTree;
-use hadr_results::{Held, Report};
+use hadr_results::Report;
+use hadr_results::estate::{Application, Question, requirements};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Empty unless an objective names a service.
-pub(super) fn sheet(report: &Report, groups: &[UserGroup]) -> Sheet {
+pub(super) fn sheet(report: &Report, applications: &[Application], groups: &[UserGroup]) -> Sheet {
     let mut sheet = Sheet::new(
         "Applications",
         "Of several objectives for an application, this has the one with the worst verdict. An empty verdict means \
-         that nothing was judged. The sheet of verdicts has the untested objectives, and the conditions. These are \
+         that it has no target. The sheet of verdicts has the conditions in full. Apart from guesses, these are \
          checked for a whole objective, not for an application that passes one which others miss.",
     );
-    let targets = targets(report);
-    if targets.is_empty() {
-        return sheet;
-    }
     if groups.iter().any(|group| group.downtime.is_some()) {
         let note = "Downtime is that of the worst user group that enters the application, and the cost that of all \
                     such groups, whatever the cause.";
         sheet.notes.push(note.into());
     }
-    let named: BTreeSet<&str> = targets.iter().map(|(service, _)| *service).collect_tree();
+    let named: BTreeSet<&str> = applications.iter().map(|one| one.name.as_str()).collect_tree();
     let mut users: BTreeMap<&str, Vec<&UserGroup>> = BTreeMap::new();
-    for guest in report.topology.iter().flat_map(guests) {
-        users.entry(application(guest, &named)).or_default();
-    }
     for group in groups {
         if let Some(entry) = group.entry {
             users.entry(application(entry, &named)).or_default().push(group);
         }
     }
-    let others = users.keys().filter(|service| !named.contains(*service)).map(|service| (*service, [None; 2]));
-    for (service, targets) in targets.into_iter().chain(others) {
+    let requirements = requirements(report);
+    for application in applications {
         let row = sheet.row();
-        row.text("application", service);
-        add_targets(row, report, targets);
-        add_users(row, report, users.get(service).map_or(&[], Vec::as_slice));
-        for (header, target) in ["RTO objective", "RPO objective"].into_iter().zip(targets) {
-            row.text(header, target.map_or("", |(objective, _)| &objective.name));
+        row.text("application", &application.name);
+        add_words(row, application);
+        add_minutes(row, application);
+        add_users(row, report, users.get(&*application.name).map_or(&[], Vec::as_slice));
+        for (header, target) in [("RTO objective", &application.rto), ("RPO objective", &application.rpo)] {
+            row.text(header, target.as_ref().map_or("", |target| &target.objective));
         }
+        row.text("conditions", &conditions(application, &requirements));
+    }
+    sheet
+}
+
+pub(super) fn questions(all: &[Question]) -> Sheet {
+    let mut sheet = Sheet::new("Questions", "The values that are still guessed. Those that weigh most come first.");
+    for question in all {
+        let row = sheet.row();
+        row.text("question", &question.text);
+        row.text("guess", &question.answer);
+        row.text("may affect a verdict", if question.can_change_verdict { "yes" } else { "" });
+        row.text("applies to", &question.subjects.join(", "));
+        row.text("reason", question.reason.as_deref().unwrap_or_default());
     }
     sheet
 }
@@ -58,17 +64,28 @@ fn application<'a>(service: &'a str, named: &BTreeSet<&str>) -> &'a str {
     }
 }
 
-fn add_targets(row: &mut Record, report: &Report, [rto, rpo]: Targets) {
-    let is_lag = rpo.is_some_and(|(objective, figure)| has_unbounded_lag(objective, figure));
-    let data_loss = if is_lag { Unit::LAG } else { Unit::DATA_LOSS };
+/// The columns of the other views, in hours and days.
+fn add_words(row: &mut Record, application: &Application) {
+    let status = application.verdict.map(|held| qualified(held, application.is_conditional));
+    row.inked("verdict", status.unwrap_or_default());
+    row.number("tier", Unit::Count, application.tier.map(f64::from));
+    let [rto, recovery_time] = application.rto_texts();
+    row.inked("back after", (&recovery_time, figure_ink(application.rto.as_ref())));
+    row.text("RTO", &rto);
+    let [rpo, data_loss] = application.rpo_texts();
+    row.inked("data lost", (&data_loss, figure_ink(application.rpo.as_ref())));
+    row.text("RPO", &rpo);
+    row.text("main wait", main_wait(application));
+}
+
+fn add_minutes(row: &mut Record, Application { rto, rpo, .. }: &Application) {
+    let data_loss = if rpo.as_ref().is_some_and(|rpo| rpo.is_unbounded_lag) { Unit::LAG } else { Unit::DATA_LOSS };
     for (name, result, unit, target) in
-        [("RTO", "recovery time", Unit::RECOVERY_TIME, rto), ("RPO", "data loss", data_loss, rpo)]
+        [("RTO", "recovery time", Unit::RECOVERY_TIME, rto.as_ref()), ("RPO", "data loss", data_loss, rpo.as_ref())]
     {
-        let (objective, figure) = target.unzip();
-        let tested = figure.filter(|figure| figure.verdict != Held::Untested);
-        row.number(name, unit, objective.and_then(|objective| objectives::limit(report, objective)));
-        row.number(result, unit, tested.map(|figure| figure.value));
-        let status = target.map(|(objective, figure)| verdicts::status(report, objective, figure.verdict));
+        row.number(name, unit, target.and_then(|target| target.limit));
+        row.number(result, unit, target.and_then(|target| target.value));
+        let status = target.map(|target| qualified(target.verdict, target.is_conditional));
         row.inked(&format!("{name} verdict"), status.unwrap_or_default());
     }
 }

@@ -12,7 +12,7 @@ pub(super) fn sheet(failures: &[FailureSummary]) -> Sheet {
     );
     for summary in failures {
         let row = sheet.row();
-        row.text("failure", &summary.failure.label());
+        row.text("failure", &summary.label);
         for (unit, affected) in &summary.affected {
             row.number("affected", Unit::Other(unit), *affected);
         }

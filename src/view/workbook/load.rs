@@ -5,14 +5,14 @@ use crate::failure::failure_summary::FailureSummary;
 use crate::failure::load::loaded;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::failure::overload::{FULL, time_at_capacity};
-use hadr_results::{LoadStages, Loss, PoolRedistribution, Redistribution, Report};
+use hadr_results::{LoadStages, PoolRedistribution, Redistribution, Report};
 use std::collections::{BTreeMap, BTreeSet};
 
 const BRIEF: &str = "the peak is brief, and no objective counts it";
 
 /// One pool in one failure.
 struct PoolLoad<'a> {
-    failure: &'a Loss,
+    failure: &'a str,
     pool: &'a PoolRedistribution,
     /// The peak utilization if no users were refused, where that differs.
     offered: Option<f64>,
@@ -32,11 +32,11 @@ pub(super) fn sheets(report: &Report, failures: &[FailureSummary]) -> [Sheet; 2]
     let judged: BTreeMap<(&str, &str), f64> =
         report.utilizations().map(|(utilization, row)| ((&*row.when, &*row.of), utilization)).collect_tree();
     let mut loads = Vec::new();
-    for FailureSummary { failure, .. } in failures {
+    for FailureSummary { failure, label, .. } in failures {
         for pool in by_failure.get(&*failure.name).into_iter().flat_map(|load| loaded(load)) {
             let lasting = if pool.stages.peak_is_brief { pool.stages.during } else { pool.stages.peak };
             let peak = judged.get(&(&*failure.name, &*pool.pool)).copied().unwrap_or(lasting.pressure());
-            loads.push(PoolLoad { failure, pool, peak, offered: report.offered(&failure.name, &pool.pool) });
+            loads.push(PoolLoad { failure: label, pool, peak, offered: report.offered(&failure.name, &pool.pool) });
         }
     }
     [table(&loads), chart(loads)]
@@ -52,7 +52,7 @@ fn table(loads: &[PoolLoad]) -> Sheet {
         let LoadStages { before, peak, during, fewest_up, time_over_capacity, peak_is_brief, .. } = &load.pool.stages;
         let stages = [("before", before), ("at peak", peak), ("failed over", during)];
         let row = sheet.row();
-        row.text("failure", &load.failure.label());
+        row.text("failure", load.failure);
         row.text("pool", &load.pool.pool);
         row.number("servers before", Unit::Count, f64::from(before.servers_up));
         row.number("fewest servers", Unit::Count, f64::from(*fewest_up));
@@ -96,7 +96,7 @@ fn chart(mut loads: Vec<PoolLoad>) -> Sheet {
         row.text("pool", &load.pool.pool);
         row.number("at peak", unit, load.peak);
         row.number("before", unit, load.pool.stages.before.pressure());
-        row.text("failure", &load.failure.label());
+        row.text("failure", load.failure);
     }
     sheet.chart = Some(BarChart { title: "Peak load of each pool after a failure", axis, series: 2 });
     sheet

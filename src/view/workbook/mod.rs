@@ -18,7 +18,7 @@ mod verdicts;
 mod xlsx;
 
 use crate::objective::summary::Summary;
-use hadr_results::Report;
+use hadr_results::{Report, estate};
 use user_groups::UserGroup;
 
 /// The bytes of an `.xlsx` file with the sheets that apply to the report. Equal reports give equal bytes.
@@ -32,12 +32,13 @@ pub fn workbook(report: &Report) -> Result<Vec<u8>, String> {
         sheets.extend([capacity::headroom(report, result), capacity::servers(result)]);
     }
     sheets.extend(designs::sheets(report));
-    sheets.extend([
-        verdicts::sheet(report, &summary.objectives),
-        applications::sheet(report, &groups),
-        user_groups::sheet(report, &groups),
-        failures::sheet(&summary.failures),
-    ]);
+    let verdicts = verdicts::sheet(report, &summary.objectives);
+    let by_application = applications::sheet(report, &estate::applications(report), &groups);
+    match &summary.estate {
+        Some(estate) => sheets.extend([by_application, applications::questions(&estate.questions), verdicts]),
+        None => sheets.extend([verdicts, by_application]),
+    }
+    sheets.extend([user_groups::sheet(report, &groups), failures::sheet(&summary.failures)]);
     sheets.extend(load::sheets(report, &summary.failures));
     sheets.extend(downtime::sheets(report));
     sheets.push(assumptions::sheet(report));

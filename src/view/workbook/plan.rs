@@ -5,12 +5,17 @@ use super::summary::{self, Line};
 use super::{applications, assumptions, failures, load, verdicts, xlsx};
 use crate::failure::timeline::impact_sentence;
 use crate::format::table::Ink;
-use crate::objective::summary::Summary;
+use crate::objective::estate::Estate;
+use crate::objective::summary::{Headline, Summary};
 use crate::plan::drilled::Choice;
 use crate::plan::matching::{self, Matching, Measured};
+use crate::plan::schedule::planned;
 use crate::plan::steps::steps;
-use crate::plan::{DrilledStep, NO_FAILURES, covers, judgment, planned_failure, range, target_lines, without_steps};
+use crate::plan::{
+    DrilledStep, NO_FAILURES, covers, estate_notes, judgment, planned_failure, range, target_lines, without_steps,
+};
 use crate::summary::title::reliability_warnings;
+use hadr_results::estate::is_estate;
 use hadr_results::{Report, Row};
 
 /// [`plan`](crate::plan()) as the bytes of an `.xlsx` file. Without a `drill`, it has a drill sheet to fill in.
@@ -21,9 +26,11 @@ pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[Measured]) ->
     let failure = failures.first().ok_or(NO_FAILURES)?;
     objectives.retain(|judgment| covers(judgment.objective, failure));
 
-    let mut lines: Vec<Line> = vec![("recovery plan", failure.failure.label(), Ink::Heading)];
+    let mut lines: Vec<Line> = vec![("recovery plan", failure.label.clone(), Ink::Heading)];
     let mut verdicts = verdicts::sheet(report, &objectives);
-    let mut applications = applications::sheet(report, &[]);
+    let planned = planned(report);
+    let estate = Estate::new(report, &planned);
+    let mut applications = applications::sheet(report, &estate.applications, &[]);
     let steps = if drill.is_empty() {
         blank_drill(&steps(report, name))
     } else {
@@ -36,6 +43,13 @@ pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[Measured]) ->
         applications.name = "Applications (simulated)";
         compared_drill(report, &matching)?
     };
+    if is_estate(report) {
+        let headline = Headline::of_estate(&estate);
+        lines
+            .extend([("simulated", headline.text(), headline.ink()), ("", estate.headline.detail.clone(), Ink::Plain)]);
+        lines.extend(summary::of_estate(&estate));
+        lines.extend(estate_notes(report, &planned, &estate).into_iter().map(|note| ("note", note, Ink::Plain)));
+    }
     lines.extend(reliability_warnings(report).map(|(ink, text)| ("warning", text, ink)));
     lines.extend(warning.map(|text| ("warning", text, Ink::Doubtful)));
     lines.push(("simulated", impact_sentence(report, failure), Ink::Plain));
@@ -44,7 +58,13 @@ pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[Measured]) ->
         lines.push(("steps", without_steps(failure).into(), Ink::Plain));
     }
 
-    let mut sheets = vec![steps, schedule(report, name), verdicts, applications, failures::sheet(&failures)];
+    let mut sheets = vec![steps, schedule(report, name)];
+    if is_estate(report) {
+        sheets.extend([applications, applications::questions(&estate.questions), verdicts]);
+    } else {
+        sheets.extend([verdicts, applications]);
+    }
+    sheets.push(failures::sheet(&failures));
     sheets.extend(load::sheets(report, &failures));
     sheets.push(assumptions::sheet(report));
     xlsx::write(&summary::prepend(report, lines, sheets))

@@ -2,12 +2,15 @@
 
 use super::sheet::Sheet;
 use crate::designs::recommendation::recommendation;
-use crate::format::block::Block;
+use crate::format::block::{Block, Detail};
 use crate::format::table::Ink;
 use crate::format::terms;
+use crate::objective::applications::{legend, split, status};
+use crate::objective::estate::Estate;
 use crate::objective::summary::Summary;
 use crate::outline::summary::opening;
 use crate::summary::title;
+use hadr_core::phrase::plural;
 use hadr_results::Report;
 
 /// A topic, a text and its color.
@@ -22,7 +25,8 @@ pub(super) fn of_study(report: &Report, summary: &Summary) -> Vec<Line> {
         lines.extend(recommendation(report).into_iter().take(1).map(|text| ("comparison", text, Ink::Heading)));
         lines.push(("", format!("The result below is that of “{}”.", terms::design(&first.title)), Ink::Plain));
     }
-    for block in opening(report, summary) {
+    let mut estate = summary.estate.as_ref();
+    for block in opening(report, summary, Detail::FULL) {
         match block {
             Block::Verdict { ink, headline, detail } if headline.is_empty() => lines.push(("note", detail, ink)),
             Block::Verdict { ink, headline, detail } => {
@@ -33,9 +37,35 @@ pub(super) fn of_study(report: &Report, summary: &Summary) -> Vec<Line> {
             Block::Paragraph(ink, text) => lines.push(("", text, ink)),
             Block::Warning(text) => lines.push(("warning", text, Ink::Doubtful)),
             Block::List(items) => lines.extend(items.into_iter().map(|text| ("", text, Ink::Plain))),
+            // The first table of an estate is that of its applications.
+            Block::Table(_) => lines.extend(estate.take().map(of_estate).unwrap_or_default()),
             // Figures have sheets of their own.
             _ => {}
         }
+    }
+    lines
+}
+
+/// A line for each application that does not pass, and one for all guesses.
+pub(super) fn of_estate(estate: &Estate) -> Vec<Line> {
+    let mut lines = Vec::new();
+    let (open, _) = split(&estate.applications, 0);
+    for application in open.iter().filter(|application| application.verdict.is_some()) {
+        let mut figures = Vec::new();
+        for (measure, target, [limit, result]) in
+            [("recovery", "RTO", application.rto_texts()), ("data loss", "RPO", application.rpo_texts())]
+        {
+            if !limit.is_empty() {
+                figures.push(format!("{measure} {result} ({target} {limit})"));
+            }
+        }
+        let (word, ink) = status(application);
+        lines.push(("application", format!("{word} {}: {}", application.name, figures.join(", ")), ink));
+    }
+    lines.extend(legend(open).map(|text| ("", text.into(), Ink::Faint)));
+    if !estate.questions.is_empty() {
+        let count = plural(estate.questions.len(), "open question");
+        lines.push(("guesses", format!("{count}: see the sheet Questions."), Ink::Plain));
     }
     lines
 }

@@ -5,6 +5,7 @@ use super::verdicts;
 use crate::format::table::Ink;
 use crate::objective::objectives;
 use hadr_core::ordering::CollectTree;
+use hadr_results::failure::label::with_site_title;
 use hadr_results::failure::topology::{Caller, DependencyKind};
 use hadr_results::{Held, Metric, Report, Row, Scope, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
@@ -74,8 +75,11 @@ pub(super) fn sheet(report: &Report, groups: &[UserGroup]) -> Sheet {
         (name, Unit::of(metric, false, false), Vec::from_iter(report.objectives.iter().filter(is_of_users)))
     });
     let outages = longest_outages(report);
-    let labels: BTreeMap<&str, String> =
-        report.losses.iter().map(|failure| (&*failure.name, failure.label())).collect_tree();
+    let labels: BTreeMap<&str, String> = report
+        .losses
+        .iter()
+        .map(|failure| (&*failure.name, with_site_title(report, failure, &failure.label())))
+        .collect_tree();
     let features: BTreeSet<(&str, &str)> =
         report.rows.iter().filter_map(|row| Some((&*row.of, row.feature.as_deref()?))).collect_tree();
     let counterparts = report.repeated().counterparts();

@@ -5,6 +5,7 @@ use crate::format::table::Ink;
 use crate::format::terms;
 use crate::objective::objectives;
 use crate::objective::summary::Judgment;
+use hadr_results::estate::named_services;
 use hadr_results::objective::condition::clauses;
 use hadr_results::{Held, Report, Verdict};
 
@@ -26,6 +27,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
         let conditions = Vec::from_iter(report.conditions(objective).unwrap_or_default());
         row.text("conditions", &clauses(&conditions).join("; "));
         row.text("note", &caveats[*own_conditions..].join("; "));
+        row.text("applications", &named_services(report, objective).join(", "));
     }
     sheet
 }

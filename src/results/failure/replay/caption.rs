@@ -54,6 +54,9 @@ pub struct CallerUnit {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ObjectiveCaption {
     pub name: String,
+    /// What is shown in place of the name, in an estate: `RTO of ERP`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
     pub verdict: Held,
     /// `PASS`.
     pub word: String,

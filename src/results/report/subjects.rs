@@ -1,7 +1,7 @@
 //! Which services are applications, and which objectives are about them.
 
+use super::declared::Declared;
 use crate::failure::topology::{Caller, DependencyKind, Topology};
-use crate::report::declared::Declared;
 use crate::{Held, Metric, Report, Verdict};
 use hadr_core::phrase::some_of;
 use hadr_scenario::without_place;
@@ -62,7 +62,7 @@ pub fn guests(topology: &Topology) -> BTreeSet<&str> {
 }
 
 /// The services that are applications even without a target: those with a tier, on hosts, or that users enter.
-pub(super) fn implied_applications<'a>(report: &'a Report, declared: &'a Declared) -> Vec<&'a str> {
+pub(crate) fn implied_applications<'a>(report: &'a Report, declared: &'a Declared) -> Vec<&'a str> {
     let mut services: Vec<&str> = declared.tiers.keys().map(String::as_str).collect();
     if let Some(topology) = &report.topology {
         services.extend(guests(topology));

@@ -1,0 +1,111 @@
+//! The table of applications, with which the views of an estate begin.
+
+use crate::format::block::{Detail, REST};
+use crate::format::table::{Cell, Ink, Table};
+use crate::format::terms;
+use hadr_core::phrase::{one_line, some_of};
+use hadr_results::estate::{Application, TargetResult};
+use hadr_results::failure::label::site;
+use hadr_results::{Held, Report};
+
+/// The rows that fill a screen. Only passes and applications without a target are left out for it.
+pub(crate) const SCREEN_ROWS: usize = 30;
+/// The most applications or sites in a sentence.
+pub(crate) const NAMED: usize = 4;
+const TIER_COLUMN: usize = 2;
+
+/// With as many as [`split`] leaves for so many `rows`.
+pub(crate) fn table(applications: &[Application], rows: usize, detail: Detail) -> Table {
+    let loss = if detail.is_screen() { "loss" } else { "data loss" };
+    let head = ["", "APPLICATIONS", "tier", "recovery", "RTO", loss, "RPO", "main wait"];
+    let mut table = Table::text(&head).with_figures(TIER_COLUMN..7);
+    let (shown, others) = split(applications, rows);
+    for application in shown {
+        let (word, ink) = status(application);
+        let tier = application.tier.map(|tier| tier.to_string()).unwrap_or_default();
+        let mut cells = vec![Cell::new(word, ink), Cell::from(&application.name), Cell::from(tier)];
+        cells.extend(figures(application.rto.as_ref(), application.rto_texts(), detail));
+        cells.extend(figures(application.rpo.as_ref(), application.rpo_texts(), detail));
+        cells.push(main_wait(application).into());
+        table.row(cells);
+    }
+    if !others.is_empty() {
+        table.note(&format!("… {}: {REST}", omitted(others)));
+    }
+    if let Some(legend) = legend(applications) {
+        table.note(legend);
+    }
+    table.narrowed(detail.width(), &[TIER_COLUMN])
+}
+
+/// The first `rows`, but at least all that need attention; and the others.
+pub(crate) fn split(applications: &[Application], rows: usize) -> (&[Application], &[Application]) {
+    let open = applications.partition_point(|one| one.verdict.is_some_and(|held| held != Held::Met));
+    let shown = rows.max(open);
+    // The line that counts the others would take the place of a single one.
+    applications.split_at(if applications.len().saturating_sub(shown) > 1 { shown } else { applications.len() })
+}
+
+/// `12 more that pass`, for the rest of [`split`].
+pub(crate) fn omitted(others: &[Application]) -> String {
+    let state = match others.iter().filter(|one| one.verdict.is_some()).count() {
+        0 => "have no target",
+        passes if passes == others.len() => "pass",
+        _ => "pass or have no target",
+    };
+    format!("{} more that {state}", others.len())
+}
+
+/// `PASS*`. Empty without a target.
+pub(crate) fn status(application: &Application) -> (String, Ink) {
+    let (word, ink) = application.verdict.map(terms::verdict).unwrap_or_default();
+    (format!("{word}{}", if application.is_conditional { "*" } else { "" }), ink)
+}
+
+pub(crate) fn legend(applications: &[Application]) -> Option<&'static str> {
+    let text = "* The verdict may rest on a guess or another condition.";
+    applications.iter().any(|one| one.is_conditional).then_some(text)
+}
+
+/// For a row that may be copied without its table. Any shortened recovery can free people for this one.
+pub(crate) fn conditions(application: &Application, requirements: &[String]) -> String {
+    let mut sentences = Vec::new();
+    if application.targets().any(|target| target.verdict == Held::Met && target.is_conditional) {
+        sentences.extend(requirements.iter().map(String::as_str));
+    }
+    if application.is_conditional {
+        sentences.push("The verdict may rest on unconfirmed values.");
+    }
+    sentences.join(" ")
+}
+
+pub(crate) fn main_wait(application: &Application) -> &str {
+    application.main_wait.as_ref().map_or("", |wait| &wait.text)
+}
+
+/// Only a figure that does not pass stands out.
+pub(crate) fn figure_ink(target: Option<&TargetResult>) -> Ink {
+    match target.map(|target| target.verdict) {
+        None | Some(Held::Met) => Ink::Plain,
+        Some(held) => terms::verdict(held).1,
+    }
+}
+
+/// The result and the limit. A screen has room only for `4 h 15`, and for a dash in place of an untested figure.
+fn figures(target: Option<&TargetResult>, [limit, result]: [String; 2], detail: Detail) -> [Cell; 2] {
+    let fitted = |text: &str| match text.split(' ').collect::<Vec<_>>()[..] {
+        [hours, "h", minutes, "min"] if detail.is_screen() => format!("{hours} h {minutes:0>2}"),
+        _ => text.to_owned(),
+    };
+    let is_untested = target.is_some_and(|target| target.value.is_none());
+    let result = if is_untested && detail.is_screen() { "-".into() } else { fitted(&result) };
+    [Cell::new(result, figure_ink(target)), fitted(&limit).into()]
+}
+
+/// `Sites: Leeds (prod), Reading (dr)`, since events and the names of pools have the keys. None without titles.
+pub(crate) fn sites(report: &Report) -> Option<String> {
+    let keys = report.topology.iter().flat_map(|topology| &topology.sites).map(|one| one.name.as_str());
+    let titled: Vec<String> =
+        keys.filter(|key| site(report, key) != *key).map(|key| format!("{} ({key})", site(report, key))).collect();
+    (!titled.is_empty()).then(|| one_line(&format!("Sites: {}", some_of(titled, NAMED))))
+}

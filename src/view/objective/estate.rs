@@ -1,0 +1,147 @@
+//! What the views of an estate say in place of its RTOs and RPOs.
+
+use super::applications::NAMED;
+use super::{caveats, reason_lines};
+use crate::format::terms;
+use hadr_core::ordering::CollectTree;
+use hadr_core::phrase::{one_line, some_of};
+use hadr_results::estate::{Application, Headline, Question, applications_of, named_services, questions};
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::overload::FULL;
+use hadr_results::failure::topology::{Caller, DependencyKind};
+use hadr_results::objective::note::{self, Note};
+use hadr_results::{Held, Metric, Report, Verdict};
+use std::collections::BTreeSet;
+
+pub(crate) struct Estate {
+    pub headline: Headline,
+    pub applications: Vec<Application>,
+    pub questions: Vec<Question>,
+    /// What the table does not show, each once and with the applications that it concerns.
+    pub remarks: Vec<String>,
+}
+
+/// A clause that several objectives can have.
+struct Remark {
+    clause: String,
+    kinds: BTreeSet<&'static str>,
+    services: BTreeSet<String>,
+}
+
+impl Estate {
+    /// The remarks follow the order of `objectives`.
+    pub fn new(report: &Report, objectives: &[&Verdict]) -> Self {
+        let applications = applications_of(report, objectives);
+        Self {
+            headline: Headline::among(report, objectives, &applications),
+            questions: questions(report),
+            remarks: remarks(report, objectives, &applications),
+            applications,
+        }
+    }
+
+    /// A sentence for each reason with which an application is marked as untested.
+    pub fn untested(&self) -> Vec<String> {
+        let mut sentences = Vec::new();
+        for application in &self.applications {
+            let reasons = application.targets().filter_map(|target| target.why_untested.as_ref());
+            sentences.extend(reasons.map(|reason| one_line(&format!("{} is not tested: {reason}.", application.name))));
+        }
+        sentences.dedup();
+        sentences
+    }
+}
+
+fn remarks(report: &Report, objectives: &[&Verdict], applications: &[Application]) -> Vec<String> {
+    let mut all: Vec<Remark> = Vec::new();
+    let mut statements = Vec::new();
+    let misses = objectives.iter().filter(|objective| objective.verdict == Held::Missed);
+    let worst_cases: BTreeSet<&str> =
+        misses.flat_map(|miss| &miss.failures).map(|case| FailureName(&case.when).usual()).collect_tree();
+    for objective in objectives {
+        let figures = report.service_figures(objective);
+        let mut services = named_services(report, objective);
+        services.retain(|name| figures.iter().all(|one| one.service != *name || one.verdict == objective.verdict));
+        if services.is_empty() {
+            continue;
+        }
+        statements.extend(statements_of(report, objective));
+        let mut clauses = clauses(report, objective, applications);
+        // The headline names a failure only if it is behind every miss.
+        if objective.verdict == Held::Missed && worst_cases.len() > 1 {
+            clauses.extend(terms::worst_case(report, objective).map(|name| format!("the worst case is {name}")));
+        }
+        for clause in clauses {
+            let position = all.iter().position(|known| known.clause == clause).unwrap_or(all.len());
+            if position == all.len() {
+                all.push(Remark { clause, kinds: BTreeSet::new(), services: BTreeSet::new() });
+            }
+            all[position].kinds.insert(if objective.metric == Metric::DataLost { "RPO" } else { "RTO" });
+            all[position].services.extend(services.iter().cloned());
+        }
+    }
+    let sentence = |Remark { clause, kinds, services }| {
+        let kinds = Vec::from_iter(kinds).join(" or ");
+        one_line(&format!("{kinds} of {}: {clause}.", some_of(services, NAMED)))
+    };
+    statements.into_iter().chain(all.into_iter().map(sentence)).collect()
+}
+
+/// The sentences that name their own subjects: why an objective is missed for good, and which guests have no host.
+fn statements_of(report: &Report, objective: &Verdict) -> Vec<String> {
+    let mut sentences = Vec::new();
+    if objective.verdict == Held::Missed && objective.value.is_infinite() && report.reason(&objective.name).is_some() {
+        sentences.push(reason_lines::for_slide(report, objective));
+    }
+    for note in report.notes(objective).iter().filter(|note| matches!(note, Note::GuestsWithoutHost { .. })) {
+        sentences.push(terms::sentence(&note::clause(&with_site_titles(report, note), objective)));
+    }
+    sentences
+}
+
+/// The caveats of an objective that no row and no statement shows.
+fn clauses(report: &Report, objective: &Verdict, applications: &[Application]) -> Vec<String> {
+    let mut clauses = caveats::clauses(report, objective);
+    for note in report.notes(objective) {
+        let is_shown = match note {
+            Note::MissedBy { .. } | Note::MarkedUntested { .. } | Note::GuestsWithoutHost { .. } => true,
+            Note::UsersDownLonger { subject, duration, .. } => {
+                recovery_of_entry(report, subject, applications).is_some_and(|seconds| seconds * FULL >= *duration)
+            }
+            _ => false,
+        };
+        let text = note::clause(note, objective);
+        let Some(position) = clauses.iter().position(|clause| *clause == text) else { continue };
+        if is_shown {
+            clauses.remove(position);
+        } else {
+            clauses[position] = note::clause(&with_site_titles(report, note), objective);
+        }
+    }
+    clauses
+}
+
+fn with_site_titles(report: &Report, note: &Note) -> Note {
+    let mut note = note.clone();
+    let failures = match &mut note {
+        Note::GuestsWithoutHost { when, .. } | Note::UsersDownLonger { when, .. } | Note::NeedsPause { when, .. } => {
+            vec![when]
+        }
+        Note::Narrowed { above_limit, other_kinds, within_limit, judged_elsewhere, .. } => {
+            [above_limit, other_kinds, within_limit, judged_elsewhere].into_iter().flatten().collect()
+        }
+        _ => Vec::new(),
+    };
+    for name in failures {
+        *name = terms::failure(report, name);
+    }
+    note
+}
+
+/// The recovery time of the application that a user group enters, in seconds.
+fn recovery_of_entry(report: &Report, users: &str, applications: &[Application]) -> Option<f64> {
+    let caller = Caller::Users(users.into());
+    let mut dependencies = report.topology.as_ref()?.dependencies.iter();
+    let entry = dependencies.find(|one| one.kind == DependencyKind::Entry && one.from == caller)?.to.first()?;
+    applications.iter().find(|one| one.name == *entry)?.rto.as_ref()?.value
+}

@@ -1,0 +1,41 @@
+//! The guesses of an estate, as questions.
+
+use crate::format::table::{Cell, Table};
+use hadr_core::phrase::some_of;
+use hadr_results::estate::Question;
+
+const HEADING: &str = "STILL GUESSED";
+const NAMED_KEYS: usize = 3;
+
+/// Those that are not folded, and a line that counts the others and says where they are. None without any.
+pub(crate) fn asked(questions: &[Question], hint: &str) -> Option<Table> {
+    let mut table = Table::text(&[HEADING, "guess"]);
+    for question in questions.iter().filter(|question| !question.is_folded) {
+        table.row(vec![format!("  {}", question.text).into(), Cell::from(&question.answer)]);
+    }
+    if let Some(count) = folded(questions) {
+        table.note(&format!("… {count}: {hint}"));
+    }
+    (!questions.is_empty()).then_some(table)
+}
+
+/// `9 more, of which 2 may affect a verdict`.
+pub(crate) fn folded(questions: &[Question]) -> Option<String> {
+    let folded = || questions.iter().filter(|question| question.is_folded);
+    match (folded().count(), folded().filter(|question| question.can_change_verdict).count()) {
+        (0, _) => None,
+        (all, 0) if all == questions.len() => Some(format!("{all}, on which no verdict is known to rest")),
+        (all, 0) => Some(format!("{all} more")),
+        (all, open) => Some(format!("{all} more, of which {open} may affect a verdict")),
+    }
+}
+
+/// All of them, each with the keys that answer it. None without any.
+pub(crate) fn with_keys(questions: &[Question]) -> Option<Table> {
+    let mut table = Table::text(&[HEADING, "guess", "key"]);
+    for Question { text, answer, keys, .. } in questions {
+        table.row(vec![format!("  {text}").into(), answer.into(), some_of(keys, NAMED_KEYS).into()]);
+    }
+    table.note("To answer a question, set its key, and remove that from `guessed`.");
+    (!questions.is_empty()).then_some(table)
+}

@@ -1,0 +1,102 @@
+//! The panels with which the report of an estate begins: its applications, and what is still guessed.
+
+use super::bars::{badge, gauge};
+use crate::format::markup::Backticks;
+use crate::format::terms;
+use crate::objective::applications::{SCREEN_ROWS, figure_ink, legend, main_wait, omitted, split, status};
+use crate::objective::estate::Estate;
+use crate::objective::questions::folded;
+use hadr_core::phrase::one_line;
+use hadr_results::estate::{Application, Question, TargetResult};
+use maud::{Markup, html};
+
+/// `limitations` are those of the whole report.
+pub(super) fn panels(estate: &Estate, limitations: &Markup, backticks: Backticks) -> Markup {
+    let (shown, others) = split(&estate.applications, SCREEN_ROWS);
+    let remarks = [estate.remarks.clone(), estate.untested()].concat();
+    html! {
+        div.answers.estate {
+            div {
+                div.panel #applications {
+                    (table(shown))
+                    @if !others.is_empty() { details { summary { (omitted(others)) } (table(others)) } }
+                    @if let Some(legend) = legend(&estate.applications) { p.faint { (legend) } }
+                }
+            }
+            div {
+                @if !limitations.0.is_empty() { div.panel { h3 { "Conditions" } (limitations) } }
+                @if !estate.questions.is_empty() { (questions(&estate.questions, backticks)) }
+                @if !remarks.is_empty() {
+                    div.panel { h3 { "Notes" } @for remark in &remarks { p.faint { (backticks.html(remark)) } } }
+                }
+            }
+        }
+    }
+}
+
+fn table(applications: &[Application]) -> Markup {
+    html! {
+        div.table {
+            table {
+                thead {
+                    tr {
+                        th { "Verdict" } th { "Application" } th.figure.extra { "Tier" }
+                        th.figure { "Back after" } th.figure { "RTO" } th.extra.against { "Against the RTO" }
+                        th.figure { "Data lost" } th.figure { "RPO" } th.extra { "Main wait" }
+                    }
+                }
+                tbody { @for application in applications { (row(application)) "\n" } }
+            }
+        }
+    }
+}
+
+fn row(application: &Application) -> Markup {
+    let (word, ink) = status(application);
+    let Application { rto, rpo, .. } = application;
+    let figures = |target: &Option<TargetResult>, [limit, result]: [String; 2]| {
+        html! { td.figure.(figure_ink(target.as_ref()).class()) { (result) } td.figure { (limit) } }
+    };
+    html! {
+        tr {
+            td.faint { @if word.is_empty() { "no target" } @else { (badge((&word, ink))) } }
+            td { b { (one_line(&application.name)) } }
+            td.figure.extra { @if let Some(tier) = application.tier { (tier) } }
+            (figures(rto, application.rto_texts()))
+            td.extra {
+                @if let Some(rto) = rto { div.(terms::verdict(rto.verdict).1.class()) { (gauge(None, share_of_limit(rto))) } }
+            }
+            (figures(rpo, application.rpo_texts()))
+            td.extra { (one_line(main_wait(application))) }
+        }
+    }
+}
+
+fn share_of_limit(target: &TargetResult) -> Option<f64> {
+    let value = target.value?;
+    Some(if value > 0.0 { value / target.limit? } else { 0.0 })
+}
+
+fn questions(all: &[Question], backticks: Backticks) -> Markup {
+    let list = |is_folded: bool| {
+        html! {
+            ol.rows.impacts {
+                @for question in all.iter().filter(|question| question.is_folded == is_folded) {
+                    li {
+                        span.subject { (question.text) " " b { (question.answer) } }
+                        @if let Some(doubt) = &question.reason {
+                            @if question.value.is_empty() { details { summary { "How it is read" } (backticks.html(doubt)) } }
+                        }
+                    }
+                }
+            }
+        }
+    };
+    html! {
+        div.panel #questions {
+            h3 { "Still guessed" }
+            (list(false))
+            @if let Some(count) = folded(all) { details { summary { (count) } (list(true)) } }
+        }
+    }
+}
