@@ -8,8 +8,8 @@ sources:
 places: [headquarters, backup, branch]
 
 services:
-  registrar: {members: [pool@headquarters, pool@backup], failover: {like: lync-pool-pairing, decided_by: admin, failback: immediate}}
-  pool:      {in_each: [headquarters, backup], instances: 3}
+  registrar: {members: [pool@headquarters, pool@backup], failover: {like: lync-pool-pairing, decided_by: admin}}
+  pool:      {in_each: [headquarters, backup], instances: 3, min_available: 2}
   appliance: {in: branch, needs: {pool@headquarters: {then: limited}}}
   gateway:   {in: branch}
 
@@ -23,6 +23,13 @@ features:
 
 people:
   admin: {notice: 5 min, decide: 15 min}
+
+runbooks:
+  give back:                      # Lync never fails back by itself
+    when: {back: pool@headquarters, for: 1 h}
+    by: admin
+    steps:
+      - {fail_back: registrar, duration: {base: 5 min, per_1000_users: 3 min}, users_meanwhile: limited}
 
 incidents:
   the WAN is cut:            {at: 1 h, cut: [backup to branch, branch to headquarters], for: 2 h}

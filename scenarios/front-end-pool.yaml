@@ -6,7 +6,7 @@ sources:
   - "Assumed: the sign-in rate, and the health check"
 
 services:
-  front-end: {instances: 6, capacity_each: 6660 users, overload: serve, sign_in_rate_each: 20 users/s, health_check: {interval: 5 s, timeout: 2 s}}
+  front-end: {instances: 6, min_available: 3, capacity_each: 6660 users, overload: serve, sign_in_rate_each: 20 users/s, health_check: {interval: 5 s, timeout: 2 s}}
 
 users:
   staff: {count: 30000, enter: front-end}
@@ -22,5 +22,5 @@ what_if:
   five:             {services: {front-end: {instances: 5}}}
   five that refuse: {services: {front-end: {instances: 5, overload: refuse}}}
   five that crash:  {services: {front-end: {instances: 5, overload: crash}}}
-  four for 25,000:  {services: {front-end: {instances: 4}}, users: {staff: {count: 25000}}}
+  four for 25,000:  {services: {front-end: {instances: 4, min_available: 2}}, users: {staff: {count: 25000}}}
   five for 25,000:  {services: {front-end: {instances: 5}}, users: {staff: {count: 25000}}}

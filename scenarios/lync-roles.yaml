@@ -4,10 +4,11 @@ question: 80,000 users on twelve front ends, three edge servers and three direct
 sources:
   - "Lync Server 2013, capacity planning: 6,660 users per front end, 12,000 remote users per edge server or director"
   - "Lync Server 2013, user models: 30% remote; 21 calls per 1,000 users on mediation servers, 60 on gateways"
+  - "Lync Server 2013, topologies and components for front end servers: five of the first nine must run. Simplified to any five"
   - "Assumed: the gateways, and the sign-in rate"
 
 services:
-  front-end: {instances: 12, capacity_each: 6660 users, overload: serve, sign_in_rate_each: 20 users/s}
+  front-end: {instances: 12, min_available: 5, capacity_each: 6660 users, overload: serve, sign_in_rate_each: 20 users/s}
   edge:      {instances: 3, capacity_each: 12000 users, overload: serve}
   director:  {instances: 3, capacity_each: 12000 users, overload: serve, needs: front-end}
   mediation: {instances: 3, capacity_each: 1500 calls, overload: serve}

@@ -9,7 +9,7 @@ sources:
 places: [lisbon, porto]
 
 services:
-  registrar: {in_each: [lisbon, porto], members: server@any, failover: {like: lync-pool-pairing, decided_by: admin, failback: immediate}}
+  registrar: {in_each: [lisbon, porto], members: server@any, failover: {like: lync-pool-pairing, decided_by: admin}}
   server:    {in_each: [lisbon, porto], capacity_each: 5000 users, overload: serve, sign_in_rate_each: 20 users/s}
 
 users:
@@ -22,6 +22,13 @@ features:
 
 people:
   admin: {notice: 5 min, decide: 20 min}
+
+runbooks:
+  give back:                      # Lync never fails back by itself
+    when: {back: server, for: 1 h}
+    by: admin
+    steps:
+      - {fail_back: registrar@back, duration: {base: 5 min, per_1000_users: 3 min}, users_meanwhile: limited}
 
 incidents:
   a server dies: {at: 1 h, crash: server@lisbon/1, for: 4 h}

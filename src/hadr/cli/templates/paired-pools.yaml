@@ -15,10 +15,11 @@ services:
   registrar:
     in_each: [lisbon, porto]
     members: front-end@any        # the local pool, then the other one
-    failover: {like: lync-pool-pairing, decided_by: admin, failback: immediate}
+    failover: {like: lync-pool-pairing, decided_by: admin}
   front-end:
     in_each: [lisbon, porto]
     instances: 4
+    min_available: 2              # the quorum of a pool of three or four; 3 of five or six
     capacity_each: 6660 users
     overload: serve               # above that, users are still served; or `refuse`, `crash`
     needs: {sql: {tolerate: 30 min, then: limited}}   # degraded after 30 min without SQL
@@ -27,6 +28,13 @@ services:
 
 people:
   admin: {notice: 5 min, decide: 10 min, act: 10 min}
+
+runbooks:
+  give back:                      # Lync never fails back by itself
+    when: {back: front-end, for: 1 h}
+    by: admin
+    steps:
+      - {fail_back: registrar@back, duration: {base: 5 min, per_1000_users: 3 min}, users_meanwhile: limited}
 
 objectives:
   calls restored: {rto: {at_most: 10 min, after: site, of: calls}}
