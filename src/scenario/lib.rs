@@ -30,6 +30,7 @@ pub use design::setting::Setting;
 pub use design::variants::Selection;
 pub use expand::complete::Assumption;
 pub use expand::data::{PRODUCTS, PRODUCTS_YAML, default_lag, defaults, product, products, source};
+pub use expand::limits::{Harm, ProfileLimit, Situation};
 pub use expand::recovery_order::RECOVERY_ORDER;
 pub use expand::shorthands::objective_entry;
 pub use grammar::shape;

@@ -10,8 +10,10 @@
 #           Rules that can match together must not set the same key.
 # proportional  keys that keep their ratio to another setting if a file changes that
 # documented    what the vendor says where it contradicts the default of a copy or a backup; `check` then warns.
-#               With `unflushed_writes`, an RPO that is met although all members fail gets a note.
 #               `own_voters` is what `managed` stands for, if users have to run that themselves.
+# limits    where the product can do worse than its model; a shape can have them too. A PASS shows one if a failure
+#           that it covers has the `situation` (see expand/limits.rs), and the most `data_loss` or further `delay`
+#           would exceed its limit. With `keys`, it is a condition until the service states one, as `advice` says.
 failover:
   active-passive: # Times and replication are the defaults of the language.
     version: a generic pair
@@ -38,6 +40,11 @@ failover:
     promotion: 1 s
     source: "dynamic configuration: ttl, loop_wait, retry_timeout, primary_start_timeout; maximum_lag_on_failover is 1 MiB; ha.py: fetch_node_status"
     assumed: [detect.lease.poll, max_lag, promotion]
+    limits:
+      - situation: several_members_down
+        delay: 2 s
+        says: "Patroni also waits 2 s for the status of a failed replica"
+        source: "Patroni, ha.py: fetch_node_status"
     shapes:
       synchronous mode:
         when: {members: 3.., replication: synchronous}
@@ -51,11 +58,27 @@ failover:
     witness_role: monitor
     quorum: 2 # A primary continues while it reaches the monitor or any standby.
     continues_alone: true
-    detect: {lease: {ttl: 20 s, renew: 1 s}}
-    restart_first: 20 s
+    agree: 1
+    detect: {lease: {ttl: 23 s, renew: 1 s}} # The timeout of 20 s, and the wait for the monitor's health check.
+    step_down: 20 s
+    restart_first: 10 s # The keeper confirms its demotion only after one attempt to restart.
+    status_timeout: 30 s
     replication: synchronous
-    promotion: 30 s
-    source: "configuration: unhealthy after 20 s, demote timeout 30 s; the keeper checks for a partition in the state primary, but not in wait_primary"
+    promotion: 1 s
+    source: "configuration: unhealthy after 20 s, demote timeout 30 s, partition timeout 20 s; node_metadata.c: IsUnhealthy; detection, restart and promotion as measured"
+    limits:
+      - situation: witness_then_member
+        delay: 2 h
+        says: "a keeper of pg_auto_failover can hang for hours on a monitor that was lost silently, and nothing fails over meanwhile"
+        source: "measured in one run of three (docs/validation.md); the TCP keepalive time of Linux is 2 h"
+      - situation: process_killed
+        delay: 6 s
+        says: "pg_auto_failover fails over even if PostgreSQL restarts at once, which takes about 6 s"
+        source: "keeper.c: ReportPgIsRunning; measured (docs/validation.md)"
+      - situation: link_cut
+        delay: 9 s
+        says: "replication under pg_auto_failover can resume 9 s after its link is back"
+        source: "measured (docs/validation.md)"
     shapes:
       several standbys:
         when: {members: 3..}
@@ -71,6 +94,11 @@ failover:
         max_lag: 160 s # 16 MiB, at the rate of writes that is assumed for Patroni.
         source: "pg_auto_failover, configuration: only a standby that was eligible is promoted, within promote_wal_log_threshold of 16 MiB"
         assumed: [max_lag]
+        limits:
+          - situation: link_cut
+            data_loss: 30 s
+            says: "an asynchronous primary that has lost only the monitor accepts writes for up to 30 s after its failover has begun"
+            source: "pg_auto_failover, configuration: primary_demote_timeout"
   cloudnative-pg:
     version: CloudNativePG 1.27
     documented: {own_voters: "the Kubernetes API"}
@@ -85,6 +113,15 @@ failover:
     source: "automated failover, primary isolation check; Kubernetes 1.32, node-monitor-grace-period"
     assumed: [promotion, step_down]
     shapes:
+      asynchronous:
+        when: {members: 2.., replication: asynchronous}
+        limits:
+          - situation: member_isolated
+            data_loss: 210 s
+            says: "open sessions of an isolated CloudNativePG primary can commit for 180 s after it begins to stop"
+            keys: [failover.step_down]
+            advice: "30 s plus your `smartShutdownTimeout`"
+            source: "CloudNativePG, smartShutdownTimeout; bug report 10423"
       single instance: {when: {members: 1}, quorum: 1}
   sql-mirroring:
     version: SQL Server 2012 to 2022
@@ -94,6 +131,11 @@ failover:
     promotion: 2 s
     source: "possible failures during database mirroring: 10 s and one ping; how a witness affects database availability"
     assumed: [promotion]
+    limits:
+      - situation: all_members_fail
+        delay: 15 s
+        says: "a SQL client retries its login for up to 15 s while both mirroring partners are down"
+        source: "SQL Server, connect clients to a database mirroring session"
     shapes:
       no witness:
         when: {members: 2, witnesses: 0}
@@ -153,6 +195,19 @@ failover:
     source: "failover groups: customer-managed policy recommended, grace period of at least 1 h; business continuity: failover typically within 60 s"
     assumed: [replication]
     documented: {copy_promotion: "up to 60 s", backup_retention: "7 days by default"}
+    limits:
+      - situation: zone_lost
+        delay: unbounded
+        says: "an Azure SQL database survives a zone only if it is zone-redundant, which by default a secondary is only with Hyperscale"
+        keys: [placement.within]
+        advice: "`site` if both are zone-redundant, or else `zone`"
+        source: "Azure SQL Database, failover groups overview"
+      - situation: automatic_failover_across_sites
+        delay: unbounded
+        says: "Microsoft fails a group over only in a widespread outage, and possibly long after the grace period"
+        keys: [failover.detect]
+        advice: "`{noticed_after: TIME}`, with the time that you expect"
+        source: "Azure SQL Database, failover groups overview"
     shapes:
       any:
         shared_storage: true
@@ -195,6 +250,13 @@ failover:
     replication: {batches: {every: 2 min, duration: 30 s}}
     source: "planning for central site voice resiliency; Set-CsBackupServiceConfiguration"
     assumed: [detect.heartbeat.interval, replication.batches.duration, returns_after]
+    limits:
+      - situation: failover
+        data_loss: 30 min
+        says: "Microsoft's target for the data loss of a Lync pool failover is 30 min"
+        keys: [failover.replication.batches.duration, failover.replication.asynchronous.lag]
+        advice: "the measured time of a batch of the Backup Service"
+        source: "Lync Server 2013, recovery time for pool failover and pool failback"
   lync-front-end-pool:
     version: Lync Server 2013
     covers: {members: 2..12, witnesses: 0..1}
@@ -236,6 +298,13 @@ failover:
     write_majority: voters
     standby_serves: nothing
     source: "electionTimeoutMillis; implicit default write concern; calculating majority for write concern; read preference primary"
+    limits:
+      - situation: failover
+        delay: 13 s
+        says: "a MongoDB election took up to 13 s longer than its timeout in a test"
+        keys: [failover.promotion]
+        advice: "the time that you measure beyond the timeout"
+        source: "measured (docs/validation.md)"
     shapes: # The default is w: 1 unless the data-bearing members outnumber a voting majority.
       # An arbiter refuses its vote while it sees a healthy primary.
       any arbiter: {when: {witnesses: 1..}, agree: majority}
@@ -255,6 +324,13 @@ failover:
     promotion: {uniform: [1 s, 1.3 s]}
     source: "sentinel.conf: down-after-milliseconds 30000, quorum 2; replica selection: disconnected for at most ten times that"
     assumed: [promotion]
+    limits:
+      - situation: restart_from_disk
+        data_loss: 1 h
+        says: "by default, Redis restarts from a snapshot that is up to 1 h old, and its replicas then copy that state"
+        keys: [failover.flush_every]
+        advice: "`1 s` with an append-only file, or else `1 h`; for a cache, state `stateful: false`"
+        source: "redis.conf: save, appendonly"
   group-replication:
     version: MySQL 8.0.21 to 8.4
     covers: {members: 2..9, witnesses: 0}
@@ -265,18 +341,38 @@ failover:
     promotion: 0 s
     source: "Group Replication failure detection: suspected after 5 s, expelled 5 s later; restarting a group"
     assumed: [promotion]
+    limits:
+      - situation: member_isolated
+        delay: unbounded
+        says: "a member that Group Replication has expelled tries to rejoin only three times, and then needs an operator"
+        source: "MySQL, responses to failure detection: group_replication_autorejoin_tries"
   galera:
     version: Galera 4
     covers: {members: 2.., witnesses: 0..1}
     writers: all
-    detect: {heartbeat: {interval: 1 s, timeout: 5 s, reset: false}}
+    detect: {heartbeat: {interval: 1 s, timeout: 6 s, reset: false}} # The suspect timeout, and 1 s for the new view.
     membership: shrinking
     bootstrap: last_members
     relay: true
     replication: {synchronous: {wait_for: all}}
     promotion: 0 s
-    source: "evs.keepalive_period 1 s, evs.suspect_timeout 5 s; weighted quorum; pc.recovery"
+    source: "evs.keepalive_period 1 s, evs.suspect_timeout 5 s and a measured 1 s to change the membership; weighted quorum; pc.recovery"
     assumed: [promotion]
+    limits:
+      - situation: all_members_shut_down
+        delay: unbounded
+        says: "after a clean shutdown of all nodes, Galera starts only once an operator bootstraps it"
+        keys: [failover.bootstrap]
+        advice: "`manual`, or `last_members` if a script does that"
+        source: "Galera, pc.recovery; issue 283"
+      - situation: node_lost
+        delay: 2 s
+        says: "all Galera nodes stall for up to 2 s more when one rejoins"
+        source: "measured (docs/validation.md)"
+      - situation: link_cut
+        delay: 4 s
+        says: "Galera stalls for up to 4 s before it relays messages around a failed link"
+        source: "gmcast.peer_timeout 3 s; measured (docs/validation.md)"
   orchestrator:
     version: orchestrator 3.2
     documented: {own_voters: "orchestrator"}
@@ -294,6 +390,19 @@ failover:
     promotion: 5 s
     source: "failure detection: one failed poll, confirmed by the replicas; RecoveryPeriodBlockSeconds 3600"
     assumed: [promotion, detect.health_check.timeout]
+    limits:
+      - situation: failover
+        delay: unbounded
+        says: "orchestrator fails over only the clusters that match its `RecoverMasterClusterFilters`"
+        keys: [failover.automatic, failover.decided_by]
+        advice: "`anywhere` if this one does, or else `never`"
+        source: "orchestrator, configuration: recovery"
+      - situation: failover
+        delay: 1 min
+        says: "with the default `slave_net_timeout`, the replicas confirm a failure to orchestrator only after up to 1 min"
+        keys: [failover.detect]
+        advice: "`{noticed_after: TIME}`, with your timeout"
+        source: "orchestrator, configuration: failure detection"
   aurora:
     version: Amazon Aurora MySQL 3
     covers: {members: 1..16, witnesses: 0..1}
@@ -306,6 +415,19 @@ failover:
     source: "administrator's handbook: failover typically within 30 s; User Guide, high availability"
     assumed: [detect, standby_serves]
     documented: {copy_promotion: "several minutes or longer", backup_retention: "1 day by default"}
+    limits:
+      - situation: failover
+        delay: 30 s
+        says: "the User Guide of Aurora says only that a failover typically takes under 60 s"
+        keys: [failover.promotion]
+        advice: "the time that you measure"
+        source: "Amazon Aurora User Guide, high availability"
+      - situation: failover_with_readers
+        delay: 30 s
+        says: "reads continue during an Aurora failover only with a second reader, and through the reader endpoint"
+        keys: [failover.standby_serves]
+        advice: "`reads` or `nothing`"
+        source: "Amazon Aurora User Guide, high availability"
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -332,6 +454,25 @@ failover:
     source: "User Guide: lag typically under 1 s; failover often under 30 s; across regions it must be requested and takes minutes"
     assumed: [detect, promotion.cross_site, standby_serves]
     documented: {backup_retention: "1 day by default"}
+    limits:
+      - situation: failover
+        delay: 30 s
+        says: "the User Guide of Aurora says only that a failover typically takes under 60 s"
+        keys: [failover.promotion]
+        advice: "the time that you measure"
+        source: "Amazon Aurora User Guide, high availability"
+      - situation: failover_with_readers
+        delay: 30 s
+        says: "reads continue during an Aurora failover only with a second reader, and through the reader endpoint"
+        keys: [failover.standby_serves]
+        advice: "`reads` or `nothing`"
+        source: "Amazon Aurora User Guide, high availability"
+      - situation: failover_across_sites
+        delay: 10 min # Assumed for "minutes".
+        says: "AWS says only that a failover of Aurora to another region takes minutes"
+        keys: [failover.promotion]
+        advice: "`{cross_site: TIME}`, with the time that you measure"
+        source: "Amazon Aurora User Guide, global databases"
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -366,9 +507,17 @@ failover:
     promotion: 5 s
     replication: asynchronous
     resync_in_order: false # Beyond its small backlog, a replica loads a whole snapshot.
-    plain: [resync_in_order]
+    flush_every: never
+    plain: [resync_in_order, flush_every]
     source: "minimizing downtime with Multi-AZ: the replica with the least lag is promoted in a few seconds"
     assumed: [detect, promotion]
+    limits:
+      - situation: restart_from_disk
+        data_loss: unbounded
+        says: "ElastiCache loses all data if every node fails, or if the primary restarts before a failover"
+        keys: [stateful, failover.flush_every]
+        advice: "`true` to count that loss, or `false` for a cache"
+        source: "Amazon ElastiCache, minimizing downtime with Multi-AZ"
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -467,6 +616,13 @@ failover:
     promotion: 5 s
     source: "corosync.conf(5): token 3 s plus 0.65 s per node after the second, consensus 1.2 tokens; start timeout 20 s"
     assumed: [fencing, promotion]
+    limits:
+      - situation: fencing_across_sites
+        delay: unbounded
+        says: "Pacemaker recovers nothing until fencing succeeds, and a fence device is usually lost with its site"
+        keys: [failover.automatic]
+        advice: "`within_site`, or `anywhere` if fencing works without that site, as with SBD and a third site"
+        source: "ClusterLabs, configure multiple fencing devices"
     shapes:
       two_node:
         when: {members: 2, witnesses: 0}
@@ -500,7 +656,7 @@ failover:
     assumed: [promotion]
   kafka:
     version: Kafka 3.9 with KRaft
-    documented: {unflushed_writes: "Kafka does not flush each write", own_voters: "the quorum of controllers"}
+    documented: {own_voters: "the quorum of controllers"}
     covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 9 s, renew: 2 s}}
@@ -518,6 +674,11 @@ failover:
     promotion: 0 s
     source: "broker.session.timeout.ms, broker.heartbeat.interval.ms, replica.lag.time.max.ms, min.insync.replicas, leader.imbalance.check.interval.seconds"
     assumed: [partitions.count, partitions.copies, promotion, step_down]
+    limits:
+      - situation: all_members_fail
+        data_loss: 35 s
+        says: "Kafka does not flush each write"
+        source: "Kafka, log.flush.interval.messages; Linux, dirty_expire_centisecs plus dirty_writeback_centisecs"
     shapes:
       acks=1:
         when: {replication: asynchronous}

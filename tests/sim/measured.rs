@@ -1,7 +1,8 @@
-//! Site failovers and overloaded pools against their measurements, which `docs/validation.md` describes.
+//! Failovers and overloaded pools against their measurements, which `docs/validation.md` describes.
 //!
 //! Each scenario in `tests/fixtures/lab` has its runs in the CSV file of the same name. `blind-predictions.csv` was
-//! written before the blind runs, and is never renewed.
+//! written before the blind runs, and is never renewed. Nor is `profiles-predictions.csv`; each case in the `profiles`
+//! files is an incident of the scenario that its first word names.
 
 use crate::support::{Tolerance, assert_near, figure, read, read_text, run_mean_times};
 use hadr::results::{Metric, Report};
@@ -92,6 +93,44 @@ fn the_blind_predictions_follow_from_the_present_rules() {
             assert_near!(predicted.failed_requests, number(record, "failed"), ROUNDING, "{name}");
         }
     }
+}
+
+/// The misses are those that the manual lists, and that the profiles have as limits.
+#[test]
+fn galera_and_pg_auto_failover_match_their_measurements() {
+    let reports = BTreeMap::from(["galera", "garbd", "relay", "pgaf"].map(|lab| (lab, simulate(lab, "", &[]))));
+    let mut cases = grouped("profiles-blind", &["case", "client"]);
+    cases.extend(grouped("profiles-further", &["case", "client"]));
+    assert_eq!(cases.len(), 22);
+    let mut misses = Vec::new();
+    for runs in cases.values() {
+        let case = runs[0]["case"].as_str();
+        let report = &reports[case.split('-').next().unwrap()];
+        // With one user, these are the seconds of all interruptions.
+        let predicted = impact(report, case, &runs[0]["client"]).failed_requests;
+        let measured = median(runs, "interruption_s");
+        println!("{case}: {predicted} s for {measured} s");
+        if is_miss(predicted, measured) {
+            misses.push(case);
+        }
+        assert_eq!(figure(report, case, "db", Metric::DataLost), 0.0, "{case}");
+    }
+    assert_eq!(misses, ["pgaf-kill", "relay-one-link"]);
+}
+
+#[test]
+fn half_of_the_blind_predictions_for_the_profiles_missed() {
+    let measured = grouped("profiles-blind", &["case", "client"]);
+    let mut misses = 0;
+    for (name, predicted) in grouped("profiles-predictions", &["case", "client"]) {
+        let mut columns = ["interruption_s", "after_return_s"].into_iter().filter(|&key| !predicted[0][key].is_empty());
+        misses += usize::from(columns.any(|key| is_miss(number(&predicted[0], key), median(&measured[&name], key))));
+    }
+    assert_eq!((misses, measured.len()), (5, 10));
+}
+
+fn is_miss(predicted: f64, measured: f64) -> bool {
+    (predicted - measured).abs() > f64::max(0.2 * measured, 2.0)
 }
 
 fn site_cases(lab: &str) -> Vec<Case> {

@@ -58,8 +58,10 @@ fn assert_utilization(text: &str, settings: &[&str], expected: f64) {
 
 #[test]
 fn the_offered_load_includes_retries() {
-    assert_utilization(POOL, &[], (2000.0 + 3.0 * 800.0) / 1200.0);
-    assert_utilization(POOL, &["objectives.room.utilization.hours=Mon 09:00-12:00"], 4400.0 / 1200.0);
+    // 40% of the requests are refused four times, and the attempts that are not refused fill the pool.
+    let offered = 1.0 / (1.0 - 0.4_f64.powf(0.25));
+    assert_utilization(POOL, &[], offered);
+    assert_utilization(POOL, &["objectives.room.utilization.hours=Mon 09:00-12:00"], offered);
     assert_utilization(POOL, &[COLLAPSES], 4.0 * 2000.0 / 1200.0);
     assert_utilization(POOL, &["services.meta.overload=serve"], 2000.0 / 1200.0);
     assert_recovery(POOL, &[], "blip", 60.0);

@@ -50,8 +50,8 @@ fn every_view_has_the_headline_the_caveats_and_the_notes() {
 fn an_overload_keeps_its_line_whatever_the_file_states() {
     for (stated, replacement, line) in [
         ("overload: serve", "collapses: true", "after instance app/1 fails; collapsed indefinitely"),
-        // The 40% that are refused are retried twice.
-        ("overload: serve", "overload: refuse", "app is offered 220% after instance app/1 fails; full for 2 h"),
+        // 4 of 14 requests are refused three times, so the load is 1 / (1 - (4 / 14)^(1/3)).
+        ("overload: serve", "overload: refuse", "app is offered 293% after instance app/1 fails; full for 2 h"),
         ("overload: serve", "overload: crash", "after instance app/1 fails; its servers crash"),
         ("rto: 1 day", "utilization: 100%", "over capacity for 2 h"),
         ("rto: 1 day", "utilization: 100%, after: site", "over capacity for 2 h"),

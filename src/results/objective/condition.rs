@@ -76,6 +76,14 @@ pub enum ConditionKind {
         delay: Option<f64>,
     },
     RunningStandby,
+    /// In the failure `when`, the `product` of the subject can do worse than its model. `advice` is a value for the key.
+    ProfileLimit {
+        product: String,
+        when: String,
+        message: String,
+        advice: String,
+        source: String,
+    },
     /// The subject is a pool that would be overloaded. `cause` says why users are down instead.
     UnservedLoad {
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -210,6 +218,9 @@ impl VerdictCondition {
                 "the standby {subjects} is assumed to be running; if it has to start first, {result}; set `{key}` to \
                  `cold` or `hot`"
             ),
+            ConditionKind::ProfileLimit { when, message, advice, .. } => {
+                format!("{}; set `{key}` to {advice}", not_simulated(&subjects, when, message))
+            }
             ConditionKind::UnservedLoad { cause } => {
                 let cause = cause.as_ref().map(|cause| format!(", because {cause}")).unwrap_or_default();
                 format!("users are down{cause}; if they were served, {subjects} {result}; see `{key}`")
@@ -277,6 +288,11 @@ impl Otherwise {
             None => result,
         }
     }
+}
+
+/// The clause for a limit of a product profile.
+pub(super) fn not_simulated(subject: &str, when: &str, message: &str) -> String {
+    format!("the real {subject} may do worse ({when}): {message}")
 }
 
 /// One clause for each doubt or requirement, one for all other guesses, and one for each other condition.

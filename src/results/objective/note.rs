@@ -175,6 +175,14 @@ pub enum Note {
         when: String,
         source: String,
     },
+    /// An objective is met, but in the failure `when` the `product` of the service `subject` can do worse than its model.
+    ProfileLimit {
+        subject: String,
+        product: String,
+        when: String,
+        message: String,
+        source: String,
+    },
     /// An RTO is inconclusive: after its limit, the pool `subject` is still above a rate for which it states no
     /// `overload`. With `is_typical`, it is so with mean times.
     UnstatedOverload {
@@ -523,6 +531,7 @@ impl Note {
                 "the model takes acknowledged writes to be on disk, but {source}, so {subject} can lose some if all \
                  its members lose power ({when})"
             ),
+            Self::ProfileLimit { subject, when, message, .. } => condition::not_simulated(subject, when, message),
             Self::UnstatedOverload { subject, when, utilization, is_typical, begins_after, key } => format!(
                 "the pool {subject} {} at {} of its capacity after the limit ({when}{}), which may fail requests; set \
                  `{key}` to `refuse` or `serve`, or add capacity",

@@ -14,6 +14,7 @@ use super::unused::{Unused, Warnings};
 use crate::expand::complete::{Assumption, Notes, complete};
 use crate::expand::families::Families;
 use crate::expand::guess::{self, guesses};
+use crate::expand::limits::ProfileLimit;
 use crate::expand::reopened::Reopened;
 use crate::expand::repeat::{self, Counts};
 use crate::expand::shared::{self, Takers};
@@ -23,6 +24,7 @@ use crate::grammar::path::without_places;
 use crate::grammar::shape;
 use crate::model::order::NameOrder;
 use crate::query::check_depth::CheckDepths;
+use crate::query::cluster::ClusterShape;
 use crate::query::guest_size;
 use crate::query::placement::{Volume, arrays_of_hosts};
 use crate::query::{find, listener, promotion, standby, stored_on};
@@ -142,11 +144,13 @@ impl Design {
         uses
     }
 
-    /// Why the product of a service can acknowledge a write that is on no disk, if it can.
+    /// The name of the failover profile of a service, and where the product can do worse than this cluster's model.
     #[doc(hidden)]
-    pub fn unflushed_writes(&self, service: &str) -> Option<&'static str> {
-        let product = self.products.get(&format!("services.{service}.failover"))?;
-        data::profile(product)?.documented.unflushed_writes.as_deref()
+    pub fn profile_limits(&self, name: &str) -> Option<(&str, Vec<&'static ProfileLimit>)> {
+        let product = self.products.get(&format!("services.{name}.failover"))?;
+        let service = self.scenario.services.get(name)?;
+        let shape = ClusterShape::of(&self.scenario, service, service.failover.as_ref()?);
+        Some((product, data::profile(product)?.limits_for(shape)))
     }
 
     /// What the product of a service takes never to fail, although its users have to run it in one of their sites.
@@ -286,6 +290,11 @@ impl<'t> Draft<'t> {
             promotion::mark_stated(&mut scenario, &|path| notes.positions.contains_key(path));
             listener::mark_users(&mut scenario, &|path| notes.positions.contains_key(path));
             standby::mark_groups(&mut scenario, &|name| is_shared_disk(name, tree, &notes));
+            scenario.mark_caches(&|service, key| {
+                let path = format!("services.{service}.{key}");
+                notes.positions.contains_key(&path)
+                    && notes.guessed.iter().all(|guess| guess.path != without_places(&path))
+            });
             stored_on::mark_storage(&mut scenario);
             guest_size::mark_pools(&mut scenario);
             recovery_order::apply(&mut scenario, tree);

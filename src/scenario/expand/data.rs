@@ -2,6 +2,7 @@
 //!
 //! A scenario uses few of the products, so each is parsed when it is first needed.
 
+use super::limits::ProfileLimit;
 use crate::grammar::normalize::Normalizer;
 use crate::grammar::shape;
 use crate::query::cluster::{ClusterShape, Condition};
@@ -76,6 +77,7 @@ pub(crate) struct Profile {
     /// Keys that the product derives from another setting, each with the path of that setting.
     pub proportional: Vec<(String, String)>,
     pub documented: Documented,
+    limits: Vec<ProfileLimit>,
 }
 
 /// What the vendor documents for values that a profile cannot set, where that contradicts their defaults.
@@ -83,8 +85,6 @@ pub(crate) struct Documented {
     pub copy_lag: Option<String>,
     pub copy_promotion: Option<String>,
     pub backup_retention: Option<String>,
-    /// Why an acknowledged write need not be on any disk.
-    pub unflushed_writes: Option<String>,
     /// What its `managed` voters or witness stand for, if no provider runs them.
     pub own_voters: Option<String>,
 }
@@ -98,6 +98,7 @@ pub(crate) struct ShapeRule {
     pub service: Node<'static>,
     /// A message and its help.
     pub warning: Option<(String, String)>,
+    limits: Vec<ProfileLimit>,
 }
 
 pub(crate) fn profile(name: &str) -> Option<&'static Profile> {
@@ -120,9 +121,10 @@ impl Profile {
             let when = take_condition(rule, "when");
             let mut service = take_map(rule, "service");
             let warning = take_text(rule, "warning").zip(take_text(rule, "help"));
+            let limits = ProfileLimit::take_all(rule);
             normalize("service", &mut service, problems);
             normalize("failover", rule, problems);
-            ShapeRule { when, when_synchronous, failover: rule.clone(), service, warning }
+            ShapeRule { when, when_synchronous, failover: rule.clone(), service, warning, limits }
         });
         let version = take_text(product, "version").expect("every profile names its version");
         let shapes = rules.collect();
@@ -134,10 +136,14 @@ impl Profile {
             copy_lag: take_text(&mut texts, "copy_lag"),
             copy_promotion: take_text(&mut texts, "copy_promotion"),
             backup_retention: take_text(&mut texts, "backup_retention"),
-            unflushed_writes: take_text(&mut texts, "unflushed_writes"),
             own_voters: take_text(&mut texts, "own_voters"),
         };
-        Self { version, covers: take_condition(product, "covers"), shapes, proportional, documented }
+        let limits = ProfileLimit::take_all(product);
+        Self { version, covers: take_condition(product, "covers"), shapes, proportional, documented, limits }
+    }
+
+    pub fn limits_for(&self, shape: ClusterShape) -> Vec<&ProfileLimit> {
+        self.limits.iter().chain(self.rules_for(shape).flat_map(|rule| &rule.limits)).collect()
     }
 
     /// Whether its settings are the same for every cluster.

@@ -8,6 +8,7 @@ pub(crate) mod deserialize;
 pub(crate) mod families;
 pub(crate) mod guess;
 mod health_checks;
+pub(crate) mod limits;
 pub(crate) mod load_units;
 pub(crate) mod merge;
 pub(crate) mod profile;

@@ -2,7 +2,7 @@
 
 use super::data;
 use crate::model::without_place;
-use crate::model::{Kind, Objective, Rates, Scenario};
+use crate::model::{Kind, Objective, OrNever, Rates, Scenario};
 use crate::syntax::tree::{self, Node};
 use hadr_core::ordering::CollectTree;
 use std::collections::BTreeSet;
@@ -40,16 +40,51 @@ impl Scenario {
     #[doc(hidden)]
     pub fn holds_data(&self, name: &str) -> bool {
         let Some(service) = self.services.get(name) else { return false };
+        service.stateful.unwrap_or_else(|| {
+            service.declares_data() || self.unprotected.contains(name) || self.has_data_objective(name)
+        })
+    }
+
+    /// Whether an objective on data loss names a service.
+    fn has_data_objective(&self, name: &str) -> bool {
         let is_meant = |other: &str| other == name || without_place(name) == other;
         let is_subject = |(name, objective): (&String, &Objective)| {
             matches!(objective, Objective::Rpo(_)) && self.subjects_of(name).into_iter().any(is_meant)
         };
-        service.stateful.unwrap_or_else(|| {
-            service.declares_data()
-                || self.unprotected.contains(name)
-                || self.objectives.iter().any(is_subject)
-                || self.loss_limits().any(|(_, limit)| limit.of.is_some_and(is_meant))
-        })
+        self.objectives.iter().any(is_subject) || self.loss_limits().any(|(_, limit)| limit.of.is_some_and(is_meant))
+    }
+
+    /// The most seconds of writes that count as lost if a service restarts from what it has saved, on its disks or in
+    /// a backup. Infinite if it saves nothing.
+    #[doc(hidden)]
+    pub fn unflushed_seconds(&self, name: &str) -> f64 {
+        let service = &self.services[name];
+        let is_replicated = service.failover.as_ref().is_some_and(|failover| failover.replication.is_some());
+        if !is_replicated || (service.may_be_cache && !self.has_data_objective(name)) {
+            return 0.0;
+        }
+        let mut seconds = match self.flush_interval(name) {
+            None => 0.0,
+            Some(OrNever::After(interval)) => interval.0,
+            Some(OrNever::Never) => f64::INFINITY,
+        };
+        for backup in service.backups.values() {
+            seconds = seconds.min(backup.every.0 + backup.duration.0);
+        }
+        seconds
+    }
+
+    /// `is_confirmed` takes a service and one of its keys.
+    pub(crate) fn mark_caches(&mut self, is_confirmed: &dyn Fn(&str, &str) -> bool) {
+        let mut caches = Vec::new();
+        for name in self.services.keys().filter(|name| self.flush_interval(name).is_some()) {
+            if !is_confirmed(name, "stateful") && !is_confirmed(name, "failover.flush_every") {
+                caches.push(name.clone());
+            }
+        }
+        for (name, service) in &mut self.services {
+            service.may_be_cache = caches.contains(name);
+        }
     }
 
     /// Whether an objective says `after: disaster`, with or without a name.

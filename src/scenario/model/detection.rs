@@ -21,7 +21,7 @@ pub struct HealthCheck {
     /// Consecutive failed checks that mark an instance unhealthy.
     #[schemars(range(min = 1))]
     pub unhealthy_threshold: u32,
-    /// Consecutive successful checks that mark an instance healthy.
+    /// Consecutive successful checks that mark an instance healthy again. A new server needs only one.
     #[schemars(range(min = 1))]
     pub healthy_threshold: u32,
     /// The detection time, instead of an interval and thresholds.

@@ -10,6 +10,7 @@ use super::backlog::{Backlog, BacklogDelay};
 use super::contract::AvailabilityExtension;
 use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
 use super::failover::Balance;
+use super::failures::OrNever;
 use super::names::{AnyName, PlaceName};
 use super::operations::Response;
 use super::order::NameOrder;
@@ -176,6 +177,10 @@ pub(crate) struct FailoverExtension {
     /// Default: `0 s`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status_timeout: Option<Span>,
+    /// How often a member saves its writes to disk. An RPO counts this much as lost if a member restarts and is the next
+    /// primary, as after a power failure. Default: `0 s`, for every write.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub flush_every: Option<OrNever>,
     #[serde(default)]
     pub partitions: PartitionsExtension,
 }

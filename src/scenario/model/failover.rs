@@ -49,9 +49,10 @@ pub struct Failover {
     /// group of one member, and 2 in any larger group. Default: a quorum.
     #[schemars(inner(range(min = 1)))]
     pub start_with: Vec<u32>,
-    /// How many voters must detect the failure. Default: `quorum`.
+    /// How many voters must detect the failure. With `1`, a monitor alone judges all members. Default: `quorum`.
     pub agree: Option<Enough>,
-    /// Removes the votes of failed nodes and keeps the total odd, so that one last node can have quorum.
+    /// Removes the votes of failed nodes and keeps the total odd, so that one last node can have quorum. If the
+    /// witness outlives the other members, that node needs it.
     pub dynamic_quorum: bool,
     /// How long a primary continues without quorum. Default: the detection time; `never` if `voters` is set and
     /// `detect` is not a `lease`.

@@ -3,6 +3,7 @@
 use super::accepted::Accepted;
 use super::contract::AvailabilityExtension;
 use super::extension::FailoverExtension;
+use super::failures::OrNever;
 use super::names::PlaceName;
 use super::{
     AnyName, Backlog, BacklogDelay, Balance, Coverage, Kind, Objective, Response, Scenario, TotalLoss, WriteLoss,
@@ -179,6 +180,11 @@ impl Scenario {
     /// The `failover.status_timeout` of a service.
     pub fn status_timeout(&self, service: &str) -> Option<Span> {
         self.failover_extension(service)?.status_timeout
+    }
+
+    /// The `failover.flush_every` of a service.
+    pub fn flush_interval(&self, service: &str) -> Option<OrNever> {
+        self.failover_extension(service)?.flush_every
     }
 
     /// The `failover.partitions.balance` of a service.

@@ -153,7 +153,7 @@ fn data(
             (replication.is_none() && !service.starts_at_failover, &["shared_storage"], NO_DATA, REPLICATE),
             (replication.is_none() && !replays_log, &["resync_per_hour"], NO_DATA, REPLICATE),
             (replication.is_none() && service.copies.is_empty(), &["diverged", "resync_in_order"], NO_DATA, REPLICATE),
-            (replication.is_none(), &["in_sync_only", "continues_alone"], NO_DATA, REPLICATE),
+            (replication.is_none(), &["in_sync_only", "continues_alone", "flush_every"], NO_DATA, REPLICATE),
             (is_synchronous, &["in_sync_only"], "synchronous replication implies it", REMOVE),
             (
                 !uses_max_lag(failover, shape, write_rate),

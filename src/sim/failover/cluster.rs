@@ -300,6 +300,9 @@ impl Cluster {
             data.writers = writers;
             data.working = working;
             data.is_reporting = is_reporting;
+            if self.spec.rules.unflushed > 0.0 {
+                self.track_memory(id);
+            }
             if invariants::ARE_CHECKED {
                 self.check_invariants(id);
             }
@@ -309,6 +312,24 @@ impl Cluster {
         partition.seen_epoch = self.epoch;
         partition.data.is_flowing = is_flowing;
         is_outdated
+    }
+
+    /// A node that restarts has only what it had flushed. If it is the next writer, all replicas copy that state.
+    fn track_memory(&mut self, id: PartitionId) {
+        let view = self.view(id);
+        // A destroyed node gets its data from a restore, which counts its own loss.
+        let empty = view.empty();
+        let mut stopped = view.stores() - view.running();
+        if self.spec.rules.unflushed.is_finite() {
+            // A clean shutdown saves the data.
+            stopped -= view.shut_down();
+        }
+        let data = &mut self.partitions[id].data;
+        if !data.writers.is_empty() {
+            data.has_lost_memory |= data.restarted.includes(data.writers);
+            data.restarted = NodeSet::EMPTY;
+        }
+        data.restarted = (data.restarted | stopped) - empty;
     }
 
     /// Sets the writers that have clients. Call after `refresh`.

@@ -167,8 +167,20 @@ impl Detector {
             }
             let contact = self.contact(node, view);
             self.set_timers(node, contact, view, at);
+            if contact.is_none() && !self.suspects && self.sees_vacancy(node, view) {
+                self.suspects_at = self.suspects_at.min(on_grid(at.now + view.spec.rules.detect.every));
+            }
             self.expire_timers(contact, view, at.now);
         }
+    }
+
+    /// Whether the former primary is back as an ordinary member. Nodes that agree on their membership learn that in one
+    /// round of messages, and need no timeout.
+    fn sees_vacancy(&self, node: NodeId, view: PartitionView) -> bool {
+        view.spec.rules.writes_to_all_voters()
+            && view.reaches(node, self.primary)
+            && matches!(view.member(self.primary).role, Role::Standby)
+            && !view.is_switching()
     }
 
     /// The detector of a node that is down. It remembers its primary, and has no timers.

@@ -84,6 +84,7 @@ pub struct Nodes {
     /// By node: the `present` nodes that it reaches, directly or through relays, including itself. Empty if it is not
     /// present.
     links: SmallVec<[NodeSet; 8]>,
+    running: NodeSet,
     up: NodeSet,
     present: NodeSet,
     ready: NodeSet,
@@ -105,6 +106,7 @@ clone_in_place!(Nodes {
     states,
     returned_at,
     links,
+    running,
     up,
     present,
     ready,
@@ -131,6 +133,10 @@ impl Nodes {
     #[inline]
     pub fn up(&self) -> NodeSet {
         self.up
+    }
+
+    pub fn running(&self) -> NodeSet {
+        self.running
     }
 
     /// The nodes that are up or restarting.
@@ -231,6 +237,7 @@ impl Nodes {
             || facts.blocked() != self.without_storage
             || have_links_changed;
         self.has_new_fence = false;
+        self.running = facts.running;
         self.up = up;
         self.present = present;
         self.ready = ready;

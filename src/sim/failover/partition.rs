@@ -122,6 +122,10 @@ pub(super) struct WriteState {
     pub split_brain: f64,
     /// Seconds of writes that new primaries lacked.
     pub missing: f64,
+    /// Only where writes can be unflushed: the nodes that have stopped since there last was a writer to copy from.
+    pub restarted: NodeSet,
+    /// Whether one of those has become the writer.
+    pub has_lost_memory: bool,
     /// The holders that are up and have their dependencies.
     pub working: NodeSet,
     /// Only of members that are services.
@@ -139,6 +143,8 @@ clone_in_place!(WriteState {
     reported_until,
     split_brain,
     missing,
+    restarted,
+    has_lost_memory,
     working,
     uptime,
 });

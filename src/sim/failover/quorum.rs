@@ -89,7 +89,19 @@ impl Quorum {
 
     /// The votes that would count if a primary that reaches these nodes reconfigured the quorum.
     pub fn recounted(&self, primary: NodeId, reach: NodeSet, spec: &ClusterSpec) -> NodeSet {
-        if spec.rules.dynamic_quorum { odd(reach & self.configured, primary) } else { reach & self.configured }
+        let reached = reach & self.configured;
+        if !spec.rules.dynamic_quorum {
+            return reached;
+        }
+        // A working witness keeps its vote beside the last member, which therefore stops if the witness fails too.
+        let is_last_with_witness = reached.len() == 2 && (reached & spec.members) == NodeSet::only(primary);
+        if !is_last_with_witness || spec.rules.needs_monitor {
+            odd(reached, primary)
+        } else if self.counted.len() == 3 && self.counted.includes(reached) {
+            self.counted
+        } else {
+            reached
+        }
     }
 
     pub fn recount(&mut self, primary: NodeId, reach: NodeSet, spec: &ClusterSpec) {

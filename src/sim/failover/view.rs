@@ -1,6 +1,6 @@
 //! Queries on one partition of a cluster. No single node knows all of their answers.
 
-use super::member::{Cause, Member, Promotion, Replica, Role, Startup};
+use super::member::{Cause, Member, Promotion, Rejoin, Replica, Role, Startup};
 use super::nodes::{NodeState, Nodes};
 use super::partition::Partition;
 use super::quorum::Quorum;
@@ -317,6 +317,21 @@ impl<'a> PartitionView<'a> {
         self.state.data.missing
     }
 
+    /// The most seconds of writes that were lost because they were only in memory.
+    pub fn lost_from_memory(self) -> f64 {
+        if self.state.data.has_lost_memory { self.spec.rules.unflushed } else { 0.0 }
+    }
+
+    /// The nodes whose process is running, whether or not they take part in the cluster.
+    pub fn running(self) -> NodeSet {
+        self.nodes.running()
+    }
+
+    /// The nodes that are down for maintenance.
+    pub fn shut_down(self) -> NodeSet {
+        self.nodes.in_state(NodeState::ShutDown)
+    }
+
     /// Seconds with several writers.
     pub fn split_brain(self) -> f64 {
         self.state.data.split_brain
@@ -433,6 +448,9 @@ impl<'a> PartitionView<'a> {
 
     /// Whether the writes of a primary are acknowledged.
     pub(super) fn can_write(self, primary: NodeId) -> bool {
+        if self.has_returned_without_authority(primary) {
+            return false;
+        }
         let Some(Replication::Synchronous { wait_for, .. }) = self.spec.rules.replication else { return true };
         if self.spec.copies.contains(primary) {
             return true;
@@ -445,12 +463,36 @@ impl<'a> PartitionView<'a> {
         let have_all_answered = copies.includes(awaited);
         match wait_for {
             Enough::Majority => true,
-            Enough::All => have_all_answered,
+            Enough::All => have_all_answered && !self.awaits_witness(primary),
             // Others can answer for an unresponsive replica, provided that it can be dropped from the in-sync set.
             Enough::Count(count) => {
                 have_all_answered || ((copies & awaited).len() >= count && self.may_drop_at_once(primary))
             }
         }
+    }
+
+    /// Such a primary must not serve even in the instant before it resigns, since that would let its dependents start.
+    fn has_returned_without_authority(self, primary: NodeId) -> bool {
+        let role = &self.member(primary).role;
+        matches!(role, Role::Primary(timers) if timers.rejoin == Some(Rejoin::AfterFailure))
+            && !self.has_authority(primary)
+    }
+
+    /// Whether writes wait until an unresponsive witness has been removed from the membership.
+    fn awaits_witness(self, primary: NodeId) -> bool {
+        let witnesses = self.quorum.counted() - self.spec.members;
+        self.spec.rules.writes_to_all_voters()
+            && !self.reach(primary).includes(witnesses)
+            && self.has_present_quorum(primary)
+    }
+
+    /// The in-sync replicas that a primary does not reach, and may not drop because the monitor finds them healthy.
+    pub(super) fn kept_by_monitor(self, primary: NodeId) -> NodeSet {
+        if !self.spec.rules.monitor_decides() || self.spec.rules.drop_lagging_after.is_some() {
+            return NodeSet::EMPTY;
+        }
+        let unreached = (self.in_sync(primary).0 & self.up()) - self.reach(primary);
+        unreached.filter(|replica| !self.monitors(replica).is_empty())
     }
 
     /// Whether a primary may drop a replica that could still be running. With fencing, that is safe only if every

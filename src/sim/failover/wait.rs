@@ -27,7 +27,8 @@ impl PartitionView<'_> {
     /// Why clients that reach the nodes in `visible` have no writer. The first of these that applies:
     ///
     /// 1. A promotion or a restart is running.
-    /// 2. An operator is called to promote a copy, or to help a primary that lacks replicas.
+    /// 2. An operator is called to promote a copy, or to help a primary that lacks replicas. Nobody helps one whose
+    ///    replica is cut off from it, but not from the monitor.
     /// 3. A visible node can become a writer by itself, once a catch-up or a timer has ended.
     /// 4. An operator is called to promote a visible member.
     /// 5. Nothing is on the way.
@@ -37,6 +38,10 @@ impl PartitionView<'_> {
         }
         if self.awaits_forced_writes() {
             return Wait::Operator;
+        }
+        let stalled = (self.primaries() & visible) - self.writers();
+        if stalled.iter().any(|primary| self.has_authority(primary) && !self.kept_by_monitor(primary).is_empty()) {
+            return Wait::Blocked(Blocker::TooFewReplicas);
         }
         let is_served_elsewhere = self.primaries().iter().any(|primary| self.has_authority(primary));
         let called = if is_served_elsewhere { NodeSet::EMPTY } else { self.called_candidates(environment) };

@@ -36,11 +36,13 @@ impl Storage {
     fn own_loss(&self, service: Service, at: &Moment, world: World) -> DataLoss {
         let system = world.system;
         let mut worst = DataLoss::default();
+        let mut from_memory = 0.0_f64;
         for group in system.with_storage(service).flat_map(|layer| system.partitions_of(layer)) {
             let loss = self.failover_loss(group, at, world);
             worst.missing = worst.missing.max(loss.missing);
             worst.lost = worst.lost.max(loss.lost);
             worst.split_brain = worst.split_brain.max(loss.split_brain);
+            from_memory = from_memory.max(world.partition(group).lost_from_memory());
         }
         if system.is_stateless(service) {
             return DataLoss { split_brain: worst.split_brain, ..DataLoss::default() };
@@ -54,7 +56,7 @@ impl Storage {
         };
         let lost =
             if self.has_destruction { self.lost_after_destruction(service, at, world) } else { worst.lost + discarded };
-        DataLoss { missing: worst.missing + discarded, lost, ..worst }
+        DataLoss { missing: worst.missing + discarded, lost: lost.max(from_memory), ..worst }
     }
 
     pub fn lost_in_restores(&self, service: Service, system: &System) -> f64 {

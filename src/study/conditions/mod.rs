@@ -15,8 +15,10 @@ mod ignored;
 mod model_limits;
 mod omissions;
 mod on_call;
+mod profile_limits;
 mod readings;
 mod relevance;
+mod situations;
 mod standbys;
 mod unserved;
 mod voters;
@@ -41,6 +43,7 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
         by_objective[number].push(condition);
     }
 
+    let mut profile_limits = profile_limits::ProfileLimits::new(evidence);
     let mut seen_failures = SortedSet::new();
     let mut seen_pools = SortedSet::new();
     let mut seen_guests = SortedSet::new();
@@ -64,6 +67,7 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
             conditions.extend(running_standbys);
             notes.extend(note_on_standbys);
             notes.extend(model_limits::notes(goal, evidence));
+            profile_limits.add(goal, &report.objectives[number], &mut conditions, &mut notes);
             notes.extend(omissions::note(goal, evidence));
             // Writes that fail are such users too, and their condition names the same key.
             if conditions.iter().all(|condition| condition.kind != ConditionKind::Writes) {

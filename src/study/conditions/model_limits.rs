@@ -1,6 +1,6 @@
 //! Notes on the passes that a known limit of the model may decide. No key settles these, so they are no conditions.
 
-use super::evidence::{Evidence, fails_all_members, promotions};
+use super::evidence::{Evidence, promotions};
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use hadr_record::TrialRecord;
@@ -11,8 +11,6 @@ use hadr_sim::system::{Component, Service, System, Who};
 
 /// How long routers may take to find another route, in seconds: the common default of BGP's hold time.
 const CONVERGENCE: f64 = 180.0;
-/// How long a write may stay in memory, in seconds: Linux's `dirty_expire_centisecs` plus `dirty_writeback_centisecs`.
-const WRITEBACK: f64 = 35.0;
 
 pub(super) fn notes(goal: &Goal, evidence: &Evidence) -> Vec<Note> {
     if !goal.limits_recovery() && !goal.limits_data_loss() {
@@ -40,17 +38,6 @@ pub(super) fn notes(goal: &Goal, evidence: &Evidence) -> Vec<Note> {
             covered.iter().find(|(case, record)| promotes_partial_copy(service, case, record, system))
         {
             notes.push(Note::UnfinishedResync { subject: subject.clone(), when: case.disruption.label() });
-        }
-        if goal.limits_data_loss()
-            && goal.limit() < WRITEBACK
-            && let Some(source) = evidence.design.unflushed_writes(subject)
-            && let Some((case, _)) = covered.iter().find(|(case, _)| fails_all_members(service, case, system))
-        {
-            notes.push(Note::UnflushedWrites {
-                subject: subject.clone(),
-                when: case.disruption.label(),
-                source: source.into(),
-            });
         }
     }
     notes

@@ -35,7 +35,9 @@ pub(super) fn breakdown(
     let ended = EndedTrial { setting, trial: &trial, record: &record, failovers: &failovers };
     let (_, lost, _) = record.data[service as usize];
 
-    let mut sum = if lost.is_finite() {
+    let mut sum = if let Some(sum) = ended.loss_from_memory(service, &holders, lost) {
+        sum
+    } else if lost.is_finite() {
         ended.partial_loss(service, &holders, lost)
     } else {
         ended.total_loss(service, &holders)
@@ -98,6 +100,21 @@ struct EndedTrial<'a> {
 }
 
 impl EndedTrial<'_> {
+    /// None unless the `lost` seconds of writes are those that a restarted primary had not saved.
+    fn loss_from_memory(&self, service: Service, holders: &[Service], lost: f64) -> Option<Breakdown> {
+        let explains_loss = |group| lost > 0.0 && self.trial.serve.partition(group).lost_from_memory() == lost;
+        let &holder = holders.iter().find(|&&holder| self.trial.system.partitions_of(holder).any(explains_loss))?;
+        let mut sum = self.empty(service);
+        let name = self.name(holder);
+        let path = Some(format!("services.{name}.failover.flush_every"));
+        if lost.is_finite() {
+            sum.terms.push(Term::new(TermKind::CopyAge, lost, "since the data was last saved".into(), path.clone()));
+        }
+        let text = format!("the primary of {name} restarts without the data that it held in memory");
+        sum.factors.push(Factor::new(FactorKind::Storage, text, path));
+        Some(sum)
+    }
+
     /// Explains the loss of `lost` seconds of writes.
     fn partial_loss(&self, service: Service, holders: &[Service], lost: f64) -> Breakdown {
         // The service has the data of whichever holder has the newest. So take the holder whose loss equals that of the

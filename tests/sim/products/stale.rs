@@ -68,15 +68,15 @@ fn products_without_a_limit_promote_the_best_replica_however_stale() {
 fn a_replica_that_has_caught_up_is_promoted_again() {
     for product in ["kafka", "pg-auto-failover"] {
         let events = "{crash: db/2, for: 1 h}, {crash: db/1, at: 2 h, for: 8 h}";
-        assert!(outage(&format!("like: {product}, replication: asynchronous"), events) <= 50.0, "{product}");
+        assert!(outage(&format!("like: {product}, replication: asynchronous"), events) <= 54.0, "{product}");
     }
 }
 
-/// The keeper of pg_auto_failover checks for a partition only in the state `primary`, which the monitor ends 20 s after
+/// The keeper of pg_auto_failover checks for a partition only in the state `primary`, which the monitor ends 23 s after
 /// the standby has failed. Only the monitor restores that state.
 #[test]
 fn a_primary_that_cannot_be_replaced_needs_no_monitor() {
-    for (replication, drop_time) in [("synchronous", 20.0), ("asynchronous", 0.0)] {
+    for (replication, drop_time) in [("synchronous", 23.0), ("asynchronous", 0.0)] {
         let failover = format!("like: pg-auto-failover, witness: w/1, replication: {replication}");
         let standby_first = "{crash: db/2, for: 2 h}, {at: 30 min, crash: w/1, for: 1 h}";
         assert_eq!(outage(&failover, standby_first), drop_time, "{replication}");

@@ -2,6 +2,7 @@
 
 mod examples;
 mod generated;
+mod profiles;
 
 use crate::support::{read, run_failures};
 use hadr::Report;

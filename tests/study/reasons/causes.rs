@@ -46,10 +46,9 @@ objectives: {goal: {rpo: 1 min, of: orders, after: disaster}}";
 #[test]
 fn a_lost_quorum_names_the_member_that_maintenance_has_cost_its_vote() {
     let text = "hadr: 1
-places: [a, b, c]
+places: [a, b]
 services:
-  db: {in: [a, b], instances: 2, failover: {like: always-on, witness: witness, forced_by: on-call}}
-  witness: {in: c}
+  db: {in: [a, b], instances: 2, failover: {like: always-on, forced_by: on-call}}
 users: {staff: {count: 100, enter: db}}
 people: {on-call: {notice: 1 h, decide: 10 min}}
 maintenance: {patching: {of: db, every: 1 month, at: Sun 02:00, duration: 30 min}}

@@ -7,6 +7,7 @@ use crate::failover::member::{Cause, Role};
 use crate::failover::timing::{jitter, timeout};
 use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
+use crate::moment::change::Change;
 use crate::system::{How, NodeId, NodeSet};
 use hadr_core::event::EventKind;
 use hadr_scenario::model::{Balance, Enough};
@@ -210,6 +211,12 @@ impl Decider<'_> {
         {
             let until = self.scheduler.wake_at(self.now + within, ClusterWait::FailoverLimit);
             self.partition().recent_failovers.push(until);
+        }
+        // The standby stops replicating, so a primary that has lost only the monitor commits nothing more.
+        if self.view().spec.rules.monitor_decides()
+            && let Some(primary) = self.view().primary_of(node)
+        {
+            self.issue(Change::Suspend(primary));
         }
         self.begin_promotion(node, term, Cause::Vote);
     }

@@ -12,7 +12,7 @@ use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
 use crate::moment::attempts::Action;
 use crate::moment::change::Change;
-use crate::system::NodeId;
+use crate::system::{NodeId, NodeSet};
 use hadr_core::event::EventKind;
 
 impl Decider<'_> {
@@ -73,8 +73,12 @@ impl Decider<'_> {
     /// if only by refusing the connection.
     fn status_time(&self, node: NodeId, former: NodeId) -> f64 {
         let view = self.view();
-        let is_refused = view.refusing().contains(former) && self.environment.is_connected(node, former);
-        if is_refused || view.nodes.links(node).contains(former) { 0.0 } else { view.spec.rules.status_timeout }
+        let asking = if view.spec.rules.monitor_decides() { view.monitors(node) } else { NodeSet::only(node) };
+        let gets_answer = |asker| {
+            let is_refused = view.refusing().contains(former) && self.environment.is_connected(asker, former);
+            is_refused || view.nodes.links(asker).contains(former)
+        };
+        if asking.iter().any(gets_answer) { 0.0 } else { view.spec.rules.status_timeout }
     }
 
     /// Samples whether a node takes the role without help.

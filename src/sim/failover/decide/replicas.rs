@@ -129,7 +129,8 @@ impl Decider<'_> {
         }
         // A replica that could still take over has to be fenced first.
         let needs_fencing = |node| self.fencing_time(primary, node).is_some();
-        (silent - self.known_promotions(primary)).filter(|node| !needs_fencing(node))
+        (silent - self.known_promotions(primary) - self.view().kept_by_monitor(primary))
+            .filter(|node| !needs_fencing(node))
     }
 
     fn plan_drop(&self, primary: NodeId, replica: NodeId, has_enough: bool, drop_after: f64) -> PlannedDrop {
@@ -145,7 +146,14 @@ impl Decider<'_> {
         } else {
             drop_after
         };
-        let since = if let Replica::Stale(backlog) = view.member(replica).replica { backlog.since } else { self.now };
+        let mut since =
+            if let Replica::Stale(backlog) = view.member(replica).replica { backlog.since } else { self.now };
+        if rules.monitor_decides() {
+            // A monitor that was down counts the silence from its return.
+            for monitor in view.monitors(primary) {
+                since = since.max(view.nodes.returned_at(monitor));
+            }
+        }
         PlannedDrop { replica, due: since + timeout, wait: ClusterWait::ReplicaDrop { is_lagging } }
     }
 

@@ -37,6 +37,8 @@ struct Belief {
     open: bool,
     /// Whether the instance was running when it last failed the check, and only lacked a dependency.
     has_lacked_dependency: bool,
+    /// Whether the instance was not running when it last failed the check.
+    was_down: bool,
 }
 
 impl Belief {
@@ -173,6 +175,7 @@ impl Checks {
                     is_healthy: true,
                     open: true,
                     has_lacked_dependency: false,
+                    was_down: false,
                 });
             }
             let count = view.instances.len() as u32;
@@ -192,6 +195,7 @@ impl Checks {
                 for view in pool.views.iter().map(|view| view.0) {
                     let belief = &mut self.beliefs[belief_of(view, instance, system)];
                     let callers = &mut self.callers[view];
+                    belief.was_down = true;
                     belief.toggle(callers);
                     belief.update(false, callers, &mut self.open, view, instance);
                 }
@@ -426,7 +430,11 @@ impl Checks {
             let passes = is_serving & !lacks_dependency & !drains;
             if !passes {
                 belief.has_lacked_dependency = is_serving && lacks_dependency;
+                belief.was_down = !health.up(instance);
             }
+            // The threshold is for a server that has been unhealthy. A new one is admitted by its first success.
+            let is_new = passes && check.healthy > 1 && belief.was_down && health.is_new_server(instance, system);
+            let check = if is_new { &CheckSpec { healthy: 1, ..*check } } else { check };
             let prober = if system.is_plain { None } else { probing_host(instance, system, health) };
             let probe =
                 Probe { view: spec, instance, prober, passes, follows_dependency: belief.has_lacked_dependency };

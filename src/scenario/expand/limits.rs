@@ -1,0 +1,88 @@
+//! The limits of a product profile: the situations in which the product can do worse than its model.
+
+use crate::syntax::tree::Node;
+use hadr_core::value::Span;
+use serde::Deserialize;
+use serde::de::value::{Error, StrDeserializer};
+
+/// An entry of `limits` in `products.yaml`.
+pub struct ProfileLimit {
+    pub situation: Situation,
+    pub harm: Harm,
+    /// What the product does, as a clause.
+    pub says: String,
+    pub source: String,
+    /// Keys of the service, any of which settles it. Messages name the first.
+    pub keys: Vec<String>,
+    /// What to write for the first key.
+    pub advice: Option<String>,
+}
+
+/// What happens to a failover group at some time in a trial.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Situation {
+    /// A node is down, or cut off from another.
+    NodeLost,
+    SeveralMembersDown,
+    /// All members are down, and not for maintenance.
+    AllMembersFail,
+    /// All members are down for maintenance.
+    AllMembersShutDown,
+    /// A member stops, and is the next to take writes.
+    RestartFromDisk,
+    /// The primary's process dies on a running server.
+    ProcessKilled,
+    /// A member fails while a witness is down, or after it was.
+    WitnessThenMember,
+    /// The zone of a member is down, but not its site.
+    ZoneLost,
+    /// Two running nodes have no direct connection.
+    LinkCut,
+    /// A running member reaches no other node.
+    MemberIsolated,
+    /// Another node becomes primary.
+    Failover,
+    /// The same, and some users only read.
+    FailoverWithReaders,
+    FailoverAcrossSites,
+    /// The same without an operator.
+    AutomaticFailoverAcrossSites,
+    /// Without an operator, a member is fenced whose site is down or cut off.
+    FencingAcrossSites,
+}
+
+/// In seconds; infinite if no bound is known.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Harm {
+    /// The most writes that the product loses.
+    DataLoss(f64),
+    /// The most that it adds to a recovery.
+    Delay(f64),
+}
+
+impl ProfileLimit {
+    /// Removes the limits from a product or a shape.
+    pub(super) fn take_all(owner: &mut Node<'_>) -> Vec<Self> {
+        let Some(limits) = owner.take("limits") else { return Vec::new() };
+        let parse = |limit| Self::parse(limit).expect("the limits in products.yaml are well formed");
+        limits.value.children().map(parse).collect()
+    }
+
+    fn parse(limit: &Node<'_>) -> Option<Self> {
+        let text = |key| limit.get(key)?.text();
+        let seconds = |key| match text(key)? {
+            "unbounded" => Some(f64::INFINITY),
+            _ => Some(limit.get(key)?.read::<Span>().ok()?.0),
+        };
+        let keys = limit.get("keys").into_iter().flat_map(Node::children);
+        Some(Self {
+            situation: Situation::deserialize(StrDeserializer::<Error>::new(text("situation")?)).ok()?,
+            harm: seconds("data_loss").map(Harm::DataLoss).or(seconds("delay").map(Harm::Delay))?,
+            says: text("says")?.into(),
+            source: text("source")?.into(),
+            keys: keys.filter_map(Node::text).map(String::from).collect(),
+            advice: text("advice").map(String::from),
+        })
+    }
+}

@@ -1,0 +1,149 @@
+//! The limits of product profiles that bear on a pass: conditions where a key settles them, and otherwise notes.
+
+use super::evidence::{Evidence, counts_for};
+use super::situations::Situations;
+use crate::failures::case::Case;
+use crate::goal::Goal;
+use crate::trial::failure_study::Detail;
+use hadr_core::sorted::{SortedMap, SortedSet};
+use hadr_record::TrialRecord;
+use hadr_results::Verdict;
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::note::Note;
+use hadr_scenario::{Harm, ProfileLimit, Situation};
+use hadr_sim::Trial;
+use hadr_sim::engine::Chance;
+use hadr_sim::system::Service;
+
+pub(super) struct ProfileLimits<'a> {
+    evidence: &'a Evidence<'a>,
+    /// The product and its limits, for each service that has any.
+    profiles: SortedMap<Service, (&'a str, Vec<&'static ProfileLimit>)>,
+    /// By the position of a case. Its trial is repeated only when a limit could decide a verdict.
+    situations: SortedMap<usize, SortedSet<(Service, Situation)>>,
+}
+
+impl<'a> ProfileLimits<'a> {
+    pub fn new(evidence: &'a Evidence<'a>) -> Self {
+        let mut profiles = SortedMap::new();
+        for (service, spec) in (0..).zip(&evidence.system().services) {
+            if let Some((product, limits)) = evidence.design.profile_limits(&spec.name)
+                && !limits.is_empty()
+            {
+                profiles.insert(service, (product, limits));
+            }
+        }
+        Self { evidence, profiles, situations: SortedMap::new() }
+    }
+
+    pub fn add(
+        &mut self,
+        goal: &Goal,
+        verdict: &Verdict,
+        conditions: &mut Vec<VerdictCondition>,
+        notes: &mut Vec<Note>,
+    ) {
+        if self.profiles.is_empty() {
+            return;
+        }
+        let system = self.evidence.system();
+        // The places of one entry share their limits.
+        let mut shown = SortedSet::new();
+        for service in goal.dependencies(system).services() {
+            let Some((product, limits)) = self.profiles.get(&service).cloned() else { continue };
+            let spec = system.service(service);
+            for limit in limits {
+                if shown.contains(&(&spec.base, &limit.says)) || self.is_settled(limit, &spec.name, goal) {
+                    continue;
+                }
+                let Some(case) = self.deciding_case(limit, service, goal, verdict) else { continue };
+                shown.insert((&spec.base, &limit.says));
+                let when = case.disruption.label();
+                match limit.keys.first() {
+                    Some(key) if !goal.limits_loss_frequency() => {
+                        let key = self.evidence.design.service_path(&spec.name, key);
+                        let kind = condition(limit, product, when);
+                        conditions.push(VerdictCondition::new(kind, vec![spec.name.clone()], key, None));
+                    }
+                    _ => notes.push(note(limit, product, spec.name.clone(), when)),
+                }
+            }
+        }
+    }
+
+    fn is_settled(&self, limit: &ProfileLimit, service: &str, goal: &Goal) -> bool {
+        let design = self.evidence.design;
+        if limit.situation == Situation::RestartFromDisk && design.scenario.unflushed_seconds(service) > 0.0 {
+            // The trials of failures count this loss, but the annual estimate does not.
+            return !goal.is_annual();
+        }
+        limit.keys.iter().any(|key| {
+            let path = design.service_path(service, key);
+            design.states(&format!("services.{service}.{key}")) && design.guessed().all(|guess| guess.path != path)
+        })
+    }
+
+    /// The first covered failure in which the limit applies, and could make the objective miss.
+    fn deciding_case(
+        &mut self,
+        limit: &ProfileLimit,
+        service: Service,
+        goal: &Goal,
+        verdict: &Verdict,
+    ) -> Option<&'a Case> {
+        for (position, (case, record)) in self.evidence.failures().enumerate() {
+            let is_covered = counts_for(goal, case, record) || (goal.is_annual() && case.disruption.is_maintenance());
+            if is_covered
+                && self.could_miss(limit.harm, goal, verdict, case, record)
+                && self.situations_in(position, case).contains(&(service, limit.situation))
+            {
+                return Some(case);
+            }
+        }
+        None
+    }
+
+    fn could_miss(&self, harm: Harm, goal: &Goal, verdict: &Verdict, case: &Case, record: &TrialRecord) -> bool {
+        match harm {
+            Harm::DataLoss(seconds) if goal.limits_data_loss() => seconds > goal.limit(),
+            Harm::DataLoss(seconds) => goal.limits_loss_frequency() && seconds.is_infinite(),
+            Harm::Delay(seconds) if goal.limits_recovery() => {
+                let judged = verdict.failures.iter().find(|failure| failure.when == case.disruption.name);
+                let value = judged.map_or_else(|| goal.measure(record, self.evidence.system()), |judged| judged.value);
+                value + seconds > goal.limit()
+            }
+            Harm::Delay(seconds) => goal.limits_downtime() && seconds.is_infinite(),
+        }
+    }
+
+    fn situations_in(&mut self, position: usize, case: &Case) -> &SortedSet<(Service, Situation)> {
+        if !self.situations.contains_key(&position) {
+            let system = self.evidence.system();
+            let mut observer = Situations::new(self.profiles.keys().copied(), self.evidence.study.scenario, system);
+            self.evidence.aside(|study| {
+                study.simulate(&mut Trial::new(system), case, Chance::Expected, Detail::Observed(&mut observer));
+            });
+            self.situations.insert(position, observer.seen);
+        }
+        &self.situations[&position]
+    }
+}
+
+fn condition(limit: &ProfileLimit, product: &str, when: String) -> ConditionKind {
+    ConditionKind::ProfileLimit {
+        product: product.into(),
+        when,
+        message: limit.says.clone(),
+        advice: limit.advice.clone().expect("a limit with a key says what to write"),
+        source: limit.source.clone(),
+    }
+}
+
+fn note(limit: &ProfileLimit, product: &str, subject: String, when: String) -> Note {
+    let message = limit.says.clone();
+    // Programs know this situation by a kind of its own.
+    if limit.situation == Situation::AllMembersFail && matches!(limit.harm, Harm::DataLoss(_)) {
+        return Note::UnflushedWrites { subject, when, source: message };
+    }
+    Note::ProfileLimit { subject, product: product.into(), when, message, source: limit.source.clone() }
+}

@@ -1,0 +1,111 @@
+//! Observes which situations a trial brings about in the failover groups that have a product profile.
+
+use hadr_core::sorted::SortedSet;
+use hadr_scenario::model::Automatic;
+use hadr_scenario::{Scenario, Situation};
+use hadr_sim::system::{Group, NodeId, NodeSet, Service, Site, System, Who};
+use hadr_sim::{Observer, Trial};
+
+pub(super) struct Situations {
+    partitions: Vec<Watched>,
+    pub seen: SortedSet<(Service, Situation)>,
+}
+
+/// One partition, and what is remembered of its earlier instants.
+struct Watched {
+    service: Service,
+    group: Group,
+    fails_over_anywhere: bool,
+    has_readers: bool,
+    has_lost_witness: bool,
+    /// The members that have failed since there last was a writer.
+    restarted: NodeSet,
+}
+
+impl Situations {
+    pub fn new(services: impl Iterator<Item = Service>, scenario: &Scenario, system: &System) -> Self {
+        let has_readers = scenario.users.values().any(|users| users.writes.0 < 1.0);
+        let mut partitions = Vec::new();
+        for service in services {
+            let Some(failover) = &scenario.services[&system.service(service).name].failover else { continue };
+            partitions.extend(system.partitions_of(service).map(|group| Watched {
+                service,
+                group,
+                fails_over_anywhere: failover.automatic == Automatic::Anywhere && !failover.is_manual(),
+                has_readers,
+                has_lost_witness: false,
+                restarted: NodeSet::EMPTY,
+            }));
+        }
+        Self { partitions, seen: SortedSet::new() }
+    }
+}
+
+impl Observer for Situations {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        for watched in &mut self.partitions {
+            for (situation, holds) in watched.of_members(trial).into_iter().chain(watched.of_places(trial)) {
+                if holds {
+                    self.seen.insert((watched.service, situation));
+                }
+            }
+        }
+    }
+}
+
+impl Watched {
+    fn of_members(&mut self, trial: &Trial) -> [(Situation, bool); 10] {
+        let view = trial.serve.partition(self.group);
+        let members = view.spec.members;
+        let nodes = view.spec.all - view.spec.copies;
+        let down = members - view.running();
+        let failed = down - view.shut_down();
+        self.has_lost_witness |= !view.running().includes(nodes - members);
+        let restarts_from_disk = view.writers().intersects(self.restarted);
+        if !view.writers().is_empty() {
+            self.restarted = NodeSet::EMPTY;
+        }
+        self.restarted = (self.restarted | failed) - view.empty();
+        let has_failed_over = view.last_primary() != view.layout.home();
+        let is_isolated = |member| nodes.len() > 1 && view.up().includes(nodes) && view.reach(member).len() == 1;
+        [
+            (Situation::NodeLost, nodes.iter().any(|node| !view.reach(node).includes(nodes))),
+            (Situation::SeveralMembersDown, failed.len() > 1 && down != members),
+            (Situation::AllMembersFail, down == members && !failed.is_empty()),
+            (Situation::AllMembersShutDown, view.shut_down().includes(members)),
+            (Situation::RestartFromDisk, restarts_from_disk),
+            (Situation::ProcessKilled, (view.refusing() & failed).contains(view.last_primary())),
+            (Situation::WitnessThenMember, self.has_lost_witness && !failed.is_empty()),
+            (Situation::MemberIsolated, members.iter().any(is_isolated)),
+            (Situation::Failover, has_failed_over),
+            (Situation::FailoverWithReaders, has_failed_over && self.has_readers),
+        ]
+    }
+
+    fn of_places(&self, trial: &Trial) -> [(Situation, bool); 5] {
+        let Trial { system, health, .. } = trial;
+        let view = trial.serve.partition(self.group);
+        let site = |node: NodeId| -> Site { view.spec.rules.nodes[usize::from(node.0)].home };
+        let up = view.up() - view.spec.copies;
+        let is_cut_off = |node| up.iter().any(|other| !health.can_reach(site(other), site(node)));
+        let has_lost_zone = |node| {
+            let Who::Instance(instance) = system.node(self.group, node) else { return false };
+            let place = system.placement(health.placement_of(instance, system)).place;
+            !health.is_place_up(place) && health.is_place_up(system.place_of(site(node)))
+        };
+        let has_changed_sites = site(view.last_primary()) != site(view.layout.home());
+        [
+            (Situation::ZoneLost, view.spec.members.iter().any(has_lost_zone)),
+            (Situation::LinkCut, up.iter().any(is_cut_off)),
+            (Situation::FailoverAcrossSites, has_changed_sites),
+            (Situation::AutomaticFailoverAcrossSites, has_changed_sites && self.fails_over_anywhere),
+            (
+                Situation::FencingAcrossSites,
+                // A destroyed member is fenced too, since the others cannot tell.
+                self.fails_over_anywhere && (view.fenced() | view.empty()).iter().any(is_cut_off),
+            ),
+        ]
+    }
+}

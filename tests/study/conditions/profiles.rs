@@ -1,0 +1,161 @@
+//! The limits of product profiles: each appears in its situation, and in no other.
+
+use super::{field, judge};
+use crate::support::assert_says;
+use hadr::Report;
+use hadr::results::Held;
+use hadr_results::objective::note::Note;
+
+const ZONES: &str = "
+hadr: 1
+places: {main: {zones: 3}}
+services: {db: {instances: 3, failover: redis-sentinel}}
+users: {staff: {count: 100, enter: db}}
+incidents: {it: {outage: main, for: 10 min}}
+objectives: {o: {rpo: 5 s, after: incident}}
+";
+
+const SITES: &str = "
+hadr: 1
+places: [a, b]
+services: {db: {in: [a, b], failover: pacemaker}}
+users: {staff: {count: 100, enter: db}}
+objectives: {o: {rto: 5 min, after: site}}
+";
+
+/// The keys that the conditions of a pass name, and the messages of the limits that no key settles.
+#[track_caller]
+fn limits(text: &str, settings: &[&str]) -> Vec<String> {
+    let report = judge(text, settings);
+    assert_eq!(report.objectives[0].verdict, Held::Met, "{settings:?}");
+    let mut all = Vec::new();
+    for (kind, key) in field(&report, "kind").into_iter().zip(field(&report, "key")) {
+        if kind == "profile_limit" {
+            all.push(key.replace("services.db.", ""));
+        }
+    }
+    for note in report.notes(&report.objectives[0]) {
+        if let Note::ProfileLimit { message, .. } = note {
+            all.push(message.clone());
+        }
+    }
+    assert!(hadr_results::from_json(&hadr_results::to_json(&report)).unwrap() == report);
+    all
+}
+
+fn result(report: &Report) -> (Held, f64) {
+    (report.objectives[0].verdict, report.objectives[0].value)
+}
+
+#[test]
+fn redis_loses_what_it_has_not_saved() {
+    for incident in ["incidents.it=[{outage: main, for: 10 min}]", "incidents.it=[{kill: db/1, for: 5 s}]"] {
+        assert_eq!(limits(ZONES, &[incident]), ["failover.flush_every"]);
+        assert_eq!(limits(ZONES, &[incident, "services.db.failover.flush_every=1 s"]), [""; 0]);
+        assert_eq!(result(&judge(ZONES, &[incident, "services.db.failover.flush_every=1 h"])), (Held::Missed, 3600.0));
+    }
+    assert_eq!(limits(ZONES, &["objectives.o.rpo=1 h"]), [""; 0]);
+    // A replica that has kept running takes over.
+    let failover = "incidents.it=[{crash: db/1, for: 1 h}]";
+    assert_eq!(limits(ZONES, &[failover]), [""; 0]);
+    assert_eq!(limits(ZONES, &[failover, "services.db.failover.flush_every=never"]), [""; 0]);
+}
+
+#[test]
+fn the_loss_of_a_cache_counts_only_if_its_data_matters() {
+    let cache = "services.db.failover=elasticache";
+    let stateful = "services.db.stateful=true";
+    assert_eq!(limits(ZONES, &[cache]), ["stateful"]);
+    assert_eq!(limits(ZONES, &[cache, stateful, "services.db.guessed=[stateful]"]), ["stateful"]);
+    for setting in [stateful, "objectives.o.of=db"] {
+        assert_eq!(result(&judge(ZONES, &[cache, setting])), (Held::Missed, f64::INFINITY));
+    }
+    let snapshots = "services.db.backups.daily={every: 24 h}";
+    assert_eq!(result(&judge(ZONES, &[cache, stateful, snapshots])), (Held::Missed, 86_400.0));
+}
+
+#[test]
+fn a_lost_site_cannot_be_fenced() {
+    for after in ["objectives.o.after=site", "objectives.o.after=link", "objectives.o.after=disaster"] {
+        assert_eq!(limits(SITES, &[after]), ["failover.automatic"], "{after}");
+    }
+    assert_eq!(limits(SITES, &["objectives.o.after=instance"]), [""; 0]);
+    assert_eq!(limits(SITES, &["services.db.failover.automatic=anywhere"]), [""; 0]);
+    assert_eq!(judge(SITES, &["services.db.failover.automatic=within_site"]).objectives[0].verdict, Held::Missed);
+}
+
+#[test]
+fn galera_needs_an_operator_after_a_clean_stop() {
+    let text = "
+hadr: 1
+services: {db: {instances: 3, failover: galera}}
+users: {staff: {count: 500, enter: db}}
+maintenance: {power: {of: db, max_unavailable: 3, drain: 1 min, duration: 30 min}}
+incidents: {it: {maintain: power}}
+objectives: {o: {rto: 35 min, after: incident}}
+";
+    assert_eq!(limits(text, &[]), ["failover.bootstrap"]);
+    assert_eq!(limits(text, &["maintenance.power.max_unavailable=1"]), [""; 0]);
+    assert_eq!(judge(text, &["services.db.failover.bootstrap=manual"]).objectives[0].verdict, Held::Missed);
+}
+
+#[test]
+fn a_keeper_can_hang_on_its_monitor() {
+    let text = "
+hadr: 1
+services: {db: {instances: 2, failover: {like: pg-auto-failover, witness: monitor}}, monitor: {}}
+users: {staff: {count: 500, enter: db}}
+incidents: {it: [{at: 60 s, crash: monitor, for: 100 s}, {at: 90 s, crash: db/1, for: 1 h}]}
+objectives: {o: {rto: 5 min}}
+";
+    assert_says(&limits(text, &[]).concat(), &["can hang"]);
+    assert_eq!(limits(text, &["incidents=null"]), [""; 0]);
+}
+
+#[test]
+fn lync_promises_no_less_than_its_vendor() {
+    let text = SITES.replace("pacemaker", "lync-pool-pairing").replace("rto", "rpo");
+    assert_eq!(limits(&text, &[]), ["failover.replication.batches.duration"]);
+    assert_eq!(limits(&text, &["objectives.o.rpo=30 min"]), [""; 0]);
+    assert_eq!(limits(&text, &["services.db.failover.replication.batches.duration=1 min"]), [""; 0]);
+}
+
+/// Aurora fails over in 30 s, and may take 30 s more.
+#[test]
+fn a_delay_is_shown_only_if_it_could_exceed_the_objective() {
+    let text =
+        ZONES.replace("redis-sentinel", "aurora").replace("rpo: 5 s, after: incident", "rto: 45 s, after: leader");
+    assert_eq!(limits(&text, &[]), ["failover.promotion"]);
+    assert_eq!(limits(&text, &["objectives.o.rto=61 s"]), [""; 0]);
+}
+
+#[test]
+fn the_limits_of_the_other_profiles_have_their_situations() {
+    let text = "
+hadr: 1
+places: {a: {zones: 2}, b: {}, c: {}}
+services: {db: {in: [a, b, c]}}
+users: {staff: {count: 100, enter: db, writes: 50%}}
+objectives: {o: {after: incident}}
+";
+    let isolation = "cut: [a to b, a to c]";
+    for (product, sites, event, objective, expected) in [
+        ("patroni", "a, b, c", "crash: [db/1, db/2]", "rto=34 s", "failed replica"),
+        ("pg-auto-failover", "a, b", "kill: db/1", "rto=12 s", "restarts at once"),
+        ("{like: cloudnative-pg, witness: c}", "a, b, c", isolation, "rpo=1 min", "failover.step_down"),
+        ("galera", "a, b, c", "cut: a to b", "rto=3 s", "relays"),
+        ("galera", "a, b, c", "crash: db/3", "rto=7 s", "rejoins"),
+        ("group-replication", "a, b, c", isolation, "rto=5 min", "three times"),
+        ("mongodb", "a, b, c", "crash: db/1", "rto=15 s", "failover.promotion"),
+        ("orchestrator", "a, b, c", "crash: db/1", "rto=5 min", "failover.automatic"),
+        ("aurora-global", "a, b", "outage: a", "rto=20 min", "failover.promotion"),
+        ("aurora", "a-a, a-b", "crash: db/1", "rto=45 s", "failover.standby_serves"),
+        ("azure-sql-failover-group", "a, b", "outage: a-a", "rto=5 min", "placement.within"),
+        ("{like: azure-sql-failover-group, automatic: anywhere}", "a, b", "outage: a", "rto=2 h", "failover.detect"),
+    ] {
+        let text = text.replace("{after:", &format!("{{{}, after:", objective.replace('=', ": ")));
+        let service = format!("services.db={{in: [{sites}], failover: {product}}}");
+        let found = limits(&text, &[&service, &format!("incidents.it={{{event}, for: 3 h}}")]);
+        assert!(found.concat().contains(expected), "{product}: {found:?}");
+    }
+}
