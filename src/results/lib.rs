@@ -8,6 +8,7 @@
 pub mod annual;
 pub mod comparison;
 mod compat;
+pub mod drill;
 mod error;
 pub mod estate;
 pub mod failure;

@@ -2,12 +2,9 @@
 //!
 //! May use `format`, `failure`, `objective`, `summary` and `csv`.
 
+pub(crate) mod drill_verdict;
 pub(crate) mod drilled;
-pub(crate) mod judgment;
-pub(crate) mod matching;
 pub(crate) mod schedule;
-pub(crate) mod steps;
-mod wording;
 
 use super::csv;
 use crate::failure::failure_summary::{FailureSummary, summarize_failures};
@@ -27,14 +24,15 @@ use crate::summary::title::reliability_warnings;
 use drilled::{Choice, choose};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{instead, one_line};
+use hadr_results::drill::judgment;
+use hadr_results::drill::matching::{Matching, Measured, Sheet};
+use hadr_results::drill::steps::{steps, takes_no_time};
 use hadr_results::estate::{applications_of, is_estate, named_services};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::stages::stages;
 use hadr_results::figure::amount::{count, figure, lasting, percent, time};
 use hadr_results::{Curve, Held, Loss, Metric, Report, Row, Scope, Verdict};
-use matching::{Matching, Measured, Sheet};
-use steps::{steps, takes_no_time};
 
 /// In seconds. Drill times are read to the minute, so a smaller deviation is neither late nor early.
 const TOLERANCE: f64 = 60.0;
@@ -112,9 +110,9 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
     let mut parts = vec![writer.marked(&format!("Recovery plan: {}", summary.label), ["# ", ""])];
     if let Some(matching) = &matching {
         let judgment = judgment::judge(report, name, matching);
-        parts.push(writer.marked(&judgment.headline, ["**"; 2]));
-        if !judgment.lines.is_empty() {
-            parts.push(judgment.lines.iter().map(|line| writer.item(line)).collect());
+        parts.push(writer.marked(&drill_verdict::headline(&judgment), ["**"; 2]));
+        if !judgment.rtos.is_empty() {
+            parts.push(drill_verdict::lines(report, &judgment).iter().map(|line| writer.item(line)).collect());
         }
     }
     let planned = schedule::planned(report);

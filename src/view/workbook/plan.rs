@@ -8,13 +8,14 @@ use crate::format::table::Ink;
 use crate::objective::estate::Estate;
 use crate::objective::summary::{Headline, Summary};
 use crate::plan::drilled::Choice;
-use crate::plan::matching::{self, Matching, Measured};
 use crate::plan::schedule::planned;
-use crate::plan::steps::steps;
 use crate::plan::{
-    DrilledStep, NO_FAILURES, covers, estate_notes, judgment, planned_failure, range, target_lines, without_steps,
+    DrilledStep, NO_FAILURES, covers, drill_verdict, estate_notes, planned_failure, range, target_lines, without_steps,
 };
 use crate::summary::title::reliability_warnings;
+use hadr_results::drill::judgment;
+use hadr_results::drill::matching::{self, Matching, Measured};
+use hadr_results::drill::steps::steps;
 use hadr_results::estate::is_estate;
 use hadr_results::{Report, Row};
 
@@ -37,8 +38,8 @@ pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[Measured]) ->
         let rows = matching::Sheet::new(drill);
         let matching = Matching::new(report, name, &rows);
         let judgment = judgment::judge(report, name, &matching);
-        lines.push(("drill", judgment.headline, Ink::Heading));
-        lines.extend(judgment.lines.into_iter().map(|line| ("drill", line, Ink::Plain)));
+        lines.push(("drill", drill_verdict::headline(&judgment), Ink::Heading));
+        lines.extend(drill_verdict::lines(report, &judgment).into_iter().map(|line| ("drill", line, Ink::Plain)));
         verdicts.name = "Verdicts (simulated)";
         applications.name = "Applications (simulated)";
         compared_drill(report, &matching)?

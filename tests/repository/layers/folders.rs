@@ -8,7 +8,10 @@ use std::path::Path;
 /// All modules at the top of a crate. Each imports only earlier ones, and what the crate's root defines.
 const ORDERS: [(&str, &str); 4] = [
     ("scenario", "syntax model grammar query expand check unused design read schema slo edit"),
-    ("results", "fields error figure objective failure annual report estate findings comparison studies saved compat"),
+    (
+        "results",
+        "fields error figure objective failure annual report estate drill findings comparison studies saved compat",
+    ),
     (
         "view",
         "format failure annual objective designs studies summary topology replay outline csv plan workbook text \

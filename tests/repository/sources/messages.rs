@@ -34,8 +34,7 @@ const MAY_READ_WORDS: &[&str] = &[
     "src/study/failures/incident.rs::is_link",
     "src/study/search/pairs/replay.rs",
     "src/view/failure/which.rs",
-    "src/view/plan/wording.rs",
-    "src/view/format/terms.rs::reword_old_step",
+    "src/results/drill/wording.rs",
     // This edits the markup of an SVG.
     "src/view/page/pictures.rs",
     // The name of a failure is an identifier with a grammar, such as `leader db/1`.

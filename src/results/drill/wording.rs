@@ -1,6 +1,5 @@
 //! What the text of a step says, in the words of any release. A drill sheet has no other key for its rows.
 
-use crate::format::terms::reword_old_step;
 use hadr_core::spelling::folded;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -13,7 +12,7 @@ const VERBS: [&str; 11] = [
 const DECIDES: &str = "decides";
 
 /// All text is folded, and in today's words.
-pub(super) struct Wording {
+pub struct Wording {
     /// Empty if the text names nobody.
     pub person: String,
     /// The rest of the text: `fails over db`.
@@ -112,4 +111,35 @@ fn task(action: &str) -> String {
 
 fn between<'a>(text: &'a str, start: &str, end: &str) -> Option<&'a str> {
     text.strip_prefix(start)?.strip_suffix(end)
+}
+
+/// A step of a plan as 0.2 worded it, in today's words. Saved drills name their steps by this text.
+fn reword_old_step(released: &str) -> String {
+    /// The words before and after a name, then and now.
+    const PHRASES: [([&str; 2], [&str; 2]); 14] = [
+        ([" notices that ", " is lost"], [" notices that ", " is down"]),
+        ([" notices that ", " has no leader"], [" notices that ", " has no primary"]),
+        ([" that the data of ", " are bad"], [" that the data of ", " is corrupt"]),
+        ([" that two members of ", " have writes of their own"], [" that ", " has diverged writes"]),
+        ([" notices that ", " are sent where they should not be"], [" notices that traffic of ", " is misrouted"]),
+        ([" has ", " taken over"], [" fails over ", ""]),
+        ([" gives ", " back"], [" fails back ", ""]),
+        ([" takes the witness of ", " out"], [" removes the witness of ", ""]),
+        ([" begins to replace the data of ", ""], [" starts restoring ", ""]),
+        ([" keeps only the leader's writes of ", ""], [" discards diverged writes of ", ""]),
+        ([" changes the record of ", ""], [" updates DNS for ", ""]),
+        ([" sends release ", " out"], [" deploys release ", ""]),
+        ([" points those who need ", " at it again"], [" repoints clients back to ", ""]),
+        ([" points those who need ", " at"], [" repoints clients of ", " to"]),
+    ];
+    // The space at the end lets a phrase match whole words only.
+    let reworded = PHRASES.iter().fold(format!("{released} "), |text, ([before, after], [new_before, new_after])| {
+        let mut clauses = text.split(before);
+        let start = clauses.next().unwrap_or_default().to_owned();
+        clauses.fold(start, |text, clause| match clause.split_once(&format!("{after} ")) {
+            Some((name, rest)) => format!("{text}{new_before}{name}{new_after} {rest}"),
+            None => format!("{text}{before}{clause}"),
+        })
+    });
+    reworded.trim_end().into()
 }

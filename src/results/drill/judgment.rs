@@ -8,26 +8,57 @@
 use super::matching::Matching;
 use super::steps::takes_no_time;
 use super::wording::Wording;
-use crate::failure::load;
-use crate::failure::timeline::clock;
-use crate::format::terms;
-use crate::objective::applications::NAMED;
-use hadr_core::phrase::{one_line, plural, some_of};
-use hadr_results::estate::{is_estate, named_services};
-use hadr_results::failure::failure_name::FailureName;
-use hadr_results::failure::topology::{Caller, DependencyKind};
-use hadr_results::figure::amount::time;
-use hadr_results::objective::reason::{Arithmetic, WaitKind};
-use hadr_results::{Condition, Held, Metric, Report, Verdict};
+use crate::failure::failure_name::FailureName;
+use crate::failure::topology::{Caller, DependencyKind};
+use crate::objective::reason::{Arithmetic, WaitKind};
+use crate::{Condition, Held, Metric, Report, Verdict};
 
 /// In seconds. Times that differ by less are the same instant of a trial.
 const ROUNDING: f64 = 1e-3;
-const UNKNOWN_START: &str = "the drill does not show when its clock starts";
 
-pub(crate) struct Judgment {
-    pub headline: String,
-    /// One for each RTO.
-    pub lines: Vec<String>,
+pub struct Judgment<'a> {
+    /// The worst finding for each RTO that the failure interrupts.
+    pub rtos: Vec<(&'a Verdict, Finding<'a>)>,
+    pub steps: usize,
+    /// The steps without a time. With any, no RTO is met.
+    pub unmeasured: usize,
+}
+
+pub struct Finding<'a> {
+    pub verdict: Held,
+    pub service: Option<&'a str>,
+    pub recovery: Result<Recovery<'a>, Unknown>,
+}
+
+/// A measured recovery. Times are in seconds.
+pub struct Recovery<'a> {
+    /// On the clock of the RTO.
+    pub time: f64,
+    pub is_lower_bound: bool,
+    /// When that clock starts, since the failure.
+    pub start: f64,
+    /// The part of `time` that follows the last step, and is simulated.
+    pub automatic: f64,
+    pub doubt: Option<Doubt<'a>>,
+}
+
+/// Why a drill gives no recovery time.
+#[derive(Clone, Copy)]
+pub enum Unknown {
+    StartOfClock,
+    LastStep,
+    TimeOfLastStep,
+}
+
+/// Why a recovery within its RTO is inconclusive.
+#[derive(Clone, Copy)]
+pub enum Doubt<'a> {
+    /// It may need this step, which ended too late.
+    LateStep {
+        step: &'a str,
+        ended: f64,
+    },
+    OutOfOrder,
 }
 
 /// Times are in seconds since the failure.
@@ -45,13 +76,6 @@ struct Interruption<'a> {
     service: Option<&'a str>,
 }
 
-struct Finding {
-    verdict: Held,
-    /// In seconds; 0 if it is not known.
-    recovery_time: f64,
-    text: String,
-}
-
 struct Drill<'a> {
     report: &'a Report,
     when: &'a str,
@@ -61,62 +85,31 @@ struct Drill<'a> {
     unmatched: Vec<(&'a str, f64)>,
 }
 
-pub(crate) fn judge(report: &Report, when: &str, matching: &Matching) -> Judgment {
+pub fn judge<'a>(report: &'a Report, when: &'a str, matching: &'a Matching) -> Judgment<'a> {
     let drill = Drill::new(report, when, matching);
-    let missing = drill.steps.iter().filter(|step| step.measured.is_none()).count();
-    let mut verdicts = Vec::new();
-    let mut lines = Vec::new();
+    let unmeasured = drill.steps.iter().filter(|step| step.measured.is_none()).count();
+    let time = |finding: &Finding| finding.recovery.as_ref().map_or(0.0, |recovery| recovery.time);
+    let mut rtos = Vec::new();
     for objective in &report.objectives {
         let findings = drill.interruptions(objective).into_iter().map(|one| drill.finding(objective, &one));
-        let by_severity = |a: &Finding, b: &Finding| {
-            a.verdict.rank().cmp(&b.verdict.rank()).then(b.recovery_time.total_cmp(&a.recovery_time))
-        };
-        let finding = findings.min_by(by_severity).or_else(|| without_clock(objective, when));
-        let Some(Finding { mut verdict, text, .. }) = finding else { continue };
-        if verdict == Held::Met && missing > 0 {
-            verdict = Held::Undecided;
+        let worst = findings.min_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(time(b).total_cmp(&time(a))));
+        let Some(mut finding) = worst.or_else(|| without_clock(objective, when)) else { continue };
+        if finding.verdict == Held::Met && unmeasured > 0 {
+            finding.verdict = Held::Undecided;
         }
-        let (word, _) = terms::verdict(verdict);
-        let services = named_services(report, objective);
-        let name =
-            if is_estate(report) && !services.is_empty() { some_of(services, NAMED) } else { objective.name.clone() };
-        lines.push(format!("RTO “{name}” of {}: {word}, {text}", clock(objective.limit, 0)));
-        verdicts.push(verdict);
+        rtos.push((objective, finding));
     }
-    let mut headline = headline(&verdicts);
-    if missing > 0 {
-        headline += &format!("; no time was measured for {missing} of {}", plural(drill.steps.len(), "step"));
-    }
-    Judgment { headline, lines }
+    Judgment { rtos, steps: drill.steps.len(), unmeasured }
 }
 
 /// For an RTO that covers the failure, but whose start the result does not have, such as one on the failback.
-fn without_clock(objective: &Verdict, when: &str) -> Option<Finding> {
+fn without_clock(objective: &Verdict, when: &str) -> Option<Finding<'static>> {
     let is_interrupted = objective.failures.iter().any(|failure| failure.when == when && failure.mean_times > 0.0);
-    (objective.metric == Metric::TimeToRecover && is_interrupted).then(|| Finding {
+    (objective.metric == Metric::TimeToRecover && is_interrupted).then_some(Finding {
         verdict: Held::Untested,
-        recovery_time: 0.0,
-        text: UNKNOWN_START.into(),
+        service: None,
+        recovery: Err(Unknown::StartOfClock),
     })
-}
-
-fn headline(verdicts: &[Held]) -> String {
-    let worst = Held::worst(verdicts.iter().copied()).unwrap_or(Held::Untested);
-    let those = |held: Held| {
-        let count = verdicts.iter().filter(|verdict| **verdict == held).count();
-        if verdicts.len() == 1 { "the RTO".into() } else { format!("{count} of {} RTOs", verdicts.len()) }
-    };
-    let outcome = match worst {
-        _ if verdicts.is_empty() => "no RTO judges the recovery in this drill".into(),
-        Held::Met => format!("the drill met {}", those(worst)),
-        Held::Missed => format!("the drill missed {}", those(worst)),
-        Held::Undecided => format!("the drill is not shown to meet {}", those(worst)),
-        Held::Untested if verdicts.contains(&Held::Met) => {
-            format!("the drill met {}, and does not measure the rest", those(Held::Met))
-        }
-        Held::Untested => format!("the drill does not measure {}", those(worst)),
-    };
-    format!("{}: {outcome}", terms::verdict(worst).0)
 }
 
 impl<'a> Drill<'a> {
@@ -134,7 +127,10 @@ impl<'a> Drill<'a> {
 
     /// Those of its services, and its longest. Empty unless it is an RTO that covers the failure and is interrupted.
     fn interruptions(&self, objective: &Verdict) -> Vec<Interruption<'a>> {
-        let Some(trial) = load::find(self.report, self.when) else { return Vec::new() };
+        let mut trials = self.report.redistribution.iter();
+        let Some(trial) = trials.find(|trial| trial.when == self.when && !trial.pools.is_empty()) else {
+            return Vec::new();
+        };
         let Some(mark) = trial.rto.iter().find(|mark| mark.objective == objective.name) else { return Vec::new() };
         let Some(length) = trial.recovery_times.get(&objective.name) else { return Vec::new() };
         let longest = Interruption { from: mark.from, to: mark.from + length.unwrap_or(f64::INFINITY), service: None };
@@ -153,14 +149,13 @@ impl<'a> Drill<'a> {
         all
     }
 
-    fn finding(&self, objective: &Verdict, interruption: &Interruption) -> Finding {
-        let of = interruption.service.map(|service| format!(" ({service})")).unwrap_or_default();
-        let unknown = |verdict, text: &str| Finding { verdict, recovery_time: 0.0, text: format!("{text}{of}") };
+    fn finding(&self, objective: &Verdict, interruption: &Interruption<'a>) -> Finding<'a> {
+        let unknown = |verdict, what| Finding { verdict, service: interruption.service, recovery: Err(what) };
         let Some(end) = self.end_of_work(objective, interruption) else {
-            return unknown(Held::Untested, "no step of the plan ends the interruption");
+            return unknown(Held::Untested, Unknown::LastStep);
         };
         let Some(start) = self.measured_start(objective, interruption) else {
-            return unknown(Held::Undecided, UNKNOWN_START);
+            return unknown(Held::Undecided, Unknown::StartOfClock);
         };
         let automatic = if is_same(interruption.to, end) { 0.0 } else { interruption.to - end };
         let on_clock = |measured: f64| measured + automatic - start;
@@ -173,31 +168,23 @@ impl<'a> Drill<'a> {
         }
         let lower = needed.iter().filter_map(|step| step.measured).reduce(f64::max);
         let Some(lower) = lower.filter(|measured| on_clock(*measured) >= 0.0) else {
-            return unknown(Held::Undecided, "the end of the recovery was not measured");
+            return unknown(Held::Undecided, Unknown::TimeOfLastStep);
         };
-        let at_least = if needed.iter().any(|step| step.measured.is_none()) { "at least " } else { "" };
-        let mut text = format!("measured recovery time {at_least}{}{of}", clock(on_clock(lower), 0));
-        if start > 0.0 {
-            text += &format!(", counted from {}", clock(start, 0));
-        }
-        if automatic > 0.0 {
-            text += &format!(", including a simulated {} after the last step", time(automatic));
-        }
+        let is_lower_bound = needed.iter().any(|step| step.measured.is_none());
 
         let timed = earlier.iter().filter_map(|step| Some((step.text, step.measured?)));
         let upper = timed.chain(self.unmatched.iter().copied()).max_by(|a, b| a.1.total_cmp(&b.1));
-        let verdict = if exceeds(lower) {
-            Held::Missed
-        } else if let Some((step, measured)) = upper.filter(|(_, measured)| exceeds(*measured)) {
-            text += &format!("; it is missed if it needs “{}”, which ended at {}", one_line(step), clock(measured, 0));
-            Held::Undecided
+        let (verdict, doubt) = if exceeds(lower) {
+            (Held::Missed, None)
+        } else if let Some((step, ended)) = upper.filter(|(_, measured)| exceeds(*measured)) {
+            (Held::Undecided, Some(Doubt::LateStep { step, ended }))
         } else if is_out_of_order(&earlier) {
-            text += "; but a step ended before one that must precede it: count every time from the failure";
-            Held::Undecided
+            (Held::Undecided, Some(Doubt::OutOfOrder))
         } else {
-            Held::Met
+            (Held::Met, None)
         };
-        Finding { verdict, recovery_time: on_clock(lower), text }
+        let recovery = Recovery { time: on_clock(lower), is_lower_bound, start, automatic, doubt };
+        Finding { verdict, service: interruption.service, recovery: Ok(recovery) }
     }
 
     /// The expected time of the last step that a recovery waits for. None if it waits for none, or never ends.

@@ -4,11 +4,11 @@
 
 use super::steps::{all_steps, takes_no_time};
 use super::wording::Wording;
-use hadr_results::{Report, Row};
+use crate::{Report, Row};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A step of the plan, and the seconds from the failure to its completion in a drill, if measured.
-pub(crate) type Measured = (String, Option<f64>);
+pub type Measured = (String, Option<f64>);
 
 /// Whether a row can be a step with the same task.
 type Rule = fn(&Wording, &Wording) -> bool;
@@ -30,7 +30,7 @@ fn may_share_cause(row: &Wording, step: &Wording) -> bool {
     row.noticed.is_empty() || step.noticed.is_empty() || !row.noticed.is_disjoint(&step.noticed)
 }
 
-pub(crate) struct Sheet<'a> {
+pub struct Sheet<'a> {
     pub rows: &'a [Measured],
     wordings: Vec<Wording>,
     rows_by_task: BTreeMap<String, Vec<usize>>,
@@ -58,7 +58,7 @@ fn by_task(wordings: &[Wording]) -> BTreeMap<String, Vec<usize>> {
     indices
 }
 
-pub(crate) struct Matching<'a> {
+pub struct Matching<'a> {
     sheet: &'a Sheet<'a>,
     /// Includes those that take no time, since a sheet from before 0.7 has them.
     pub steps: Vec<Row>,
@@ -136,7 +136,7 @@ impl<'a> Matching<'a> {
     }
 
     /// (row, step)
-    pub(super) fn pairs(&self) -> impl Iterator<Item = (&Wording, &Wording)> {
+    pub fn pairs(&self) -> impl Iterator<Item = (&Wording, &Wording)> {
         let rows = self.sheet.wordings.iter().zip(&self.step_of_row);
         rows.filter_map(|(row, step)| Some((row, &self.wordings[(*step)?])))
     }

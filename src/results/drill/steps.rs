@@ -1,23 +1,23 @@
 //! The steps of a recovery plan.
 
+use crate::{Metric, Report, Row};
 use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
-use hadr_results::{Metric, Report, Row};
 
 /// In seconds. Times that differ by less than this differ only by rounding.
 const SAME_TIME: f64 = 1e-6;
 
 /// The steps that a plan lists.
-pub(crate) fn steps(report: &Report, when: &str) -> Vec<Row> {
+pub fn steps(report: &Report, when: &str) -> Vec<Row> {
     all_steps(report, when).into_iter().filter(|step| !takes_no_time(report, step)).collect()
 }
 
-pub(super) fn takes_no_time(report: &Report, step: &Row) -> bool {
+pub fn takes_no_time(report: &Report, step: &Row) -> bool {
     report.schedule(&step.when).is_some_and(|schedule| schedule.empty_steps.contains(&step.of))
 }
 
 /// The runbook steps of a failure, by completion time.
-pub(super) fn all_steps(report: &Report, when: &str) -> Vec<Row> {
+pub fn all_steps(report: &Report, when: &str) -> Vec<Row> {
     let step_rows =
         report.rows.iter().filter(|row| row.when == when && row.metric == Metric::DoneAfter && row.value > 0.0);
     let mut steps: Vec<Row> = step_rows.cloned().chain(pauses(report, when)).collect();

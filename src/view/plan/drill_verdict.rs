@@ -1,0 +1,78 @@
+//! The verdict on a drill, in words.
+
+use crate::failure::timeline::clock;
+use crate::format::terms;
+use crate::objective::applications::NAMED;
+use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_results::drill::judgment::{Doubt, Finding, Judgment, Unknown};
+use hadr_results::estate::{is_estate, named_services};
+use hadr_results::figure::amount::time;
+use hadr_results::{Held, Report};
+
+pub(crate) fn headline(Judgment { rtos, steps, unmeasured }: &Judgment) -> String {
+    let verdicts: Vec<Held> = rtos.iter().map(|(_, finding)| finding.verdict).collect();
+    let mut text = tally(&verdicts);
+    if *unmeasured > 0 {
+        text += &format!("; no time was measured for {unmeasured} of {}", plural(*steps, "step"));
+    }
+    text
+}
+
+/// One for each RTO.
+pub(crate) fn lines(report: &Report, judgment: &Judgment) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (objective, finding) in &judgment.rtos {
+        let (word, _) = terms::verdict(finding.verdict);
+        let services = named_services(report, objective);
+        let name =
+            if is_estate(report) && !services.is_empty() { some_of(services, NAMED) } else { objective.name.clone() };
+        lines.push(format!("RTO “{name}” of {}: {word}, {}", clock(objective.limit, 0), describe(finding)));
+    }
+    lines
+}
+
+fn tally(verdicts: &[Held]) -> String {
+    let worst = Held::worst(verdicts.iter().copied()).unwrap_or(Held::Untested);
+    let those = |held: Held| {
+        let count = verdicts.iter().filter(|verdict| **verdict == held).count();
+        if verdicts.len() == 1 { "the RTO".into() } else { format!("{count} of {} RTOs", verdicts.len()) }
+    };
+    let outcome = match worst {
+        _ if verdicts.is_empty() => "no RTO judges the recovery in this drill".into(),
+        Held::Met => format!("the drill met {}", those(worst)),
+        Held::Missed => format!("the drill missed {}", those(worst)),
+        Held::Undecided => format!("the drill is not shown to meet {}", those(worst)),
+        Held::Untested if verdicts.contains(&Held::Met) => {
+            format!("the drill met {}, and does not measure the rest", those(Held::Met))
+        }
+        Held::Untested => format!("the drill does not measure {}", those(worst)),
+    };
+    format!("{}: {outcome}", terms::verdict(worst).0)
+}
+
+fn describe(finding: &Finding) -> String {
+    let of = finding.service.map(|service| format!(" ({service})")).unwrap_or_default();
+    let recovery = match &finding.recovery {
+        Ok(recovery) => recovery,
+        Err(Unknown::StartOfClock) => return format!("the drill does not show when its clock starts{of}"),
+        Err(Unknown::LastStep) => return format!("no step of the plan ends the interruption{of}"),
+        Err(Unknown::TimeOfLastStep) => return format!("the end of the recovery was not measured{of}"),
+    };
+    let at_least = if recovery.is_lower_bound { "at least " } else { "" };
+    let mut text = format!("measured recovery time {at_least}{}{of}", clock(recovery.time, 0));
+    if recovery.start > 0.0 {
+        text += &format!(", counted from {}", clock(recovery.start, 0));
+    }
+    if recovery.automatic > 0.0 {
+        text += &format!(", including a simulated {} after the last step", time(recovery.automatic));
+    }
+    match recovery.doubt {
+        Some(Doubt::LateStep { step, ended }) => {
+            text + &format!("; it is missed if it needs “{}”, which ended at {}", one_line(step), clock(ended, 0))
+        }
+        Some(Doubt::OutOfOrder) => {
+            text + "; but a step ended before one that must precede it: count every time from the failure"
+        }
+        None => text,
+    }
+}
