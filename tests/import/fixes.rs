@@ -52,6 +52,12 @@ fn a_faster_restore_is_one_requirement_for_all() {
     let explanation = explain(&model(&sheet(&list)), &Inquiry::default());
     assert_eq!(ranking(&explanation), [("Require data to be restored at 2 Gbit/s instead of 1 Gbit/s", 0)]);
     assert!(explanation.estate_fixes[0].is_requirement);
+
+    let mut options = hadr::import::Options::default();
+    options.bandwidth = Some("1 Gbit/s".into());
+    let linked = hadr::import::import_with(&[("a.csv", list.as_bytes())], &options).unwrap();
+    let explanation = explain(&model(&linked), &Inquiry::default());
+    assert_eq!(explanation.estate_fixes[0].changes, ["give the link \"restores\" 2 Gbit/s instead of 1 Gbit/s"]);
 }
 
 /// `crm` does not need the first application, but waits for its person.

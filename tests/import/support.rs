@@ -116,14 +116,19 @@ pub fn sheet(text: &str) -> Imported {
     try_import(&[text], &[]).unwrap()
 }
 
-/// The scenario without the warnings at its top.
+/// The scenario without the warnings at its top, and its title.
 pub fn body(imported: &Imported) -> &str {
-    imported.scenario.split_once("\nhadr: 1").unwrap().1
+    imported.scenario.split_once("\nplaces:").unwrap().1
 }
 
 /// The scenario without its warnings, and without the marks of doubtful cells.
 pub fn values(imported: &Imported) -> &str {
-    body(imported).split("\nguessed:").next().unwrap()
+    let body = body(imported);
+    // The shared guesses come first.
+    match body.rfind("\n  assume.") {
+        Some(last) => &body[..last + 2 + body[last + 1..].find('\n').unwrap()],
+        None => body.split("\nguessed:").next().unwrap(),
+    }
 }
 
 /// The paths of the limits that are in doubt, each with its reason.

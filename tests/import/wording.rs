@@ -228,16 +228,18 @@ fn a_stateless_application_loses_no_data_but_takes_its_time() {
 #[test]
 fn a_time_to_restore_is_no_time_to_fail_over() {
     let with = |header| sheet(&format!("Name,{header},Lag,Backup interval\ndb,1 h,5 min,daily"));
-    assert_entry(&with("Restore time"), "db", &["duration: 1 h", "promotion: 4 h"]);
+    assert_entry(&with("Restore time"), "db", &["duration: 1 h"]);
+    assert_entry(&with("Restore time"), "failover", &["manual_promotion: 4 h"]);
     assert_warns(&with("Restore time"), "the time to fail these over is guessed");
-    assert_entry(&with("Recovery"), "db", &["duration: 4 h", "promotion: 1 h"]);
+    assert_entry(&with("Recovery"), "db", &["promotion: 1 h"]);
+    assert_entry(&with("Recovery"), "restore", &["duration: 4 h"]);
     assert_warns(&with("Recovery"), "the time to restore these is guessed");
 }
 
 #[test]
 fn only_a_restore_is_said_to_copy_data() {
     let imported = sheet("Name,Data size,Lag\na,1 GB,1 min\nb,1 GB\nc,,1 min\nd,,");
-    assert_warns(&imported, "`data.throughput`: b");
+    assert_warns(&imported, "`assume.data.throughput`: b");
     assert_warns(&imported, "takes no time: d");
 }
 

@@ -14,35 +14,37 @@ const SHARED_THROUGHPUT: &str = "assume.data.throughput";
 /// The most applications in a sentence.
 const NAMED: usize = 3;
 
-/// What can shorten recoveries, the cheapest first.
-pub(crate) fn for_recovery(design: &Design) -> Vec<Remedy> {
-    let mut all = vec![shortest_rto_first()];
+/// What can shorten recoveries, the cheapest first. The remedies of a group are tried together.
+pub(crate) fn for_recovery(design: &Design) -> Vec<Vec<Remedy>> {
+    let mut groups = vec![vec![shortest_rto_first()]];
     for (name, team) in &design.scenario.people {
-        all.extend(team.count.map(|count| larger_stock("people", name, count)));
+        groups.extend(team.count.map(|count| vec![larger_stock("people", name, count)]));
     }
-    all.push(Remedy::new(CAPACITY_FACTORS.into_iter().filter_map(|factor| faster_transfers(design, factor))));
-    all
+    groups.push(faster_transfers(design));
+    groups
 }
 
-/// Raises all links and the shared speed of restores together, since the slowest of them decides.
-fn faster_transfers(design: &Design, factor: f64) -> Option<Edit> {
+/// The shared speed of restores and all links, of which the slowest decides.
+fn faster_transfers(design: &Design) -> Vec<Remedy> {
     let scenario = &design.scenario;
-    let mut edit = Edit::default();
+    let faster = |old: f64| CAPACITY_FACTORS.map(|factor| (data_rate(old), data_rate(factor * old)));
+    let mut all = Vec::new();
     let taker = design.takers(SHARED_THROUGHPUT).first();
     let name = taker.and_then(|path| path.strip_prefix("services.")?.strip_suffix(".data.throughput"));
     if let Some(data) = name.and_then(|name| scenario.services[name].data.as_ref()) {
-        let old = data.throughput.0;
-        edit = required(design, SHARED_THROUGHPUT, &data_rate(old), &data_rate(factor * old));
+        all.push(Remedy::new(
+            faster(data.throughput.0).map(|(old, new)| required(design, SHARED_THROUGHPUT, &old, &new)),
+        ));
     }
-    let mut clauses = Vec::new();
     for (name, link) in &scenario.links {
         let Some(bandwidth) = link.bandwidth else { continue };
-        let [old, new] = [bandwidth.0, factor * bandwidth.0].map(data_rate);
-        clauses.push(format!("give the link {} {new} instead of {old}", without_place(name)));
-        edit = edit.set(format!("links.{}.bandwidth", key(without_place(name))), new);
+        let name = without_place(name);
+        all.push(Remedy::new(faster(bandwidth.0).map(|(old, new)| {
+            Edit::new(format!("give the link \"{name}\" {new} instead of {old}"))
+                .set(format!("links.{}.bandwidth", key(name)), new)
+        })));
     }
-    edit.text = distinct(clauses).join("; ");
-    (!edit.settings.is_empty()).then_some(edit)
+    distinct(all)
 }
 
 /// Backs up each application that loses too much as often as its RPO needs. Also returns their names.
@@ -57,7 +59,7 @@ pub(crate) fn backups<'a>(design: &Design, losing: &[&'a Application]) -> (Remed
         names.push(application.name.as_str());
         edit = edit.set(path, Span(new));
     }
-    edit.text = if names.len() > NAMED {
+    edit.text = if names.len() >= NAMED {
         format!("back up {} as often as their RPOs need", some_of(&names, NAMED))
     } else {
         format!("back up {}", clauses.join(", and "))

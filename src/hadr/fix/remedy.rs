@@ -112,8 +112,28 @@ impl Plan {
         Some(Self { remedies: self.remedies.iter().chain([remedy]).cloned().collect() })
     }
 
+    /// Bisects each remedy to its mildest edit that suffices, or drops it. The plan itself must suffice.
+    pub fn relaxed(mut self, suffices: &mut dyn FnMut(&Self) -> bool) -> Self {
+        for position in (0..self.remedies.len()).rev() {
+            // The remedy suffices with `high` of its edits, and is taken not to with fewer than `low`.
+            let mut low = usize::from(self.remedies.len() == 1);
+            let mut high = self.remedies[position].edits.len();
+            while low < high {
+                // Most fixes are near the mild end.
+                let middle = low + (high - low) / 3;
+                if suffices(&self.weakened(position, middle)) {
+                    high = middle;
+                } else {
+                    low = middle + 1;
+                }
+            }
+            self = self.weakened(position, high);
+        }
+        self
+    }
+
     /// The plan with only the first edits of one remedy, or for 0 without it.
-    pub fn weakened(&self, position: usize, edits: usize) -> Self {
+    fn weakened(&self, position: usize, edits: usize) -> Self {
         let mut plan = self.clone();
         plan.remedies[position].edits.truncate(edits);
         plan.remedies.retain(|remedy| !remedy.edits.is_empty());

@@ -35,11 +35,11 @@ pub(super) fn candidates(model: &Model, report: &Report, missed: &[&Verdict], si
     let mut found = Vec::new();
     let mut together = (Plan::default(), late.clone());
     if let Some(mut search) = Search::new(model, report, &all, missed, simulator) {
-        for remedy in estate::for_recovery(model.design()) {
-            if let Some((plan, late)) = search.improved(&Plan::default(), &remedy) {
+        for group in estate::for_recovery(model.design()) {
+            if let Some((plan, late)) = search.improved(&Plan::default(), &group) {
                 found.push(Candidate { plan, late: late.union(&with_loss).count() });
             }
-            together = search.improved(&together.0, &remedy).unwrap_or(together);
+            together = search.improved(&together.0, &group).unwrap_or(together);
         }
     }
     let (backups, protected) = estate::backups(model.design(), &losing);
@@ -98,25 +98,13 @@ impl<'a> Search<'a> {
         Some(search)
     }
 
-    /// Adds the mildest edit of a remedy that does as well as its strongest, and returns who is then late. None if the
-    /// remedy does not help.
-    fn improved(&mut self, plan: &Plan, remedy: &Remedy) -> Option<(Plan, Names)> {
+    /// Adds the mildest edits of some remedies that do as well as their strongest, and returns who is then late. None
+    /// if they do not help.
+    fn improved(&mut self, plan: &Plan, group: &[Remedy]) -> Option<(Plan, Names)> {
         let before = self.count(plan).filter(|count| *count > 0)?;
-        let strongest = plan.with(remedy)?;
+        let strongest = group.iter().fold(plan.clone(), |plan, remedy| plan.with(remedy).unwrap_or(plan));
         let fewest = self.count(&strongest).filter(|count| *count < before)?;
-        let position = plan.remedies.len();
-        let mut low = 1;
-        let mut high = remedy.edits.len();
-        while low < high {
-            // Most fixes are near the mild end.
-            let middle = low + (high - low) / 3;
-            if self.count(&strongest.weakened(position, middle)).is_some_and(|count| count <= fewest) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        let relaxed = strongest.weakened(position, high);
+        let relaxed = strongest.relaxed(&mut |milder| self.count(milder).is_some_and(|count| count <= fewest));
         let late = self.late(&relaxed)?;
         Some((relaxed, late))
     }
@@ -126,6 +114,9 @@ impl<'a> Search<'a> {
     }
 
     fn late(&mut self, plan: &Plan) -> Option<Names> {
+        if self.simulator.is_stopped() {
+            return None;
+        }
         let model = built(self.model, plan)?;
         let digest = scenario_digest(&model.design().scenario);
         if !self.probes.contains_key(&digest) {

@@ -158,7 +158,9 @@ impl<'a> Search<'a> {
 
     /// Relaxes a plan that passes, and returns whether that or a slightly stronger one is accepted.
     fn offer(&mut self, plan: Plan, accept: Accept) -> bool {
-        let relaxed = self.relax(plan.clone());
+        let relaxed = plan.clone().relaxed(&mut |milder| {
+            !self.simulator.is_stopped() && built(self.model, milder).is_some_and(|model| self.passes(&model))
+        });
         if built(self.model, &relaxed).is_some_and(|model| accept(&model, &relaxed)) {
             return true;
         }
@@ -207,25 +209,6 @@ impl<'a> Search<'a> {
             }
         }
         extended
-    }
-
-    fn relax(&mut self, mut plan: Plan) -> Plan {
-        for position in (0..plan.remedies.len()).rev() {
-            // The remedy passes with `high` of its edits, and is taken to fail with fewer than `low`.
-            let mut low = usize::from(plan.remedies.len() == 1);
-            let mut high = plan.remedies[position].edits.len();
-            while low < high && !self.simulator.is_stopped() {
-                // Most fixes are near the mild end.
-                let middle = low + (high - low) / 3;
-                if built(self.model, &plan.weakened(position, middle)).is_some_and(|model| self.passes(&model)) {
-                    high = middle;
-                } else {
-                    low = middle + 1;
-                }
-            }
-            plan = plan.weakened(position, high);
-        }
-        plan
     }
 
     /// An edit can rename a case, as when an instance becomes a primary. Then all cases are judged.

@@ -42,7 +42,7 @@ enum Place {
     Other,
 }
 
-/// The primary site of most rows, which `prod` stands for. The first in the alphabet wins a tie.
+/// The primary site of most rows, which `prod` stands for. The fewest words win a tie, and then the alphabet.
 pub(super) fn main_site(sheets: &[Sheet]) -> Name {
     let rows = sheets.iter().flat_map(|sheet| sheet.rows.iter().map(move |row| (sheet, row)));
     let names: Vec<Name> =
@@ -51,7 +51,7 @@ pub(super) fn main_site(sheets: &[Sheet]) -> Name {
     for name in &names {
         *counts.entry(name).or_default() += 1;
     }
-    names.iter().min_by_key(|name| (Reverse(counts[*name]), *name)).cloned().unwrap_or_default()
+    names.iter().min_by_key(|name| (Reverse(counts[*name]), name.len(), *name)).cloned().unwrap_or_default()
 }
 
 /// What the list calls `prod` and `dr`. Since `dr` stands for every recovery site, it has a title only if most rows agree.
