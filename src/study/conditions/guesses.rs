@@ -6,35 +6,54 @@ use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition, guess_reason};
 use hadr_results::objective::reason::{Arithmetic, ObstacleKind, Reason, ScenarioKey, Wait, WaitKind};
 use hadr_results::{Held, Verdict};
-use hadr_scenario::{Assumption, Design, without_place};
+use hadr_scenario::{Assumption, Design, RECOVERY_ORDER, without_place};
 
-/// By the path that states the value. Entries that inherit it with `like` share it.
+/// By the path that states the value. Entries that inherit it with `like` or from `assume` share it.
 pub(super) struct Guesses<'d>(SortedMap<String, Guess<'d>>);
 
 struct Guess<'d> {
     line: Option<usize>,
     /// The value in each entry that has it.
-    uses: Vec<&'d Assumption>,
+    uses: Vec<Assumption>,
+    was: Option<&'d str>,
 }
 
 /// A part of a figure, with the keys that set it.
 struct Part<'r> {
     value: f64,
     keys: Vec<&'r ScenarioKey>,
+    /// Whether it is a wait for a busy team.
+    is_queued: bool,
 }
 
 impl Part<'_> {
     fn is_set_by(&self, path: &str) -> bool {
-        self.keys.iter().any(|key| overlap(&key.path, path))
+        self.keys.iter().any(|key| overlap(&key.path, path)) || (self.is_queued && path == RECOVERY_ORDER)
+    }
+}
+
+impl Guess<'_> {
+    /// The path that states it. For a default also its uses, since a reason may name the object around one.
+    fn paths<'p>(&'p self, stated: &'p str) -> impl Iterator<Item = &'p str> {
+        let uses = if stated.starts_with("assume.") { &self.uses[..] } else { &[] };
+        uses.iter().map(|one| &*one.path).chain([stated])
+    }
+
+    fn sets(&self, stated: &str, part: &Part) -> bool {
+        self.paths(stated).any(|path| part.is_set_by(path))
     }
 }
 
 impl<'d> Guesses<'d> {
     pub fn of(design: &'d Design) -> Self {
         let mut all: SortedMap<String, Guess> = SortedMap::new();
-        for assumption in design.guessed() {
-            let location = design.locate(&assumption.path);
-            all.entry(location.path).or_insert(Guess { line: location.line, uses: Vec::new() }).uses.push(assumption);
+        for (marked, assumption) in design.uses_of_guesses() {
+            let location = design.locate(marked);
+            let was = design.former_value(marked);
+            all.entry(location.path)
+                .or_insert(Guess { line: location.line, uses: Vec::new(), was })
+                .uses
+                .push(assumption);
         }
         Self(all)
     }
@@ -58,16 +77,17 @@ impl<'d> Guesses<'d> {
         let mut found = Vec::new();
         let mut are_all_parts = true;
         for (path, guess) in &self.0 {
-            if verdict.verdict == Held::Missed && reason.is_some_and(|reason| locates_used_copy(path, reason)) {
+            let is_used_copy = |reason| guess.paths(path).any(|path| locates_used_copy(path, reason));
+            if verdict.verdict == Held::Missed && reason.is_some_and(is_used_copy) {
                 continue;
             }
             let is_candidate = guess.uses.iter().any(|one| candidates.contains(&*one.path));
-            let weight: f64 = parts.iter().filter(|part| part.is_set_by(path)).map(|part| part.value).sum();
+            let weight: f64 = parts.iter().filter(|part| guess.sets(path, part)).map(|part| part.value).sum();
             // The key of an annual term is a whole entry, with values that do not matter.
             let is_part = weight > 0.0 && (is_candidate || !verdict.is_annual());
             let is_limit = path.starts_with("objectives.");
-            let is_circumstance = circumstances.iter().any(|key| overlap(key, path))
-                || (is_on_load && matches!(Aspect::of(path), Aspect::Load | Aspect::Routing));
+            let is_circumstance = circumstances.iter().any(|key| guess.paths(path).any(|path| overlap(key, path)))
+                || (is_on_load && matches!(Aspect::of(&guess.uses[0].path), Aspect::Load | Aspect::Routing));
             if is_part || (is_candidate && (verdict.verdict == Held::Met || is_limit || is_circumstance)) {
                 are_all_parts &= is_part;
                 found.push((if is_limit { f64::INFINITY } else { weight }, path, guess));
@@ -75,16 +95,17 @@ impl<'d> Guesses<'d> {
         }
         found.shared_sort_by(|a, b| b.0.partial_cmp(&a.0).expect("a figure is a number"));
 
-        let stated = parts.iter().filter(|part| found.iter().all(|(_, path, _)| !part.is_set_by(path)));
+        let stated = parts.iter().filter(|part| found.iter().all(|(_, path, guess)| !guess.sets(path, part)));
         let is_missed_anyway = are_all_parts && stated.map(|part| part.value).sum::<f64>() > verdict.limit;
         let is_decisive = verdict.verdict == Held::Met || !is_missed_anyway;
         let mut conditions = Vec::new();
         for (_, path, guess) in found {
             let doubt =
-                if path.starts_with("objectives.") { guess_reason(guess.uses[0]).map(String::from) } else { None };
+                if path.starts_with("objectives.") { guess_reason(&guess.uses[0]).map(String::from) } else { None };
             let kind = ConditionKind::Guessed { value: guess.uses[0].value.clone(), is_decisive, doubt };
             conditions.push(VerdictCondition {
                 line: guess.line,
+                was: guess.was.map(String::from),
                 ..VerdictCondition::new(kind, Vec::new(), path.clone(), None)
             });
         }
@@ -110,7 +131,11 @@ fn parts(reason: &Reason) -> Vec<Part<'_>> {
     match &reason.arithmetic {
         Arithmetic::Recovery(path) => add_waits(&path.waits, None, &mut all),
         Arithmetic::DataLoss(sum) | Arithmetic::Backlog(sum) | Arithmetic::Annual(sum) => {
-            all.extend(sum.terms.iter().map(|term| Part { value: term.value, keys: Vec::from_iter(&term.key) }));
+            all.extend(sum.terms.iter().map(|term| Part {
+                value: term.value,
+                keys: Vec::from_iter(&term.key),
+                is_queued: false,
+            }));
         }
         _ => {}
     }
@@ -122,7 +147,8 @@ fn parts(reason: &Reason) -> Vec<Part<'_>> {
 fn add_waits<'r>(waits: &'r [Wait], team: Option<&'r ScenarioKey>, all: &mut Vec<Part<'r>>) {
     for wait in waits {
         if wait.parts.is_empty() {
-            all.push(Part { value: wait.duration, keys: wait.key.iter().chain(team).collect() });
+            let is_queued = team.is_some() || wait.kind == WaitKind::BusyTeam;
+            all.push(Part { value: wait.duration, keys: wait.key.iter().chain(team).collect(), is_queued });
         } else {
             add_waits(&wait.parts, wait.key.as_ref(), all);
         }

@@ -7,11 +7,13 @@ use super::on_call::used_runbooks;
 use crate::goal::Goal;
 use crate::structure::independence::Influence;
 use hadr_core::sorted::SortedSet;
+use hadr_record::TrialRecord;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
-use hadr_scenario::{Assumption, without_place};
+use hadr_scenario::{RECOVERY_ORDER, without_place};
 use hadr_sim::Injection;
-use hadr_sim::engine::on_grid;
-use hadr_sim::system::{Component, System};
+use hadr_sim::engine::{TICK, on_grid};
+use hadr_sim::system::dependencies::TriggerSubject;
+use hadr_sim::system::{Component, Runbook, Service, System, When};
 
 /// What a key describes.
 #[derive(Clone, Copy, PartialEq)]
@@ -71,7 +73,7 @@ impl Aspect {
 /// By objective: the guesses that bear on it, each with its own path as its key.
 pub(super) fn guesses(evidence: &Evidence) -> Vec<Vec<VerdictCondition>> {
     let goals = evidence.study.context.goals;
-    let guessed: Vec<&Assumption> = evidence.design.guessed().collect();
+    let guessed = evidence.design.uses_of_guesses();
     let mut by_objective = vec![Vec::new(); goals.len()];
     if guessed.is_empty() {
         return by_objective;
@@ -79,7 +81,7 @@ pub(super) fn guesses(evidence: &Evidence) -> Vec<Vec<VerdictCondition>> {
     let influence = Influence::new(evidence.system());
     for (goal, conditions) in goals.iter().zip(&mut by_objective) {
         let involved = Involved::new(goal, evidence, &influence);
-        for guess in guessed.iter().filter(|guess| involved.includes(&guess.path, goal, evidence)) {
+        for (_, guess) in guessed.iter().filter(|(_, guess)| involved.includes(&guess.path, goal, evidence)) {
             let kind = ConditionKind::Guessed { value: guess.value.clone(), is_decisive: true, doubt: None };
             conditions.push(VerdictCondition::new(kind, Vec::new(), guess.path.clone(), None));
         }
@@ -116,6 +118,12 @@ struct Involved {
     repaired: Entries,
     /// The needed services that have a backup or a copy to restore.
     restorable: Entries,
+    /// The needed services that get through every covered failure with a replica, and so without their backups.
+    replicated: Entries,
+    /// The failovers, restores and runbooks that occupy a team before it has begun all the work that the objective needs.
+    ahead: Entries,
+    /// Whether that team has more tasks than people.
+    has_queue: bool,
     damages_data: bool,
     /// Whether anything that fails comes back.
     has_return: bool,
@@ -128,7 +136,9 @@ impl Involved {
         let mut involved = Self::default();
         let mut reaches = Vec::new();
         let mut reaches_all = goal.is_annual();
+        let used = used_runbooks(goal, evidence);
         for (case, record) in evidence.covered_by(goal) {
+            involved.add_queues(&used, record, system);
             involved.damages_data |= case.damages_data(system);
             involved.has_return |= case.disruption.lasts.is_finite();
             reaches_all |= case.disruption.is_scripted() || !case.corrupted(system).is_empty();
@@ -163,11 +173,14 @@ impl Involved {
                 involved.recovered.add("services", &system.service(service).name);
             }
         }
+        for service in never_restored(needed.services().collect(), goal, evidence) {
+            involved.replicated.add("services", &system.service(service).name);
+        }
         for &group in needed.users() {
             involved.needed.add("users", &system.user_group(group).name);
             involved.recovered.add("users", &system.user_group(group).name);
         }
-        for runbook in used_runbooks(goal, evidence).into_iter().map(|runbook| system.runbook(runbook)) {
+        for runbook in used.into_iter().map(|runbook| system.runbook(runbook)) {
             involved.recovered.add("people", &system.person(runbook.by).name);
             if let Some(name) = &runbook.name {
                 involved.recovered.add("runbooks", name);
@@ -182,6 +195,31 @@ impl Involved {
             involved.recovered.add_sections(&["maintenance", "spares"]);
         }
         involved
+    }
+
+    /// The first in a queue counts too, since it would wait in another order.
+    fn add_queues(&mut self, used: &SortedSet<Runbook>, record: &TrialRecord, system: &System) {
+        for (team, person) in (0..).zip(&system.people) {
+            let tasks = record.works.iter().filter(|work| system.runbook(work.runbook).by == team);
+            let starts = tasks.clone().filter(|work| used.contains(&work.runbook)).map(|work| work.decided);
+            let Some(last_start) = starts.reduce(f64::max) else { continue };
+            if tasks.clone().count() <= person.count as usize {
+                continue;
+            }
+            self.has_queue = true;
+            for runbook in tasks.filter(|work| work.decided < last_start).map(|work| system.runbook(work.runbook)) {
+                if let Some(name) = &runbook.name {
+                    self.ahead.add("runbooks", name);
+                }
+                if let TriggerSubject::Service(service) = runbook.when.subject(system) {
+                    let name = without_place(&system.service(service).name);
+                    let is_restore = matches!(runbook.when, When::Bad(_));
+                    for key in if is_restore { &["restore", "data"][..] } else { &["failover.promotion", "copies"] } {
+                        self.ahead.add("services", &format!("{name}.{key}"));
+                    }
+                }
+            }
+        }
     }
 
     fn add_repair(&mut self, component: Component, system: &System) {
@@ -208,7 +246,12 @@ impl Involved {
         }
         let is_on_data = goal.limits_data_loss() || goal.limits_loss_frequency();
         let is_on_time = !is_on_data && !goal.limits_load();
+        let is_replicated = self.replicated.contain(path);
         match Aspect::of(path) {
+            _ if path == RECOVERY_ORDER => self.has_queue,
+            Aspect::Recovery | Aspect::RestoreTime | Aspect::CopyTime if self.ahead.contain(path) => true,
+            Aspect::RecoveryPoint | Aspect::RestoreTime | Aspect::Backup if is_replicated => false,
+            Aspect::CopyTime if is_replicated && !self.has_return => false,
             Aspect::Price => false,
             Aspect::FailureRate => is_needed && goal.is_annual(),
             Aspect::Repair if goal.is_annual() => is_needed,
@@ -230,6 +273,30 @@ impl Involved {
             Aspect::Recovery => is_on_time && self.recovered.contain(path),
         }
     }
+}
+
+/// Those of some services that keep a member and need no restore in any covered failure.
+fn never_restored(mut services: Vec<Service>, goal: &Goal, evidence: &Evidence) -> Vec<Service> {
+    let system = evidence.system();
+    if goal.is_annual() || goal.covers_pairs() {
+        return Vec::new();
+    }
+    // The places of an `in_each` share their guesses.
+    services
+        .retain(|&service| system.service(service).group().is_some() && !system.service(service).name.contains('@'));
+    for (case, record) in evidence.covered_by(goal).into_iter().filter(|(case, _)| case.damages_data(system)) {
+        if services.is_empty() || case.disruption.is_scripted() || !case.corrupted(system).is_empty() {
+            return Vec::new();
+        }
+        let state = case.state_before(case.last_failure() + TICK, system);
+        services.retain(|&service| system.service(service).instances.clone().any(|instance| state.health.up(instance)));
+        for work in &record.works {
+            if let When::Bad(restored) = system.runbook(work.runbook).when {
+                services.retain(|service| *service != restored);
+            }
+        }
+    }
+    services
 }
 
 fn has_tolerance(system: &System) -> bool {
