@@ -31,6 +31,7 @@ use hadr_sim::engine::Chance;
 
 /// Adds the reasons of the objectives that are judged for each failure. `outcomes` are those of `study.cases`.
 pub(super) fn add(study: &FailureStudy, outcomes: &[Outcome], asked_trial: Option<u32>, report: &mut ReportBuilder) {
+    let mut repeated = services::Repeated::default();
     for (number, goal) in study.context.goals.iter().enumerate() {
         let verdict = &report.objectives[number];
         if verdict.verdict == Held::Untested || study.context.is_stopped() {
@@ -49,7 +50,7 @@ pub(super) fn add(study: &FailureStudy, outcomes: &[Outcome], asked_trial: Optio
             }
             report.set_reason(number, reason);
         }
-        services::add(study, outcomes, number, report);
+        services::add(study, outcomes, number, &mut repeated, report);
         pauses::add_note(study, outcomes, number, trial.as_ref(), report);
     }
 }
