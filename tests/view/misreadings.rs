@@ -43,7 +43,7 @@ fn a_chart_that_cannot_draw_the_deciding_failure_shows_the_next_miss() {
 #[test]
 fn the_recovery_chart_has_the_time_that_an_rto_counts_and_names_a_rollback() {
     let svg = Svg::new(Chart::new(&mean_times(HOSPITAL), Format::Svg).recovery(Some("release gpo")));
-    assert_says(&svg.words(), &["0:15:00", "rollback or repair"]);
+    assert_says(&svg.words(), &["35 min 15 min 35 min", "rollback or repair"]);
     assert!(!svg.words().says("waits for a dependency"), "{}", svg.words());
 }
 

@@ -14,6 +14,8 @@ mod charts;
 mod comparisons;
 #[cfg(feature = "charts")]
 mod deciding;
+#[cfg(feature = "charts")]
+mod estate_pictures;
 mod examples;
 #[cfg(feature = "charts")]
 mod false_comfort;

@@ -67,6 +67,21 @@ impl Svg {
         self.elements("text").map(text).collect()
     }
 
+    /// The size of the smallest letters on a slide of 13.33 inches, which is 960 pt wide.
+    pub fn smallest_points(&self) -> f64 {
+        self.elements("text").map(|text| number(text, "font-size") * 960.0 / 1280.0).fold(f64::MAX, f64::min)
+    }
+
+    /// The texts at the height of this one, from the left.
+    #[track_caller]
+    pub fn row(&self, content: &str) -> String {
+        let y = self.text(content).y;
+        let mut texts = self.texts();
+        texts.retain(|text| text.y == y && !text.content.is_empty());
+        texts.sort_by(|a, b| a.x.total_cmp(&b.x));
+        texts.into_iter().map(|text| text.content).collect::<Vec<_>>().join(" | ")
+    }
+
     /// All texts in the order in which they are drawn.
     pub fn words(&self) -> String {
         self.texts().into_iter().map(|text| text.content).collect::<Vec<_>>().join(" ")

@@ -74,7 +74,9 @@ impl Chart {
         write_each(outputs, |(format, output)| {
             let chart = chart::Chart::new(&report, format).title(self.title.as_deref()).of(self.of.as_deref());
             if let Some(before) = &before {
-                let changes = self.selection.settings.iter().map(|one| hadr::view::setting_text(&one.path, &one.value));
+                // The mark of a requirement has its own line on the slide.
+                let values = self.selection.settings.iter().filter(|one| !one.path.starts_with("guessed."));
+                let changes = values.map(|one| hadr::view::setting_text(&one.path, &one.value));
                 return output.write_result(&report, &checked(chart.changes(before, &Vec::from_iter(changes)))?);
             }
             let when = when.as_deref();

@@ -4,6 +4,7 @@ use super::letters::Letters;
 use super::palette::{BLUE, OCHER, PURPLE, SHADE, SKY, SLATE, VIOLET};
 use super::plot::{LINE, Plot, axis_height};
 use super::request::Chart;
+use super::rows::keep_first;
 use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, TEXT, write};
 use crate::studies::capacity::{Line, change, growth, lines, months};
@@ -51,7 +52,7 @@ impl Chart<'_> {
         let all = lines(result);
         let end = result.months();
         let mut curves = curves(&self.wanted_lines(&all)?, end);
-        let hidden = curves.split_off(curves.len().min(CURVES)).len();
+        let hidden = keep_first(&mut curves, CURVES, |_, curve| curve.runs_out.is_none()).len();
         let mut title = title(result, &curves);
         let mut others = other_limits(result, &all);
         let first_crossing = curves.iter().find_map(|curve| curve.runs_out).unwrap_or(end);

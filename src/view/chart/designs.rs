@@ -13,6 +13,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::cut;
 use hadr_results::Metric;
 use hadr_results::comparison::series::Series;
+use hadr_results::estate::objective_label;
 
 /// The most designs for which the HTML report has several panels.
 const FEW: usize = 8;
@@ -86,9 +87,11 @@ impl Chart<'_> {
             bar.color = *color;
         }
         slide.legend = legend(statuses.into_iter());
-        slide
-            .notes
-            .extend(series.objective().map(|objective| format!("Bars are for “{}” alone", cut(&objective.name, 40))));
+        slide.notes.extend(
+            series
+                .objective()
+                .map(|objective| format!("Bars are for “{}” alone", cut(&objective_label(self.report, objective), 60))),
+        );
         let of_verdicts = designs.iter().any(Contender::has_rough_obstacle).then_some(SMALL_SAMPLE);
         slide.notes.extend(mark_meaning([series]).or(of_verdicts).map(String::from));
         let size = if shared_currency(designs).is_some() { "Cost\nper year" } else { "Size" };

@@ -18,7 +18,7 @@ use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::schedule::{Activity, Schedule, ServiceRecovery};
 use hadr_results::figure::amount::{hours, hours_beside};
 use hadr_results::{Held, Report, Verdict};
-use hadr_scenario::objective_entry;
+use hadr_scenario::{objective_entry, without_place};
 use plotters::style::RGBColor;
 
 /// What the color of a bar stands for.
@@ -86,7 +86,7 @@ impl Chart<'_> {
         let mut lines = lines(&entries);
         let hidden = keep_first(&mut lines, MOST, |_, line| precedence(line.verdict()));
         slide.omit_judged(
-            "service",
+            "application",
             hidden.iter().flat_map(|line| &line.entries).map(|entry| entry.application.verdict),
         );
         let end = axis_end(&entries);
@@ -125,7 +125,10 @@ fn entries<'a>(report: &'a Report, applications: &'a [Application], schedule: &'
     let shows_all = is_estate(report);
     let mut all = Vec::new();
     for application in applications {
-        let position = schedule.services.iter().position(|recovery| recovery.service == application.name);
+        let position = schedule
+            .services
+            .iter()
+            .rposition(|one| [&one.service, without_place(&one.service)].contains(&&*application.name));
         if position.is_none() && !shows_all {
             continue;
         }
@@ -231,7 +234,7 @@ fn lines<'a>(entries: &[Entry<'a>]) -> Vec<Line<'a>> {
     for entries in single.iter().map(|entry| vec![*entry]).chain(together(grouped, are_alike)) {
         let name = match &entries[..] {
             [only] => only.application.name.clone(),
-            _ => format!("{} ({})", entries[0].tier(), plural(entries.len(), "service")),
+            _ => format!("{} ({})", entries[0].tier(), plural(entries.len(), "application")),
         };
         lines.push(Line { name, entries });
     }
@@ -295,9 +298,12 @@ impl Line<'_> {
         self.entries.iter().rfind(|entry| entry.recovery.is_some()).unwrap_or(&self.entries[0])
     }
 
-    /// Why a single application does not pass, if its bar does not show that.
+    /// Why it does not pass, if its bar does not show that.
     fn hidden_reason(&self) -> Option<String> {
-        let [entry] = &self.entries[..] else { return None };
+        let [entry] = &self.entries[..] else {
+            let losing = self.entries.iter().filter(|entry| entry.application.loses_too_much()).count();
+            return (losing > 0).then(|| format!("RPO missed by {losing}"));
+        };
         let is_evident = match self.verdict()? {
             Held::Met => true,
             Held::Missed => entry.is_late(),

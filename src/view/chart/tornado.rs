@@ -32,6 +32,8 @@ impl Chart<'_> {
         let mut all = self.select(study.series.clone(), &scorecards.iter().collect::<Vec<_>>())?;
         all.shared_sort_by_key(|series| !is_reversible(series));
         let series = all.iter().find(|series| !study.swings(series).is_empty()).or(all.first()).ok_or(help)?;
+        let drawn = series.objective().map(|objective| &objective.name);
+        let series = &with_label(self.report, series);
         let mut swings = study.swings(series);
         let baseline = series.known().next().ok_or(help)?;
         let reverses = |swing: &Swing| swing.ends.iter().flatten().any(|(end, _)| held(end) != held(baseline));
@@ -46,7 +48,7 @@ impl Chart<'_> {
         let worst = |swing: &Swing| Held::worst(swing.ends.iter().flatten().filter_map(|(end, _)| held(end)));
         slide.omit_judged("input", hidden.iter().map(worst));
         let reversible = study.series.iter().filter(|other| is_reversible(other)).filter_map(Series::objective);
-        let others = reversible.filter(|other| series.objective().is_none_or(|drawn| drawn.name != other.name));
+        let others = reversible.filter(|other| drawn != Some(&other.name));
         let others: Vec<String> = others.map(|other| format!("“{}”", objective_label(self.report, other))).collect();
         if !others.is_empty() {
             slide.notes.push(format!("inputs also change the verdict of {}", some_of(others, 2)));
@@ -69,6 +71,15 @@ impl Chart<'_> {
             plot.x_lines(limit.as_slice())
         })
     }
+}
+
+/// In an estate, an objective is named after its applications.
+fn with_label(report: &Report, series: &Series) -> Series {
+    let mut series = series.clone();
+    for objective in series.points.iter_mut().flatten().filter_map(|point| point.objective.as_mut()) {
+        objective.name = objective_label(report, objective);
+    }
+    series
 }
 
 fn held(point: &Point) -> Option<Held> {
@@ -131,7 +142,7 @@ fn draw(plot: &mut Plot, series: &Series, baseline: &Point, swings: &[Swing]) ->
 }
 
 fn subject(series: &Series) -> String {
-    let name = cut(&terms::series(series), 30);
+    let name = cut(&terms::series(series), 60);
     match quantity(series) {
         quantity if caption(series) == quantity => quantity.into(),
         quantity if name.ends_with(')') => format!("{quantity} for {name}"),

@@ -11,6 +11,7 @@ use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{plural, some_of};
 use hadr_core::variants::unmatched_variant;
 use hadr_results::Report;
+use hadr_results::failure::label;
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::topology::{
     Caller, Dependency, DependencyKind, InstanceGroup, Role, Service, SinglePoint, Status, Traffic, Usage,
@@ -82,7 +83,14 @@ fn note(text: &str) -> Vec<Cell> {
 fn sites(scene: &Scene) -> Option<Table> {
     let sites = scene.topology.sites.iter().filter(|site| !site.external);
     let sites = fold(scene, sites, |site| &site.name, |_, _| true);
-    table(&["SITES", "zones"], sites.map(|(site, count)| vec![items(&site.name, count), site.zones.join(", ").into()]))
+    let titled = |key: &str| match label::site(scene.report, key) {
+        title if title == key => key.to_owned(),
+        title => format!("{title} ({key})"),
+    };
+    table(
+        &["SITES", "zones"],
+        sites.map(|(site, count)| vec![items(&titled(&site.name), count), site.zones.join(", ").into()]),
+    )
 }
 
 fn links(scene: &Scene) -> Option<Table> {
@@ -115,7 +123,7 @@ fn users(scene: &Scene) -> Option<Table> {
 
 fn down(scene: &Scene) -> Option<Table> {
     let places = scene.state.places_down.iter().filter_map(|place| match scene.topology.site_of(place)? {
-        site if site.name == *place => Some(format!("site {place}")),
+        site if site.name == *place => Some(format!("site {}", label::site(scene.report, place))),
         site => (!scene.state.places_down.contains(&site.name)).then(|| format!("zone {place}")),
     });
     let links = scene.state.links_down.iter().map(|link| format!("link {link}"));

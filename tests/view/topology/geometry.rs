@@ -153,3 +153,39 @@ fn every_shipped_scenario_has_a_clean_diagram() {
         }
     }
 }
+
+fn svg(report: &Report, when: Option<&str>) -> String {
+    String::from_utf8(chart::topology(report, when, Format::Svg).expect("a diagram")).expect("UTF-8")
+}
+
+#[test]
+fn no_failure_moves_a_card() {
+    let report = simulate(super::TWO_SITES);
+    // The inside of a card depends on its border, which is drawn just before it.
+    let borders = |when| {
+        let svg = svg(&report, when);
+        let shapes: Vec<&str> = svg.split('<').filter(|element| element.starts_with("polygon")).collect();
+        let cards = shapes.windows(2).filter(|pair| attribute(pair[1], "fill") == "#FFFFFF");
+        cards.map(|pair| coordinates(pair[0])).collect::<Vec<_>>()
+    };
+    let normal = borders(None);
+    assert!(normal.len() > 5 && topology(&report).failures.len() > 5);
+    for failure in &topology(&report).failures {
+        assert_eq!(borders(Some(&failure.when)), normal, "{}", failure.when);
+    }
+}
+
+#[test]
+fn replication_between_the_members_of_a_group_is_drawn_while_both_run() {
+    let design = |replication: &str| {
+        simulate(&format!(
+            "{{hadr: 1, places: [east, west], users: {{staff: {{count: 10, enter: pair}}}},
+              services: {{one: {{in: east}}, two: {{in: west}},
+                pair: {{members: [one, two], failover: {{witness: managed{replication}}}}}}}}}"
+        ))
+    };
+    let replicated = design(", replication: {asynchronous: {lag: 5 s}}");
+    assert!(svg(&replicated, None).contains("replication"));
+    assert!(!svg(&replicated, Some("site west")).contains("replication"));
+    assert!(!svg(&design(""), None).contains("replication"));
+}

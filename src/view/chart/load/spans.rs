@@ -4,6 +4,7 @@ use crate::chart::palette::{AMBER, SLATE, VIOLET};
 use crate::failure::alike::{and_like_it, together};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, some_of};
+use hadr_results::failure::label;
 use hadr_results::figure::amount::{count, lasting};
 use hadr_results::{Course, Curve, Report};
 use plotters::style::RGBColor;
@@ -21,7 +22,7 @@ pub(super) struct Track {
 pub(super) fn tracks(report: &Report, course: &Course, unrepaired: &[String], is_permanent: bool) -> Vec<Track> {
     // A single group is already the curve of users served.
     let groups = if course.users.len() > 1 { user_groups(report, course) } else { Vec::new() };
-    [components(course, unrepaired, is_permanent), groups].into_iter().flat_map(shortened).collect()
+    [components(report, course, unrepaired, is_permanent), groups].into_iter().flat_map(shortened).collect()
 }
 
 fn shortened(mut tracks: Vec<Track>) -> Vec<Track> {
@@ -36,7 +37,7 @@ fn shortened(mut tracks: Vec<Track>) -> Vec<Track> {
 }
 
 /// Components that are down for the same time share a row.
-fn components(course: &Course, unrepaired: &[String], is_permanent: bool) -> Vec<Track> {
+fn components(report: &Report, course: &Course, unrepaired: &[String], is_permanent: bool) -> Vec<Track> {
     // An open outage is recorded up to the last event of the trial. Results before 0.4 do not name its component.
     let end = course.down.iter().map(|&(.., to)| to).fold(0.0, f64::max);
     let is_open = |name, to| to == end && if unrepaired.is_empty() { is_permanent } else { unrepaired.contains(name) };
@@ -44,7 +45,7 @@ fn components(course: &Course, unrepaired: &[String], is_permanent: bool) -> Vec
         course.down.iter().map(|(name, from, to)| (name, *from, if is_open(name, *to) { f64::INFINITY } else { *to }));
     let track = |same: Vec<(&String, f64, f64)>| {
         let (_, from, to) = same[0];
-        let names = some_of(same.iter().map(|(name, ..)| cut(name, 36)), 1);
+        let names = some_of(same.iter().map(|(name, ..)| cut(label::site(report, name), 36)), 1);
         let duration = if to.is_finite() || is_permanent { lasting(to - from) } else { "beyond the horizon".into() };
         Track { label: format!("{names}: down {duration}"), spans: vec![(from, to, SLATE)] }
     };

@@ -22,6 +22,8 @@ use std::ops::RangeInclusive;
 const MIN_WIDTH: f64 = 960.0;
 /// Shared by the contents of all sites: narrower ones are widened, and wider tiers are wrapped.
 const CONTENT_WIDTH: (f64, f64) = (720.0, 1_240.0);
+/// All zones together grow to this width, so that the cards within one take fewer rows.
+const CROWDED_ZONES: f64 = 1_700.0;
 /// A card grows to this width if there is room.
 const ROOMY_CARD: f64 = 240.0;
 const SITE_GAP: f64 = 30.0;
@@ -82,7 +84,7 @@ impl<'a> Grid<'a> {
         let mut positions = BTreeMap::new();
         for Content { scene, selection, nets, .. } in states {
             for (id, card) in selection.cards.iter().enumerate() {
-                let position = *positions.entry((&card.of, card.site)).or_insert_with(|| {
+                let position = *positions.entry(slot(card, &layout.columns)).or_insert_with(|| {
                     layout.items.push(item(card, &mut layout.columns, scene));
                     layout.items.len() - 1
                 });
@@ -100,8 +102,11 @@ impl<'a> Grid<'a> {
         let mut grids = Vec::new();
         for Content { scene, selection, .. } in states {
             let cards = selection.cards.iter().map(|card| {
-                let item = &layout.items[positions[&(&card.of, card.site)]];
-                let zones = item.column.map(|column| layout.columns[column].zone_spans()).unwrap_or_default();
+                let item = &layout.items[positions[&slot(card, &layout.columns)]];
+                let zones = match item.column {
+                    Some(column) if item.only_zone().is_none() => layout.columns[column].zone_spans(),
+                    _ => Vec::new(),
+                };
                 Placed {
                     row: item.row + item.column.map_or(0, |_| header_row),
                     shape: Shape::new(card, item.x, &zones),
@@ -149,6 +154,15 @@ fn columns<'a>(selection: &Selection<'a>, scene: &'a Scene) -> Vec<Column<'a>> {
     sites.map(|site| Column::new(site, zones <= MAX_ZONES && cards(&site.name) <= MAX_ZONED_CARDS, scene)).collect()
 }
 
+/// What has one place in all states. A single guest has one in each zone in which it can run.
+fn slot<'c>(card: &'c Card, columns: &[Column]) -> (&'c Caller, Option<&'c str>) {
+    let is_drawn = |zone: &String| columns.iter().any(|column| column.zones.contains(zone));
+    match card.instances[..] {
+        [only] if only.count == 1 && is_drawn(&only.place) => (&card.of, Some(&only.place)),
+        _ => (&card.of, card.site),
+    }
+}
+
 /// How many lines end at a card.
 fn ports(id: CardId, nets: &[Net]) -> usize {
     nets.iter().flat_map(Net::cards).filter(|card| *card == id).count()
@@ -172,13 +186,19 @@ fn item(card: &Card, columns: &mut [Column], scene: &Scene) -> Item {
 }
 
 impl Item {
+    fn only_zone(&self) -> Option<usize> {
+        self.zones.as_ref().filter(|zones| zones.start() == zones.end()).map(|zones| *zones.start())
+    }
+
     /// Widens it and its column for the card of one state, at which so many lines end.
     fn make_room(&mut self, card: &Card, ports: usize, columns: &mut [Column], scene: &Scene) {
         self.width = self.width.max(2.0 * (ports as f64 * PITCH + PADDING));
         let Some(column) = self.column.map(|index| &mut columns[index]) else { return };
         let zones = column.zones;
         for zone in zones {
-            column.require(widest_chip(card, card.instances.iter().copied().filter(|group| group.place == *zone)), 1);
+            let chip = widest_chip(card, card.instances.iter().copied().filter(|group| group.place == *zone));
+            column.require(chip, 1);
+            self.width = self.width.max(chip);
         }
         let outside_zones = card.instances.iter().copied().filter(|group| !zones.contains(&group.place));
         self.width = self.width.max(widest_chip(card, outside_zones));
@@ -230,7 +250,27 @@ impl Layout<'_, '_> {
         ids.iter().map(|id| self.items[id.0].width + CARD_GAP).sum()
     }
 
+    /// The cards of the same tier that lie within the same single zone as this one, and the widest of them.
+    fn zone_mates(&self, id: CardId) -> (Vec<CardId>, f64) {
+        let item = &self.items[id.0];
+        let mut mates = self.cell(item.column, item.tier);
+        mates.retain(|mate| item.only_zone().is_some() && self.items[mate.0].zones == item.zones);
+        let widest = mates.iter().map(|mate| self.items[mate.0].width).fold(0.0, f64::max);
+        (mates, widest)
+    }
+
     fn widen_columns(&mut self) {
+        let zones: usize = self.columns.iter().map(|column| column.zones.len()).sum();
+        for id in 0..self.items.len() {
+            let (mates, widest) = self.zone_mates(CardId(id));
+            let pitch = widest + CARD_GAP;
+            let abreast = mates.len().div_ceil(2).min((CROWDED_ZONES / zones as f64 / pitch) as usize);
+            if let Some(column) = self.items[id].column
+                && abreast > 1
+            {
+                self.columns[column].require(abreast as f64 * pitch - CARD_GAP, 1);
+            }
+        }
         let sites = self.columns.len() as f64;
         for index in 0..self.columns.len() {
             let tiers = self.tiers().into_iter().map(|tier| self.width_of(&self.cell(Some(index), tier)) - CARD_GAP);
@@ -261,12 +301,19 @@ impl Layout<'_, '_> {
         let mut tracks = Tracks::default();
         let mut free = Vec::new();
         for id in self.cell(Some(column), tier) {
+            let (mates, widest) = self.zone_mates(id);
             let item = &mut self.items[id.0];
             let Some(covered) = &item.zones else {
                 free.push(id);
                 continue;
             };
             item.x = zones[*covered.start()].1.union(zones[*covered.end()].1);
+            if let Some(position) = mates.iter().position(|mate| *mate == id) {
+                let room = item.x.length() + CARD_GAP;
+                let abreast = (((room + 0.5) / (widest + CARD_GAP)) as usize).clamp(1, mates.len());
+                let pitch = room / abreast as f64;
+                item.x = Span::new(item.x.from + (position % abreast) as f64 * pitch, pitch - CARD_GAP);
+            }
             item.row = row + tracks.add(item.x);
         }
         row += tracks.count();
