@@ -2,9 +2,10 @@
 
 use super::svg::Svg;
 use crate::support::{SHIPPED_MODELS, assert_says, sample_size};
-use hadr::results::Verdict;
+use hadr::results::{Held, Verdict};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Report, Study, view};
+use hadr_results::figure::amount::hours;
 use serde_json::Value;
 
 #[test]
@@ -38,17 +39,43 @@ fn assert_same_verdict(report: &Report, page: &str, objective: &Value) {
     // In a narrow terminal, a name wraps around the other cells of its row.
     let terminal = view::TextStyle::new(false).with_width(200).verdict(report);
     let terminal = terminal.split_whitespace().collect::<Vec<_>>().join(" ");
-    let (_, rest) = terminal.split_once(&format!("{word} {name} ")).expect(&terminal);
-    let own = ["PASS", "FAIL"].iter().fold(rest, |rest, next| rest.split(next).next().unwrap());
-    match own.strip_prefix("downtime/year ") {
-        Some(downtime) => assert_downtime(downtime, judged),
-        None => assert_says(own, &[value]),
+    let label = objective["label"].as_str();
+    if label.is_some() {
+        assert_worst_application(report, judged, &terminal, page);
+    } else {
+        let (_, rest) = terminal.split_once(&format!("{word} {name} ")).expect(&terminal);
+        let own = ["PASS", "FAIL"].iter().fold(rest, |rest, next| rest.split(next).next().unwrap());
+        match own.strip_prefix("downtime/year ") {
+            Some(downtime) => assert_downtime(downtime, judged),
+            None => assert_says(own, &[value]),
+        }
+        let row = page.split("<li ").find(|row| row.contains(&format!("<b>{name}</b>"))).expect("a row");
+        assert_says(row.split("</li>").next().unwrap(), &[word, figure]);
     }
-    let row = page.split("<li ").find(|row| row.contains(&format!("<b>{name}</b>"))).expect("a row");
-    assert_says(row.split("</li>").next().unwrap(), &[word, figure]);
     let slide = Svg::new(Chart::new(report, Format::Svg).of(name).objectives()).words();
     let mark = if report.is_conditional(judged) { "*" } else { "" };
-    assert_says(&slide, &[&format!("{word}{mark} {name} "), result, figure]);
+    assert_says(
+        &slide,
+        &[&format!("{word}{mark} {}", label.map_or(format!("{name} "), start_of_label)), result, figure],
+    );
+}
+
+/// `RTO of erp`, since a chart may cut the other names.
+fn start_of_label(label: &str) -> String {
+    label.split(',').next().unwrap().into()
+}
+
+/// In an estate, the figure of an objective is in the row of its worst application.
+fn assert_worst_application(report: &Report, judged: &Verdict, terminal: &str, page: &str) {
+    let name = &report.service_figures(judged).iter().find(|one| one.value == judged.value).expect("a service").service;
+    let mut figures = report.objectives.iter().flat_map(|objective| report.service_figures(objective));
+    let word = if figures.any(|one| one.service == *name && one.verdict == Held::Missed) { "FAIL" } else { "PASS" };
+    let figure = hours(judged.value);
+    let (_, rest) = terminal.split_once(&format!("{word} {name} ")).expect(terminal);
+    let line = ["PASS", "FAIL"].iter().fold(rest, |rest, next| rest.split(next).next().unwrap());
+    assert_says(line, &[figure.trim_end_matches(" min")]);
+    let row = page.split("<tr>").find(|row| row.contains(&format!("<b>{name}</b>"))).expect("a row");
+    assert_says(row.split("</tr>").next().unwrap(), &[word, &figure]);
 }
 
 /// The summary states an availability as the downtime that it leaves, such as `19 min`, to at least two digits.

@@ -172,3 +172,22 @@ fn a_variant_says_which_applications_change() {
     assert_says(&text, &["failing applications 2 → 1 (no longer CRM)"]);
     assert_omits(&text, &["group 1", "group 2"]);
 }
+
+#[test]
+fn a_clock_that_starts_after_the_failure_is_noted() {
+    for text in documents(&study(&ESTATE.must_replace("rto: 7 days,", "rto: 7 days, since: decision,"))) {
+        assert_says(&text, &["RTO of Files: the time counts from the decision"]);
+    }
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_summary_of_25_imported_applications_has_at_most_60_lines_and_8_questions() {
+    let directory = temp_dir();
+    let list = crate::support::argument("tests/fixtures/import/estate/applications.xlsx");
+    hadr_in(directory.path(), &format!("import {list} -o estate.yaml")).exits(0);
+    let text = hadr_in(directory.path(), "run estate.yaml").exits(4).stdout;
+    assert_says(&text, &["If Leeds is destroyed, 2 of 25 applications are late and 1 loses too much data"]);
+    assert_omits(&text, &["tier 1 group", "services."]);
+    assert!(text.lines().count() <= 60 && text.matches('?').count() <= 8, "{text}");
+}

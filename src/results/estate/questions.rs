@@ -157,7 +157,7 @@ impl<'a> Group<'a> {
         let first = self.guesses[0];
         let subjects = Vec::from_iter(self.subjects);
         let named = if subjects.len() <= NAMED {
-            subjects.join(", ")
+            subjects.join(" and ")
         } else if first.takers.first().unwrap_or(&first.path).starts_with("users.") {
             format!("each of {} groups", subjects.len())
         } else if self.is_on_applications {

@@ -1,7 +1,7 @@
 //! What the views of an estate say in place of its RTOs and RPOs.
 
 use super::applications::NAMED;
-use super::{caveats, reason_lines};
+use super::{caveats, objectives, reason_lines};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{one_line, some_of};
@@ -10,7 +10,7 @@ use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::topology::{Caller, DependencyKind};
 use hadr_results::objective::note::{self, Note};
-use hadr_results::{Held, Metric, Report, Verdict};
+use hadr_results::{Condition, Held, Metric, Report, Verdict};
 use std::collections::BTreeSet;
 
 pub(crate) struct Estate {
@@ -38,6 +38,12 @@ impl Estate {
             remarks: remarks(report, objectives, &applications),
             applications,
         }
+    }
+
+    /// The remarks, and what a screen has no room for.
+    pub fn notes(&self, report: &Report) -> Vec<String> {
+        let footnotes = objectives::frequencies(report).into_iter().chain(objectives::statistic(report));
+        [self.remarks.clone(), self.untested(), footnotes.map(|note| terms::sentence(&note)).collect()].concat()
     }
 
     /// A sentence for each reason with which an application is marked as untested.
@@ -117,6 +123,9 @@ fn clauses(report: &Report, objective: &Verdict, applications: &[Application]) -
         } else {
             clauses[position] = note::clause(&with_site_titles(report, note), objective);
         }
+    }
+    if objective.figure.iter().any(|id| id.measure.conditions.contains(&Condition::SinceDecision)) {
+        clauses.push("the time counts from the decision".into());
     }
     clauses
 }

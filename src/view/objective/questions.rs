@@ -1,6 +1,6 @@
 //! The guesses of an estate, as questions.
 
-use crate::format::table::{Cell, Table};
+use crate::format::table::{Cell, Ink, Table};
 use hadr_core::phrase::some_of;
 use hadr_results::estate::Question;
 
@@ -32,9 +32,10 @@ pub(crate) fn folded(questions: &[Question]) -> Option<String> {
 
 /// All of them, each with the keys that answer it. None without any.
 pub(crate) fn with_keys(questions: &[Question]) -> Option<Table> {
-    let mut table = Table::text(&[HEADING, "guess", "key"]);
+    let mut table = Table::text(&[HEADING, "guess"]);
     for Question { text, answer, keys, .. } in questions {
-        table.row(vec![format!("  {text}").into(), answer.into(), some_of(keys, NAMED_KEYS).into()]);
+        table.row(vec![format!("  {text}").into(), answer.into()]);
+        table.row(vec![Cell::new(format!("    {}", some_of(keys, NAMED_KEYS)), Ink::Faint), Cell::default()]);
     }
     table.note("To answer a question, set its key, and remove that from `guessed`.");
     (!questions.is_empty()).then_some(table)

@@ -38,7 +38,7 @@ pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec
     blocks.push(Block::Verdict { ink: summary.headline.ink(), headline, detail: conclusion::detail(report, summary) });
     if let Some(estate) = &summary.estate {
         blocks.push(Block::Table(applications::table(&estate.applications, detail.rows(usize::MAX), detail)));
-        blocks.extend(Block::list([estate.remarks.clone(), estate.untested()].concat()));
+        blocks.extend(Block::list(estate.notes(report)));
     }
     blocks.extend(limitations(report, summary));
     if let Some(estate) = &summary.estate {

@@ -7,13 +7,14 @@ use crate::objective::applications::{SCREEN_ROWS, figure_ink, legend, main_wait,
 use crate::objective::estate::Estate;
 use crate::objective::questions::folded;
 use hadr_core::phrase::one_line;
+use hadr_results::Report;
 use hadr_results::estate::{Application, Question, TargetResult};
 use maud::{Markup, html};
 
 /// `limitations` are those of the whole report.
-pub(super) fn panels(estate: &Estate, limitations: &Markup, backticks: Backticks) -> Markup {
+pub(super) fn panels(report: &Report, estate: &Estate, limitations: &Markup, backticks: Backticks) -> Markup {
     let (shown, others) = split(&estate.applications, SCREEN_ROWS);
-    let remarks = [estate.remarks.clone(), estate.untested()].concat();
+    let remarks = estate.notes(report);
     html! {
         div.answers.estate {
             div {

@@ -45,7 +45,7 @@ pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl F
         @if let Some(estate) = &summary.estate { p { (estate.headline.detail) } }
         @if !context.is_empty() { p.faint { (backticks.html(&context.join(" · "))) } }
         @match &summary.estate {
-            Some(estate) => (applications::panels(estate, &limitations, backticks)),
+            Some(estate) => (applications::panels(report, estate, &limitations, backticks)),
             None => (limitations),
         }
         (answers(report, &summary, &choice, backticks))

@@ -178,7 +178,7 @@ fn estate_parts(report: &Report, objectives: &[&Verdict], lead: &str, writer: Wr
 }
 
 pub(crate) fn estate_notes(report: &Report, objectives: &[&Verdict], estate: &Estate) -> Vec<String> {
-    [Conditions::of(report, objectives).shared(), estate.remarks.clone(), estate.untested()].concat()
+    [Conditions::of(report, objectives).shared(), estate.notes(report)].concat()
 }
 
 /// The failure `when`, or else the one that fits the drill or decides.
