@@ -83,6 +83,24 @@ fn a_shortened_time_is_a_condition_until_it_is_confirmed() {
 }
 
 #[test]
+fn an_automatic_failover_keeps_the_guessed_time_of_the_manual_one() {
+    let scenario = "\
+hadr: 1
+assume: {failover: {manual_promotion: 10 min}}
+guessed: [assume.failover.manual_promotion]
+services: {erp: {instances: 3, failover: {decided_by: on-call}}}
+users: {staff: {count: 9, enter: erp}}
+objectives: {back: {rto: 12 min}}
+";
+    let explanation = explain(&crate::support::model(scenario), &Inquiry::default());
+    let automatic = &explanation.objectives[0].fixes[0];
+    assert_eq!(automatic.summary, "Let erp fail over automatically");
+    assert!(automatic.objectives[0].value >= 600.0);
+    let fixed = crate::support::model(&applied(scenario, automatic).into_text());
+    assert!(fixed.design().guessed().any(|guess| guess.path == "services.erp.failover.promotion.duration"));
+}
+
+#[test]
 #[ignore = "slow: run with --include-ignored"]
 fn every_miss_of_a_register_gets_a_fix_in_words_whose_preview_holds() {
     let imported = register();

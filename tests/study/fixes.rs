@@ -163,7 +163,12 @@ fn a_new_copy_keeps_the_work_of_its_team_and_names_what_it_assumes() {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn shorter_work_is_a_requirement_of_the_service_that_misses() {
-    let fix = assert_fix(ESTATE, "", "back", "services.ledger.restore.duration=2 h");
+    let fix = assert_fix(
+        ESTATE,
+        "",
+        "back",
+        r#"services.ledger.restore.duration=2 h; guessed."services.ledger.restore.duration".was=4 h"#,
+    );
     assert_eq!(fix.requirements, ["`services.ledger.restore.duration: 2 h` instead of 4 h"]);
     // No restore is that fast.
     let fixes = explain(&model(&ESTATE.must_replace("rto: 3 h", "rto: 40 min")), "back").fixes;
@@ -265,7 +270,12 @@ fn an_assumed_time_is_a_requirement_to_be_measured() {
     // The restore is assumed to take 4 h, after 15 min for the operator.
     let text = SINGLE.must_replace("mttr: 4 h", "backups: {nightly: {every: 1 day}}");
     let text = text.must_replace("5 min", "3.5 h, after: data") + "incidents: {attack: {corrupt: orders}}\n";
-    let fix = assert_fix(&text, "", "back", "services.orders.restore.duration=3 h");
+    let fix = assert_fix(
+        &text,
+        "",
+        "back",
+        r#"services.orders.restore.duration=3 h; guessed."services.orders.restore.duration".was=4 h"#,
+    );
     assert_eq!((fix.changes.len(), fix.requirements.len()), (0, 1));
     assert_says(&fix.caveats.concat(), &["only assumed"]);
 }

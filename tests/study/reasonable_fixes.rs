@@ -131,5 +131,8 @@ objectives: {back: {rto: 40 s}}
 ";
     assert_eq!(settings(text, "back"), [""; 0]);
     let stated = text.must_replace("cloud-sql", "cloud-sql, promotion: 1 min");
-    assert_eq!(settings(&stated, "back"), ["services.db.failover.promotion=30 s"]);
+    assert_eq!(
+        settings(&stated, "back"),
+        ["services.db.failover.promotion=30 s", r#"guessed."services.db.failover.promotion.duration".was=1 min"#]
+    );
 }

@@ -29,6 +29,11 @@ class Explanation:
         """Each change that a full run has confirmed. The first of an objective is recommended."""
         return [{"objective": entry["name"]} | fix for entry in self.data["objectives"] for fix in entry["fixes"]]
 
+    @property
+    def estate_fixes(self) -> Table:
+        """The changes for many applications at once, with the fewest that remain `late` first."""
+        return list(self.data.get("estate_fixes", []))
+
     def __repr__(self) -> str:
         verdicts = ", ".join(f"{entry['name']!r} {entry['verdict']}" for entry in self.data["objectives"])
         return f"<hadr.Explanation {verdicts}>"

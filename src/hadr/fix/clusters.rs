@@ -3,7 +3,7 @@
 use super::clues::Clues;
 use super::counts::placed;
 use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
-use super::work::automated;
+use super::work::{automated, with_same_promotion};
 use hadr_results::Metric;
 use hadr_results::objective::reason::ObstacleKind;
 use hadr_scenario::model::{Automatic, Enough, Failover, Service};
@@ -89,6 +89,7 @@ pub(super) fn automatic_failovers(clues: &Clues) -> Vec<Remedy> {
         }
         if failover.decided_by.is_some() {
             edit = automated(clues, name, edit.set(clues.path(name, "failover.decided_by"), "null"));
+            edit = with_same_promotion(clues, name, edit);
         }
         // What the profile of a product rules out stays so.
         if failover.automatic != Automatic::Anywhere

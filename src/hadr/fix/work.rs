@@ -52,6 +52,18 @@ pub(super) fn automated(clues: &Clues, name: &str, edit: Edit) -> Edit {
     }
 }
 
+/// The default for manual promotions no longer reaches a failover that becomes automatic, so this restates it.
+pub(super) fn with_same_promotion(clues: &Clues, name: &str, edit: Edit) -> Edit {
+    const KEYS: &str = "failover.promotion.duration";
+    let location = clues.design.locate(&format!("services.{name}.{KEYS}"));
+    let Some(time) = stated(clues, name, KEYS) else { return edit };
+    if !location.path.starts_with("assume.") {
+        return edit;
+    }
+    let edit = edit.set(clues.path(name, KEYS), &time.value);
+    if location.is_assumed { edit.set(clues.path(name, &format!("guessed.\"{KEYS}\"")), "as by hand") } else { edit }
+}
+
 /// The manual promotion, or else the restore, if it keeps one of a limited number of people busy.
 fn of_team<'c>(clues: &'c Clues, name: &str) -> Option<Work<'c>> {
     let service = &clues.scenario.services[name];

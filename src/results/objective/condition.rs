@@ -348,12 +348,16 @@ pub fn required_value(path: &str, value: &str, was: &str) -> String {
         (".response", "respond in"),
         (".bandwidth", "carry"),
     ];
+    // A mark on a short form has the value of its long form.
+    let value = value.strip_prefix("{duration: ").and_then(|rest| rest.strip_suffix('}')).unwrap_or(value);
     let (section, within) = path.split_once('.').unwrap_or_default();
     let within = within.strip_suffix(".duration").unwrap_or(within);
-    let named = VERBS.iter().find_map(|(keys, verb)| Some((within.strip_suffix(keys)?.trim_matches('"'), verb)));
+    let named = VERBS.iter().find_map(|(keys, verb)| Some((within.strip_suffix(keys)?, verb)));
     match named {
         _ if path == "assume.data.throughput" => format!("data to be restored at {value} instead of {was}"),
         Some((name, verb)) if section != "assume" && !name.contains(".copies.") && !name.contains(".in_each.") => {
+            let unquoted = name.strip_prefix('"').and_then(|name| name.strip_suffix('"'));
+            let name = unquoted.unwrap_or(name);
             format!("{name} to {verb} {value} instead of {was}")
         }
         _ => format!("`{path}: {value}` instead of {was}"),

@@ -13,9 +13,10 @@ const DESIGNS: u64 = 40;
 const SECTIONS: [&str; 6] =
     ["regular", "irregular", "repeated places", "objectives", "objectives on pairs", "objectives with names"];
 
+const COPIED: &str = "is copied to a key that is generated, before anything is simulated";
 /// Keys as `OBJECT.KEY`, in which either part may be `*`, and why no generated design has them.
-const EXCLUDED: [(&[&str], &str); 9] = [
-    (&["scenario.title", "scenario.question", "scenario.sources"], "text for the reader"),
+const EXCLUDED: [(&[&str], &str); 11] = [
+    (&["scenario.title", "scenario.question", "scenario.sources", "place.title"], "text for the reader"),
     (&["*.guessed", "guess.*"], "lists a value among the assumptions, and does not change it"),
     (
         &["*.cost", "users.downtime_cost", "service.data_loss_cost", "data_loss_cost.*"],
@@ -26,6 +27,8 @@ const EXCLUDED: [(&[&str], &str); 9] = [
         &["objective.total_loss", "total_loss.*", "objective.write_loss", "write_loss.*"],
         "judged by the annual estimate",
     ),
+    (&["assume.data", "assume.backup", "assume.restore", "assume.failover", "assume.users"], COPIED),
+    (&["assumed_data.*", "assumed_backup.*", "assumed_restore.*", "assumed_failover.*", "assumed_users.*"], COPIED),
     (&["*.accepts"], "changes no verdict; `study::conditions` generates it"),
     (&["*.untested"], "leaves nothing to judge"),
     (&["scenario.what_if"], "a variant is a design of its own, made of the other keys"),
