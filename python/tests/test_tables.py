@@ -95,9 +95,8 @@ def test_candidates_count_their_missed_objectives(shop: hadr.Scenario) -> None:
     assert _tables._missed({"evaluation": "skipped", "scorecard": {"objectives": []}}) is None
 
 
-def test_an_earlier_result_has_a_row_for_each_application() -> None:
-    report = hadr.load_report(ROOT / "tests/compat/v0.8/estate.json")
-    assert "applications" not in report.data
+def test_each_application_has_a_row() -> None:
+    report = hadr.load(ROOT / "tests/compat/v0.8/estate.yaml").run(trials=5)
     figures = {
         (row["objectives.name"], row["service"]): (row["value"], row["verdict"])
         for row in report.table("objectives.services")
@@ -106,4 +105,5 @@ def test_an_earlier_result_has_a_row_for_each_application() -> None:
     assert len(timed) > 1
     for row in timed:
         assert (row["rto.value"], row["rto.verdict"]) == figures[row["rto.objective"], row["name"]]
-    assert hadr.load_report(STORED / "capacity.json").questions == []
+    with pytest.raises(hadr.UsageError, match="has no `questions`"):
+        _ = hadr.load_report(STORED / "capacity.json").questions

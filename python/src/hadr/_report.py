@@ -1,6 +1,7 @@
 """The result of a study."""
 
 import json
+import re
 from collections.abc import Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
@@ -54,12 +55,12 @@ class Report:
     @property
     def applications(self) -> Table:
         """The verdict, RTO, RPO and main wait of each application, the worst first."""
-        return self._derived("applications")
+        return self._since_0_9("applications")
 
     @property
     def questions(self) -> Table:
         """Each guess once, in words. Those that can change a verdict come first."""
-        return self._derived("questions")
+        return self._since_0_9("questions")
 
     @property
     def reasons(self) -> Table:
@@ -139,12 +140,11 @@ class Report:
         # The JSON may omit an empty list.
         return self.table(key) if key in self.data else []
 
-    def _derived(self, key: str) -> Table:
-        # An earlier release did not write it, but the command derives it from that result.
-        data = self.data
-        if key not in data:
-            data = _tables.with_infinities(json.loads(self._render("report", "current.json")))
-        return _tables.select(data, key) if key in data else []
+    def _since_0_9(self, key: str) -> Table:
+        # An empty table would say that nothing is late or guessed.
+        if re.match(r"0\.[0-8]\.", self.data["hadr"]):
+            raise UsageError(f"a result of hadr {self.data['hadr']} has no `{key}`: run it again, or see its `page()`")
+        return self._entries(key)
 
     def _render(self, command: str, name: str, options: Sequence[str] = (), operands: Sequence[str] = ()) -> bytes:
         inputs = {_RESULT: self._formats[".json"]}

@@ -167,3 +167,9 @@ fn untested_service<'a>(report: &Report, verdict: &'a Verdict) -> Option<&'a str
     let name = verdict.name.strip_prefix("rto of ").or(verdict.name.strip_prefix("rpo of "))?;
     report.topology.as_ref()?.services.iter().any(|service| service.name == name).then_some(name)
 }
+
+/// Whether a release before 0.9 computed it, whose JSON has no applications and no questions.
+pub(crate) fn predates_applications(report: &Report) -> bool {
+    let minor = report.hadr.strip_prefix("0.").and_then(|rest| rest.split('.').next()?.parse::<u32>().ok());
+    minor.is_some_and(|minor| minor < 9)
+}

@@ -6,7 +6,7 @@ mod accessors;
 pub(crate) mod builder;
 pub(crate) mod declared;
 mod details;
-mod earlier;
+pub(crate) mod earlier;
 pub(crate) mod extension;
 pub(crate) mod inventory;
 pub(crate) mod lookup;

@@ -21,6 +21,7 @@ use crate::failure::stress::Stress;
 use crate::failure::topology::Topology;
 use crate::objective::contract::Contract;
 use crate::report::declared::Declared;
+use crate::report::earlier::predates_applications;
 use crate::report::extension::Extension;
 use crate::studies::calibration::Calibration;
 use entries::{SavedFinding, SavedLimit, SavedRow, SavedTimeline, SavedVerdict};
@@ -117,7 +118,9 @@ struct Saved<'a> {
 
 impl<'a> Saved<'a> {
     fn new(report: &'a Report) -> Self {
-        let applications = estate::applications(report);
+        // The result of an earlier release is written back as it was.
+        let derives = !predates_applications(report);
+        let applications = if derives { estate::applications(report) } else { Vec::new() };
         Self {
             hadr: Borrowed(&report.hadr),
             format_version: report.format_version,
@@ -133,9 +136,9 @@ impl<'a> Saved<'a> {
             losses: Borrowed(&report.losses),
             rows: report.rows.iter().map(|row| SavedRow::new(row, report)).collect(),
             objectives: report.objectives.iter().map(|verdict| SavedVerdict::new(verdict, report)).collect(),
-            headline: estate::is_estate(report).then(|| Headline::of(report, &applications)),
+            headline: (derives && estate::is_estate(report)).then(|| Headline::of(report, &applications)),
             applications,
-            questions: estate::questions(report),
+            questions: if derives { estate::questions(report) } else { Vec::new() },
             declared: report.extension().declared.as_ref().map(Borrowed),
             sampling: Borrowed(&report.sampling),
             omitted_causes: Borrowed(&report.omitted_causes),
