@@ -36,7 +36,7 @@ pub use outline::markdown::markdown;
 #[cfg(feature = "charts")]
 pub use page::page;
 #[cfg(feature = "charts")]
-pub use page::{explained_fixes, explained_verdicts, live_page};
+pub use page::{explained_estate, explained_fixes, explained_verdicts, live_page};
 pub use plan::drilled::drilled_failure;
 pub use plan::schedule::{schedule_csv, targets_csv};
 pub use plan::{drill, plan};

@@ -12,7 +12,13 @@ import { buildSync } from "esbuild";
 /** @import {Catalog, Example} from "./page/types.js" */
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-const STYLES = ["view/page/theme.css", "view/page/player/player.css", "view/page/player/live.css", "web/page/page.css"];
+const STYLES = [
+  "view/page/theme.css",
+  "view/page/player/player.css",
+  "view/page/player/live.css",
+  "view/page/player/estate.css",
+  "web/page/page.css",
+];
 const FLAGSHIP = "lync-paired-datacenters.yaml";
 /** The scenarios that `hadr init` also offers as templates. */
 const SHARED = ["exchange-dag.yaml"];

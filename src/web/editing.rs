@@ -10,12 +10,6 @@ pub fn schema() -> String {
     hadr::scenario::schema().to_string()
 }
 
-/// The text in which a guess has this value, and is no longer marked. Entries that inherit it change only `with_heirs`.
-#[wasm_bindgen]
-pub fn settle(name: &str, text: &str, path: &str, value: &str, with_heirs: bool) -> Result<String, String> {
-    crate::guesses::settle(name, text, path, value, with_heirs)
-}
-
 /// Positions count UTF-16 code units, as JavaScript does.
 pub(crate) fn diagnostics(problems: &Problems, text: &str) -> Vec<Value> {
     let position = |byte: u32| -> usize {

@@ -3,10 +3,15 @@
 //! The answers that the page shares with `hadr serve` are those of `hadr::live`. This crate adds what only the page
 //! offers: opening files, importing, and help with editing.
 
+mod cells;
+pub mod changes;
 pub mod editing;
 pub mod files;
 mod guesses;
+mod protection;
+mod revision;
 pub mod session;
+mod targets;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 

@@ -1,7 +1,7 @@
 //! A workspace in one worker, and its jobs in others.
 
 use crate::editing::diagnostics;
-use crate::guesses;
+use crate::{cells, guesses};
 use hadr::Error;
 use hadr::live::{self, Job, Live, Outcome, Workspace};
 use serde_json::json;
@@ -43,13 +43,23 @@ impl Session {
         Ok(Self { name, workspace })
     }
 
-    /// Takes a new version of the scenario, and returns its problems and its guesses.
+    /// Takes the scenario before its changes. If that has errors, the first valid version stands for it.
+    #[wasm_bindgen(js_name = compareWith)]
+    pub fn compare_with(&mut self, text: &str) {
+        if let Ok(scenario) = Live::open(&self.name, text.as_bytes(), &[]) {
+            self.workspace.compare_with(scenario);
+        }
+    }
+
+    /// Takes a new version of the scenario, and returns its problems and, if it is valid, its inputs.
     pub fn edit(&mut self, text: &str) -> String {
         match Live::open(&self.name, text.as_bytes(), &[]) {
             Ok(scenario) => {
                 let model = scenario.model();
-                let checked =
-                    json!({"problems": diagnostics(model.warnings(), text), "guesses": guesses::list(model.design())});
+                let design = model.design();
+                let title = &design.scenario.title;
+                let inputs = json!({"title": title, "cells": cells::all(design), "guesses": guesses::list(design)});
+                let checked = json!({"problems": diagnostics(model.warnings(), text), "inputs": inputs});
                 self.workspace.replace(scenario);
                 checked.to_string()
             }
@@ -57,7 +67,7 @@ impl Session {
                 self.workspace.report_problem(error.to_string());
                 let problems =
                     if let Error::Scenario(problems) = &error { diagnostics(problems, text) } else { Vec::new() };
-                json!({"problems": problems, "guesses": null}).to_string()
+                json!({"problems": problems}).to_string()
             }
         }
     }

@@ -10,6 +10,7 @@ import { address, download, HADR, press, withPage } from "./support.js";
 
 const SHOP = /```yaml\r?\n(.*?)```/s.exec(readFileSync("README.md", "utf8"))?.[1] ?? "";
 const FLAGSHIP = "scenarios/lync-paired-datacenters.yaml";
+const ESTATE = "tests/fixtures/import/estate/applications.xlsx";
 /** The users that the shop's servers hold after the failure of a zone. */
 const SURVIVING_CAPACITY = 4000;
 const EDITS = 5;
@@ -39,6 +40,35 @@ async function editToFigure(page) {
     };
     times.push(await secondsOf(change));
   }
+  return median(times);
+}
+
+/** @param {Page} page */
+async function timeTable(page) {
+  await page.locator("input[type=file]").setInputFiles(ESTATE);
+  await press(page, "Simulate");
+  const cell = page.getByLabel("Backup interval of Payroll");
+  await press(page, "Payroll");
+  const times = [];
+  const confirmed = [];
+  for (let hours = 5; hours < 5 + EDITS; hours++) {
+    await cell.fill(`${hours} h`);
+    const change = async () => {
+      await cell.press("Enter");
+      const isShown = (/** @type {string} */ text) => document.querySelector(".estate")?.textContent.includes(text);
+      await page.waitForFunction(isShown, `data loss (${hours} h)`, { polling: 20 });
+    };
+    const first = await secondsOf(change);
+    const isConfirmed = () => document.querySelector(".estate")?.ariaBusy === "false";
+    times.push(first);
+    confirmed.push(first + (await secondsOf(() => page.waitForFunction(isConfirmed, null, { polling: 20 }))));
+  }
+  console.log(`from an edit to the table of 25 applications: ${median(times).toFixed(2)} s`);
+  console.log(`and to its verdicts from random trials: ${median(confirmed).toFixed(2)} s`);
+}
+
+/** @param {number[]} times */
+function median(times) {
   return times.sort((a, b) => a - b)[(EDITS - 1) / 2] ?? Number.NaN;
 }
 
@@ -61,10 +91,12 @@ test("benchmark", async () => {
     const timeEdits = async (/** @type {Page} */ page) => {
       const file = { name: "shop.yaml", mimeType: "text/plain", buffer: Buffer.from(SHOP) };
       await page.locator("input[type=file]").setInputFiles(file);
+      await press(page, "Scenario text");
       await press(page, view);
       console.log(`from an edit to ${view}: ${(await editToFigure(page)).toFixed(2)} s`);
     };
     await withPage(address("hadr"), timeEdits, { bypassCSP: true });
   }
+  await withPage(address("hadr"), timeTable, { bypassCSP: true });
   await withPage(address("hadr"), timeFlagship);
 });

@@ -1,10 +1,10 @@
 // `hadr.html`, from `file://`. `.ci/web` runs this, and the program gives the expected answers.
 
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { address, download, HADR, part, press, SCRATCH, savedBy, shows, withPage } from "./support.js";
+import { download, part, press, SCRATCH, savedBy, shows } from "./support.js";
+import { assertFits, drop, editor, hadr, open, pageTest, retype, scenarioText, showEditor } from "./web-support.js";
 
 /** @import {Page} from "playwright-core" */
 
@@ -15,52 +15,7 @@ const COMPARED = process.env.HADR_FULL
   ? readdirSync("scenarios").filter((name) => name.endsWith(".yaml"))
   : ["one-pool.yaml", "sql-mirror.yaml", "lync-two-pools.yaml", "ransomware-drill.yaml"];
 const TOLERANCE = 1e-9;
-/** A development build on a busy machine is slow. */
-const STEP_MILLISECONDS = 120000;
 const STUDY_MILLISECONDS = 600000;
-
-/**
- * @param {string} title
- * @param {(page: Page) => Promise<void>} check
- */
-function pageTest(title, check) {
-  const patiently = (/** @type {Page} */ page) => {
-    page.setDefaultTimeout(STEP_MILLISECONDS);
-    return check(page);
-  };
-  test(title, () => withPage(address("hadr"), patiently, { viewport: { width: 1366, height: 768 }, offline: true }));
-}
-
-/** @param {string[]} words */
-function hadr(...words) {
-  const { status, stdout, stderr } = spawnSync(HADR, words, { encoding: "utf8", maxBuffer: 1e9 });
-  assert.ok([0, 4, 5].includes(status ?? 1), stderr);
-  return stdout;
-}
-
-/**
- * @param {Page} page
- * @param {string} name
- * @param {string | Buffer} content
- */
-function open(page, name, content) {
-  const buffer = typeof content === "string" ? Buffer.from(content) : content;
-  return page.locator("input[type=file]").setInputFiles({ name, mimeType: "application/octet-stream", buffer });
-}
-
-/** @param {Page} page */
-function editor(page) {
-  return page.getByRole("textbox", { name: "Scenario" });
-}
-
-/**
- * @param {Page} page
- * @param {string} text
- */
-async function retype(page, text) {
-  await editor(page).press("Control+a");
-  await page.keyboard.insertText(text);
-}
 
 /**
  * The verdicts, once they are current.
@@ -68,11 +23,6 @@ async function retype(page, text) {
  */
 function verdicts(page) {
   return page.locator('#replay:not(.stale) .verdicts[aria-busy="false"]');
-}
-
-/** @param {Page} page */
-async function scenarioText(page) {
-  return readFileSync(await download(page, "Scenario"), "utf8");
 }
 
 /**
@@ -84,18 +34,6 @@ async function settle(page, name, value) {
   const field = page.locator(".guesses").getByRole("textbox", { name });
   await field.fill(value);
   await field.press("Enter");
-}
-
-/** @param {Page} page */
-async function assertFits(page) {
-  const overflowing = await page.evaluate(() => {
-    const root = document.documentElement;
-    const wide = [root, ...document.querySelectorAll(".pane, .top")].filter(
-      (node) => node.scrollWidth > node.clientWidth,
-    );
-    return [...wide, ...(root.scrollHeight > innerHeight ? [root] : [])].map((node) => node.className || node.tagName);
-  });
-  assert.deepEqual(overflowing, []);
 }
 
 pageTest("from a workbook to a slide, by keyboard", async (page) => {
@@ -111,12 +49,13 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
   await settle(page, /manager.*decide/, "soon");
   await shows(page.locator(".refusal"), "soon");
   await settle(page, /manager.*decide/, "25 min");
-  await shows(editor(page), "manager: {decide: 25 min, guessed: [notice],");
+  await shows(page.locator(".message"), "25 min");
+  assert.match(await scenarioText(page), /manager: {decide: 25 min, guessed: \[notice\],/);
   await assertFits(page);
   await press(page, "Verdicts");
   await shows(verdicts(page), /recovery time 4\.3 h.*before: FAIL 4\.6 h/);
   await press(page, "services.crm.restore.duration");
-  await shows(page.locator(".cm-activeLine"), "crm: {like: erp");
+  await shows(page.locator(".cm-activeLine"), "restore:");
 
   const unfixed = await scenarioText(page);
   await press(page, "Find a fix");
@@ -189,14 +128,14 @@ pageTest("one application's guess is set alone", async (page) => {
   await press(page, "Simulate");
   await verdicts(page).waitFor();
   await press(page, "Review the guesses");
-  await shows(page.locator(".guess").first(), /^pay offsite.*Affects/);
-  await page.getByLabel("What to set with pay offsite every").selectOption("Set only wiki offsite every");
-  await settle(page, /pay offsite every/, "6 h");
-  await shows(page.locator(".guesses"), "Shared with 2 more");
-  await settle(page, /pay offsite every/, "12 h");
-  await page.getByRole("textbox", { name: "files offsite every" }).waitFor();
-  await settle(page, /pay offsite in/, "dr");
-  await page.getByRole("textbox", { name: "files offsite in" }).waitFor();
+  await shows(page.locator(".guess").first(), /backup.*Affects/);
+  for (const [name, value] of Object.entries({ wiki: "6 h", pay: "12 h" })) {
+    const only = `Set only ${name} offsite every`;
+    await page.getByLabel(/What to set with .*backup every/).selectOption(only);
+    await settle(page, /backup every/, value);
+    await page.locator("option", { hasText: only }).waitFor({ state: "detached" });
+  }
+  await shows(page.locator(".guesses"), "Set all 2 that share this value");
   await press(page, "Verdicts");
   for (const [name, hours] of Object.entries({ pay: 12, files: 24, wiki: 6, mail: 24 })) {
     await shows(verdicts(page), `${name}data loss ${hours} h`);
@@ -220,6 +159,7 @@ pageTest("links follow their lines while the text has errors", async (page) => {
   await open(page, "shop.yaml", SHOP);
   await shows(verdicts(page), "125%");
   assert.doesNotMatch((await page.locator(".objectives").textContent()) ?? "", /line \d/);
+  await showEditor(page);
   await editor(page).press("Control+Home");
   await page.keyboard.insertText("# One\n# Two\nunknown: 1\n");
   await shows(page.getByRole("alert"), "unknown");
@@ -264,6 +204,26 @@ pageTest("a condition leads to its line, and stating its key settles it", async 
   await shows(verdicts(page), /1 of 1 objective met(?!,)/);
 });
 
+pageTest("a tried value is saved only if it is kept, and the editor stays closed", async (page) => {
+  await open(page, "shop.yaml", SHOP);
+  await shows(verdicts(page), "125%");
+  await page.reload();
+  await press(page, "Watch the worst case");
+  await page.getByRole("slider", { name: "services.web.instances" }).press("ArrowRight");
+  assert.equal(readFileSync(await savedBy(page, () => press(page, "Save")), "utf8"), SHOP);
+  await shows(page.locator(".message"), /Saved without .*web instances: 5/);
+  const kept = await savedBy(page, () => press(page, "Keep and save"));
+  assert.equal(readFileSync(kept, "utf8"), SHOP.replace("instances: 4", "instances: 5"));
+  await press(page, "Verdicts");
+  await press(verdicts(page), "Find a fix");
+  await press(page, "Apply");
+  await press(page, "Changes (2)");
+  assert.ok(await editor(page).isHidden());
+  await page.reload();
+  await press(page, "Changes (2)");
+  assert.ok(await editor(page).isHidden());
+});
+
 pageTest("keys are completed and described", async (page) => {
   await open(page, "shop.yaml", SHOP);
   await shows(verdicts(page), "FAIL");
@@ -285,12 +245,7 @@ pageTest("unsaved text survives a reload and another file", async (page) => {
   await retype(page, "hadr: 1\nunfinished");
   await page.reload();
   await shows(editor(page), "unfinished");
-  const dataTransfer = await page.evaluateHandle((text) => {
-    const dropped = new DataTransfer();
-    dropped.items.add(new File([text], "web.yaml"));
-    return dropped;
-  }, SHOP);
-  await editor(page).dispatchEvent("drop", { dataTransfer });
+  await drop(page, "web.yaml", Buffer.from(SHOP));
   await shows(verdicts(page), "125%");
   await retype(page, "hadr: 1\nanother");
   await press(page, /^hadr$/);
@@ -320,7 +275,7 @@ pageTest("a full storage is reported, and the text stays in the page", async (pa
     };
   });
   await retype(page, "hadr: 1\nunfinished");
-  await shows(page.locator(".source .caveat"), "does not keep your text");
+  await shows(page.locator(".notices .caveat"), "does not keep your text");
   await press(page, "Open…");
   await press(page, /^shop\.yaml/);
   await shows(editor(page), "unfinished");

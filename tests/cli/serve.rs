@@ -269,11 +269,16 @@ fn charts_are_those_of_the_command() {
     let mut kinds = String::new();
     for chart in charts.as_array().expect("charts") {
         let kind = chart["kind"].as_str().expect("a kind");
-        hadr_in(directory, &format!("chart result.json {kind} -o {kind}.svg")).exits_with_any(&[0]);
+        let command = match kind {
+            "diagram" => "show result.json".into(),
+            "failure-diagram" => "show result.json --when web/1".into(),
+            _ => format!("chart result.json {kind}"),
+        };
+        hadr_in(directory, &format!("{command} -o {kind}.svg")).exits_with_any(&[0]);
         assert_eq!(chart["svg"], read_text(directory.join(format!("{kind}.svg"))), "{kind}");
         kinds += kind;
     }
-    assert_says(&kinds, &["objectives", "designs", "load", "availability"]);
+    assert_says(&kinds, &["objectives", "designs", "load", "availability", "diagram", "failure-diagram"]);
     assert_says(&server.get("chart?kind=laod").body, &["no chart `laod`", "`load`"]);
 }
 

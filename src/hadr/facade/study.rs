@@ -36,6 +36,7 @@ pub struct Study<'a> {
     is_until_decided: bool,
     weighs_failback: bool,
     skips_percentiles: bool,
+    is_covered_only: bool,
 }
 
 /// The result of the shards so far.
@@ -62,6 +63,7 @@ impl<'a> Study<'a> {
             is_until_decided: false,
             weighs_failback: true,
             skips_percentiles: false,
+            is_covered_only: false,
         }
     }
 
@@ -131,6 +133,12 @@ impl<'a> Study<'a> {
     #[doc(hidden)]
     pub fn without_percentiles(self) -> Self {
         Self { skips_percentiles: true, ..self }
+    }
+
+    /// Skips the failures that no objective covers, unless that would list each of many equal sites.
+    #[cfg(feature = "charts")]
+    pub(super) fn only_covered_failures(self) -> Self {
+        Self { is_covered_only: self.model.design().scenario.place_counts().is_empty(), ..self }
     }
 
     /// The smallest difference that marks a design as better or worse. The default is 60 seconds.
@@ -428,6 +436,7 @@ impl<'a> Study<'a> {
         runner.skips_year = skips_year;
         runner.screens_inputs = matches!(analysis, Analysis::Sensitivity).then(|| matters.unwrap_or(MATTERS));
         runner.request.replay = replay;
+        runner.request.is_covered_only = self.is_covered_only;
         runner.request.skips_pairs = skips_pairs;
         runner.request.skips_percentiles = self.skips_percentiles && store.is_none();
         runner.request.extent = match analysis {

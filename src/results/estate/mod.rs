@@ -10,7 +10,7 @@ mod main_wait;
 mod questions;
 mod topics;
 
-pub use crate::report::subjects::{guests, is_estate, named_services, objective_label};
+pub use crate::report::subjects::{LEAST_APPLICATIONS, guests, is_estate, named_services, objective_label};
 pub use application::{Application, TargetResult, applications, applications_of};
 pub use headline::Headline;
 pub use main_wait::MainWait;

@@ -8,7 +8,7 @@ use hadr_scenario::without_place;
 use std::collections::BTreeSet;
 
 /// Fewer services with a target are more likely the layers of one system, whose objectives say more than a table.
-const LEAST_APPLICATIONS: usize = 5;
+pub const LEAST_APPLICATIONS: usize = 5;
 /// The most applications in the label of an objective.
 const NAMED: usize = 4;
 

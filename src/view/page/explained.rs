@@ -2,6 +2,7 @@
 //!
 //! They name keys but no lines, since a result outlives an edit that only moves lines.
 
+use super::estate;
 use crate::format::markup::Backticks;
 use crate::format::terms;
 use crate::objective::conditions::Conditions;
@@ -10,7 +11,7 @@ use crate::objective::verdicts::sentence;
 use crate::objective::{explanation, objectives, reason, reason_lines};
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::reason::Reason;
-use hadr_results::studies::explanation::Explanation;
+use hadr_results::studies::explanation::{Explanation, Fix};
 use hadr_results::{Report, Verdict};
 use serde_json::{Value, json};
 
@@ -34,19 +35,31 @@ pub fn explained_verdicts(report: &Report) -> (Value, Vec<String>) {
     (verdicts, writer.paths)
 }
 
-pub fn explained_fixes(Explanation { report, objectives, .. }: &Explanation) -> Value {
+/// Those that meet an objective come before those for the whole estate, which may only help.
+pub fn explained_fixes(Explanation { report, objectives, estate_fixes, .. }: &Explanation) -> Value {
     let backticks = Backticks::of(report);
+    let describe = |fix: &Fix, verified: String| {
+        json!({
+            "proposal": backticks.to_quotes(&sentence(&explanation::proposal(fix))),
+            "summary": backticks.to_quotes(&fix.summary),
+            "is_requirement": fix.is_requirement,
+            "applications": fix.applications.iter().map(estate::row).collect::<Vec<_>>(),
+            "verified": verified,
+            "cost": explanation::cost(report, fix),
+            "caveats": fix.caveats.iter().map(|caveat| backticks.to_quotes(caveat)).collect::<Vec<_>>(),
+            "settings": fix.settings.iter().map(ToString::to_string).collect::<Vec<_>>(),
+            "diff": fix.diff,
+        })
+    };
     let mut fixes = Vec::new();
     for objective in objectives {
         for fix in &objective.fixes {
-            fixes.push(json!({
-                "proposal": backticks.to_quotes(&sentence(&explanation::proposal(fix))),
-                "verified": explanation::outcome(report, &objective.verdict, fix),
-                "cost": explanation::cost(report, fix),
-                "caveats": fix.caveats.iter().map(|caveat| backticks.to_quotes(caveat)).collect::<Vec<_>>(),
-                "settings": fix.settings.iter().map(ToString::to_string).collect::<Vec<_>>(),
-                "diff": fix.diff,
-            }));
+            fixes.push(describe(fix, explanation::outcome(report, &objective.verdict, fix)));
+        }
+    }
+    for fix in estate_fixes {
+        if objectives.iter().flat_map(|objective| &objective.fixes).all(|known| known.command != fix.command) {
+            fixes.push(describe(fix, format!("applications that still miss a target: {}", fix.late.len())));
         }
     }
     fixes.into()

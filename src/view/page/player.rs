@@ -27,6 +27,10 @@ const SERVED_MODULES: &[&str] = &[
     include_str!("player/requests.js"),
     include_str!("player/trying.js"),
     include_str!("player/verdicts.js"),
+    include_str!("player/fields.js"),
+    include_str!("player/rows.js"),
+    include_str!("player/proposals.js"),
+    include_str!("player/applications.js"),
     include_str!("player/gallery.js"),
     include_str!("player/frame.js"),
     include_str!("player/live.js"),
@@ -35,6 +39,7 @@ const SERVED_MODULES: &[&str] = &[
 /// The type and the colors of the replay, and of the report around it.
 pub(super) const THEME: &str = include_str!("theme.css");
 const STYLES: &str = include_str!("player/player.css");
+const LIVE_STYLES: &str = concat!(include_str!("player/live.css"), include_str!("player/estate.css"));
 
 static SCRIPT: LazyLock<String> = LazyLock::new(|| bundle(&[MODULES, &[include_str!("player/report.js")]].concat()));
 
@@ -65,7 +70,7 @@ pub fn live_page() -> (String, String) {
                 meta name="viewport" content="width=device-width";
                 link rel="icon" href="data:,";
                 title { "hadr" }
-                style { (PreEscaped(THEME)) (PreEscaped(STYLES)) (PreEscaped(include_str!("player/live.css"))) }
+                style { (PreEscaped(THEME)) (PreEscaped(STYLES)) (PreEscaped(LIVE_STYLES)) }
             }
             body.live {
                 div #replay {}

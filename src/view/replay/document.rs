@@ -8,6 +8,7 @@ use crate::topology::cards;
 use hadr_core::ordering::SharedSort;
 use hadr_results::Report;
 use hadr_results::failure::failure_name::{FailureName, at_time};
+use hadr_results::failure::label::site;
 use hadr_results::failure::replay::caption::{Captions, FailureCaption};
 use hadr_results::failure::replay::{RecordedFailure, Recording, Replay, Scene, TrackId, TrackTable};
 use hadr_results::figure::amount::{count, moment, time};
@@ -33,12 +34,19 @@ pub fn document(report: &Report) -> Option<Value> {
     let title = if replay.compared.is_empty() { variant } else { titles.find(is_of_report).or(variant) };
 
     let mut writer = Writer::default();
-    let mut designs = vec![writer.design(title.unwrap_or("baseline"), &report_captions, &replay.recording, usize::MAX)];
+    let mut designs =
+        vec![writer.design(report, title.unwrap_or("baseline"), &report_captions, &replay.recording, usize::MAX)];
     if let Some(unlisted) = &replay.unlisted {
         writer.add_unlisted(unlisted, &mut designs[0]);
     }
     for design in replay.compared.iter().filter(|design| !design.captions.failures.is_empty()) {
-        designs.push(writer.design(&design.title, &design.captions, &design.recording, BYTES / replay.compared.len()));
+        designs.push(writer.design(
+            report,
+            &design.title,
+            &design.captions,
+            &design.recording,
+            BYTES / replay.compared.len(),
+        ));
     }
     Some(json!({
         "title": report.title,
@@ -62,7 +70,14 @@ struct Writer {
 
 impl Writer {
     /// The JSON of a design, with its worst and its deciding failures, and others up to about `room` bytes.
-    fn design(&mut self, title: &str, captions: &Captions, recording: &Recording, room: usize) -> Value {
+    fn design(
+        &mut self,
+        report: &Report,
+        title: &str,
+        captions: &Captions,
+        recording: &Recording,
+        room: usize,
+    ) -> Value {
         /// The approximate size of a number together with its formatted text.
         const NUMBER_BYTES: usize = 10;
         let earlier = self.table.size;
@@ -94,6 +109,7 @@ impl Writer {
             "equal_sites": captions.equal_sites,
             "mixed_loads": captions.mixed_loads,
             "trial": trial,
+            "site_titles": Vec::from_iter(recording.structure.sites.iter().map(|one| site(report, &one.name))),
             "structure": recording.structure,
             "instances": recording.instances,
             "starts": starts,

@@ -1,6 +1,19 @@
 // Keeps edited scenarios in the browser. Each has its own entry, so that opening a file never replaces another.
 
-/** @typedef {{id: string, name: string, text: string, time: number, editedLine?: string}} Draft */
+/** @import {Change} from "../../view/page/player/types.js" */
+/** @import {Choices} from "./types.js" */
+
+/**
+ * @typedef {object} Draft
+ * @property {string} id
+ * @property {string} name
+ * @property {string} text
+ * @property {number} time
+ * @property {string} [editedLine]
+ * @property {string} [origin] The text that was opened or imported. None until the first change, and in a draft of 0.8.
+ * @property {Change[]} [changes] What has made `text` of `origin`.
+ * @property {Choices} [choices] How it was imported.
+ */
 
 const PREFIX = "hadr.draft.";
 
@@ -24,10 +37,11 @@ export function newDraft(name, text) {
  * Returns the draft with a new text. If another tab has changed it meanwhile, both versions are kept.
  * @param {Draft} earlier
  * @param {string} text
+ * @param {Change[]} changes
  */
-export function keepDraft(earlier, text) {
+export function keepDraft(earlier, text, changes) {
   const known = findDraft(earlier.id);
-  const draft = newDraft(earlier.name, text);
+  const draft = { ...earlier, ...newDraft(earlier.name, text), origin: earlier.origin ?? earlier.text, changes };
   const oldLines = new Set(earlier.text.split(/\r?\n/));
   draft.editedLine = text.split("\n").find((line) => line.trim() && !oldLines.has(line)) ?? earlier.editedLine;
   if (!known || known.text === earlier.text) draft.id = earlier.id;

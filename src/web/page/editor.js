@@ -13,7 +13,6 @@ import { element, setText } from "../../view/page/player/dom.js";
 import { describeKey, keyHelp } from "./keys.js";
 
 /** @import {ChangeDesc, StateCommand, Text} from "@codemirror/state" */
-/** @import {Hunk} from "../../view/page/player/types.js" */
 /** @import {Problem, Schema} from "./types.js" */
 /** @typedef {{doc: Text, edits: number}} Version A text, and the number of edits that led to it. */
 
@@ -94,13 +93,6 @@ export class Editor {
     // Undoing returns to the cursor before the change.
     this.view.dispatch({ selection: { anchor: changes.from } });
     this.view.dispatch({ changes, annotations: isolateHistory.of("full"), ...cursorAt(changes.from) });
-  }
-
-  /** @param {Hunk[]} diff Of the current text. */
-  apply(diff) {
-    const lines = this.text.split("\n");
-    for (const { line, removed, added } of diff.toReversed()) lines.splice(line - 1, removed.length, ...added);
-    this.replace(lines.join("\n"));
   }
 
   undo() {

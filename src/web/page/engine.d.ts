@@ -6,7 +6,7 @@ declare module "hadr-engine" {
   export function recognize(name: string, bytes: Uint8Array): string;
   export function caption(name: string, text: string): string;
   export function schema(): string;
-  export function settle(name: string, text: string, path: string, value: string, withHeirs: boolean): string;
+  export function change(name: string, text: string, edit: string): string;
   export function run(input: string): string;
 
   export class Import {
@@ -16,6 +16,7 @@ declare module "hadr-engine" {
 
   export class Session {
     constructor(name: string, result?: Uint8Array);
+    compareWith(text: string): void;
     edit(text: string): string;
     answer(route: string, query: string): Reply;
     state(): string;

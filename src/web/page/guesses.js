@@ -1,10 +1,9 @@
 // The guessed values of the baseline, each with a field in which to confirm or correct it.
 
 import { button, element, labeled, setText } from "../../view/page/player/dom.js";
-import { reasonOf } from "../../view/page/player/requests.js";
 
-/** @import {ExplainedObjective} from "../../view/page/player/types.js" */
-/** @import {Guess, Key} from "./types.js" */
+/** @import {Change, ExplainedObjective} from "../../view/page/player/types.js" */
+/** @import {Guess} from "./types.js" */
 /** @typedef {{form: HTMLElement, input: HTMLInputElement, scope: HTMLSelectElement, uses: HTMLElement}} Row */
 
 const ADVICE = "Enter the real value, or confirm the guess. Those that most verdicts rest on come first.";
@@ -12,7 +11,7 @@ const ADVICE = "Enter the real value, or confirm the guess. Those that most verd
 export class GuessPane {
   /**
    * @param {object} host
-   * @param {(guess: Key, value: string, withHeirs: boolean) => Promise<void>} host.settle
+   * @param {(change: Change) => Promise<string>} host.change
    * @param {(line: number) => void} host.showLine
    */
   constructor(host) {
@@ -70,9 +69,10 @@ export class GuessPane {
     input.defaultValue = value;
     input.spellcheck = false;
     if (earlier?.input.defaultValue === value) input.value = earlier.input.value;
-    const keys = [guess, ...heirs];
+    // A default under `assume` belongs to no entry of its own.
+    const keys = guess.is_default ? heirs : [guess, ...heirs];
     const options = keys.map((key) => new Option(`Set only ${key.label}`));
-    options.push(new Option(`Set all ${keys.length} that share this value`));
+    options.push(new Option(`Set all ${keys.length} that share this value`, "", false, guess.is_default));
     const scope = labeled(element("select", "", ...options), `What to set with ${label}`);
     if (earlier?.scope.length === scope.length) scope.selectedIndex = earlier.scope.selectedIndex;
     const uses = element("small", "uses");
@@ -81,13 +81,23 @@ export class GuessPane {
     const about = element("div", "", element("b", "", label), " ");
     if (line) about.append(button("plain", () => this.host.showLine(line), `line ${line}`));
     if (reason) about.append(element("p", "caveat", `Check first: ${reason}.`));
-    if (heirs.length > 0) about.append(element("small", "dim", `Shared with ${heirs.length} more`), scope);
+    if (keys.length > 1) about.append(scope);
     about.append(uses, refusal);
     const form = element("form", "guess", about, input, element("button", "action", "Confirm"));
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       const only = keys[scope.selectedIndex];
-      this.host.settle(only ?? guess, input.value.trim(), !only).catch((error) => setText(refusal, reasonOf(error)));
+      const to = input.value.trim();
+      /** @type {Change["edit"]} */
+      const edit = {
+        kind: "answer",
+        paths: [only?.path ?? path],
+        guess: value,
+        value: to,
+        spares_heirs: Boolean(only),
+      };
+      const change = { label: only?.label ?? label, from: value, to, edit };
+      this.host.change(change).then((reason) => setText(refusal, reason));
     });
     this.rows.set(path, { form, input, scope, uses });
     return form;

@@ -2,26 +2,52 @@
 
 import { button, element, labeled, setText } from "../../view/page/player/dom.js";
 import { reasonOf } from "../../view/page/player/requests.js";
+import { replay } from "./changes.js";
 import { linkLogo, problemBox, screen } from "./screen.js";
 import { Thread } from "./thread.js";
 
+/** @import {Change} from "../../view/page/player/types.js" */
+/** @import {Draft} from "./drafts.js" */
 /** @import {Choices, Column, Imported, Input, Role, Survey, Table} from "./types.js" */
+/** @typedef {{origin: string, choices: Choices, text: string, changes: Change[]}} Plan */
 
 export class ImportScreen {
   /**
    * @param {Input[]} files
-   * @param {{accept: (scenario: string) => void, cancel: () => void}} host
+   * @param {{accept: (plan: Plan) => void, cancel: () => void}} host
+   * @param {{draft: Draft, isLikely: boolean}} [earlier] An import that these files may correct.
    */
-  constructor(files, { accept, cancel }) {
+  constructor(files, { accept, cancel }, earlier) {
     this.files = files;
     this.thread = new Thread("import");
-    this.choices = noChoices();
+    this.choices = (earlier?.isLikely && earlier.draft.choices) || noChoices();
     this.scenario = "";
     this.tables = element("div", "tables");
     this.account = element("div", "account");
     this.headline = element("h2");
     this.headline.ariaLive = "polite";
-    this.accept = button("action primary", () => accept(this.scenario), "Simulate");
+    /** @param {Change[]} changes */
+    const finish = async (changes) => {
+      const { scenario: origin, choices } = this;
+      this.accept.disabled = true;
+      accept({ origin, choices, ...(await replay(this.thread, "imported.yaml", origin, changes)) });
+    };
+    const changes = earlier?.draft.changes ?? [];
+    const isUpdate = earlier?.isLikely && changes.length > 0;
+    const start = button(
+      isUpdate ? "action" : "action primary",
+      () => finish([]),
+      isUpdate ? "Start a new plan" : "Simulate",
+    );
+    this.accept = element("fieldset", "actions", start);
+    this.offer = element("p", "offer");
+    if (changes.length > 0) {
+      this.accept.append(button(isUpdate ? "action primary" : "action", () => finish(changes), "Update the plan"));
+      setText(
+        this.offer,
+        `“Update the plan” keeps your answers and changes (${changes.length}) in ${earlier?.draft.name}.`,
+      );
+    }
     const reset = button("action", () => this.choose(noChoices()), "Reset choices");
     const bar = element(
       "div",
@@ -30,6 +56,7 @@ export class ImportScreen {
       button("action", cancel, "Cancel"),
       reset,
       this.accept,
+      this.offer,
     );
     const title = `Import ${files.map(({ name }) => name).join(", ")}`;
     this.node = screen(title, bar, element("main", "pane importing", this.tables, this.account));

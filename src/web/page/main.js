@@ -2,7 +2,7 @@
 
 import { button, element } from "../../view/page/player/dom.js";
 import { reasonOf } from "../../view/page/player/requests.js";
-import { findDraft, keepDraft, newDraft } from "./drafts.js";
+import { allDrafts, findDraft, keepDraft, newDraft } from "./drafts.js";
 import { ImportScreen } from "./importing.js";
 import { problemBox, screen } from "./screen.js";
 import { startScreen } from "./start.js";
@@ -11,6 +11,7 @@ import { Viewer } from "./viewer.js";
 import { Workbench } from "./workbench.js";
 
 /** @import {Draft} from "./drafts.js" */
+/** @import {Plan} from "./importing.js" */
 /** @import {Catalog, Input} from "./types.js" */
 /** @typedef {{node: HTMLElement, close?: () => void, shortcut?: (event: KeyboardEvent) => void}} Screen */
 
@@ -28,21 +29,18 @@ class App {
     addEventListener("keydown", (event) => {
       if ((event.ctrlKey || event.metaKey) && !event.altKey && !event.defaultPrevented) this.screen?.shortcut?.(event);
     });
-    const draft = findDraft(location.hash.slice(1));
-    if (draft) this.openDraft(draft);
+    const draft = findDraft(location.hash.slice(1)) ?? history.state?.draft;
+    if (draft) this.openDraft(draft, history.state?.showsEditor);
     else this.goHome();
   }
 
-  /**
-   * @param {Screen} next
-   * @param {string} [id] That of its draft.
-   */
-  show(next, id = "") {
+  /** @param {Screen} next */
+  show(next) {
     this.screen?.close?.();
     this.screen = next;
     this.root.replaceChildren(next.node);
     document.title = "hadr";
-    history.replaceState(null, "", `#${id}`);
+    history.replaceState(null, "", "#");
   }
 
   goHome(problem = "") {
@@ -59,6 +57,7 @@ class App {
 
   /** @param {File[]} files Several are one import. */
   async openFiles(files) {
+    const open = findDraft(location.hash.slice(1));
     const thread = new Thread("opening");
     const cancel = button("action", () => this.goHome(), "Cancel");
     const waiting = {
@@ -74,15 +73,18 @@ class App {
       const found = inputs.length === 1 ? await thread.call("recognize", first) : undefined;
       if (found?.kind === "scenario") this.openDraft(newDraft(first.name, found.text));
       else if (found?.kind === "result") this.openResult(first, found.note ?? "");
-      else this.openImport(inputs, `${first.name.replace(/\.\w+$/, "")}-scenario.yaml`);
+      else this.openImport(inputs, `${first.name.replace(/\.\w+$/, "")}-scenario.yaml`, open);
     } catch (error) {
       if (this.screen === waiting) this.goHome(reasonOf(error));
     }
   }
 
   /** @param {Draft} draft */
-  openDraft(draft) {
-    this.show(new Workbench(draft, () => this.goHome()), draft.id);
+  openDraft(draft, showsEditor = false) {
+    const workbench = new Workbench(draft, this);
+    this.show(workbench);
+    workbench.showEditor(showsEditor);
+    return workbench;
   }
 
   /**
@@ -99,10 +101,16 @@ class App {
   /**
    * @param {Input[]} files
    * @param {string} name That of the scenario.
+   * @param {Draft} [open] The one on which the files were dropped.
    */
-  openImport(files, name) {
-    const accept = (/** @type {string} */ text) => this.openDraft(keepDraft(newDraft(name, text), text));
-    this.show(new ImportScreen(files, { accept, cancel: () => this.goHome() }));
+  openImport(files, name, open) {
+    const imports = allDrafts().filter(({ choices }) => choices);
+    const likely = open?.choices ? open : imports.find((other) => other.name === name && other.changes?.length);
+    const draft = likely ?? imports.find(({ changes }) => changes?.length);
+    const accept = (/** @type {Plan} */ { origin, choices, text, changes }) =>
+      this.openDraft(keepDraft({ ...newDraft(name, origin), choices }, text, changes)).announceUpdate();
+    const earlier = draft && { draft, isLikely: draft === likely };
+    this.show(new ImportScreen(files, { accept, cancel: () => this.goHome() }, earlier));
   }
 }
 

@@ -29,3 +29,16 @@ export function problemBox(text) {
   node.role = "alert";
   return node;
 }
+
+/**
+ * A hidden control, which `click` opens.
+ * @param {(files: File[]) => void} open
+ */
+export function filePicker(open) {
+  const picker = element("input");
+  picker.type = "file";
+  picker.multiple = true;
+  picker.hidden = true;
+  picker.addEventListener("change", () => open(Array.from(picker.files ?? [])));
+  return picker;
+}

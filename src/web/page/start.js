@@ -1,8 +1,9 @@
 // The first screen: a place for files, the user's drafts, the templates and the examples.
 
 import { button, element, labeled } from "../../view/page/player/dom.js";
+import { describe } from "./changes.js";
 import { allDrafts, discardDraft, newDraft } from "./drafts.js";
-import { problemBox, screen } from "./screen.js";
+import { filePicker, problemBox, screen } from "./screen.js";
 
 /** @import {Draft} from "./drafts.js" */
 /** @import {Catalog, Example} from "./types.js" */
@@ -46,11 +47,7 @@ export function startScreen({ version, templates, scenarios, notices }, opener, 
 
 /** @param {Opener} opener */
 function dropZone(opener) {
-  const picker = element("input");
-  picker.type = "file";
-  picker.multiple = true;
-  picker.hidden = true;
-  picker.addEventListener("change", () => opener.openFiles(Array.from(picker.files ?? [])));
+  const picker = filePicker((files) => opener.openFiles(files));
   return element(
     "section",
     "drop",
@@ -77,7 +74,9 @@ function draftCard(draft, opener) {
     element("b", "", title ? `${draft.name}: ${title}` : draft.name),
     element("span", "dim", `Kept in this browser, ${time}`),
   ];
-  if (draft.editedLine) about.push(element("span", "dim", "Last edit: ", element("code", "", draft.editedLine)));
+  const last = draft.changes?.at(-1);
+  if (last && last.edit.kind !== "text") about.push(element("span", "dim", `Last change: ${describe(last)}`));
+  else if (draft.editedLine) about.push(element("span", "dim", "Last edit: ", element("code", "", draft.editedLine)));
   const discard = () => {
     if (!confirm(`Remove ${draft.name} from this browser? Changes that you have not saved will be lost.`)) return;
     discardDraft(draft);

@@ -1,6 +1,6 @@
 // The JSON that the crate and `build.js` write. This file has only types.
 
-/** @import {Progress, WorkspaceStatus} from "../../view/page/player/types.js" */
+/** @import {Inputs, Progress, WorkspaceStatus} from "../../view/page/player/types.js" */
 
 /** @typedef {{name: string, bytes: Uint8Array}} Input */
 /** @typedef {{kind: "scenario", text: string} | {kind: "result", note: string | null} | {kind: "import"}} Recognized */
@@ -9,8 +9,10 @@
 
 /** @typedef {{from: number, to: number, severity: "error" | "warning", message: string, help: string}} Problem */
 /** @typedef {{path: string, label: string}} Key */
-/** @typedef {Key & {line: number | null, value: string, reason: string | null, heirs: Key[]}} Guess */
-/** @typedef {{problems: Problem[], guesses: Guess[] | null}} Checked The guesses are null after an error. */
+/** @typedef {{line: number | null, reason: string | null, heirs: Key[], is_default: boolean}} GuessUse */
+/** @typedef {Key & GuessUse & Inputs["guesses"][number]} Guess */
+/** @typedef {{problems: Problem[], inputs?: {title: string | null, cells: Inputs["cells"], guesses: Guess[]}}} Checked */
+/** @typedef {{result?: Uint8Array, origin?: string}} Content A saved result, or a scenario before its changes. */
 
 /** @typedef {{key: string, input: string}} Job */
 /** @typedef {{status: Omit<WorkspaceStatus, "progress">, jobs: (Job | null)[]}} State */

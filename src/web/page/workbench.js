@@ -1,15 +1,20 @@
-// A scenario in its editor, beside the views that `hadr serve` has too.
+// A scenario with its changes and its editor, beside the views that `hadr serve` has too.
 
 import { button, element, labeled, setText } from "../../view/page/player/dom.js";
+import { reasonOf } from "../../view/page/player/requests.js";
+import { ChangePane } from "./change-list.js";
+import { applyChange, describe, patched, replay, withTyping } from "./changes.js";
 import { isRefused, keepDraft } from "./drafts.js";
 import { Editor } from "./editor.js";
 import { GuessPane, guessCount } from "./guesses.js";
+import { filePicker } from "./screen.js";
 import { Thread } from "./thread.js";
 import { Viewer } from "./viewer.js";
 
-/** @import {Hunk} from "../../view/page/player/types.js" */
+/** @import {Change, Fix, Inputs} from "../../view/page/player/types.js" */
 /** @import {Draft} from "./drafts.js" */
-/** @import {Guess, Key} from "./types.js" */
+/** @import {Guess} from "./types.js" */
+/** @import {Revision} from "./changes.js" */
 
 /** The pause in typing after which the text is checked. */
 const TYPING_MILLISECONDS = 150;
@@ -18,31 +23,34 @@ const OUTDATED = "The scenario has errors, or has changed meanwhile.";
 export class Workbench {
   /**
    * @param {Draft} draft
-   * @param {() => void} goHome
+   * @param {{goHome: () => void, openFiles: (files: File[]) => void}} app
    */
-  constructor(draft, goHome) {
+  constructor(draft, app) {
     this.draft = draft;
-    this.goHome = goHome;
+    this.app = app;
     this.editor = new Editor(draft.text, () => this.edited());
     this.guesses = new GuessPane(this);
     this.tools = new Thread("editing");
     this.timer = 0;
+    this.origin = (draft.origin ?? draft.text).replaceAll("\r\n", "\n");
+    /** @type {Revision} */
+    this.revision = { text: this.editor.text, changes: draft.changes ?? [] };
+    /** @type {Map<string, Change[]>} By text: the changes that led to it, which return with it on "Undo". */
+    this.known = new Map([[this.editor.text, this.revision.changes]]);
+    /** Each change waits for the one before it. */
+    this.queue = Promise.resolve("");
+    /** @type {Inputs | undefined} */
+    this.inputs = undefined;
+    const picker = filePicker((files) => app.openFiles(files));
+    this.changeList = new ChangePane(this, draft.choices && (() => picker.click()));
     /** The last valid version, which the views describe. */
     this.described = this.editor.version;
 
     this.unkept = element("p", "caveat", "This browser does not keep your text. Save it before you close the page.");
     this.unkept.hidden = !isRefused(draft);
-    const head = element(
-      "div",
-      "source-head",
-      element("b", "", draft.name),
-      button("plain", () => this.editor.undo(), "Undo"),
-      button("plain", () => this.editor.redo(), "Redo"),
-      button("action", () => this.save(), "Save"),
-    );
-    const parts = [head, this.unkept, this.editor.view.dom, this.editor.help];
+    const parts = [element("b", "source-head", draft.name), this.editor.view.dom, this.editor.help];
     this.source = labeled(element("section", "source", ...parts), "Editor");
-    this.toggle = button("save", () => this.showEditor(Boolean(this.source.hidden)), "Hide editor");
+    this.toggle = button("save", () => this.showEditor(Boolean(this.source.hidden)), "Scenario text");
     this.guessBadge = element("span", "assumed");
     this.guessNote = element("p", "caveat guess-note");
     this.guessNote.hidden = true;
@@ -55,11 +63,18 @@ export class Workbench {
 
   /** Builds the views around the editor, which outlives them. */
   mount() {
-    const viewer = new Viewer(this.draft.name, { editing: this, goHome: this.goHome, restart: () => this.restart() });
+    const goHome = () => this.app.goHome();
+    const restart = () => this.restart();
+    const viewer = new Viewer(this.draft.name, { origin: this.origin, editing: this, goHome, restart });
     const { frame, verdicts } = viewer.host;
+    frame.addView("Changes", this.changeList.node).append(this.changeList.count);
     frame.addView("Guesses", this.guesses.node).append(" ", this.guessBadge);
     frame.addDownload("Scenario", this.draft.name, () => this.save());
-    frame.commands.prepend(this.toggle);
+    const undo = button("save", () => this.undo(), "Undo");
+    const redo = button("save", () => this.editor.redo(), "Redo");
+    frame.commands.prepend(undo, redo, this.toggle);
+    frame.commands.append(button("save primary", () => this.save(), "Save"));
+    frame.problem.after(this.unkept);
     frame.bar.before(this.source);
     frame.showView("Verdicts");
     verdicts.node.prepend(this.guessNote);
@@ -83,24 +98,45 @@ export class Workbench {
   }
 
   edited() {
-    const { id } = this.draft;
-    this.draft = keepDraft(this.draft, this.editor.text);
-    if (this.draft.id !== id) history.replaceState(null, "", `#${this.draft.id}`);
-    this.unkept.hidden = !isRefused(this.draft);
+    const { text } = this.editor;
+    this.store({ text, changes: this.known.get(text) ?? withTyping(this.revision, text) });
     this.viewer.host.markEdited(true);
     this.viewer.host.frame.say("");
     clearTimeout(this.timer);
     const follow = () => (this.viewer.transport.ended ? this.restart() : this.check());
-    this.timer = window.setTimeout(follow, TYPING_MILLISECONDS);
+    this.timer = window.setTimeout(follow, this.known.has(text) ? 0 : TYPING_MILLISECONDS);
+  }
+
+  /** @param {Revision} revision */
+  store(revision) {
+    const { id } = this.draft;
+    this.revision = revision;
+    this.draft = keepDraft(this.draft, revision.text, revision.changes);
+    if (this.draft.id !== id || history.state?.draft) this.remember();
+    this.unkept.hidden = !isRefused(this.draft);
+    this.changeList.show(revision.changes);
+  }
+
+  /** For a reload. A file without changes is not in the storage, so the history of the tab holds it. */
+  remember() {
+    const draft = this.draft.changes ? undefined : this.draft;
+    history.replaceState({ draft, showsEditor: !this.source.hidden }, "", `#${this.draft.id}`);
   }
 
   async check() {
     const { text, version } = this.editor;
     const checked = await this.viewer.transport.edit(text);
-    if (checked?.guesses) {
+    if (checked?.inputs) {
       this.described = version;
-      this.showGuesses(checked.guesses);
+      this.inputs = checked.inputs;
+      this.showGuesses(checked.inputs.guesses);
+      this.viewer.host.applications.draw();
+      this.changeList.title = checked.inputs.title ?? "";
+    } else if (checked && !this.inputs) {
+      // A file that opens with errors has nothing else to show.
+      this.showEditor(true);
     }
+    this.changeList.show(this.revision.changes);
     if (!checked || text !== this.editor.text) return;
     this.viewer.host.markEdited(false);
     this.editor.showProblems(checked.problems);
@@ -118,7 +154,8 @@ export class Workbench {
   /** @param {boolean} isShown */
   showEditor(isShown) {
     this.source.hidden = !isShown;
-    setText(this.toggle, isShown ? "Hide editor" : "Show editor");
+    this.toggle.ariaPressed = String(isShown);
+    this.remember();
   }
 
   /** @param {number} line */
@@ -127,42 +164,109 @@ export class Workbench {
     this.editor.showLine(line, this.described);
   }
 
-  /** @param {Hunk[]} diff */
-  applyFix(diff) {
-    if (this.editor.text !== this.described.doc.toString()) return this.viewer.host.frame.say(OUTDATED);
-    this.showEditor(true);
-    this.editor.apply(diff);
-    this.offerUndo("The fix is applied.").focus();
+  /** Those that alter a value, in words, for the chart of before and after. */
+  descriptions() {
+    const alters = (/** @type {Change} */ { edit }) => edit.kind !== "answer" || edit.value !== edit.guess;
+    return this.revision.changes.filter((change) => !change.refusal && alters(change)).map(describe);
+  }
+
+  showComparison() {
+    this.viewer.host.showChart("changes");
+  }
+
+  /** @param {Change} change */
+  change(change) {
+    return this.revise(describe(change), (revision) => applyChange(this.tools, this.draft.name, revision, change));
+  }
+
+  /** @param {Fix} fix */
+  async applyFix({ summary, settings, diff }) {
+    const { host } = this.viewer;
+    const verified = this.described.doc.toString();
+    /** @type {Change} */
+    const change = { label: summary, edit: { kind: "fix", variant: host.variant, settings } };
+    const refusal = await this.revise(`Applied: ${summary}`, async (revision) => {
+      if (revision.text !== verified) throw new Error(OUTDATED);
+      if (diff.length === 0) return applyChange(this.tools, this.draft.name, revision, change);
+      return { text: patched(revision.text, diff), changes: [...revision.changes, change] };
+    });
+    if (!refusal) host.frame.message.querySelector("button")?.focus();
+  }
+
+  /** Returns why a value was not kept, or an empty text. */
+  async keepTrial() {
+    const { host } = this.viewer;
+    const { variant, trying } = host;
+    const labels = trying.descriptions();
+    const settings = trying.settings();
+    const refusal = await this.change({ label: labels.join("; "), edit: { kind: "trial", variant, settings } });
+    if (!refusal) host.resetTrial();
+    return refusal;
   }
 
   /**
-   * @param {Key} guess
-   * @param {string} value
-   * @param {boolean} withHeirs
+   * Makes all changes again, without one or with another in its place.
+   * @param {Change} old
+   * @param {Change} [replacement]
    */
-  async settle({ path, label }, value, withHeirs) {
-    const { text } = this.editor;
+  replaceChange(old, replacement) {
+    return this.revise(replacement ? describe(replacement) : `Reverted: ${describe(old)}`, async ({ changes }) => {
+      const wanted = changes.flatMap((change) => (change.edit === old.edit ? (replacement ?? []) : change));
+      const revision = await replay(this.tools, this.draft.name, this.origin, wanted);
+      const broken = revision.changes.find(({ refusal }, index) => refusal && !wanted[index]?.refusal);
+      if (!broken) return revision;
+      if (broken.edit === replacement?.edit) throw new Error(broken.refusal);
+      throw new Error(`A later change depends on this one. First revert “${describe(broken)}”.`);
+    });
+  }
+
+  /**
+   * One step of the history. Shows and returns why it is refused, or returns an empty text.
+   * @param {string} message
+   * @param {(current: Revision) => Promise<Revision>} next
+   */
+  revise(message, next) {
+    const done = this.queue.then(async () => {
+      const current = this.revision;
+      const revision = await next(current);
+      if (this.revision !== current) throw new Error(OUTDATED);
+      this.known.set(current.text, current.changes).set(revision.text, revision.changes);
+      if (revision.text === current.text) {
+        this.store(revision);
+        this.viewer.host.applications.draw();
+      } else {
+        this.editor.replace(revision.text);
+        this.viewer.host.frame.say(
+          message,
+          button("plain", () => this.undo(), "Undo"),
+        );
+      }
+      return "";
+    });
+    this.queue = done.catch((error) => {
+      this.viewer.host.frame.say(`Not changed: ${reasonOf(error)}`);
+      return reasonOf(error);
+    });
+    return this.queue;
+  }
+
+  /** The history of the editor ends at a reload, but the list of changes does not. */
+  undo() {
+    const { text, changes } = this.revision;
+    this.editor.undo();
+    if (this.editor.text !== text || changes.length === 0) return;
     const { frame } = this.viewer.host;
-    frame.say(`Setting ${label}…`);
-    const settling = this.tools.call("settle", this.draft.name, text, path, value, withHeirs);
-    const settled = await settling.finally(() => frame.say(""));
-    if (text !== this.editor.text) throw new Error(OUTDATED);
-    this.editor.replace(settled);
-    this.offerUndo(`Confirmed: ${label} is ${value}.`);
+    frame.showView("Changes").focus();
+    frame.say("Choose the earlier change to revert.");
   }
 
-  /**
-   * The next edit removes the offer.
-   * @param {string} text
-   */
-  offerUndo(text) {
-    const undo = () => {
-      this.editor.undo();
-      this.editor.view.focus();
-    };
-    const offer = button("plain", undo, "Undo");
-    this.viewer.host.frame.say(text, offer);
-    return offer;
+  /** After a corrected list was imported. */
+  announceUpdate() {
+    const { changes } = this.revision;
+    const { frame } = this.viewer.host;
+    const kept = changes.filter(({ refusal }) => !refusal).length;
+    const review = button("plain", () => frame.showView("Changes").focus(), "Review");
+    if (changes.length > 0) frame.say(`Kept ${kept} of your ${changes.length} answers and changes.`, review);
   }
 
   /** @param {KeyboardEvent} event A key with Ctrl that the editor has not taken. */
@@ -174,11 +278,24 @@ export class Workbench {
     if (key === "s") this.save();
     else if (isTyping || !["y", "z"].includes(key)) return;
     else if (key === "y" || shiftKey) this.editor.redo();
-    else this.editor.undo();
+    else this.undo();
     event.preventDefault();
   }
 
   save() {
-    this.viewer.host.frame.saveAs(this.draft.name, new Blob([this.editor.text], { type: "application/octet-stream" }));
+    const { frame, tried, trying } = this.viewer.host;
+    frame.saveAs(this.draft.name, new Blob([this.editor.text], { type: "application/octet-stream" }));
+    const keepAndSave = async () => {
+      if (!(await this.keepTrial())) this.save();
+    };
+    if (trying.values.size > 0) {
+      const omitted = trying.descriptions().join("; ");
+      frame.say(
+        `Saved without the values that you are trying (${omitted}).`,
+        button("plain", keepAndSave, "Keep and save"),
+      );
+    } else if ([...tried.values()].some(({ size }) => size > 0)) {
+      frame.say("Saved without the values that you are trying on another design.");
+    }
   }
 }

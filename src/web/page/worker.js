@@ -2,7 +2,8 @@
 
 import * as engine from "hadr-engine";
 
-/** @import {Checked, Choices, Imported, Input, Recognized, Schema} from "./types.js" */
+/** @import {Edit} from "../../view/page/player/types.js" */
+/** @import {Checked, Choices, Content, Imported, Input, Recognized, Schema} from "./types.js" */
 /** @typedef {typeof CALLS} Calls */
 
 const PROGRESS_MILLISECONDS = 100;
@@ -19,7 +20,8 @@ const CALLS = {
   recognize: ({ name, bytes }) => JSON.parse(engine.recognize(name, bytes)),
   /** @type {() => Schema} */
   schema: () => JSON.parse(engine.schema()),
-  settle: engine.settle,
+  /** @type {(name: string, text: string, edit: Edit) => {text: string, from: string | null}} */
+  change: (name, text, edit) => JSON.parse(engine.change(name, text, JSON.stringify(edit))),
   run: engine.run,
 
   /** @type {(files: Input[], choices: Choices) => Imported} */
@@ -29,9 +31,10 @@ const CALLS = {
     return JSON.parse(inputs.run(JSON.stringify(choices)));
   },
 
-  /** @type {(name: string, result?: Uint8Array) => void} */
-  open: (name, result) => {
+  /** @type {(name: string, content: Content) => void} */
+  open: (name, { result, origin }) => {
     session = new engine.Session(name, result);
+    if (origin) session.compareWith(origin);
   },
   /** @type {(text: string) => Checked} */
   edit: (text) => JSON.parse(session.edit(text)),

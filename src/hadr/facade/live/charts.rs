@@ -1,52 +1,99 @@
-//! The charts that the page offers.
+//! The charts and diagrams that the page offers.
 
 use super::query::Query;
 use hadr_core::phrase::{instead, quote};
 use hadr_results::Report;
+use hadr_results::estate::is_estate;
 use hadr_view::chart::{self, Chart, Format};
 use serde_json::{Value, json};
 
-/// Takes the failure to show.
-type Draw = fn(Chart, Option<&str>) -> Result<Vec<u8>, String>;
+type Draw = for<'a> fn(Chart<'a>, &'a Gallery) -> Result<Vec<u8>, String>;
 
-/// The name that `hadr chart` takes, a label, and how it is drawn. Only a saved study has one of the first four.
+/// A name, a label, and how it is drawn. Only a saved study has one of the first four.
 const KINDS: &[(&str, &str, Draw)] = &[
     ("backtest", "Backtest", |chart, _| chart.backtest()),
     ("stress", "Double failures", |chart, _| chart.stress()),
     ("capacity", "Capacity", |chart, _| chart.capacity()),
     ("tornado", "Sensitivity", |chart, _| chart.tornado()),
+    ("changes", "Before and after", changes),
     ("objectives", "Objectives", |chart, _| chart.objectives()),
     ("designs", "Designs", |chart, _| chart.designs()),
     ("cost", "Cost", |chart, _| chart.cost()),
-    ("recovery", "Recovery", |chart, when| chart.recovery(when)),
-    ("timeline", "Timeline", |chart, when| chart.timeline(when)),
-    ("load", "Load", |chart, when| chart.load(when)),
+    ("recovery", "Recovery", |chart, gallery| chart.recovery(gallery.query.failure())),
+    ("timeline", "Timeline", |chart, gallery| chart.timeline(gallery.query.failure())),
+    ("load", "Load", |chart, gallery| chart.load(gallery.query.failure())),
     ("losses", "Failures", |chart, _| chart.losses()),
     ("availability", "Availability", |chart, _| chart.availability(false)),
     ("causes", "Causes", |chart, _| chart.causes()),
     ("exceedance", "Bad years", |chart, _| chart.exceedance()),
+    ("diagram", "Diagram", diagram),
+    ("full-diagram", "Full diagram", full_diagram),
+    ("failure-diagram", "After the failure", failure_diagram),
 ];
 
-/// Each chart that has something to show, as SVG.
-pub(super) fn all(report: &Report, query: &Query) -> Value {
-    let mut charts = Vec::new();
-    for (kind, label, draw) in KINDS {
-        if let Ok(svg) = draw(Chart::new(report, Format::Svg), query.failure()) {
-            charts.push(json!({"kind": kind, "label": label, "svg": String::from_utf8_lossy(&svg)}));
-        }
-    }
-    charts.into()
+/// They need only the failures that objectives cover, and come first for an estate.
+const OF_APPLICATIONS: [&str; 3] = ["changes", "recovery", "diagram"];
+
+pub(super) struct Gallery {
+    pub report: Report,
+    /// That of an estate before its changes.
+    pub before: Option<Report>,
+    pub query: Query,
 }
 
-/// Refuses a picture that lacks letters, since a download has no place for a warning.
-pub(super) fn png(report: &Report, query: &Query) -> Result<Vec<u8>, String> {
-    let Some((.., draw)) = KINDS.iter().find(|(kind, ..)| *kind == query.kind) else {
-        let help = instead(&query.kind, KINDS.iter().map(|(kind, ..)| *kind));
-        return Err(format!("there is no chart {}: {help}", quote(&query.kind)));
-    };
-    let picture = draw(Chart::new(report, Format::Png), query.failure())?;
-    match chart::warning(&picture) {
-        Some(warning) => Err(warning),
-        None => Ok(picture),
+impl Gallery {
+    /// Each chart that has something to show, as SVG.
+    pub fn all(&self) -> Value {
+        let is_estate = is_estate(&self.report);
+        let (mut kinds, others): (Vec<_>, Vec<_>) =
+            KINDS.iter().copied().partition(|(kind, ..)| is_estate && OF_APPLICATIONS.contains(kind));
+        if !self.query.is_of_applications {
+            kinds.extend(others);
+        }
+        let mut charts = Vec::new();
+        for (kind, label, draw) in kinds {
+            if let Ok(svg) = draw(Chart::new(&self.report, Format::Svg), self) {
+                charts.push(json!({"kind": kind, "label": label, "svg": String::from_utf8_lossy(&svg)}));
+            }
+        }
+        charts.into()
     }
+
+    /// Refuses a picture that lacks letters, since a download has no place for a warning.
+    pub fn png(&self) -> Result<Vec<u8>, String> {
+        let wanted = &self.query.kind;
+        let Some((.., draw)) = KINDS.iter().find(|(kind, ..)| kind == wanted) else {
+            let help = instead(wanted, KINDS.iter().map(|(kind, ..)| *kind));
+            return Err(format!("there is no chart {}: {help}", quote(wanted)));
+        };
+        let picture = draw(Chart::new(&self.report, Format::Png), self)?;
+        match chart::warning(&picture) {
+            Some(warning) => Err(warning),
+            None => Ok(picture),
+        }
+    }
+}
+
+fn changes<'a>(chart: Chart<'a>, gallery: &'a Gallery) -> Result<Vec<u8>, String> {
+    let before = gallery.before.as_ref().ok_or("this chart needs a list of applications that has been changed")?;
+    chart.changes(before, &gallery.query.changes)
+}
+
+fn diagram<'a>(chart: Chart<'a>, gallery: &'a Gallery) -> Result<Vec<u8>, String> {
+    match gallery.query.application.as_str() {
+        "" => chart.diagram(None, false),
+        application => chart.of(application).diagram(None, false),
+    }
+}
+
+fn full_diagram(chart: Chart, _: &Gallery) -> Result<Vec<u8>, String> {
+    if !chart.has_map() {
+        return Err("the diagram of this design is already the full one: ask for `diagram`".into());
+    }
+    chart.diagram(None, true)
+}
+
+fn failure_diagram(chart: Chart, Gallery { report, query, .. }: &Gallery) -> Result<Vec<u8>, String> {
+    let when = hadr_view::which(report, query.failure()).map_err(|error| error.to_string())?;
+    chart.diagram(Some(when), false)
 }

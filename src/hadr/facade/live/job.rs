@@ -31,10 +31,16 @@ pub(super) enum Extent {
     Failure(String),
     /// All failures, with mean times.
     Failures,
+    /// `Applications` with mean times, which is shown as preliminary.
+    Preliminary,
+    /// Only what the table of applications needs.
+    Applications,
     /// The whole study.
     Verdicts,
     /// The search for changes that meet the objective of this name.
     Fixes(String),
+    /// The search for changes to a whole estate.
+    EstateFixes,
 }
 
 impl Job {
@@ -78,7 +84,7 @@ impl Job {
     /// What it does, for people.
     pub(super) fn title(&self) -> String {
         one_line(&match (&self.extent, self.model.designs()) {
-            (Extent::Fixes(objective), _) => format!("Finding a fix for {objective}"),
+            (Extent::Fixes(_) | Extent::EstateFixes, _) => "Finding a fix".into(),
             (_, [design]) if design.name.is_empty() => "Simulating".into(),
             (_, [design]) => format!("Simulating {}", design.name),
             _ => "Comparing the designs".into(),
@@ -103,17 +109,21 @@ impl Job {
 
     fn simulate<'a>(&self, study: &dyn Fn() -> Study<'a>) -> Result<Outcome, Error> {
         let with_mean_times = || study().trials(0).without_annual_estimate();
+        let search = |inquiry: Inquiry| -> Result<Outcome, Error> {
+            let fixes = hadr_view::explained_fixes(&study().without_percentiles().explain(&inquiry)?);
+            Ok(Outcome { explanation: Some(fixes.to_string()), ..Outcome::default() })
+        };
         Ok(match &self.extent {
             Extent::Failure(name) => Outcome::of_failures(&replay(&with_mean_times, &self.model.failure_name(name))?),
             Extent::Failures => Outcome::of_failures(&with_mean_times().run()?),
             Extent::Verdicts => Outcome { text_digest: self.text_digest(), ..Outcome::of_study(&study().run()?) },
-            Extent::Fixes(objective) => {
-                let explanation = study().without_percentiles().explain(&Inquiry::default().objective(&**objective))?;
-                Outcome {
-                    explanation: Some(hadr_view::explained_fixes(&explanation).to_string()),
-                    ..Outcome::default()
-                }
+            Extent::Preliminary => Outcome::of_table(&with_mean_times().only_covered_failures().run()?),
+            Extent::Applications => {
+                let study = study().without_annual_estimate().without_percentiles().only_covered_failures();
+                Outcome::of_applications(&study.run()?)
             }
+            Extent::Fixes(objective) => search(Inquiry::default().objective(&**objective))?,
+            Extent::EstateFixes => search(Inquiry::default().only_estate_fixes())?,
         })
     }
 }

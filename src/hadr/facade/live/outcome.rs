@@ -2,6 +2,7 @@
 
 use hadr_results::{Held, Report, ReportBuilder};
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 /// The result of a job. It is serializable, so that it can leave a worker.
 #[derive(Default, Serialize, Deserialize)]
@@ -19,7 +20,9 @@ pub struct Outcome {
     pub(super) doubts: Vec<String>,
     /// The verdicts with their reasons, or the fixes of an objective.
     pub(super) explanation: Option<String>,
-    /// The saved result of a whole study.
+    /// The table of applications; null unless the design is an estate.
+    pub(super) estate: Value,
+    /// The saved result of a study with verdicts.
     pub(super) result: Option<String>,
     /// The keys that `explanation` names.
     pub(super) paths: Vec<String>,
@@ -38,19 +41,25 @@ impl Outcome {
         Self::with_replays(&without_lines(report))
     }
 
+    pub(super) fn of_table(report: &Report) -> Self {
+        Self { estate: hadr_view::explained_estate(report), doubts: doubts(report), ..Self::default() }
+    }
+
+    pub(super) fn of_applications(report: &Report) -> Self {
+        Self { result: Some(hadr_view::json(report)), ..Self::of_table(report) }
+    }
+
     fn with_replays(report: &Report) -> Self {
         let document = hadr_view::replay::document(report).unwrap_or_default();
         let failures = document["designs"][0]["failures"].as_array().into_iter().flatten();
         let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
-        let unstable =
-            report.unsettled.iter().map(|what| format!("do not trust these figures: {what} did not stabilize"));
         Self {
             failures: failures.filter_map(|failure| failure["caption"]["when"].as_str()).map(Into::into).collect(),
             document: Some(document.to_string()),
             tally: [count(Held::Met), report.objectives.len()],
             missed: count(Held::Missed),
             is_overloaded: document["designs"][0]["overload"].is_string(),
-            doubts: report.exceeded_limits.iter().cloned().chain(unstable).chain(hadr_view::caveats(report)).collect(),
+            doubts: doubts(report),
             ..Self::default()
         }
     }
@@ -61,13 +70,14 @@ impl Outcome {
         Self {
             explanation: Some(explanation.to_string()),
             paths,
+            estate: hadr_view::explained_estate(report),
             result: Some(hadr_view::json(report)),
             ..Self::with_replays(&shown)
         }
     }
 
     pub(super) fn result(&self) -> &str {
-        self.result.as_deref().expect("a whole study has a result")
+        self.result.as_deref().expect("a study with verdicts has a result")
     }
 
     pub(super) fn report(&self) -> Result<Report, String> {
@@ -77,6 +87,11 @@ impl Outcome {
     pub(super) fn bytes(&self) -> usize {
         [&self.document, &self.explanation, &self.result].into_iter().flatten().map(String::len).sum()
     }
+}
+
+fn doubts(report: &Report) -> Vec<String> {
+    let unstable = report.unsettled.iter().map(|what| format!("do not trust these figures: {what} did not stabilize"));
+    report.exceeded_limits.iter().cloned().chain(unstable).chain(hadr_view::caveats(report)).collect()
 }
 
 /// An outcome outlives an edit that only moves lines, so its texts cite none.

@@ -20,6 +20,12 @@ pub(super) struct Query {
     pub kind: String,
     /// `designs=all`: whether a chart compares the designs of the file.
     pub compares_designs: bool,
+    /// `scope=applications`: only the charts that need no whole study, or only the fixes for the whole estate.
+    pub is_of_applications: bool,
+    /// The one whose diagram is drawn.
+    pub application: String,
+    /// For the chart of before and after: the changes in words, one in each line.
+    pub changes: Vec<String>,
 }
 
 impl Query {
@@ -33,6 +39,10 @@ impl Query {
                 "kind" => query.kind = value.into(),
                 "designs" if value == "all" => query.compares_designs = true,
                 "designs" => return Err("`designs` can only be `all`".into()),
+                "scope" if value == "applications" => query.is_of_applications = true,
+                "scope" => return Err("`scope` can only be `applications`".into()),
+                "application" => query.application = value.into(),
+                "changes" => query.changes = value.lines().map(String::from).collect(),
                 "set" => {
                     let invalid = |help| format!("{} is no setting: {help}", quote(&value));
                     query.choice.settings.push(value.parse().map_err(invalid)?);

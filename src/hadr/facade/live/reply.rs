@@ -22,7 +22,7 @@ pub struct Answer {
 /// An answer that is not rendered yet. Rendering can take a second, and needs no workspace.
 #[non_exhaustive]
 pub struct Reply {
-    pub(super) awaited: Option<Ticket>,
+    pub(super) awaited: Vec<Ticket>,
     render: Box<dyn FnOnce() -> Result<Answer, String>>,
 }
 
@@ -49,11 +49,11 @@ impl Answer {
 
 impl Reply {
     pub(super) fn now(render: impl FnOnce() -> Result<Answer, String> + 'static) -> Self {
-        Self { awaited: None, render: Box::new(render) }
+        Self { awaited: Vec::new(), render: Box::new(render) }
     }
 
     pub(super) fn after(ticket: Ticket, render: impl FnOnce(&Outcome) -> Result<Answer, String> + 'static) -> Self {
-        let awaited = Some(Arc::clone(&ticket));
+        let awaited = vec![Arc::clone(&ticket)];
         let render = move || match ticket.get().expect("the reply is ready") {
             Some(outcome) if outcome.has_failed => Err(outcome.doubts.join("\n")),
             Some(outcome) => render(outcome),
@@ -64,7 +64,7 @@ impl Reply {
 
     /// Only a change of the workspace makes it ready.
     pub fn is_ready(&self) -> bool {
-        self.awaited.as_ref().is_none_or(|ticket| ticket.get().is_some())
+        self.awaited.iter().all(|ticket| ticket.get().is_some())
     }
 
     /// It must be ready.

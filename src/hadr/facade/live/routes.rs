@@ -1,6 +1,6 @@
 //! The fixed routes of the page, whose answers `player/types.js` describes. None names a file or takes a scenario.
 
-use super::charts;
+use super::charts::Gallery;
 use super::job::{Extent, Job};
 use super::outcome::Outcome;
 use super::query::{Choice, Query};
@@ -39,15 +39,26 @@ impl Workspace {
 /// The results of all designs so far. Plans the missing studies, beginning with the chosen design.
 fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     if let Some((title, outcome)) = &workspace.saved {
-        let about =
-            json!({"title": title, "warnings": "", "tabs": [tab("", Some(outcome))], "is_judged": true, "lines": {}});
+        let about = json!({
+            "title": title,
+            "warnings": "",
+            "tabs": [tab("", Some(outcome))],
+            "is_estate": !outcome.estate.is_null(),
+            "estate": outcome.estate,
+            "is_judged": true,
+            "lines": {},
+        });
         return Ok(study_reply(about, Some(Arc::clone(outcome))));
     }
     let chosen = select(workspace, &query.choice)?;
     let model = chosen.model();
     let verdicts = Job::study(model);
     let failures = verdicts.with_extent(Extent::Failures);
-    let mut studies = vec![(query.choice.clone(), failures.clone()), (query.choice, verdicts.clone())];
+    let applications = verdicts.with_extent(Extent::Applications);
+    let preliminary = verdicts.with_extent(Extent::Preliminary);
+    let mut jobs = if chosen.is_estate() { vec![&preliminary, &applications] } else { Vec::new() };
+    jobs.extend([&failures, &verdicts]);
+    let mut studies: Vec<_> = jobs.into_iter().map(|job| (query.choice.clone(), job.clone())).collect();
     let mut tabs = Vec::new();
     for variant in workspace.scenario()?.model().designs().iter().map(|design| &design.name) {
         let mut key = verdicts.key();
@@ -64,7 +75,13 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     workspace.plan(studies);
 
     let judged = workspace.outcome(&verdicts.key());
+    let sampled = judged.clone().or_else(|| workspace.outcome(&applications.key()));
+    let table = sampled.clone().or_else(|| workspace.outcome(&preliminary.key()));
     let about = json!({
+        "is_preliminary": sampled.is_none(),
+    "is_estate": sampled.as_ref().map_or(chosen.is_estate(), |outcome| !outcome.estate.is_null()),
+        "estate": table.as_ref().map(|outcome| &outcome.estate),
+        "estate_doubts": table.as_ref().map(|outcome| &outcome.doubts),
         "title": model.design().scenario.title,
         "warnings": model.warnings().render(false),
         "tabs": tabs,
@@ -118,18 +135,53 @@ fn controls(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
 }
 
 fn fixes(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
-    let job = Job::for_text(select(workspace, &query.choice)?.model(), Extent::Fixes(query.objective));
+    let extent = if query.is_of_applications { Extent::EstateFixes } else { Extent::Fixes(query.objective) };
+    let job = Job::for_text(select(workspace, &query.choice)?.model(), extent);
     Ok(Reply::after(workspace.request(job)?, |outcome| Ok(Answer::json(or_null(&outcome.explanation)))))
 }
 
 fn all_charts(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
-    let ticket = request_study(workspace, &query)?;
-    Ok(Reply::after(ticket, move |outcome| Ok(Answer::json(charts::all(&outcome.report()?, &query)))))
+    draw(workspace, query, |gallery| Ok(Answer::json(gallery.all())))
 }
 
 fn chart(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
-    let ticket = request_study(workspace, &query)?;
-    Ok(Reply::after(ticket, move |outcome| Ok(Answer::new("image/png", charts::png(&outcome.report()?, &query)?))))
+    draw(workspace, query, |gallery| Ok(Answer::new("image/png", gallery.png()?)))
+}
+
+fn draw(
+    workspace: &mut Workspace,
+    query: Query,
+    render: fn(&Gallery) -> Result<Answer, String>,
+) -> Result<Reply, String> {
+    let original = request_original(workspace, &query)?;
+    let ticket = if query.is_of_applications {
+        request_applications(workspace, &select(workspace, &query.choice)?)?
+    } else {
+        request_study(workspace, &query)?
+    };
+    let awaited = original.clone();
+    let mut reply = Reply::after(ticket, move |outcome| {
+        let original = original.and_then(|ticket| ticket.get()?.clone()).filter(|outcome| !outcome.has_failed);
+        let before = original.map(|outcome| outcome.report()).transpose()?;
+        render(&Gallery { report: outcome.report()?, before, query })
+    });
+    reply.awaited.extend(awaited);
+    Ok(reply)
+}
+
+/// The applications of the baseline before its changes. None unless it is an estate, and the chosen design differs.
+fn request_original(workspace: &mut Workspace, query: &Query) -> Result<Option<Ticket>, String> {
+    let Some(original) = workspace.original.as_ref().filter(|original| original.is_estate()) else { return Ok(None) };
+    let baseline = original.select("", &[]).map_err(|error| error.to_string())?;
+    let chosen = select(workspace, &query.choice)?;
+    if query.compares_designs || Job::study(baseline.model()).key() == Job::study(chosen.model()).key() {
+        return Ok(None);
+    }
+    request_applications(workspace, &baseline).map(Some)
+}
+
+fn request_applications(workspace: &mut Workspace, design: &Live) -> Result<Ticket, String> {
+    workspace.request(Job::study(design.model()).with_extent(Extent::Applications))
 }
 
 fn report(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {

@@ -23,6 +23,8 @@ const REQUESTS: usize = 3;
 pub struct Workspace {
     file: String,
     scenario: Option<Live>,
+    /// The scenario before its changes: by default, its first valid version.
+    pub(super) original: Option<Live>,
     /// A saved result with its title, which is shown instead of a scenario.
     pub(super) saved: Option<(String, Arc<Outcome>)>,
     /// Counts the valid versions of the file.
@@ -65,10 +67,16 @@ impl Workspace {
         };
         self.planned = Vec::from_iter(self.next_planned().filter(is_same).cloned());
         self.end_requests(&|_, _| true, None);
+        self.original.get_or_insert_with(|| scenario.clone());
         self.scenario = Some(scenario);
         self.version += 1;
         self.problem = None;
         self.is_stopped = false;
+    }
+
+    /// Sets the scenario that the chart of before and after begins with.
+    pub fn compare_with(&mut self, original: Live) {
+        self.original = Some(original);
     }
 
     /// The last valid scenario stays.
@@ -112,7 +120,7 @@ impl Workspace {
 
     /// Cancels the job that a reply waits for, and makes the reply a refusal with this reason.
     pub fn abandon(&mut self, reply: &Reply, reason: &str) {
-        if let Some(awaited) = &reply.awaited {
+        for awaited in &reply.awaited {
             self.end_requests(&|_, ticket| Arc::ptr_eq(ticket, awaited), Some(&Arc::new(Outcome::failed(reason))));
         }
     }

@@ -200,7 +200,9 @@ export class Diagram {
    */
   site({ site, entries, rows }, context) {
     const { name, zones, external } = site;
-    const title = external ? element("b", "name", name) : this.switchable("name", { place: name }, name, context);
+    const { structure, site_titles } = context.playback.design;
+    const shown = site_titles[structure.sites.findIndex((other) => other.name === name)] ?? name;
+    const title = external ? element("b", "name", shown) : this.switchable("name", { place: name }, shown, context);
     const head = element("div", "site-head", title);
     for (const zone of zones) {
       const short = zone.startsWith(`${name}-`) ? `zone ${zone.slice(name.length + 1)}` : zone;

@@ -13,8 +13,9 @@ export class Frame {
    * @param {HTMLElement} root
    * @param {Player} player
    * @param {{stop: () => void, resume: () => void, resetTrial: () => void}} host
+   * @param {() => void} [keepTrial]
    */
-  constructor(root, player, host) {
+  constructor(root, player, host, keepTrial) {
     this.root = root;
     this.player = player;
     this.file = "";
@@ -34,7 +35,7 @@ export class Frame {
     this.warningBox = element("details", "warnings", summary, this.warnings);
     this.tried = element("span");
     const reset = button("plain", () => host.resetTrial(), "Back to the file");
-    this.triedBox = element("p", "trial", this.tried, reset);
+    this.triedBox = element("p", "trial", this.tried, keepTrial ? button("plain", keepTrial, "Keep") : "", reset);
     for (const node of [this.problem, this.warningBox, this.triedBox, this.control]) node.hidden = true;
     this.message = element("div", "message");
     this.message.ariaLive = "polite";

@@ -1,30 +1,43 @@
-// The charts of the chosen design. They are images, so that nothing in them can act on the page.
+// The charts and diagrams of the chosen design. They are images, so that nothing in them can act on the page.
 
 import { button, element, labeled, setTabStop, useArrowKeys } from "./dom.js";
 
 /** @import {Requests} from "./requests.js" */
-/** @import {Chart, Design} from "./types.js" */
+/** @import {Chart, Design, Estate} from "./types.js" */
 
 export class Gallery {
   /**
    * @param {Requests} requests
-   * @param {(suffix: string, content: Blob | string) => void} save
+   * @param {object} host
+   * @param {(suffix: string, content: Blob | string) => void} host.save
+   * @param {(text: string) => void} host.say
+   * @param {() => string[]} host.changes In words, for the chart of before and after.
    */
-  constructor(requests, save) {
+  constructor(requests, { save, say, changes }) {
     this.requests = requests;
     this.save = save;
-    this.failure = element("select");
+    this.say = say;
+    this.changes = changes;
+    this.application = element("select");
+    this.application.addEventListener("change", () => {
+      this.kind = "diagram";
+    });
+    this.subject = element("label", "", "Diagram of ", this.application);
+    this.subject.hidden = true;
+    this.failure = element("select", "", new Option("the deciding one", ""));
     this.compares = element("input");
     this.compares.type = "checkbox";
     this.comparison = element("label", "", this.compares, " Compare all designs");
     this.comparison.hidden = true;
     const png = button("action primary", () => this.savePng(), "Save as PNG");
     const svg = button("action", () => this.saveSvg(), "Save as SVG");
-    this.saving = element("fieldset", "actions", png, svg);
+    const copy = button("action", () => this.copy(), "Copy picture");
+    this.saving = element("fieldset", "actions", copy, png, svg);
     const choices = element(
       "div",
       "actions",
       element("label", "", "Charts of one failure show ", this.failure),
+      this.subject,
       this.comparison,
     );
     choices.addEventListener("change", () => this.reload());
@@ -40,13 +53,40 @@ export class Gallery {
 
     /** @type {Chart | undefined} */
     this.chart = undefined;
+    /** That of the chart which the user has chosen. */
+    this.kind = "";
+    /** Whether the table of applications is known, whose charts need not wait for the whole study. */
+    this.hasEstate = false;
     this.isJudged = false;
     this.isRequested = false;
     this.expire();
   }
 
   expire() {
+    this.hasEstate = false;
     this.isJudged = false;
+    this.failure.disabled = true;
+    this.reload();
+  }
+
+  /** @param {Estate} estate */
+  offerEstate({ applications }) {
+    if (this.hasEstate) return;
+    this.hasEstate = true;
+    const chosen = this.application.value;
+    const names = applications.map(({ name }) => name).sort((a, b) => a.localeCompare(b));
+    const options = names.map((name) => new Option(name, name, false, name === chosen));
+    this.application.replaceChildren(new Option("all applications", ""), ...options);
+    this.subject.hidden = false;
+  }
+
+  /**
+   * @param {string} kind
+   * @param {string} application
+   */
+  prefer(kind, application) {
+    this.kind = kind;
+    this.application.value = application;
     this.reload();
   }
 
@@ -58,12 +98,14 @@ export class Gallery {
   offer(design, canCompare) {
     if (this.isJudged) return;
     this.isJudged = true;
+    this.failure.disabled = false;
     const chosen = this.failure.value;
     const captions = design?.failures.filter((failure) => !failure.is_unlisted).map(({ caption }) => caption) ?? [];
     const options = captions.map(({ label, when }) => new Option(label, when, false, when === chosen));
     this.failure.replaceChildren(new Option("the deciding one", ""), ...options);
     this.comparison.hidden = !canCompare;
     this.compares.checked &&= canCompare;
+    this.isRequested = false;
     this.load();
   }
 
@@ -77,7 +119,7 @@ export class Gallery {
 
   /** Charts are drawn only while they are in view. */
   async load() {
-    if (this.node.hidden || !this.isJudged || this.isRequested) return;
+    if (this.node.hidden || !(this.isJudged || this.hasEstate) || this.isRequested) return;
     this.isRequested = true;
     if (!this.chart) this.picture.replaceChildren(element("p", "blank", "Drawing the charts…"));
     const turn = this.requests.nextTurn("charts");
@@ -87,7 +129,7 @@ export class Gallery {
     this.node.ariaBusy = "false";
     const charts = typeof answer === "string" ? [] : answer;
     this.thumbnails.replaceChildren(...charts.map((chart) => this.thumbnail(chart)));
-    const chart = charts.find(({ kind }) => kind === this.chart?.kind) ?? charts[0];
+    const chart = charts.find(({ kind }) => kind === this.kind) ?? charts[0];
     if (chart) return this.select(chart);
     const reason = typeof answer === "string" ? answer : "This result has nothing to draw.";
     const retry = button("action", () => this.reload(), "Try again");
@@ -96,7 +138,11 @@ export class Gallery {
 
   /** @param {Chart} chart */
   thumbnail(chart) {
-    const node = button("", () => this.select(chart), chartImage(chart, ""), chart.label);
+    const choose = () => {
+      this.kind = chart.kind;
+      this.select(chart);
+    };
+    const node = button("", choose, chartImage(chart, ""), chart.label);
     node.value = chart.kind;
     return node;
   }
@@ -116,14 +162,31 @@ export class Gallery {
     this.save(`-${kind}.png`, await this.requests.file("chart", { ...this.parameters(), kind }));
   }
 
+  async copy() {
+    if (!this.chart) return;
+    const drawn = this.requests.file("chart", { ...this.parameters(), kind: this.chart.kind });
+    try {
+      // The clipboard is open only just after the click, so it gets a promise.
+      await navigator.clipboard.write([new ClipboardItem({ "image/png": drawn })]);
+      this.say("The picture is copied. Paste it into your slide.");
+    } catch {
+      const content = await drawn;
+      const reason = typeof content === "string" ? content : "The browser does not allow it: save the picture instead.";
+      this.say(`The picture was not copied. ${reason}`);
+    }
+  }
+
   saveSvg() {
     if (this.chart) this.save(`-${this.chart.kind}.svg`, new Blob([this.chart.svg], { type: "image/svg+xml" }));
   }
 
   /** @returns {Record<string, string>} */
   parameters() {
+    const application = this.hasEstate ? this.application.value : "";
+    const common = { application, changes: this.changes().join("\n") };
+    if (!this.isJudged) return { ...common, scope: "applications" };
     const when = this.failure.value;
-    return this.compares.checked ? { when, designs: "all" } : { when };
+    return this.compares.checked ? { ...common, when, designs: "all" } : { ...common, when };
   }
 }
 

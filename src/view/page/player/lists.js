@@ -78,7 +78,8 @@ export class FailureList {
       if (caption.overload) parts.push(element("small", "overload", `▲ ${caption.overload}`));
       const decided = (this.design?.objectives ?? []).filter((other) => other.when === when && other.used > 0);
       const named = decided.length > WORST_CASES ? decided.slice(0, WORST_CASES - 1) : decided;
-      for (const { name, verdict } of named) parts.push(element("small", `decides ${verdict}`, `worst case: ${name}`));
+      for (const { name, label = name, verdict } of named)
+        parts.push(element("small", `decides ${verdict}`, `worst case: ${label}`));
       const [next, ...rest] = decided.slice(named.length);
       if (next) parts.push(element("small", `decides ${next.verdict}`, `and of ${rest.length + 1} more objectives`));
       const node = button("failure", () => this.choose(when), ...parts);
@@ -116,7 +117,7 @@ export class ObjectiveList {
       level.style.width = `${100 * used}%`;
       const parts = [
         element("span", "word", word),
-        element("span", "", name),
+        element("span", "", objective.label ?? name),
         element("b", "", value),
         element("span", "used", level),
         element("small", "asks", asks && `target: ${asks}`),

@@ -1,6 +1,7 @@
 // The interactive page, for `hadr serve` and for `hadr.html`. It asks for the replay first, and for failures and
 // verdicts as their studies end.
 
+import { ApplicationPane } from "./applications.js";
 import { button, element, setText } from "./dom.js";
 import { Frame } from "./frame.js";
 import { Gallery } from "./gallery.js";
@@ -11,7 +12,7 @@ import { Requests } from "./requests.js";
 import { TrialPanel } from "./trying.js";
 import { VerdictPane } from "./verdicts.js";
 
-/** @import {Control, Design, Editing, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
+/** @import {About, Control, Design, Editing, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
 /** @import {StudyAnswer, Target, Transport, WorkspaceStatus} from "./types.js" */
 
 const HAS_ERRORS = "Correct the errors in the scenario first.";
@@ -30,13 +31,19 @@ export class LiveHost {
    */
   constructor(root, transport, editing) {
     this.player = new Player(root, this);
-    this.trying = new TrialPanel(() => this.refresh());
+    const keepTrial = editing && (() => editing.keepTrial());
+    this.trying = new TrialPanel(() => this.refresh(), keepTrial);
     this.requests = new Requests(transport, () => ({ variant: this.variant, settings: this.trying.settings() }));
-    this.frame = new Frame(root, this.player, this);
+    this.frame = new Frame(root, this.player, this, keepTrial);
+    this.applications = new ApplicationPane(this.requests, this, editing);
     this.verdicts = new VerdictPane(this.requests, this, editing);
-    this.gallery = new Gallery(this.requests, (suffix, content) =>
-      this.frame.save(suffix, this.status?.problem ? HAS_ERRORS : content),
-    );
+    this.gallery = new Gallery(this.requests, {
+      save: (suffix, content) => this.frame.save(suffix, this.status?.problem ? HAS_ERRORS : content),
+      say: (text) => this.frame.say(text),
+      changes: () => [...(editing?.descriptions() ?? []), this.variant, ...this.trying.descriptions()].filter(Boolean),
+    });
+    this.estateTab = this.frame.addView("Applications", this.applications.node);
+    this.estateTab.hidden = true;
     this.frame.addView("Verdicts", this.verdicts.node);
     this.frame.addView("Replay");
     this.frame.addView("Charts", this.gallery.node, () => this.gallery.load());
@@ -163,6 +170,7 @@ export class LiveHost {
     const { player } = this;
     const turn = this.requests.nextTurn("refresh");
     this.requests.nextTurn("study");
+    this.applications.expire();
     this.verdicts.expire();
     this.gallery.expire();
     this.frame.showTried(this.trying.settings());
@@ -226,6 +234,7 @@ export class LiveHost {
     player.showTabs(tabs, this.variants.indexOf(this.variant));
     if (this.lacksFailure) this.when = "";
     this.lacksFailure = false;
+    this.showEstate(about);
     if (!about.is_listed) return;
 
     this.listed = answer.document;
@@ -253,6 +262,30 @@ export class LiveHost {
       await this.loadReplay(worst.caption.when);
       if (earlier) player.say(`This design has no failure ${earlier}, so its deciding one is shown.`);
     }
+  }
+
+  /** @param {About} about */
+  showEstate(about) {
+    const { is_estate, estate, is_judged, is_preliminary } = about;
+    const { frame, applications } = this;
+    if (is_estate && this.estateTab.hidden) frame.showView("Applications");
+    if (!is_estate && !applications.node.hidden) frame.showView("Verdicts");
+    this.estateTab.hidden = !is_estate;
+    frame.root.classList.toggle("has-estate", is_estate);
+    if (!estate) return;
+    applications.show(estate, about);
+    if (is_preliminary) return;
+    this.gallery.offerEstate(estate);
+    if (!is_judged) this.gallery.load();
+  }
+
+  /**
+   * @param {string} kind
+   * @param {string} [application]
+   */
+  showChart(kind, application = "") {
+    this.gallery.prefer(kind, application);
+    this.frame.showView("Charts").focus();
   }
 
   /**

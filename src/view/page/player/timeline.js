@@ -305,7 +305,7 @@ export class Timeline {
    * @param {number} top
    * @param {number} bottom
    */
-  deadlines({ failure }, axis, top, bottom) {
+  deadlines({ failure, design }, axis, top, bottom) {
     const within = failure.caption.deadlines.filter(([at]) => at <= axis.end).sort((a, b) => a[0] - b[0]);
     const rows = [bottom - 4, bottom - 18].map((y) => ({ y, free: GUTTER }));
     /** @type {(text: string, x: number) => boolean} */
@@ -314,7 +314,8 @@ export class Timeline {
     let x = 0;
     for (const [at, objective, verdict] of within) {
       x = this.x(at);
-      const text = `RTO: ${objective}${verdict === "missed" ? " ✕" : ""}`;
+      const label = design.objectives.find(({ name }) => name === objective)?.label ?? `RTO: ${objective}`;
+      const text = `${label}${verdict === "missed" ? " ✕" : ""}`;
       const width = LETTER * text.length;
       const left = fitsRight(text, x) ? x + 4 : x - 4 - width;
       const line = { x1: x, x2: x, y1: top, y2: bottom, class: "deadline" };

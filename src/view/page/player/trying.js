@@ -1,4 +1,4 @@
-// Sliders and a field for values to try. They are those of `-P`, and never change the file.
+// Sliders and a field for values to try. They are those of `-P`, and change the file only if they are kept.
 
 import { button, element, labeled, setText } from "./dom.js";
 import { heading } from "./lists.js";
@@ -11,8 +11,11 @@ const DRAG_MILLISECONDS = 120;
 const SUGGESTED = 3;
 
 export class TrialPanel {
-  /** @param {() => void} onChange */
-  constructor(onChange) {
+  /**
+   * @param {() => void} onChange
+   * @param {() => void} [keep]
+   */
+  constructor(onChange, keep) {
     this.onChange = onChange;
     /** @type {Control[]} */
     this.controls = [];
@@ -24,8 +27,9 @@ export class TrialPanel {
     this.deciding = [];
     this.timer = 0;
 
-    this.reset = button("plain", () => this.change(() => this.values.clear()), "reset");
-    this.reset.hidden = true;
+    const reset = button("plain", () => this.change(() => this.values.clear()), "reset");
+    this.actions = element("span", "actions", keep ? button("plain", keep, "keep") : "", reset);
+    this.actions.hidden = true;
     this.sliders = element("div", "scrolling");
     this.more = labeled(element("select"), "Add a slider");
     this.more.addEventListener("change", () => {
@@ -39,7 +43,7 @@ export class TrialPanel {
       if (key === "Enter") this.submit();
     });
     this.field.addEventListener("input", () => this.field.setCustomValidity(""));
-    this.node = element("div", "trying", heading("Try a change", this.reset), this.sliders, this.more, this.field);
+    this.node = element("div", "trying", heading("Try a change", this.actions), this.sliders, this.more, this.field);
   }
 
   /**
@@ -72,6 +76,12 @@ export class TrialPanel {
 
   settings() {
     return [...this.values].map(([path, value]) => `${path}=${value}`);
+  }
+
+  /** The same in words. */
+  descriptions() {
+    const label = (/** @type {string} */ path) => this.controls.find((one) => one.path === path)?.label ?? path;
+    return [...this.values].map(([path, value]) => `${label(path)}: ${value}`);
   }
 
   submit() {
@@ -108,7 +118,7 @@ export class TrialPanel {
     for (const input of this.sliders.querySelectorAll("input")) {
       if (input.ariaLabel === focused) input.focus();
     }
-    this.reset.hidden = values.size === 0;
+    this.actions.hidden = values.size === 0;
 
     const groups = [...new Set(controls.map(({ group }) => group))].map((label) => {
       const options = controls.filter((control) => control.group === label && !shown.includes(control));
@@ -135,7 +145,7 @@ export class TrialPanel {
       setText(shown, chosen);
       shown.className = chosen === value ? "" : "tried";
       input.ariaValueText = chosen;
-      this.reset.hidden = this.values.size === 0;
+      this.actions.hidden = this.values.size === 0;
       clearTimeout(this.timer);
       this.timer = window.setTimeout(this.onChange, DRAG_MILLISECONDS);
     });

@@ -15,6 +15,7 @@
 /**
  * @typedef {object} Design
  * @property {string} title
+ * @property {string[]} site_titles One for each site of its structure.
  * @property {string} tally
  * @property {string | null} overload
  * @property {string[]} notes What else qualifies the verdict.
@@ -36,6 +37,7 @@
 /**
  * @typedef {object} Objective
  * @property {string} name
+ * @property {string} [label] In an estate: what it asks of which applications.
  * @property {Verdict} verdict
  * @property {string} word
  * @property {string} value
@@ -160,7 +162,85 @@
  * What a page with an editor can do to the scenario.
  * @typedef {object} Editing
  * @property {(line: number) => void} showLine
- * @property {(diff: Hunk[]) => void} applyFix
+ * @property {(fix: Fix) => void} applyFix
+ * @property {() => void} keepTrial Writes the values that are being tried into the scenario.
+ * @property {(change: Change) => Promise<string>} change Shows and returns why it is refused, if it is.
+ * @property {() => string[]} descriptions The changes so far.
+ * @property {Inputs | undefined} inputs Those of the last valid text.
+ */
+
+/** @typedef {"tier" | "protection" | "work" | "rto" | "rpo" | "lag" | "interval" | "needs"} Field */
+/** @typedef {{value: string, text: string}} Worded A value as a scenario states it, and in words. */
+/** @typedef {Worded & {options?: Worded[], status?: "guessed" | "required" | null, is_fixed?: boolean}} Entry */
+
+/**
+ * @typedef {object} Inputs
+ * @property {Record<string, Partial<Record<Field, Entry>>>} cells By service.
+ * @property {{path: string, requirement: string | null, value: string, options: Worded[]}[]} guesses
+ */
+
+/**
+ * What a change means, so that it can be made again on another text.
+ * @typedef {{kind: "cell", application: string, field: Field, value: string}
+ *   | {kind: "answer", paths: string[], guess: string, value: string, spares_heirs?: boolean}
+ *   | {kind: "fix" | "trial", variant: string, settings: string[]}
+ *   | {kind: "text", before: string, after: string}} Edit
+ */
+
+/**
+ * @typedef {object} Change
+ * @property {Edit} edit
+ * @property {string} label
+ * @property {string} [from] The old value in words.
+ * @property {string} [to]
+ * @property {Worded[]} [options]
+ * @property {string} [refusal] Why it no longer applies.
+ */
+
+/**
+ * @typedef {object} Estate
+ * @property {Verdict | null} verdict
+ * @property {string} headline
+ * @property {string} detail
+ * @property {Application[]} applications
+ * @property {Question[]} questions
+ * @property {string[]} remarks
+ * @property {string[]} requirements
+ */
+
+/**
+ * @typedef {object} Application
+ * @property {string} name
+ * @property {number | null} tier
+ * @property {Verdict | null} verdict
+ * @property {string | null} word With `*` if it has conditions.
+ * @property {Measure | null} rto
+ * @property {Measure | null} rpo
+ * @property {string} wait
+ * @property {string | null} when
+ * @property {string[]} sentences
+ * @property {{activity: string, seconds: number, text: string}[]} stages
+ */
+
+/**
+ * @typedef {object} Measure
+ * @property {string} objective
+ * @property {Verdict} verdict
+ * @property {string} limit
+ * @property {string} result
+ * @property {number | null} seconds
+ * @property {number | null} share The result as a multiple of the limit.
+ */
+
+/**
+ * @typedef {object} Question
+ * @property {string} text
+ * @property {string} value Empty for a doubt about how a list was read, which can only be confirmed.
+ * @property {string} answer The value in words.
+ * @property {string[]} keys
+ * @property {string | null} reason
+ * @property {boolean} can_change_verdict
+ * @property {boolean} is_folded
  */
 
 /**
@@ -186,6 +266,10 @@
  * @property {string | null} title
  * @property {string} warnings
  * @property {({variant: string} & Standing)[]} tabs
+ * @property {boolean} is_estate Known before any study.
+ * @property {Estate | null} estate
+ * @property {string[] | null} [estate_doubts] Those of the study that gave the table.
+ * @property {boolean} [is_preliminary] Whether the table has only mean times.
  * @property {boolean} is_listed
  * @property {boolean} is_judged
  * @property {string[]} doubts
@@ -223,6 +307,9 @@
 /**
  * @typedef {object} Fix
  * @property {string} proposal
+ * @property {string} summary The same without keys.
+ * @property {boolean} is_requirement
+ * @property {Application[]} applications With the fix, and without their reasons.
  * @property {string} verified
  * @property {string} cost
  * @property {string[]} caveats

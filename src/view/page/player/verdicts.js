@@ -143,10 +143,11 @@ export class VerdictPane {
   }
 
   /** @param {Fix} fix */
-  fix({ proposal, verified, cost, caveats, settings, diff }) {
+  fix(fix) {
+    const { proposal, verified, cost, caveats, settings, diff } = fix;
     const { editing } = this;
     const head = element("div", "actions", element("b", "", proposal));
-    if (editing && diff.length > 0) head.append(button("action primary", () => editing.applyFix(diff), "Apply"));
+    if (editing && diff.length > 0) head.append(button("action primary", () => editing.applyFix(fix), "Apply"));
     return element(
       "div",
       "fix",
@@ -174,7 +175,12 @@ function objectiveSummary({ name, verdict, word, result, caveats, is_conditional
     figure.append(" ", element("small", "earlier-figure", `before: ${earlier.word} ${earlier.value}`));
   }
   if (is_conditional) figure.append(" ", element("span", "assumed", "with conditions"));
-  const parts = [element("span", "word", word), element("b", "", name), figure, element("span", "used", level)];
+  const parts = [
+    element("span", "word", word),
+    element("b", "", now?.label ?? name),
+    figure,
+    element("span", "used", level),
+  ];
   if (verdict !== "missed") parts.push(...caveats.map((text) => element("small", "", text)));
   return element("summary", verdict, ...parts);
 }

@@ -1,0 +1,107 @@
+//! The table of applications as JSON for the interactive page. `player/types.js` describes it.
+
+use crate::format::markup::Backticks;
+use crate::format::terms;
+use crate::objective::estate::Estate;
+use crate::objective::summary::Summary;
+use crate::objective::verdicts::sentence;
+use hadr_results::estate::{self, Application, TargetResult};
+use hadr_results::failure::schedule::{Activity, ServiceRecovery};
+use hadr_results::figure::amount::hours;
+use hadr_results::{Held, Report};
+use serde_json::{Value, json};
+
+/// Null unless the report is that of an estate.
+pub fn explained_estate(report: &Report) -> Value {
+    let Some(Estate { headline, applications, mut questions, remarks, .. }) = Summary::of(report).estate else {
+        return Value::Null;
+    };
+    let backticks = Backticks::of(report);
+    let mut rows = Vec::new();
+    for application in &applications {
+        let mut row = row(application);
+        row["sentences"] = sentences(application).iter().map(|text| backticks.to_quotes(text)).collect();
+        row["stages"] = recovery(report, application).map(stages).unwrap_or_default().into();
+        rows.push(row);
+    }
+    for reason in questions.iter_mut().filter_map(|question| question.reason.as_mut()) {
+        *reason = backticks.to_quotes(reason);
+    }
+    json!({
+        "verdict": headline.verdict,
+        "headline": headline.text,
+        "detail": headline.detail,
+        "applications": rows,
+        "questions": questions,
+        "remarks": Vec::from_iter(remarks.iter().map(|text| backticks.to_quotes(text))),
+        "requirements": estate::requirements(report),
+    })
+}
+
+/// Without its reasons.
+pub(super) fn row(application: &Application) -> Value {
+    let Application { name, tier, verdict, is_conditional, rto, rpo, main_wait, .. } = application;
+    let mark = if *is_conditional { "*" } else { "" };
+    json!({
+        "name": name,
+        "tier": tier,
+        "verdict": verdict,
+        "word": verdict.map(|held| format!("{}{mark}", terms::verdict(held).0)),
+        "rto": rto.as_ref().map(|rto| measure(rto, application.rto_texts())),
+        "rpo": rpo.as_ref().map(|rpo| measure(rpo, application.rpo_texts())),
+        "wait": main_wait.as_ref().map_or("", |wait| &wait.text),
+        "when": main_wait.as_ref().map(|wait| &wait.when),
+    })
+}
+
+/// JSON has no infinity, so the largest number stands for it.
+fn measure(target: &TargetResult, [limit, result]: [String; 2]) -> Value {
+    let share = |(value, limit): (f64, f64)| if value > 0.0 { (value / limit).min(f64::MAX) } else { 0.0 };
+    json!({
+        "objective": target.objective,
+        "verdict": target.verdict,
+        "limit": limit,
+        "result": result,
+        "seconds": target.value.map(|value| value.min(f64::MAX)),
+        "share": target.value.zip(target.limit).map(share),
+    })
+}
+
+fn sentences(application: &Application) -> Vec<String> {
+    let mut all = Vec::new();
+    if let Some(TargetResult { value: Some(value), limit: Some(limit), verdict, .. }) = application.rto {
+        let [rto, result] = application.rto_texts();
+        all.push(match verdict {
+            _ if value.is_infinite() => "It is not recovered.".into(),
+            Held::Missed if value > limit => {
+                format!("It is back after {result}, which is {} late.", hours(value - limit))
+            }
+            _ => format!("It is back after {result}; its RTO is {rto}."),
+        });
+    }
+    if application.loses_too_much() {
+        let [rpo, result] = application.rpo_texts();
+        all.push(format!("Its data loss ({result}) exceeds its RPO of {rpo}."));
+    }
+    all.extend(application.targets().filter_map(|target| target.why_untested.as_deref()).map(sentence));
+    all.dedup();
+    all
+}
+
+fn recovery<'a>(report: &'a Report, application: &Application) -> Option<&'a ServiceRecovery> {
+    let schedule = report.schedule(&application.main_wait.as_ref()?.when)?;
+    schedule.services.iter().find(|recovery| recovery.service == application.name)
+}
+
+/// The total of each activity, in the order in which they begin.
+fn stages(recovery: &ServiceRecovery) -> Vec<Value> {
+    let mut totals: Vec<(Activity, f64)> = Vec::new();
+    for &(start, end, activity) in &recovery.stages {
+        match totals.iter_mut().find(|(known, _)| *known == activity) {
+            Some((_, total)) => *total += end - start,
+            None => totals.push((activity, end - start)),
+        }
+    }
+    let stage = |(activity, seconds)| json!({"activity": activity, "seconds": seconds, "text": hours(seconds)});
+    totals.into_iter().map(stage).collect()
+}

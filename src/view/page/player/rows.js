@@ -1,0 +1,112 @@
+// The table of applications: a row for each, with its inputs, its figures against its targets, and those of a preview.
+
+import { button, element, labeled } from "./dom.js";
+
+/** @import {Application, Field, Measure} from "./types.js" */
+
+/**
+ * @typedef {object} TableState
+ * @property {Application[]} applications
+ * @property {Application[]} [preview] The same after a fix.
+ * @property {string} selected
+ * @property {string} order The heading of the column by which the rows are sorted.
+ * @property {((application: string, field: Field) => HTMLElement | undefined) | undefined} cell None without an editor.
+ * @property {(name: string) => void} select
+ * @property {(heading: string) => void} sort
+ */
+
+/** A bar ends at this multiple of its RTO. */
+const BAR_SCALE = 2;
+/** @type {Record<string, (one: Application) => string | number>} */
+const SORT_KEYS = {
+  Verdict: () => 0,
+  Application: ({ name }) => name.toLowerCase(),
+  Tier: ({ tier }) => tier ?? Infinity,
+  "Back after": ({ rto }) => rto?.seconds ?? Infinity,
+  "Data lost": ({ rpo }) => rpo?.seconds ?? Infinity,
+};
+
+/** @param {TableState} state */
+export function applicationTable(state) {
+  const inputs = state.cell ? ["Protection", "Work"] : [];
+  const headings = [
+    "Verdict",
+    "Application",
+    "Tier",
+    ...inputs,
+    "RTO",
+    "Back after",
+    "Against RTO",
+    "RPO",
+    "Data lost",
+  ];
+  const table = labeled(element("table", "rows"), "Applications");
+  const head = table.createTHead().insertRow();
+  for (const text of [...headings, "Longest wait"]) {
+    const cell = element("th", "", text in SORT_KEYS ? button("", () => state.sort(text), text) : text);
+    if (text === state.order) cell.ariaSort = "ascending";
+    head.append(cell);
+  }
+  const key = SORT_KEYS[state.order] ?? (() => 0);
+  const sorted = state.applications.toSorted((a, b) => Number(key(a) > key(b)) - Number(key(a) < key(b)));
+  table.createTBody().append(...sorted.map((application) => applicationRow(application, state)));
+  return table;
+}
+
+/**
+ * @param {Application} application
+ * @param {TableState} state
+ */
+function applicationRow({ name, tier, verdict, word, rto, rpo, wait }, { preview, selected, cell, select }) {
+  const fixed = preview?.find((other) => other.name === name);
+  /** @type {(field: Field, text?: string) => HTMLElement} */
+  const input = (field, text = "") => element("td", `input of-${field}`, cell?.(name, field) ?? text);
+  const opener = labeled(element("button", "", name), name);
+  const row = element(
+    "tr",
+    "",
+    element("td", verdict ?? "dim", word ? element("span", "word", word) : "no target"),
+    element("td", "application", opener),
+    input("tier", String(tier ?? "")),
+    ...(cell ? [input("protection"), input("work")] : []),
+    input("rto", rto?.limit),
+    figureCell(rto, fixed?.rto),
+    element("td", "against", deadlineBar(rto, fixed?.rto)),
+    input("rpo", rpo?.limit),
+    figureCell(rpo, fixed?.rpo),
+    element("td", "dim wait", wait),
+  );
+  row.ariaCurrent = String(name === selected);
+  row.addEventListener("click", ({ target }) => {
+    if (target instanceof Element && !target.closest(".value")) select(name === selected ? "" : name);
+  });
+  return row;
+}
+
+/**
+ * @param {Measure | null} measure
+ * @param {Measure | null} [fixed]
+ */
+function figureCell(measure, fixed) {
+  const cell = element("td", "measured", element("span", measure?.verdict, measure?.result ?? ""));
+  if (fixed && fixed.result !== measure?.result) cell.append(element("small", fixed.verdict, `○ ${fixed.result}`));
+  return cell;
+}
+
+/**
+ * @param {Measure | null} rto
+ * @param {Measure | null} [fixed]
+ */
+function deadlineBar(rto, fixed) {
+  if (typeof rto?.share !== "number") return "";
+  const position = (/** @type {number} */ share) => `${100 * Math.min(1, share / BAR_SCALE)}%`;
+  const bar = element("span", rto.share > BAR_SCALE ? `${rto.verdict} beyond` : rto.verdict);
+  bar.style.width = position(rto.share);
+  const track = element("div", "", bar);
+  if (typeof fixed?.share === "number" && fixed.result !== rto.result) {
+    const mark = element("b");
+    mark.style.left = position(fixed.share);
+    track.append(mark);
+  }
+  return track;
+}

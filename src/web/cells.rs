@@ -1,0 +1,157 @@
+//! The inputs of an application as a list has them, and the keys of the scenario that they stand for.
+
+use crate::guesses::{self, guess_at};
+use crate::revision::{BY_HAND, Revision, setting};
+use crate::{protection, targets};
+use hadr_core::phrase::quote;
+use hadr_core::value::{Law, Span};
+use hadr_results::figure::amount::hours;
+use hadr_scenario::Design;
+use hadr_scenario::model::{Replication, Service};
+use hadr_scenario::syntax::draft::scalar;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// Names may have commas.
+const SEPARATOR: &str = "; ";
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Field {
+    Tier,
+    Protection,
+    Work,
+    Rto,
+    Rpo,
+    Lag,
+    Interval,
+    Needs,
+}
+
+/// By service and field: the `Entry` of `player/types.js`. A service with `in_each` has no single row to edit.
+pub(crate) fn all(design: &Design) -> Value {
+    let names = design.scenario.services.keys().filter(|name| !name.contains('@'));
+    names.map(|name| (name, json!(row(design, name)))).collect()
+}
+
+fn row(design: &Design, name: &str) -> BTreeMap<Field, Value> {
+    let service = &design.scenario.services[name];
+    let plain = |text: String| json!({"value": text, "text": text});
+    let duration = |span: Span| json!({"value": span.to_string(), "text": hours(span.0)});
+    let mut row = BTreeMap::new();
+    row.insert(Field::Tier, plain(service.tier.map(|tier| tier.to_string()).unwrap_or_default()));
+    row.insert(Field::Protection, protection::cell(service));
+    row.extend(needs(service).map(|names| (Field::Needs, plain(names.join(SEPARATOR)))));
+    for (field, kind) in [(Field::Rto, "rto"), (Field::Rpo, "rpo")] {
+        if targets::is_editable(design, name, kind) {
+            row.insert(field, targets::limit(design, name, kind).map_or(plain(String::new()), duration));
+        }
+    }
+    for field in [Field::Work, Field::Lag, Field::Interval] {
+        let Some((path, span)) = time(design, name, field) else { continue };
+        let mut cell = duration(span);
+        if let Some(guess) = guess_at(design, &path) {
+            cell["status"] = json!(if design.former_value(&guess.path).is_some() { "required" } else { "guessed" });
+        }
+        row.insert(field, cell);
+    }
+    row
+}
+
+/// None if a dependency has options, which a list of names would lose.
+fn needs(service: &Service) -> Option<Vec<&str>> {
+    let mut names = Vec::new();
+    for (name, need) in service.needs.iter().filter(|(name, _)| service.stored_on() != Some(name)) {
+        let has_options = need.only.is_some() || need.then.is_some() || need.load.is_some() || need.tolerate.0 > 0.0;
+        if has_options || name.contains(';') {
+            return None;
+        }
+        names.push(name.as_str());
+    }
+    Some(names)
+}
+
+/// The path and the value of a time. None if the service lacks it, or if it is a distribution.
+fn time(design: &Design, name: &str, field: Field) -> Option<(String, Span)> {
+    let service = &design.scenario.services[name];
+    let (key, law) = match (field, &service.failover) {
+        (Field::Work, Some(failover)) => ("failover.promotion.duration", &failover.promotion.duration),
+        (Field::Work, None) => ("restore.duration", &service.restore.as_ref()?.duration),
+        (Field::Lag, Some(failover)) => {
+            let Some(Replication::Asynchronous(replication)) = &failover.replication else { return None };
+            ("failover.replication.asynchronous.lag", &replication.lag)
+        }
+        (Field::Interval, _) if service.backups.len() == 1 => {
+            let (backup, schedule) = service.backups.first_key_value()?;
+            return Some((format!("services.{name}.backups.{backup}.every"), schedule.every));
+        }
+        _ => return None,
+    };
+    let Law::Fixed(span) = law else { return None };
+    Some((format!("services.{name}.{key}"), *span))
+}
+
+/// The application and the value at the path of a setting, if that is a time which only a test can confirm.
+pub(crate) fn measured_at(design: &Design, path: &str) -> Option<(String, Span)> {
+    for name in design.scenario.services.keys() {
+        for field in [Field::Work, Field::Lag] {
+            if let Some((known, span)) = time(design, name, field)
+                && known.trim_end_matches(".duration") == path.trim_end_matches(".duration")
+            {
+                return Some((name.clone(), span));
+            }
+        }
+    }
+    None
+}
+
+/// Changes this application alone. Also returns the old value in words.
+pub(crate) fn set(revision: Revision, name: &str, field: Field, value: &str) -> Result<(Revision, Value), String> {
+    if !revision.design.scenario.services.contains_key(name) {
+        return Err(format!("the list has no application {}", quote(name)));
+    }
+    let mut old = row(&revision.design, name).remove(&field).ok_or("the application no longer has this value")?;
+    let at = |key: &str, value: &str| vec![setting(&format!("services.{name}.{key}"), value)];
+    let changed = match field {
+        Field::Work | Field::Lag | Field::Interval => set_time(revision, name, field, parse_time(value)?)?,
+        _ if old["value"] == value => revision,
+        Field::Tier => {
+            let tier: u32 = value.parse().map_err(|_| "a tier is a whole number, such as 1")?;
+            revision.with_confined(at("tier", &tier.to_string()))?
+        }
+        Field::Needs => {
+            let names = value.split(SEPARATOR.trim()).map(str::trim).filter(|name| !name.is_empty());
+            let list = format!("[{}]", names.map(scalar).collect::<Vec<_>>().join(", "));
+            revision.with_confined(at("needs", &list))?
+        }
+        Field::Protection => protection::set(revision, name, value)?,
+        Field::Rto => targets::set(revision, name, "rto", parse_time(value)?)?,
+        Field::Rpo => targets::set(revision, name, "rpo", parse_time(value)?)?,
+    };
+    Ok((changed, old["text"].take()))
+}
+
+fn parse_time(text: &str) -> Result<Span, String> {
+    text.parse().map_err(|_| "enter a time with its unit, such as 45 min, 4 h or 2 days".into())
+}
+
+/// In place of a guess, it is an answer. In place of a longer known time, it is a requirement.
+fn set_time(revision: Revision, name: &str, field: Field, span: Span) -> Result<Revision, String> {
+    let (path, old) = time(&revision.design, name, field).ok_or(BY_HAND)?;
+    let value = span.to_string();
+    let mut known = old;
+    let changed = if let Some(guess) = guess_at(&revision.design, &path) {
+        let is_shared = !revision.design.takers(&guess.path).is_empty();
+        let marked = if is_shared { path.clone() } else { guess.path.clone() };
+        known = revision.design.former_value(&guess.path).and_then(|was| was.parse().ok()).unwrap_or(span);
+        guesses::settle(revision, &marked, &value, false)?
+    } else {
+        revision.with_confined(vec![setting(&path, &value)])?
+    };
+    // The interval of a backup is a decision, which needs no test.
+    if span.0 < known.0 && field != Field::Interval {
+        return changed.with_mark(&path, &format!("{{was: {known}}}"));
+    }
+    Ok(changed)
+}

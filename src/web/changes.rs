@@ -1,0 +1,93 @@
+//! Writes one change into the text of a scenario. It is stated by its meaning, so it also fits a corrected import.
+
+use crate::cells::{self, Field};
+use crate::guesses::{self, guess_at};
+use crate::revision::{BY_HAND, Revision};
+use hadr_core::value::Span;
+use hadr_scenario::Setting;
+use hadr_scenario::edit::Source;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use wasm_bindgen::prelude::wasm_bindgen;
+
+/// Browsers store these, so their form must stay readable.
+#[derive(Deserialize)]
+#[serde(tag = "kind", rename_all = "lowercase")]
+enum Edit {
+    Cell { application: String, field: Field, value: String },
+    Answer(Answer),
+    Fix { variant: String, settings: Vec<String> },
+    Trial { variant: String, settings: Vec<String> },
+}
+
+#[derive(Deserialize)]
+struct Answer {
+    paths: Vec<String>,
+    /// Empty for a doubt about how a list was read, which has no single value.
+    guess: String,
+    value: String,
+    #[serde(default)]
+    spares_heirs: bool,
+}
+
+/// The new text, and for a cell its old value.
+#[wasm_bindgen]
+pub fn change(name: &str, text: &str, edit: &str) -> Result<String, String> {
+    if hadr_scenario::is_json(name, text) {
+        return Err(BY_HAND.into());
+    }
+    let revision = Revision::new(Source::new(name, text)).map_err(|_| "correct the errors in the scenario first")?;
+    let parse = |settings: Vec<String>| settings.iter().map(|one| one.parse()).collect::<Result<Vec<Setting>, _>>();
+    let (changed, from) = match serde_json::from_str(edit).map_err(|_| "a later version of hadr made this change")? {
+        Edit::Cell { application, field, value } => cells::set(revision, &application, field, &value)?,
+        Edit::Answer(answer) => (with_answer(revision, &answer)?, Value::Null),
+        Edit::Fix { variant, settings } => (with_fix(revision, &variant, &parse(settings)?)?, Value::Null),
+        Edit::Trial { variant, settings } => (with_trial(revision, &variant, &parse(settings)?)?, Value::Null),
+    };
+    Ok(json!({"text": changed.source.into_text(), "from": from}).to_string())
+}
+
+/// What a corrected list states itself goes before an answer.
+fn with_answer(mut revision: Revision, answer: &Answer) -> Result<Revision, String> {
+    let mut is_asked = false;
+    for path in &answer.paths {
+        let Some(current) = guess_at(&revision.design, path).map(|guess| guess.value.clone()) else { continue };
+        let value = if answer.guess.is_empty() { &current } else { &answer.value };
+        if *value == answer.guess && current != answer.guess {
+            return Err(format!("it confirms {value}, but the value is now {current}"));
+        }
+        revision = guesses::settle(revision, path, value, !answer.spares_heirs)?;
+        is_asked = true;
+    }
+    if is_asked { Ok(revision) } else { Err("the list no longer leaves this open".into()) }
+}
+
+/// A requirement that a corrected list already meets would replace a tested time.
+fn with_fix(revision: Revision, variant: &str, settings: &[Setting]) -> Result<Revision, String> {
+    let before = revision.design.clone();
+    let changed = revision.with_settings(variant, settings)?;
+    for guess in changed.design.guessed().filter(|guess| guess_at(&before, &guess.path).is_none()) {
+        if let Some((name, known)) = cells::measured_at(&before, &guess.path)
+            && guess.value.parse().is_ok_and(|required: Span| known.0 <= required.0)
+        {
+            return Err(format!("the list now has {known} for {name}, which meets this requirement"));
+        }
+    }
+    Ok(changed)
+}
+
+/// A guess stays a guess, and a known time that is shortened becomes a requirement.
+fn with_trial(revision: Revision, variant: &str, settings: &[Setting]) -> Result<Revision, String> {
+    let before = revision.design.clone();
+    let mut changed = revision.with_settings(variant, settings)?;
+    for Setting { path, .. } in settings {
+        if let [Some((_, known)), Some((_, tried))] =
+            [&before, &changed.design].map(|one| cells::measured_at(one, path))
+            && tried.0 < known.0
+            && guess_at(&changed.design, path).is_none()
+        {
+            changed = changed.with_mark(path, &format!("{{was: {known}}}"))?;
+        }
+    }
+    Ok(changed)
+}

@@ -1,0 +1,68 @@
+// The answers and changes since a scenario was opened or imported. Each can be reverted, and a value corrected.
+
+import { button, element, labeled, setText } from "../../view/page/player/dom.js";
+import { redraw, valueField } from "../../view/page/player/fields.js";
+
+/** @import {Change} from "../../view/page/player/types.js" */
+
+export class ChangePane {
+  /**
+   * @param {object} host
+   * @param {(change: Change) => Promise<string>} host.change
+   * @param {(old: Change, replacement?: Change) => Promise<string>} host.replaceChange
+   * @param {() => void} host.showComparison
+   * @param {() => void} [importAgain]
+   */
+  constructor(host, importAgain) {
+    this.host = host;
+    this.importAgain = importAgain;
+    this.title = "";
+    this.count = element("span");
+    this.node = labeled(element("section", "pane changes"), "Changes");
+  }
+
+  /** @param {Change[]} changes */
+  show(changes) {
+    const refused = changes.filter(({ refusal }) => refusal).length;
+    const counts = refused > 0 ? `${changes.length}, ${refused} not applied` : changes.length;
+    setText(this.count, changes.length > 0 ? ` (${counts})` : "");
+    const head = element("div", "actions", element("h3", "overall", "Your answers and changes"));
+    if (this.importAgain) head.append(button("action", this.importAgain, "Import a corrected list…"));
+    let list = element("div", "blank", "Nothing has been changed yet.");
+    if (changes.length > 0) {
+      head.append(button("action primary of-estate", () => this.host.showComparison(), "Chart of before and after"));
+      const table = element("table");
+      table.insertRow().append(...["Change", "Before", "After", ""].map((text) => element("th", "", text)));
+      for (const change of changes) table.insertRow().append(...this.cells(change));
+      list = element("div", "panel", table);
+    }
+    const { field } = valueField("Title", { value: this.title, text: this.title }, (to) => {
+      const settings = [`title=${JSON.stringify(to)}`];
+      return this.host.change({ label: "Title", from: this.title, to, edit: { kind: "trial", variant: "", settings } });
+    });
+    redraw(
+      this.node,
+      head,
+      list,
+      element("p", "", element("label", "actions", "Title of the charts and reports", field)),
+    );
+  }
+
+  /** @param {Change} change */
+  cells(change) {
+    const { label, from = "", to = "", options, edit, refusal } = change;
+    const subject = element("td", "", label);
+    if (refusal) subject.append(element("p", "caveat", `Not applied: ${refusal}`));
+    const after = element("td", "", to);
+    // A cell is corrected in the table, but an answered question is no longer asked.
+    if (edit.kind === "answer" && edit.guess && to && !refusal) {
+      const { field } = valueField(label, { value: edit.value, text: to, options }, (value, text) =>
+        this.host.replaceChange(change, { ...change, to: text, edit: { ...edit, value } }),
+      );
+      after.replaceChildren(field);
+    }
+    const verb = refusal ? "Remove" : "Revert";
+    const revert = button("action", () => this.host.replaceChange(change), verb);
+    return [subject, element("td", "dim", from), after, element("td", "", labeled(revert, `${verb}: ${label}`))];
+  }
+}

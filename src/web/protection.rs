@@ -1,0 +1,80 @@
+//! Names how an application is protected, and switches it between a backup and a replica as an import writes them.
+
+use crate::guesses;
+use crate::revision::{BY_HAND, Revision, setting};
+use hadr_core::value::{Law, Span};
+use hadr_scenario::model::Service;
+use hadr_scenario::syntax::draft::scalar;
+use serde_json::{Value, json};
+
+const REPLICATION: &str = "Replication";
+const BACKUP: &str = "Backup";
+const GUESSED_LAG: &str = "1 h";
+const GUESSED_INTERVAL: &str = "24 h";
+
+/// What both kinds of protection have.
+struct Recovery<'a> {
+    team: &'a str,
+    work: Span,
+    site: &'a str,
+}
+
+pub(crate) fn cell(service: &Service) -> Value {
+    let options = [REPLICATION, BACKUP].map(|name| json!({"value": name, "text": name}));
+    json!({"value": name(service), "text": name(service), "options": options, "is_fixed": recovery(service).is_none()})
+}
+
+fn name(service: &Service) -> &'static str {
+    match &service.failover {
+        _ if service.sla.is_some() => "Provider",
+        Some(failover) if failover.decided_by.is_none() => "Automatic",
+        Some(failover) if failover.replication.is_some() || service.stored_on().is_some() => REPLICATION,
+        Some(_) => "Standby",
+        None if !service.copies.is_empty() => "Copy",
+        None if !service.backups.is_empty() => BACKUP,
+        None => "None",
+    }
+}
+
+/// None unless people recover a guest in a second site.
+fn recovery(service: &Service) -> Option<Recovery<'_>> {
+    let (team, work) = match (name(service), &service.failover, &service.restore) {
+        (REPLICATION, Some(failover), _) => (failover.decided_by.as_deref()?, &failover.promotion.duration),
+        (BACKUP, _, Some(restore)) => (&*restore.decided_by, &restore.duration),
+        _ => return None,
+    };
+    let (Law::Fixed(work), [_, site], Some(_)) = (work, &service.places[..], &service.runs_on) else { return None };
+    Some(Recovery { team, work: *work, site })
+}
+
+/// The work keeps its length. Nobody has tested the new method, so its values are guesses.
+pub(crate) fn set(mut revision: Revision, application: &str, method: &str) -> Result<Revision, String> {
+    let service = revision.design.scenario.services[application].clone();
+    let Recovery { team, work, site } = recovery(&service).ok_or(BY_HAND)?;
+    let path = |key: &str| format!("services.{application}.{key}");
+    let team = scalar(team);
+    let mut values = vec![("stored_on", "local".to_owned())];
+    let mut guessed = Vec::new();
+    if method == REPLICATION {
+        let replica = format!("failback: immediate, replication: {{asynchronous: {{lag: {GUESSED_LAG}}}}}");
+        values.push(("failover", format!("{{decided_by: {team}, promotion: {work}, {replica}}}")));
+        values.extend([("instances", "2".into()), ("placement.within", "site".into())]);
+        guessed.extend(["failover.promotion.duration", "failover.replication.asynchronous.lag"]);
+    } else {
+        let obsolete = revision.design.guessed().filter(|guess| guess.is_within(&path("failover")));
+        for guess in obsolete.cloned().collect::<Vec<_>>() {
+            revision = guesses::settle(revision, &guess.path, &guess.value, false)?;
+        }
+        values.extend([("failover", "null".into()), ("placement", "null".into()), ("instances", "1".into())]);
+        if service.backups.is_empty() {
+            values.push(("backups", format!("{{offsite: {{every: {GUESSED_INTERVAL}, in: {}}}}}", scalar(site))));
+            values.push(("restore", format!("{{decided_by: {team}, duration: {work}}}")));
+            guessed.extend(["backups.offsite.every", "backups.offsite.in", "restore.duration"]);
+        }
+    }
+    revision = revision.with_confined(values.iter().map(|(key, value)| setting(&path(key), value)).collect())?;
+    for key in guessed {
+        revision = revision.with_mark(&path(key), "the protection is new")?;
+    }
+    Ok(revision)
+}

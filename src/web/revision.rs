@@ -1,0 +1,88 @@
+//! The text of a scenario with its baseline. Each step of a change gives another, so every step is checked.
+
+use hadr::Model;
+use hadr_core::phrase::quote;
+use hadr_scenario::edit::Source;
+use hadr_scenario::edit::difference::changed_paths;
+use hadr_scenario::model::serialize::scenario_digest;
+use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::{Design, Problems, Setting, Severity};
+
+pub(crate) const BY_HAND: &str = "this cannot be changed here: edit it under “Scenario text”";
+pub(crate) const GUESSED: &str = "guessed";
+
+pub(crate) struct Revision {
+    pub source: Source,
+    pub design: Design,
+}
+
+impl Revision {
+    pub fn new(source: Source) -> Result<Self, String> {
+        let design = source.read().map_err(|problems| first_error(&problems))?.designs.swap_remove(0);
+        Ok(Self { source, design })
+    }
+
+    /// The text whose variant, or baseline, is the design that `-P` with these settings gives.
+    pub fn with_settings(self, variant: &str, settings: &[Setting]) -> Result<Self, String> {
+        if settings.is_empty() {
+            return Ok(self);
+        }
+        // Written into the text, `1,000` would be two entries, so the values are first read on their own.
+        let text = self.source.clone().into_text();
+        let wanted = Model::parse_variant("scenario.yaml", text.as_bytes(), variant, settings);
+        let quoted: Vec<Setting> = settings.iter().map(|one| setting(&one.path, &scalar(&one.value))).collect();
+        let write = |settings: &[Setting]| {
+            settings.iter().try_fold(self.source.clone(), |source, one| source.with_setting(variant, one))
+        };
+        let wanted = match wanted {
+            Ok(model) => scenario_digest(&model.design().scenario),
+            Err(hadr::Error::Scenario(problems)) => {
+                // The error of a text says the same, but does not quote the key.
+                let in_text = write(settings).and_then(|source| source.read().err());
+                return Err(first_error(&in_text.unwrap_or(*problems)));
+            }
+            Err(other) => return Err(other.to_string()),
+        };
+        for source in [settings, &quoted].into_iter().filter_map(write) {
+            if let Ok(mut document) = source.read()
+                && document.designs.iter().any(|one| one.name == variant && scenario_digest(&one.scenario) == wanted)
+            {
+                return Ok(Self { source, design: document.designs.swap_remove(0) });
+            }
+        }
+        Err(BY_HAND.into())
+    }
+
+    /// Changes one entry, or fails if those that are `like` it cannot stay as they are.
+    pub fn with_confined(self, mut settings: Vec<Setting>) -> Result<Self, String> {
+        let kept = self.design.confining(&settings);
+        settings.extend(kept.into_iter().map(|(_, setting)| setting));
+        let before = self.design.clone();
+        let changed = self.with_settings("", &settings)?;
+        for keys in changed_paths(&before, Some(&changed.design)) {
+            if let [section, name, ..] = &keys[..]
+                && before.is_like_another(name)
+                && !settings[0].path.starts_with(&format!("{section}.{name}."))
+            {
+                return Err(format!("this would also change {}: edit it under “Scenario text”", quote(name)));
+            }
+        }
+        Ok(changed)
+    }
+
+    /// Adds a path to `guessed`. `mark` is YAML on one line.
+    pub fn with_mark(self, path: &str, mark: &str) -> Result<Self, String> {
+        let marked = self.source.with(&[GUESSED, path], mark);
+        let as_setting = || self.source.with_setting("", &setting(&format!("{GUESSED}.\"{path}\""), mark));
+        Self::new(marked.or_else(as_setting).ok_or(BY_HAND)?)
+    }
+}
+
+pub(crate) fn setting(path: &str, value: &str) -> Setting {
+    Setting { path: path.into(), value: value.into() }
+}
+
+fn first_error(problems: &Problems) -> String {
+    let error = problems.iter().find(|problem| problem.severity == Severity::Error).expect("a refusal has an error");
+    if error.help.is_empty() { error.message.clone() } else { format!("{}: {}", error.message, error.help) }
+}

@@ -1,0 +1,111 @@
+//! Changes the RTO or the RPO of one application, which may share its objective with others. `kind` is `rto` or `rpo`.
+
+use crate::revision::{BY_HAND, Revision};
+use hadr_core::value::Span;
+use hadr_scenario::edit::Source;
+use hadr_scenario::model::{Kind, Objective};
+use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::{Design, objective_entry};
+
+const SECTION: &str = "objectives";
+
+/// One cell cannot show different limits, and a new target is for a disaster, as those of an import are.
+pub(crate) fn is_editable(design: &Design, application: &str, kind: &str) -> bool {
+    match &objectives(design, application, kind)[..] {
+        [] => design.scenario.objectives.values().any(|other| other.after() == Some(Kind::Disaster)),
+        [(_, first), others @ ..] => others.iter().all(|(_, limit)| limit.0 == first.0),
+    }
+}
+
+/// None without a target, and for one that an import could not read.
+pub(crate) fn limit(design: &Design, application: &str, kind: &str) -> Option<Span> {
+    let (name, limit) = objectives(design, application, kind).pop()?;
+    (limit.0 > 0.0 || design.scenario.why_untested(&name).is_none()).then_some(limit)
+}
+
+fn objectives(design: &Design, application: &str, kind: &str) -> Vec<(String, Span)> {
+    let mut found = Vec::new();
+    for (name, objective) in &design.scenario.objectives {
+        let limit = match (objective, kind) {
+            (Objective::Rto(rto), "rto") => rto.at_most,
+            (Objective::Rpo(rpo), "rpo") => rpo.at_most,
+            _ => continue,
+        };
+        if design.scenario.subjects_of(name).contains(&application) {
+            found.push((name.clone(), limit));
+        }
+    }
+    found
+}
+
+pub(crate) fn set(revision: Revision, application: &str, kind: &str, span: Span) -> Result<Revision, String> {
+    let Revision { mut source, design } = revision;
+    let is_provided = design.scenario.services[application].sla.is_some();
+    let was_unread = limit(&design, application, kind).is_none();
+    let named = objectives(&design, application, kind);
+    if named.is_empty() {
+        let untested = if is_provided { ", untested: the recovery of a provider is not simulated" } else { "" };
+        let target = format!("{{at_most: {span}, after: disaster, of: [{}]{untested}}}", scalar(application));
+        let name = unused_name(&source, format!("{kind} of {application}"));
+        source = source.with(&[SECTION, &name, kind], &target).ok_or(BY_HAND)?;
+    }
+    let mut doubts = Vec::new();
+    for (name, _) in &named {
+        let shared = if source.names(&[SECTION]).contains(name) { name } else { objective_entry(name) };
+        let mut entry = shared.to_owned();
+        if design.scenario.subjects_of(name).len() > 1 {
+            entry = unused_name(&source, format!("{shared} - {application}"));
+            source = separate(&source, shared, &entry, application, kind).ok_or(BY_HAND)?;
+            // A doubt about the shared limits may be about this application.
+            for guess in design.guessed() {
+                let rest = guess.path.strip_prefix(&format!("{SECTION}.{shared}"));
+                doubts.extend(rest.map(|rest| (format!("{SECTION}.{entry}{rest}"), scalar(&guess.source))));
+            }
+        }
+        let long_form = [SECTION, &entry, kind, "at_most"];
+        let target = &long_form[..3];
+        let value = span.to_string();
+        source = source.with(&long_form, &value).or_else(|| source.with(target, &value)).ok_or(BY_HAND)?;
+        if was_unread && !is_provided {
+            source = source.without_name(target, "untested").ok_or(BY_HAND)?;
+        }
+    }
+    let mut changed = Revision::new(source)?;
+    for (path, reason) in doubts {
+        if changed.design.states(&path) {
+            changed = changed.with_mark(&path, &reason)?;
+        }
+    }
+    // Through `like` or an alias, the edit could have reached another application.
+    let limits = |design, name| ["rto", "rpo"].map(|kind| limit(design, name, kind).map(|limit| limit.0));
+    let mut others = design.scenario.services.keys().filter(|name| *name != application);
+    if others.any(|name| limits(&design, name) != limits(&changed.design, name)) {
+        return Err(BY_HAND.into());
+    }
+    Ok(changed)
+}
+
+/// Moves an application from a shared entry to a copy of it.
+fn separate(source: &Source, shared: &str, copy: &str, application: &str, kind: &str) -> Option<Source> {
+    let (mut from, mut to) = (vec![SECTION, shared], vec![SECTION, copy]);
+    if source.value(&[SECTION, shared, kind, "of"]).is_some() {
+        from.push(kind);
+        to.push(kind);
+    }
+    let mut copied = source.with(&[SECTION, copy], &source.value(&[SECTION, shared])?)?;
+    if to.contains(&kind) {
+        // The other target has its own list, in which the application stays.
+        let other = if kind == "rto" { "rpo" } else { "rto" };
+        copied = copied.without_name(&[SECTION, copy], other).unwrap_or(copied);
+    }
+    from.push("of");
+    to.push("of");
+    let copied = copied.with(&to, &format!("[{}]", scalar(application)))?;
+    copied.with_aliases_written_out(&from).without_name(&from, application)
+}
+
+fn unused_name(source: &Source, wish: String) -> String {
+    let taken = source.names(&[SECTION]);
+    let mut names = [wish.clone()].into_iter().chain((2..).map(|number| format!("{wish} {number}")));
+    names.find(|name| !taken.contains(name)).expect("there are more numbers than names")
+}

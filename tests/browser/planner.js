@@ -1,0 +1,299 @@
+// A planner's work in `hadr.html`. An edited cell must give the table of a list that has this value.
+
+import assert from "node:assert/strict";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { download, press, SCRATCH, savedBy, shows } from "./support.js";
+import { assertFits, drop, editor, hadr, open, pageTest, retype, scenarioText } from "./web-support.js";
+
+/** @import {Page} from "playwright-core" */
+
+const GUIDE = readFileSync("docs/planners.md", "utf8");
+const WORKBOOK = readFileSync(/\(\.\.\/(.*\.xlsx)\)/.exec(GUIDE)?.[1] ?? "");
+const KEY_OR_LINE = /\b(services|people|assume|objectives|users|links)\.\w|\bline \d|tier \d+ group|\b(prod|dr)\b|`/;
+const LIST = `Application,Tier,RTO,RPO,Depends on,Primary site,DR site,DR method,Replication lag,Backup frequency,Recovery time
+Directory,0,3 h,1 h,,York,Hull,Replication,5 min,Daily,30 min
+Records,1,4 h,15 min,Directory,York,Hull,Replication,5 min,Daily,3 h
+Lab v2.1,1,4 h,15 min,Directory,York,Hull,Replication,30 min,Daily,1 h
+Pharmacy,1,6 h,1 h,Records,York,Hull,Replication,10 min,Daily,45 min
+Mail,1,8 h,1 h,Directory,SaaS,,,,,
+Payroll,2,24 h,4 h,Directory,York,Hull,Backup,,Daily,3 h
+<i>Rota,2,12 h,24 h,,York,Hull,Backup,,Daily,
+Archive,3,,,,York,Hull,Backup,,Weekly,
+`;
+
+/**
+ * The view of the applications, once it is current.
+ * @param {Page} page
+ */
+function estate(page) {
+  return page.locator('#replay:not(.stale) .estate[aria-busy="false"]');
+}
+
+/**
+ * @param {Page} page
+ * @param {string} name
+ */
+function row(page, name) {
+  return estate(page).locator("tr", { has: page.getByRole("button", { name, exact: true }) });
+}
+
+/**
+ * The verdict and the figures of each application.
+ * @param {Page} page
+ */
+async function figures(page) {
+  await estate(page).waitFor();
+  const texts = await estate(page).locator(".word, .application, .measured").allTextContents();
+  return texts.join("|").replaceAll("*", "");
+}
+
+/**
+ * @param {Page} page
+ * @param {string} text
+ */
+async function importList(page, text) {
+  await open(page, "list.csv", text);
+  await press(page, /^(Simulate|Start a new plan)$/);
+  await estate(page).waitFor();
+}
+
+/**
+ * @param {Page} page
+ * @param {string} label Or a part of it.
+ * @param {string} value
+ */
+async function enter(page, label, value) {
+  const field = page.locator(".value:visible").and(page.getByLabel(label));
+  if (await field.evaluate((node) => node.tagName === "SELECT")) {
+    await field.selectOption(value);
+  } else {
+    await field.fill(value);
+    await field.press("Enter");
+  }
+  const message = page.locator(".message");
+  await shows(message, new RegExp(`${label}.*${value}|Not changed`));
+  assert.doesNotMatch(await message.innerText(), /Not changed/);
+}
+
+/**
+ * The words in the chart that is shown.
+ * @param {Page} page
+ */
+async function chartText(page) {
+  const source = await page.locator('.gallery[aria-busy="false"] .picture img').getAttribute("src");
+  return decodeURIComponent(source ?? "").replace(/(\s*<[^>]*>\s*)+/g, " ");
+}
+
+/** @type {((page: Page, ...quoted: string[]) => Promise<void>)[]} Each gets the words that its step has in quotes. */
+const STEPS = [
+  async (page, simulate) => {
+    await page.locator(".drop").waitFor();
+    await drop(page, "applications.xlsx", WORKBOOK);
+    await press(page, simulate);
+  },
+  async (page, headline) => {
+    await shows(estate(page), headline);
+    await shows(row(page, "Email and Teams"), "UNTESTED");
+    assert.equal(await estate(page).locator("tbody tr").count(), 25);
+    assert.ok((await page.locator(".question").count()) <= 8);
+  },
+  async (page, application) => {
+    await row(page, application).locator(".application").click();
+    await shows(page.getByRole("region", { name: application }), /late.*waits for a dependency/);
+    if (process.env.HADR_RENEW) await page.screenshot({ path: "docs/images/planner-table.png" });
+  },
+  (page, question, count) => enter(page, question, count),
+  async (page, application, find) => {
+    await press(estate(page), application);
+    await press(page, find);
+  },
+  async (page, fix, preview, apply) => {
+    await press(page, new RegExp(`^${preview}: ${fix}`));
+    await shows(row(page, "Payroll"), /FAIL.*24 h○ 4 h/);
+    assert.doesNotMatch(await page.locator("#app").innerText(), KEY_OR_LINE);
+    await press(page, new RegExp(`^${apply}: ${fix}`));
+    await shows(row(page, "Payroll"), "PASS");
+  },
+  async (page, changes, chart) => {
+    await press(page, `${changes} (2)`);
+    assert.doesNotMatch(await page.locator("#app").innerText(), KEY_OR_LINE);
+    await press(page, chart);
+    assert.match(await chartText(page), /Back up Payroll every 4 h/);
+    assert.doesNotMatch(await chartText(page), KEY_OR_LINE);
+  },
+  async (page, copy, save) => {
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await press(page, copy);
+    await shows(page.locator(".message"), "is copied");
+    assert.deepEqual(await page.evaluate(async () => (await navigator.clipboard.read())[0]?.types), ["image/png"]);
+    const picture = await savedBy(page, () => press(page, save));
+    assert.match(picture, /-changes\.png$/);
+    assert.equal(readFileSync(picture).toString("latin1", 1, 4), "PNG");
+    if (process.env.HADR_RENEW) copyFileSync(picture, "docs/images/planner-changes.png");
+  },
+  async (page, update) => {
+    const before = await scenarioText(page);
+    await drop(page, "applications.xlsx", WORKBOOK);
+    await press(page, update);
+    await shows(row(page, "Payroll"), "PASS");
+    assert.equal(await scenarioText(page), before);
+  },
+];
+
+pageTest("the planner's guide leads to a slide, without a key or a line number", async (page) => {
+  const steps = GUIDE.match(/^\d+\. .*/gm) ?? [];
+  assert.equal(steps.length, STEPS.length);
+  for (const [index, step] of steps.entries()) {
+    await STEPS[index]?.(page, ...Array.from(step.matchAll(/"(.*?)"/g), ([, words = ""]) => words));
+    assert.doesNotMatch(await page.locator("#replay").innerText(), KEY_OR_LINE, step);
+    assert.ok(await editor(page).isHidden(), step);
+    await assertFits(page);
+  }
+});
+
+pageTest("edited cells give the table of the corrected list", async (page) => {
+  await importList(page, LIST);
+  // Decision, storage and Directory take 2 h. One person restores Rota, and the other needs 1 h + 3 h.
+  await shows(row(page, "Records"), /FAIL.*6 h/);
+  assert.equal(await page.locator("#app i").count(), 0);
+  await enter(page, "RTO of Records", "7 h");
+  await enter(page, "RTO of Mail", "1 h");
+  await enter(page, "RPO of Archive", "2 days");
+  await enter(page, "Tier of Payroll", "1");
+  await enter(page, "Work of <i>Rota", "2 h 30 min");
+  await enter(page, "Protection of Payroll", "Replication");
+  await enter(page, "Protection of Pharmacy", "Backup");
+  await press(page, "Lab v2.1");
+  await enter(page, "Replication lag of Lab v2.1", "10 min");
+  await enter(page, "Dependencies of Lab v2.1", "Records");
+  const edited = await figures(page);
+  const checked = JSON.parse(hadr("check", await download(page, "Scenario"), "--format", "json"));
+  assert.doesNotMatch(JSON.stringify(checked), /"warning"/);
+
+  await press(page, "Open…");
+  const corrected = LIST.replace("Records,1,4 h", "Records,1,7 h")
+    .replace("Mail,1,8 h", "Mail,1,1 h")
+    .replace("Archive,3,,", "Archive,3,,2 days")
+    .replace(/Payroll,2(.*)Backup,/, "Payroll,1$1Replication,1 h")
+    .replace(/Rota.*/, "$&150 min")
+    .replace("Replication,10 min,Daily,45 min", "Backup,,Daily,")
+    .replace("Directory,York,Hull,Replication,30 min", "Records,York,Hull,Replication,10 min");
+  await importList(page, corrected);
+  assert.equal(edited, await figures(page));
+  // The whole study replaces the quick one.
+  await page.locator('.verdicts[aria-busy="false"]').waitFor({ state: "attached" });
+  assert.equal(edited, await figures(page));
+});
+
+pageTest("a wrong entry changes nothing, and every question can be answered", async (page) => {
+  await importList(page, LIST);
+  const [text, table] = [await scenarioText(page), await figures(page)];
+  const entries = {
+    "RTO of Records": "soon",
+    "Tier of Records": "-1",
+    "How many people": "1,000 {",
+    "Work of Records": "",
+  };
+  for (const [name, value] of Object.entries(entries)) {
+    const field = estate(page).getByRole("textbox", { name });
+    await field.fill(value);
+    await field.press("Enter");
+    await shows(page.locator(".message"), "Not changed");
+    assert.doesNotMatch(await page.locator(".message").innerText(), /\w\.\w/);
+    await field.press("Escape");
+    await press(page, "Close the message");
+  }
+  assert.equal(await scenarioText(page), text);
+
+  await press(estate(page), /^\d+ more/);
+  await enter(page, "Where are the backups", "York");
+  await shows(row(page, "Payroll"), "all data");
+  await press(page, "Changes (1)");
+  await enter(page, "Where are the backups", "Hull");
+  await press(page, "Applications");
+  await estate(page).waitFor();
+  for (let open = await page.locator(".question").count(); open > 0; open--) {
+    await press(page, /^Confirm: /);
+    await page
+      .locator(".question")
+      .nth(open - 1)
+      .waitFor({ state: "detached" });
+  }
+  assert.equal(await figures(page), table);
+  assert.equal(await page.locator(".estate .guessed").count(), 0);
+});
+
+pageTest("a shortened time is a requirement until it is tested", async (page) => {
+  await importList(page, LIST);
+  await press(page, "Records");
+  await press(page, "Find fixes");
+  await press(page.locator(".fix", { hasText: "Requirement, not tested" }), /^Apply/);
+  await shows(row(page, "Records"), "PASS*");
+  await enter(page, "Work of Records", "50 min");
+  await enter(page, "Work of Payroll", "2 h");
+  await page.reload();
+  const requirements = estate(page).getByRole("region", { name: "Requirements" });
+  await shows(requirements, "Records to fail over in 50 min instead of 3 h");
+  await press(requirements.locator(".caveat", { hasText: "Payroll to be restored in 2 h" }), "It is tested");
+  await press(page, "Changes (4)");
+  await press(page, "Chart of before and after");
+  for (const text of [await chartText(page), readFileSync(await download(page, "Report"), "utf8")]) {
+    assert.match(text, /Records to fail over in 50.min instead of 3.h/);
+    assert.doesNotMatch(text, /Payroll to be restored/);
+  }
+});
+
+pageTest("each change is reverted alone after a reload, and follows a corrected list", async (page) => {
+  await importList(page, LIST);
+  const original = await scenarioText(page);
+  await enter(page, "How many people", "4");
+  await retype(page, (await scenarioText(page)).replace("mtbf: 10 years", "mtbf: 20 years"));
+  await enter(page, "Work of Payroll", "5 h");
+  await page.reload();
+  await press(page, "Changes (3)");
+  await press(page, /^Revert: How many people/);
+  await press(page, "Changes (2)");
+  const expected = original.replace("mtbf: 10 years", "mtbf: 20 years").replace("duration: 3 h", "duration: 5 h");
+  assert.equal(await scenarioText(page), expected);
+  await press(page, "Undo");
+  await press(page, "Changes (3)");
+
+  const corrected = LIST.replace(/Payroll.*\n/, "").replace("Records,1,4 h", "Records,1,9 h");
+  const [picker] = await Promise.all([page.waitForEvent("filechooser"), press(page, "Import a corrected list…")]);
+  await picker.setFiles({ name: "second.csv", mimeType: "text/csv", buffer: Buffer.from(corrected) });
+  await press(page, "Update the plan");
+  await shows(page.locator(".message"), "Kept 2 of your 3");
+  await shows(row(page, "Records"), "PASS");
+  assert.match(await scenarioText(page), /team: {count: 4.*mtbf: 20 years/s);
+  await press(page, "Changes (3, 1 not applied)");
+  await shows(page.locator(".changes .caveat"), /no application .Payroll/);
+  await press(page, "Remove: Work of Payroll");
+  await press(page, "Changes (2)");
+});
+
+pageTest("in a written estate, a cell changes one application of those that are alike", async (page) => {
+  await open(page, "estate.yaml", readFileSync("scenarios/application-estate.yaml"));
+  await enter(page, "Work of erp", "20 min");
+  await enter(page, "RTO of wiki", "1 h");
+  await shows(row(page, "wiki"), "FAIL");
+  await shows(row(page, "archive"), "PASS");
+  assert.equal(await page.getByLabel("Work of wms").inputValue(), "45 min");
+  assert.equal(await page.locator(".value.required").count(), 1);
+  await page.getByLabel("Protection of erp").selectOption("Backup");
+  await shows(page.locator(".message"), "Not changed: this would also change");
+  await press(page, "erp");
+  await press(page, "Show what it needs");
+  assert.match(await chartText(page), /directory/);
+  assert.doesNotMatch(await chartText(page), /wiki/);
+});
+
+pageTest("a saved result opens on its table", async (page) => {
+  writeFileSync(`${SCRATCH}/list.csv`, LIST);
+  writeFileSync(`${SCRATCH}/list.yaml`, hadr("import", `${SCRATCH}/list.csv`));
+  await open(page, "list.json", hadr("run", `${SCRATCH}/list.yaml`, "--format", "json"));
+  const saved = await figures(page);
+  assert.equal(await page.locator(".estate .value").count(), 0);
+  await press(page, "Open…");
+  await importList(page, LIST);
+  assert.equal(await figures(page), saved);
+});
