@@ -378,7 +378,7 @@ fn judge(
             continue;
         }
         let (mut verdict, note) = goal.judge_failures(number, outcomes, system);
-        name_subject_of_worst_trial(goal, &mut verdict, study);
+        reasons::follow_deciding_trial(study, outcomes, number, &mut verdict);
         goal.judge_normal_load(&mut verdict, normal, system);
         let note = Note::of_utilization(&verdict).or(note);
         let mut notes = Vec::from_iter(pairs.qualify(number as usize, goal, &mut verdict, note));
@@ -459,17 +459,6 @@ fn mark_questions(study: &FailureStudy, report: &mut ReportBuilder) {
         {
             report.occurrences_mut().entry(incident.name.clone()).or_default().is_question = true;
         }
-    }
-}
-
-/// The worst pool or user group of the random trials need not be that of the trial with mean times.
-fn name_subject_of_worst_trial(goal: &Goal, verdict: &mut Verdict, study: &FailureStudy) {
-    if let Some(worst) = verdict.worst_case()
-        && worst.value != worst.mean_times
-        && let Some(trial) = worst.worst_trial
-        && let Some(case) = study.cases.iter().find(|case| case.disruption.name == worst.when)
-    {
-        goal.name_subject(verdict, &study.replay(case, trial), study.context.system);
     }
 }
 

@@ -49,6 +49,27 @@ impl<'a> DecidingTrial<'a> {
     }
 }
 
+/// Makes the verdict with this number name the subject of the trial that its reason describes. The worst pool or user
+/// group can differ between trials.
+pub(crate) fn follow_deciding_trial(study: &FailureStudy, outcomes: &[Outcome], number: u32, verdict: &mut Verdict) {
+    let goal = &study.context.goals[number as usize];
+    let Some(mean_times) = verdict.worst_case().map(|worst| worst.mean_times) else { return };
+    let Some(deciding) = DecidingTrial::new(study, outcomes, goal, Key::objective(number), verdict, None) else {
+        return;
+    };
+    if let Some(trial) = deciding.number {
+        goal.name_subject(verdict, &study.replay(deciding.case, trial), study.context.system);
+    } else if goal.limits_load() && is_judged_value(mean_times, verdict) {
+        // A load has few distinct values, so this one is exact where the histogram gives the end of its bin.
+        let binned = verdict.value;
+        verdict.value = mean_times;
+        verdict.interval = verdict.interval.map(|(low, high)| (low.min(mean_times), high.max(mean_times)));
+        for failure in verdict.failures.iter_mut().filter(|failure| failure.value == binned) {
+            failure.value = mean_times;
+        }
+    }
+}
+
 /// The number of the trial whose value is nearest to the verdict's, out of so many `trials`.
 ///
 /// A recorded `example` is tried first. It can be of the same failure at another time of the week, whose trials draw

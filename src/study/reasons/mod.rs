@@ -13,6 +13,7 @@ mod schedule;
 mod services;
 mod utilization;
 
+pub(super) use deciding::follow_deciding_trial;
 pub(super) use recovery::{bottlenecks, first_obstacle};
 pub(super) use schedule::add_schedules;
 

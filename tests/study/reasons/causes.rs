@@ -181,3 +181,21 @@ objectives: {goal: {rto: 15 min, after: instance}}";
     let cause = "erp has no host: it needs 160 GB, and no usable host of esx has more than 128 GB free";
     assert_says(&summary(&simulate(&model(text), "instance esx/1")), &[cause]);
 }
+
+/// 12,000 users go to three servers of 2,500 in Frankfurt. In a few trials, Ireland is briefly worse when it returns.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_verdict_and_its_reason_have_the_same_pool_and_load() {
+    let text = "hadr: 1
+places: {ireland: {zones: 3}, frankfurt: {zones: 3}}
+users: {customers: {count: 12000, enter: web@ireland, fallback: web@frankfurt, via: dns}}
+services:
+  web: {in_each: {ireland: {instances: 6}, frankfurt: {instances: 3}}, capacity_each: 4000 users, overload: refuse, needs: app}
+  app: {in_each: {ireland: {instances: 9}, frankfurt: {instances: 3}}, capacity_each: 2500 users, overload: refuse, needs: orders}
+  orders: {in: [ireland-a, ireland-b], failover: {like: patroni, failback: immediate}, copies: {frankfurt: {lag: 5 s}}}
+objectives: {goal: {utilization: 85%, after: site}}";
+    let report = Study::new(&model(text)).without_annual_estimate().threads(1).run().unwrap();
+    let verdict = &report.objectives[0];
+    assert_eq!(verdict.figure.as_ref().unwrap().of.as_deref(), Some("app@frankfurt"));
+    assert_eq!((verdict.value, report.reason("goal").unwrap().value), (1.6, 1.6));
+}
