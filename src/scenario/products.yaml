@@ -302,7 +302,7 @@ failover:
       - situation: failover
         delay: 13 s
         says: "a MongoDB election took up to 13 s longer than its timeout in a test"
-        keys: [failover.promotion]
+        keys: [failover.promotion.duration]
         advice: "the time that you measure beyond the timeout"
         source: "measured (docs/validation.md)"
     shapes: # The default is w: 1 unless the data-bearing members outnumber a voting majority.
@@ -419,7 +419,7 @@ failover:
       - situation: failover
         delay: 30 s
         says: "the User Guide of Aurora says only that a failover typically takes under 60 s"
-        keys: [failover.promotion]
+        keys: [failover.promotion.duration]
         advice: "the time that you measure"
         source: "Amazon Aurora User Guide, high availability"
       - situation: failover_with_readers
@@ -458,7 +458,7 @@ failover:
       - situation: failover
         delay: 30 s
         says: "the User Guide of Aurora says only that a failover typically takes under 60 s"
-        keys: [failover.promotion]
+        keys: [failover.promotion.duration]
         advice: "the time that you measure"
         source: "Amazon Aurora User Guide, high availability"
       - situation: failover_with_readers
@@ -470,8 +470,8 @@ failover:
       - situation: failover_across_sites
         delay: 10 min # Assumed for "minutes".
         says: "AWS says only that a failover of Aurora to another region takes minutes"
-        keys: [failover.promotion]
-        advice: "`{cross_site: TIME}`, with the time that you measure"
+        keys: [failover.promotion.cross_site]
+        advice: "the time that you measure"
         source: "Amazon Aurora User Guide, global databases"
     shapes:
       any:

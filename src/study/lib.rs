@@ -37,6 +37,7 @@ pub use execution::work::{share, thread_count};
 use hadr_core::checkpoint::{Checkpoint, Role};
 use hadr_record::annual::{Estimates, LossMeasures};
 use hadr_results::objective::exceeded::ExceededKind;
+use hadr_results::objective::note::Note;
 use hadr_results::{Held, OmittedCause, Report, ReportBuilder, Verdict};
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::System;
@@ -418,6 +419,8 @@ fn judge_annual_objectives(
             conditions::complete_annual(number, goal.missed_annual_readings(estimates, system), report);
         }
         if !notes.is_empty() {
+            let earlier = report.notes(&report.objectives[number]);
+            notes.extend(earlier.iter().filter(|note| matches!(note, Note::ProfileLimit { .. })).cloned());
             report.set_notes(number, notes);
         }
         let of_losses = goal.loss_reason(&estimates.losses, losses, system);

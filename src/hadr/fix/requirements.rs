@@ -13,13 +13,13 @@ use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::{Assumption, Design, Setting, without_place};
 
 /// The keys of times that are a matter of configuration, and can be cut to this share.
-const CONFIGURED: [&str; 8] =
-    ["every", "logs_every", "ttl", "evict_after", "restart_first", "interval", "lag", "tested"];
+const CONFIGURED: [&str; 9] =
+    ["every", "logs_every", "flush_every", "ttl", "evict_after", "restart_first", "interval", "lag", "tested"];
 pub(super) const LEAST_CONFIGURED: f64 = 0.005;
 /// The same share for the time that work takes.
 const LEAST_WORK: f64 = 0.2;
 /// The keys of times that need only be set, and are tried before anything is added.
-const SETTINGS: [&str; 4] = ["every", "logs_every", "ttl", "evict_after"];
+const SETTINGS: [&str; 5] = ["every", "logs_every", "flush_every", "ttl", "evict_after"];
 /// The keys of other values that anyone can set, and that so need no test.
 const TIMERS: [&str; 8] = ["restart_first", "interval", "tested", "timeout", "renew", "poll", "retry", "keep"];
 /// Backups that are more frequent than this are an engineering task, in seconds.

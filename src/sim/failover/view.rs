@@ -487,7 +487,7 @@ impl<'a> PartitionView<'a> {
     }
 
     /// The in-sync replicas that a primary does not reach, and may not drop because the monitor finds them healthy.
-    pub(super) fn kept_by_monitor(self, primary: NodeId) -> NodeSet {
+    pub(crate) fn kept_by_monitor(self, primary: NodeId) -> NodeSet {
         if !self.spec.rules.monitor_decides() || self.spec.rules.drop_lagging_after.is_some() {
             return NodeSet::EMPTY;
         }

@@ -7,9 +7,10 @@ use crate::goal::Goal;
 use crate::trial::failure_study::Detail;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::TrialRecord;
-use hadr_results::Verdict;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Note;
+use hadr_results::objective::target::Target;
+use hadr_results::{LostData, Verdict};
 use hadr_scenario::{Harm, ProfileLimit, Situation};
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
@@ -53,29 +54,51 @@ impl<'a> ProfileLimits<'a> {
             let Some((product, limits)) = self.profiles.get(&service).cloned() else { continue };
             let spec = system.service(service);
             for limit in limits {
-                if shown.contains(&(&spec.base, &limit.says)) || self.is_settled(limit, &spec.name, goal) {
+                if shown.contains(&(&spec.base, &limit.says)) {
                     continue;
                 }
-                let Some(case) = self.deciding_case(limit, service, goal, verdict) else { continue };
-                shown.insert((&spec.base, &limit.says));
-                let when = case.disruption.label();
-                match limit.keys.first() {
-                    Some(key) if !goal.limits_loss_frequency() => {
-                        let key = self.evidence.design.service_path(&spec.name, key);
-                        let kind = condition(limit, product, when);
-                        conditions.push(VerdictCondition::new(kind, vec![spec.name.clone()], key, None));
+                if let Some(when) = self.uncounted_loss(limit, &spec.name, goal) {
+                    notes.push(note(limit, product, spec.name.clone(), when.into()));
+                } else if !self.is_settled(limit, &spec.name)
+                    && let Some(case) = self.deciding_case(limit, service, goal, verdict)
+                {
+                    let when = case.disruption.label();
+                    match limit.keys.first() {
+                        Some(key) => {
+                            let key = self.evidence.design.service_path(&spec.name, key);
+                            let kind = condition(limit, product, when);
+                            conditions.push(VerdictCondition::new(kind, vec![spec.name.clone()], key, None));
+                        }
+                        None => notes.push(note(limit, product, spec.name.clone(), when)),
                     }
-                    _ => notes.push(note(limit, product, spec.name.clone(), when)),
+                } else {
+                    continue;
                 }
+                shown.insert((&spec.base, &limit.says));
             }
         }
     }
 
-    fn is_settled(&self, limit: &ProfileLimit, service: &str, goal: &Goal) -> bool {
+    /// Where a loss of data from memory occurs that no trial of the objective can count.
+    fn uncounted_loss(&self, limit: &ProfileLimit, service: &str, goal: &Goal) -> Option<&'static str> {
+        let (Situation::RestartFromDisk, Harm::DataLoss(most)) = (limit.situation, limit.harm) else { return None };
+        let counted = self.evidence.design.scenario.unflushed_seconds(service);
+        if let Target::Frequency { lost, beyond, .. } = goal.target() {
+            let seconds = if self.is_settled(limit, service) { counted } else { most };
+            let matters =
+                if lost == LostData::AllData { seconds.is_infinite() } else { seconds > beyond.unwrap_or(0.0) };
+            return matters.then_some("in restarts, whose losses the annual estimate leaves out");
+        }
+        let skips_site = self.evidence.system().exempt_site.is_some() && goal.covers_any_failure();
+        (goal.limits_data_loss() && skips_site && counted > goal.limit())
+            .then_some("in an outage of the only site, which is not covered")
+    }
+
+    fn is_settled(&self, limit: &ProfileLimit, service: &str) -> bool {
         let design = self.evidence.design;
+        // The trials count this loss.
         if limit.situation == Situation::RestartFromDisk && design.scenario.unflushed_seconds(service) > 0.0 {
-            // The trials of failures count this loss, but the annual estimate does not.
-            return !goal.is_annual();
+            return true;
         }
         limit.keys.iter().any(|key| {
             let path = design.service_path(service, key);
@@ -105,8 +128,7 @@ impl<'a> ProfileLimits<'a> {
 
     fn could_miss(&self, harm: Harm, goal: &Goal, verdict: &Verdict, case: &Case, record: &TrialRecord) -> bool {
         match harm {
-            Harm::DataLoss(seconds) if goal.limits_data_loss() => seconds > goal.limit(),
-            Harm::DataLoss(seconds) => goal.limits_loss_frequency() && seconds.is_infinite(),
+            Harm::DataLoss(seconds) => goal.limits_data_loss() && seconds > goal.limit(),
             Harm::Delay(seconds) if goal.limits_recovery() => {
                 let judged = verdict.failures.iter().find(|failure| failure.when == case.disruption.name);
                 let value = judged.map_or_else(|| goal.measure(record, self.evidence.system()), |judged| judged.value);

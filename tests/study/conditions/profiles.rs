@@ -75,6 +75,19 @@ fn the_loss_of_a_cache_counts_only_if_its_data_matters() {
 }
 
 #[test]
+fn a_loss_that_no_trial_counts_is_noted() {
+    let store = ["services.db={failover: elasticache, stateful: true}", "incidents=null"];
+    assert_says(&limits(&ZONES.replace(", after: incident", ""), &store).concat(), &["loses all data"]);
+    let report = judge(&ZONES.replace("rpo: 5 s, after: incident", "write_loss: once in 100 years"), &store);
+    assert!(report.notes(&report.objectives[0]).iter().any(|note| matches!(note, Note::ProfileLimit { .. })));
+}
+
+#[test]
+fn a_destroyed_primary_is_fenced_like_one_that_is_down() {
+    assert_eq!(result(&judge(SITES, &["objectives.o.after=disaster"])), result(&judge(SITES, &[])));
+}
+
+#[test]
 fn a_lost_site_cannot_be_fenced() {
     for after in ["objectives.o.after=site", "objectives.o.after=link", "objectives.o.after=disaster"] {
         assert_eq!(limits(SITES, &[after]), ["failover.automatic"], "{after}");
@@ -125,7 +138,8 @@ fn lync_promises_no_less_than_its_vendor() {
 fn a_delay_is_shown_only_if_it_could_exceed_the_objective() {
     let text =
         ZONES.replace("redis-sentinel", "aurora").replace("rpo: 5 s, after: incident", "rto: 45 s, after: leader");
-    assert_eq!(limits(&text, &[]), ["failover.promotion"]);
+    assert_eq!(limits(&text, &[]), ["failover.promotion.duration"]);
+    assert_eq!(limits(&text, &["services.db.failover.promotion=40 s"]), [""; 0]);
     assert_eq!(limits(&text, &["objectives.o.rto=61 s"]), [""; 0]);
 }
 
@@ -148,7 +162,7 @@ objectives: {o: {after: incident}}
         ("group-replication", "a, b, c", isolation, "rto=5 min", "three times"),
         ("mongodb", "a, b, c", "crash: db/1", "rto=15 s", "failover.promotion"),
         ("orchestrator", "a, b, c", "crash: db/1", "rto=5 min", "failover.automatic"),
-        ("aurora-global", "a, b", "outage: a", "rto=20 min", "failover.promotion"),
+        ("aurora-global", "a, b", "outage: a", "rto=20 min", "cross_site"),
         ("aurora", "a-a, a-b", "crash: db/1", "rto=45 s", "failover.standby_serves"),
         ("azure-sql-failover-group", "a, b", "outage: a-a", "rto=5 min", "placement.within"),
         ("{like: azure-sql-failover-group, automatic: anywhere}", "a, b", "outage: a", "rto=2 h", "failover.detect"),

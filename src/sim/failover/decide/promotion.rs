@@ -7,6 +7,7 @@
 use super::Decider;
 use crate::engine::{Law, Purpose, stream};
 use crate::failover::member::{Cause, Promotion, Role, Startup};
+use crate::failover::nodes::NodeState;
 use crate::failover::timing::Timer;
 use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
@@ -44,7 +45,9 @@ impl Decider<'_> {
         let status_seconds = if cause == Cause::Vote { self.status_time(node, former) } else { 0.0 };
         duration += status_seconds;
         let mut fenced_at = now + status_seconds;
-        if let Some(fencing_seconds) = self.fencing_time(node, former) {
+        // An operator knows that a server is destroyed, but the other nodes cannot tell.
+        let is_known_gone = cause != Cause::Vote && self.view().nodes.state(former) == NodeState::Blank;
+        if !is_known_gone && let Some(fencing_seconds) = self.fencing_time(node, former) {
             fenced_at += fencing_seconds;
             promotion.fencing.start(former, fenced_at, ClusterWait::Fencing, &mut self.scheduler);
             duration += fencing_seconds;

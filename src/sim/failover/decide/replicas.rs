@@ -49,7 +49,7 @@ impl Decider<'_> {
         // A node that has released its role, or whose process is known to be dead, no longer writes.
         let has_stopped = view.refusing().contains(target) || matches!(view.member(target).role, Role::Released);
         let is_harmless = (has_stopped && self.environment.is_connected(by, target))
-            || matches!(view.nodes.state(target), NodeState::Fenced | NodeState::Blank)
+            || view.nodes.state(target) == NodeState::Fenced
             || view.nodes.links(by).contains(target);
         if is_harmless {
             return None;
@@ -57,6 +57,11 @@ impl Decider<'_> {
         // Only the first member fences without delay, so that it wins if two fence each other.
         let delay = if by == NodeId(0) { 0.0 } else { *delay };
         Some(self.scheduler.at.sample(duration, stream(view.spec.key_of(by), Purpose::Fencing)) + delay)
+    }
+
+    /// `fencing_time` for a primary. A destroyed node cannot be marked as fenced, so this would otherwise never end.
+    fn time_to_fence_replica(&self, primary: NodeId, target: NodeId) -> Option<f64> {
+        if self.view().nodes.state(target) == NodeState::Blank { None } else { self.fencing_time(primary, target) }
     }
 
     fn review_fencing(&mut self, primary: NodeId) {
@@ -68,7 +73,7 @@ impl Decider<'_> {
         let targets = if view.has_quorum(primary) { view.spec.members } else { NodeSet::EMPTY };
         let mut due = SmallVec::<[(NodeId, f64); 4]>::new();
         for target in targets {
-            if let Some(duration) = self.fencing_time(primary, target) {
+            if let Some(duration) = self.time_to_fence_replica(primary, target) {
                 due.push((target, detected + duration));
             }
         }
@@ -128,7 +133,7 @@ impl Decider<'_> {
             return silent;
         }
         // A replica that could still take over has to be fenced first.
-        let needs_fencing = |node| self.fencing_time(primary, node).is_some();
+        let needs_fencing = |node| self.time_to_fence_replica(primary, node).is_some();
         (silent - self.known_promotions(primary) - self.view().kept_by_monitor(primary))
             .filter(|node| !needs_fencing(node))
     }

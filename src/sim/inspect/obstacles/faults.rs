@@ -402,11 +402,12 @@ fn without_writer(group: Group, from: Site, trial: &Trial) -> Fault {
         }
     }
     let causes = causes(partition.spec.all.iter().flat_map(instances_of), counting_site(group, from, trial), trial);
+    let awaits_replica = partition.primaries().iter().any(|primary| !partition.kept_by_monitor(primary).is_empty());
     match wait {
-        Wait::Blocked(blocker) => Fault::NoPrimary { blocker: Some(blocker), causes },
+        Wait::Blocked(blocker) if !awaits_replica => Fault::NoPrimary { blocker: Some(blocker), causes },
         _ if !partition.primaries().is_empty() => Fault::NoWrites(causes),
         Wait::Operator => Fault::NoPrimary { blocker: Some(operator_blocker(group, trial)), causes },
-        Wait::Detection | Wait::Election | Wait::Promotion | Wait::CatchUp => {
+        Wait::Detection | Wait::Election | Wait::Promotion | Wait::CatchUp | Wait::Blocked(_) => {
             Fault::NoPrimary { blocker: None, causes }
         }
     }
