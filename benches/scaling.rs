@@ -9,6 +9,8 @@
 //!
 //! These axes grow faster than their size:
 //!
+//! - Pools behind one front end: each has its own failures, and after each the share of served requests is computed
+//!   again over all of them.
 //! - Applications, also with `plan`: each needs a chain of others, so ten times as many have 18 times the paths of
 //!   requests. Their state also outgrows the processor's cache, and each episode copies much of it.
 //! - Branches with maintenance: branches with different turns are not equal, so each needs its own episodes, 13 times
@@ -45,8 +47,9 @@ enum Analysis {
     Plan,
 }
 
-const AXES: [Axis; 20] = [
+const AXES: [Axis; 21] = [
     Axis { name: "services", usual: 20, scenario: services, analysis: Analysis::Run },
+    Axis { name: "pools behind one front end", usual: 20, scenario: wide, analysis: Analysis::Run },
     Axis { name: "sites", usual: 3, scenario: sites, analysis: Analysis::Run },
     Axis { name: "servers", usual: 30, scenario: servers, analysis: Analysis::Run },
     Axis { name: "partitions", usual: 100, scenario: partitions, analysis: Analysis::Run },
@@ -158,6 +161,18 @@ fn services(count: u32) -> String {
         format!("  {}: {{instances: 3, needs: [{}]}}\n", name(number), needs.join(", "))
     };
     format!("{ZONES}{USERS}services:\n{}", (1..=count).map(service).collect::<String>())
+}
+
+/// One front end needs them all. Their capacities differ, so that no two are equivalent.
+fn wide(count: u32) -> String {
+    let mut pools = String::new();
+    let mut names = Vec::new();
+    for number in 0..count {
+        pools += &format!("  pool-{number}: {{in: [a, b], instances: 4, capacity_each: {} users}}\n", 600 + number);
+        names.push(format!("pool-{number}"));
+    }
+    let front_end = format!("  web: {{in: [a, b], instances: 4, needs: [{}]}}\n", names.join(", "));
+    format!("places: [a, b]\n{USERS}objectives: {{back: {{rto: 10 min}}}}\nservices:\n{front_end}{pools}")
 }
 
 /// Two servers in each, and a link between every two.

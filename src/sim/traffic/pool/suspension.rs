@@ -53,15 +53,27 @@ impl Pools {
     /// Users who have signed in elsewhere have given theirs up. Flows must not have seen the failures of this pass yet.
     #[inline]
     pub fn end_lost_sessions(&mut self, now: f64, cx: &Context) {
+        if self.suspensions.is_empty() {
+            return;
+        }
+        let has_health_changed = cx.health.reach_changed() || !cx.health.changed().is_empty();
+        let mut unserved_by_group = Vec::new();
         self.suspensions.retain_mut(|suspension| {
-            let from = cx.graph.views[cx.graph.flows[suspension.flow].view].from;
-            let is_alive = suspension.is_alive(now) && suspension.has_both_ends(cx);
-            suspension.is_reachable = cx.health.serves(suspension.instance, from, cx.system);
+            let mut is_alive = suspension.is_alive(now);
+            if has_health_changed {
+                let from = cx.graph.views[cx.graph.flows[suspension.flow].view].from;
+                is_alive &= suspension.has_both_ends(cx);
+                suspension.is_reachable = cx.health.serves(suspension.instance, from, cx.system);
+            }
             if suspension.awaits_users {
+                if unserved_by_group.is_empty() {
+                    unserved_by_group.resize(cx.graph.groups.len(), 0.0);
+                    for (flow, spec) in self.flows.iter().zip(cx.graph.flows.iter()) {
+                        unserved_by_group[spec.group.0 as usize] += flow.demand - flow.served;
+                    }
+                }
                 let group = cx.graph.flows[suspension.flow].group;
-                let flows = self.flows.iter().zip(cx.graph.flows.iter()).filter(|(_, spec)| spec.group == group);
-                let unserved: f64 = flows.map(|(flow, _)| flow.demand - flow.served).sum();
-                suspension.sessions = suspension.sessions.min(unserved);
+                suspension.sessions = suspension.sessions.min(unserved_by_group[group.0 as usize]);
             }
             is_alive && suspension.sessions > NEGLIGIBLE
         });

@@ -45,19 +45,27 @@ pub(super) struct Responses {
     stale: Worklist<u32>,
     /// The followed services whose answer may have changed in this pass.
     changed: Vec<Service>,
+    /// The result of `has_enough_everywhere` when an instance last changed; false before that.
+    had_enough: Table<Service, bool>,
 }
 
-clone_in_place!(Responses { placements, stale, changed });
+clone_in_place!(Responses { placements, stale, changed, had_enough });
 
 impl Responses {
     pub fn new(system: &System) -> Self {
         let placements = Table::with_len(system.placements().len());
-        Self { placements, stale: Worklist::new(system.order.len()), changed: Vec::new() }
+        Self {
+            placements,
+            stale: Worklist::new(system.order.len()),
+            changed: Vec::new(),
+            had_enough: Table::with_len(system.services.len()),
+        }
     }
 
     pub fn reset(&mut self) {
         self.placements.fill(Response::Healthy);
         self.stale.clear();
+        self.had_enough.fill(false);
         self.changed.clear();
     }
 
@@ -74,7 +82,14 @@ impl Responses {
             self.invalidate(service, system);
         }
         for &instance in health.decisive() {
-            self.invalidate(system.service_of(instance), system);
+            let service = system.service_of(instance);
+            let has_enough = has_enough_everywhere(service, system, health);
+            let had_enough = std::mem::replace(&mut self.had_enough[service], has_enough);
+            self.mark(service, system);
+            // Each caller would ask all its dependencies again.
+            if !(had_enough && has_enough) {
+                self.mark_callers(service, system);
+            }
         }
     }
 
@@ -210,6 +225,15 @@ impl Checks {
         }
         answering >= spec.min_available && view.is_none_or(|view| self.any_healthy(view))
     }
+}
+
+/// Whether a service is a stateless pool of which each placement can answer by itself. The answers to its callers then
+/// do not depend on which of its instances are up.
+fn has_enough_everywhere(service: Service, system: &System, health: &Health) -> bool {
+    let spec = system.service(service);
+    spec.partitions.is_empty()
+        && spec.data.is_none()
+        && spec.placements().all(|placement| health.up_at(placement) >= spec.min_available)
 }
 
 /// The view of the callers at a site, if its check can keep them from a service that works.
