@@ -5,10 +5,11 @@
 
 use crate::annual::Baseline;
 use crate::execution::context::Context;
-use crate::execution::options::Asked;
+use crate::execution::plan::Asked;
 use crate::goal::Goal;
+use crate::impact;
+use crate::runner::{First, Runner};
 use crate::structure::independence::Influence;
-use crate::{First, Runner, impact};
 use hadr_core::checkpoint::Unit;
 use hadr_core::event::Subject;
 use hadr_core::ordering::SharedSort;

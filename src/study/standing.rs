@@ -1,9 +1,8 @@
 //! A design that competes with others is also judged by their objectives, and on its uncovered pools.
 
 use crate::Runner;
-use crate::execution::options::Asked;
+use crate::execution::plan::Asked;
 use crate::goal::Goal;
-use crate::search::pairs::Request;
 use hadr_core::sorted::SortedSet;
 use hadr_results::failure::overload::FULL;
 use hadr_results::{Report, Row, Scorecard};
@@ -19,12 +18,6 @@ impl Runner<'_> {
             checkpoint.alternative += 1 + design.guesses.len();
         }
         runner.run(design, &asked.for_verdicts())
-    }
-
-    /// A runner that shares nothing with other designs, and announces no results.
-    pub(crate) fn quiet(&self) -> Runner<'_> {
-        let request = Request::default();
-        Runner { on_failures: &|_| {}, shares_plan: false, baseline: None, memo: None, request, ..*self }
     }
 }
 

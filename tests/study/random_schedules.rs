@@ -6,6 +6,7 @@ use hadr_sim::system::{Service, System};
 use hadr_sim::{DataStage, Observer, SchedulePhase, Trial, TrialSetup};
 use hadr_study::failures::case::Case;
 use hadr_study::failures::{incident, schedules};
+use hadr_study::search::backup_ages;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
@@ -137,14 +138,14 @@ fn searched(case: &Case, system: &System) -> Highest {
     let mut phases = Vec::from_iter(schedules::extreme_phases(system));
     phases.push(SchedulePhase::Any);
     while let Some(phase) = phases.pop() {
-        let case = schedules::at_phase(case, phase, system);
+        let case = backup_ages::at_phase(case, phase, system);
         let mut trial = Trial::new(system);
         case.prepare(&mut trial);
         let losses = highest.add(&case, &mut trial);
         let choices = trial.serve.restore_choices(&trial.at, system, &trial.health);
-        phases.extend(schedules::tipping_phases(&case, &choices, &losses, system));
+        phases.extend(backup_ages::tipping_phases(&case, &choices, &losses, system));
         if phase == SchedulePhase::Oldest {
-            phases.extend(schedules::slow_phases(&case, &choices, &losses, system));
+            phases.extend(backup_ages::slow_phases(&case, &choices, &losses, system));
         }
     }
     highest

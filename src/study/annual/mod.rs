@@ -2,6 +2,8 @@
 //!
 //! A trial is copied at random times, and in each copy, an *episode*, a set of failures is forced. Weights undo the
 //! forcing. `docs/methods/annual.md` describes the method.
+//!
+//! May use `structure`, `goal` and `execution`.
 
 mod allocation;
 mod assessment;

@@ -1,6 +1,8 @@
 //! Capacity planning: the growth margin of each pool, RTO and delay, the servers to add each year, and a run of the result.
 //!
 //! `docs/sizing.md` states the method.
+//!
+//! May use `goal`, `execution` and `runner`.
 
 mod allowance;
 mod links;

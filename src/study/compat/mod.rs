@@ -1,4 +1,6 @@
 //! Released names that have been replaced. Nothing in the crate uses them.
+//!
+//! May use `goal` and `failures`.
 
 pub mod results;
 

@@ -5,19 +5,20 @@
 //! 1. `collect` finds the candidates from the trials of the failures.
 //! 2. `complete_annual` keeps those of an annual objective that would take its estimate across the limit.
 //! 3. `settle` removes those that the file has settled, and those that the final verdict cannot have.
+//!
+//! May use `structure`, `goal`, `execution`, `failures`, `trial`, `search`, `random_trials` and `reasons`.
 
 mod backups;
 mod counterfactual;
 mod defaults;
 mod evidence;
-mod guesses;
+pub(crate) mod guesses;
 mod ignored;
 mod model_limits;
 mod omissions;
 mod on_call;
 mod profile_limits;
 mod readings;
-mod relevance;
 mod situations;
 mod standbys;
 mod unserved;
@@ -36,7 +37,7 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
     let goals = evidence.study.context.goals;
     let may_pass = |&number: &usize| goals[number].is_annual() || report.objectives[number].verdict == Held::Met;
     let passing: Vec<usize> = (0..goals.len()).filter(may_pass).collect();
-    let mut by_objective = relevance::guesses(evidence);
+    let mut by_objective = guesses::candidates(evidence);
     let mut simulated = defaults::all(evidence, &passing);
     simulated.extend(readings::common_causes(evidence, &passing));
     for (number, condition) in simulated {

@@ -1,4 +1,6 @@
 //! Traces an interruption in a logged trial back to its failure, and finds what was missing meanwhile.
+//!
+//! May use no other folder.
 
 mod copies;
 mod obstacles;

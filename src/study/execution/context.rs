@@ -1,7 +1,7 @@
 //! What all phases of a study share.
 
 use super::limits::Limit;
-use super::options::Extent;
+use super::plan::StudyPlan;
 use super::progress::Progress;
 use super::reference::Reference;
 use super::reuse::Memo;
@@ -29,9 +29,7 @@ pub struct Context<'a> {
     pub checkpoint: Option<Checkpoint<'a>>,
     pub memo: Option<&'a Memo>,
     pub reference: Option<&'a Reference>,
-    pub extent: Extent,
-    /// Whether the random trials that serve no verdict are left out.
-    pub skips_percentiles: bool,
+    pub plan: StudyPlan<'a>,
     /// Can end the annual estimate after any round.
     pub is_answered: Option<IsAnswered<'a>>,
     pub seed: u64,

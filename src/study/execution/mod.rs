@@ -1,8 +1,11 @@
-//! What every study runs on: its options, threads, limits, progress reports and reused results.
+//! What every study runs on: its plan, threads, limits, progress reports and reused results.
+//!
+//! May use `goal`.
 
 pub mod context;
+pub(super) mod focus;
 pub(super) mod limits;
-pub(super) mod options;
+pub mod plan;
 pub(super) mod progress;
 pub(super) mod reference;
 pub(super) mod reuse;

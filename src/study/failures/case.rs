@@ -1,11 +1,11 @@
 //! A failure or incident, and the script that injects it.
 
-use super::anchors::{self, Anchors, Damage};
+use super::damage::Damage;
 use super::kinds::{classes, is_permanent};
 use super::script::Action;
-use super::tipping;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::DAY;
+use hadr_core::sorted::SortedMap;
 use hadr_core::value::WorkWindow;
 use hadr_results::failure::failure_name::{MEAN_REPAIRS, at_time};
 use hadr_results::{Disruption, Kind, Origin};
@@ -23,6 +23,12 @@ pub(crate) const LONG_FOLLOW_UP: f64 = 365.0 * DAY;
 
 /// (time, action), in seconds on the trial's clock, sorted by time.
 pub(crate) type Script = [(f64, Injection)];
+
+/// By `Timetable::key`: a time just before one backup of a schedule without `at`, in seconds on the trial's clock.
+pub(crate) type Anchors = SortedMap<u64, f64>;
+
+/// Finds the anchors that the phase of a case stands for. For the number, see `Case::next_tipping_phase`.
+type AnchorSearch = fn(&Case, &System) -> (Anchors, Option<usize>);
 
 #[derive(Clone)]
 pub struct Case {
@@ -44,8 +50,8 @@ pub struct Case {
     pub phase: SchedulePhase,
     /// How its name states the `phase`.
     phase_words: String,
-    /// Found when its first trial is prepared. They depend on `script`, `deviation` and `phase`. For the number,
-    /// see `next_tipping_phase`.
+    anchor_search: AnchorSearch,
+    /// Found when its first trial is prepared. They depend on `script`, `deviation` and `phase`.
     anchors: OnceLock<(Anchors, Option<usize>)>,
     /// What `script` is made from.
     actions: Vec<Action>,
@@ -69,6 +75,7 @@ impl Case {
             states_time: false,
             phase: SchedulePhase::Any,
             phase_words: String::new(),
+            anchor_search: |_, _| (Anchors::new(), None),
             anchors: OnceLock::new(),
             actions,
             name,
@@ -94,7 +101,7 @@ impl Case {
         let actions = self.actions.iter().copied().chain(further).collect();
         let [first, rest] = self.name.clone();
         let sequence = Self::scripted(format!("{}{words}", self.name_without_phase()), actions, system);
-        let sequence = sequence.into_phase(self.phase, self.phase_words.clone());
+        let sequence = sequence.into_phase(self.phase, self.phase_words.clone(), self.anchor_search);
         Self { name: [first, rest + words], states_time: self.states_time, ..sequence.with_deviation(self.deviation) }
     }
 
@@ -107,13 +114,13 @@ impl Case {
     }
 
     /// The same case at a phase of the schedules without `at`. The `words` for that are added to its name.
-    pub fn with_phase(&self, phase: SchedulePhase, words: String) -> Self {
-        self.clone().into_phase(phase, words)
+    pub(crate) fn with_phase(&self, phase: SchedulePhase, words: String, search: AnchorSearch) -> Self {
+        self.clone().into_phase(phase, words, search)
     }
 
-    fn into_phase(mut self, phase: SchedulePhase, phase_words: String) -> Self {
+    fn into_phase(mut self, phase: SchedulePhase, phase_words: String, anchor_search: AnchorSearch) -> Self {
         self.disruption.name = format!("{}{phase_words}", self.name_without_phase());
-        Self { phase, phase_words, anchors: OnceLock::new(), ..self }
+        Self { phase, phase_words, anchor_search, anchors: OnceLock::new(), ..self }
     }
 
     fn name_without_phase(&self) -> &str {
@@ -138,14 +145,7 @@ impl Case {
     }
 
     fn search_anchors(&self, system: &System) -> &(Anchors, Option<usize>) {
-        self.anchors.get_or_init(|| match self.phase {
-            SchedulePhase::Tipping(number) => tipping::anchors(&self.script, number, self.deviation, system),
-            SchedulePhase::Slowest => (anchors::slowest_new(&self.script, self.deviation, system), None),
-            SchedulePhase::SlowestFor(service) => {
-                (tipping::slowest_for(service, &self.script, self.deviation, system), None)
-            }
-            phase => (anchors::worst(&self.script, phase, self.deviation, system), None),
-        })
+        self.anchors.get_or_init(|| (self.anchor_search)(self, system))
     }
 
     /// Whether its phase gives some backup without `at` a fixed time.
@@ -203,7 +203,7 @@ impl Case {
             has_mean_repairs: self.has_mean_repairs,
             is_late: self.is_late,
             states_time: true,
-            ..shifted.into_phase(self.phase, self.phase_words.clone())
+            ..shifted.into_phase(self.phase, self.phase_words.clone(), self.anchor_search)
         }
     }
 

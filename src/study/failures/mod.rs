@@ -1,8 +1,10 @@
 //! What can be injected into a design, and when: single failures and incidents, each as a case with its script.
+//!
+//! May use `structure` and `goal`.
 
-mod anchors;
 pub(super) mod calendar;
 pub mod case;
+pub(super) mod damage;
 pub mod incident;
 pub(super) mod kinds;
 pub(super) mod modes;
@@ -10,4 +12,3 @@ pub(super) mod peaks;
 pub mod schedules;
 pub(super) mod script;
 pub(super) mod singles;
-pub(super) mod tipping;

@@ -1,20 +1,15 @@
 //! Backups and batches. One with `at` is a part of the calendar, and one without is tried at its worst phases.
 
 use super::case::Case;
-use super::{anchors, tipping};
 use crate::goal::Goal;
 use hadr_core::sorted::SortedSet;
-use hadr_results::failure::failure_name::{
-    AFTER_ABORTED_BACKUP, AFTER_BACKUP, AFTER_SLOWEST_BACKUPS, BEFORE_BACKUP, BEFORE_BATCH, SLOWEST_FOR,
-    before_slower_backup, read_before_slower_backup,
-};
 use hadr_sim::system::data::{Holds, SourceSpec, Timetable};
 use hadr_sim::system::{Replication, System};
-use hadr_sim::{Injection, NormalOperation, RestoreChoices, SchedulePhase, Timing};
+use hadr_sim::{Injection, NormalOperation, SchedulePhase, Timing};
 
 /// The timing of a backup with `at`, in seconds.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) struct Schedule {
+pub(crate) struct Schedule {
     pub first: f64,
     pub every: f64,
     pub lasts: f64,
@@ -52,7 +47,7 @@ impl Schedule {
 }
 
 /// The first time after `time` that differs from `origin` by a multiple of `step`.
-pub(super) fn next_multiple(origin: f64, step: f64, time: f64) -> f64 {
+pub(crate) fn next_multiple(origin: f64, step: f64, time: f64) -> f64 {
     origin + (((time - origin) / step).floor() + 1.0) * step
 }
 
@@ -60,11 +55,11 @@ fn sources(system: &System) -> impl Iterator<Item = &SourceSpec> {
     system.services.iter().filter_map(|service| service.data.as_ref()).flat_map(|data| &data.sources)
 }
 
-fn untimed_backups(system: &System) -> impl Iterator<Item = &SourceSpec> {
+pub(crate) fn untimed_backups(system: &System) -> impl Iterator<Item = &SourceSpec> {
     sources(system).filter(|source| Timetable::all(source).any(|timetable| timetable.at.is_none()))
 }
 
-fn has_untimed_backups(system: &System) -> bool {
+pub(crate) fn has_untimed_backups(system: &System) -> bool {
     untimed_backups(system).next().is_some()
 }
 
@@ -100,34 +95,6 @@ pub fn extreme_phases(system: &System) -> SortedSet<SchedulePhase> {
     phases
 }
 
-/// Whether a trial with the oldest backups has shown that no one name makes the slowest of all services new.
-pub(crate) fn needs_slowest_phase(choices: &RestoreChoices) -> bool {
-    choices.slowest.iter().any(|backup| backup.by_name != choices.slowest[0].by_name)
-}
-
-/// The tipping phases at which a backup can lose more than in the trial of a case, which has made these `choices` and
-/// has these `losses` by service.
-pub fn tipping_phases(case: &Case, choices: &RestoreChoices, losses: &[f64], system: &System) -> Vec<SchedulePhase> {
-    if case.phase != SchedulePhase::Oldest {
-        return Vec::from_iter(case.next_tipping_phase(system));
-    }
-    // At its anchor, a backup can be preferred although it is not at its oldest. The trial then has no tipping point.
-    let may_hide_one = case.has_anchors(system) && has_choice_of_sources(system);
-    // Nor has it one if a wait for a link could make a restore turn to an older backup with a stated time.
-    // And one restore can delay another until a later event, or make it miss backups before that.
-    let is_coupled = choices.has_link_queue || anchors::has_several_events(&case.script, system);
-    let needs_one = may_hide_one || (is_coupled && tipping::varies_choices(losses, choices, system));
-    let count = tipping::count_positions(&choices.tipping_points).max(usize::from(needs_one));
-    (0..count).map(SchedulePhase::Tipping).collect()
-}
-
-/// The phases at which a restore can end later than at the `extreme_phases`. The arguments are as for `tipping_phases`.
-pub fn slow_phases(case: &Case, choices: &RestoreChoices, losses: &[f64], system: &System) -> Vec<SchedulePhase> {
-    assert_eq!(case.phase, SchedulePhase::Oldest, "no other phase reports the choices");
-    let services = tipping::searched_services(&case.script, losses, choices, system);
-    services.into_iter().map(SchedulePhase::SlowestFor).collect()
-}
-
 /// Whether some service has several sources, counting those of its storage and the data on other servers.
 pub(crate) fn has_choice_of_sources(system: &System) -> bool {
     let count = |service| system.service(service).data.as_ref().map_or(0, |data| data.sources.len());
@@ -137,20 +104,6 @@ pub(crate) fn has_choice_of_sources(system: &System) -> bool {
             || !system.replicating(service).is_empty();
         system.with_storage(service).map(count).sum::<usize>() + usize::from(is_on_other_servers) > 1
     })
-}
-
-/// A case, and its variations in which one backup is new.
-pub(crate) fn with_each_backup_new(case: &Case, system: &System) -> Vec<Case> {
-    let mut cases = vec![case.clone()];
-    for phase in extreme_phases(system) {
-        cases.push(at_phase(case, phase, system));
-    }
-    if case.is_movable() && case.window(system).is_none() {
-        for Schedule { first, every, lasts } in Schedule::all(system) {
-            cases.push(case.shifted(next_multiple(first + lasts + 1.0, every, case.at)));
-        }
-    }
-    cases
 }
 
 /// A case at the times at which a source with `at` is oldest. Empty if it can have no other time. A corruption is
@@ -204,53 +157,4 @@ fn age_prolongs_restore(system: &System) -> bool {
     let is_timed_base =
         |source: &SourceSpec| source.logs.is_some() && matches!(source.holds, Holds::Backups { at: Some(_), .. });
     system.sizes.values().any(|size| size.log_rate > 0.0) && sources(system).any(is_timed_base)
-}
-
-/// The same case at a phase of its schedules, which its name states.
-pub fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Case {
-    if phase == case.phase {
-        return case.clone();
-    }
-    let backups_matter = || has_backup_phases(system) && case.damages_data(system);
-    let words = match phase {
-        SchedulePhase::Any => String::new(),
-        SchedulePhase::Oldest if has_batches(system) && !backups_matter() => BEFORE_BATCH.into(),
-        SchedulePhase::Oldest if backups_matter() && !has_untimed_backups(system) => AFTER_ABORTED_BACKUP.into(),
-        SchedulePhase::Oldest => BEFORE_BACKUP.into(),
-        SchedulePhase::Tipping(position) => before_slower_backup(position),
-        SchedulePhase::Slowest => AFTER_SLOWEST_BACKUPS.into(),
-        SchedulePhase::SlowestFor(service) => format!("{SLOWEST_FOR}{}", system.service(service).name),
-        SchedulePhase::Newest(_) => {
-            let source = untimed_backups(system).find(|source| SchedulePhase::newest(source) == phase);
-            format!("{AFTER_BACKUP}{}", newest_event(source.expect("the phase was made from a source")))
-        }
-    };
-    case.with_phase(phase, words)
-}
-
-/// What has just happened at `SchedulePhase::newest`.
-fn newest_event(source: &SourceSpec) -> String {
-    if source.logs.is_some() { format!("{} saves its logs", source.name) } else { source.name.clone() }
-}
-
-/// The phase that the words at the end of a name state.
-pub(crate) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase> {
-    if let Some(position) = read_before_slower_backup(words) {
-        return has_untimed_backups(system).then_some(SchedulePhase::Tipping(position));
-    }
-    if words == AFTER_SLOWEST_BACKUPS {
-        return has_untimed_backups(system).then_some(SchedulePhase::Slowest);
-    }
-    if let Some(name) = words.strip_prefix(SLOWEST_FOR) {
-        let service = system.restores.keys().find(|&&service| system.service(service).name == name)?;
-        return has_untimed_backups(system).then_some(SchedulePhase::SlowestFor(*service));
-    }
-    if words == AFTER_ABORTED_BACKUP {
-        return NormalOperation::of(system).has_uncertain_rounds().then_some(SchedulePhase::Oldest);
-    }
-    match words.strip_prefix(AFTER_BACKUP) {
-        Some(name) => untimed_backups(system).find(|source| newest_event(source) == name).map(SchedulePhase::newest),
-        None if !has_batches(system) && !has_backup_phases(system) => None,
-        None => [BEFORE_BACKUP, BEFORE_BATCH].contains(&words).then_some(SchedulePhase::Oldest),
-    }
 }

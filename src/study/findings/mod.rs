@@ -1,9 +1,10 @@
 //! The findings and notes that need the trials or the scenario. Those that follow from the figures are in `results`.
+//!
+//! May use `goal`, `failures`, `trial`, `search` and `conditions`.
 
 pub(super) mod backlogs;
 pub(super) mod baseline;
 pub(super) mod disasters;
-mod guessed;
 mod implied_links;
 pub(super) mod links;
 mod lost_bases;
@@ -11,9 +12,9 @@ pub(super) mod observed;
 pub(super) mod older_backups;
 mod site_losses;
 pub(super) mod tiers;
-pub(super) mod transients;
 mod unreached;
 
+use crate::conditions::guesses;
 use hadr_results::ReportBuilder;
 use hadr_results::findings::add_derived;
 use hadr_scenario::Design;
@@ -23,7 +24,7 @@ pub(super) fn complete(report: &mut ReportBuilder, design: &Design) {
     // This comes first, while the report has only the findings of the trials. The later ones bring their own lines.
     observed::add_lines(report, design);
     add_derived(report, design);
-    guessed::add_findings(report, design);
+    guesses::add_findings(report, design);
     implied_links::add_finding(report, design);
     unreached::add_finding(report, design);
     report.rank_findings();

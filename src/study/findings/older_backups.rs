@@ -2,8 +2,9 @@
 //! An RPO or RTO says if a worse copy may have been overlooked.
 
 use crate::failures::case::Case;
-use crate::failures::{schedules, tipping};
+use crate::failures::schedules;
 use crate::goal::Goal;
+use crate::search::backup_ages;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Act, Key, Outcome, TrialRecord};
@@ -30,7 +31,7 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
         let mut trial = Trial::new(system);
         let mut restores: Vec<OlderRestore> = Vec::new();
         let missed_at_random = LazyCell::new(|| missed_with_newest(study, case, outcome));
-        for variation in &schedules::with_each_backup_new(case, system) {
+        for variation in &backup_ages::with_each_backup_new(case, system) {
             let record = &study.mean_times(&mut trial, variation);
             add_partial_search(study, &case.disruption.name, variation, record, report);
             if record.restores.older.is_empty() {
@@ -55,7 +56,7 @@ fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &Tr
         return;
     }
     let losses = record.losses();
-    let unsearched = tipping::unsearched_services(&case.script, &losses, &record.restores, system);
+    let unsearched = backup_ages::unsearched_services(&case.script, &losses, &record.restores, system);
     for (number, goal) in study.context.goals.iter().enumerate() {
         let verdict = &report.objectives[number];
         let mut notes = report.notes(verdict).to_vec();
@@ -70,7 +71,7 @@ fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &Tr
                 if record.restores.at_risk.get(&service).is_some_and(|&loss| loss > goal.limit()) {
                     return Some(service);
                 }
-                let (dependency, further) = tipping::unsearched_loss(service, &case.script, &losses, system)?;
+                let (dependency, further) = backup_ages::unsearched_loss(service, &case.script, &losses, system)?;
                 (verdict.value + further > goal.limit()).then_some(dependency)
             });
         } else if goal.limits_recovery() && goal.measure(record, system) > 0.0 {

@@ -1,4 +1,6 @@
 //! Objectives: what each covers, and its value in one trial.
+//!
+//! May use `critical_path`.
 
 mod aim;
 mod availability;
@@ -14,6 +16,7 @@ mod readings;
 mod rto;
 mod selection;
 mod services;
+pub(crate) mod transients;
 mod unloaded;
 
 use aim::Aim;

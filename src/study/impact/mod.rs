@@ -1,4 +1,7 @@
 //! The part of a report that needs no annual estimate: normal operation, single failures and incidents.
+//!
+//! May use `goal`, `execution`, `failures`, `trial`, `search`, `random_trials`, `reasons`, `conditions`, `findings` and
+//! `topology`.
 
 mod normal_overloads;
 mod occurrences;
@@ -9,16 +12,16 @@ mod timeline;
 
 use crate::conditions::{self, Evidence};
 use crate::execution::context::Context;
-use crate::execution::options::{Asked, TrialCount};
+use crate::execution::plan::{Asked, StudyPlan};
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::singles::Singles;
-use crate::findings::transients::Limits;
 use crate::findings::{backlogs, baseline, disasters, links, observed, older_backups, tiers};
 use crate::goal::Goal;
+use crate::goal::transients::Limits;
 use crate::search::coverage::Listing;
 use crate::search::naming;
-use crate::search::pairs::{Pairs, Request};
+use crate::search::pairs::Pairs;
 use crate::trial::failure_study::FailureStudy;
 use crate::trial::{control, offered};
 use crate::{random_trials, reasons, topology};
@@ -37,12 +40,9 @@ use hadr_sim::system::repeats::Standing;
 use hadr_sim::system::shortcuts::Shortcuts;
 use outcomes::Results;
 
-/// What is wanted of the failures of one design.
-#[derive(Clone, Copy)]
+/// What the failures of one design need besides its plan.
+#[derive(Clone, Copy, Default)]
 pub(super) struct Task<'a> {
-    pub asked: &'a Asked,
-    pub request: &'a Request,
-    pub count: TrialCount,
     /// The design of the scenario, if its verdicts are to get their conditions.
     pub design: Option<&'a Design>,
     /// Gets the figures with mean times, before any search or random trial.
@@ -51,7 +51,7 @@ pub(super) struct Task<'a> {
 
 /// None if the work belongs to another process.
 pub(super) fn report(context: &Context, scenario: &Scenario, task: Task) -> Option<ReportBuilder> {
-    let Task { asked, request, count, .. } = task;
+    let StudyPlan { asked, request, count, .. } = context.plan;
     // A long study saves its blocks of trials instead of its report, and so does the search of `stress`.
     if context.checkpoint.is_none() || is_long(scenario, asked) || request.is_stress {
         return Some(simulate(context, scenario, task));
@@ -72,49 +72,39 @@ fn is_long(scenario: &Scenario, asked: &Asked) -> bool {
     asked.trials.unwrap_or(scenario.study.incidents.trials) > random_trials::LONG
 }
 
-/// The name of the one failure that is to be simulated or replayed, as the user has typed it.
-fn requested_name(task: Task<'_>) -> Option<&str> {
-    task.asked.only.as_deref().or(task.request.replay.as_deref())
-}
-
-/// Whether the report needs traces, reasons and occurrences.
-fn has_replay(task: Task) -> bool {
-    !task.asked.verdicts_only || task.request.needs_replay
-}
-
 /// The listed failures get their timelines first, for the preview. The search then adds pairs, and a name can add a
 /// case or select one. `outcomes::run` gives the added cases their timelines, and all cases their random trials.
 fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder {
-    let Task { asked, request, count, on_preview, .. } = task;
+    let StudyPlan { asked, request, .. } = context.plan;
     let system = context.system;
     let unlimited = offered::unlimited_system(scenario, Shortcuts::of(system));
     let baseline = control::baseline(context);
     let study =
         FailureStudy { context, cases: &[], scenario, unlimited: unlimited.as_ref(), baseline: baseline.as_ref() };
-    let requested = requested_name(task);
+    let requested = study.context.plan.requested_name();
     let Listing { listed: mut cases, unlisted } =
         if request.is_covered_only { Listing::covered(&study) } else { Listing::new(&study, requested) };
     let mut pairs = Pairs::default();
-    let has_replay = has_replay(task);
+    let has_replay = context.plan.has_replay();
     let mut first = Results::new(has_replay);
     let normal = study.normal_operation();
     if asked.only.is_none() {
         first = Results::with_timelines(&FailureStudy { cases: &cases, ..study }, asked, has_replay);
-        if let Some(on_preview) = on_preview
+        if let Some(on_preview) = task.on_preview
             && !asked.verdicts_only
             && !context.is_stopped()
         {
             preview(&study, &mut first, &normal, on_preview);
         }
-        pairs = Pairs::search(&FailureStudy { cases: &cases, ..study }, request, asked.trials != Some(0));
+        pairs = Pairs::search(&FailureStudy { cases: &cases, ..study });
     }
     // A shard only saves blocks of trials. Unless the study is long, none remain after the search.
     if context.is_stripe() && !is_long(scenario, asked) {
         return empty(scenario, system);
     }
-    select_cases(&study, &mut cases, &mut pairs, task);
+    select_cases(&study, &mut cases, &mut pairs);
 
-    let results = outcomes::run(&FailureStudy { cases: &cases, ..study }, first, &unlisted, &normal, asked, count);
+    let results = outcomes::run(&FailureStudy { cases: &cases, ..study }, first, &unlisted, &normal);
     if context.exceeded_limit.get().is_some() {
         return abandoned(context, scenario);
     }
@@ -122,14 +112,14 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
 }
 
 /// Moves the cases of `pairs` to `cases`, adds a failure that is asked for by name, and keeps just that one for `only`.
-fn select_cases(study: &FailureStudy, cases: &mut Vec<Case>, pairs: &mut Pairs, task: Task) {
+fn select_cases(study: &FailureStudy, cases: &mut Vec<Case>, pairs: &mut Pairs) {
     // The facade has already rejected an invalid name.
-    let named = match requested_name(task) {
+    let named = match study.context.plan.requested_name() {
         Some(name) => naming::case(name, &FailureStudy { cases, ..*study }).ok().flatten(),
         None => None,
     };
     // A case that is made from a name can spell that name differently from the user.
-    let only = match (&task.asked.only, &named) {
+    let only = match (&study.context.plan.asked.only, &named) {
         (Some(_), Some(case)) => Some(case.disruption.name.clone()),
         (Some(typed), None) => Some(typed.clone()),
         (None, _) => None,
@@ -149,9 +139,9 @@ fn select_cases(study: &FailureStudy, cases: &mut Vec<Case>, pairs: &mut Pairs, 
 /// are no objective's worst and can be dropped. Everything after that describes the cases that remain.
 fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: Pairs, task: Task) -> ReportBuilder {
     let FailureStudy { context, scenario, .. } = study;
-    let asked = task.asked;
+    let asked = study.context.plan.asked;
     let system = context.system;
-    let has_replay = has_replay(task);
+    let has_replay = context.plan.has_replay();
 
     let mut report = empty(scenario, system);
     report.rows = given(system, &normal.peaks);
@@ -173,7 +163,7 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
         && !context.is_stopped()
     {
         let study = &FailureStudy { cases: &cases, ..study };
-        let is_sampled = asked.trial.is_none() && asked.trials != Some(0);
+        let is_sampled = context.plan.is_sampled();
         let evidence = Evidence { study, outcomes: &outcomes, normal, design, is_sampled };
         conditions::collect(&evidence, &missed_readings, &mut report);
     }
@@ -195,20 +185,20 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     backlogs::note_queued_load(context.goals, system, &mut report);
     add_findings(&study, &outcomes, normal, &link_use, asked.trial, &mut report);
     note_users_who_stay_down(context.goals, &outcomes, system, &mut report);
-    add_topology_and_schedules(&study, &outcomes, task, &mut report);
+    add_topology_and_schedules(&study, &outcomes, &mut report);
     if has_replay {
-        add_replay(&study, traces, normal, task, &mut report);
+        add_replay(&study, traces, normal, &mut report);
     }
     report
 }
 
 /// Adds the topology and the schedules of recovery, or as little of them as the task needs.
-fn add_topology_and_schedules(study: &FailureStudy, outcomes: &[Outcome], task: Task, report: &mut ReportBuilder) {
+fn add_topology_and_schedules(study: &FailureStudy, outcomes: &[Outcome], report: &mut ReportBuilder) {
     let FailureStudy { context, cases, scenario, .. } = *study;
-    let Task { asked, request, .. } = task;
+    let StudyPlan { asked, request, .. } = study.context.plan;
     if !asked.verdicts_only {
         let is_asked = |case: &Case| {
-            let Some(name) = requested_name(task) else { return false };
+            let Some(name) = study.context.plan.requested_name() else { return false };
             same_name(name, &case.disruption.name) || same_name(name, &case.disruption.label())
         };
         reasons::add_schedules(study, outcomes, asked.trial, &is_asked, report);
@@ -219,17 +209,11 @@ fn add_topology_and_schedules(study: &FailureStudy, outcomes: &[Outcome], task: 
 }
 
 /// Adds the replay of the listed failures. A full replay that is not of one named failure gets the unlisted ones too.
-fn add_replay(
-    study: &FailureStudy,
-    traces: Vec<replay::Trace>,
-    normal: &TrialRecord,
-    task: Task,
-    report: &mut ReportBuilder,
-) {
-    let Task { asked, request, .. } = task;
+fn add_replay(study: &FailureStudy, traces: Vec<replay::Trace>, normal: &TrialRecord, report: &mut ReportBuilder) {
+    let StudyPlan { asked, request, .. } = study.context.plan;
     let system = study.context.system;
     replay::assemble(traces, topology::describe(study.scenario, system), asked.trial, system, report);
-    let needs_unlisted = request.needs_replay && !asked.verdicts_only && requested_name(task).is_none();
+    let needs_unlisted = request.needs_replay && !asked.verdicts_only && study.context.plan.requested_name().is_none();
     if needs_unlisted && let Some(replay) = report.replay_mut() {
         replay.unlisted = study
             .context

@@ -4,7 +4,7 @@ use super::outages::{self, Outage};
 use super::timeline;
 use crate::conditions::MissedReadings;
 use crate::execution::context::Context;
-use crate::execution::options::{Asked, TrialCount};
+use crate::execution::plan::{Asked, StudyPlan};
 use crate::failures::case::Case;
 use crate::failures::schedules::depends_on_age;
 use crate::search::coverage::{self, Unlisted, Variation};
@@ -39,16 +39,10 @@ pub(super) struct Results {
 
 /// Simulates `study.cases` and their variations. `results` has the timelines of the first cases, and `normal` is the
 /// trial without failures.
-pub(super) fn run(
-    study: &FailureStudy,
-    mut results: Results,
-    unlisted: &[Unlisted],
-    normal: &TrialRecord,
-    asked: &Asked,
-    count: TrialCount,
-) -> Results {
+pub(super) fn run(study: &FailureStudy, mut results: Results, unlisted: &[Unlisted], normal: &TrialRecord) -> Results {
     let context = study.context;
-    let is_sampled = asked.trial.is_none() && asked.trials != Some(0);
+    let StudyPlan { asked, count, .. } = study.context.plan;
+    let is_sampled = study.context.plan.is_sampled();
     let without_timeline = &study.cases[results.cases.len()..];
     results.append(Results::with_timelines(
         &FailureStudy { cases: without_timeline, ..*study },
@@ -183,7 +177,7 @@ impl Results {
     /// Gives `study.cases` all figures, and adds them with the tests that they have in `tested`.
     fn add_variations(&mut self, study: &FailureStudy, tested: Vec<Outcome>, is_sampled: bool, asked: &Asked) {
         let mut added = Self::with_timelines(study, asked, self.has_replay);
-        if is_sampled && !study.context.skips_percentiles {
+        if is_sampled && !study.context.plan.skips_percentiles {
             random_trials::add_quantiles(study, &mut added.outcomes, asked);
         }
         for (outcome, tested) in added.outcomes.iter_mut().zip(tested) {

@@ -2,7 +2,7 @@
 //!
 //! Only the failures that overload such a pool with mean times are repeated, to see how long that lasts.
 
-use crate::execution::options::Asked;
+use crate::execution::plan::Asked;
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::trial::failure_study::{Detail, FailureStudy};

@@ -5,7 +5,7 @@ use crate::execution::context::Context;
 use crate::execution::progress::{Phase, Progress};
 use crate::execution::reference::{KEPT_CASES, Slot};
 use crate::failures::case::Case;
-use crate::findings::transients::Limits;
+use crate::goal::transients::Limits;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::checkpoint::{Unit, digest, digest_of};
 use hadr_record::binomial::Stratum;

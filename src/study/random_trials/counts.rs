@@ -1,6 +1,6 @@
 //! How many random trials enter the quantiles of each failure. Verdicts may take more.
 
-use crate::execution::options::Asked;
+use crate::execution::plan::Asked;
 use crate::trial::failure_study::FailureStudy;
 use hadr_record::Outcome;
 use hadr_sim::EventLimit;

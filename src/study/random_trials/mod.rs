@@ -1,4 +1,6 @@
 //! The random trials of failures and incidents, in rounds until each verdict is decided.
+//!
+//! May use `structure`, `goal`, `execution`, `failures`, `trial` and `search`.
 
 mod blocks;
 mod counts;
@@ -9,7 +11,7 @@ mod single_test;
 mod stratified;
 mod unchanged;
 
-use crate::execution::options::{Asked, Extent, TrialCount};
+use crate::execution::plan::{Asked, Extent, TrialCount};
 use crate::failures::case::Case;
 use crate::structure::independence::{Influence, Reach};
 use crate::trial::failure_study::FailureStudy;
@@ -71,7 +73,7 @@ pub(super) fn run(
     };
 
     unchanged::record_checks(study);
-    if context.skips_percentiles {
+    if context.plan.skips_percentiles {
         return missed_by_spread;
     }
     stratified::run(study, &stratified, outcomes);
@@ -127,7 +129,7 @@ impl Quantiles {
             reported[index] = 0;
         }
         for (trials, outcome) in reported.iter_mut().zip(outcomes) {
-            if study.context.skips_percentiles && outcome.drawn.tests.is_empty() {
+            if study.context.plan.skips_percentiles && outcome.drawn.tests.is_empty() {
                 *trials = 0;
             }
         }
@@ -154,7 +156,8 @@ fn decide(
     let context = study.context;
     let mut refined_by_objective = vec![0; context.goals.len()];
     let mut other_times = OtherTimes::hold_back(study, outcomes, reported, &mut rounds);
-    let mut deferred = if context.extent == Extent::Whole { SortedSet::new() } else { milder_pairs(study, outcomes) };
+    let mut deferred =
+        if context.plan.request.extent == Extent::Whole { SortedSet::new() } else { milder_pairs(study, outcomes) };
     loop {
         let is_whole = run_round(study, &rounds, reported, outcomes, true);
         if !is_whole || context.is_stopped() {

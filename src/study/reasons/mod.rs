@@ -1,4 +1,6 @@
 //! Gives each verdict its reason, by repeating the trial that decides it.
+//!
+//! May use `critical_path`, `goal`, `execution`, `failures`, `trial` and `search`.
 
 mod backlog;
 mod consumer;

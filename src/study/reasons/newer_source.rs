@@ -3,6 +3,7 @@
 use super::deciding::DecidingTrial;
 use crate::execution::context::Context;
 use crate::failures::schedules;
+use crate::search::backup_ages;
 use crate::trial::failure_study::FailureStudy;
 use hadr_record::TrialRecord;
 use hadr_sim::system::Service;
@@ -23,7 +24,7 @@ pub(super) fn worst_loss(
     let mut system = Shortcuts::of(study.context.system).compile(study.scenario);
     system.restores.get_mut(&older.service)?.from = Some(number);
     let source = &system.service(older.service).data.as_ref()?.sources[number];
-    let oldest = deciding.case.with_phase(SchedulePhase::Oldest, String::new());
+    let oldest = backup_ages::with_phase(deciding.case, SchedulePhase::Oldest, String::new());
     let simulate = |context: &Context| {
         let changed = FailureStudy { context, unlimited: None, baseline: None, ..*study };
         let trial = &mut Trial::new(context.system);
@@ -36,8 +37,8 @@ pub(super) fn worst_loss(
             let record = changed.mean_times(trial, &case);
             worst = worst.max(lost(&record));
             // Its storage still has a choice, and so has the service while the named source is out of reach.
-            let phases = schedules::tipping_phases(&case, &record.restores, &record.losses(), context.system);
-            cases.extend(phases.into_iter().map(|phase| case.with_phase(phase, String::new())));
+            let phases = backup_ages::tipping_phases(&case, &record.restores, &record.losses(), context.system);
+            cases.extend(phases.into_iter().map(|phase| backup_ages::with_phase(&case, phase, String::new())));
         }
         // Another time draws other random numbers. So what the deciding trial adds to mean times, such as a late
         // detection, is measured at its own time.

@@ -1,5 +1,8 @@
-//! Searches for the worst case of an objective, among the times of single failures and among pairs of failures.
+//! Searches for the worst case of an objective, among the times of failures, the ages of backups, and pairs.
+//!
+//! May use `structure`, `goal`, `execution`, `failures` and `trial`.
 
+pub mod backup_ages;
 mod ceiling;
 pub(super) mod coverage;
 pub(super) mod failed_attempts;

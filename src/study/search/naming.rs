@@ -3,8 +3,8 @@
 use super::coverage::PREFIX;
 use super::pairs;
 use crate::failures::case::Case;
-use crate::failures::schedules;
 use crate::failures::singles::Singles;
+use crate::search::backup_ages;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::spelling::same_name;
 use hadr_results::failure::failure_name::FailureName;
@@ -24,8 +24,8 @@ pub(crate) fn case(name: &str, study: &FailureStudy) -> Result<Option<Case>, Str
         return Ok(any_case(usual, study)?.map(|case| case.with_mean_repairs()));
     }
     let (usual, words) = FailureName(name).split_phase();
-    match schedules::phase_named(words, study.context.system) {
-        Some(phase) => Ok(any_case(usual, study)?.map(|case| case.with_phase(phase, words.into()))),
+    match backup_ages::phase_named(words, study.context.system) {
+        Some(phase) => Ok(any_case(usual, study)?.map(|case| backup_ages::with_phase(&case, phase, words.into()))),
         None => unlisted(name, study),
     }
 }

@@ -109,7 +109,10 @@ mod tests {
         assert_eq!(entries.find(&case("a", 1.0)), Some(Arc::new(7)));
         assert_eq!(entries.find(&case("b", 1.0)), None);
         assert_eq!(entries.find(&case("a", 1.5)), None);
-        assert_eq!(entries.find(&case("a", 1.0).with_phase(SchedulePhase::Oldest, String::new())), None);
+        assert_eq!(
+            entries.find(&case("a", 1.0).with_phase(SchedulePhase::Oldest, String::new(), |_, _| Default::default())),
+            None
+        );
     }
 
     #[test]

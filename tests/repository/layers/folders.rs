@@ -1,4 +1,4 @@
-//! The order of the folders in the four largest crates, and what the first comment of each says that it may use.
+//! The order of the folders in five crates, and what the first comment of each says that it may use.
 
 use super::imports::Graph;
 use crate::support::read_text;
@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// All modules at the top of a crate. Each imports only earlier ones, and what the crate's root defines.
-const ORDERS: [(&str, &str); 4] = [
+const ORDERS: [(&str, &str); 5] = [
     ("scenario", "syntax model grammar query expand check unused design read schema slo edit"),
     (
         "results",
@@ -21,6 +21,11 @@ const ORDERS: [(&str, &str); 4] = [
         "sim",
         "engine system memory journal moment health bandwidth failover storage serve watch lead traffic \
          people trial inspect compat",
+    ),
+    (
+        "study",
+        "critical_path structure goal execution failures trial search random_trials reasons conditions findings \
+         topology impact annual runner year failback standing capacity compat",
     ),
 ];
 

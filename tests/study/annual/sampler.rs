@@ -13,6 +13,7 @@ use hadr_study::annual::pilot;
 use hadr_study::annual::sampler::Sampler;
 use hadr_study::annual::survey::Survey;
 use hadr_study::execution::context::Context;
+use hadr_study::execution::plan::StudyPlan;
 use hadr_study::goal::Goal;
 use std::sync::atomic::AtomicBool;
 
@@ -50,14 +51,14 @@ fn with_plan(shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
 fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
     let system = System::new(&baseline(text).scenario);
     let stop = AtomicBool::new(false);
+    let (asked, request) = Default::default();
     let context = Context {
-        skips_percentiles: false,
+        plan: StudyPlan::new(&asked, &request, &[]),
         system: &system,
         goals: &[],
         checkpoint: None,
         memo: None,
         reference: None,
-        extent: Default::default(),
         is_answered: None,
         seed: 1,
         threads: 1,

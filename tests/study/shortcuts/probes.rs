@@ -12,6 +12,7 @@ use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use hadr_study::annual::sampler::Sampler;
 use hadr_study::annual::survey::{Budget, Survey};
 use hadr_study::execution::context::Context;
+use hadr_study::execution::plan::StudyPlan;
 use hadr_study::goal::Goal;
 
 #[test]
@@ -31,14 +32,14 @@ fn merged_cohorts_hide_no_harm_sampled() {
 /// Only single failures and the obvious cut sets, since cheaper probes would get further within a budget.
 fn survey(scenario: &Scenario, shortcuts: &Shortcuts) -> Survey {
     let system = &shortcuts.compile(scenario);
+    let (asked, request) = Default::default();
     let context = &Context {
-        skips_percentiles: false,
+        plan: StudyPlan::new(&asked, &request, &[]),
         system,
         goals: &[],
         checkpoint: None,
         memo: None,
         reference: None,
-        extent: Default::default(),
         is_answered: None,
         seed: 1,
         threads: 1,

@@ -3,6 +3,7 @@
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
+use crate::search::backup_ages;
 use crate::search::ceiling::Ceiling;
 use crate::search::line::{Line, Measured, Point, Values, highest};
 use crate::search::refine::Effort;
@@ -156,7 +157,7 @@ impl<'a, 's> Starts<'a, 's> {
                 phases.borrow_mut().extend(worst_phases(case, record, trial));
             }
             if has_open_phase && judges_restores && case.phase == SchedulePhase::Oldest {
-                phases.borrow_mut().extend(schedules::slow_phases(
+                phases.borrow_mut().extend(backup_ages::slow_phases(
                     case,
                     &record.restores,
                     &record.losses(),
@@ -248,7 +249,7 @@ impl<'a, 's> Starts<'a, 's> {
         line: &Line,
         measure: Measure,
     ) -> Vec<Tried> {
-        let case = schedules::at_phase(self.case, phase, self.study.context.system).with_deviation(deviation);
+        let case = backup_ages::at_phase(self.case, phase, self.study.context.system).with_deviation(deviation);
         let mut tried = Vec::new();
         for point in self.search_calendar(&case, line, measure) {
             // A repeat with mean times can still differ in random trials, which call other people.
@@ -344,7 +345,7 @@ fn figures(case: &Case, record: &TrialRecord, has_loads: bool, study: &FailureSt
 
 /// A case at another start. Its name states only what differs from the usual case.
 pub(super) fn at_start(usual: &Case, start: Start, is_moved: bool, system: &System) -> Case {
-    let case = schedules::at_phase(usual, start.phase, system);
+    let case = backup_ages::at_phase(usual, start.phase, system);
     // A case that averages over the ages of backups differs from one that states the same time.
     let needs_time = start.at != case.at || (is_moved && schedules::are_averaged(&case, system));
     if needs_time { case.shifted(start.at) } else { case }
@@ -354,8 +355,8 @@ pub(super) fn at_start(usual: &Case, start: Start, is_moved: bool, system: &Syst
 /// one can take longest: it may be of a slower kind, or not be complete yet. Where a slower copy is preferred to the oldest
 /// backup, a newer backup of that schedule loses most.
 fn worst_phases(case: &Case, record: &TrialRecord, trial: &Trial) -> Vec<SchedulePhase> {
-    let mut phases = schedules::tipping_phases(case, &record.restores, &record.losses(), trial.system);
-    if schedules::needs_slowest_phase(&record.restores) {
+    let mut phases = backup_ages::tipping_phases(case, &record.restores, &record.losses(), trial.system);
+    if backup_ages::needs_slowest_phase(&record.restores) {
         phases.push(SchedulePhase::Slowest);
     }
     if case.phase != SchedulePhase::Any {

@@ -7,7 +7,7 @@ use crate::execution::reference::{KEPT_CASES, Slot};
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
-use crate::failures::tipping::TOLERANCE_SECONDS;
+use crate::search::backup_ages::TOLERANCE_SECONDS;
 use crate::structure::independence::Influence;
 use crate::trial::checks::Checks;
 use crate::trial::failure_study::FailureStudy;

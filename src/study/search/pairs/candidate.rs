@@ -3,10 +3,10 @@
 use crate::failures::case::Case;
 use crate::failures::kinds::kind;
 use crate::failures::modes::{Effect, Failure};
-use crate::failures::schedules;
 use crate::failures::script::{Action, assumed_repair, usual_repair};
 use crate::failures::singles::{instance, other_components};
 use crate::goal::named_instances;
+use crate::search::backup_ages;
 use crate::structure::symmetry::{Role, Symmetry};
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::Kind;
@@ -266,7 +266,7 @@ impl<'a> Candidates<'a> {
 
     /// The last failure of a sequence on its own, at the same time and with the same backups.
     pub fn alone(&self, last: Candidate, sequence: &Case) -> Case {
-        let alone = schedules::at_phase(&self.begin(last, sequence.last_failure()), sequence.phase, self.system);
+        let alone = backup_ages::at_phase(&self.begin(last, sequence.last_failure()), sequence.phase, self.system);
         if sequence.states_time { alone.shifted(alone.at) } else { alone }
     }
 

@@ -1,10 +1,10 @@
 //! The failures and rounds of maintenance that a second failure can follow, each with its trial alone.
 
 use super::candidate::{Candidate, Candidates, begin_with};
-use super::focus::Focus;
 use super::harm::Harm;
 use super::start_times;
 use super::windows::Windows;
+use crate::execution::focus::Focus;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::modes::Failure;

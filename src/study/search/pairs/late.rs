@@ -3,12 +3,12 @@
 //! The search is repeated with every duration at the quantile of an objective's confidence, since a longer one is too rare
 //! to miss it, and with its likely failed attempts. That only chooses delays; random trials give their verdicts.
 
-use super::Request;
 use super::candidate::Candidates;
 use super::first::First;
 use super::pair::{Pair, Worst};
 use super::search::Search;
 use super::windows::roundest;
+use crate::execution::plan::Request;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::goal::Goal;

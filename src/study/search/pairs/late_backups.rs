@@ -6,6 +6,7 @@ use super::candidate::Candidates;
 use super::windows::Windows;
 use crate::failures::case::Case;
 use crate::failures::schedules;
+use crate::search::backup_ages;
 use crate::trial::failure_study::FailureStudy;
 use hadr_sim::Trial;
 use hadr_sim::system::data::Timetable;
@@ -20,7 +21,7 @@ pub(super) fn untimed_delays(
     let system = study.context.system;
     let mut delays = Vec::new();
     for phase in schedules::extreme_phases(system) {
-        let first = schedules::at_phase(first, phase, system);
+        let first = backup_ages::at_phase(first, phase, system);
         for delay in Windows::after(&first, candidates, study.scenario, study.context, trial).before_late_backups {
             if !delays.contains(&delay) {
                 delays.push(delay);

@@ -6,7 +6,7 @@ use super::search::Search;
 use super::timing::{Delays, Figure, SharedTrials, Timed, TimingSearch};
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
-use crate::failures::schedules;
+use crate::search::backup_ages;
 use crate::search::refine::are_close;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
@@ -125,7 +125,7 @@ fn is_leading(index: EffectIndex, groups: &[Vec<EffectIndex>], listed: &[DoubleF
 /// A pair at the worst timing of a like one, if it has the same figure there. It then needs no search of its own.
 fn at_timing_of(other: &Timed, first: &Case, search: &TimingSearch, trial: &mut Trial) -> Option<Timed> {
     let system = search.study.context.system;
-    let mut first = schedules::at_phase(first, other.first.phase, system);
+    let mut first = backup_ages::at_phase(first, other.first.phase, system);
     // The first failure has to move to the other one's start, which is impossible if its time is fixed.
     if other.first.states_time || other.first.at != first.at {
         if !first.is_movable() || first.window(system).is_some() {

@@ -6,7 +6,6 @@ mod chains;
 mod effects;
 mod extent;
 mod first;
-mod focus;
 mod harm;
 mod late;
 mod late_backups;
@@ -23,7 +22,6 @@ mod turns;
 mod windows;
 
 use super::refine::exceeds;
-use crate::execution::options::Extent;
 use crate::failures::case::Case;
 use crate::failures::singles::instance;
 use crate::goal::Goal;
@@ -31,7 +29,6 @@ use crate::structure::members::{MemberPair, symmetric_pairs};
 use crate::trial::failure_study::FailureStudy;
 use candidate::Candidates;
 use chains::{Chain, Link};
-pub(crate) use focus::Focus;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::stress::{Step, Stress, StressFields};
@@ -52,37 +49,6 @@ const PER_STRESS: usize = 5;
 const LEADING_WITH_DAMAGE: usize = 24;
 /// The most pairs and delays that get random trials for one objective.
 const SAMPLED: usize = 5_000;
-
-/// What a study does beyond its objectives.
-#[derive(Clone, Default, serde::Serialize)]
-pub struct Request {
-    /// Whether it tries all pairs.
-    pub is_stress: bool,
-    /// The name of a sequence to simulate.
-    pub replay: Option<String>,
-    /// Whether it finds single points of failure even where only verdicts are asked for.
-    pub needs_single_points: bool,
-    /// Whether it records a replay even where only verdicts are asked for.
-    pub needs_replay: bool,
-    /// Whether it leaves out the failures that no objective covers.
-    pub is_covered_only: bool,
-    /// Whether every objective covers every case, whatever its options.
-    #[serde(skip)]
-    pub covers_all: bool,
-    /// Whether it repeats the annual estimate with a failback, where a missing one can matter.
-    #[serde(skip)]
-    pub weighs_failback: bool,
-    /// Whether nobody reads the percentiles of the figures. Always false with a work directory.
-    #[serde(skip)]
-    pub skips_percentiles: bool,
-    /// The only pairs to try.
-    pub focus: Option<Focus>,
-    /// Whether it tries no pairs, which leaves their objectives untested.
-    pub skips_pairs: bool,
-    /// Always `Whole` with a work directory.
-    #[serde(skip)]
-    pub extent: Extent,
-}
 
 /// The case that a name describes; none if it is not a sequence of failures.
 pub(crate) fn named(name: &str, study: &FailureStudy) -> Result<Option<Case>, String> {
@@ -114,8 +80,10 @@ enum Coverage {
 }
 
 impl Pairs {
-    pub fn search(study: &FailureStudy, request: &Request, is_sampled: bool) -> Self {
+    pub fn search(study: &FailureStudy) -> Self {
         let context = study.context;
+        let request = context.plan.request;
+        let is_sampled = context.plan.asked.trials != Some(0);
         let mut pairs = Self { is_sampled, ..Self::default() };
         if !request.is_stress && !context.goals.iter().any(Goal::covers_pairs) {
             return pairs;

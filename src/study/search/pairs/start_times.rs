@@ -6,6 +6,7 @@
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
+use crate::search::backup_ages;
 use crate::search::line::{Line, Measured, highest};
 use crate::search::refine::Effort;
 use crate::trial::failure_study::{Detail, FailureStudy};
@@ -90,7 +91,7 @@ pub(super) fn for_backups(case: &Case, calendar: &Calendar, study: &FailureStudy
 pub(super) fn with_oldest_copies(case: &Case, study: &FailureStudy) -> Option<Case> {
     let system = study.context.system;
     let has_phases = schedules::has_backup_phases(system) || schedules::has_batches(system);
-    has_phases.then(|| schedules::at_phase(case, SchedulePhase::Oldest, system))
+    has_phases.then(|| backup_ages::at_phase(case, SchedulePhase::Oldest, system))
 }
 
 /// The first of the times with each combination of duty and `hours`.

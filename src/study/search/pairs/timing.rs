@@ -9,6 +9,7 @@ use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
 use crate::goal::Goal;
+use crate::search::backup_ages;
 use crate::search::ceiling::Ceiling;
 use crate::search::line::{Line, Measured, Point, Values, highest};
 use crate::search::refine::{Effort, exceeds};
@@ -88,7 +89,7 @@ impl TimingSearch<'_> {
 
         // Data loss is largest if the backups and batches are as old as they can be.
         let first = if schedules::has_phases(&pair, system) && self.is_of_data() {
-            schedules::at_phase(&known.first, SchedulePhase::Oldest, system)
+            backup_ages::at_phase(&known.first, SchedulePhase::Oldest, system)
         } else {
             known.first.clone()
         };
@@ -128,7 +129,7 @@ impl TimingSearch<'_> {
         let system = self.study.context.system;
         let Timed { first, delay, .. } = worst.clone();
         for phase in schedules::extreme_phases(system) {
-            let first = schedules::at_phase(&first, phase, system);
+            let first = backup_ages::at_phase(&first, phase, system);
             worst.raise(self.over_delays(&first, delays, trial));
             worst.raise(self.timed(first, delay, trial));
         }
@@ -142,15 +143,15 @@ impl TimingSearch<'_> {
         if !has_choice || !self.goal().is_some_and(schedules::grows_with_restore) {
             return;
         }
-        let oldest = schedules::at_phase(&worst.first, SchedulePhase::Oldest, system);
+        let oldest = backup_ages::at_phase(&worst.first, SchedulePhase::Oldest, system);
         let mut tried_delays = vec![worst.delay];
         tried_delays.extend(self.over_delays(&oldest, delays, trial).map(|timed| timed.delay));
         tried_delays.dedup();
         for delay in tried_delays {
             let pair = self.candidates.extend(&oldest, self.second, delay);
             let record = self.study.mean_times(trial, &pair);
-            for phase in schedules::slow_phases(&pair, &record.restores, &record.losses(), system) {
-                worst.raise(self.timed(schedules::at_phase(&oldest, phase, system), delay, trial));
+            for phase in backup_ages::slow_phases(&pair, &record.restores, &record.losses(), system) {
+                worst.raise(self.timed(backup_ages::at_phase(&oldest, phase, system), delay, trial));
             }
         }
     }
@@ -162,7 +163,7 @@ impl TimingSearch<'_> {
             return;
         }
         let delay = worst.delay;
-        let first = schedules::at_phase(&worst.first, SchedulePhase::Tipping(0), system);
+        let first = backup_ages::at_phase(&worst.first, SchedulePhase::Tipping(0), system);
         worst.raise(self.over_delays(&first, delays, trial));
         worst.raise(self.timed(first.clone(), delay, trial));
         // Further phases take many trials to find, and so are tried only at a few delays.
@@ -173,7 +174,7 @@ impl TimingSearch<'_> {
         }
         for delay in tried_delays {
             let mut phase = Some(SchedulePhase::Tipping(0));
-            while let Some(first) = phase.map(|phase| schedules::at_phase(&first, phase, system)) {
+            while let Some(first) = phase.map(|phase| backup_ages::at_phase(&first, phase, system)) {
                 phase = self.candidates.extend(&first, self.second, delay).next_tipping_phase(system);
                 worst.raise(self.timed(first, delay, trial));
             }

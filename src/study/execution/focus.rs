@@ -15,11 +15,11 @@ impl Focus {
         self.0.entry(first.class.clone()).or_default().insert(second.class.clone())
     }
 
-    pub(super) fn has_first(&self, first: &Step) -> bool {
+    pub(crate) fn has_first(&self, first: &Step) -> bool {
         self.0.contains_key(&first.class)
     }
 
-    pub(super) fn has_pair(&self, first: &Step, second: &Step) -> bool {
+    pub(crate) fn has_pair(&self, first: &Step, second: &Step) -> bool {
         self.0.get(&first.class).is_some_and(|seconds| seconds.contains(&second.class))
     }
 }

@@ -2,10 +2,11 @@
 //!
 //! A service can lose most while another one takes a slow source, which that one does only if the source is new.
 
+use super::anchors;
 use super::open::{MARGIN_SECONDS, OpenSchedule, has_open_choice, open_schedules, services_with_loss, varied_services};
 use super::trials::{Trials, Tried};
 use super::{extremes, jump};
-use crate::failures::anchors::{self, Anchors};
+use crate::failures::case::Anchors;
 use hadr_core::sorted::SortedSet;
 use hadr_sim::system::data::Timetable;
 use hadr_sim::system::{Service, System};

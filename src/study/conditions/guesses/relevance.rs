@@ -2,8 +2,8 @@
 //!
 //! A value that is not known to be irrelevant counts.
 
-use super::evidence::Evidence;
-use super::on_call::used_runbooks;
+use crate::conditions::evidence::Evidence;
+use crate::conditions::on_call::used_runbooks;
 use crate::goal::Goal;
 use crate::structure::independence::Influence;
 use hadr_core::sorted::SortedSet;
@@ -71,7 +71,7 @@ impl Aspect {
 }
 
 /// By objective: the guesses that bear on it, each with its own path as its key.
-pub(super) fn guesses(evidence: &Evidence) -> Vec<Vec<VerdictCondition>> {
+pub(crate) fn candidates(evidence: &Evidence) -> Vec<Vec<VerdictCondition>> {
     let goals = evidence.study.context.goals;
     let guessed = evidence.design.uses_of_guesses();
     let mut by_objective = vec![Vec::new(); goals.len()];

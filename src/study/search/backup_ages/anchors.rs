@@ -6,10 +6,12 @@
 //! Moving a schedule earlier ages all its backups, until a further one is complete in time. So the loss is highest where
 //! a backup is just too late for a damage, an outage or a round of maintenance, and only those anchors are simulated, in all combinations.
 
+use crate::failures::case::Anchors;
+use crate::failures::damage::Damage;
 use hadr_core::seconds::YEAR;
 use hadr_core::sorted::SortedMap;
 use hadr_sim::system::data::Holds;
-use hadr_sim::system::{Command, Service, System};
+use hadr_sim::system::{Service, System};
 use hadr_sim::{Deviation, Injection, SchedulePhase, Timing, Trial, TrialSetup, Unobserved};
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
@@ -18,39 +20,6 @@ use std::sync::atomic::AtomicBool;
 const MAX_TRIALS: usize = 1024;
 /// Losses that differ by fewer seconds are equal. A backup misses each damage by a millisecond.
 const TOLERANCE_SECONDS: f64 = 0.01;
-
-/// By `Timetable::key`, in seconds on the trial's clock.
-pub(super) type Anchors = SortedMap<u64, f64>;
-
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Damage {
-    /// A backup must end before it.
-    Destruction,
-    /// A backup must begin before it.
-    Corruption,
-}
-
-impl Damage {
-    pub fn of(action: Injection, system: &System) -> Option<Self> {
-        match action {
-            Injection::Destroy(..) => Some(Self::Destruction),
-            Injection::Corrupt(_) => Some(Self::Corruption),
-            Injection::Command(Command::Fail(mode)) if system.mode_of(mode).destroys => Some(Self::Destruction),
-            Injection::Command(Command::Fail(mode)) => {
-                system.corruption(system.failure_mode(mode).component()).map(|_| Self::Corruption)
-            }
-            _ => None,
-        }
-    }
-
-    /// The last start of a backup that `lasts` so many seconds and predates such a damage `at` some time.
-    pub fn latest_start(self, at: f64, lasts: f64) -> f64 {
-        match self {
-            Self::Destruction => at - lasts,
-            Self::Corruption => at,
-        }
-    }
-}
 
 /// A schedule whose time is open.
 struct OpenSchedule {

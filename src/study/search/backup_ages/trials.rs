@@ -1,6 +1,8 @@
 //! The trials of one script with different anchors.
 
-use crate::failures::anchors::{self, Anchors, Damage};
+use super::anchors;
+use crate::failures::case::Anchors;
+use crate::failures::damage::Damage;
 use hadr_sim::system::System;
 use hadr_sim::{Deviation, Injection, RestoreChoices, SchedulePhase, Trial};
 use std::ops::Range;

@@ -9,7 +9,7 @@ use hadr_results::{Held, Verdict};
 use hadr_scenario::{Assumption, Design, RECOVERY_ORDER, without_place};
 
 /// By the path that states the value. Entries that inherit it with `like` or from `assume` share it.
-pub(super) struct Guesses<'d>(SortedMap<String, Guess<'d>>);
+pub(crate) struct Guesses<'d>(SortedMap<String, Guess<'d>>);
 
 struct Guess<'d> {
     line: Option<usize>,

@@ -4,29 +4,19 @@
 //! the next one then has other tipping points. So each is simulated, and adds those of its own trial.
 //! `slowest` varies the same schedules for the worst recovery time.
 
-mod coupled;
-mod extremes;
-mod jump;
-mod open;
-mod slowest;
-mod trials;
-
-pub(crate) use coupled::{unsearched_loss, varies_choices};
-pub(crate) use slowest::{searched_services, slowest_for, unsearched_services};
-pub(crate) use trials::TOLERANCE_SECONDS;
-
-use super::anchors::Anchors;
+use super::coupled;
+use super::trials::{Trials, Tried, fewest_with_highest};
+use crate::failures::case::Anchors;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_sim::system::{Service, System};
 use hadr_sim::{Deviation, Injection, TippingPoint};
-use trials::{Trials, Tried, fewest_with_highest};
 
 /// The most combinations of tipping points that one search simulates.
 const MAX_TRIALS: usize = 8;
 
 /// The search for the services on one storage, or for a service without any. Only these can restore the same backups.
 #[derive(Default)]
-struct Search {
+struct StorageSearch {
     /// The services whose choice of a source this search varies.
     choosing: SortedSet<Service>,
     /// The anchors that replace those of the oldest backups, in the order in which they are simulated.
@@ -35,7 +25,7 @@ struct Search {
     losses: Vec<Vec<f64>>,
 }
 
-impl Search {
+impl StorageSearch {
     /// Adds a candidate for each of its own `points`, together with the anchors of the trial that has found them.
     fn extend(&mut self, points: &[TippingPoint], found_with: &Anchors) {
         for point in points.iter().filter(|point| self.choosing.contains(&point.service)) {
@@ -117,7 +107,7 @@ fn searches(
     points: &[TippingPoint],
     position: usize,
     system: &System,
-) -> SortedMap<Service, Search> {
+) -> SortedMap<Service, StorageSearch> {
     let mut searches = first_candidates(at_oldest, position, system);
     for point in first_of_each_service(points).values().filter_map(|firsts| firsts.get(position)) {
         searches.entry(system.bottom_storage(point.service)).or_default().choosing.insert(point.service);
@@ -137,7 +127,7 @@ fn searches(
 
 /// By storage: a search that begins with all its schedules at their first tipping points. It leaves out those that add a
 /// backup, which can also lower a loss.
-fn first_candidates(points: &[TippingPoint], position: usize, system: &System) -> SortedMap<Service, Search> {
+fn first_candidates(points: &[TippingPoint], position: usize, system: &System) -> SortedMap<Service, StorageSearch> {
     let usual: Vec<TippingPoint> = points.iter().copied().filter(|point| !point.adds_backup).collect();
     let mut by_storage: SortedMap<Service, Anchors> = SortedMap::new();
     for point in first_of_each_service(&usual).values().filter_map(|firsts| firsts.get(position)) {
@@ -145,13 +135,13 @@ fn first_candidates(points: &[TippingPoint], position: usize, system: &System) -
     }
     let mut searches = SortedMap::new();
     for (storage, anchors) in by_storage {
-        searches.insert(storage, Search { candidates: vec![anchors], ..Search::default() });
+        searches.insert(storage, StorageSearch { candidates: vec![anchors], ..StorageSearch::default() });
     }
     searches
 }
 
 /// Runs the searches, by storage. One trial serves all of them at once.
-fn run(searches: &mut SortedMap<Service, Search>, trials: &mut Trials) {
+fn run(searches: &mut SortedMap<Service, StorageSearch>, trials: &mut Trials) {
     let system = trials.system;
     for round in 0..MAX_TRIALS {
         if searches.values().all(|search| search.candidates.len() <= round) {

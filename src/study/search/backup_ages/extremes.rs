@@ -1,8 +1,8 @@
 //! The anchors at which a schedule has its oldest and its newest backup. Times are in seconds on the trial's clock.
 
+use super::anchors;
 use super::open::{MARGIN_SECONDS, OpenSchedule, open_schedules, varied_services};
 use super::trials::Trials;
-use crate::failures::anchors;
 use hadr_core::ordering::SharedSort;
 use hadr_sim::system::Service;
 use hadr_sim::system::data::Timetable;

@@ -4,11 +4,12 @@
 //! the link free, or because its storage has gone back further. So this search changes the ages of one service at a time,
 //! and keeps each change that delays the restore.
 
+use super::anchors;
 use super::extremes::{self, Extremes, Schedule};
 use super::jump;
 use super::open::{has_open_choice, open_schedules, services_with_loss, varied_services};
 use super::trials::{TOLERANCE_SECONDS, Trials, Tried};
-use crate::failures::anchors::{self, Anchors};
+use crate::failures::case::Anchors;
 use hadr_core::ordering::SharedSort;
 use hadr_sim::system::{Service, System};
 use hadr_sim::{Deviation, Injection, RestoreChoices, SchedulePhase};
@@ -69,7 +70,7 @@ pub(crate) fn slowest_for(
 
     // At this phase, trials save the time of looking for tipping points.
     trials.trial.at.schedule_phase = SchedulePhase::SlowestFor(target);
-    let mut search = Search { target, trials };
+    let mut search = SlowestSearch { target, trials };
     let mut worst = Anchors::new();
     // A small delay by the others can keep the target from its slow source, and the reverse. So each goes first once.
     for _ in 0..2 {
@@ -82,12 +83,12 @@ pub(crate) fn slowest_for(
     search.trials.all_anchors(&worst)
 }
 
-struct Search<'a> {
+struct SlowestSearch<'a> {
     target: Service,
     trials: Trials<'a>,
 }
 
-impl Search<'_> {
+impl SlowestSearch<'_> {
     /// When the restore of the target ends, in seconds on the trial's clock. Zero if it needs none.
     fn end(&mut self, anchors: &Anchors) -> f64 {
         self.trials.with_moved(anchors.clone()).choices.ends.get(&self.target).copied().unwrap_or(0.0)

@@ -1,0 +1,34 @@
+//! The ways in which a script damages data.
+
+use hadr_sim::Injection;
+use hadr_sim::system::{Command, System};
+
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Damage {
+    /// A backup must end before it.
+    Destruction,
+    /// A backup must begin before it.
+    Corruption,
+}
+
+impl Damage {
+    pub fn of(action: Injection, system: &System) -> Option<Self> {
+        match action {
+            Injection::Destroy(..) => Some(Self::Destruction),
+            Injection::Corrupt(_) => Some(Self::Corruption),
+            Injection::Command(Command::Fail(mode)) if system.mode_of(mode).destroys => Some(Self::Destruction),
+            Injection::Command(Command::Fail(mode)) => {
+                system.corruption(system.failure_mode(mode).component()).map(|_| Self::Corruption)
+            }
+            _ => None,
+        }
+    }
+
+    /// The last start of a backup that `lasts` so many seconds and predates such a damage `at` some time.
+    pub fn latest_start(self, at: f64, lasts: f64) -> f64 {
+        match self {
+            Self::Destruction => at - lasts,
+            Self::Corruption => at,
+        }
+    }
+}

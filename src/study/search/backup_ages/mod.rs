@@ -1,0 +1,133 @@
+//! The search for the worst ages of the backups without `at`. Each `SchedulePhase` names one timing that it can find.
+
+mod anchors;
+mod coupled;
+mod extremes;
+mod jump;
+mod open;
+mod slowest;
+mod tipping;
+mod trials;
+
+pub(crate) use coupled::unsearched_loss;
+pub(crate) use slowest::unsearched_services;
+pub(crate) use trials::TOLERANCE_SECONDS;
+
+use crate::failures::case::{Anchors, Case};
+use crate::failures::schedules::{
+    Schedule, extreme_phases, has_backup_phases, has_batches, has_choice_of_sources, has_untimed_backups,
+    next_multiple, untimed_backups,
+};
+use hadr_results::failure::failure_name::{
+    AFTER_ABORTED_BACKUP, AFTER_BACKUP, AFTER_SLOWEST_BACKUPS, BEFORE_BACKUP, BEFORE_BATCH, SLOWEST_FOR,
+    before_slower_backup, read_before_slower_backup,
+};
+use hadr_sim::system::System;
+use hadr_sim::system::data::SourceSpec;
+use hadr_sim::{NormalOperation, RestoreChoices, SchedulePhase};
+
+/// The same case at a phase. The `words` for that are added to its name.
+pub(crate) fn with_phase(case: &Case, phase: SchedulePhase, words: String) -> Case {
+    case.with_phase(phase, words, search_anchors)
+}
+
+fn search_anchors(case: &Case, system: &System) -> (Anchors, Option<usize>) {
+    let script = &case.script;
+    match case.phase {
+        SchedulePhase::Tipping(number) => tipping::anchors(script, number, case.deviation, system),
+        SchedulePhase::Slowest => (anchors::slowest_new(script, case.deviation, system), None),
+        SchedulePhase::SlowestFor(service) => (slowest::slowest_for(service, script, case.deviation, system), None),
+        phase => (anchors::worst(script, phase, case.deviation, system), None),
+    }
+}
+
+/// Whether a trial with the oldest backups has shown that no one name makes the slowest of all services new.
+pub(crate) fn needs_slowest_phase(choices: &RestoreChoices) -> bool {
+    choices.slowest.iter().any(|backup| backup.by_name != choices.slowest[0].by_name)
+}
+
+/// The tipping phases at which a backup can lose more than in the trial of a case, which has made these `choices` and
+/// has these `losses` by service.
+pub fn tipping_phases(case: &Case, choices: &RestoreChoices, losses: &[f64], system: &System) -> Vec<SchedulePhase> {
+    if case.phase != SchedulePhase::Oldest {
+        return Vec::from_iter(case.next_tipping_phase(system));
+    }
+    // At its anchor, a backup can be preferred although it is not at its oldest. The trial then has no tipping point.
+    let may_hide_one = case.has_anchors(system) && has_choice_of_sources(system);
+    // Nor has it one if a wait for a link could make a restore turn to an older backup with a stated time.
+    // And one restore can delay another until a later event, or make it miss backups before that.
+    let is_coupled = choices.has_link_queue || anchors::has_several_events(&case.script, system);
+    let needs_one = may_hide_one || (is_coupled && coupled::varies_choices(losses, choices, system));
+    let count = tipping::count_positions(&choices.tipping_points).max(usize::from(needs_one));
+    (0..count).map(SchedulePhase::Tipping).collect()
+}
+
+/// The phases at which a restore can end later than at the `extreme_phases`. The arguments are as for `tipping_phases`.
+pub fn slow_phases(case: &Case, choices: &RestoreChoices, losses: &[f64], system: &System) -> Vec<SchedulePhase> {
+    assert_eq!(case.phase, SchedulePhase::Oldest, "no other phase reports the choices");
+    let services = slowest::searched_services(&case.script, losses, choices, system);
+    services.into_iter().map(SchedulePhase::SlowestFor).collect()
+}
+
+/// A case, and its variations in which one backup is new.
+pub(crate) fn with_each_backup_new(case: &Case, system: &System) -> Vec<Case> {
+    let mut cases = vec![case.clone()];
+    for phase in extreme_phases(system) {
+        cases.push(at_phase(case, phase, system));
+    }
+    if case.is_movable() && case.window(system).is_none() {
+        for Schedule { first, every, lasts } in Schedule::all(system) {
+            cases.push(case.shifted(next_multiple(first + lasts + 1.0, every, case.at)));
+        }
+    }
+    cases
+}
+
+/// The same case at a phase of its schedules, which its name states.
+pub fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Case {
+    if phase == case.phase {
+        return case.clone();
+    }
+    let backups_matter = || has_backup_phases(system) && case.damages_data(system);
+    let words = match phase {
+        SchedulePhase::Any => String::new(),
+        SchedulePhase::Oldest if has_batches(system) && !backups_matter() => BEFORE_BATCH.into(),
+        SchedulePhase::Oldest if backups_matter() && !has_untimed_backups(system) => AFTER_ABORTED_BACKUP.into(),
+        SchedulePhase::Oldest => BEFORE_BACKUP.into(),
+        SchedulePhase::Tipping(position) => before_slower_backup(position),
+        SchedulePhase::Slowest => AFTER_SLOWEST_BACKUPS.into(),
+        SchedulePhase::SlowestFor(service) => format!("{SLOWEST_FOR}{}", system.service(service).name),
+        SchedulePhase::Newest(_) => {
+            let source = untimed_backups(system).find(|source| SchedulePhase::newest(source) == phase);
+            format!("{AFTER_BACKUP}{}", newest_event(source.expect("the phase was made from a source")))
+        }
+    };
+    with_phase(case, phase, words)
+}
+
+/// What has just happened at `SchedulePhase::newest`.
+fn newest_event(source: &SourceSpec) -> String {
+    if source.logs.is_some() { format!("{} saves its logs", source.name) } else { source.name.clone() }
+}
+
+/// The phase that the words at the end of a name state.
+pub(crate) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase> {
+    if let Some(position) = read_before_slower_backup(words) {
+        return has_untimed_backups(system).then_some(SchedulePhase::Tipping(position));
+    }
+    if words == AFTER_SLOWEST_BACKUPS {
+        return has_untimed_backups(system).then_some(SchedulePhase::Slowest);
+    }
+    if let Some(name) = words.strip_prefix(SLOWEST_FOR) {
+        let service = system.restores.keys().find(|&&service| system.service(service).name == name)?;
+        return has_untimed_backups(system).then_some(SchedulePhase::SlowestFor(*service));
+    }
+    if words == AFTER_ABORTED_BACKUP {
+        return NormalOperation::of(system).has_uncertain_rounds().then_some(SchedulePhase::Oldest);
+    }
+    match words.strip_prefix(AFTER_BACKUP) {
+        Some(name) => untimed_backups(system).find(|source| newest_event(source) == name).map(SchedulePhase::newest),
+        None if !has_batches(system) && !has_backup_phases(system) => None,
+        None => [BEFORE_BACKUP, BEFORE_BATCH].contains(&words).then_some(SchedulePhase::Oldest),
+    }
+}

@@ -1,0 +1,89 @@
+//! Adds the annual estimate to a report, with the verdicts and the costs that follow from it.
+
+use crate::annual::{self, Annual, Baseline};
+use crate::conditions;
+use crate::execution::context::Context;
+use crate::goal::Goal;
+use crate::runner::Runner;
+use hadr_record::annual::{Estimates, LossMeasures};
+use hadr_results::objective::note::Note;
+use hadr_results::{Held, OmittedCause, ReportBuilder};
+use hadr_scenario::Scenario;
+
+impl Runner<'_> {
+    /// Returns its sampling plan. Of equal sites that cannot affect each other, it simulates only a sample.
+    pub(crate) fn estimate_year(
+        &self,
+        context: &Context,
+        scenario: &Scenario,
+        report: &mut ReportBuilder,
+    ) -> Option<Baseline> {
+        let Some(sample) = context.system.repeats.sites.sample(scenario) else {
+            return self.simulate_years(context, scenario, report);
+        };
+        let system = self.shortcuts.compile(&sample);
+        let goals = Goal::all(&sample, &system);
+        context.with_part(&system, &goals, |context| self.simulate_years(context, &sample, report))
+    }
+
+    fn simulate_years(&self, context: &Context, scenario: &Scenario, report: &mut ReportBuilder) -> Option<Baseline> {
+        let system = context.system;
+        let losses = &LossMeasures::new(scenario, system);
+        let baseline = self.baseline.as_ref().and_then(|first| first.annual.as_ref());
+        let is_first_design = self.baseline.is_none();
+        let screening_threshold = if is_first_design { self.screens_inputs } else { None };
+        let run = || annual::run(context, &scenario.study.year, losses, baseline, screening_threshold);
+        let Annual { result, baseline } = context.reused(Some("year".into()), run)?;
+        let Some((estimates, summary)) = result else { return Some(baseline) };
+        if context.exceeded_limit.get().is_some() {
+            return Some(baseline);
+        }
+
+        hadr_record::annual::add_rows(&estimates, system, report);
+        judge_annual_objectives(context, scenario, &estimates, losses, report);
+        report.sampling.push(summary);
+        report.omitted_causes = OmittedCause::all(scenario);
+
+        // The rows are moved out for a moment, because the inventory borrows the whole report.
+        let rows = std::mem::take(&mut report.rows);
+        report.inventory_mut().add_downtime(scenario, &rows);
+        report.rows = rows;
+        for goal in context.goals {
+            goal.add_credits(&estimates, system, report.inventory_mut());
+        }
+        report.standing_mut().endless_outage = annual::endless::outage(&estimates, context.goals, scenario, system);
+        hadr_record::annual::add_risks(&estimates.losses, losses, system, report);
+        Some(baseline)
+    }
+}
+
+/// Completes the verdicts of the objectives on availability and data loss, and adds their notes, reasons and rows.
+fn judge_annual_objectives(
+    context: &Context,
+    scenario: &Scenario,
+    estimates: &Estimates,
+    losses: &LossMeasures,
+    report: &mut ReportBuilder,
+) {
+    let system = context.system;
+    // There are no verdicts if another process simulates the failures.
+    for (number, goal) in context.goals.iter().enumerate().take(report.objectives.len()) {
+        let verdict = &mut report.objectives[number];
+        let mut notes = goal.judge_availability(verdict, estimates, system);
+        notes.extend(goal.judge_losses(verdict, &estimates.losses, losses, system));
+        if verdict.verdict == Held::Met && goal.is_annual() {
+            notes.extend(goal.site_never_destroyed(&losses.sets, scenario, system));
+            conditions::complete_annual(number, goal.missed_annual_readings(estimates, system), report);
+        }
+        if !notes.is_empty() {
+            let earlier = report.notes(&report.objectives[number]);
+            notes.extend(earlier.iter().filter(|note| matches!(note, Note::ProfileLimit { .. })).cloned());
+            report.set_notes(number, notes);
+        }
+        let of_losses = goal.loss_reason(&estimates.losses, losses, system);
+        if let Some(reason) = goal.downtime_reason(estimates, system).or(of_losses) {
+            report.set_reason(number, reason);
+        }
+        goal.add_annual_rows(estimates, system, report);
+    }
+}
