@@ -1,11 +1,15 @@
 //! Compares the search for the worst ages of backups with random schedules, in designs whose restores depend on each other.
 
-use hadr_core::seconds::YEAR;
+use crate::support::{Cases, baseline, run_mean_times, run_with, sample_size};
+use hadr::results::{Held, Report, TrialRecord};
+use hadr_core::seconds::{HOUR, YEAR};
+use hadr_results::objective::condition::ConditionKind;
 use hadr_sim::system::data::Timetable;
 use hadr_sim::system::{Service, System};
 use hadr_sim::{DataStage, Observer, SchedulePhase, Trial, TrialSetup};
 use hadr_study::failures::case::Case;
 use hadr_study::failures::{incident, schedules};
+use hadr_study::goal::Goal;
 use hadr_study::search::backup_ages;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
@@ -220,4 +224,136 @@ fn no_random_schedule_is_worse_with_a_dependency() {
 fn no_random_schedule_is_worse_with_logs() {
     // In the last six, the volume of the logs changes what another restore or a backup does.
     assert_no_miss((0..20).chain([83, 3548, 5173, 5806, 5931, 5955]), |random| with_dependency(true, random));
+}
+
+/// One attack on up to five services, which a small team restores. Some need others.
+fn estate(random: &mut Random) -> Value {
+    let mut design = design(random);
+    let names = &["db", "erp", "crm", "mail", "wiki"][..random.random_range(1..=5)];
+    design["services"] = json!({});
+    for (position, &name) in names.iter().enumerate() {
+        let mut added = service(random);
+        if position > 0 && random.random_bool(0.3) {
+            added["needs"] = json!(pick(random, &names[..position]));
+        }
+        if random.random_bool(0.3) {
+            added["data"]["write_rate"] = json!("2 MB/s");
+            added["backups"][pick(random, &["disk", "cloud"])]["logs_every"] = json!("1 h");
+        } else if random.random_bool(0.5) {
+            added["backups"].as_object_mut().expect("two backups").remove("cloud");
+        }
+        design["services"][name] = added;
+    }
+    design["people"]["on-call"]["count"] = json!(pick(random, &[1, 2, 5]));
+    design["incidents"]["it"] = json!({"at": "Tue 04:00", "corrupt": names});
+    design
+}
+
+fn has_untried_ages(report: &Report, objective: usize) -> bool {
+    let conditions = report.conditions(&report.objectives[objective]).expect("they are checked");
+    conditions.iter().any(|condition| matches!(condition.kind, ConditionKind::BackupAges { .. }))
+}
+
+/// Gives each service an RTO and an RPO just below the worst of 200 random schedules.
+fn with_missed_objectives(mut design: Value, random: &mut Random) -> Value {
+    let names = Vec::from_iter(design["services"].as_object().expect("services").keys().cloned());
+    for name in names {
+        for kind in ["rto", "rpo"] {
+            design["objectives"][format!("{kind} of {name}")] = json!({kind: "1 h", "of": name, "after": "incident"});
+        }
+    }
+    let scenario = &baseline(&design.to_string()).scenario;
+    let system = &System::new(scenario);
+    let goals = Goal::all(scenario, system);
+    let case = &incident::cases(scenario, system)[0];
+    let services = Vec::from_iter(0..system.services.len() as Service);
+    let sources = system.services.iter().flat_map(|service| &service.data).flat_map(|data| &data.sources);
+    let timetables = Vec::from_iter(sources.flat_map(Timetable::all));
+    let mut trial = Trial::new(system);
+    trial.at.schedule_phase = SchedulePhase::Oldest;
+    let mut highest = vec![0.0_f64; goals.len()];
+    for _ in 0..200 {
+        let drawn = timetables.iter().map(|table| (table.key, random.random_range(0.0..table.every)));
+        trial.at.backup_anchors = drawn.collect();
+        let mut record = TrialRecord::new(system, &services);
+        let stop = AtomicBool::new(false);
+        trial.run_from_start(&TrialSetup::mean_times(&case.script, &stop), YEAR, &mut record).expect("it settles");
+        let record = record.finish(&mut trial);
+        for (goal, value) in goals.iter().zip(&mut highest) {
+            *value = value.max(goal.measure(&record, system));
+        }
+    }
+    for (goal, value) in goals.iter().zip(highest) {
+        assert!(value > 1.0, "every service is damaged: {design}");
+        design["objectives"][goal.name][&goal.name[..3]] = json!(format!("{:.3} s", value.min(YEAR) - 1.0));
+    }
+    design
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn an_objective_that_some_schedule_misses_never_passes_without_a_condition_sampled() {
+    let passes = Cases::new(sample_size(24, 500)).check(|seed| {
+        let random = &mut Random::seed_from_u64(seed);
+        let design = match seed % 4 {
+            0 => design(random),
+            1 => with_dependency(seed % 8 == 1, random),
+            _ => estate(random),
+        };
+        let text = with_missed_objectives(design, random).to_string();
+        let report = run_mean_times(baseline(&text));
+        let mut has_pass = false;
+        for (number, verdict) in report.objectives.iter().enumerate() {
+            if verdict.verdict != Held::Missed && !has_untried_ages(&report, number) {
+                return Err(format!("{} passes with {} s in {text}", verdict.name, verdict.value));
+            }
+            has_pass |= verdict.verdict == Held::Met;
+        }
+        Ok(has_pass)
+    });
+    println!("{} of {} designs pass with the condition", passes.iter().filter(|&&has| has).count(), passes.len());
+}
+
+/// `wiki` is restored in 1 h from disk, or in 2 h from the cloud. Two people work.
+const QUEUE: &str = "
+hadr: 1
+places: [main, far]
+links: {wan: {between: [main, far], bandwidth: 400 Mbit/s}}
+people: {on-call: {count: 2, notice: 0 s, decide: 0 s}}
+services:
+  ldap: {in: main, tier: 1, backups: {disk: {every: 1 day}}, restore: {duration: 1.9 h, noticed_after: 0 s}}
+  erp: {like: ldap, needs: ldap, restore: {duration: 1 h}}
+  crm: {like: erp}
+  archive: {like: ldap, tier: 3, restore: {duration: 10 h}}
+  wiki:
+    in: main
+    tier: 2
+    data: {size: 360 GB, throughput: 100 MB/s}
+    backups: {disk: {every: 1 day}, cloud: {every: 1 day, in: far}}
+    restore: {noticed_after: 0 s}
+users: {staff: {count: 10, enter: erp}}
+incidents: {it: {corrupt: [ldap, erp, crm, archive, wiki]}}
+objectives: {back: {rto: 5 h, of: [erp, crm], after: incident}}
+";
+
+/// After the quick restore, its person begins the archive, and leaves both `erp` and `crm` to the other one.
+#[test]
+fn the_slowest_sources_give_no_bound_on_the_recovery_time() {
+    for (source, hours) in [("cloud", 2.0 + 1.0), ("disk", 1.9 + 1.0 + 1.0)] {
+        let report = run_with(QUEUE, &[&format!("services.wiki.restore.from={source}")]);
+        assert!((report.objectives[0].value - hours * HOUR).abs() < 1.0, "{source}: {}", report.objectives[0].value);
+        assert!(!has_untried_ages(&report, 0));
+    }
+}
+
+#[test]
+fn only_restores_that_affect_each_other_have_the_condition() {
+    assert!(has_untried_ages(&run_with(QUEUE, &[]), 0));
+    for setting in [
+        "people.on-call.count=5",
+        "services.erp.needs=null",
+        "services.wiki.backups={disk: {at: 01:00}, cloud: {at: 02:00}}",
+    ] {
+        assert!(!has_untried_ages(&run_with(QUEUE, &[setting]), 0), "{setting}");
+    }
 }

@@ -90,7 +90,7 @@ fn an_earlier_damage_to_another_service_does_not_hide_the_slow_source() {
 }
 
 #[test]
-fn an_rto_says_if_there_are_too_many_schedules_to_vary() {
+fn an_rto_says_if_restores_share_a_link_however_few_they_are() {
     let has_note = |further: usize| {
         let mut text = TWO_SERVICES.must_replace("rto: 15 h", "rto: 30 days");
         for number in 0..further {
@@ -99,7 +99,7 @@ fn an_rto_says_if_there_are_too_many_schedules_to_vary() {
         }
         view::json(&report(&text, &[])).contains("ages_partly_searched")
     };
-    assert!(!has_note(1));
+    assert!(has_note(1));
     assert!(has_note(11));
 }
 
@@ -117,8 +117,9 @@ fn an_rpo_says_if_the_restore_of_a_dependency_could_raise_the_loss() {
         assert_near!(report.objectives[0].value / 3600.0, 24.0 + 2.0 - 0.5, TOLERANCE_HOURS);
         view::json(&report).contains("ages_partly_searched")
     };
-    assert!(has_note("27 h"));
-    assert!(!has_note("28 h"));
+    // At worst, it makes no backup in those 2 h.
+    assert!(has_note("25.9 h"));
+    assert!(!has_note("26.1 h"));
 }
 
 /// With mean ages `erp` takes its disk. Random trials take the cloud in (14.5 / 24)² / 2 = 18% of the cases.

@@ -76,6 +76,10 @@ pub enum ConditionKind {
         delay: Option<f64>,
     },
     RunningStandby,
+    /// In the failure `when`, the search for the worst ages of the subject's backups is not exhaustive.
+    BackupAges {
+        when: String,
+    },
     /// In the failure `when`, the `product` of the subject can do worse than its model. `advice` is a value for the key.
     ProfileLimit {
         product: String,
@@ -221,6 +225,7 @@ impl VerdictCondition {
             ConditionKind::ProfileLimit { when, message, advice, .. } => {
                 format!("{}; set `{key}` to {advice}", not_simulated(&subjects, when, message))
             }
+            ConditionKind::BackupAges { when } => untried_ages(&subjects, when),
             ConditionKind::UnservedLoad { cause } => {
                 let cause = cause.as_ref().map(|cause| format!(", because {cause}")).unwrap_or_default();
                 format!("users are down{cause}; if they were served, {subjects} {result}; see `{key}`")
@@ -288,6 +293,13 @@ impl Otherwise {
             None => result,
         }
     }
+}
+
+pub(super) fn untried_ages(subject: &str, when: &str) -> String {
+    format!(
+        "not every timing of the backups was tried, and after {when}, {subject} may take a worse backup; state its \
+         `restore.from`, or each backup's `at`"
+    )
 }
 
 /// The clause for a limit of a product profile.

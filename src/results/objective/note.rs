@@ -390,6 +390,7 @@ impl Note {
     pub fn is_replaced_by(&self, conditions: &[VerdictCondition]) -> bool {
         conditions.iter().any(|condition| match (self, &condition.kind) {
             (Self::FeaturesBelow { .. }, ConditionKind::Features) => true,
+            (Self::AgesPartlySearched { .. }, ConditionKind::BackupAges { .. }) => true,
             (Self::UsersStayDown { .. }, ConditionKind::UnservedLoad { .. }) => true,
             (Self::DisksComeBack(destruction), ConditionKind::UntestedBackups { .. }) => {
                 condition.subjects.contains(&destruction.subject)
@@ -595,10 +596,7 @@ impl Note {
             Self::DrainNotCounted { subject } => {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
-            Self::AgesPartlySearched { subject, when } => {
-                let advice = "state its `restore.from`, or each backup's `at`";
-                format!("after {when}, {subject} may take a worse backup than was found; {advice}")
-            }
+            Self::AgesPartlySearched { subject, when } => condition::untried_ages(subject, when),
             Self::OlderBackup { subject, others, delay, .. } if !others.is_empty() => format!(
                 "only if some of {} are restored from older copies: restoring all the newest takes {} longer",
                 some_of([std::slice::from_ref(subject), others].concat(), NAMED),

@@ -22,12 +22,16 @@ use hadr_core::sorted::{SortedMap, SortedSet};
 pub struct RestoreChoices {
     pub older: Vec<OlderRestore>,
     pub lost_bases: Vec<LostBase>,
-    /// Only at `SchedulePhase::Oldest`, like `slowest` and `at_risk`.
+    /// Only at `SchedulePhase::Oldest`, like the fields up to `has_link_order`.
     pub tipping_points: Vec<TippingPoint>,
     /// The slowest source of each service, made new.
     pub slowest: Vec<NewBackup>,
-    /// The services whose choice depends on that of another, each with the most seconds that a copy loses.
-    pub at_risk: SortedMap<Service, f64>,
+    /// The services whose restore can differ with the ages of their backups.
+    pub varying: SortedSet<Service>,
+    /// By service: the most seconds that any of its copies could lose.
+    pub highest_losses: SortedMap<Service, f64>,
+    /// The services whose choice depends on that of another.
+    pub at_risk: SortedSet<Service>,
     /// Whether one of them is at risk because a more urgent restore may or may not take its link.
     pub has_link_queue: bool,
     /// The services whose restore takes a link with a bandwidth, or could with another source.
@@ -179,7 +183,8 @@ impl Storage {
             expiry_point: self.expiry_point(store, chosen.origin, damage, at),
             storage_point: self.storage_point(store, shard, chosen, others, damage, at),
             volume_point: self.volume_point(store, chosen, || duration(chosen), volume_source, damage, at),
-            highest_loss: self.highest_loss(store, shard, others, at),
+            highest_loss: self.highest_loss(store, shard, others, damage, at),
+            varies_with_ages: self.varies_with_ages(store, chosen, others, damage, at),
             slowest: self.slowest_backup(store, shard, damage, at),
             links: self.link_choice(store, shard, chosen, at),
             lost_base: self.lost_base(store, chosen.origin, damage, at),
@@ -242,9 +247,8 @@ impl RestoreChoices {
         for (store, tradeoff) in tradeoffs.iter().filter(|(store, _)| store.named_source().is_none()) {
             let is_queued = tradeoff.links.takes_link && first_varying.is_some_and(|first| turn(store) > Some(first));
             self.has_link_queue |= is_queued;
-            if is_queued || (store.is_stored_elsewhere() && tradeoff.has_point()) {
-                let highest = self.at_risk.entry(store.service).or_default();
-                *highest = highest.max(tradeoff.highest_loss);
+            if is_queued || (store.is_stored_elsewhere() && tradeoff.varies_with_ages) {
+                self.at_risk.insert(store.service);
             }
         }
     }
@@ -254,6 +258,11 @@ impl RestoreChoices {
         let Tradeoff { chosen, newer, tipping_point, expiry_point, storage_point, volume_point, lost_base, .. } =
             tradeoff;
         self.slowest.extend(tradeoff.slowest);
+        if tradeoff.varies_with_ages {
+            self.varying.insert(store.service);
+        }
+        let highest = self.highest_losses.entry(store.service).or_default();
+        *highest = highest.max(tradeoff.highest_loss);
         if tradeoff.links.takes_link || tradeoff.links.may_vary {
             self.on_links.insert(store.service);
         }

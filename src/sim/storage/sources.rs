@@ -62,8 +62,10 @@ pub(super) struct Tradeoff {
     pub storage_point: Option<(u64, f64)>,
     /// The same for a schedule of its storage, if the service has given up its volume.
     pub volume_point: Option<(u64, f64)>,
-    /// The most seconds of writes that any of the copies loses. Only at `SchedulePhase::Oldest`, like the next two.
+    /// The most seconds of writes that any of the copies loses. Only at `SchedulePhase::Oldest`, like the next three.
     pub highest_loss: f64,
+    /// Whether other ages of the backups without `at` could change the source, or the logs to copy.
+    pub varies_with_ages: bool,
     pub slowest: Option<NewBackup>,
     pub links: LinkChoice,
     /// The index of a source: see `LostBase`.
@@ -104,6 +106,7 @@ impl Tradeoff {
             storage_point: None,
             volume_point: None,
             highest_loss: 0.0,
+            varies_with_ages: false,
             slowest: None,
             links: LinkChoice::default(),
             lost_base: None,

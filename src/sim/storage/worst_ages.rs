@@ -9,7 +9,7 @@ use super::{Shard, Storage, Store};
 use crate::moment::deviation::SchedulePhase;
 use crate::moment::order::Moment;
 use crate::system::Service;
-use crate::system::data::Timetable;
+use crate::system::data::{SourceSpec, Timetable};
 
 /// A backup at its tipping point is preferred by this much.
 const TIPPING_MARGIN_SECONDS: f64 = 0.01;
@@ -54,12 +54,63 @@ impl Storage {
         }
     }
 
-    /// The most that a restore could lose with any of its sources, or with the `others` that it has compared.
-    pub(super) fn highest_loss(&self, store: Store, shard: Shard, others: &[Candidate], at: &Moment) -> f64 {
+    /// The most that a restore could lose with any of its sources at any age, or with the `others` that it has compared.
+    pub(super) fn highest_loss(
+        &self,
+        store: Store,
+        shard: Shard,
+        others: &[Candidate],
+        damage: Damage,
+        at: &Moment,
+    ) -> f64 {
         if at.schedule_phase != SchedulePhase::Oldest {
             return 0.0;
         }
-        self.own_copies(store, shard, at).iter().chain(others).map(|copy| copy.loss).fold(0.0, f64::max)
+        let copies = self.own_copies(store, shard, at);
+        let mut highest = copies.iter().chain(others).map(|copy| copy.loss).fold(0.0, f64::max);
+        // In this trial, a schedule can have an anchor, or its oldest backup can have expired.
+        for source in self.surviving_sources(store, damage) {
+            if let Some(Timetable { every, lasts, at: None, .. }) = source.logs.or(Timetable::of_base(source)) {
+                highest = highest.max(every + lasts + damage.known_at - damage.since);
+            }
+        }
+        highest
+    }
+
+    /// See `Tradeoff::varies_with_ages`.
+    pub(super) fn varies_with_ages(
+        &self,
+        store: Store,
+        chosen: Candidate,
+        others: &[Candidate],
+        damage: Damage,
+        at: &Moment,
+    ) -> bool {
+        if at.schedule_phase != SchedulePhase::Oldest || store.can_take_over(chosen.origin) {
+            return false;
+        }
+        if let Some(number) = chosen.origin.source() {
+            let source = &store.spec.sources[number];
+            let has_log_volume = store.system.sizes.get(&store.service).is_some_and(|size| size.log_rate > 0.0);
+            let has_open_base = Timetable::of_base(source).is_some_and(|base| base.at.is_none());
+            if has_log_volume && has_open_base && source.logs.is_some() {
+                return true;
+            }
+        }
+        let layers = store.system.with_storage(store.service).filter_map(|layer| store.world().store(layer));
+        let sources = layers.flat_map(|layer| self.surviving_sources(layer, damage));
+        let has_open_time = sources.flat_map(Timetable::all).any(|timetable| timetable.at.is_none());
+        let backups = self.surviving_sources(store, damage).filter(|source| source.copy.is_none()).count();
+        let is_backup =
+            |origin: Origin| origin.source().is_some_and(|number| store.spec.sources[number].copy.is_none());
+        let further_copies = others.iter().filter(|copy| !is_backup(copy.origin)).count();
+        has_open_time && backups + further_copies > 1 && !store.is_named(chosen.origin)
+    }
+
+    fn surviving_sources<'a>(&self, store: Store<'a>, damage: Damage) -> impl Iterator<Item = &'a SourceSpec> {
+        let backups = &self.data[&store.service].backups;
+        let numbered = store.spec.sources.iter().enumerate();
+        numbered.filter(move |&(number, _)| backups.has_any(number, damage)).map(|(_, source)| source)
     }
 
     /// The oldest backup of its storage with which a service would keep its volume, rather than restore the `chosen` copy

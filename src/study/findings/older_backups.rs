@@ -9,6 +9,7 @@ use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Act, Key, Outcome, TrialRecord};
 use hadr_results::figure::amount::time;
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Note;
 use hadr_results::{Held, Metric, ReportBuilder, Row};
 use hadr_sim::engine::Chance;
@@ -48,15 +49,13 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
     }
 }
 
-/// Adds a note to each RPO and RTO that is met, but only as far as the search for the worst ages goes. A service that has
-/// passed over a backup in this `record` could be driven to it by the restores of others.
+/// Adds a condition to each RPO and RTO that is met, but only as far as the search for the worst ages goes. Programs
+/// also get it as a note.
 fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &TrialRecord, report: &mut ReportBuilder) {
     let system = study.context.system;
     if case.phase != SchedulePhase::Oldest {
         return;
     }
-    let losses = record.losses();
-    let unsearched = backup_ages::unsearched_services(&case.script, &losses, &record.restores, system);
     for (number, goal) in study.context.goals.iter().enumerate() {
         let verdict = &report.objectives[number];
         let mut notes = report.notes(verdict).to_vec();
@@ -64,25 +63,17 @@ fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &Tr
         if !applies || notes.iter().any(|note| matches!(note, Note::AgesPartlySearched { .. })) {
             continue;
         }
-        let mut at_risk = None;
-        if goal.limits_data_loss() {
-            let mut covered = goal.data_services(system).into_iter().flat_map(|service| system.with_storage(service));
-            at_risk = covered.find_map(|service| {
-                if record.restores.at_risk.get(&service).is_some_and(|&loss| loss > goal.limit()) {
-                    return Some(service);
-                }
-                let (dependency, further) = backup_ages::unsearched_loss(service, &case.script, &losses, system)?;
-                (verdict.value + further > goal.limit()).then_some(dependency)
-            });
-        } else if goal.limits_recovery() && goal.measure(record, system) > 0.0 {
-            at_risk =
-                unsearched.iter().find(|service| goal.watches().contains(service)).or(unsearched.first()).copied();
+        let Some(service) = backup_ages::partly_searched(goal, verdict, case, record, system) else { continue };
+        let spec = system.service(service);
+        if let Some(conditions) = report.conditions(verdict) {
+            let kind = ConditionKind::BackupAges { when: when.into() };
+            let key = format!("services.{}.backups", spec.base);
+            let added = VerdictCondition::new(kind, vec![spec.name.clone()], key, None);
+            let conditions = [conditions, &[added]].concat();
+            report.set_conditions(number, conditions);
         }
-        if let Some(service) = at_risk {
-            let subject = system.service(service).name.clone();
-            notes.push(Note::AgesPartlySearched { subject, when: when.into() });
-            report.set_notes(number, notes);
-        }
+        notes.push(Note::AgesPartlySearched { subject: spec.name.clone(), when: when.into() });
+        report.set_notes(number, notes);
     }
 }
 

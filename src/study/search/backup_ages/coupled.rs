@@ -3,14 +3,14 @@
 //! A service can lose most while another one takes a slow source, which that one does only if the source is new.
 
 use super::anchors;
-use super::open::{MARGIN_SECONDS, OpenSchedule, has_open_choice, open_schedules, services_with_loss, varied_services};
+use super::open::{MARGIN_SECONDS, OpenSchedule, open_schedules, varied_services};
 use super::trials::{Trials, Tried};
 use super::{extremes, jump};
 use crate::failures::case::Anchors;
 use hadr_core::sorted::SortedSet;
+use hadr_sim::system::System;
 use hadr_sim::system::data::Timetable;
-use hadr_sim::system::{Service, System};
-use hadr_sim::{Injection, RestoreChoices, TippingPoint};
+use hadr_sim::{RestoreChoices, TippingPoint};
 use std::collections::VecDeque;
 use std::ops::Range;
 
@@ -79,25 +79,6 @@ pub(super) fn explore(trials: &mut Trials) {
 pub(crate) fn varies_choices(losses: &[f64], choices: &RestoreChoices, system: &System) -> bool {
     let services = varied_services(losses, choices, system);
     services.len() > 1 && !open_schedules(&services, system).is_empty()
-}
-
-/// A dependency whose choice of a source decides how long a service is down, and so which backups that misses until a
-/// later damage. Also the seconds of writes that the service may therefore lose beyond what `explore` finds.
-pub(crate) fn unsearched_loss(
-    service: Service,
-    script: &[(f64, Injection)],
-    losses: &[f64],
-    system: &System,
-) -> Option<(Service, f64)> {
-    let damaged = services_with_loss(losses);
-    let [(first, _), .., (last, _)] = anchors::damages(script, system)[..] else { return None };
-    if !damaged.contains(&service) {
-        return None;
-    }
-    let is_needed =
-        |other| system.relies_on(service, other) && system.bottom_storage(other) != system.bottom_storage(service);
-    let dependency = damaged.into_iter().find(|&other| is_needed(other) && has_open_choice(other, system))?;
-    Some((dependency, last - first))
 }
 
 /// The anchors to begin with: the oldest backups, and then those with some new at one of the damages.

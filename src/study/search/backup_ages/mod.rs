@@ -1,16 +1,18 @@
 //! The search for the worst ages of the backups without `at`. Each `SchedulePhase` names one timing that it can find.
+//!
+//! It gives only a lower bound on the worst case. Add no further case to it: `partial.rs` says where it can miss one.
 
 mod anchors;
 mod coupled;
 mod extremes;
 mod jump;
 mod open;
+mod partial;
 mod slowest;
 mod tipping;
 mod trials;
 
-pub(crate) use coupled::unsearched_loss;
-pub(crate) use slowest::unsearched_services;
+pub(crate) use partial::partly_searched;
 pub(crate) use trials::TOLERANCE_SECONDS;
 
 use crate::failures::case::{Anchors, Case};

@@ -35,14 +35,8 @@ pub(super) fn varied_services(losses: &[f64], choices: &RestoreChoices, system: 
     if open_schedules(&services, system).len() <= MAX_SCHEDULES { services } else { Vec::new() }
 }
 
-pub(super) fn services_with_loss(losses: &[f64]) -> Vec<Service> {
+fn services_with_loss(losses: &[f64]) -> Vec<Service> {
     (0..).zip(losses).filter(|(_, loss)| **loss > 0.0).map(|(service, _)| service).collect()
-}
-
-/// Whether neither `restore.from` nor stated times decide which source a service takes.
-pub(super) fn has_open_choice(service: Service, system: &System) -> bool {
-    let may_choose = system.restores.get(&service).is_some_and(|restore| restore.from.is_none());
-    may_choose && !open_schedules(&[service], system).is_empty()
 }
 
 /// The schedules that can change the choice of one of these services.

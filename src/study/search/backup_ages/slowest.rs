@@ -7,7 +7,7 @@
 use super::anchors;
 use super::extremes::{self, Extremes, Schedule};
 use super::jump;
-use super::open::{has_open_choice, open_schedules, services_with_loss, varied_services};
+use super::open::{open_schedules, varied_services};
 use super::trials::{TOLERANCE_SECONDS, Trials, Tried};
 use crate::failures::case::Anchors;
 use hadr_core::ordering::SharedSort;
@@ -30,21 +30,6 @@ pub(crate) fn searched_services(
         return Vec::new();
     }
     services.retain(|service| system.restores.contains_key(service));
-    services
-}
-
-/// The services with a choice of sources that would need this search, if there were not too many schedules.
-pub(crate) fn unsearched_services(
-    script: &[(f64, Injection)],
-    losses: &[f64],
-    choices: &RestoreChoices,
-    system: &System,
-) -> Vec<Service> {
-    let mut services = services_with_loss(losses);
-    if !is_needed(&services, script, choices, system) || !varied_services(losses, choices, system).is_empty() {
-        return Vec::new();
-    }
-    services.retain(|&service| has_open_choice(service, system));
     services
 }
 
