@@ -188,6 +188,6 @@ fn the_summary_of_25_imported_applications_has_at_most_60_lines_and_8_questions(
     hadr_in(directory.path(), &format!("import {list} -o estate.yaml")).exits(0);
     let text = hadr_in(directory.path(), "run estate.yaml").exits(4).stdout;
     assert_says(&text, &["If Leeds is destroyed, 2 of 25 applications are late and 1 loses too much data"]);
-    assert_omits(&text, &["tier 1 group", "services."]);
+    assert_omits(&text, &["tier 1 group", "services.", "no host is left"]);
     assert!(text.lines().count() <= 60 && text.matches('?').count() <= 8, "{text}");
 }

@@ -297,10 +297,13 @@ fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
 }
 
 /// The guests of a service that are evicted, and for which no running host has room or is allowed.
+/// Members of a failover group that may not move are not counted: the group fails over instead.
 pub fn stranded_guests(service: Service, trial: &Trial) -> usize {
+    let fails_over = trial.system.service(service).group().is_some();
     let is_stranded = |&guest: &Instance| {
         let Some(Fault::NoHost { shortage, .. }) = missing_host(guest, trial) else { return false };
-        trial.health.is_provisioned(guest) && matches!(shortage, HostShortage::Full { .. } | HostShortage::NotAllowed)
+        let is_barred = shortage == HostShortage::NotAllowed && !fails_over;
+        trial.health.is_provisioned(guest) && (is_barred || matches!(shortage, HostShortage::Full { .. }))
     };
     trial.system.service(service).instances.clone().filter(is_stranded).count()
 }
