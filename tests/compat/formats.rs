@@ -139,6 +139,10 @@ fn released_json_keys_are_still_written_with_their_types() {
             // Its guests restarted in the other site, without their data. That event takes a second host in their own.
             line += " -P services.hosts.instances=2";
         }
+        if name == "run.json" && release.folder == V0_5.folder {
+            // Its witness lost its vote beside the last member. A lost quorum now takes a cluster without a witness.
+            line += " -P services.db.failover.witness=null";
+        }
         let current = parse(&release.shared_output(&line, code));
         assert_keys_and_types_kept(&released, &current, &format!("{}/{name}", release.folder));
     }
