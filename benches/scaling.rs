@@ -49,6 +49,7 @@ enum Analysis {
 
 const AXES: [Axis; 21] = [
     Axis { name: "services", usual: 20, scenario: services, analysis: Analysis::Run },
+    // Quadratic: each pool adds failures, and in each failure the front end's requests and deep health checks visit all pools.
     Axis { name: "pools behind one front end", usual: 20, scenario: wide, analysis: Analysis::Run },
     Axis { name: "sites", usual: 3, scenario: sites, analysis: Analysis::Run },
     Axis { name: "servers", usual: 30, scenario: servers, analysis: Analysis::Run },
