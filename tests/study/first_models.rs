@@ -264,6 +264,37 @@ objectives: {load: {utilization: 100%, after: zone}}
 }
 
 #[test]
+fn an_incident_without_a_time_is_a_condition_if_another_time_would_miss() {
+    let before_backup = "
+services:
+  db: {backups: {nightly: {at: '22:00', every: 1 day}}, restore: {duration: 3 h, noticed_after: 72 h}}
+users: {staff: {count: 50, enter: db}}
+incidents: {trouble: [{corrupt: db}]}
+objectives: {goal: {rpo: 80 h, after: trouble}}";
+    let at_peak = "
+services: {web: {instances: 2, capacity_each: 100 users, overload: serve}}
+users: {staff: {count: 150, enter: web, demand: {base: 10%, periods: [Mon-Fri 08:00-18:00]}}}
+incidents: {trouble: [{crash: web/1, for: 1 h}]}
+objectives: {goal: {utilization: 100%, after: trouble}}";
+    let on_friday = "
+services: {db: {instances: 2, failover: {decided_by: dba, promotion: 1 h}}}
+people: {dba: {hours: Mon-Fri 08:00-18:00, notice: 0 s, decide: 0 s}}
+users: {staff: {count: 50, enter: db}}
+incidents: {trouble: [{crash: db/1, for: 7 days}]}
+objectives: {goal: {rto: 12 h, after: trouble}}";
+    for (design, worst) in [(before_backup, 96.0 * 3_600.0), (at_peak, 1.5), (on_friday, 63.0 * 3_600.0)] {
+        let text = format!("hadr: 1{design}");
+        let all = conditions(&run_with(&text, &[]));
+        let condition = all.iter().find(|condition| condition["kind"] == "incident_time").expect(design);
+        assert_near!(condition["otherwise"]["value"].as_f64().unwrap(), worst, Relative(1e-3));
+        let stated = format!("{}=Mon 00:00", condition["key"].as_str().unwrap());
+        assert!(!kinds(&text, &[&stated]).contains(&"incident_time".into()));
+    }
+    let generous = format!("hadr: 1{}", before_backup.replace("80 h", "97 h"));
+    assert_eq!(kinds(&generous, &[]), [""; 0]);
+}
+
+#[test]
 fn the_summary_names_guests_without_a_host() {
     let text = fixture("guests-without-host");
     assert_says(&summary(&run_with(&text, &[])), &["no host is left for 4 of 20 instances of vm", "`min_available`"]);

@@ -668,7 +668,7 @@ fn an_rpo_that_depends_on_other_restores_says_so() {
         assert_eq!(report.objectives[0].verdict, Held::Met);
         view::json(&report).contains("ages_partly_searched").then(|| report.objectives[0].note.clone().unwrap())
     };
-    assert_says(&note(&[]).expect("a note"), &["db may take a worse backup", "`restore.from`"]);
+    assert_says(&note(&[]).expect("a note"), &["db may take an older or slower backup", "`restore.from`"]);
     assert_eq!(note(&["services.db.restore.from=cloud"]), None);
     assert_eq!(note(&["incidents.it.corrupt=db"]), None);
     // Even the oldest disk meets this one.

@@ -76,6 +76,8 @@ pub enum ConditionKind {
         delay: Option<f64>,
     },
     RunningStandby,
+    /// The subject is an incident whose first event has no `at`.
+    IncidentTime,
     /// In the failure `when`, the search for the worst ages of the subject's backups is not exhaustive.
     BackupAges {
         when: String,
@@ -225,6 +227,16 @@ impl VerdictCondition {
             ConditionKind::ProfileLimit { when, message, advice, .. } => {
                 format!("{}; set `{key}` to {advice}", not_simulated(&subjects, when, message))
             }
+            ConditionKind::IncidentTime => {
+                let pool = match &self.otherwise {
+                    Some(figure) if figure.metric == Metric::Utilization => "a pool ",
+                    _ => "",
+                };
+                format!(
+                    "the incident {subjects} is assumed to begin on Monday at 00:00; at its worst time, {pool}{result}; \
+                     state `{key}`"
+                )
+            }
             ConditionKind::BackupAges { when } => untried_ages(&subjects, when),
             ConditionKind::UnservedLoad { cause } => {
                 let cause = cause.as_ref().map(|cause| format!(", because {cause}")).unwrap_or_default();
@@ -297,8 +309,8 @@ impl Otherwise {
 
 pub(super) fn untried_ages(subject: &str, when: &str) -> String {
     format!(
-        "not every timing of the backups was tried, and after {when}, {subject} may take a worse backup; state its \
-         `restore.from`, or each backup's `at`"
+        "not every timing of the backups was tried, and after {when}, a service such as {subject} may take an older \
+         or slower backup; state each service's `restore.from`, or each backup's `at`"
     )
 }
 

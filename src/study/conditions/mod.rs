@@ -14,6 +14,7 @@ mod defaults;
 mod evidence;
 pub(crate) mod guesses;
 mod ignored;
+mod incident_times;
 mod model_limits;
 mod omissions;
 mod on_call;
@@ -40,6 +41,7 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
     let mut by_objective = guesses::candidates(evidence);
     let mut simulated = defaults::all(evidence, &passing);
     simulated.extend(readings::common_causes(evidence, &passing));
+    simulated.extend(incident_times::conditions(evidence, &passing));
     for (number, condition) in simulated {
         by_objective[number].push(condition);
     }

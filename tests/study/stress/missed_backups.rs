@@ -66,7 +66,7 @@ fn the_delay_follows_the_start_if_the_backups_have_stated_times() {
 fn a_verdict_neither_disowns_its_own_failures_nor_repeats_a_stated_source() {
     let report = report(&["services.mes.restore.from=cloud".into(), "objectives.kept.rpo=8 h".into()]);
     let note = report.objectives[0].note.as_deref().expect("a note");
-    assert_says(note, &["ldap may take a worse backup"]);
+    assert_says(note, &["ldap may take an older or slower backup"]);
     assert_omits(note, &["not covered", "does not cover"]);
 }
 

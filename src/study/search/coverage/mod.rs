@@ -18,7 +18,7 @@ use hadr_core::sorted::SortedSet;
 use hadr_record::{Figures, Outcome, TrialRecord};
 use hadr_sim::Trial;
 pub(crate) use listing::{Listing, Unlisted};
-use sweep::Sweep;
+pub(crate) use sweep::Sweep;
 pub(crate) use worst::worst;
 
 /// Tells a variation from an incident of the same name.

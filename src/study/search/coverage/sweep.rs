@@ -15,7 +15,7 @@ use hadr_sim::engine::Chance;
 use hadr_sim::system::System;
 use hadr_sim::{Deviation, SchedulePhase, Trial};
 
-pub(super) struct Sweep {
+pub(crate) struct Sweep {
     with_operators: Calendar,
     without_operators: Calendar,
     /// Only if the two calendars may differ.
@@ -71,6 +71,25 @@ impl Sweep {
         let mut starts = Starts::new(case, is_moved, calendar, study, trial);
         let choice = self.reuse_or_choose(origin, &mut starts, is_single, calendar);
         choice.into_variations(origin, &mut starts)
+    }
+
+    /// For a case that is judged only at its own time: each of these objectives, with the case at its worst start, and
+    /// its value there with mean times. Empty if the start cannot matter.
+    pub fn at_worst_times(&self, case: &Case, objectives: &[usize], study: &FailureStudy) -> Vec<(usize, Case, f64)> {
+        let system = study.context.system;
+        let calendar = &self.with_operators;
+        if case.window(system).is_some() || !calendar.matters_to(case, system) {
+            return Vec::new();
+        }
+        let trial = &mut Trial::new(system);
+        let mut starts = Starts::new(case, true, calendar, study, trial);
+        let mut all = Vec::new();
+        for &objective in objectives {
+            if let Some(worst) = worst_start(&starts.values(Deviation::default(), objective)) {
+                all.push((objective, starts.case_at(worst.start), worst.value));
+            }
+        }
+        all
     }
 
     /// In a sensitivity study, takes the choice of the baseline design if its checks show that nothing has changed.
