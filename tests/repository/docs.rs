@@ -184,7 +184,7 @@ fn pages() -> Vec<PathBuf> {
     let manual = ["docs", "docs/methods", "docs/reference", "benches", "scenarios", "tests"]
         .into_iter()
         .flat_map(|directory| files(directory, ".md"));
-    manual.chain(["README.md".into(), "CONTRIBUTING.md".into(), "CHANGELOG.md".into()]).collect()
+    manual.chain(["README.md".into(), "CONTRIBUTING.md".into()]).collect()
 }
 
 fn file_name(path: &Path) -> String {
