@@ -2,6 +2,9 @@
 //!
 //! A trial is compared with its *control*: a trial with the same demand and random numbers, in which nothing fails. The
 //! failure is charged while a larger share of users is affected than in the control, and then for all of them.
+//!
+//! A failure that postpones something with a random duration draws another duration than the control, which can
+//! overstate its time.
 
 use super::periods::{NEGLIGIBLE_SHARE, Periods};
 use super::{TrialRecord, UserGroupRecord};

@@ -1,6 +1,9 @@
 //! A sequential binomial test of "the limit holds in at least this share of the trials".
 //!
 //! If failed attempts, such as promotions, are rare, their trials form a stratum whose share is known exactly.
+//!
+//! If failed attempts are under a hundredth of the allowed violations, they are skipped, and their share is deducted
+//! from what a pass allows.
 
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;

@@ -1,4 +1,6 @@
 //! Replaces a file atomically, and keeps the new content elsewhere if that fails.
+//!
+//! A result that cannot be written is rescued to its folder, or else to the working or the temporary directory.
 
 use super::console::say_verbatim;
 use super::end::Failure;

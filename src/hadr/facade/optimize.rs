@@ -2,6 +2,8 @@
 //!
 //! Candidates are tried by increasing infrastructure cost, which is a lower bound on their total cost. Nothing is
 //! inferred from one candidate about another: a fourth voter can make a quorum worse.
+//!
+//! Shards may simulate candidates that one process would have skipped.
 
 use super::session::Session;
 use hadr_core::checkpoint::Role;

@@ -1,4 +1,6 @@
 //! The search for double failures as a study.
+//!
+//! With shards, the merge runs the single failures and the random trials of the verdicts.
 
 use super::session::Session;
 use hadr_results::Report;

@@ -2,6 +2,9 @@
 //!
 //! Maintenance that begins during an outage has caused no more than the rise that follows. What is left when it ends stays
 //! planned only if nothing else has happened meanwhile.
+//!
+//! Planned downtime includes the start afterward, the switchover and failback of a drain, and a failure whose only
+//! standby is in maintenance.
 
 use super::attribution::is_planned;
 use hadr_sim::system::{Component, Group, UserGroup};

@@ -1,4 +1,6 @@
 //! Finds the load that moved between pools, and between the instances of a pool.
+//!
+//! A move is measured on arrival: if demand doubles while 500 users wait for a failover, 1,000 have moved.
 
 use super::periods::MARGIN_SECONDS;
 use super::recorder::{Recorder, Sample, index_before, unit};

@@ -1,4 +1,6 @@
 //! Whether the costs of two designs differ by more than the sampling error in their cost of downtime and data loss.
+//!
+//! Designs tie if a paired test cannot tell their cost from the lowest.
 
 use super::difference::Uncertainty;
 use crate::{Metric, Report, Row};

@@ -1,4 +1,6 @@
 //! The user groups that reach a failover group by a DNS name, whose address changes with the site of the primary.
+//!
+//! If users have a choice of entries, the TTL applies to that choice instead.
 
 use super::cluster::ClusterShape;
 use super::find::find;

@@ -2,6 +2,8 @@
 //!
 //! Usually all instances share one data set, whose copies and losses are those of its *storage*. A service that takes
 //! its data to other sites by itself has its own volumes instead, each on the *array* in the site of its instance.
+//!
+//! A copy or a restored server in a site without such an array has local disks.
 
 use super::find::{find, said, site, spots};
 use crate::model::{Scenario, Service, without_place};

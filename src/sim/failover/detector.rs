@@ -10,6 +10,8 @@
 //! | hearing | yes | no | when the primary falls silent, which sets `suspects_at` |
 //! | missing | no | no | at `suspects_at`, or at `hears_at` if a primary has come within reach |
 //! | suspecting | no | yes | at `hears_at` |
+//!
+//! A voter's timer restarts when it returns, so a store that was down grants a full new lease.
 
 use super::by_node::Sparse;
 use super::member::Role;

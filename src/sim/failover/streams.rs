@@ -2,6 +2,9 @@
 //!
 //! Rates are in bytes per second, and backlogs in seconds of writes. A backlog is sent in order, so the bytes in one of its
 //! seconds are those of the time at which its oldest write was made.
+//!
+//! If the writes never fit their link, a scripted failure meets the lag that has built up since Monday 00:00, or since
+//! a week earlier if demand varies.
 
 use super::cluster::Cluster;
 use super::member::Replica;

@@ -1,4 +1,7 @@
 //! Which backups exist. None is simulated as an event: they follow from the schedule and from when it could not run.
+//!
+//! A log backup runs whatever the `at` of its base. After a missed run, the next one catches up.
+//! A backup takes no bandwidth, since it may be incremental.
 
 use crate::engine::{Chance, Purpose, stream};
 use crate::memory::refill::clone_in_place;

@@ -1,4 +1,7 @@
 //! Data loss, in seconds of writes: what the primary lacks, or else the copy that a failover or a restore would take.
+//!
+//! Data loss includes hours without demand, but not downtime. Data whose restore waits forever for a dependency is
+//! unavailable, and not lost.
 
 use super::{Shard, Storage, World};
 use crate::failover::PartitionView;

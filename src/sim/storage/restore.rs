@@ -6,6 +6,13 @@
 //! 4. `follow_run` aborts it, restarts it or pauses it. A paused run is `Blocked`, then `Unattended` until the operator
 //!    returns, and then `Resuming`.
 //! 5. `end_run` loads the data and returns to `Idle`, or goes back to step 3 if the backup is unreadable.
+//!
+//! A restore prefers the primary as its server, and then the first instance. If its server or source fails, it starts
+//! over with a new decision.
+//! If the destroyed place is back when the restore is ordered, the data goes there instead of to `restore.to`. Data
+//! restored in another site stays there, unless replication brings it back.
+//! A restore does not wait for a dependency with `then: limited`, or for one with `only: start` that relies on the
+//! restored service.
 
 use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin, Tradeoff};
 use super::transfer::{Purpose, Transfer};

@@ -3,6 +3,8 @@
 //! Such a trial has no rounds but those that it orders. When data is damaged, the earlier rounds are therefore entered
 //! in its `BackupLog`: the certain ones always, and the others as they are worst if its phase is `Oldest`.
 //! A maintenance that a backup could avoid aborts it in only one round, since somebody would then move one of them.
+//!
+//! A round that an incident or a pair of failures orders can abort a further backup.
 
 use super::backups::{Aborts, BackupLog, Damage, Due, Periods, Schedule};
 use super::{Storage, Store};

@@ -2,6 +2,8 @@
 //!
 //! The service goes back to the last write that the new primary has received. That undoes a later corruption of the
 //! service, and also a restore that had not been replicated yet.
+//!
+//! The replication of restored data gets the bandwidth that the writes leave free, and slows no other transfer.
 
 use super::corruption::Corruption;
 use super::sources::LOSS_TOLERANCE_SECONDS;

@@ -2,6 +2,8 @@
 //!
 //! Such a pool fails every request from the moment at which its busiest instance is overloaded. Every request is then
 //! retried, so it recovers only when the load and all retries fit. It sets no timer: only a change of load ends it.
+//!
+//! A cache warms up even while the pool behind it has collapsed. Tables and charts show the load without the retries.
 
 use super::Traffic;
 use super::context::Context;

@@ -1,4 +1,6 @@
 //! The stricter readings by which an RTO or an RPO would be missed.
+//!
+//! Of pairs of failures, a stricter reading sees only those that the objective itself needs.
 
 use super::counterfactual;
 use super::defaults::Found;

@@ -1,5 +1,9 @@
 //! Traces an interruption in a logged trial back to its failure, and finds what was missing meanwhile.
 //!
+//! If failures overlap, the path follows the one that ends last, and the time before it is one wait. A loop, such as
+//! repeated crashes, is listed once, with the total time of each of its waits.
+//! A wait for a periodic timer or a shift ends at a fixed time, so shortening what precedes it may gain nothing.
+//!
 //! May use no other folder.
 
 mod copies;

@@ -2,6 +2,8 @@
 //!
 //! `like`, variants and YAML anchors can carry an edit elsewhere. So each one is read back, and refused if the expanded
 //! designs differ in anything but the fitted values.
+//!
+//! Gray, hidden and destructive modes keep their rates, and add to the fitted one.
 
 use super::guessed::FittedValues;
 use crate::fit::log::places;

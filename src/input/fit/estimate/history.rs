@@ -1,4 +1,6 @@
 //! Selects the outages of the fitted period, and fits and backtests each target.
+//!
+//! An outage counts in full in the year in which it starts.
 
 use super::notes;
 use super::statistics::{Outage, Sample, by_start, merge};

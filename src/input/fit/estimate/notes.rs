@@ -1,4 +1,7 @@
 //! The warnings and assumptions of a fit.
+//!
+//! No common cause (`beta`) is fitted, because the share of simultaneous failures overstates how long hosts are down
+//! together.
 
 use super::statistics::{FEW, Sample};
 use crate::fit::log::{Category, Meaning, Rows, Value};

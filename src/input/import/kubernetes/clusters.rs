@@ -1,4 +1,7 @@
 //! Clusters that consist of several workloads. Whichever node takes a request, it needs the quorum and all the data.
+//!
+//! StatefulSets with one role become the `members` of one service. A member below its own `min_available` counts as
+//! wholly down, which is pessimistic.
 
 use super::roles::Roles;
 use super::services::Service;

@@ -2,6 +2,8 @@
 //! it puts the verdicts of its application in doubt.
 //!
 //! The reader of a value says how it departs from the text, with a `Doubt`. This also covers the cells without a value.
+//!
+//! `TBD` is a doubt as a dependency, a data size or a protection with a lag; elsewhere it counts as empty.
 
 use super::columns::Choices;
 use super::dependencies;

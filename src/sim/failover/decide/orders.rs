@@ -1,4 +1,7 @@
 //! Switchovers and forced failovers. While a primary is running and reachable, no order loses its writes.
+//!
+//! Without a running primary, a failback is a forced failover, and is aborted if a reachable replica or the promoted
+//! copy has newer writes.
 
 use super::Decider;
 use crate::engine::{Purpose, stream};

@@ -1,4 +1,7 @@
 //! A primary keeps its role only while it has quorum and knows of no successor.
+//!
+//! A returning primary that was not replaced resumes at once if its agent or a voter has kept the role for it, if
+//! failover is manual, or if it reaches no other member and has quorum or never steps down.
 
 use super::Decider;
 use crate::failover::member::{Rejoin, Role};

@@ -1,6 +1,9 @@
 //! The starts at which a backup schedule meets periodic maintenance, and whether another start avoids it.
 //!
 //! Two schedules meet sooner or later if they overlap modulo the greatest common divisor of their intervals.
+//!
+//! The annual estimate excludes timings in which a backup and a maintenance always overlap, if their unstated times
+//! could keep them apart.
 
 use super::{Timetable, UsualRound};
 

@@ -3,6 +3,8 @@
 //! Existing sessions keep their place. Free capacity goes to the waiting flows in proportion to their claims, so the
 //! result does not depend on their order. Refused load overflows to the other reachable instances.
 //! While users sign in, no session moves to make room: a server cannot lend its sign-in rate to another.
+//!
+//! Users whom a full instance refuses try the others, unless they are bound to a partition, primary or read replica.
 
 use super::flow::Flow;
 use super::{Cell, Pools};

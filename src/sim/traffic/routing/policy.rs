@@ -1,4 +1,6 @@
 //! Divides demand among routes by weight, priority and known health.
+//!
+//! `above` counts only the traffic that passes through this service.
 
 use smallvec::SmallVec;
 
