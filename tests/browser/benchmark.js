@@ -47,7 +47,7 @@ async function editToFigure(page) {
 async function timeTable(page) {
   await page.locator("input[type=file]").setInputFiles(ESTATE);
   await press(page, "Simulate");
-  const cell = page.getByLabel("Backup interval of Payroll");
+  const cell = page.getByRole("textbox", { name: "Backup interval of Payroll" });
   await press(page, "Payroll");
   const times = [];
   const confirmed = [];

@@ -83,7 +83,7 @@ test("a click on a site replays its failure, with the figures of `show --when`",
     }
     // A server that is down has a mark as well as a color.
     await shows(part(page, "sql@porto/1"), "✕");
-    await shows(part(page, "configuration/1"), "primary");
+    await shows(part(page, "sql@lisbon/1"), "primary");
     await shows(page.locator(".status"), /^50,000 served$/);
   });
 });

@@ -55,7 +55,7 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
   await press(page, "Verdicts");
   await shows(verdicts(page), /recovery time 4\.3 h.*before: FAIL 4\.6 h/);
   await press(page, "services.crm.restore.duration");
-  await shows(page.locator(".cm-activeLine"), "restore:");
+  await shows(page.locator(".cm-activeLine"), "restore: {decided_by: team, duration: 3 h}");
 
   const unfixed = await scenarioText(page);
   await press(page, "Find a fix");
@@ -65,8 +65,7 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
   await shows(verdicts(page), "1 of 6 objectives missed");
   assert.equal(await scenarioText(page), unfixed);
   await press(page, "Redo");
-  const fixedLine = await page.locator(".cm-activeLine").innerText();
-  assert.ok(!unfixed.split("\n").includes(fixedLine), fixedLine);
+  await shows(page.locator(".cm-activeLine"), "restore: {decided_by: team, duration: 2 h}");
   await page.keyboard.press("Control+z");
   assert.equal(await scenarioText(page), unfixed);
   await page.keyboard.press("Control+y");
@@ -143,7 +142,7 @@ pageTest("one application's guess is set alone", async (page) => {
 });
 
 pageTest("a faulty list can be imported in part, and its doubts name their cells", async (page) => {
-  await open(page, "list.csv", "Name,RTO,Site,Lag\npay,24,York,1 s\nwiki,1 h,Hull,vendor\n");
+  await open(page, "list.csv", "Name,RTO,Site,Lag\npay,24,Bath,1 s\nwiki,1 h,Hull,vendor\n");
   await shows(page.locator(".account"), "This drops all 2 values under `Lag`");
   assert.doesNotMatch(await page.locator("#app").innerText(), /--|hadr import/);
   await press(page, "Import without these");

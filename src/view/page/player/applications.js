@@ -64,6 +64,7 @@ export class ApplicationPane {
     this.node.ariaBusy = "true";
     this.node.classList.remove("preliminary");
     this.proposals.expire();
+    this.draw();
   }
 
   /**

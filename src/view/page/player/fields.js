@@ -48,7 +48,7 @@ export function valueField(label, { value, text, options, status }, submit) {
     if (field.value !== initial && !field.closest("[data-redrawn]")) send();
   };
   field.onkeydown = ({ key }) => {
-    if (key === "Enter" && (status === "guessed" || field.value !== initial)) send();
+    if (key === "Enter" && !options?.length && (status === "guessed" || field.value !== initial)) send();
     if (key === "Escape") restore();
   };
   field.onblur = field.onchange;
