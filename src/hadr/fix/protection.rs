@@ -3,7 +3,7 @@
 use super::clues::Clues;
 use super::remedy::{Edit, Remedy, key, new_name};
 use super::requirements::{LEAST_CONFIGURED, shorter};
-use super::work::{Work, of_new_copy, operator};
+use super::work::{Work, of_new_copy, of_peer, operator};
 use hadr_results::objective::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::model::{Replication, Service};
@@ -110,6 +110,8 @@ pub(super) fn copies(clues: &Clues) -> Vec<Remedy> {
             let source = if is_guessed { "guessed" } else { "stated" };
             let caveat = format!("promoting a copy is taken to need the {source} {} of work by {person}", time.value);
             edit = edit.set(promotion, &time.value).caveat(caveat);
+        } else if let Some(Work { time, .. }) = of_peer(clues, name) {
+            edit = edit.set(promotion.clone(), &time.value).guessing(&promotion, "as for another service");
         }
         all.push(Remedy::new([edit]));
     }

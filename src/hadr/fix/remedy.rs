@@ -52,11 +52,12 @@ impl Edit {
         if design.former_value(path).is_some() {
             return self;
         }
-        let marked = path.replace(".in_each.", "@");
-        // A key in quotes cannot hold a quote, so such a name gets the mark in its own entry.
-        let entry_end = marked.rfind('"').and_then(|quote| Some(quote + marked[quote..].find('.')? + 1));
-        let (entry, within) = marked.split_at(entry_end.unwrap_or(0));
-        self.set(format!("{entry}guessed.\"{within}\".was"), scalar(old))
+        self.set(mark_of(path) + ".was", scalar(old))
+    }
+
+    /// Marks the value at a path as a guess.
+    pub fn guessing(self, path: &str, reason: &str) -> Self {
+        self.set(mark_of(path), scalar(reason))
     }
 
     pub fn caveat(mut self, text: String) -> Self {
@@ -213,6 +214,15 @@ impl Plan {
     fn edits(&self) -> impl Iterator<Item = &Edit> {
         self.remedies.iter().filter_map(|remedy| remedy.edits.last())
     }
+}
+
+/// The path of the entry under `guessed` that marks a path.
+fn mark_of(path: &str) -> String {
+    let marked = path.replace(".in_each.", "@");
+    // A key in quotes cannot hold a quote, so such a name gets the mark in its own entry.
+    let entry_end = marked.rfind('"').and_then(|quote| Some(quote + marked[quote..].find('.')? + 1));
+    let (entry, within) = marked.split_at(entry_end.unwrap_or(0));
+    format!("{entry}guessed.\"{within}\"")
 }
 
 /// Whether two paths are the same, or one lies below the other.

@@ -35,11 +35,21 @@ fn named_operator<'a>(clues: &Clues<'a>, name: &str) -> Option<&'a str> {
 /// What the promotion of a new copy takes at least: that of a member, or else the work of a team. None if the file
 /// states a time for copies, or no time at all.
 pub(super) fn of_new_copy<'c>(clues: &'c Clues, name: &str) -> Option<Work<'c>> {
-    let is_stated =
-        clues.design.states("assume.promotion") || stated(clues, name, "failover.promotion.cross_site").is_some();
     let promotion = stated(clues, name, "failover.promotion.duration");
     let promotion = promotion.map(|time| Work { person: operator(clues, name), time });
-    promotion.or_else(|| of_team(clues, name)).filter(|_| !is_stated)
+    promotion.or_else(|| of_team(clues, name)).filter(|_| !states_time_of_copies(clues, name))
+}
+
+/// For a service without any recovery: the work of a team on the first service that has one.
+pub(super) fn of_peer<'c>(clues: &'c Clues, name: &str) -> Option<Work<'c>> {
+    if clues.scenario.services[name].failover.is_some() || states_time_of_copies(clues, name) {
+        return None;
+    }
+    clues.scenario.services.keys().find_map(|other| of_team(clues, other))
+}
+
+fn states_time_of_copies(clues: &Clues, name: &str) -> bool {
+    clues.design.states("assume.promotion") || stated(clues, name, "failover.promotion.cross_site").is_some()
 }
 
 /// Makes an automatic failover a requirement if it replaces the work of a team.
