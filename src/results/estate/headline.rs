@@ -102,7 +102,7 @@ fn tally(applications: &[Application], late: usize, losing_data: usize) -> [Stri
         rest.insert(0, clause(passing, PASSING) + &conditions);
     }
     if let both @ 1.. = late + losing_data - with(Some(Held::Missed)).count() {
-        rest.insert(0, clause(both, ["misses both targets", "miss both targets"]));
+        rest.insert(0, clause(both, ["is counted in both", "are counted in both"]));
     }
     [misses, if rest.is_empty() { String::new() } else { rest.join("; ") + "." }]
 }

@@ -1,5 +1,6 @@
 //! What a guessed value is about, in words.
 
+use crate::objective::condition::short_form;
 use crate::report::declared::Guess;
 use crate::{Metric, Verdict};
 use hadr_scenario::{RECOVERY_ORDER, without_place};
@@ -100,11 +101,6 @@ pub(super) fn answer(guess: &Guess) -> String {
         "listed" if guess.path == RECOVERY_ORDER => "as listed".into(),
         "managed" if guess.path.ends_with(".witness") => "outside these sites".into(),
         "immediate" => "at once".into(),
-        value => value
-            .trim_start_matches("{like:")
-            .trim_start_matches("{duration:")
-            .replace(['{', '}', '[', ']'], "")
-            .trim()
-            .into(),
+        value => short_form(value),
     }
 }

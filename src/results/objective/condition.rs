@@ -372,8 +372,7 @@ pub fn required_value(path: &str, value: &str, was: &str) -> String {
         (".response", "respond in"),
         (".bandwidth", "carry"),
     ];
-    // A mark on a short form has the value of its long form.
-    let value = value.strip_prefix("{duration: ").and_then(|rest| rest.strip_suffix('}')).unwrap_or(value);
+    let value = short_form(value);
     let (section, within) = path.split_once('.').unwrap_or_default();
     let within = within.strip_suffix(".duration").unwrap_or(within);
     let named = VERBS.iter().find_map(|(keys, verb)| Some((within.strip_suffix(keys)?, verb)));
@@ -386,6 +385,12 @@ pub fn required_value(path: &str, value: &str, was: &str) -> String {
         }
         _ => format!("`{path}: {value}` instead of {was}"),
     }
+}
+
+/// A guessed value for a sentence. It is in the syntax of a scenario, in which short forms have been expanded.
+pub(crate) fn short_form(value: &str) -> String {
+    let inner = value.trim_start_matches("{like:").trim_start_matches("{duration:");
+    inner.replace(['{', '}', '[', ']'], "").trim().into()
 }
 
 /// Why a value is under `guessed`, if the scenario says so.

@@ -91,7 +91,7 @@ impl Chart<'_> {
         );
         let end = axis_end(&entries);
         slide.render(self.format, |area| {
-            let mut plot = table(&lines).plot(area, Scale::seconds("Time since the failure", end))?;
+            let mut plot = table(&lines, is_whole_estate).plot(area, Scale::seconds("Time since the failure", end))?;
             positions(&lines).try_for_each(|(y, line)| line.draw(&mut plot, y, end))
         })
     }
@@ -158,6 +158,12 @@ impl Entry<'_> {
             }
         }
         parts
+    }
+
+    /// None if it comes from another failure than the one that is drawn.
+    fn main_wait(&self) -> Option<&str> {
+        let wait = self.application.main_wait.as_ref()?;
+        (FailureName(&wait.when).usual() == self.failure).then_some(&wait.text)
     }
 
     fn back_after(&self) -> Option<f64> {
@@ -248,7 +254,8 @@ fn axis_end(entries: &[Entry]) -> f64 {
     1.04 * deadlines.fold(last, f64::max)
 }
 
-fn table(lines: &[Line]) -> Rows {
+/// For a whole estate, the waits are those of the table of applications.
+fn table(lines: &[Line], is_whole_estate: bool) -> Rows {
     let rto = |line: &Line| {
         let limits = || line.entries.iter().filter_map(Entry::limit);
         match limits().reduce(f64::min).zip(limits().reduce(f64::max)) {
@@ -273,14 +280,18 @@ fn table(lines: &[Line]) -> Rows {
     let has_reason = lines.iter().any(|line| line.hidden_reason().is_some());
     let remark = |line: &Line| match line.hidden_reason() {
         Some(text) => Cell { text, bold: false, ..verdict(line) },
+        None if is_whole_estate => line.last().main_wait().unwrap_or_default().to_owned().into(),
         None => line.last().recovery.and_then(|recovery| recovery.waited_for.clone()).unwrap_or_default().into(),
+    };
+    let heading = match (is_whole_estate, has_reason) {
+        (true, true) => "Main wait,\nor what decides",
+        (true, false) => "Main wait",
+        (false, true) => "Longest wait for,\nor what decides",
+        (false, false) => "Longest\nwait for",
     };
     Rows::new(lines.iter().map(|line| line.name.clone()))
         .highlight((0..lines.len()).filter(|&row| lines[row].verdict() == Some(Held::Missed)))
-        .column(
-            if has_reason { "Longest wait for,\nor what decides" } else { "Longest\nwait for" },
-            lines.iter().map(remark),
-        )
+        .column(heading, lines.iter().map(remark))
         .column("Back after", lines.iter().map(|line| back_after(line.last())))
         .column("The RTO\ncounts", lines.iter().map(counted))
         .column("RTO", lines.iter().map(rto))
@@ -304,6 +315,9 @@ impl Line<'_> {
             let losing = self.entries.iter().filter(|entry| entry.application.loses_too_much()).count();
             return (losing > 0).then(|| format!("RPO missed by {losing}"));
         };
+        if entry.is_late() && entry.application.loses_too_much() {
+            return Some("RPO missed too".into());
+        }
         let is_evident = match self.verdict()? {
             Held::Met => true,
             Held::Missed => entry.is_late(),

@@ -1,10 +1,12 @@
 //! The guesses of an estate, as questions.
 
 use crate::format::table::{Cell, Ink, Table};
-use hadr_core::phrase::some_of;
+use hadr_core::phrase::{cut, some_of};
 use hadr_results::estate::Question;
 
 const HEADING: &str = "STILL GUESSED";
+/// Three lines of a terminal.
+const DOUBT_WIDTH: usize = 200;
 const NAMED_KEYS: usize = 3;
 
 /// Those that are not folded, and a line that counts the others and says where they are. None without any.
@@ -12,6 +14,11 @@ pub(crate) fn asked(questions: &[Question], hint: &str) -> Option<Table> {
     let mut table = Table::text(&[HEADING, "guess"]);
     for question in questions.iter().filter(|question| !question.is_folded) {
         table.row(vec![format!("  {}", question.text).into(), Cell::from(&question.answer)]);
+    }
+    for doubt in questions.iter().filter(|question| !question.is_folded && question.value.is_empty()) {
+        if let Some(reason) = &doubt.reason {
+            table.note(&format!("In doubt: {}", cut(reason, DOUBT_WIDTH)));
+        }
     }
     if let Some(count) = folded(questions) {
         table.note(&format!("… {count}: {hint}"));
