@@ -233,7 +233,7 @@ impl VerdictCondition {
                     _ => "",
                 };
                 format!(
-                    "the incident {subjects} is assumed to begin on Monday at 00:00; at its worst time, {pool}{result}; \
+                    "the incident {subjects} is assumed to begin on Monday at 00:01; at its worst time, {pool}{result}; \
                      state `{key}`"
                 )
             }

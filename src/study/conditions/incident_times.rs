@@ -1,4 +1,4 @@
-//! Incidents that pass only because they begin at the default time, Monday 00:00.
+//! Incidents that pass only because they begin at the default time, Monday 00:01.
 
 use super::evidence::Evidence;
 use crate::failures::case::Case;
@@ -40,7 +40,8 @@ fn unstated_start(case: &Case, design: &Design) -> Option<String> {
     if case.disruption.is_sequence() || case.disruption.name != *usual_name {
         return None;
     }
-    let first = design.scenario.incidents.get(name)?.iter().position(|event| event.at.0 == 0.0)?;
+    let events = design.scenario.incidents.get(name)?;
+    let (first, _) = events.iter().enumerate().min_by(|(_, a), (_, b)| a.at.0.total_cmp(&b.at.0))?;
     let key = format!("incidents.{name}.{}.at", first + 1);
     (!design.states(&key)).then_some(key)
 }

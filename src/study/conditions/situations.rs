@@ -95,17 +95,15 @@ impl Watched {
             let place = system.placement(health.placement_of(instance, system)).place;
             !health.is_place_up(place) && health.is_place_up(system.place_of(site(node)))
         };
+        // A destroyed member is fenced too, since the others cannot tell. A copy is outside the cluster.
+        let fenced = (view.fenced() | view.empty()) - view.spec.copies;
         let has_changed_sites = site(view.last_primary()) != site(view.layout.home());
         [
             (Situation::ZoneLost, view.spec.members.iter().any(has_lost_zone)),
             (Situation::LinkCut, up.iter().any(is_cut_off)),
             (Situation::FailoverAcrossSites, has_changed_sites),
             (Situation::AutomaticFailoverAcrossSites, has_changed_sites && self.fails_over_anywhere),
-            (
-                Situation::FencingAcrossSites,
-                // A destroyed member is fenced too, since the others cannot tell.
-                self.fails_over_anywhere && (view.fenced() | view.empty()).iter().any(is_cut_off),
-            ),
+            (Situation::FencingAcrossSites, self.fails_over_anywhere && fenced.iter().any(is_cut_off)),
         ]
     }
 }
