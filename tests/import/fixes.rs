@@ -84,7 +84,8 @@ fn a_shortened_time_is_a_condition_until_it_is_confirmed() {
 
 #[test]
 fn a_copy_of_an_unprotected_application_takes_the_work_of_another_as_a_guess() {
-    let imported = sheet("Application,Tier,RTO,Backup,Recovery time\nerp,1,9 h,daily,2 h\nbadges,2,4 h,none,");
+    let imported =
+        sheet("Application,RTO,Backup,Recovery time,DR site\nerp,9 h,daily,2 h,York\nbadges,72 h,none,,None");
     let explanation = explain(&model(&imported), &Inquiry::default());
     let mut fixes = explanation.objectives.iter().flat_map(|objective| &objective.fixes);
     let copy = fixes.find(|fix| fix.summary.contains("copy of badges")).unwrap();
