@@ -52,7 +52,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     assert!(read_text("README.md").contains(&first_lines), "the README should show:\n{first_lines}");
     assert!(text.lines().all(|line| !line.trim_start().trim_start_matches('…').contains('…')), "{text}");
     let availability = text.split("\nDOWNTIME A YEAR").nth(1).expect(&text).split("\n\n").next().unwrap();
-    for feature in ["calls", "phone calls", "presence", "conferences"] {
+    for feature in ["calls", "phone calls", "presence", "conferences", "remote media"] {
         assert_eq!(availability.matches(&format!("\n  {feature} ")).count(), 1, "{text}");
     }
     assert!(

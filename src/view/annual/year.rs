@@ -15,8 +15,9 @@ use hadr_results::figure::frequency::how_often;
 use hadr_results::{FULL_SERVICE, Metric, OmittedCause, PLANNED, Report, Row, Scorecard, ScorecardFields};
 use std::collections::BTreeMap;
 
-/// The most lines in the summary.
-const SUMMARY_ROWS: usize = 3;
+/// The lines in the summary before the rest are counted, by user group and by feature.
+const SUMMARY_GROUPS: usize = 3;
+const SUMMARY_FEATURES: usize = 4;
 /// The summary names the worst user group if it has more than so many times the mean downtime.
 const OUTLIER: f64 = 2.0;
 
@@ -153,14 +154,15 @@ pub fn summary(report: &Report) -> Option<Table> {
         ];
         table.row(texts.into_iter().chain(cause).map(Cell::from).collect());
     }
-    let mut table = table.first(SUMMARY_ROWS, REST);
+    let shown = if is_by_feature { SUMMARY_FEATURES } else { SUMMARY_GROUPS };
+    let mut table = table.first(shown, REST);
     if let Some(mean) = mean_of(&means, None).filter(|_| !is_by_feature) {
         table.row(vec!["  mean of all users".into(), Cell::default(), mean_time(mean).into()]);
     }
     for total in &report.repeated().totals {
         table.row(vec![format!("  {}.", total_sentence(total)).into()]);
     }
-    add_notes(&mut table, report, &lines[..lines.len().min(SUMMARY_ROWS + 1)]);
+    add_notes(&mut table, report, &lines[..lines.len().min(shown + 1)]);
     (!lines.is_empty()).then_some(table)
 }
 
