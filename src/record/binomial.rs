@@ -3,7 +3,7 @@
 //! If failed attempts, such as promotions, are rare, their trials form a stratum whose share is known exactly.
 //!
 //! If failed attempts are under a hundredth of the allowed violations, they are skipped, and their share is deducted
-//! from what a pass allows.
+//! from what a pass allows. They are not skipped if a single violation refutes the objective.
 
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;

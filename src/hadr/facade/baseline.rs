@@ -2,8 +2,6 @@
 //!
 //! Objectives are not compared option by option. A design whose objectives differ in any way is simulated again with
 //! those of the baseline.
-//!
-//! The baseline of a sweep or search is the scenario as written, with the settings that have a single value.
 
 use hadr_core::checkpoint::digest_of;
 use hadr_core::ordering::CollectTree;

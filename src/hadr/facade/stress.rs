@@ -1,6 +1,6 @@
 //! The search for double failures as a study.
 //!
-//! With shards, the merge runs the single failures and the random trials of the verdicts.
+//! Shards divide the search. The merge runs the random trials of the verdicts, unless there are enough to divide too.
 
 use super::session::Session;
 use hadr_results::Report;

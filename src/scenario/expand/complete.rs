@@ -2,9 +2,6 @@
 //!
 //! Every value records the file that it comes from. The same traversal therefore collects the source positions of the
 //! user's values, and the assumptions, which are the values from `defaults.yaml` and `products.yaml`.
-//!
-//! `beta`, `fails`, `tested` and `destroys` under `assume` apply only to components without their own rates or
-//! `failures`.
 
 use super::data;
 use super::merge::merge;

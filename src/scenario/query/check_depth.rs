@@ -2,9 +2,6 @@
 //!
 //! A check that states no depth is deep where that can move traffic: where its instances, or the services between which
 //! callers choose, can lose a dependency separately. Elsewhere a deep check could only delay a recovery.
-//!
-//! A deep check follows all dependencies down to a service with a stated `deep: false`, as a proxy passes on the answer
-//! of its servers.
 
 use super::find::{OUTSIDE, find, site, spots};
 use crate::model::{Need, Scenario, Service};

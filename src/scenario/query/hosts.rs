@@ -1,8 +1,8 @@
 //! The initial assignment of guests to hosts.
 //!
-//! Guests with `instances: each` go first, then those with `hosts`, those with anti-affinity, and the rest. Each
-//! instance goes to the allowed host with the fewest instances of its service; a tie goes to the zone with the fewest,
-//! and then to the host whose guests take the least room.
+//! Within a layer of nesting, guests with `instances: each` go first, then those with `hosts`, those with
+//! anti-affinity, and the rest. An instance with a choice goes to the allowed host with the fewest instances of its
+//! service; a tie goes to the zone with the fewest, and then to the host whose guests take the least room.
 
 use super::find::{callers, carriers, ground, grounds, host_pools, is_within, nesting, place_of, said, site, stand};
 use crate::model::without_place;

@@ -1,7 +1,4 @@
 //! Values derived from the keys that describe placement and automatic recovery.
-//!
-//! An instance with data leaves its site, or a zone that is down, only if its storage spans both places. With a zonal
-//! volume, it can still change zones if only its host fails.
 
 use super::find::{find, host_pools, place_of, site, stacks};
 use super::stored_on::{assumed_arrays, chain, has_own_volumes, sites};

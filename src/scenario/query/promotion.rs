@@ -1,6 +1,8 @@
 //! Who promotes a member or a copy, and what a copy takes over from the settings of the members.
 //!
 //! A copy's own keys come first. Without them, it is no quicker and no more current than the file says a member is.
+//!
+//! A delayed copy replays its log in its `restore` time, or else in `resync_per_hour` for each hour of the delay.
 
 use crate::model::stated::RecoveryKeys;
 use crate::model::{Automatic, Bootstrap, Copy, ON_CALL, Replication, Scenario, Service};

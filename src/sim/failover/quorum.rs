@@ -1,7 +1,7 @@
 //! The votes that count in a cluster. All partitions share them.
 //!
-//! After a forced quorum that excludes all external voters, there is no automatic failover until one returns. Majority
-//! writes go on with fewer members, but never fewer than `at_least`.
+//! After a forced quorum that excludes all voters, there is no automatic failover until one returns. Majority writes go
+//! on with fewer members, but never fewer than `at_least`.
 
 use super::nodes::Nodes;
 use super::spec::ClusterSpec;

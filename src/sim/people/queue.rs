@@ -3,9 +3,6 @@
 //!
 //! People are assigned only once all else in an instant has settled, so that the end of one task can make a more urgent
 //! one ready first.
-//!
-//! A runbook that finds its team busy in its window begins when a person is free, unless the window has ended and that
-//! person is off duty without a `call_in`.
 
 use super::readiness;
 use super::steps::RunbookContext;

@@ -7,8 +7,8 @@
 //!    returns, and then `Resuming`.
 //! 5. `end_run` loads the data and returns to `Idle`, or goes back to step 3 if the backup is unreadable.
 //!
-//! A restore prefers the primary as its server, and then the first instance. If its server or source fails, it starts
-//! over with a new decision.
+//! A restore prefers a server that has its dependencies, then the primary, one in an active site, and the first. If its
+//! server or source fails, it starts over with a new decision, but with erasure coding another server can go on.
 //! If the destroyed place is back when the restore is ordered, the data goes there instead of to `restore.to`. Data
 //! restored in another site stays there, unless replication brings it back.
 //! A restore does not wait for a dependency with `then: limited`, or for one with `only: start` that relies on the

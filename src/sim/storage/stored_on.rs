@@ -3,8 +3,6 @@
 //! It lacks whatever the failovers of its storage have lost. When the storage is restored, it goes back to the same
 //! recovery point, unless a backup of its own is preferred: its volume then counts as corrupt until it is restored too.
 //! A storage without any copy starts empty, so that there is something to restore onto.
-//!
-//! The start, the backups and the restores of such a service need the storage, whatever it tolerates.
 
 use super::backups::Damage;
 use super::corruption::Corruption;

@@ -1,7 +1,4 @@
 //! The modules and resources of plans and states, each with its configuration if there is one.
-//!
-//! A plan hides references through `local` values and `dynamic` blocks. They are resolved only if the module has one
-//! resource of that type.
 
 use super::kind::Kind;
 use crate::import::document::Json;

@@ -1,6 +1,5 @@
 //! Automatic failover: by the agreement of the voters, or by election.
 //!
-//! A voter refuses while it still hears a primary, unless `agree` is 1.
 //! If `agree` is less than a majority and both sides of a cut have quorum through a third site, the primary role
 //! alternates until the link is repaired.
 

@@ -1,7 +1,8 @@
 //! A primary keeps its role only while it has quorum and knows of no successor.
 //!
 //! A returning primary that was not replaced resumes at once if its agent or a voter has kept the role for it, if
-//! failover is manual, or if it reaches no other member and has quorum or never steps down.
+//! failover is manual, or if it reaches no other member and has quorum or never steps down. With an observer and
+//! automatic failover, it needs quorum and the observer instead. No member resumes in a stopped cluster.
 
 use super::Decider;
 use crate::failover::member::{Rejoin, Role};

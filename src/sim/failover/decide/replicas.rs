@@ -1,7 +1,7 @@
 //! A primary fences unreachable members, keeps its in-sync set, and replaces lost replicas.
 //!
-//! A primary that never steps down drops a replica from the in-sync set even when cut off, and its later writes are
-//! lost if that replica is promoted.
+//! A primary that never steps down can drop a replica from the in-sync set even when cut off, unless that replica must
+//! be fenced first or a monitor keeps it. Its later writes are lost if that replica is promoted.
 
 use super::Decider;
 use crate::engine::{Purpose, stream};

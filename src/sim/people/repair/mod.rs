@@ -1,8 +1,8 @@
 //! The repair queue. A repair may wait for an operator who has responded, is on duty and is free, and for a spare part.
 //! A repair with a lower `priority` number preempts another, and so does a more urgent runbook.
 //!
-//! A replacement part is ordered at the time of the failure, and fitting it renews all failure modes of the instance.
-//! A repair is canceled if its failure ends otherwise or its place is destroyed, and the unused part goes into stock.
+//! A spare part is ordered when the repair is queued, which for a hidden failure is at its detection. Fitting it renews
+//! all failure modes of the instance.
 
 mod review;
 

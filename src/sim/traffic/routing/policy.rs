@@ -1,6 +1,4 @@
 //! Divides demand among routes by weight, priority and known health.
-//!
-//! `above` counts only the traffic that passes through this service.
 
 use smallvec::SmallVec;
 

@@ -3,6 +3,9 @@
 //! A shallow check sees the instance with its storage, its host and what that needs. A deep check also sends a request
 //! to each required dependency, which succeeds only if the checks in between let it through. So responses are updated
 //! with dependencies first, and the checks of a chain recover one after another.
+//!
+//! A deep check follows all dependencies down to a service with a stated `deep: false`, as a proxy passes on the answer
+//! of its servers.
 
 use super::Checks;
 use crate::engine::on_grid;

@@ -1,7 +1,7 @@
 //! Divides the trial of a first failure into windows, within each of which the system stays in one state.
 //!
-//! The phases are detection until the first reaction, failover until the last one before the repair, catch-up until
-//! replicas and backups are current, and failback until nothing changes.
+//! The phases are detection until the first reaction, failover until the last one before the repair, failed over until
+//! the repair, catch-up until replicas and backups are current, and failback until nothing changes.
 
 use super::candidate::{Candidate, Candidates};
 use super::turns::Turns;

@@ -1,6 +1,4 @@
 //! Logs with one row for each check or change of state. An outage lasts from a row that is down to the next that is not.
-//!
-//! Of two unknown states, such as 0 and 1, the one with less total time is taken to mean down.
 
 use super::header::{ANY_TIME, Header, STATE};
 use super::times::{Length, TimeColumn};
