@@ -139,13 +139,14 @@ fn released_json_keys_are_still_written_with_their_types() {
             // Its guests restarted in the other site, without their data. That event takes a second host in their own.
             line += " -P services.hosts.instances=2";
         }
-        let current = parse(&release.shared_output(&line, code));
+        let mut current = parse(&release.shared_output(&line, code));
         let path = format!("{}/{name}", release.folder);
         let mut keys = json_keys(&current, &path);
         if name == "run.json" && [V0_5, V0_6, V0_7, V0_8].iter().any(|one| one.folder == release.folder) {
             // Its witness lost its vote beside the last member. The events of a changed quorum take a third member.
-            let larger = release.shared_output(&format!("{line} -P services.db.instances=3"), 0);
-            keys.extend(json_keys(&parse(&larger), &path));
+            let larger = parse(&release.shared_output(&format!("{line} -P services.db.instances=3"), 0));
+            keys.extend(json_keys(&larger, &path));
+            current["timelines"].as_array_mut().unwrap().extend_from_slice(larger["timelines"].as_array().unwrap());
         }
         assert_subset(&json_keys(&released, &path), &keys);
         assert_eq!(changed_types(&released, &current), [""; 0], "{path}");

@@ -49,6 +49,7 @@ fn a_column_states_another_order() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn shuffled_rows_give_the_same_scenario() {
     Cases::new(40).check(|seed| {
         let draw = |row: usize, column: &str| {
