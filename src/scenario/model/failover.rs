@@ -218,7 +218,7 @@ pub enum Replication {
 pub struct Synchronous {
     /// How many replicas must acknowledge a write. `majority` counts the members, including the primary.
     pub wait_for: Enough,
-    /// Writes stop with fewer connected copies, including the primary.
+    /// Writes stop with fewer connected copies, including the primary. DR `copies` do not count.
     #[schemars(range(min = 1))]
     pub at_least: u32,
     /// How long writes wait for an unresponsive replica. The primary normally needs quorum to go on without it.

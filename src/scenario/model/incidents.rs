@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 pub struct Event {
     /// The time since the start of the trial, or a time of the week. The default is the same for every event of a list.
     pub at: Moment,
-    /// The duration of the failure or of the change in `demand`; not with `corrupt`. Default: until the repair, and
-    /// forever for `demand`.
+    /// The duration of the failure or of the change in `demand`; not with `corrupt`. Without it, a crashed server with
+    /// `failures: {}` is never repaired. Default: until the repair, and forever for `demand`.
     #[serde(rename = "for")]
     pub lasts: Option<Span>,
     /// A server fails and stops responding. The name of a service means all its instances, except its `copies`.

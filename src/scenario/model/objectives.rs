@@ -16,7 +16,8 @@ pub enum Objective {
     Rpo(Rpo),
     /// The mean share of the time in which a user must be served.
     Availability(Availability),
-    /// The load that any server may be offered, refused users included, as a share of its capacity.
+    /// The load that any server may be offered, refused users included, as a share of its capacity. It does not limit
+    /// the guests of a host.
     Utilization(Utilization),
 }
 

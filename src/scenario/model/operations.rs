@@ -174,7 +174,7 @@ pub struct Conditions {
     pub up: Vec<ServiceName>,
     /// These services are up, and not degraded.
     pub full: Vec<ServiceName>,
-    /// These services have no dependents.
+    /// These services have no dependents. Only `needs` count, and not `enter`, `fallback` or `members`.
     pub nothing_needs: Vec<ServiceName>,
 }
 
@@ -194,7 +194,8 @@ pub struct Orders {
     pub release: Vec<ReleaseName>,
     /// Starts instances as soon as possible, without their `only: start` dependencies.
     pub start: Vec<InstanceName>,
-    /// Redirects every dependency that currently points at one service to another.
+    /// Redirects every dependency that currently points at one service to another. It applies to `needs`, but not to
+    /// `enter`, `fallback` or `members`.
     pub repoint: Option<Repoint>,
 }
 

@@ -76,7 +76,8 @@ pub struct Service {
     /// The capacity of one instance. On a host pool, it is the most guests on one host, in `instances`, `pods` or
     /// `VMs`; with `size_each`, it is the room of a host, such as `512 GB`. Default: unlimited.
     pub capacity_each: Option<Amount>,
-    /// Instead of `capacity_each`: the capacity of each instance in turn. Load is balanced by capacity.
+    /// Instead of `capacity_each`: the capacity of each instance in turn. Load is balanced by capacity. `instances`
+    /// defaults to the length of the list; with more, the list repeats.
     #[serde(default)]
     pub capacities: Vec<Amount>,
     /// Adds instances under load, and removes them again. `instances` is the minimum. Default: a fixed size.
@@ -135,8 +136,9 @@ pub struct Service {
     /// Whether it holds data that a disaster can destroy. With `false`, it can start empty. Default: inferred, as from
     /// replication, backups or an RPO.
     pub stateful: Option<bool>,
-    /// The service that stores its data, such as a disk array, or one in each site. `local` states that it holds data
-    /// on its own servers. Default: its own servers, if it holds data.
+    /// The service that stores its data, such as a disk array, or one in each site. To set `tolerate` or `load`, also
+    /// list it under `needs`. `local` states that it holds data on its own servers. Default: its own servers, if it
+    /// holds data.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stored_on: Option<ServiceName>,
     /// Whether any service shares its data set through `stored_on`.

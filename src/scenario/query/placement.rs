@@ -32,7 +32,8 @@ impl Volume<'_> {
 }
 
 impl Scenario {
-    /// Where a service keeps its data.
+    /// Where a service keeps its data. The first of these that applies gives the extent of its storage: `stored_on`,
+    /// `placement.within`, `shared_storage`, and a service with data that its hosts need. Otherwise it is the zone.
     #[doc(hidden)]
     pub fn volume(&self, name: &str) -> Volume<'_> {
         let service = &self.services[name];

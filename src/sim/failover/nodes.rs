@@ -52,6 +52,7 @@ struct States {
     restarting: NodeSet,
     shut_down: NodeSet,
     fenced: NodeSet,
+    /// Rebuilt without their data. They neither serve nor vote until a primary or a restore admits them.
     blank: NodeSet,
 }
 

@@ -1,5 +1,9 @@
 //! How the writes of a service follow the demand of its users. A *level* is a multiple of its `write_rate`.
 //!
+//! Users who move to a service bring their writes. While no group sends more than usual, the usual writes apply, even
+//! if users have left or are down.
+//! A service that nobody reaches in normal operation always writes at its `write_rate`.
+//!
 //! Times are in seconds since the first Monday 00:00, and negative before a trial.
 
 use super::Service;

@@ -1,6 +1,7 @@
 //! Divides a backlog into lanes, so that work which fails is retried only on servers that can do it.
 //!
 //! A lane is divided only when its work begins to fare differently, so a healthy backlog has one.
+//! Work for a partition whose primary is down waits, and other work overtakes it.
 
 use super::lane::Lane;
 use crate::system::Group;
