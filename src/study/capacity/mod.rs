@@ -1,6 +1,7 @@
 //! Capacity planning: the growth margin of each pool, RTO and delay, the servers to add each year, and a run of the result.
 //!
-//! `docs/sizing.md` states the method.
+//! `docs/sizing.md` outlines the method. `probe` has the limit of each kind of pool, `plan` the order in which pools
+//! grow, and `sizes` and `passive` the places that get the new servers.
 //!
 //! May use `goal`, `execution` and `runner`.
 

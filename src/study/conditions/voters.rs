@@ -2,6 +2,8 @@
 //!
 //! Voters in those two sites would lose their majority with one of them. With members in three sites, they would not.
 //! A cut link makes no difference: the primary keeps a majority in its own site, as it keeps a managed one.
+//!
+//! The figure assumes that the majority is in the primary's site, so it is the mean time for which that site is down.
 
 use super::evidence::{Evidence, promotions};
 use crate::goal::Goal;

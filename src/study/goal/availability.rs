@@ -172,6 +172,7 @@ impl Goal<'_> {
     /// The readings by which an availability would be missed: that every feature counts, and only full service.
     ///
     /// Only total downtime is estimated for those, so each adds its excess over the total to the judged downtime.
+    /// That excess is measured around the clock, whatever the objective's `hours`.
     pub(crate) fn missed_annual_readings(&self, estimates: &Estimates, system: &System) -> Vec<VerdictCondition> {
         let Aim::Availability(objective) = self.objective else { return Vec::new() };
         let limit = 1.0 - objective.at_least.0;

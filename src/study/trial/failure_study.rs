@@ -351,6 +351,7 @@ impl FailureStudy<'_> {
         }
 
         // What a failure leaves behind can last into the hours of an objective, however long ago it was repaired.
+        // So the load in those hours counts from the failure until a week after the last repair.
         if self.load_hours().next().is_some() {
             for system in std::iter::once(system).chain(self.unlimited) {
                 record.judged_loads.add_within(repeat(system, record.demand_until + WEEK).judged_loads);
