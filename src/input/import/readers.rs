@@ -1,4 +1,7 @@
 //! Reader endpoints: the databases whose replicas serve reads, and the users whose requests get there.
+//!
+//! `read_from` belongs to the database, so one client's reader endpoint sets it for all clients. User groups then get a
+//! guessed share of `writes`.
 
 use super::graph::edges;
 use super::topology::{Origin, Readers, ServiceId, Topology};

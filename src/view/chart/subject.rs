@@ -128,7 +128,8 @@ pub(super) struct Downtime<'a> {
 }
 
 impl<'a> Downtime<'a> {
-    /// In the time that really passes. If that differs, the objective limits a share of demand, and does not judge it.
+    /// The downtime in clock time. A target that is weighted by demand allows no fixed number of hours, so it is
+    /// left out.
     pub fn elapsed(self, report: &'a Report) -> Self {
         let in_hours = self.objective.as_ref().map(|objective| report.elapsed_in_hours(objective));
         let rows = in_hours.filter(|rows| !rows.is_empty()).unwrap_or(report.clock_time_rows());

@@ -23,6 +23,7 @@ const BAR_COLORS: [u32; 4] = [0x1F_4E79, 0x9D_B7D1, 0x7B_5EA7, 0x7F_7F7F];
 
 pub(super) fn write(sheets: &[Sheet]) -> Result<Vec<u8>, String> {
     let mut book = Workbook::new();
+    // A fixed date, so that equal results give equal bytes.
     let created = ExcelDateTime::from_ymd(2000, 1, 1).expect("a valid date");
     book.set_properties(&DocProperties::new().set_author("hadr").set_creation_datetime(&created));
     for sheet in sheets {

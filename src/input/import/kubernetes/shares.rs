@@ -1,4 +1,7 @@
 //! Shared file systems, on which all pods that mount them depend.
+//!
+//! A zonal share becomes a service with a guessed `sla`. With NFS or SMB, the pods need the workload that serves it.
+//! A regional share never fails. Nor does an unknown share or a server outside the input, which both get a warning.
 
 use super::data;
 use super::drivers::Share;

@@ -1,6 +1,9 @@
 //! Tells whether an application has a recovery site, and whether its backups leave its own site.
 //!
 //! The scenario has one production site, so this only compares names. What remains open is a doubt.
+//!
+//! An empty or planned DR site counts as `dr`, and a name that resembles the primary site as `prod`, both with a doubt.
+//! Without a DR site, the backups stay in `prod`, unless the row names another location.
 
 use super::joining::Source;
 use super::protections::fails_over_automatically;

@@ -1,4 +1,8 @@
 //! Reads a time as planners write it: with a bound, as a range, or in words. Doubt is resolved on the safe side.
+//!
+//! A range is its lower end as an RTO or RPO, unless that is 0, and its upper end as a recovery time, lag or interval.
+//! As a target, `3 business days` or `near zero` is the shortest time that it can mean, and `best effort` is none.
+//! `None` is an RPO of 0 s, but unreadable as an RTO.
 
 use super::phrases::{Phrase, frequency, has_capital_m};
 use super::remarks::{RANGE_MARKS, note, without_note};

@@ -141,6 +141,8 @@ impl Platform {
         let holds_data = applications.iter().any(Application::is_on_shared_storage);
         // Hosts that can have no guest would be an error.
         let host_sites = sites(applications.iter().any(|one| one.is_guest() && one.sites.has_recovery_site));
+        // The storage replicates only if an application has its data there. A user who moves data to it later must
+        // give its `failover` a `replication`.
         let failover = json!({
             "decided_by": "manager",
             "promotion": "30 min",

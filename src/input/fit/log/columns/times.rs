@@ -1,4 +1,6 @@
 //! The columns that tell when an incident began and how long it lasted, chosen by their names and their first cells.
+//!
+//! The length of an outage comes from `--column`, or else from its end time, or else from its duration.
 
 use super::header::{END, Header};
 use crate::cells::dates::{is_time, is_time_only};
