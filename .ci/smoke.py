@@ -97,7 +97,12 @@ def _unwritable_outputs(program: Path) -> None:
         return message
 
     held = Path("held.json")
-    held.write_bytes(b"old")
+    held.write_bytes(b"notes")
+    assert "--force" in _run(program, f"run pool.yaml -o {held.name}", 1)
+    # Only a result of hadr may be replaced without `--force`. Another seed tells it from the new one.
+    _run(program, f"run pool.yaml --seed 2 --force -o {held.name}")
+    old = held.read_bytes()
+    assert old != Path("one.json").read_bytes()
     with held.open("rb"):
         assert "close it" in assert_refused(held.name)
     held.chmod(stat.S_IREAD)
@@ -115,7 +120,7 @@ def _unwritable_outputs(program: Path) -> None:
     [rescued] = Path().glob("hadr-rescued-*.json")
     assert process.returncode == 1 and rescued.name.encode() in errors, errors
     assert json.loads(rescued.read_bytes())["objectives"][0]["value"] == 0.75
-    assert held.read_bytes() == b"old" and not list(Path().glob(".tmp*"))
+    assert held.read_bytes() == old and not list(Path().glob(".tmp*"))
 
     _run(program, f"run pool.yaml -o {held.name}")
     assert held.read_bytes() == Path("one.json").read_bytes()
