@@ -125,6 +125,57 @@ fn a_change_that_loses_a_pass_or_overloads_a_pool_is_no_fix() {
     assert_eq!(first_variant(&text.must_replace("patroni", "patroni, capacity_each: 900 users")), None);
 }
 
+/// The operator takes 15 min to promote the copy, and Patroni about 30 s to promote a member.
+const REMOTE_COPY: &str = "\
+hadr: 1
+places: [west, east]
+services:
+  orders: {in: west, instances: 2, failover: patroni, copies: {remote: {in: east, lag: 5 s}}}
+users: {staff: {count: 10, enter: orders}}
+objectives:
+  back: {rto: 10 min, after: disaster}
+  kept: {rpo: 1 min, after: disaster}
+";
+
+fn fix_without_copy(text: &str) -> Option<Fix> {
+    let mut fixes = explain(&model(text), "back").fixes.into_iter();
+    fixes.find(|fix| fix.changes.concat().contains("in place of its copy"))
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_copy_that_becomes_a_member_keeps_its_lag_and_its_promotion_time() {
+    // The 95th percentile of the uniform lag is 7.8 s.
+    for (lag, loss) in [("5 s", 5.0), ("{uniform: [4 s, 8 s]}", 7.8)] {
+        let text = REMOTE_COPY.must_replace("5 s", lag) + "assume: {promotion: 4 min}";
+        let fix = fix_without_copy(&text).unwrap();
+        let value = |name: &str| fix.objectives.iter().find(|verdict| verdict.name == name).unwrap().value;
+        assert!((value("kept") - loss).abs() <= 0.2, "{fix:#?}");
+        // The lease expires after 20 to 30 s, the next poll follows within 10 s, and the status check takes 2 s.
+        assert!((260.0..=282.0).contains(&value("back")), "{fix:#?}");
+    }
+    let guessed = fix_without_copy(&format!("{REMOTE_COPY}assume: {{promotion: 4 min}}\nguessed: [assume.promotion]"));
+    assert_says(&format!("{:?}", guessed.unwrap().settings), &["as for its copy"]);
+    let synchronous =
+        fix_without_copy(&REMOTE_COPY.must_replace("patroni", "{like: patroni, replication: synchronous}"));
+    assert_says(&synchronous.unwrap().caveats.concat(), &["becomes a synchronous replica"]);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_copy_does_not_become_a_member_to_shed_what_the_file_states() {
+    let runbook = "runbooks: {dr: {when: {lost: orders}, steps: [{fail_over: orders, duration: 20 min}]}}";
+    for text in [
+        // Patroni promotes no replica that lags by over 10 s.
+        REMOTE_COPY.must_replace("5 s", "40 s"),
+        format!("{REMOTE_COPY}assume: {{promotion: 2 h}}"),
+        REMOTE_COPY.must_replace("5 s", "5 s, promoted_by: dr") + runbook,
+    ] {
+        let fix = fix_without_copy(&text);
+        assert!(fix.is_none(), "{text}\n{fix:#?}");
+    }
+}
+
 #[test]
 fn a_back_end_is_not_duplicated_without_failover() {
     let mirror = "services.orders.instances=2; services.orders.failover.replication=synchronous; \

@@ -1,7 +1,7 @@
 //! Automatic failover, and the witness that it needs.
 
 use super::clues::Clues;
-use super::counts::placed;
+use super::copy_as_member::copy_as_member;
 use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
 use super::work::{automated, with_same_promotion};
 use hadr_results::Metric;
@@ -97,15 +97,8 @@ pub(super) fn automatic_failovers(clues: &Clues) -> Vec<Remedy> {
         {
             edit = edit.set(clues.path(name, "failover.automatic"), "anywhere");
         }
-        if let [(copy, spec)] = Vec::from_iter(&service.copies)[..]
-            && clues.lost_with(service).is_some()
-            && spec.delay.0 == 0.0
-            && !spec.log_only
-        {
-            let place = find::place_of(clues.scenario, copy, spec);
-            spots.push(place.into());
-            edit.text += &format!(" to {place}, with a member in place of its copy");
-            edit = placed(clues, name, &spots, spots.len(), edit).set(clues.path(name, "copies"), "null");
+        if let Some(extended) = copy_as_member(clues, name, edit.clone()) {
+            (edit, spots) = extended;
         }
         if !edit.settings.is_empty() {
             edit = edit.caveat(format!("{owner} must support automatic failover"));

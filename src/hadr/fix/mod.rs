@@ -6,6 +6,7 @@ mod assumptions;
 mod backup_times;
 mod clues;
 mod clusters;
+mod copy_as_member;
 mod counts;
 mod diff;
 pub(crate) mod estate;

@@ -35,9 +35,13 @@ fn named_operator<'a>(clues: &Clues<'a>, name: &str) -> Option<&'a str> {
 /// What the promotion of a new copy takes at least: that of a member, or else the work of a team. None if the file
 /// states a time for copies, or no time at all.
 pub(super) fn of_new_copy<'c>(clues: &'c Clues, name: &str) -> Option<Work<'c>> {
-    let promotion = stated(clues, name, "failover.promotion.duration");
-    let promotion = promotion.map(|time| Work { person: operator(clues, name), time });
-    promotion.or_else(|| of_team(clues, name)).filter(|_| !states_time_of_copies(clues, name))
+    if states_time_of_copies(clues, name) {
+        return None;
+    }
+    match stated(clues, name, "failover.promotion.duration") {
+        Some(time) => Some(Work { person: operator(clues, name), time }),
+        None => of_team(clues, name),
+    }
 }
 
 /// For a service without any recovery: the work of a team on the first service that has one.
