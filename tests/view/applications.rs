@@ -126,6 +126,19 @@ fn a_shared_guess_is_one_question_and_one_that_decides_nothing_is_folded() {
 }
 
 #[test]
+fn the_summary_quotes_a_doubtful_cell() {
+    let directory = temp_dir();
+    let mut list = String::from("Application,RTO,RPO,Protection,Recovery time\nERP,4 h?,1 h,Replica,1 h\n");
+    for name in ["CRM", "HR", "Wiki", "Files"] {
+        list += &format!("{name},8 h,1 h,Replica,1 h\n");
+    }
+    std::fs::write(directory.path().join("list.csv"), list).unwrap();
+    hadr_in(directory.path(), "import list.csv -o estate.yaml").exits(0);
+    let text = hadr_in(directory.path(), "run estate.yaml").exits(0).stdout;
+    assert_says(&text, &["Is the list read correctly for ERP?", "In doubt: `4 h?` under `RTO` (`list.csv`, line 2)"]);
+}
+
+#[test]
 fn a_requirement_is_a_condition_in_every_view_and_no_question() {
     // Payroll passes an objective that Files misses, so no verdict of the study has the conditions of that pass.
     let scenario =

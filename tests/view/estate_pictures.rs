@@ -98,6 +98,16 @@ fn the_last_of_too_many_applications_is_drawn_if_it_is_late() {
     }
 }
 
+/// Daily backups miss an RPO of 1 h, and the last two applications are late.
+#[test]
+fn a_late_application_does_not_hide_its_data_loss() {
+    let scenario = estate(5, |_| 3).must_replace("of: app 5", "rpo: 1 h, of: app 5");
+    let svg = Svg::new(chart(&mean_times(&scenario)).recovery(None));
+    assert_says(&svg.row("app 5"), &["FAIL", "RPO missed too"]);
+    assert_says(&svg.row("app 4"), &["FAIL"]);
+    assert_omits(&svg.row("app 4"), &["RPO"]);
+}
+
 /// Those from 2 to 13 miss their RTO of 1 h, and the longer ones pass.
 #[test]
 fn misses_get_rows_first_and_those_left_out_are_counted() {
