@@ -17,7 +17,7 @@ use hadr::scenario::value::Growth;
 pub struct Capacity {
     /// The scenario
     file: String,
-    /// The growth, such as 20% (a year) or 5%/month, of the user groups that state no `growth`
+    /// The compound growth, such as 20% (a year), 5%/month or -10%, of the user groups that state no `growth`
     #[arg(long, value_name = "PERCENT", allow_hyphen_values = true)]
     growth: Option<Growth>,
     /// The years to plan for, up to 30

@@ -221,7 +221,7 @@ pub(crate) struct BackupExtension {
     /// The time between two log backups, which are stored with this backup and roll it forward. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub logs_every: Option<Span>,
-    /// The probability that one backup can be restored. After a failure, the next older one is tried. Default: `100%`.
+    /// The probability that one backup can be restored. After a failure, the next best copy is tried. Default: `100%`.
     pub success: Option<Share>,
 }
 

@@ -67,7 +67,7 @@ pub struct Failover {
     /// Default: no limit.
     pub max_lag: Option<Span>,
     /// At most `count` automatic failovers in any period of `within`. The next one waits, unless an operator orders it.
-    /// Default: no limit.
+    /// A failover in maintenance without `drain` counts too. Default: no limit.
     pub max_failovers: Option<MaxFailovers>,
     /// How long the primary must be reachable before a degraded standby sends users back.
     pub returns_after: Span,
@@ -217,6 +217,7 @@ pub enum Replication {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Synchronous {
     /// How many replicas must acknowledge a write. `majority` counts the members, including the primary.
+    /// A member on the primary's volume counts toward `majority`, but not toward a number.
     pub wait_for: Enough,
     /// Writes stop with fewer connected copies, including the primary. DR `copies` do not count.
     #[schemars(range(min = 1))]

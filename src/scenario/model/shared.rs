@@ -73,7 +73,7 @@ struct AssumedFailover {
     lag: Option<Law>,
     /// The promotion time of a failover with `decided_by`.
     manual_promotion: Option<Law>,
-    /// The promotion time of any other.
+    /// The promotion time of a failover without `decided_by`.
     automatic_promotion: Option<Law>,
     /// The witness of a failover without `decided_by` or `voters`: a service, or `managed`.
     witness: Option<String>,
