@@ -23,7 +23,7 @@ _NAMES = [
     "$5 or $$ $(more) $",
     r"HOST\SQL 1\$a",
 ]
-# docs/install.md states which shells of Windows have no spelling for these.
+# src/core/shell.rs states which shells of Windows have no spelling for these.
 _NOT_FOR_POWERSHELL_5 = ['19" rack', "two words\\"]
 _ONLY_FOR_POWERSHELL_7 = ["`a` “b” & $c", "(in $US)", ":a $b", r"a\"b"]
 

@@ -1,6 +1,14 @@
 //! Quotes the arguments of every command that hadr prints, so that it can be pasted into the shells of the platform.
 //!
 //! Most arguments are written alike everywhere: as they are, or whole in double quotes.
+//! On Windows, these suit only some shells:
+//!
+//! | an argument with | needs |
+//! |---|---|
+//! | `"`, or a space and a final `\` | cmd, or PowerShell 7.3 or later |
+//! | `` ` ``, `“`, `”`, `„` or `\"` | PowerShell |
+//! | a `$` or a final `\`, if it is printed whole in quotes, as `(in $US)` is | PowerShell |
+//! | `%NAME%`, if `NAME` is an environment variable | PowerShell |
 
 use crate::phrase::one_line;
 

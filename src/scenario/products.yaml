@@ -51,6 +51,8 @@ failover:
         max_lag: 0 s
         source: "Patroni, replication modes: synchronous_mode promotes only a standby that is certain to have all commits"
   pg-auto-failover:
+    # A primary that loses its standby and the monitor stops, unless the monitor had already dropped the standby
+    # (`wait_primary`).
     version: pg_auto_failover 2
     documented: {own_voters: "the monitor"}
     covers: {members: 2.., witnesses: 0..1}
@@ -100,6 +102,8 @@ failover:
             says: "an asynchronous primary that has lost only the monitor accepts writes for up to 30 s after its failover has begun"
             source: "pg_auto_failover, configuration: primary_demote_timeout"
   cloudnative-pg:
+    # Before Kubernetes 1.32, a failed node is detected 10 s sooner. The operator can also fail over when its own status
+    # request times out after 30 s, which is not modeled.
     version: CloudNativePG 1.27
     documented: {own_voters: "the Kubernetes API"}
     witness: managed # The operator and the Kubernetes API.
@@ -215,6 +219,8 @@ failover:
         source: "Azure SQL Database, business continuity: with zone redundancy, a server or zone failure typically takes under 30 s and loses no data"
         assumed: [service]
   oracle-data-guard:
+    # A primary that loses the observer and the standby at once stops after 30 s, but it continues if it loses them at
+    # least 30 s apart.
     version: Oracle Data Guard broker 26
     covers: {members: 2.., witnesses: 0..1}
     detect: {heartbeat: {interval: 1 s, timeout: 30 s, reset: false}}
@@ -258,6 +264,7 @@ failover:
         advice: "the measured time of a batch of the Backup Service"
         source: "Lync Server 2013, recovery time for pool failover and pool failback"
   lync-front-end-pool:
+    # The back end's first server breaks ties in pools of two, four or six servers; the mirror never inherits that vote.
     version: Lync Server 2013
     covers: {members: 2..12, witnesses: 0..1}
     detect: {heartbeat: {interval: 5 s, timeout: 30 s}}
@@ -311,6 +318,7 @@ failover:
       one arbiter: {when: {members: 1..3, witnesses: 1}, replication: asynchronous}
       two arbiters: {when: {members: 1..4, witnesses: 2..}, replication: asynchronous}
   redis-sentinel:
+    # The timeout starts with the next ping, or at once when a connection closes.
     version: Redis 7.0
     covers: {members: 2..}
     step_down: never
@@ -404,6 +412,9 @@ failover:
         advice: "`{noticed_after: TIME}`, with your timeout"
         source: "orchestrator, configuration: failure detection"
   aurora:
+    # Of the AWS products, only Aurora documents the time to replace an instance, and only for the writer. Unless a file
+    # states `replaced_after`, replicas are therefore replaced only in the annual estimate, and the `for` of an incident
+    # is never cut short.
     version: Amazon Aurora MySQL 3
     covers: {members: 1..16, witnesses: 0..1}
     voters: managed
@@ -414,6 +425,7 @@ failover:
     standby_serves: reads
     source: "administrator's handbook: failover typically within 30 s; User Guide, high availability"
     assumed: [detect, standby_serves]
+    # https://docs.aws.amazon.com/AmazonRDS/latest/AuroraUserGuide/AuroraMySQL.Replication.CrossRegion.Promote.html
     documented: {copy_promotion: "several minutes or longer", backup_retention: "1 day by default"}
     limits:
       - situation: failover
@@ -486,6 +498,7 @@ failover:
     replication: {synchronous: {drop_after: 0 s}}
     source: "User Guide: a synchronous standby that serves no reads; failover typically takes 60 to 120 s"
     assumed: [detect, replication.synchronous.drop_after]
+    # https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/USER_ReadRepl.Promote.html
     documented: {copy_promotion: "several minutes or longer", backup_retention: "1 or 7 days by default"}
     shapes:
       any:
@@ -528,6 +541,7 @@ failover:
         warning: "an ElastiCache replication group cannot span regions"
         help: "give one site `zones`, and list cross-region replicas under `copies`"
   azure-sql-database:
+    # A single instance stands for all locally redundant copies, so destroying it loses the data.
     version: Azure SQL Database
     covers: {members: 1..4, witnesses: 0..1}
     voters: managed
@@ -586,6 +600,7 @@ failover:
     replication: {synchronous: {drop_after: 0 s}}
     source: "about high availability: writes reach the disks of two zones; a failover takes about 60 s; no failback"
     assumed: [detect, replication.synchronous.drop_after]
+    # https://cloud.google.com/architecture/intro-to-cloud-sql-disaster-recovery
     documented: {copy_lag: "an RPO of minutes", copy_promotion: "an RTO of minutes", backup_retention: "7 daily backups by default"}
     shapes:
       any:
@@ -655,6 +670,9 @@ failover:
     source: "drbdsetup: timeout 6 s, after-split-brain disconnect"
     assumed: [promotion]
   kafka:
+    # A follower that is cut off from the leader, but still reaches the controllers, stalls its partitions for
+    # 30 to 45 s. A rolling restart that drains the next broker before the imbalance check loads some brokers more than
+    # an even split would.
     version: Kafka 3.9 with KRaft
     documented: {own_voters: "the quorum of controllers"}
     covers: {members: 2..}
@@ -735,6 +753,8 @@ health_check:
     version: Elastic Load Balancing API 2015-12-01
     source: "target group health checks"
   route-53:
+    # The timeout is the connection timeout of an HTTP check. The product allows 2 s more for the response, and 10 s in
+    # a TCP check.
     interval: 30 s
     timeout: 4 s
     unhealthy_threshold: 3

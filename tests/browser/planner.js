@@ -102,7 +102,10 @@ const STEPS = [
     await shows(page.getByRole("region", { name: application }), /late.*waits for a dependency/);
     if (process.env.HADR_RENEW) await page.screenshot({ path: "docs/images/planner-table.png" });
   },
-  (page, question, count) => enter(page, question, count),
+  async (page, question, time) => {
+    await enter(page, question, time);
+    await shows(row(page, "Customer web shop"), "PASS");
+  },
   async (page, application, find) => {
     await press(estate(page), application);
     await press(page, find);

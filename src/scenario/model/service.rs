@@ -124,7 +124,7 @@ pub struct Service {
     /// One instance is the primary, and another takes over when it fails. A product profile in `like` replaces the
     /// defaults of its keys. Default: all instances serve.
     pub failover: Option<Failover>,
-    /// DR replicas of a service with `failover`, which only an operator promotes.
+    /// DR replicas of a service with `failover`, which only an operator promotes. With `members`, none is promoted.
     pub copies: Map<Copy>,
     /// Periodic backups, by name.
     pub backups: Map<Backup>,
@@ -181,7 +181,7 @@ pub struct Service {
     pub(crate) may_be_cache: bool,
     /// The cost of one instance, and of each of its `copies`.
     pub cost_each: Option<Price>,
-    /// The cost of losing its data.
+    /// The cost of losing its data, in each place of an `in_each`. The downtime that follows is charged too.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub data_loss_cost: Option<DataLossCost>,
 }

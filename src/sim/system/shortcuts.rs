@@ -16,7 +16,8 @@ pub enum Shortcut {
     QuietStart,
     /// Uniform migrations and retries skip steps: `allows_ramps` in `graph::build`.
     Ramps,
-    /// The probes of the annual estimate move users in one cohort: `is_linear` in `study::annual::probe`.
+    /// The probes of the annual estimate move users in one cohort: `is_linear` in `study::annual::probe`. They only
+    /// plan the estimate, so no figure comes from them.
     MergedCohorts,
     /// A search ends at a start that is as bad as constant peak demand: `Ceiling::of` in `study::search`.
     Ceiling,

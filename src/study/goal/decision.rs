@@ -2,6 +2,7 @@
 //!
 //! It stands still only while the first decision is pending: from the time at which there is something to decide until
 //! it is made. So it includes all work, every later decision, and whatever the first one has had to wait for.
+//! A slower first decision can even shorten the figure, since other teams decide meanwhile.
 
 use crate::critical_path::Interruption;
 use hadr_record::TrialRecord;

@@ -1,7 +1,15 @@
 //! `hadr serve`: a local page that follows a scenario file.
 //!
 //! `watch.rs` reads the file, `host.rs` simulates it, and `routes.rs` answers the page. `http.rs` and `guard.rs`
-//! decide which requests get that far.
+//! decide which requests get that far:
+//!
+//! - Every path begins with 128 random bits, new at each start.
+//! - `Host` must be `127.0.0.1`, `localhost` or `[::1]`, with any port, and any `Origin` must match it. Otherwise the
+//!   answer is 403. No CORS header is sent.
+//! - Only `GET` and `HEAD` of fixed routes are served, without a body. `http.rs` has the limits on their size, their
+//!   time and the number of connections. One study and one replay run at a time.
+//! - The page runs only its own script, cannot be framed or cached, and sends no referrer.
+//! - A scenario of 0.1 is refused, since it can name other files.
 
 mod browser;
 mod guard;

@@ -246,7 +246,8 @@ fn is_plain(mode: &Rates) -> bool {
     mode.fails.is_none() && mode.tested.is_none() && !mode.destroys
 }
 
-/// The name of the failure mode that the incidents of the log are taken for.
+/// The name of the failure mode that the incidents of the log are taken for: the only plain one. A service with
+/// several is refused, since a log does not tell them apart.
 fn logged_mode<'m>(modes: &[(&'m String, &Rates)]) -> Result<&'m str, String> {
     let plain: BTreeSet<&str> =
         modes.iter().filter(|(_, mode)| is_plain(mode)).map(|(name, _)| name.as_str()).collect_tree();

@@ -1,4 +1,7 @@
 //! Which workloads hold data: those with a persistent volume or a database engine.
+//!
+//! Two cases overstate a loss: a regional volume is lost with the zones of its pods, and copies in another StatefulSet
+//! do not count.
 
 use super::roles::Roles;
 use super::services::Service;
