@@ -156,9 +156,6 @@ fn a_copy_that_becomes_a_member_keeps_its_lag_and_its_promotion_time() {
     }
     let guessed = fix_without_copy(&format!("{REMOTE_COPY}assume: {{promotion: 4 min}}\nguessed: [assume.promotion]"));
     assert_says(&format!("{:?}", guessed.unwrap().settings), &["as for its copy"]);
-    let synchronous =
-        fix_without_copy(&REMOTE_COPY.must_replace("patroni", "{like: patroni, replication: synchronous}"));
-    assert_says(&synchronous.unwrap().caveats.concat(), &["becomes a synchronous replica"]);
 }
 
 #[test]
@@ -174,6 +171,34 @@ fn a_copy_does_not_become_a_member_to_shed_what_the_file_states() {
         let fix = fix_without_copy(&text);
         assert!(fix.is_none(), "{text}\n{fix:#?}");
     }
+}
+
+/// Whichever replica serves in `east` is as far behind as the file says, and takes as long to promote.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_cluster_that_is_spread_over_sites_gets_the_times_of_its_copy() {
+    let is_spread = |fix: &Fix| fix.changes.concat().contains("across west and east");
+    for cluster in ["instances: 2, failover: patroni", "instances: 3, failover: orchestrator"] {
+        let text = REMOTE_COPY.must_replace("instances: 2, failover: patroni", cluster);
+        for fix in explain(&model(&format!("{text}assume: {{promotion: 12 min}}")), "back").fixes {
+            assert!(fix.is_requirement, "{fix:#?}");
+        }
+        for fix in explain(&model(&text.must_replace("5 s", "2 min")), "kept").fixes {
+            assert!(!is_spread(&fix), "{fix:#?}");
+        }
+    }
+
+    // Two copies cannot become one member, so the cluster is spread.
+    let text = REMOTE_COPY.must_replace("lag: 5 s}", "lag: 5 s}, reports: {in: east, lag: 8 s}");
+    let fixes = explain(&model(&format!("{text}assume: {{promotion: 4 min}}")), "back").fixes;
+    let fix = fixes.into_iter().find(is_spread).unwrap();
+    let value = |name: &str| fix.objectives.iter().find(|verdict| verdict.name == name).unwrap().value;
+    assert!((value("kept") - 8.0).abs() <= 0.2, "{fix:#?}");
+    assert!((260.0..=282.0).contains(&value("back")), "{fix:#?}");
+
+    let synchronous = REMOTE_COPY.must_replace("patroni", "{like: patroni, replication: synchronous}");
+    let fix = explain(&model(&synchronous), "back").fixes.into_iter().find(is_spread).unwrap();
+    assert_says(&fix.caveats.concat(), &["a member is synchronous"]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Automatic failover, and the witness that it needs.
 
 use super::clues::Clues;
-use super::copy_as_member::copy_as_member;
+use super::new_members::copy_as_member;
 use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
 use super::work::{automated, with_same_promotion};
 use hadr_results::Metric;

@@ -3,6 +3,7 @@
 use super::clues::Clues;
 use super::clusters::{cluster_of_witness, third_place, votes_alone, with_failover, with_witness};
 use super::counts::{assuming_no_data, grown, larger, placed, resized, scales_out};
+use super::new_members::with_times_of_copies;
 use super::other_site::{can_spread, extended};
 use super::remedy::{Edit, Remedy, key, new_name};
 use hadr_results::objective::reason::ObstacleKind;
@@ -142,7 +143,7 @@ fn spread(clues: &Clues, name: &str, lost: &str, target: &str) -> Remedy {
         placed(clues, name, places, count, Edit { text, ..edit })
     };
     let edit = Edit::new(String::new());
-    Remedy::new(match &service.failover {
+    let edits = match &service.failover {
         Some(failover) if votes_alone(failover) && count > 2 => {
             let (edit, third) = third_place(clues, &places, edit);
             places.push(third);
@@ -164,5 +165,6 @@ fn spread(clues: &Clues, name: &str, lost: &str, target: &str) -> Remedy {
             let counts = std::iter::once(count).chain(larger(count)).filter(|new| new % 2 == 0 && *new <= 2 * count);
             counts.map(|new| divided(&places, new, assuming_no_data(clues, name, edit.clone()))).collect()
         }
-    })
+    };
+    Remedy::new(edits.into_iter().filter_map(|edit| with_times_of_copies(clues, name, &places, edit)))
 }

@@ -123,7 +123,8 @@ pub struct Assume {
     pub sla: Rates,
     /// The people and spare parts for services that state no `repair`.
     pub repair: Option<Repair>,
-    /// The least time to promote a replica listed under `copies`.
+    /// The least time to promote a replica listed under `copies`. In another site, `failover.promotion.cross_site`
+    /// replaces it, even that of a profile.
     pub promotion: Law,
     /// The health check of services that state none. Default: the times of `kubernetes`.
     pub health_check: Option<HealthCheck>,

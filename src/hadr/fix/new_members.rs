@@ -1,5 +1,5 @@
-//! Turns a DR copy into a member of its cluster. That saves the operator, but neither the distance nor the work of a
-//! promotion, so the times that the file states for the copy stay in the design.
+//! Members that a fix adds to a cluster with DR copies. A member saves the operator, but neither the distance nor the
+//! work of a promotion, so the times that the file states for a copy apply to it too.
 
 use super::clues::Clues;
 use super::counts::placed;
@@ -19,14 +19,32 @@ pub(super) fn copy_as_member(clues: &Clues, name: &str, mut edit: Edit) -> Optio
     }
     let place = find::place_of(clues.scenario, copy, spec);
     let mut spots = clues.spots(service);
-    let is_remote = spots.iter().all(|spot| find::site(clues.scenario, spot) != find::site(clues.scenario, place));
     spots.push(place.into());
 
     edit.text += &format!(" to {place}, with a member in place of its copy");
     edit = placed(clues, name, &spots, spots.len(), edit).set(clues.path(name, "copies"), "null");
-    edit = with_lag(clues, name, copy, edit)?;
-    edit = with_promotion(clues, name, is_remote, edit)?;
-    Some((edit, spots))
+    Some((with_times_of_copies(clues, name, &spots, edit)?, spots))
+}
+
+/// Restates the times of the slowest copy for members in `places`. A copy counts if it is in one of them, and every
+/// copy does if they reach a further site. None if the members cannot have that lag.
+pub(super) fn with_times_of_copies(clues: &Clues, name: &str, places: &[String], edit: Edit) -> Option<Edit> {
+    let scenario = clues.scenario;
+    let service = &scenario.services[name];
+    let spots = clues.spots(service);
+    let has_member = |place: &str| spots.iter().any(|spot| find::site(scenario, spot) == find::site(scenario, place));
+    let adds_site = places.iter().any(|place| !has_member(place));
+
+    let mut comparable = Vec::new();
+    for (copy, spec) in &service.copies {
+        let is_among_members = places.iter().any(|place| place == find::place_of(scenario, copy, spec));
+        if !spec.log_only && (adds_site || is_among_members) {
+            comparable.push((copy, spec.lag.mean()));
+        }
+    }
+    let Some((slowest, _)) = comparable.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)) else { return Some(edit) };
+    let edit = with_lag(clues, name, slowest, edit)?;
+    with_promotion(clues, name, adds_site, edit)
 }
 
 /// All members have one lag, which becomes that of the copy if it is longer. None if their mode has no lag to set.
@@ -35,7 +53,7 @@ fn with_lag(clues: &Clues, name: &str, copy: &str, edit: Edit) -> Option<Edit> {
     let lag = stated(clues, &clues.stated_path(name, &format!("copies.{copy}.lag")));
     match (&service.failover.as_ref()?.replication, lag) {
         (Some(Replication::Synchronous(_)), _) => Some(edit.caveat(format!(
-            "the copy {copy} becomes a synchronous replica, so writes can wait for it; that latency is not simulated"
+            "unlike the copy {copy}, a member is synchronous, so writes can wait for it; that latency is not simulated"
         ))),
         (_, None) => Some(edit),
         (Some(Replication::Asynchronous(members)), Some(lag)) => {
