@@ -160,16 +160,24 @@ fn a_copy_that_becomes_a_member_keeps_its_lag_and_its_promotion_time() {
 
 #[test]
 #[ignore = "slow: run with --include-ignored"]
-fn a_copy_does_not_become_a_member_to_shed_what_the_file_states() {
+fn no_member_is_added_to_shed_what_the_file_states_for_a_copy() {
     let runbook = "runbooks: {dr: {when: {lost: orders}, steps: [{fail_over: orders, duration: 20 min}]}}";
     for text in [
         // Patroni promotes no replica that lags by over 10 s.
         REMOTE_COPY.must_replace("5 s", "40 s"),
         format!("{REMOTE_COPY}assume: {{promotion: 2 h}}"),
         REMOTE_COPY.must_replace("5 s", "5 s, promoted_by: dr") + runbook,
+        REMOTE_COPY.to_owned() + runbook,
+        // The copy is in a third zone, and the second is free for a member.
+        REMOTE_COPY
+            .must_replace("[west, east]", "{city: {zones: [west, north, east]}}")
+            .must_replace("10 min, after: disaster", "10 min, after: zone")
+            + "assume: {promotion: 2 h}",
     ] {
-        let fix = fix_without_copy(&text);
-        assert!(fix.is_none(), "{text}\n{fix:#?}");
+        for fix in explain(&model(&text), "back").fixes {
+            let change = fix.changes.concat();
+            assert!(!change.contains("in place of its copy") && !change.contains("across"), "{text}\n{fix:#?}");
+        }
     }
 }
 

@@ -4,17 +4,16 @@
 use super::clues::Clues;
 use super::counts::placed;
 use super::remedy::Edit;
+use super::work::runbook_for;
 use hadr_scenario::Setting;
-use hadr_scenario::model::Replication;
+use hadr_scenario::model::{Copy, Replication};
 use hadr_scenario::query::find;
 
 /// The extended edit, and the places of all members. None unless the service has exactly one copy that can be one.
 pub(super) fn copy_as_member(clues: &Clues, name: &str, mut edit: Edit) -> Option<(Edit, Vec<String>)> {
     let service = &clues.scenario.services[name];
     let [(copy, spec)] = Vec::from_iter(&service.copies)[..] else { return None };
-    // The steps of a runbook would still be needed.
-    let needs_runbook = clues.scenario.runbooks.contains_key(&*spec.promoted_by);
-    if clues.lost_with(service).is_none() || spec.delay.0 > 0.0 || spec.log_only || needs_runbook {
+    if clues.lost_with(service).is_none() || spec.delay.0 > 0.0 || spec.log_only {
         return None;
     }
     let place = find::place_of(clues.scenario, copy, spec);
@@ -26,8 +25,10 @@ pub(super) fn copy_as_member(clues: &Clues, name: &str, mut edit: Edit) -> Optio
     Some((with_times_of_copies(clues, name, &spots, edit)?, spots))
 }
 
-/// Restates the times of the slowest copy for members in `places`. A copy counts if it is in one of them, and every
-/// copy does if they reach a further site. None if the members cannot have that lag.
+/// Restates the times of the slowest copy for members in `places`. If these are in the present sites, only the copies
+/// there count. Times are compared by their means.
+///
+/// None if the members cannot have that lag, or would bypass the runbook that promotes a copy.
 pub(super) fn with_times_of_copies(clues: &Clues, name: &str, places: &[String], edit: Edit) -> Option<Edit> {
     let scenario = clues.scenario;
     let service = &scenario.services[name];
@@ -37,14 +38,30 @@ pub(super) fn with_times_of_copies(clues: &Clues, name: &str, places: &[String],
 
     let mut comparable = Vec::new();
     for (copy, spec) in &service.copies {
-        let is_among_members = places.iter().any(|place| place == find::place_of(scenario, copy, spec));
-        if !spec.log_only && (adds_site || is_among_members) {
-            comparable.push((copy, spec.lag.mean()));
+        if spec.log_only || !(adds_site || has_member(find::place_of(scenario, copy, spec))) {
+            continue;
         }
+        if has_own_runbook(clues, name, spec) {
+            return None;
+        }
+        comparable.push((copy, spec.lag.mean()));
     }
     let Some((slowest, _)) = comparable.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)) else { return Some(edit) };
     let edit = with_lag(clues, name, slowest, edit)?;
     with_promotion(clues, name, adds_site, edit)
+}
+
+/// Whether a runbook promotes the copy, but not the members. A person in `forced_by` does not count, since an earlier
+/// edit of the same fix may have named that person, and be dropped again.
+fn has_own_runbook(clues: &Clues, name: &str, copy: &Copy) -> bool {
+    let scenario = clues.scenario;
+    let runbook = if scenario.runbooks.contains_key(&*copy.promoted_by) {
+        Some(&*copy.promoted_by)
+    } else {
+        runbook_for(scenario, name)
+    };
+    let decider = scenario.services[name].failover.as_ref().and_then(|failover| failover.decided_by.as_deref());
+    runbook.is_some() && runbook != decider
 }
 
 /// All members have one lag, which becomes that of the copy if it is longer. None if their mode has no lag to set.

@@ -3,7 +3,7 @@
 use super::clues::Clues;
 use super::remedy::{Edit, Remedy, key, new_name};
 use super::requirements::{LEAST_CONFIGURED, shorter};
-use super::work::{Work, of_new_copy, of_peer, operator};
+use super::work::{Work, of_new_copy, of_peer, operator, runbook_for};
 use hadr_results::objective::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::model::{Replication, Service};
@@ -170,13 +170,7 @@ fn failover_runbook<'c>(clues: &'c Clues, name: &str) -> Option<&'c str> {
     if decider(&scenario.services[name]).is_some_and(|by| !by.is_default && scenario.people.contains_key(by.name)) {
         return None;
     }
-    for (title, runbook) in scenario.runbooks.iter().filter(|(_, runbook)| !runbook.when.lost.is_empty()) {
-        let mut targets = runbook.steps.iter().flat_map(|step| &step.orders.fail_over);
-        if targets.any(|target| without_place(target) == without_place(name)) {
-            return Some(title);
-        }
-    }
-    None
+    runbook_for(scenario, name)
 }
 
 pub(super) fn synchronous_replication(clues: &Clues) -> Vec<Remedy> {

@@ -3,8 +3,8 @@
 
 use super::clues::Clues;
 use super::remedy::Edit;
-use hadr_scenario::Setting;
 use hadr_scenario::model::ON_CALL;
+use hadr_scenario::{Scenario, Setting, without_place};
 
 /// A time that the file states for the recovery of a service.
 pub(super) struct Work<'c> {
@@ -30,6 +30,17 @@ fn named_operator<'a>(clues: &Clues<'a>, name: &str) -> Option<&'a str> {
     people.extend(service.copies.values().map(|copy| &*copy.promoted_by));
     people.extend(service.restore.iter().map(|restore| &*restore.decided_by));
     people.into_iter().find(|person| *person != ON_CALL && clues.scenario.people.contains_key(*person))
+}
+
+/// A runbook that fails a service over after an outage.
+pub(super) fn runbook_for<'s>(scenario: &'s Scenario, name: &str) -> Option<&'s str> {
+    for (title, runbook) in scenario.runbooks.iter().filter(|(_, runbook)| !runbook.when.lost.is_empty()) {
+        let mut targets = runbook.steps.iter().flat_map(|step| &step.orders.fail_over);
+        if targets.any(|target| without_place(target) == without_place(name)) {
+            return Some(title);
+        }
+    }
+    None
 }
 
 /// What the promotion of a new copy takes at least: that of a member, or else the work of a team. None if the file
