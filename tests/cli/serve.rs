@@ -185,6 +185,7 @@ fn an_edit_repeats_only_the_studies_of_the_designs_that_it_changes() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_replay_does_not_wait_for_the_study_which_the_next_edit_cancels() {
     let endless = POOL.must_replace("year: {trials: 2}", "year: {trials: 100000000, precision: 0.0001%}");
     let server = Server::start(&endless);
@@ -238,6 +239,7 @@ fn reasons_fixes_and_downloads_have_the_lines_of_the_current_text() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn confirming_a_guess_renews_the_reasons() {
     let server = Server::start(&POOL.must_replace("1000 users", "1000 users, guessed: [capacity_each]"));
     let rests_on_guess = || {

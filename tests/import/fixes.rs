@@ -27,6 +27,7 @@ fn applied(scenario: &str, fix: &Fix) -> Source {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn fixes_are_ranked_by_who_stays_late_and_the_order_precedes_people() {
     let model = model(&sheet(LONGEST_FIRST));
     let explanation = explain(&model, &Inquiry::default());

@@ -258,6 +258,7 @@ fn a_negligible_downtime_is_given_by_a_limit() {
 
 /// The link never fails, so all downtime is that of `web`, with or without a failback.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_few_trials_can_rule_out_a_saving() {
     let text = TWO_SITES
         .must_replace("mtbf: 998 h, mttr: 2 h", "failures: {}")

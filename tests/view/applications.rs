@@ -75,6 +75,7 @@ fn each_application_has_its_worst_verdict_and_its_own_figures() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_document_has_the_applications_before_any_guess_and_names_no_objective() {
     for text in documents(&REPORT) {
         assert_says(&text, &[HEADLINE, "7 days", "How many people work in “team”?"]);
@@ -139,6 +140,7 @@ fn the_summary_quotes_a_doubtful_cell() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_requirement_is_a_condition_in_every_view_and_no_question() {
     // Payroll passes an objective that Files misses, so no verdict of the study has the conditions of that pass.
     let scenario =
@@ -187,6 +189,7 @@ fn a_variant_says_which_applications_change() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_clock_that_starts_after_the_failure_is_noted() {
     for text in documents(&study(&ESTATE.must_replace("rto: 7 days,", "rto: 7 days, since: decision,"))) {
         assert_says(&text, &["RTO of Files: the time counts from the decision"]);

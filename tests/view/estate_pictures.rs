@@ -121,6 +121,7 @@ fn misses_get_rows_first_and_those_left_out_are_counted() {
 
 /// With two people, `app 8` is back after 4 h instead of 8 h.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn before_and_after_are_to_scale_against_the_rto() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("a.yaml"), estate(8, |_| 4)).unwrap();

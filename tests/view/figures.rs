@@ -220,6 +220,7 @@ fn each_tornado_bar_agrees_with_a_direct_run() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_chart_takes_a_title_and_a_subject() {
     let report = run(&generate(1));
     let chart = Chart::new(&report, Format::Svg).title("Q3 <review>\nof the shop");

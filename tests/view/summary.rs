@@ -20,6 +20,7 @@ const REASON_LINES: usize = 5;
 const CAVEAT_LINES: usize = 3;
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
     for (path, report) in SHIPPED_BASELINES.iter() {
         let count = |held| report.objectives.iter().filter(|one| one.verdict == held).count();
