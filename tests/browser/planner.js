@@ -117,8 +117,15 @@ const STEPS = [
     await press(page, new RegExp(`^${apply}: ${fix}`));
     await shows(row(page, "Payroll"), "PASS");
   },
+  async (page, application, find, apply) => {
+    await press(estate(page), application);
+    await press(page, find);
+    await press(page.locator(".fix", { hasText: "Requirement, not tested" }).first(), new RegExp(`^${apply}`));
+    await shows(row(page, application), "PASS");
+    assert.doesNotMatch(await figures(page), /FAIL/);
+  },
   async (page, changes, chart) => {
-    await press(page, `${changes} (2)`);
+    await press(page, `${changes} (3)`);
     assert.doesNotMatch(await page.locator("#app").innerText(), KEY_OR_LINE);
     await press(page, chart);
     assert.match(await chartText(page), /Back up Payroll every 4 h/);

@@ -141,7 +141,7 @@ fn the_list_and_the_manual_have_every_template_and_the_names_of_the_products() {
     let list = hadr("init --list").exits(0).stdout;
     let manual = read_text("docs/templates.md");
     for name in list.lines().filter_map(|line| line.split(' ').next()) {
-        assert_says(&manual, &[&format!("| `{name}` |")]);
+        assert_says(&manual, &[&format!("| [`{name}`](")]);
     }
     let products = [
         "Always On",
