@@ -28,5 +28,5 @@ jobs:
           # Show the comparison in the summary of this run.
           test ! -f "$RUNNER_TEMP/change.md" || cat "$RUNNER_TEMP/change.md" >> "$GITHUB_STEP_SUMMARY"
           # Exit code 5 means that an objective is inconclusive or untested, which does not fail the check.
-          # Nor does a deleted or loosened objective: the comparison shows its verdict as it was written before.
+          # Deleting or loosening an objective also passes; the comparison then shows the verdict on the old one.
           test "$code" -eq 5 || exit "$code"
