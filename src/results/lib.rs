@@ -9,6 +9,7 @@ pub mod annual;
 pub mod comparison;
 mod compat;
 pub mod drill;
+pub mod effect;
 mod error;
 pub mod estate;
 pub mod failure;

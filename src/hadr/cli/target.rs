@@ -189,12 +189,15 @@ impl Sinks {
         })
     }
 
-    /// Writes the outputs, and on the standard error the verdict and the warnings that the standard output lacks.
+    /// Writes the outputs, and on the standard error the summary or the verdict, and the warnings that the standard output lacks.
     pub fn write(&self, report: &Report, analysis: &Analysis) -> Result<(), Failure> {
         let written = self.write_outputs(report, analysis);
         let mut printed = self.outputs.iter().filter(|(_, output)| !output.is_file());
         let says_verdict = !self.prints();
-        if says_verdict {
+        let says_summary = says_verdict && matches!(analysis, Analysis::Run);
+        if says_summary {
+            say_verbatim(&error_style(color(&io::stderr())).answer(report));
+        } else if says_verdict {
             say_verdict(report, analysis);
         }
         if !printed.any(|(format, _)| matches!(format, Format::Text | Format::Markdown)) {
@@ -204,7 +207,7 @@ impl Sinks {
                     say(&format!("warning: in the proposed design, {warning}"));
                 }
             }
-            for caveat in view::caveats(report) {
+            for caveat in view::caveats(report).iter().filter(|_| !says_summary) {
                 say(&format!("warning: {caveat}"));
             }
         }

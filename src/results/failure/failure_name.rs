@@ -111,12 +111,18 @@ impl<'a> FailureName<'a> {
     }
 
     /// The component of an outage or a destruction, also in a sequence: `db/1` for `primary db/1 (board)`.
-    pub(crate) fn failed_component(self) -> &'a str {
+    pub fn failed_component(self) -> &'a str {
         const ROLES: [&str; 8] =
             ["instance ", "leader ", "primary ", "service ", "zone ", "site ", "link ", "disaster "];
         let usual = self.usual();
         let name = usual.strip_suffix(')').and_then(|rest| rest.rsplit_once(" (")).map_or(usual, |(name, _mode)| name);
         ROLES.into_iter().find_map(|role| name.strip_prefix(role)).unwrap_or(name)
+    }
+
+    /// ` (disk)` for `instance web/1 (disk)`; empty for the usual failure mode.
+    pub fn mode_suffix(self) -> &'a str {
+        let usual = self.usual();
+        usual.rfind(" (").filter(|_| usual.ends_with(')')).map_or("", |start| &usual[start..])
     }
 
     /// Whether it names a failure mode or a corruption: `instance web/1 (disk)`, or `slow of web/1`.

@@ -1,6 +1,7 @@
 //! Pools that carry more than their capacity.
 
 use crate::endless;
+use crate::figure::amount::beside;
 use crate::objective::note::Note;
 use crate::{ALWAYS, LoadPoint, Metric, Report, Row};
 use hadr_core::ordering::{CollectTree, SharedSort};
@@ -117,6 +118,11 @@ impl PoolOverload {
         };
         Self { pool: row.of.clone(), when: row.when.clone(), utilization, is_offered, duration, crashes, collapses }
     }
+}
+
+/// A utilization, with the digits that tell it from 100%.
+pub fn height(utilization: f64) -> String {
+    beside(Metric::Utilization, "1", utilization, 1.0)
 }
 
 /// Whether a pool collapses in the failure `when`.

@@ -168,8 +168,8 @@ fn untested_service<'a>(report: &Report, verdict: &'a Verdict) -> Option<&'a str
     report.topology.as_ref()?.services.iter().any(|service| service.name == name).then_some(name)
 }
 
-/// Whether a release before 0.9 computed it, whose JSON has no applications and no questions.
-pub(crate) fn predates_applications(report: &Report) -> bool {
+/// Whether a release before `0.{release}` computed it.
+pub(crate) fn predates(report: &Report, release: u32) -> bool {
     let minor = report.hadr.strip_prefix("0.").and_then(|rest| rest.split('.').next()?.parse::<u32>().ok());
-    minor.is_some_and(|minor| minor < 9)
+    minor.is_some_and(|minor| minor < release)
 }

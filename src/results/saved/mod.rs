@@ -1,6 +1,6 @@
 //! A report as it is saved: its public fields, with the members of its companion beside them.
 //!
-//! May use `figure`, `objective`, `failure`, `annual`, `report`, `estate`, `comparison` and `studies`.
+//! May use `figure`, `objective`, `failure`, `annual`, `report`, `estate`, `effect`, `comparison` and `studies`.
 
 mod beside;
 mod entries;
@@ -11,6 +11,7 @@ use super::{
     Optimization, Redistribution, Report, SamplingSummary,
 };
 use crate::annual::mean_downtime::MeanDowntime;
+use crate::effect::saved::Effect;
 use crate::estate::{self, Application, Headline, Question};
 use crate::failure::backlog::Backlog;
 use crate::failure::occurrence::Occurrence;
@@ -21,7 +22,7 @@ use crate::failure::stress::Stress;
 use crate::failure::topology::Topology;
 use crate::objective::contract::Contract;
 use crate::report::declared::Declared;
-use crate::report::earlier::predates_applications;
+use crate::report::earlier::predates;
 use crate::report::extension::Extension;
 use crate::studies::calibration::Calibration;
 use entries::{SavedFinding, SavedLimit, SavedRow, SavedTimeline, SavedVerdict};
@@ -54,6 +55,8 @@ struct Saved<'a> {
     losses: Cow<'a, [Loss]>,
     rows: Vec<SavedRow<'a>>,
     objectives: Vec<SavedVerdict<'a>>,
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    effects: Vec<Effect<'a>>,
     /// These three follow from the objectives, so they are only written.
     #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
     headline: Option<Headline>,
@@ -119,7 +122,7 @@ struct Saved<'a> {
 impl<'a> Saved<'a> {
     fn new(report: &'a Report) -> Self {
         // The result of an earlier release is written back as it was.
-        let derives = !predates_applications(report);
+        let derives = !predates(report, 9);
         let applications = if derives { estate::applications(report) } else { Vec::new() };
         Self {
             hadr: Borrowed(&report.hadr),
@@ -136,6 +139,7 @@ impl<'a> Saved<'a> {
             losses: Borrowed(&report.losses),
             rows: report.rows.iter().map(|row| SavedRow::new(row, report)).collect(),
             objectives: report.objectives.iter().map(|verdict| SavedVerdict::new(verdict, report)).collect(),
+            effects: if predates(report, 10) { Vec::new() } else { Effect::all(report) },
             headline: (derives && estate::is_estate(report)).then(|| Headline::of(report, &applications)),
             applications,
             questions: if derives { estate::questions(report) } else { Vec::new() },

@@ -126,15 +126,25 @@ pub fn table(report: &Report) -> Option<Table> {
     (!lines.is_empty()).then_some(table)
 }
 
+/// All lines for the summary, and whether each is the worst user group of a feature.
+fn summary_lines(report: &Report) -> (Vec<Downtime<'_>>, bool) {
+    by_feature(report).map_or_else(|| (downtimes(report), false), |lines| (with_judged(report, lines), true))
+}
+
+/// The features whose worst user group has a row in the `summary`.
+pub fn features_in_summary(report: &Report) -> Vec<&str> {
+    let (lines, is_by_feature) = summary_lines(report);
+    let most = if is_by_feature { SUMMARY_FEATURES } else { SUMMARY_GROUPS };
+    // A table shows one further row instead of counting it.
+    let shown = if lines.len() > most + 1 { most } else { lines.len() };
+    lines[..shown].iter().filter_map(|line| line.row.feature.as_deref()).collect()
+}
+
 /// The lines with the most downtime, in which no feature repeats.
 pub fn summary(report: &Report) -> Option<Table> {
     let means = MeanDowntime::all(report);
-    let features = by_feature(report);
-    let is_by_feature = features.is_some();
-    let (whose, lines) = match features {
-        Some(lines) => ("worst group", with_judged(report, lines)),
-        None => ("per user", downtimes(report)),
-    };
+    let (lines, is_by_feature) = summary_lines(report);
+    let whose = if is_by_feature { "worst group" } else { "per user" };
     let mut table = Table::new(&["DOWNTIME A YEAR", "all users", whose, "input range", "availability", "main cause"]);
     for line in &lines {
         let elapsed = report.elapsed(line.row);

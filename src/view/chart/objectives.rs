@@ -16,6 +16,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
 use hadr_core::value::Share;
 use hadr_results::estate::{is_estate, objective_label};
+use hadr_results::failure::overload::height;
 use hadr_results::failure::overload::{PoolOverload, overloads};
 use hadr_results::figure::amount::{availability, percent, time, times_beside};
 use hadr_results::figure::frequency;
@@ -136,7 +137,7 @@ impl Entry {
             word: NO_VERDICT,
             color: OCHER,
             name: one_line(&format!("overload of {}", overload.pool)),
-            result: overload::height(overload.utilization),
+            result: height(overload.utilization),
             limit: percent(1.0),
             used: Some(overload.utilization),
             remarks,

@@ -1,6 +1,6 @@
 //! One line for each design: size, cost, the figures that decide, and the verdict.
 
-use crate::failure::overload::{brief, height};
+use crate::failure::overload::brief;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use crate::objective::objectives::is_rough;
@@ -8,6 +8,7 @@ use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::comparison::series::{Point, Series};
+use hadr_results::failure::overload::height;
 use hadr_results::figure::amount::{beside, count, yearly};
 use hadr_results::{Comparison, Cost, Held, Inventory, Judged, Metric, Scorecard};
 

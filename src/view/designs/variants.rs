@@ -164,9 +164,9 @@ fn differences(baseline: &Scorecard, variant: &Scorecard, columns: &[Series], ma
         changed.retain(|series| columns.iter().all(|column| column.measure != series.measure));
         changed.retain(|series| !still_missed.iter().any(|objective| is_about(series, objective)));
         changed.retain(|series| !series.objective().is_some_and(is_counted));
-        // A design that does not fail over loses no writes only because it takes none.
+        // A design that does not fail over loses no writes and has less load only because it serves nobody.
         if direction == Judged::Better && broken.iter().any(|objective| objective.metric == Metric::TimeToRecover) {
-            changed.retain(|series| series.measure.metric != Metric::DataLost);
+            changed.retain(|series| !matches!(series.measure.metric, Metric::DataLost | Metric::Utilization));
         }
         Some(format!("{lead}: {}", change(changed.first()?, variant)?))
     };

@@ -1,9 +1,8 @@
 //! Groups failures to save rows. A row always has the name and the figures of one real failure.
 
-use super::failure_summary::FailureSummary;
 use hadr_core::phrase::{cut_middle, length};
 use hadr_results::Kind;
-use hadr_results::failure::failure_name::FailureName;
+use hadr_results::effect::FailureSummary;
 use hadr_results::figure::amount::count;
 use std::collections::BTreeMap;
 
@@ -86,27 +85,6 @@ impl Alike<'_> {
         self.0.iter().map(|summary| summary.count).sum()
     }
 
-    /// The components whose failure it stands for, at whatever time.
-    pub fn components(&self) -> u32 {
-        let mut by_failure: BTreeMap<&str, u32> = BTreeMap::new();
-        for summary in &self.0 {
-            by_failure.insert(FailureName(&summary.failure.name).usual(), components(summary));
-        }
-        by_failure.into_values().fold(0, u32::saturating_add)
-    }
-
-    /// How often any of them fails. A rate is that at any time of the week and at any age of the backups, so a failure
-    /// at a particular time has none.
-    pub fn per_year(&self) -> Option<f64> {
-        let rate = |summary: &FailureSummary| {
-            if FailureName(&summary.failure.name).is_variation() {
-                return None;
-            }
-            Some(summary.occurrence.per_year? * f64::from(components(summary)))
-        };
-        rate(&self.0[0]).map(|_| self.0.iter().filter_map(rate).sum())
-    }
-
     /// The group's name in at most `width` columns: `zone east-a and 2 like it`.
     pub fn name(&self, width: usize) -> String {
         let others = and_like_it("", self.count());
@@ -117,9 +95,4 @@ impl Alike<'_> {
 /// `web/1 and 3 like it`, for a name that stands for `all`.
 pub(crate) fn and_like_it(name: &str, all: u32) -> String {
     if all > 1 { format!("{name} and {} like it", count((all - 1).into())) } else { name.into() }
-}
-
-/// The equal components, in all equal sites, that one failure stands for.
-pub(crate) fn components(summary: &FailureSummary) -> u32 {
-    summary.failure.any_of.max(1).saturating_mul(summary.count)
 }

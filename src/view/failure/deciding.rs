@@ -1,9 +1,9 @@
 //! The failure that decides the verdict, and the moment in it that does. All views take their default from here.
 
-use super::failure_summary::FailureSummary;
 use super::{backlog, scope};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line};
+use hadr_results::effect::FailureSummary;
 use hadr_results::estate::objective_label;
 use hadr_results::failure::overload::overloads;
 use hadr_results::figure::cut_set::{CauseKind, CutSet};

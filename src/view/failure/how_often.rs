@@ -1,8 +1,7 @@
 //! How often the failures occur that miss an objective, or overload a pool. The worst is often not the most frequent.
 
-use super::alike::components;
-use super::failure_summary::{FailureSummary, summarize_failures};
 use hadr_core::phrase::plural;
+use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label;
 use hadr_results::failure::label::worst_case;
@@ -15,7 +14,7 @@ use std::collections::BTreeMap;
 pub(crate) fn with_equals(summary: &FailureSummary, all: &[FailureSummary]) -> Option<String> {
     let per_year = summary.occurrence.per_year.filter(|_| !summary.failure.is_sequence())?;
     let equals = all.iter().filter(|other| strikes_equal_server(summary, other));
-    let servers: f64 = equals.chain([summary]).map(|one| f64::from(components(one))).sum();
+    let servers: f64 = equals.chain([summary]).map(|one| f64::from(one.components())).sum();
     let any_of = if servers > 1.0 { format!("any of {}: ", count(servers)) } else { String::new() };
     let any_time = if FailureName(&summary.failure.name).is_variation() { ", at any time" } else { "" };
     Some(format!("{any_of}{}{any_time}", how_often(servers * per_year, 2)))
@@ -123,7 +122,7 @@ pub(crate) fn of_failures(report: &Report, worst: &str, others: &[&str]) -> Opti
             && !summary.failure.is_sequence()
         {
             let (most, _) = classes.entry(FailureName(when).usual()).or_insert((0, per_year));
-            *most = components(&summary).max(*most);
+            *most = summary.components().max(*most);
         }
     }
     let count: usize = classes.values().map(|(components, _)| *components as usize).sum();

@@ -4,10 +4,9 @@
 
 pub(crate) mod alike;
 pub(crate) mod backlog;
-pub(crate) mod cohorts;
 pub(crate) mod deciding;
 pub(crate) mod disaster;
-pub(crate) mod failure_summary;
+pub(crate) mod effects;
 pub(crate) mod figures;
 pub(crate) mod how_often;
 pub(crate) mod load;

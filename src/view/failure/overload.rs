@@ -3,9 +3,9 @@
 use crate::format::terms;
 use hadr_core::phrase::one_line;
 use hadr_core::seconds::WEEK;
-use hadr_results::failure::overload::PoolOverload;
-use hadr_results::figure::amount::{beside, lasting};
-use hadr_results::{ALWAYS, Metric, Report};
+use hadr_results::failure::overload::{PoolOverload, height};
+use hadr_results::figure::amount::lasting;
+use hadr_results::{ALWAYS, Report};
 
 /// A lower overload of the same pool is worth a line if it lasts more than so many times as long.
 const MUCH_LONGER: f64 = 2.0;
@@ -63,9 +63,4 @@ pub(crate) fn duration(overload: &PoolOverload) -> Option<String> {
         seconds => format!("{} a week", lasting(seconds)),
     };
     Some(format!("{state} {length}"))
-}
-
-/// A utilization, with the digits that tell it from 100%.
-pub(crate) fn height(utilization: f64) -> String {
-    beside(Metric::Utilization, "1", utilization, 1.0)
 }

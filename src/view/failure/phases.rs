@@ -3,6 +3,7 @@
 use crate::format::terms;
 use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
+use hadr_results::effect::slowest;
 use hadr_results::objective::reason::WaitKind;
 use hadr_results::{Bottleneck, Redistribution, Report};
 
@@ -21,12 +22,6 @@ impl Phase<'_> {
     pub fn adjoins(&self, next: &Self) -> bool {
         next.from <= self.to + NEGLIGIBLE
     }
-}
-
-/// That of the user group which takes longest to recover from a failure.
-pub(crate) fn slowest<'a>(report: &'a Report, when: &str) -> Option<&'a Bottleneck> {
-    let all = report.bottlenecks().get(when)?.values();
-    all.rev().max_by(|a, b| a.duration().total_cmp(&b.duration()))
 }
 
 /// The critical path of the slowest user group, and outside its interruption what most users wait for.

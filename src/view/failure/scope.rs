@@ -8,6 +8,7 @@ use hadr_results::{Condition, Disruption, Held, Kind, Loss, Metric, Report, Verd
 
 /// The most items of `after` or `then` in a sentence.
 const NAMED: usize = 6;
+const SINCE_DECISION: &str = ", from the decision";
 
 /// `at most 10 min for calls after a site failure`.
 pub(crate) fn asks(verdict: &Verdict) -> String {
@@ -21,11 +22,17 @@ pub(crate) fn asks(verdict: &Verdict) -> String {
         match condition {
             Condition::SecondFailure(kind) => text += &format!(", then {}", selection(*kind, &measure.then)),
             Condition::DuringMaintenance => text += ", during maintenance",
-            Condition::SinceDecision => text += ", from the decision",
+            Condition::SinceDecision => text += SINCE_DECISION,
             _ => {}
         }
     }
     text
+}
+
+/// What follows a recovery time that does not count from the failure: `, from the decision`.
+pub(crate) fn clock(verdict: &Verdict) -> &'static str {
+    let mut conditions = verdict.figure.iter().flat_map(|figure| &figure.measure.conditions);
+    if conditions.any(|condition| *condition == Condition::SinceDecision) { SINCE_DECISION } else { "" }
 }
 
 /// The names of the objectives that are judged for each failure, but not for this one.

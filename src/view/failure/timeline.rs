@@ -1,12 +1,12 @@
 //! The timeline of one failure.
 
-use super::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
 use super::load;
 use super::which::which;
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms::failure_with_time;
 use hadr_results::Report;
+use hadr_results::effect::{DEGRADED, FailureSummary, summarize_failures};
 use hadr_results::figure::amount::{data, lasting, time};
 
 /// A long timeline shows only its first `HEAD_ROWS` and last `TAIL_ROWS` events.
@@ -114,6 +114,8 @@ pub fn impact_sentence(report: &Report, summary: &FailureSummary) -> String {
     };
     let reason = match summary.reason.as_deref() {
         Some(missing) if summary.recovery_time.is_infinite() => format!("; cause: {missing}"),
+        // The longest wait is then that of the failback.
+        Some(_) if summary.recovery_time > summary.interruption.down_for => String::new(),
         Some(wait) if summary.recovery_time > 0.0 => format!("; longest wait: {wait}"),
         None | Some(DEGRADED) => String::new(),
         Some(feature) => format!(" ({feature})"),
@@ -123,5 +125,6 @@ pub fn impact_sentence(report: &Report, summary: &FailureSummary) -> String {
         data_loss = format!("; data loss: {}", data(summary.data_loss));
         data_loss.extend(summary.services_losing_most(report).map(|services| format!(" ({services})")));
     }
-    format!("{subject}: {}{reason}{data_loss}", summary.describe())
+    let failback = summary.failback.as_ref().map(|failback| format!("; failback: {}", failback.text()));
+    format!("{subject}: {}{reason}{data_loss}{}", summary.describe_before_failback(), failback.unwrap_or_default())
 }

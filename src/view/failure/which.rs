@@ -1,9 +1,9 @@
 //! Resolves a failure name that the user typed.
 
 use super::deciding;
-use super::failure_summary::summarize_failures;
 use hadr_core::phrase::{instead, one_line, quote};
 use hadr_core::spelling::{folded, same_name};
+use hadr_results::effect::summarize_failures;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label::{with_site_title, worst_case};
 use hadr_results::failure::stress::Step;

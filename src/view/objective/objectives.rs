@@ -106,7 +106,7 @@ pub(crate) fn result(report: &Report, objective: &Verdict) -> String {
         _ if objective.verdict == Held::Untested => return format!("{metric} target {target}"),
         (_, Some(pool), _) if objective.metric == Metric::Utilization => format!("{pool} at {value}"),
         (.., Some((_, high))) => format!("no outage observed: over {}", availability(high)),
-        _ if objective.value.is_finite() => format!("{metric} {value}"),
+        _ if objective.value.is_finite() => format!("{metric} {value}{}", scope::clock(objective)),
         _ => endless(report, objective).into(),
     };
     match report.contract(objective) {

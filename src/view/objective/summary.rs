@@ -5,14 +5,16 @@ use super::conditions::Conditions;
 use super::estate::Estate;
 use super::findings::{Doubted, doubts};
 use super::{caveats, coverage};
-use crate::failure::failure_summary::{FailureSummary, summarize_failures};
+use crate::failure::effects::Effects;
 use crate::failure::{deciding, overload};
-use crate::format::table::Ink;
+use crate::format::table::{Ink, Table};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::estate::{is_estate, named_services};
 use hadr_results::failure::overload::PoolOverload;
+use hadr_results::objective::note::{self, Note};
 use hadr_results::{Held, Report, Verdict};
 
 /// The most overloads with a note each. The others share one.
@@ -86,6 +88,25 @@ impl<'a> Summary<'a> {
     pub fn listed(&self, report: &Report) -> Vec<Judgment<'a>> {
         let is_listed = |one: &&Judgment| self.estate.is_none() || named_services(report, one.objective).is_empty();
         self.objectives.iter().filter(is_listed).cloned().collect()
+    }
+
+    /// Leaves out that other features are below a target, if a view shows the downtime of each of these `features`.
+    pub fn omit_notes_on(&mut self, features: &[&str], report: &Report) {
+        for Judgment { objective, caveats, .. } in &mut self.objectives {
+            for note in report.notes(objective) {
+                if let Note::FeaturesBelow { features: below, has_conditions: false } = note
+                    && below.iter().all(|(feature, _)| features.contains(&feature.as_str()))
+                {
+                    let clause = note::clause(note, objective);
+                    caveats.retain(|caveat| *caveat != clause);
+                }
+            }
+        }
+    }
+
+    /// The table "If this fails". None for an estate, which has its table of applications instead.
+    pub fn effects(&self, report: &Report, rest: &str) -> Option<Table> {
+        if self.estate.is_some() { None } else { Effects::new(report, &self.failures).table(rest) }
     }
 
     pub fn deciding_failure(&self) -> Option<&FailureSummary<'a>> {

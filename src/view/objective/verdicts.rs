@@ -5,6 +5,7 @@ use super::estate::Estate;
 use super::objectives::{self, endless, has_saturated_link, violations, worst_case};
 use super::summary::{Judgment, Summary, used};
 use super::{applications, questions, reason_lines};
+use crate::failure::scope;
 use crate::format::block::{Detail, REST};
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
@@ -42,7 +43,7 @@ impl TextStyle {
             for footnote in footnotes {
                 table.note(&sentence(footnote));
             }
-            text += &self.table(&table.narrowed(self.width, &[BAR_COLUMN]));
+            text += &self.table(&table.unwrapped_without(self.width, BAR_COLUMN).narrowed(self.width, &[BAR_COLUMN]));
         }
         text.extend(summary.notes.iter().map(|note| self.warning(&note.text)));
         if let Some(table) =
@@ -181,7 +182,7 @@ fn figures(report: &Report, objective: &Verdict) -> [String; 3] {
             let measure = window.map_or("periods missed".into(), |(periods, level)| format!("{periods} < {level}"));
             [measure, if bound.is_some() { share_text(value, interval) } else { result }, target]
         }
-        (Metric::TimeToRecover, _) => ["recovery".into(), result, target],
+        (Metric::TimeToRecover, _) => [format!("recovery{}", scope::clock(objective)), result, target],
         (Metric::DoneAfter, _) => ["delay".into(), result, target],
         _ => [terms::metric(metric), result, target],
     }

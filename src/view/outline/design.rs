@@ -2,16 +2,16 @@
 
 use crate::annual::{outages, sampling, year};
 use crate::failure::alike::{Alike, fold};
-use crate::failure::failure_summary::FailureSummary;
 use crate::failure::timeline::{events, impact_sentence};
-use crate::failure::{backlog, deciding, disaster, load};
+use crate::failure::{backlog, deciding, disaster, effects, load};
 use crate::format::block::{Block, Detail, Panel, Picture, REST, omitted_parts};
 use crate::format::table::Ink;
 use crate::objective::{findings, objectives};
 use crate::replay::captions;
-use crate::summary::{assumed, impact};
+use crate::summary::assumed;
 use crate::topology::{self, scene::Scene};
 use hadr_results::Report;
+use hadr_results::effect::FailureSummary;
 use hadr_results::failure::replay::caption::Captions;
 
 /// With more failures, similar ones share a row and a panel, except in the full text.
@@ -34,7 +34,7 @@ pub(super) fn failures(report: &Report, summaries: &[FailureSummary], groups: &[
     let rows = rows(detail);
     let mut blocks = Vec::new();
     if !summaries.is_empty() {
-        blocks.push(Block::chart(Picture::RecoveryTimes, [impact::table(summaries, [rows; 2], REST)]));
+        blocks.push(Block::chart(Picture::RecoveryTimes, [effects::each_failure(report, summaries).first(rows, REST)]));
     }
     blocks.extend(objectives::replays(report).into_iter().map(|how| Block::Paragraph(Ink::Faint, how)));
     blocks.extend(backlog::table(report).map(|table| Block::Table(detail.shorten(table))));

@@ -4,7 +4,6 @@ use super::{conclusion, risks};
 use crate::annual::{data_risk, outages, sampling, year};
 use crate::designs::recommendation::{missing_failback, recommendation, tradeoff};
 use crate::failure::alike::fold_places;
-use crate::failure::failure_summary::FailureSummary;
 use crate::failure::timeline::impact_sentence;
 use crate::format::block::{Block, Detail, Setting};
 use crate::format::table::{Cell, Ink, Table};
@@ -13,18 +12,20 @@ use crate::objective::summary::{Judgment, Summary};
 use crate::objective::{applications, objectives, questions};
 use crate::studies::capacity;
 use crate::summary::title::{inventory, reliability_warnings};
-use crate::summary::{assumed, consequences, impact};
+use crate::summary::{assumed, consequences};
 use crate::topology::single_point_names;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
+use hadr_results::effect::FailureSummary;
 use hadr_results::estate;
 use hadr_results::failure::label::site;
 use hadr_results::{Assumption, Kind, Loss, Report};
 
+/// Where a document has the rows that its table of failures leaves out.
+pub(crate) const ALL_FAILURES: &str = "see “Failures”";
+
 // These limits keep the summary on one printed page. Later sections are complete.
 const RISKS: usize = 6;
-/// Single failures, and incidents.
-const IMPACT_ROWS: [usize; 2] = [3, 1];
 const NAMES: usize = 5;
 const FINDINGS: usize = 3;
 const ASSUMPTIONS: usize = 6;
@@ -55,6 +56,7 @@ pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec
     if !listed.is_empty() {
         blocks.push(Block::Table(objective_table(report, &listed)));
     }
+    blocks.extend(summary.effects(report, ALL_FAILURES).map(Block::Table));
     if let Some(deciding) = summary.deciding_failure() {
         let headline = consequences::heading(report, deciding, &summary.failures) + ".";
         let detail = consequences::sentences(report, deciding).join(" ");
@@ -148,18 +150,16 @@ pub fn scope(report: &Report) -> Option<String> {
 
 fn top_risks(report: &Report, summaries: &[FailureSummary]) -> Vec<Block> {
     let causes = risks::table(report, RISKS);
-    let shows_causes = causes.is_some();
-    let table = causes.unwrap_or_else(|| impact::table(summaries, IMPACT_ROWS, "see “Failures”"));
     let mut items: Vec<String> = report.repeated().totals.iter().map(year::total_sentence).collect();
     items.extend(single_points(report));
     items.extend(data_risk::sentence(report));
     items.extend(total_data_loss(report));
-    if shows_causes {
-        items.extend(worst_incident(report, summaries));
-    }
+    items.extend(worst_incident(report, summaries));
     items.extend(report.risk_statements().take(FINDINGS));
-    let mut blocks = vec![Block::Heading("Top risks".into()), Block::Table(table)];
-    blocks.extend(Block::list(items));
+    let mut blocks: Vec<Block> = causes.map(Block::Table).into_iter().chain(Block::list(items)).collect();
+    if !blocks.is_empty() {
+        blocks.insert(0, Block::Heading("Top risks".into()));
+    }
     blocks
 }
 

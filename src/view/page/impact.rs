@@ -1,7 +1,6 @@
 //! The deciding failure on the first screen: how long users are down, and where the load goes.
 
 use super::bars::gauge;
-use crate::failure::failure_summary::FailureSummary;
 use crate::failure::{how_often, load};
 use crate::format::markup::Backticks;
 use crate::format::table::Ink;
@@ -9,6 +8,7 @@ use crate::format::terms;
 use crate::objective::verdicts;
 use crate::summary::consequences;
 use hadr_core::phrase::one_line;
+use hadr_results::effect::FailureSummary;
 use hadr_results::failure::overload::FULL;
 use hadr_results::figure::amount::beside;
 use hadr_results::{LoadStages, Metric, PoolRedistribution, Redistribution, Report};

@@ -4,7 +4,6 @@ use super::bars::{badge, gauge, share_of_limit};
 use super::{applications, impact, pictures};
 use crate::annual::{outages, sampling};
 use crate::designs::scorecards;
-use crate::failure::failure_summary::FailureSummary;
 use crate::format::block::{Block, Picture};
 use crate::format::markup::Backticks;
 use crate::format::table::Ink;
@@ -21,8 +20,6 @@ use maud::{Markup, html};
 
 /// More designs than this get a chart instead of a row each.
 const DESIGNS: usize = 8;
-/// The failures that are listed in place of objectives.
-const FAILURES: usize = 6;
 /// More rows than this fill the column of the objectives, so the downtime goes to the other.
 const FULL_COLUMN: usize = 8;
 /// The height of a missed objective with its reason, in rows.
@@ -82,13 +79,7 @@ fn answers(report: &Report, summary: &Summary, choice: &Markup, backticks: Backt
     let misses = listed.iter().filter(|one| one.objective.verdict == Held::Missed).count();
     let has_room = listed.len() + (ROWS_OF_MISS - 1) * misses <= FULL_COLUMN;
 
-    let verdicts = if report.objectives.is_empty() {
-        worst_failures(&summary.failures, backticks)
-    } else if listed.is_empty() {
-        Markup::default()
-    } else {
-        objective_list(report, &listed, backticks)
-    };
+    let verdicts = if listed.is_empty() { Markup::default() } else { objective_list(report, &listed, backticks) };
     let mut left = vec![verdicts];
     let mut right = Vec::new();
     if let Some(chart) = chart {
@@ -107,6 +98,9 @@ fn answers(report: &Report, summary: &Summary, choice: &Markup, backticks: Backt
     html! {
         @if !has_picture { (choice) }
         div.answers { @for column in [left, right] { div { @for panel in column { (panel) } } } }
+        @if let Some(table) = summary.effects(report, summary::ALL_FAILURES) {
+            div.panel #effects { (table.html(backticks)) }
+        }
     }
 }
 
@@ -159,21 +153,6 @@ fn size_of_miss(objective: &Verdict) -> Option<String> {
     let share = share_of_limit(objective).filter(|share| share.is_finite() && *share >= LARGE_MISS)?;
     let limit = if objective.metric == Metric::Unavailability { "the downtime allowed" } else { "the limit" };
     (objective.verdict == Held::Missed).then(|| format!("{} times {limit}", number(share, 2)))
-}
-
-fn worst_failures(failures: &[FailureSummary], backticks: Backticks) -> Markup {
-    html! {
-        @if !failures.is_empty() {
-            div.panel #objectives {
-                h3 { "Worst failures" small { (failures.len().min(FAILURES)) " of " (failures.len()) ", with typical times" } }
-                ol.rows.impacts {
-                    @for summary in failures.iter().take(FAILURES) {
-                        li { b { (one_line(&summary.label)) } p.faint { (backticks.html(&summary.describe())) } }
-                    }
-                }
-            }
-        }
-    }
 }
 
 fn downtime(report: &Report, summary: &Summary, backticks: Backticks) -> Markup {

@@ -1,10 +1,10 @@
 //! Finds the failure that a drill sheet was written for, since the sheet does not name it.
 
-use crate::failure::failure_summary::summarize_failures;
 use crate::failure::which::which;
 use hadr_core::phrase::{nearest, one_line};
 use hadr_results::drill::matching::{Matching, Measured, Sheet};
 use hadr_results::drill::steps::takes_no_time;
+use hadr_results::effect::summarize_failures;
 use hadr_results::{Held, Loss, Metric, Report, Verdict};
 use std::cmp::Reverse;
 

@@ -7,7 +7,6 @@ pub(crate) mod drilled;
 pub(crate) mod schedule;
 
 use super::csv;
-use crate::failure::failure_summary::{FailureSummary, summarize_failures};
 use crate::failure::load;
 use crate::failure::timeline::{self, events, impact_sentence};
 use crate::failure::which::which;
@@ -27,6 +26,7 @@ use hadr_core::phrase::{instead, one_line};
 use hadr_results::drill::judgment;
 use hadr_results::drill::matching::{Matching, Measured, Sheet};
 use hadr_results::drill::steps::{steps, takes_no_time};
+use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::estate::{applications_of, is_estate, named_services};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
@@ -150,7 +150,10 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
         ),
         (simulated("Schedule"), report.schedule(name).and_then(schedule::by_person).map(table)),
         ("Steps".into(), Some(steps)),
-        (simulated("User impact"), (!summary.affected.is_empty()).then(|| table(user_impact(report, name, rows())))),
+        (
+            simulated("User impact"),
+            (!summary.affected_in_trial.is_empty()).then(|| table(user_impact(report, name, rows()))),
+        ),
         (simulated("Load"), load.map(|redistribution| table(load::table(report, redistribution)))),
         (simulated("Data loss"), Some(data(report, rows(), writer))),
         ("Expected timeline".into(), events(report, name, true).map(table)),

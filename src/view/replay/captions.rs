@@ -2,7 +2,6 @@
 
 use crate::failure::backlog;
 use crate::failure::deciding;
-use crate::failure::failure_summary::{DEGRADED, FailureSummary};
 use crate::failure::phases::phases;
 use crate::failure::scope;
 use crate::format::markup::Backticks;
@@ -14,6 +13,7 @@ use crate::summary::title;
 use crate::topology::cards::utilization;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::plural;
+use hadr_results::effect::{Failback, FailureSummary};
 use hadr_results::estate::objective_label;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::{FULL, overloads};
@@ -130,7 +130,7 @@ pub(crate) fn remark(report: &Report, verdict: &Verdict) -> Option<String> {
 /// The part of a failure's caption that follows from its summary.
 fn failure(summary: &FailureSummary) -> FailureCaption {
     let failure = summary.failure;
-    let recovery = match summary.recovery_time {
+    let recovery = match summary.interruption.down_for {
         f64::INFINITY if summary.occurrence.recurring_outage.is_some() => "each peak".into(),
         f64::INFINITY => "never".into(),
         ..=0.0 => String::new(),
@@ -145,7 +145,11 @@ fn failure(summary: &FailureSummary) -> FailureCaption {
     let figures = [
         ("affected", Some(affected)),
         ("recovery", Some(recovery.clone()).filter(|text| !text.is_empty())),
-        ("degraded", (summary.time_degraded > 0.0).then(|| summary.degraded_cell())),
+        match summary.degraded_until().filter(|_| summary.are_all_degraded()) {
+            Some(seconds) => ("full service after", Some(time(seconds))),
+            None => ("degraded", (summary.degraded_for > 0.0).then(|| summary.degraded_cell())),
+        },
+        ("failback", summary.failback.as_ref().map(Failback::text)),
         ("data loss", summary.loses_data().then(|| data(summary.data_loss))),
         ("longest delay", summary.delays_work().then(|| backlog::delay(summary.delay))),
         ("peak utilization", (summary.utilization > 0.0).then(|| utilization(summary.utilization))),
@@ -166,10 +170,11 @@ fn failure(summary: &FailureSummary) -> FailureCaption {
 
 /// The main effect, in a few words.
 fn impact(summary: &FailureSummary) -> String {
-    match summary.reason.as_deref() {
-        _ if summary.recovery_time > 0.0 => format!("{} affected", summary.affected_text()),
-        Some(DEGRADED) => format!("degraded {}", lasting(summary.time_degraded)),
-        Some(feature) => format!("{feature} {}", lasting(summary.time_degraded)),
+    match summary.missing_features.first() {
+        _ if summary.interruption.down_for > 0.0 => format!("{} affected", summary.affected_text()),
+        Some(feature) => format!("no {} {}", feature.name, lasting(feature.seconds)),
+        None if summary.degraded_for > 0.0 => format!("degraded {}", lasting(summary.degraded_for)),
+        None if summary.failback.is_some() => "only the failback affects users".into(),
         None if summary.loses_data() => format!("data loss: {}", data(summary.data_loss)),
         None if summary.delays_work() => summary.delay_text(),
         None if summary.is_overloaded() => format!("{} at {}", summary.pool, utilization(summary.utilization)),
@@ -183,7 +188,7 @@ fn frequency(summary: &FailureSummary, recorded: &RecordedFailure) -> Option<Str
     let Some(per_year) = recorded.per_year else {
         return recorded.judged_by.is_some().then(|| "no stated frequency".into());
     };
-    let components = summary.failure.any_of.max(1).saturating_mul(summary.count);
+    let components = summary.components();
     let any_of = if components > 1 { format!(" (any of {components})") } else { String::new() };
     let any_time = if FailureName(&recorded.when).usual() == recorded.when { "" } else { ", at any time" };
     Some(format!("{}{any_of}{any_time}", how_often(per_year * f64::from(components), 2)))

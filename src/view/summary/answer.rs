@@ -1,9 +1,10 @@
-//! The summary of a run. It answers four questions: does the design pass, why not, what happens in the deciding failure,
-//! and how much downtime is there in a year. Everything else is left to `--full`, but no miss and no caveat is.
+//! The summary of a run. It answers five questions: does the design pass, why not, what does each failure do, what happens
+//! in the deciding one, and how much downtime is there in a year. The rest is left to `--full`, but no miss or caveat is.
 
-use super::{consequences, impact};
+use super::consequences::{self, Pools};
 use crate::annual::{data_risk, sampling, year};
 use crate::designs::{comparison, variants};
+use crate::format::block::REST;
 use crate::format::style::TextStyle;
 use crate::format::table::Ink;
 use crate::format::terms;
@@ -15,20 +16,31 @@ use hadr_results::{Held, Report};
 
 /// A summary that fills so many lines does without the blank one above its footer.
 const SCREEN_LINES: usize = 40;
+/// A longer summary leaves the load of each pool to the timeline, unless one is overloaded.
+const MOST_LINES: usize = 46;
 
 impl TextStyle {
     pub fn answer(self, report: &Report) -> String {
-        let summary = Summary::of(report);
-        let deciding = summary.deciding_failure();
-        let mut sections = vec![self.title(report) + &self.objectives(report, &summary, &[])];
-        if summary.objectives.is_empty() {
-            sections.extend(impact::worst_failures(&summary.failures, self.width).map(|table| self.table(&table)));
+        let mut summary = Summary::of(report);
+        summary.omit_notes_on(&year::features_in_summary(report), report);
+        let text = self.sections(report, &summary, Pools::Shown);
+        let is_overloaded = summary.deciding_failure().is_some_and(|deciding| deciding.is_overloaded());
+        if text.lines().count() <= MOST_LINES || is_overloaded || summary.estate.is_some() {
+            return text;
         }
+        self.sections(report, &summary, Pools::OnlyMoves)
+    }
+
+    fn sections(self, report: &Report, summary: &Summary, pools: Pools) -> String {
+        let deciding = summary.deciding_failure();
+        let mut sections = vec![self.title(report) + &self.objectives(report, summary, &[])];
+        sections.extend(summary.effects(report, REST).map(|table| self.table(&table)));
         // A table of applications says already what the failure does to them.
         if summary.estate.is_none() || summary.listed(report).iter().any(|one| !one.objective.is_annual()) {
-            sections.extend(deciding.map(|failure| consequences::print(report, failure, &summary.failures, self)));
+            let print = |failure| consequences::print(report, failure, &summary.failures, pools, self);
+            sections.extend(deciding.map(print));
         }
-        sections.push(self.annual_figures(report, &summary));
+        sections.push(self.annual_figures(report, summary));
         if let Some(comparison) = &report.comparison {
             let table =
                 variants::table(comparison, self.width).unwrap_or_else(|| comparison::summary(comparison, self.width));

@@ -1,31 +1,45 @@
 //! The deciding failure in the summary: who is down for how long, what is lost, and where the load goes.
 
-use crate::failure::cohorts::Cohort;
-use crate::failure::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
-use crate::failure::{cohorts, how_often, load};
+use crate::failure::{how_often, load};
 use crate::format::style::TextStyle;
-use crate::format::table::Ink;
+use crate::format::table::{Ink, Table};
 use crate::format::terms;
 use crate::objective::reason_lines::listed;
 use crate::objective::verdicts::sentence;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::one_line;
+use hadr_results::effect::cohorts::{self, Cohort};
+use hadr_results::effect::{FailureSummary, summarize_failures, users_text};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::figure::amount::{count, lasting, time};
 use hadr_results::{Metric, Report};
 
-pub(crate) fn print(report: &Report, summary: &FailureSummary, all: &[FailureSummary], style: TextStyle) -> String {
+/// How much a summary says about the load.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Pools {
+    Shown,
+    OnlyMoves,
+}
+
+pub(crate) fn print(
+    report: &Report,
+    summary: &FailureSummary,
+    all: &[FailureSummary],
+    pools: Pools,
+    style: TextStyle,
+) -> String {
     let when = &*summary.failure.name;
     let redistribution = load::find(report, when);
     let telling = redistribution.filter(|redistribution| load::is_telling(redistribution));
-    let pools = telling.and_then(|redistribution| load::summary(report, redistribution, style.width));
+    let table = telling.and_then(|redistribution| load::summary(report, redistribution, style.width));
+    let table = if pools == Pools::Shown { table } else { table.map(Table::only_notes) };
     let mut sentences = sentences(report, summary);
     if redistribution.is_some_and(|found| found.moves.is_empty() && load::guest_moves(found).is_empty()) {
         sentences.push("No load moves to other servers.".into());
     }
     let mut text = style.paragraph(Ink::Heading, &heading(report, summary, all), 2);
     text += &style.message(&format!("  {}", one_line(&sentences.join(" "))));
-    text.extend(pools.map(|table| style.table(&table)));
+    text.extend(table.map(|table| style.table(&table)));
     text
 }
 
@@ -40,19 +54,21 @@ pub(crate) fn heading(report: &Report, summary: &FailureSummary, all: &[FailureS
 /// What a failure does. The first says how it affects users.
 pub(crate) fn sentences(report: &Report, summary: &FailureSummary) -> Vec<String> {
     let mut sentences = vec![interruption(summary)];
+    sentences.extend(failback(summary));
     sentences.extend(worst_time(report, summary));
     sentences.extend(data_loss(report, summary));
     sentences.extend(backlog(report, summary));
     sentences
 }
 
-/// `25,000 users are typically down for 7.9 min, and degraded for 1.9 h.`
+/// `25,000 users are typically down for 7.9 min, with full service after 37 min.`
 fn interruption(summary: &FailureSummary) -> String {
     if summary.affected.is_empty() {
         if summary.is_overloaded() {
             return sentence(&summary.overload_text());
         }
-        return format!("No users are affected{}.", summary.condition());
+        let until = if summary.failback.is_some() { " until the failback" } else { "" };
+        return format!("No users are affected{until}{}.", summary.condition());
     }
     let is_one = summary.affected.len() == 1 && summary.affected.values().all(|users| count(*users) == "1");
     let affected = summary.affected.iter().map(|(unit, &users)| with_unit(users, unit));
@@ -62,12 +78,13 @@ fn interruption(summary: &FailureSummary) -> String {
         clause(cohorts, &format!("typically {state}"))
             .unwrap_or_else(|| format!("{affected} typically {state} {}", lasting(seconds)))
     };
-    if summary.recovery_time <= 0.0 {
-        let degraded = typically(&summary.degraded, "degraded", summary.time_degraded);
-        return match summary.reason.as_deref() {
-            _ if summary.time_degraded <= 0.0 => format!("{affected} down in some trials, but typically not."),
-            None | Some(DEGRADED) => format!("{degraded}."),
-            Some(feature) => format!("{degraded} ({feature})."),
+    let down_for = summary.interruption.down_for;
+    if down_for <= 0.0 {
+        let degraded = typically(&summary.degraded, "degraded", summary.degraded_for);
+        return match summary.missing_features.first() {
+            _ if summary.degraded_for <= 0.0 => format!("{affected} down in some trials, but typically not."),
+            None => format!("{degraded}."),
+            Some(feature) => format!("{degraded} (no {}).", feature.name),
         };
     }
     let stages = summary.stage_texts();
@@ -75,14 +92,32 @@ fn interruption(summary: &FailureSummary) -> String {
         ([_, _, ..], _) | ([_], Some(_)) => {
             format!("Users recover in stages, typically with {}", listed(&stages).unwrap_or_default())
         }
-        (_, Some(outage)) if summary.recovery_time.is_infinite() => format!("{affected} down {}", outage.text()),
-        _ => typically(&summary.down, "down", summary.recovery_time),
+        (_, Some(outage)) if down_for.is_infinite() => format!("{affected} down {}", outage.text()),
+        _ => typically(&summary.down, "down", down_for),
     };
-    match clause(&summary.degraded, "degraded") {
-        Some(degraded) if !summary.are_all_degraded() => format!("{down}. {degraded}."),
-        _ if summary.time_degraded > 0.0 => format!("{down}, and degraded {}.", lasting(summary.time_degraded)),
+    match (clause(&summary.degraded, "degraded"), summary.degraded_until()) {
+        (Some(degraded), _) if !summary.are_all_degraded() => format!("{down}. {degraded}."),
+        (_, Some(seconds)) => format!("{down}, with full service after {}.", time(seconds)),
+        _ if summary.degraded_for > 0.0 => format!("{down}, and degraded {}.", lasting(summary.degraded_for)),
         _ => format!("{down}."),
     }
+}
+
+/// `The failback interrupts them again for 2.7 min, with full service after 80 min.`
+fn failback(summary: &FailureSummary) -> Option<String> {
+    let failback = summary.failback.as_ref()?;
+    let interruption = &failback.interruption;
+    if interruption.down_for <= 0.0 {
+        return Some(format!("The failback degrades service {}.", lasting(interruption.impaired_for)));
+    }
+    let users = users_text(&failback.down);
+    let whom = if users == summary.affected_text() { "them again" } else { &users };
+    let rest = match interruption.restored_after() {
+        _ if !interruption.outlasts_outage() => String::new(),
+        f64::INFINITY => ", and full service does not return".into(),
+        seconds => format!(", with full service after {}", time(seconds)),
+    };
+    Some(format!("The failback interrupts {whom} {}{rest}.", lasting(interruption.down_for)))
 }
 
 /// `11,000 users are degraded for 44 min and 400 users for 12 h`.
@@ -103,12 +138,13 @@ fn worst_time(report: &Report, summary: &FailureSummary) -> Option<String> {
         let name = &case.failure.name;
         FailureName(name).usual() == usual && rtos().any(|rto| rto.when.as_ref() == Some(name))
     });
-    let worst = cases.iter().max_by(|a, b| a.recovery_time.total_cmp(&b.recovery_time))?;
-    if worst.recovery_time <= summary.recovery_time || time(worst.recovery_time) == time(summary.recovery_time) {
+    let worst = cases.iter().max_by(|a, b| a.interruption.down_for.total_cmp(&b.interruption.down_for))?;
+    let [longest, own] = [worst, summary].map(|case| case.interruption.down_for);
+    if longest <= own || time(longest) == time(own) {
         return None;
     }
     let name = terms::failure_with_time(report, &worst.failure.name);
-    Some(format!("At the worst time ({name}), the outage goes on {}.", lasting(worst.recovery_time)))
+    Some(format!("At the worst time ({name}), the outage goes on {}.", lasting(longest)))
 }
 
 fn data_loss(report: &Report, summary: &FailureSummary) -> Option<String> {

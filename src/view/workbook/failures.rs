@@ -1,19 +1,19 @@
 //! A row for each failure and incident.
 
 use super::sheet::{Sheet, Unit};
-use crate::failure::alike::components;
-use crate::failure::failure_summary::FailureSummary;
+use hadr_results::effect::FailureSummary;
 
 pub(super) fn sheet(failures: &[FailureSummary]) -> Sheet {
     let mut sheet = Sheet::new(
         "Failures",
         "The worst failure comes first. Figures are from the trial with mean times, and each time is that of the \
-         users who wait longest. A rate is that of one component at any time, so the rows of one failure share it.",
+         users who wait longest. A rate is that of one component at any time, so the rows of one failure share it. \
+         The affected users, the recovery time and the time degraded include any failback; the later columns tell it apart.",
     );
     for summary in failures {
         let row = sheet.row();
         row.text("failure", &summary.label);
-        for (unit, affected) in &summary.affected {
+        for (unit, affected) in &summary.affected_in_trial {
             row.number("affected", Unit::Other(unit), *affected);
         }
         row.number("recovery time", Unit::RECOVERY_TIME, summary.recovery_time);
@@ -26,8 +26,19 @@ pub(super) fn sheet(failures: &[FailureSummary]) -> Sheet {
         row.text("main reason", summary.reason.as_deref().unwrap_or_default());
         let rate = summary.occurrence.per_year.filter(|_| !summary.failure.is_sequence());
         row.number("rate", Unit::PerYear, rate);
-        row.number("equal components", Unit::Count, rate.map(|_| f64::from(components(summary))));
+        row.number("equal components", Unit::Count, rate.map(|_| f64::from(summary.components())));
         row.text("impact", &summary.describe());
+        row.number("down for", Unit::RECOVERY_TIME, summary.interruption.down_for);
+        row.number("full service after", Unit::RECOVERY_TIME, summary.full_service_after());
+        let features: Vec<&str> = summary.missing_features.iter().map(|feature| feature.name).collect();
+        row.text("missing features", &features.join(", "));
+        let failback = summary.failback.as_ref().map(|failback| failback.interruption);
+        row.number("down in the failback", Unit::RECOVERY_TIME, failback.map(|one| one.down_for));
+        row.number("full service after the failback", Unit::RECOVERY_TIME, failback.map(|one| one.restored_after()));
+        row.text("load taken by", summary.takeover.map_or("", |takeover| takeover.name()));
+        let before = summary.takeover.and_then(|takeover| takeover.utilization).map(|[before, _]| before);
+        row.number("its utilization before", Unit::Percent, before);
+        row.text("single point of failure", if summary.is_single_point { "yes" } else { "no" });
     }
     sheet
 }

@@ -1,9 +1,9 @@
 //! A row for each pool whose load changes in a failure, and a chart of each pool's peak.
 
 use super::sheet::{BARS, BarChart, Sheet, Unit};
-use crate::failure::failure_summary::FailureSummary;
 use crate::failure::load::loaded;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_results::effect::FailureSummary;
 use hadr_results::failure::overload::{FULL, time_at_capacity};
 use hadr_results::{LoadStages, PoolRedistribution, Redistribution, Report};
 use std::collections::{BTreeMap, BTreeSet};

@@ -10,7 +10,7 @@ const ORDERS: [(&str, &str); 5] = [
     ("scenario", "syntax model grammar query expand check unused design read schema slo edit"),
     (
         "results",
-        "fields error figure objective failure annual report estate drill findings comparison studies saved compat",
+        "fields error figure objective failure annual report estate drill findings effect comparison studies saved compat",
     ),
     (
         "view",

@@ -1,18 +1,15 @@
 //! What the title and the subtitle of the timeline chart say.
 
-use crate::failure::failure_summary::FailureSummary;
 use crate::failure::overload;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{cut, one_line};
+use hadr_results::effect::FailureSummary;
 use hadr_results::failure::label::with_site_title;
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::failure::stages;
 use hadr_results::figure::amount::{count, data, lasting, time};
-use hadr_results::{Curve, Metric, Redistribution, Report};
+use hadr_results::{Curve, Redistribution, Report};
 use std::collections::BTreeMap;
-
-/// In seconds: a shorter difference is rounding.
-const NEGLIGIBLE: f64 = 0.05;
 
 /// Service counts as restored only once nobody is degraded or lacks a feature.
 pub(super) fn titles(
@@ -21,22 +18,13 @@ pub(super) fn titles(
     summary: &FailureSummary,
     curves: &[&Curve],
 ) -> [String; 2] {
-    let impairments = stretches(&stages::total(curves), |point| point[1] + point[2]);
-    let down = summary.recovery_time;
-    let longest_outage = longest_outage(curves);
-    let [impaired_from, impaired_to] = until_full_service(longest_outage, &impairments);
-    let impaired = impaired_to - impaired_from;
-    let full_service = if begins_later(impaired_from, impaired) { impaired_to } else { impaired };
-    // A feature that only degraded service lacks is not worth a mention.
-    let longest = impairments.iter().map(|[from, to]| to - from).fold(down, f64::max);
-    let outages = report.rows.iter().filter(|row| row.when == load.when && row.metric == Metric::TimeToRecover);
-    let features = outages.filter_map(|row| Some((row.feature.as_ref()?, row.value)));
-    let feature = features.filter(|(_, seconds)| *seconds > longest + NEGLIGIBLE);
-    let feature = feature.max_by(|a, b| a.1.total_cmp(&b.1));
-    let feature = feature.map(|(name, seconds)| format!("no {} {}", cut(name, 24), lasting(seconds)));
+    let interruption = &summary.interruption;
+    let down = interruption.down_for;
+    let feature = summary.lasting_features().first();
+    let feature = feature.map(|feature| format!("no {} {}", cut(feature.name, 24), lasting(feature.seconds)));
     let mut delay = summary.delays_work().then(|| summary.delay_text());
     let without_outage = delay.take_if(|_| down == 0.0).unwrap_or_else(|| "no outage".into());
-    let is_immediate = longest_outage.is_none_or(|[from, _]| !begins_later(from, down));
+    let is_immediate = interruption.is_immediate();
     let outage = if down == 0.0 {
         without_outage
     } else if is_immediate {
@@ -46,11 +34,13 @@ pub(super) fn titles(
     } else {
         format!("users are later down for {}", time(down))
     };
-    let is_degraded = impaired > down + NEGLIGIBLE && time(impaired) != time(down);
+    let is_degraded = interruption.outlasts_outage();
+    let impaired = interruption.impaired_for;
+    let full_service = interruption.restored_after();
     let recovery = match &feature {
         Some(feature) => format!("{outage}, {feature}"),
         None if down.is_infinite() => without_recovery(curves),
-        None if !is_degraded && down > 0.0 && is_immediate => match relapse(load, &impairments, impaired_to) {
+        None if !is_degraded && down > 0.0 && is_immediate => match interruption.relapse {
             Some(seconds) => format!("{outage}, and interrupted again {}", lasting(seconds)),
             None => format!("service is restored in {}", time(down)),
         },
@@ -64,15 +54,13 @@ pub(super) fn titles(
     let affected = Some(summary.affected_text()).filter(|users| !users.is_empty());
     let data_loss = (summary.data_loss > 0.0).then(|| format!("data loss: {}", data(summary.data_loss)));
     let omitted = report.has_outages_without_failure().then(|| "not shown: outages without any failure".to_owned());
-    // The title ends with the first return to full service, but tables add up all degraded time.
-    let has_failback = load.repaired_at.zip(impairments.last()).is_some_and(|(repair, [from, _])| *from >= repair);
     let degraded = if summary.degraded.len() > 1 {
         summary.degraded_text()
     } else if is_degraded && feature.is_some() {
         Some(format!("degraded mode until {}", time(full_service)))
-    } else if is_degraded && summary.time_degraded > impaired + NEGLIGIBLE {
-        let failback = if has_failback { ", with the failback" } else { "" };
-        Some(format!("degraded {} in all{failback}", lasting(summary.time_degraded)))
+    } else if is_degraded && interruption.relapse.is_some() {
+        // The title ends with the first return to full service.
+        Some(format!("degraded {} in all", lasting(summary.degraded_for)))
     } else {
         None
     };
@@ -80,19 +68,13 @@ pub(super) fn titles(
         basis(report),
         affected.map(|users| format!("{users} affected")),
         degraded,
+        summary.failback.as_ref().map(|failback| format!("failback: {}", failback.text())),
         overloaded(report, &load.when),
         delay,
         data_loss,
         omitted,
     ];
     [title, facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")].map(|text| one_line(&text))
-}
-
-/// The length of the next impairment after `restored_at`. One after the repair belongs to the failback.
-fn relapse(load: &Redistribution, impairments: &[[f64; 2]], restored_at: f64) -> Option<f64> {
-    let until_repair = restored_at..load.repaired_at.unwrap_or(f64::INFINITY);
-    let later = impairments.iter().filter(|[from, _]| until_repair.contains(from));
-    later.map(|[from, to]| to - from).find(|seconds| *seconds > NEGLIGIBLE)
 }
 
 /// None for a random trial.
@@ -131,41 +113,4 @@ fn without_recovery(curves: &[&Curve]) -> String {
 fn are_backlogs_full(report: &Report, when: &str, curves: &[&Curve]) -> bool {
     let full = report.backlogs().iter().filter(|backlog| backlog.when == when && backlog.rejected > 0.0);
     curves.iter().all(|curve| full.clone().any(|backlog| backlog.of == curve.of))
-}
-
-/// The start and the end of the longest time in which users of one of these groups are down.
-pub(super) fn longest_outage(curves: &[&Curve]) -> Option<[f64; 2]> {
-    longest_of(curves.iter().flat_map(|curve| stretches(&curve.points, |point| point[1])))
-}
-
-/// Whether the duration of an interruption would mislead as the time from the failure to its end.
-fn begins_later(start: f64, duration: f64) -> bool {
-    start > duration / 10.0
-}
-
-/// From the first impairment or from the longest outage, whichever gives more, until nobody is down or degraded.
-fn until_full_service(longest_outage: Option<[f64; 2]>, impairments: &[[f64; 2]]) -> [f64; 2] {
-    let starts = impairments.first().into_iter().chain(&longest_outage).map(|[start, _]| *start);
-    let with_end = |start: f64| impairments.iter().find(|[_, to]| start < *to).map(|[_, to]| [start, *to]);
-    longest_of(starts.filter_map(with_end)).unwrap_or_default()
-}
-
-/// The first of the longest.
-fn longest_of(stretches: impl Iterator<Item = [f64; 2]>) -> Option<[f64; 2]> {
-    let length = |[from, to]: [f64; 2]| to - from;
-    stretches.reduce(|longest, next| if length(next) > length(longest) + NEGLIGIBLE { next } else { longest })
-}
-
-/// The start and end of each time in which `users` is positive. A curve is constant after its last point.
-fn stretches(points: &[[f64; 3]], users: fn(&[f64; 3]) -> f64) -> Vec<[f64; 2]> {
-    let end = points.last().map(|&[_, down, degraded]| [f64::INFINITY, down, degraded]);
-    let segments = points.iter().zip(points.iter().skip(1).chain(&end));
-    let mut all: Vec<[f64; 2]> = Vec::new();
-    for (a, b) in segments.filter(|(a, b)| a[0] < b[0] && users(a) + users(b) > 0.0) {
-        match all.last_mut() {
-            Some([_, to]) if *to == a[0] => *to = b[0],
-            _ => all.push([a[0], b[0]]),
-        }
-    }
-    all
 }

@@ -76,6 +76,8 @@ pub struct Table {
     figures: Range<usize>,
     /// Adjacent columns, and the heading above them all.
     group: Option<(RangeInclusive<usize>, &'static str)>,
+    /// Whether the names of rows wrap like any text, so that the columns need no second band.
+    is_one_piece: bool,
 }
 
 impl Table {
@@ -87,11 +89,21 @@ impl Table {
     /// A table whose columns are all text. Empty headings take no line.
     pub fn text(head: &[&str]) -> Self {
         let head = head.iter().map(|text| Cell::new(text, Ink::Heading)).collect();
-        Self { head, rows: Vec::new(), figures: 0..0, group: None }
+        Self { head, rows: Vec::new(), figures: 0..0, group: None, is_one_piece: false }
     }
 
     pub fn with_figures(self, figures: Range<usize>) -> Self {
         Self { figures, ..self }
+    }
+
+    pub fn in_one_piece(self) -> Self {
+        Self { is_one_piece: true, ..self }
+    }
+
+    /// Only the rows that span all columns.
+    pub fn only_notes(mut self) -> Self {
+        self.rows.retain(|row| row.len() == 1);
+        Self { rows: self.rows, ..Self::text(&[""]) }
     }
 
     pub fn group_columns(&mut self, columns: RangeInclusive<usize>, heading: &'static str) {

@@ -72,12 +72,27 @@ impl Table {
     pub fn narrowed(mut self, width: usize, optional: &[usize]) -> Self {
         for &column in optional {
             if self.least_width(&self.shown_columns(), TIGHT) > width {
-                for cell in self.rows.iter_mut().filter_map(|row| row.get_mut(column)) {
-                    *cell = Cell::default();
-                }
+                self.clear(column);
             }
         }
         self
+    }
+
+    /// Empties a column if that lets every other cell stay on one line.
+    pub fn unwrapped_without(mut self, width: usize, column: usize) -> Self {
+        let mut columns = self.shown_columns();
+        let wraps = self.least_width(&columns, ONLY_HEADINGS) > width;
+        columns.retain(|other| *other != column);
+        if wraps && self.least_width(&columns, ONLY_HEADINGS) <= width {
+            self.clear(column);
+        }
+        self
+    }
+
+    fn clear(&mut self, column: usize) {
+        for cell in self.rows.iter_mut().filter_map(|row| row.get_mut(column)) {
+            *cell = Cell::default();
+        }
     }
 
     /// The column with the names of the rows. A first column without a heading has only their verdicts.
@@ -128,7 +143,27 @@ impl Table {
                 widths[widest] -= 1;
             }
         }
-        columns.iter().copied().zip(widths).filter(|(_, width)| *width > 0).collect()
+        let mut band: Band = columns.iter().copied().zip(widths).filter(|(_, width)| *width > 0).collect();
+        if self.is_one_piece {
+            self.share_spare_room(&mut band, width);
+        }
+        band
+    }
+
+    /// Wrapped cells seldom fill their column. This gives what they leave to the column with the most lines.
+    fn share_spare_room(&self, band: &mut Band, width: usize) {
+        let mut lines = Vec::new();
+        for (at, room) in band.iter_mut().filter(|(at, _)| self.is_text(*at)) {
+            let cells = self.cells_of(*at).chain([&self.head[*at]]);
+            let texts: Vec<String> = cells.flat_map(|cell| cell.wrapped(*room, HANG)).collect();
+            *room = texts.iter().map(|text| length(text)).max().unwrap_or(*room).min(*room);
+            lines.push((texts.len(), *at));
+        }
+        let spare = width.saturating_sub(line_width(band.iter().map(|(_, room)| *room)));
+        let longest = lines.into_iter().max().filter(|(lines, at)| *lines > self.cells_of(*at).count() + 1);
+        if let Some((_, room)) = band.iter_mut().find(|(at, _)| longest.is_some_and(|(_, longest)| longest == *at)) {
+            *room += spare;
+        }
     }
 
     fn least_width(&self, columns: &[usize], floor: Floor) -> usize {
@@ -144,7 +179,7 @@ impl Table {
         // The first heading names the table.
         let heading = narrowest(&self.head[column], if column == 0 { limit } else { HEADING });
         let unbroken = match column {
-            _ if column == self.names() => floor.name,
+            _ if column == self.names() && !self.is_one_piece => floor.name,
             _ if self.is_text(column) => 0,
             _ => LONGEST_FIGURE,
         };
@@ -204,7 +239,17 @@ impl Cell {
             return vec![self.text.clone()];
         }
         let margin = self.margin().min(MARGIN);
-        wrap(&self.text, width.saturating_sub(margin), hang).iter().map(|line| " ".repeat(margin) + line).collect()
+        let room = width.saturating_sub(margin);
+        let mut lines = wrap(&self.text, room, hang);
+        // Two clauses read best with one on each line.
+        if let Some((first, second)) = self.text.trim_start().split_once("; ")
+            && lines.len() == 2
+            && length(first) < room
+            && hang + length(second) <= room
+        {
+            lines = vec![format!("{first};"), " ".repeat(hang) + second];
+        }
+        lines.iter().map(|line| " ".repeat(margin) + line).collect()
     }
 }
 

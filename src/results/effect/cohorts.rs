@@ -1,16 +1,17 @@
 //! Gives each duration its own number of users, so that the worst user group does not speak for all.
 
+use super::groups::{GroupImpact, peak_down};
+use crate::failure::stages::stages;
+use crate::failure::topology::{Caller, DependencyKind};
+use crate::figure::amount::{count, lasting, time};
+use crate::{Curve, Report};
 use hadr_core::numerals::with_unit;
 use hadr_core::ordering::SharedSort;
-use hadr_results::failure::stages::stages;
-use hadr_results::failure::topology::{Caller, DependencyKind};
-use hadr_results::figure::amount::{count, lasting, time};
-use hadr_results::{Curve, Metric, Report, Row};
 use hadr_scenario::without_place;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The unit in which an estate counts who is affected, from `MANY_GROUPS` on.
-pub(crate) const GROUPS: &str = "user groups";
+pub const GROUPS: &str = "user groups";
 pub(super) const MANY_GROUPS: usize = 3;
 /// Durations within this factor share a cohort.
 const SIMILAR: f64 = 1.25;
@@ -19,46 +20,33 @@ const MOST: usize = 3;
 
 /// Users who are down, or degraded, for about the same time.
 #[derive(Clone, Debug)]
-pub(crate) struct Cohort<'a> {
+pub struct Cohort<'a> {
     pub users: f64,
     pub unit: &'a str,
     /// In seconds, of its user groups.
-    longest: f64,
-    shortest: f64,
+    pub longest: f64,
+    pub shortest: f64,
     /// Its user groups, the one with the longest duration first.
     groups: Vec<&'a str>,
 }
 
 impl<'a> Cohort<'a> {
-    /// The shortest first. A user group has the size of its `size` row, and the longest of its `durations`.
-    pub(super) fn all(
-        rows: &[&'a Row],
-        size: Metric,
-        durations: impl Iterator<Item = &'a Row>,
-        counts_groups: bool,
-    ) -> Vec<Self> {
-        let mut by_group: BTreeMap<&str, f64> = BTreeMap::new();
-        for row in durations {
-            let longest = by_group.entry(&row.of).or_default();
-            *longest = longest.max(row.value);
-        }
-        let mut groups = Vec::new();
-        for &row in rows.iter().filter(|row| row.metric == size && row.value > 0.0) {
-            groups.extend(by_group.get(&*row.of).map(|seconds| (row, *seconds)));
-        }
+    /// The shortest first.
+    pub(super) fn all(impacts: &[GroupImpact<'a>], counts_groups: bool) -> Vec<Self> {
+        let mut groups: Vec<_> = impacts.iter().filter_map(|impact| Some((impact, impact.seconds?))).collect();
         groups.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
 
         let mut all: Vec<Self> = Vec::new();
-        for (row, seconds) in groups {
-            let (users, unit) = if counts_groups { (1.0, GROUPS) } else { (row.value, &*row.unit) };
+        for (impact, seconds) in groups {
+            let (users, unit) = if counts_groups { (1.0, GROUPS) } else { (impact.users, impact.unit) };
             let is_last = all.iter().filter(|cohort| cohort.unit == unit).count() == MOST;
             match all.iter_mut().rfind(|cohort| cohort.unit == unit) {
                 Some(cohort) if is_last || cohort.longest <= SIMILAR * seconds => {
                     cohort.users += users;
                     cohort.shortest = seconds;
-                    cohort.groups.push(&row.of);
+                    cohort.groups.push(impact.group);
                 }
-                _ => all.push(Self { users, unit, longest: seconds, shortest: seconds, groups: vec![&row.of] }),
+                _ => all.push(Self { users, unit, longest: seconds, shortest: seconds, groups: vec![impact.group] }),
             }
         }
         all.reverse();
@@ -68,7 +56,7 @@ impl<'a> Cohort<'a> {
     /// Allows for the users who go down well after the others, as with a second failure.
     pub(super) fn allow_for_late_users(&mut self, curves: &[Curve]) {
         let Some(curve) = curves.iter().find(|curve| curve.of == self.groups[0]) else { return };
-        let peak = curve.points.iter().map(|[_, down, _]| *down).fold(0.0, f64::max);
+        let peak = peak_down(curve);
         let exceeds_at = |users: f64| curve.points.iter().find(|[_, down, _]| *down > users).map(|[at, ..]| *at);
         let (Some(first), Some(last)) = (exceeds_at(0.0), exceeds_at(peak / SIMILAR)) else { return };
         let remaining = self.longest - (last - first);
@@ -110,7 +98,7 @@ impl<'a> Cohort<'a> {
 }
 
 /// `11,000 users degraded for 44 min and 400 users for 12 h`, where `state` is `degraded`. None without cohorts.
-pub(crate) fn text(cohorts: &[Cohort], state: &str) -> Option<String> {
+pub fn text(cohorts: &[Cohort], state: &str) -> Option<String> {
     let (first, others) = cohorts.split_first()?;
     let mut text = format!("{} {state} {}", first.who(), first.how_long());
     for (number, cohort) in (1..).zip(others) {

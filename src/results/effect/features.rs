@@ -1,0 +1,70 @@
+//! The features that users lack in a failure.
+
+use super::NEGLIGIBLE_SECONDS;
+use super::groups::{GroupImpact, by_unit};
+use super::interruption::{FailbackStart, Stretch};
+use crate::failure::replay::{RecordedFailure, Recording};
+use crate::{Metric, Row};
+use hadr_core::ordering::SharedSort;
+use std::collections::BTreeMap;
+
+/// A feature that users lack although they are served.
+#[derive(Clone, Debug)]
+pub struct MissingFeature<'a> {
+    pub name: &'a str,
+    /// The longest time without it before the failback, including any outage.
+    pub seconds: f64,
+    /// By unit: the peak number of degraded users in the groups that lack it.
+    pub users: BTreeMap<&'a str, f64>,
+}
+
+/// By feature: the times in which anyone lacks it. Curves do not have these, so only a recorded failure does.
+pub(super) fn recorded_stretches<'a>(
+    recording: &Recording,
+    failure: &'a RecordedFailure,
+) -> BTreeMap<&'a str, Vec<Stretch>> {
+    let mut all: BTreeMap<&str, Vec<Stretch>> = BTreeMap::new();
+    for (feature, id) in failure.changes.totals.values().flat_map(|total| &total.lacking) {
+        // Users who lack a feature in normal operation leave no start to find.
+        let Some(track) = recording.tracks.get(id.0).filter(|track| track.values().next() == Some(0.0)) else {
+            continue;
+        };
+        let crossings: Vec<f64> = track.crossings(0.0).collect();
+        let stretches = crossings.chunks(2).map(|ends| [ends[0], ends.get(1).copied().unwrap_or(f64::INFINITY)]);
+        all.entry(feature).or_default().extend(stretches);
+    }
+    all
+}
+
+/// The longest first. `stretches` gives the times in which a feature is missing.
+pub(super) fn missing<'a, 's>(
+    rows: &[&'a Row],
+    degraded: &[GroupImpact<'a>],
+    counts_groups: bool,
+    failback: FailbackStart,
+    stretches: impl Fn(&str) -> &'s [Stretch],
+) -> Vec<MissingFeature<'a>> {
+    let mut lacking: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    let mut longest: BTreeMap<&str, f64> = BTreeMap::new();
+    for row in rows.iter().filter(|row| row.value > NEGLIGIBLE_SECONDS) {
+        match (row.metric, &row.feature) {
+            (Metric::TimeLacking, Some(feature)) => lacking.entry(feature).or_default().push(&row.of),
+            (Metric::TimeToRecover, Some(feature)) => {
+                let seconds = longest.entry(feature).or_default();
+                *seconds = seconds.max(row.value);
+            }
+            _ => {}
+        }
+    }
+    let mut all = Vec::new();
+    for (name, groups) in lacking {
+        let seconds = failback.longest_earlier(stretches(name), longest.get(name).copied().unwrap_or(0.0));
+        let impacts = degraded.iter().copied().filter(|impact| groups.contains(&impact.group));
+        let users = by_unit(impacts, counts_groups);
+        if seconds > NEGLIGIBLE_SECONDS && !users.is_empty() {
+            all.push(MissingFeature { name, seconds, users });
+        }
+    }
+    all.shared_sort_by(|a, b| b.seconds.total_cmp(&a.seconds));
+    all
+}

@@ -1,0 +1,91 @@
+//! The account of each failure in the JSON of a result. Times are in seconds.
+
+use super::summary::{FailureSummary, summarize_failures};
+use crate::Report;
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// It follows from other parts of a report, so it is only written.
+#[derive(PartialEq, Serialize)]
+pub(crate) struct Effect<'a> {
+    when: &'a str,
+    components: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    per_year: Option<f64>,
+    single_point: bool,
+    affected: BTreeMap<&'a str, f64>,
+    #[serde(deserialize_with = "endless")]
+    down_for: f64,
+    #[serde(deserialize_with = "endless")]
+    full_service_after: f64,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    missing_features: Vec<Feature<'a>>,
+    #[serde(deserialize_with = "endless")]
+    lost_writes: f64,
+    #[serde(deserialize_with = "endless")]
+    longest_delay: f64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    load: Option<Load<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failback: Option<Failback<'a>>,
+}
+
+#[derive(PartialEq, Serialize)]
+struct Feature<'a> {
+    feature: &'a str,
+    #[serde(deserialize_with = "endless")]
+    duration: f64,
+}
+
+#[derive(PartialEq, Serialize)]
+struct Load<'a> {
+    taken_by: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    utilization_before: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    utilization: Option<f64>,
+}
+
+#[derive(PartialEq, Serialize)]
+struct Failback<'a> {
+    at: f64,
+    down: BTreeMap<&'a str, f64>,
+    #[serde(deserialize_with = "endless")]
+    down_for: f64,
+    #[serde(deserialize_with = "endless")]
+    full_service_after: f64,
+}
+
+impl<'a> Effect<'a> {
+    /// The worst first.
+    pub fn all(report: &'a Report) -> Vec<Self> {
+        summarize_failures(report).into_iter().map(Self::new).collect()
+    }
+
+    fn new(summary: FailureSummary<'a>) -> Self {
+        let features = summary.missing_features.iter();
+        Self {
+            when: &summary.failure.name,
+            components: summary.components(),
+            per_year: summary.per_year(),
+            single_point: summary.is_single_point,
+            down_for: summary.interruption.down_for,
+            full_service_after: summary.full_service_after(),
+            missing_features: features.map(|one| Feature { feature: one.name, duration: one.seconds }).collect(),
+            lost_writes: summary.data_loss,
+            longest_delay: summary.delay,
+            load: summary.takeover.map(|takeover| Load {
+                taken_by: takeover.name(),
+                utilization_before: takeover.utilization.map(|[before, _]| before),
+                utilization: takeover.utilization.map(|[_, peak]| peak),
+            }),
+            failback: summary.failback.map(|failback| Failback {
+                at: failback.at,
+                down: failback.down,
+                down_for: failback.interruption.down_for,
+                full_service_after: failback.interruption.restored_after(),
+            }),
+            affected: summary.affected,
+        }
+    }
+}

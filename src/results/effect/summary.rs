@@ -1,0 +1,400 @@
+//! Summarizes the impact of each failure over all user groups.
+
+use super::NEGLIGIBLE_SECONDS;
+use super::cohorts::{self, Cohort};
+use super::features::{self, MissingFeature};
+use super::groups::{GroupImpact, Groups, by_unit};
+use super::interruption::{FailbackStart, Interruption, Stretch, degradations, length, merged, outages};
+use super::partial::{partial_recovery, split_shrinking_stages};
+use super::takeover::{Peak, Takeover, raised_peaks};
+use crate::failure::failure_name::FailureName;
+use crate::failure::label::{phase, with_site_title};
+use crate::failure::occurrence::Occurrence;
+use crate::failure::overload::FULL;
+use crate::findings::until_repaired;
+use crate::{Bottleneck, Curve, Kind, Loss, Metric, Redistribution, Report, Row};
+use hadr_core::debug_check;
+use hadr_core::event::EventKind;
+use hadr_core::ordering::{CollectTree, SharedSort};
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The `reason` of a failure in which nobody is down and no feature is missing.
+pub const DEGRADED: &str = "degraded";
+
+/// The impact of one failure or incident, in its trial with mean times. What users go through ends where the
+/// `failback` begins, unless a field says otherwise.
+#[derive(Clone, Debug)]
+pub struct FailureSummary<'a> {
+    pub failure: &'a Loss,
+    /// Those of the failure, with the title of its site.
+    pub label: String,
+    pub sentence: String,
+    /// The failures that it stands for: itself, and the same one in each equal site.
+    pub count: u32,
+    pub occurrence: Occurrence,
+    /// The peak number of users who are down or degraded, by unit.
+    pub affected: BTreeMap<&'a str, f64>,
+    pub interruption: Interruption,
+    /// The stages of a partial recovery, by unit: (users down, seconds). Empty if all recover together.
+    pub stages: BTreeMap<&'a str, Vec<(f64, f64)>>,
+    /// The unit and the users of each stage after which they recover in several steps.
+    pub(super) shrinking: Vec<(&'a str, f64)>,
+    /// Who is down for how long, and who is degraded or lacks a feature.
+    pub down: Vec<Cohort<'a>>,
+    pub degraded: Vec<Cohort<'a>>,
+    /// Seconds with degraded service or without a feature, of the user group that has most.
+    pub degraded_for: f64,
+    /// The longest first.
+    pub missing_features: Vec<MissingFeature<'a>>,
+    pub failback: Option<Failback<'a>>,
+    /// `affected`, including the failback.
+    pub affected_in_trial: BTreeMap<&'a str, f64>,
+    /// The longest outage, including the failback, as an RTO measures it.
+    pub recovery_time: f64,
+    /// The longest recovery time in any trial, including the random ones.
+    pub worst_recovery_time: f64,
+    /// `degraded_for`, including the failback.
+    pub time_degraded: f64,
+    /// Seconds of writes that are lost permanently.
+    pub data_loss: f64,
+    /// The longest wait in a backlog that the failure adds to, in seconds.
+    pub delay: f64,
+    /// The highest utilization that the failure raises, and its pool.
+    pub utilization: f64,
+    pub pool: &'a str,
+    pub takeover: Option<Takeover<'a>>,
+    /// The longest wait on the critical path of `recovery_time`, or what is missing for good; if nobody is down, what is degraded.
+    pub reason: Option<String>,
+    /// User-seconds without service, including the failback.
+    pub total_wait: f64,
+    /// Whether users are down until the repair or never recover, or all data is lost.
+    pub is_severe: bool,
+    /// Whether users lack service or a feature for as long as the component is down.
+    pub is_single_point: bool,
+    /// Whether it is that of a member of a failover group that is not the primary.
+    pub is_replica: bool,
+}
+
+/// The interruption that begins after the repair, when the load or the primary role returns.
+#[derive(Clone, Debug)]
+pub struct Failback<'a> {
+    /// In seconds since the failure.
+    pub at: f64,
+    /// The peak number of users who are down, by unit.
+    pub down: BTreeMap<&'a str, f64>,
+    /// Its times count from `at`, and a missing feature counts as degraded service.
+    pub interruption: Interruption,
+}
+
+/// What a report has on one failure.
+#[derive(Default)]
+struct Sources<'a> {
+    rows: Vec<&'a Row>,
+    curves: &'a [Curve],
+    load: Option<&'a Redistribution>,
+    /// By feature: the times in which anyone lacks it.
+    lacking: BTreeMap<&'a str, Vec<Stretch>>,
+    peak: Peak<'a>,
+    delay: f64,
+    awaits_repair: bool,
+    is_replica: bool,
+}
+
+impl<'a> FailureSummary<'a> {
+    /// Whether the failure affects users, loses data, overloads a pool or delays work.
+    pub fn has_impact(&self) -> bool {
+        !self.affected_in_trial.is_empty() || self.loses_data() || self.is_overloaded() || self.delays_work()
+    }
+
+    pub fn loses_data(&self) -> bool {
+        self.data_loss > NEGLIGIBLE_SECONDS
+    }
+
+    pub fn delays_work(&self) -> bool {
+        self.delay > NEGLIGIBLE_SECONDS
+    }
+
+    pub fn is_overloaded(&self) -> bool {
+        self.utilization > FULL
+    }
+
+    /// The equal components, in all equal sites, that the failure stands for.
+    pub fn components(&self) -> u32 {
+        self.failure.any_of.max(1).saturating_mul(self.count)
+    }
+
+    /// How often any of the `components` fails in this way, at any time. A variation shares the rate of its failure.
+    pub fn per_year(&self) -> Option<f64> {
+        let each = self.occurrence.per_year.filter(|_| !self.failure.is_sequence())?;
+        Some(each * f64::from(self.components()))
+    }
+
+    /// The seconds until nobody is down or degraded or lacks a feature; infinite if that never happens.
+    pub fn full_service_after(&self) -> f64 {
+        self.missing_features.iter().map(|feature| feature.seconds).fold(self.interruption.restored_after(), f64::max)
+    }
+
+    /// The features that stay missing when nobody is down or in degraded mode, the longest first.
+    pub fn lasting_features(&self) -> &[MissingFeature<'a>] {
+        let impaired_for = self.interruption.impaired_for + NEGLIGIBLE_SECONDS;
+        &self.missing_features[..self.missing_features.partition_point(|feature| feature.seconds > impaired_for)]
+    }
+
+    /// Whether this can represent `other` in a table: it has the same kind and phase, and figures that are at least as
+    /// high, but at most `factor` times as high.
+    pub fn covers(&self, other: &Self, factor: f64) -> bool {
+        self.failure.kind == other.failure.kind && self.bounds(other, factor)
+    }
+
+    /// `covers`, whatever the kinds of the failures.
+    pub fn bounds(&self, other: &Self, factor: f64) -> bool {
+        let figures = |summary: &Self| {
+            [summary.recovery_time, summary.time_degraded, summary.data_loss, summary.utilization, summary.delay]
+        };
+        let bounds =
+            |(bound, value): (f64, f64)| value <= bound * FULL && (factor.is_infinite() || bound <= factor * value);
+        (self.failure.any_of == 0, self.is_severe) == (other.failure.any_of == 0, other.is_severe)
+            && figures(self).into_iter().zip(figures(other)).all(bounds)
+            && self.reason == other.reason
+            && self.affected.keys().eq(other.affected.keys())
+            && self.affected.values().copied().zip(other.affected.values().copied()).all(bounds)
+    }
+
+    fn new(report: &'a Report, failure: &'a Loss, sources: &Sources<'a>, is_estate: bool) -> Self {
+        let Sources { rows, curves, peak, .. } = sources;
+        debug_check!(rows.iter().all(|row| row.when == failure.name));
+        let mut recovery_time: f64 = 0.0;
+        let mut worst_recovery_time: f64 = 0.0;
+        let mut time_degraded: f64 = 0.0;
+        let mut data_loss: f64 = 0.0;
+        for row in rows {
+            match row.metric {
+                // Feature outages count as time degraded, not as recovery time.
+                Metric::TimeToRecover if row.feature.is_none() => {
+                    recovery_time = recovery_time.max(row.value);
+                    worst_recovery_time = worst_recovery_time.max(worst_trial(row));
+                }
+                Metric::TimeLimited | Metric::TimeLacking => time_degraded = time_degraded.max(row.value),
+                Metric::DataLost => data_loss = data_loss.max(row.value),
+                _ => {}
+            }
+        }
+
+        let all_outages: Vec<Stretch> = curves.iter().flat_map(outages).collect();
+        let impairments = merged(curves.iter().flat_map(degradations).chain(all_outages.clone()).collect());
+        let start = failback_start(report, failure, sources, [&all_outages, &impairments], recovery_time);
+        let interruption = Interruption::new(&start.earlier(&all_outages), &start.earlier(&impairments))
+            .with_outage(start.longest_earlier(&all_outages, recovery_time));
+
+        let mut groups = Groups::new(rows);
+        let affected_in_trial = groups.affected(is_estate);
+        let mut failback = None;
+        let mut own_curves = curves.to_vec();
+        if start.0.is_finite() {
+            let with_features = merged(sources.lacking.values().flatten().chain(&impairments).copied().collect());
+            failback = Some(Failback {
+                at: start.0,
+                down: down_in_failback(&groups, curves, start, affected_in_trial.contains_key(cohorts::GROUPS)),
+                interruption: Interruption::new(&start.later(&all_outages), &start.later(&with_features)),
+            });
+            groups = groups.before(start, curves);
+            own_curves = curves.iter().map(|curve| start.cut(curve)).collect();
+        }
+
+        let affected = groups.affected(is_estate);
+        let counts_groups = affected.contains_key(cohorts::GROUPS);
+        let mut stages = partial_recovery(&affected, &own_curves);
+        let mut down = Cohort::all(&groups.down, counts_groups);
+        for cohort in &mut down {
+            cohort.allow_for_late_users(&own_curves);
+            cohort.allow_for_stages(&own_curves);
+        }
+        let degraded_times = groups.degraded.iter().filter_map(|impact| impact.seconds);
+        // Degraded mode is the usual reason for which a feature is missing.
+        let times_without = |feature: &str| &sources.lacking.get(feature).unwrap_or(&impairments)[..];
+        let is_severe = sources.awaits_repair || recovery_time.is_infinite() || data_loss.is_infinite();
+        Self {
+            failure,
+            label: with_site_title(report, failure, &failure.label()),
+            sentence: with_site_title(report, failure, &failure.sentence()),
+            count: report.repeated().failure_count(&failure.name),
+            occurrence: report.occurrence(&failure.name),
+            affected,
+            interruption,
+            shrinking: split_shrinking_stages(&mut stages, &own_curves),
+            stages,
+            down,
+            degraded: Cohort::all(&groups.degraded, counts_groups),
+            degraded_for: if failback.is_some() { degraded_times.fold(0.0, f64::max) } else { time_degraded },
+            missing_features: features::missing(rows, &groups.degraded, counts_groups, start, times_without),
+            failback,
+            affected_in_trial,
+            recovery_time,
+            worst_recovery_time,
+            time_degraded,
+            data_loss,
+            delay: sources.delay,
+            utilization: peak.utilization,
+            pool: peak.pool,
+            takeover: Takeover::new(*peak, sources.load),
+            reason: reason(report, failure, rows, recovery_time),
+            total_wait: with_metric(rows, Metric::Waiting).map(|row| row.value).sum(),
+            is_severe,
+            is_replica: sources.is_replica,
+            is_single_point: is_single_point(report, failure, sources.is_replica && !is_severe),
+        }
+    }
+
+    /// Greater for a worse failure, by the first figure that differs.
+    fn severity(&self) -> [f64; 8] {
+        let (_, phase) = FailureName(&self.failure.name).split_phase();
+        [
+            f64::from(self.failure.is_standard()),
+            f64::from(self.data_loss.is_infinite()),
+            self.total_wait,
+            self.time_degraded,
+            // A failure comes before its variation with older copies.
+            f64::from(phase.is_empty()),
+            self.data_loss,
+            self.delay,
+            self.utilization,
+        ]
+    }
+}
+
+/// The first time after the repair at which users go down, are degraded or lose a feature.
+fn failback_start(
+    report: &Report,
+    failure: &Loss,
+    sources: &Sources,
+    [outages, impairments]: [&[Stretch]; 2],
+    recovery_time: f64,
+) -> FailbackStart {
+    let Some(mut earliest) = sources.load.and_then(|load| load.repaired_at).filter(|at| *at > NEGLIGIBLE_SECONDS)
+    else {
+        return FailbackStart::NEVER;
+    };
+    // A curve has gaps while nobody is active, across which the outage of the failure itself goes on.
+    if outages.iter().all(|outage| length(*outage) + NEGLIGIBLE_SECONDS < recovery_time) {
+        let first = outages.iter().map(|[start, _]| *start).reduce(f64::min).unwrap_or(0.0);
+        earliest = earliest.max(first + recovery_time);
+    }
+    let all = outages.iter().chain(impairments).chain(sources.lacking.values().flatten());
+    let later = all.filter(|stretch| FailbackStart(earliest).includes(**stretch) && length(**stretch) > 0.0);
+    let start = later.map(|[start, _]| *start).fold(f64::INFINITY, f64::min);
+
+    // An incident can go on after its last repair, with a corruption or a rise in demand.
+    let mut events = report.extension().events.get(&failure.name).into_iter().flatten();
+    let moves_back = events.any(|entry| {
+        matches!(entry.event.kind, EventKind::SwitchedOver { .. } | EventKind::Routed { .. })
+            && (entry.at - start).abs() <= NEGLIGIBLE_SECONDS
+    });
+    if failure.kind != Kind::Incident || moves_back { FailbackStart(start) } else { FailbackStart::NEVER }
+}
+
+fn down_in_failback<'a>(
+    groups: &Groups<'a>,
+    curves: &[Curve],
+    start: FailbackStart,
+    counts_groups: bool,
+) -> BTreeMap<&'a str, f64> {
+    let later = |impact: &GroupImpact<'a>| {
+        let curve = curves.iter().find(|curve| curve.of == impact.group)?;
+        let points = curve.points.iter().filter(|[at, ..]| start.includes([*at; 2]));
+        let users = points.map(|[_, down, _]| *down).fold(0.0, f64::max);
+        (users > 0.0).then_some(GroupImpact { users, ..*impact })
+    };
+    by_unit(groups.down.iter().filter_map(later), counts_groups)
+}
+
+/// A point without instances stands for all but the replicas, so it leaves out one that `is_dispensable`.
+fn is_single_point(report: &Report, failure: &Loss, is_dispensable: bool) -> bool {
+    let component = FailureName(&failure.name).failed_component();
+    let points = report.topology.iter().flat_map(|topology| &topology.single_points);
+    points.filter(|point| point.concerns(failure)).any(|point| {
+        if point.instances.is_empty() { !is_dispensable } else { point.instances.iter().any(|name| name == component) }
+    })
+}
+
+/// That of the user group which takes longest to recover from a failure.
+pub fn slowest<'a>(report: &'a Report, when: &str) -> Option<&'a Bottleneck> {
+    let all = report.bottlenecks().get(when)?.values();
+    all.rev().max_by(|a, b| a.duration().total_cmp(&b.duration()))
+}
+
+fn reason(report: &Report, failure: &Loss, rows: &[&Row], recovery_time: f64) -> Option<String> {
+    let bottleneck = if recovery_time > NEGLIGIBLE_SECONDS { slowest(report, &failure.name) } else { None };
+    // A result without critical paths keeps the phase in which users spend the most time.
+    let metrics = [Metric::Waiting, Metric::TimeLacking, Metric::TimeLimited];
+    let from_rows = || metrics.into_iter().find_map(|metric| main_reason(with_metric(rows, metric)));
+    bottleneck.and_then(Bottleneck::label).map(String::from).or_else(from_rows)
+}
+
+/// Leaves out what only random trials have shown, since a study for a summary need not run those.
+fn with_metric<'a>(rows: &[&'a Row], metric: Metric) -> impl Iterator<Item = &'a Row> {
+    rows.iter().copied().filter(move |row| row.metric == metric && row.value > 0.0)
+}
+
+/// The highest value of a row, with mean times or in a random trial.
+fn worst_trial(row: &Row) -> f64 {
+    row.drawn.map_or(row.value, |drawn| drawn.worst.max(row.value))
+}
+
+/// The recovery phase, missing feature or degradation with the largest total in `rows`.
+fn main_reason<'a>(rows: impl Iterator<Item = &'a Row>) -> Option<String> {
+    let mut reasons: BTreeMap<String, f64> = BTreeMap::new();
+    for row in rows.filter(|row| row.value > NEGLIGIBLE_SECONDS) {
+        let reason = match (&row.because, &row.feature) {
+            (Some(because), _) => phase(because).into(),
+            (None, Some(feature)) => format!("no {feature}"),
+            (None, None) => DEGRADED.into(),
+        };
+        *reasons.entry(reason).or_default() += row.value;
+    }
+    reasons.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(reason, _)| reason)
+}
+
+/// The summary of each failure: total data loss first, then by descending user-seconds of downtime. Rounds of
+/// maintenance come last.
+pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
+    let mut sources: BTreeMap<&str, Sources> = BTreeMap::new();
+    // Each pool has a peak load in each failure, so an estate has millions. Only `raised_peaks` needs them.
+    for row in report.rows.iter().filter(|row| row.metric != Metric::PeakLoad) {
+        sources.entry(&row.when).or_default().rows.push(row);
+    }
+    for (when, peak) in raised_peaks(report) {
+        sources.entry(when).or_default().peak = peak;
+    }
+    for course in &report.courses {
+        sources.entry(&course.when).or_default().curves = &course.users;
+    }
+    for load in &report.redistribution {
+        sources.entry(&load.when).or_default().load = Some(load);
+    }
+    if let Some(replay) = report.replay() {
+        for failure in &replay.recording.failures {
+            sources.entry(&failure.when).or_default().lacking =
+                features::recorded_stretches(&replay.recording, failure);
+        }
+    }
+    for (_, outage) in until_repaired(report) {
+        sources.entry(&outage.when).or_default().awaits_repair = true;
+    }
+    for backlog in report.backlogs() {
+        let longest = &mut sources.entry(&backlog.when).or_default().delay;
+        *longest = longest.max(backlog.longest_delay);
+    }
+
+    let primaries = report.losses.iter().filter(|failure| failure.kind == Kind::Leader);
+    let with_primary: BTreeSet<&str> = primaries.map(|failure| &*failure.of).collect_tree();
+    let is_estate = cohorts::is_estate(report);
+    let mut summaries = Vec::new();
+    for failure in &report.losses {
+        let own = sources.entry(&failure.name).or_default();
+        own.is_replica = failure.kind == Kind::Instance && with_primary.contains(&*failure.of);
+        summaries.push(FailureSummary::new(report, failure, own, is_estate));
+    }
+    summaries.shared_sort_by(|a, b| b.severity().partial_cmp(&a.severity()).unwrap_or(Ordering::Equal));
+    summaries
+}

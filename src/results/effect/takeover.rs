@@ -1,0 +1,101 @@
+//! Who takes the load of a failed component.
+
+use crate::failure::overload::FULL;
+use crate::{LoadStages, PoolRedistribution, Redistribution, Report, Scope};
+use std::collections::BTreeMap;
+
+/// The pool whose utilization a failure raises highest or, if it raises none, the first one to receive load.
+#[derive(Clone, Copy, Debug)]
+pub struct Takeover<'a> {
+    pub pool: &'a str,
+    pub taker: Taker<'a>,
+    /// Of its busiest server, before the failure and at the peak. None without a capacity, or if it does not rise.
+    pub utilization: Option<[f64; 2]>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Taker<'a> {
+    Pool,
+    /// The servers that the pool has left.
+    Survivors(u32),
+    /// Such as a promoted replica.
+    Instance(&'a str),
+}
+
+/// The busiest pool in a failure.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Peak<'a> {
+    pub utilization: f64,
+    /// Of the same pool in normal operation.
+    normal: f64,
+    pub pool: &'a str,
+}
+
+/// By failure. Only load above that of normal operation is due to a failure.
+pub(super) fn raised_peaks(report: &Report) -> BTreeMap<&str, Peak<'_>> {
+    let mut normal_load = BTreeMap::new();
+    for (utilization, row) in report.utilizations().filter(|(_, row)| row.scope() == Scope::Normal) {
+        normal_load.insert(&*row.of, utilization);
+    }
+    let mut peaks: BTreeMap<&str, Peak> = BTreeMap::new();
+    for (utilization, row) in report.utilizations() {
+        let normal = normal_load.get(&*row.of).copied().unwrap_or(0.0);
+        let peak = peaks.entry(&row.when).or_default();
+        if utilization > FULL * normal && utilization > peak.utilization {
+            *peak = Peak { utilization, normal, pool: &row.of };
+        }
+    }
+    peaks
+}
+
+impl<'a> Takeover<'a> {
+    /// That of the instance that takes all of the load, or else of the pool.
+    pub fn name(&self) -> &'a str {
+        if let Taker::Instance(name) = self.taker { name } else { self.pool }
+    }
+
+    /// None if no load moves, or the result does not say.
+    pub(super) fn new(peak: Peak<'a>, load: Option<&'a Redistribution>) -> Option<Self> {
+        if peak.utilization > 0.0 {
+            let taker = load.map_or(Taker::Pool, |load| taker(load, peak.pool));
+            return Some(Self { pool: peak.pool, taker, utilization: Some([peak.normal, peak.utilization]) });
+        }
+        let load = load?;
+        // The guests that move to other hosts are no saved move.
+        let gains = |pool: &&PoolRedistribution| pool.stages.during.load > FULL * pool.stages.before.load;
+        let loses = |pool: &PoolRedistribution| FULL * pool.stages.during.load < pool.stages.before.load;
+        let pool = match load.moves.first() {
+            Some(moved) => pool_of(&moved.to),
+            None if load.pools.iter().any(loses) => &load.pools.iter().find(gains)?.pool,
+            None => return None,
+        };
+        // Off the peak of demand, a utilization can rise and yet stay below that of normal operation.
+        let rise = stages(load, pool).and_then(|stages| Some([stages.before.utilization?, stages.during.utilization?]));
+        Some(Self {
+            pool,
+            taker: taker(load, pool),
+            utilization: rise.filter(|[before, after]| *after > FULL * before),
+        })
+    }
+}
+
+fn taker<'a>(load: &'a Redistribution, pool: &str) -> Taker<'a> {
+    let Some(LoadStages { before, during, .. }) = stages(load, pool) else { return Taker::Pool };
+    let received = load.moves.iter().find(|moved| pool_of(&moved.to) == pool);
+    // Where one server carries all of the load, the others only stand by.
+    let is_single = during.load <= FULL * during.load_per_server;
+    match received {
+        Some(moved) if is_single && moved.to != pool => Taker::Instance(&moved.to),
+        _ if (1..before.servers_up).contains(&during.servers_up) => Taker::Survivors(during.servers_up),
+        _ => Taker::Pool,
+    }
+}
+
+fn stages<'a>(load: &'a Redistribution, pool: &str) -> Option<&'a LoadStages> {
+    load.pools.iter().find(|candidate| candidate.pool == pool).map(|pool| &pool.stages)
+}
+
+/// `web@east` for the instances `web@east/2-4`.
+fn pool_of(instances: &str) -> &str {
+    instances.split_once('/').map_or(instances, |(pool, _)| pool)
+}

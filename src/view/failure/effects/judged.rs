@@ -1,0 +1,98 @@
+//! What the objectives say of each failure.
+
+use crate::failure::scope::selects;
+use hadr_core::ordering::CollectTree;
+use hadr_results::failure::overload::FULL;
+use hadr_results::figure::amount::beside;
+use hadr_results::{ALWAYS, Condition, Disruption, Held, Loss, Metric, Report, Row, Statistic, Verdict};
+use hadr_scenario::without_place;
+use std::collections::BTreeMap;
+
+/// The verdict of one objective on one failure.
+#[derive(Clone, Copy)]
+pub(crate) struct Judged<'a> {
+    pub objective: &'a Verdict,
+    pub verdict: Held,
+    /// What the objective judges, which can be a percentile, or count from the decision.
+    pub value: f64,
+}
+
+impl Judged<'_> {
+    /// With the digits that tell it from the limit.
+    pub fn figure(&self) -> String {
+        match self.objective.metric {
+            Metric::TimeToRecover if self.value.is_infinite() => "never".into(),
+            metric => beside(metric, &self.objective.unit, self.value, self.objective.limit),
+        }
+    }
+}
+
+/// A failure without an entry for an objective need not meet it: only an RTO lists all that it covers.
+pub(super) fn by_failure(report: &Report) -> BTreeMap<&str, Vec<Judged<'_>>> {
+    let mut all: BTreeMap<&str, Vec<Judged>> = BTreeMap::new();
+    for objective in report.objectives.iter().filter(|one| !one.is_annual() && one.verdict != Held::Untested) {
+        let mut cases: Vec<_> = objective.failures.iter().map(|case| (&*case.when, case.verdict, case.value)).collect();
+        // A result saved before 0.4 lists none.
+        if cases.is_empty() {
+            cases.extend(objective.when.as_deref().map(|when| (when, objective.verdict, objective.value)));
+        }
+        for (when, value) in further_misses(report, objective) {
+            if objective.when.as_deref() != Some(when) {
+                cases.push((when, Held::Missed, value));
+            }
+        }
+        for (when, verdict, value) in cases {
+            all.entry(when).or_default().push(Judged { objective, verdict, value });
+        }
+    }
+    all
+}
+
+/// The covered failures whose rows exceed the limit of a missed RPO or utilization, each with its highest figure.
+fn further_misses<'a>(report: &'a Report, objective: &Verdict) -> BTreeMap<&'a str, f64> {
+    let mut misses = BTreeMap::new();
+    let Some(figure) = objective.figure.as_ref().filter(|_| objective.verdict == Held::Missed) else { return misses };
+    let measure = &figure.measure;
+    // Any other condition, such as `hours`, makes the judged figure differ from that of the rows.
+    if !measure.conditions.iter().all(|condition| matches!(condition, Condition::After(_) | Condition::AfterListed)) {
+        return misses;
+    }
+    let values: Vec<(f64, &Row)> = match objective.metric {
+        Metric::Utilization => raised_utilizations(report),
+        Metric::DataLost => {
+            let is_high = matches!(measure.statistic, Statistic::Quantile(share) if share >= 0.95);
+            let judged = |row: &Row| row.drawn.filter(|_| is_high).map_or(row.value, |drawn| drawn.p95.max(row.value));
+            report.rows.iter().filter(|row| row.metric == Metric::DataLost).map(|row| (judged(row), row)).collect()
+        }
+        _ => return misses,
+    };
+    let is_subject = |service: &str| {
+        let is_named = |only: &String| only.split(", ").any(|name| name == service || name == without_place(service));
+        figure.of.as_deref() == Some(service) || measure.only.as_ref().is_none_or(is_named)
+    };
+    // Only an `after` brings in a destruction without a rate, or an incident that is a question.
+    let is_covered = |failure: &Loss| {
+        let is_optional =
+            Disruption::from_released(failure).is_hypothetical() || report.occurrence(&failure.name).is_question;
+        selects(objective, failure) && !(is_optional && measure.conditions.is_empty())
+    };
+    let failures: BTreeMap<&str, &Loss> = report.losses.iter().map(|failure| (&*failure.name, failure)).collect_tree();
+    for (value, row) in values {
+        if value > FULL * objective.limit
+            && is_subject(&row.of)
+            && failures.get(&*row.when).is_some_and(|failure| is_covered(failure))
+        {
+            let highest = misses.entry(&*row.when).or_insert(value);
+            *highest = value.max(*highest);
+        }
+    }
+    misses
+}
+
+/// No failure is to blame for a load that normal operation has too.
+fn raised_utilizations(report: &Report) -> Vec<(f64, &Row)> {
+    let usual = report.utilizations().filter(|(_, row)| row.when == ALWAYS);
+    let normal: BTreeMap<&str, f64> = usual.map(|(utilization, row)| (&*row.of, utilization)).collect_tree();
+    let is_raised = |(value, row): &(f64, &Row)| normal.get(&*row.of).is_none_or(|normal| *value > FULL * normal);
+    report.utilizations().filter(is_raised).collect()
+}
