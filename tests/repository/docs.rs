@@ -181,7 +181,7 @@ fn prose(page: &Path) -> String {
 }
 
 fn pages() -> Vec<PathBuf> {
-    let manual = ["docs", "docs/methods", "docs/reference", "benches", "scenarios", "tests"]
+    let manual = ["docs", "docs/methods", "docs/reference", "benches", "scenarios", "tests", "src", "src/hadr", ".ci"]
         .into_iter()
         .flat_map(|directory| files(directory, ".md"));
     manual.chain(["README.md".into(), "CONTRIBUTING.md".into()]).collect()

@@ -1,4 +1,4 @@
-//! The GitHub workflow and the guide for contributors follow the stages of `.ci/run`.
+//! The GitHub workflow and the page on CI follow the stages of `.ci/run`.
 
 use crate::support::read_text;
 
@@ -14,7 +14,7 @@ fn the_workflow_runs_every_stage() {
 
 #[test]
 fn the_guide_describes_every_stage() {
-    let guide = read_text("CONTRIBUTING.md");
+    let guide = read_text(".ci/README.md");
     let rows = between(&guide, "| stage |", "\n\n").lines();
     assert_eq!(
         rows.filter_map(|row| row.strip_prefix("| `")?.split('`').next()).collect::<Vec<_>>(),
