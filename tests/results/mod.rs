@@ -2,6 +2,6 @@
 
 mod amounts;
 mod data;
+mod reasons;
 mod replay;
 mod spread;
-mod terms;

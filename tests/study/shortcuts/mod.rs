@@ -6,6 +6,7 @@ mod probes;
 mod sample;
 mod studies;
 mod trials;
+mod verdicts;
 
 use crate::support::{MustReplace, assert_says, model, read_text, sample_size};
 use hadr::results::{Evaluation, Held, Summary};

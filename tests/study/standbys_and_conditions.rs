@@ -1,4 +1,5 @@
-//! Ordinary designs as a new user first writes them. Each gives its figure by arithmetic, or names the key that leads to it.
+//! Cold standbys, and the conditions and notes on what a file omits or states without effect. Each design gives its
+//! figure by arithmetic, or names the key that leads to it.
 
 use crate::support::Tolerance::{Absolute, Relative};
 use crate::support::{
