@@ -1,5 +1,5 @@
 # For a tag such as `v0.10.0`: builds and tries the program and the wheel on each system, and attaches them, the page and
-# the manual to a draft release.
+# the manual to a draft release. `.ci/RELEASING.md` has the steps that follow.
 name: Release
 
 on:
@@ -86,6 +86,8 @@ jobs:
 
   attach:
     needs: build
+    # A system that fails must not hold back the files of the others.
+    if: ${{ !cancelled() }}
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -99,8 +101,25 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
+          # Without any file, this fails before a release is created.
           sha256sum hadr* > SHA256SUMS
           if ! gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1; then
-            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "hadr ${GITHUB_REF_NAME#v}" --notes ""
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "hadr ${GITHUB_REF_NAME#v}" \
+              --notes "Open hadr.html in a browser, or install the program from the archive or the wheel for your system."
           fi
           gh release upload "$GITHUB_REF_NAME" --clobber hadr* SHA256SUMS
+      - name: Say in its notes which files are missing
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          # A repeated run replaces these lines, and keeps the rest of the notes.
+          notes=$(gh release view "$GITHUB_REF_NAME" --json body --jq .body | sed '/^- Missing: /d')
+          printf '%s\n\n' "$notes" > notes.md
+          expect() {
+            compgen -G "$1" > /dev/null || echo "- Missing: $2. The build or its checks failed." >> notes.md
+          }
+          expect 'hadr-*-linux-gnu.tar.gz' "hadr.html, the manual, and the archive and the wheel for Linux"
+          expect 'hadr-*-windows-msvc.zip' "the zip and the wheel for Windows"
+          expect 'hadr-*-apple-darwin.tar.gz' "the archive and the wheel for macOS"
+          gh release edit "$GITHUB_REF_NAME" --notes-file notes.md
