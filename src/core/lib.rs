@@ -1,6 +1,15 @@
 //! The vocabulary that all parts of hadr share: values with units, timeline events, saved blocks of work, and helpers
 //! for text, hashing and ordering. It knows nothing of scenarios, trials or reports.
 //!
+//! `value` parses durations, amounts and hours, `event` has the entries of a timeline, and `checkpoint` the files of a
+//! work directory. `sorted` and `ordering` stand in for standard collections and sorts that are slow to compile.
+//!
+//! Invariants:
+//!
+//! - Every crate depends on this one, so an edit here compiles them all. Keep what one crate needs in that crate.
+//! - An event is data. Its text is made from that, in `event/text.rs`.
+//! - Development builds enable debug assertions only here. Other crates use `debug_check!`, from `invariants`.
+//!
 //! This crate is internal to `hadr`, and can change in any release.
 
 pub mod checkpoint;

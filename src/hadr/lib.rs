@@ -50,6 +50,10 @@
 //! `tests/compat/api.txt` lists every public item, hidden ones included. CI fails if the code differs from that
 //! listing, or breaks the listing of a release.
 
+// `facade` implements `Model` and `Study` on the member crates, and `fix` proposes the edits that `facade::explain`
+// simulates. The public modules export each item by name, never by a glob. `cli` belongs to the program, in `main.rs`.
+// `README.md` in this folder has the rules for the API.
+
 #![warn(missing_docs, unnameable_types)]
 
 mod compat;

@@ -1,6 +1,16 @@
 //! Reads the files of other programs and of hadr 0.1: application lists, Terraform, Kubernetes, incident logs and
 //! drill sheets. It knows nothing of the simulator, and runs no study.
 //!
+//! `cells` reads the text of one cell, and `tabular` finds the tables of a file. On these, `import` writes a scenario,
+//! `fit` estimates failure rates from an incident log, and `drill` reads measured times. `legacy` converts the files of
+//! 0.1, whose formats nothing else knows.
+//!
+//! Invariants:
+//!
+//! - An import marks each value that it guesses.
+//! - A cell of a list is understood whole, or is read so that passing is harder, or puts its verdicts in doubt.
+//! - Imported files often hold secrets. Only names and numbers reach the scenario, and errors quote only cells.
+//!
 //! This crate is internal to `hadr`, and can change in any release.
 
 mod cells;

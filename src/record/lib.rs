@@ -1,6 +1,13 @@
 //! Observes trials, and computes the figures of [`results`](hadr_results) and their statistics from what they record.
 //! It knows nothing of objectives: `hadr-study` chooses the trials, and judges them by these figures.
 //!
+//! `observers` passes each instant of a failure's trial to its observers, whose result is a `TrialRecord`. `baseline`
+//! removes the outages that occur without the failure, and `figures` extracts and aggregates the metrics. For the
+//! annual estimate, `sampling` forces failures and gives the weights that undo this, and `annual` books the downtime.
+//! `replay` records what the player shows.
+//!
+//! An observer only reads a trial, though it can end one early.
+//!
 //! Observers run at every instant, so this crate is optimized in development builds too. Code that runs once for each
 //! failure belongs in `hadr-study`, which compiles faster, as does an observer that serves one search or explanation.
 //!

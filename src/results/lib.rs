@@ -3,6 +3,16 @@
 //!
 //! An unbounded value, such as the recovery time of users who never recover, is infinite here and `null` in JSON.
 //!
+//! `figure`, `objective`, `failure` and `annual` have the parts of a report, and `report` joins them. `estate`,
+//! `findings` and `comparison` derive more from it, and `saved` is its JSON.
+//!
+//! Invariants:
+//!
+//! - The released types are exhaustive, and gain no field. New data goes into `report/extension.rs`, which only a
+//!   `ReportBuilder` writes.
+//! - A result of any release since 0.2 is read without losing a value, and no JSON key is removed or renamed.
+//! - Notes, conditions and findings are data. Only `report/earlier.rs` reads their sentences, for old results.
+//!
 //! This crate is internal to `hadr`, and can change in any release.
 
 pub mod annual;

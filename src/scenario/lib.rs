@@ -9,6 +9,14 @@
 //! 5. `check` validates what the types cannot express, such as references between names. `unused` finds the values
 //!    that the design does not use.
 //!
+//! `read` runs these steps. `query` answers questions about a complete scenario, and `edit` changes its text.
+//!
+//! Invariants:
+//!
+//! - The types of `model` define the file format, the JSON Schema and the reference, and are part of the Rust API.
+//! - A released key stays. One that no released type can hold goes into `model/extension.rs`.
+//! - A value that the simulation would ignore gets a warning, from `unused`.
+//!
 //! This crate is internal to `hadr`, and can change in any release.
 
 mod check;

@@ -5,6 +5,17 @@
 //! `health`, `serve`, `watch`, `lead`, `traffic` and `people`. `serve` also owns the clusters of `failover`, and the
 //! data of `storage`, whose transfers get their rates from `bandwidth`. Times are in seconds.
 //!
+//! `system` compiles a scenario into tables that all trials share, `engine` has the event calendar and the random
+//! numbers, and `journal` records the timers from which a recovery is explained.
+//!
+//! Invariants:
+//!
+//! - To change an earlier stage, a stage issues an order. Passes repeat until there is none, and only then is the
+//!   instant observed.
+//! - Only `health` holds the true state of components, and only `serve` decides whether a service works.
+//! - Random streams are keyed by component, so an added server changes no other draw.
+//! - A shortcut must be off for every feature that it cannot handle. `system/shortcuts.rs` names the conditions.
+//!
 //! This crate is internal to `hadr`, and can change in any release.
 
 // A timer without a label must not compile, and released programs still need the functions that set one.

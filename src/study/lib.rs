@@ -2,7 +2,15 @@
 //! reports the impact of each failure and incident, with the annual estimate. It knows nothing of input formats, or of
 //! how a report is rendered.
 //!
-//! `Runner::build` has the phases of a study.
+//! `Runner::build` has the phases of a study. `failures` lists what can be injected, `search` finds the worst time of
+//! each failure, `random_trials` samples it, and `goal` gives the verdicts; `impact` runs these for one design.
+//! `annual` estimates the year. `reasons` and `conditions` say why a verdict holds, and what it rests on.
+//!
+//! Invariants:
+//!
+//! - `execution` hands over the results of tasks in their order, so no figure depends on the number of threads.
+//! - A study is deterministic, so resuming runs it again, and reads the saved units instead of computing them.
+//! - A default or a guess that could reverse a pass belongs among its conditions.
 //!
 //! This crate is internal to `hadr`, and can change in any release.
 

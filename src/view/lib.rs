@@ -1,6 +1,17 @@
 //! Renders a report as terminal text, HTML, Markdown, CSV, JSON, a workbook or charts. It knows nothing of the
 //! simulator or of studies: every view reads only the report, so a saved result renders like a new one.
 //!
+//! `failure`, `annual`, `objective`, `designs` and `studies` decide what to say, in the blocks and tables of `format`.
+//! `summary` is the first screen, and `outline` the sections that full text, Markdown and HTML share. `text`, `csv`,
+//! `workbook`, `chart` and `page` write the formats; the last two need the feature `charts`.
+//!
+//! Invariants:
+//!
+//! - All views give the same figures and verdicts. A fact that several show is derived once, in `hadr-results` or in
+//!   an earlier folder.
+//! - A user's text is escaped for each format, and never becomes markup or a formula.
+//! - The columns of CSV keep their order, and new ones are appended.
+//!
 //! This crate is internal to `hadr`, and can change in any release.
 
 mod annual;

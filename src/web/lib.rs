@@ -2,6 +2,14 @@
 //!
 //! The answers that the page shares with `hadr serve` are those of `hadr::live`. This crate adds what only the page
 //! offers: opening files, importing, and help with editing.
+//!
+//! `session` holds a workspace in one worker, and runs its jobs in others. `files` recognizes and imports what a user
+//! opens, `editing` serves the editor, and `changes` writes a change into the text of a scenario.
+//!
+//! Invariants:
+//!
+//! - A change is stated by its meaning, so it can be applied again to a corrected import.
+//! - Each step of a change gives a new `revision` of the text, which is checked.
 
 mod cells;
 pub mod changes;
