@@ -1,7 +1,8 @@
 //! Released commands, flags and exit codes.
 
-use crate::{V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, scratch, stdout};
+use crate::{V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, scratch, stdout};
 use std::collections::BTreeSet;
+use std::fs;
 
 const STUDIES: [&str; 4] = [
     "run single.yaml",
@@ -116,7 +117,7 @@ fn an_interrupt_exits_with_130() {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn every_released_command_lists_its_flags() {
-    let released = [V0_3, V0_4, V0_5, V0_6, V0_7, V0_8].map(|release| release.fixture("flags.txt")).concat();
+    let released = [V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9].map(|release| release.fixture("flags.txt")).concat();
     let distinct: BTreeSet<&str> = released.lines().collect();
     for (command, flags) in distinct.iter().map(|line| line.split_once(':').unwrap()) {
         if !cfg!(feature = "charts") && ["chart", "report", "serve"].contains(&command) {
@@ -243,6 +244,48 @@ fn commands_of_0_8_take_their_values() {
     // The expected times are read as the measured ones.
     let plan = stdout(V0_8.hadr(line).args(["--column", "measured=expected"]), 0);
     assert!(plan.contains("| 8:15:00 | 8:15:00 |"), "{plan}");
+}
+
+#[test]
+fn the_templates_of_0_9_are_written() {
+    let templates = "availability-group shared-disk log-shipping data-guard sap-hana exchange-dag stretched-cluster \
+                     replicated-vms pilot-light ransomware kafka";
+    for template in templates.split(' ') {
+        assert!(V0_9.written(&format!("init {template} -o"), "new.yaml").contains("hadr: 1"), "{template}");
+    }
+}
+
+#[cfg(feature = "charts")]
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn commands_of_0_9_take_their_values() {
+    for line in [
+        "chart list.json changes --before list.json -o",
+        "chart list.yaml changes -P people.team.count=3 -o",
+        "show list.json --full -o",
+    ] {
+        assert!(V0_9.written(line, "list.svg").contains("payroll"), "{line}");
+    }
+    let needs = stdout(&mut V0_9.hadr("show list.json --of payroll"), 0);
+    assert!(needs.contains("directory/1") && !needs.contains("wiki/1"), "{needs}");
+    assert!(V0_9.written("import list.csv -o", "new.yaml").contains("title: Oslo"));
+}
+
+/// Since 0.9, a file that hadr does not take for its own is replaced only with `--force`.
+#[test]
+fn the_files_of_0_9_are_replaced_without_force() {
+    for (name, line) in [
+        ("branches.json", "report variants.json -o"),
+        ("agreement.csv", "report variants.json -o"),
+        ("plan.md", "plan estate.yaml -o"),
+        ("schedule.csv", "plan estate.yaml --schedule"),
+        ("targets.csv", "plan estate.yaml --targets"),
+    ] {
+        let folder = scratch();
+        let path = folder.path().join(name);
+        fs::write(&path, V0_9.fixture(name)).expect("a copy");
+        stdout(V0_9.hadr(line).arg(&path), 0);
+    }
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Saved results, JSON keys, CSV columns and the scenario schema.
 
-use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, scratch, stdout};
+use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, scratch, stdout};
 use hadr::results::reason::WaitKind;
 use hadr::results::stress::{Phase, Shortfall};
 use hadr::results::topology::{DependencyKind, Role, Status, Usage};
@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 /// As `results`, for the JSON that is not a report.
-const OTHER_JSON: [(Release, &str, &str, i32); 11] = [
+const OTHER_JSON: [(Release, &str, &str, i32); 16] = [
     (V0_2, "check.json", "check invalid.yaml", 3),
     (V0_6, "explain-fixes.json", "explain agreement.yaml", 0),
     (V0_6, "explain-when.json", "explain single.yaml --when web/1", 0),
@@ -25,6 +25,11 @@ const OTHER_JSON: [(Release, &str, &str, i32); 11] = [
     (V0_8, "explain-when.json", "explain single.yaml --when web/1", 0),
     (V0_8, "explain-saved.json", "explain estate.json", 0),
     (V0_8, "explain-conditions.json", "explain conditions.json back", 0),
+    (V0_9, "explain-fixes.json", "explain agreement.yaml", 0),
+    (V0_9, "explain-when.json", "explain single.yaml --when web/1", 0),
+    (V0_9, "explain-saved.json", "explain estate.json", 0),
+    (V0_9, "explain-conditions.json", "explain conditions.json back", 0),
+    (V0_9, "explain-list.json", "explain list.yaml", 0),
 ];
 
 /// Each saved result: its release, its name, the command that wrote it, and its exit code.
@@ -47,7 +52,7 @@ fn every_saved_value_survives_a_round_trip() {
 /// `exceeded.json` is from `run runaway.yaml`, which takes too long to repeat. `kinds.json` is a result with invented
 /// entries, which 0.5 wrote back unchanged: one for each kind of event, finding, note, target, cause, exceeded limit
 /// and omission of a design, and for each of their enumerated values. Those of later releases have only what they
-/// added, which in 0.6 includes every kind of entry in a reason, and in 0.8 every kind of condition.
+/// added, which in 0.6 includes every kind of entry in a reason, and since 0.8 every kind of condition.
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn results_since_0_5_are_written_back_equal() {
@@ -55,7 +60,7 @@ fn results_since_0_5_are_written_back_equal() {
         let saved = release.results.iter().map(|(name, ..)| *name);
         saved.chain(["exceeded.json", "kinds.json"]).map(move |name| (release, name))
     };
-    for (release, name) in [V0_5, V0_6, V0_7, V0_8].into_iter().flat_map(names) {
+    for (release, name) in [V0_5, V0_6, V0_7, V0_8, V0_9].into_iter().flat_map(names) {
         let text = release.fixture(name);
         let name = &format!("{}/{name}", release.folder);
         let report = hadr::read_report(name, text.as_bytes()).unwrap_or_else(|error| panic!("{name}: {error}"));
@@ -83,7 +88,8 @@ fn saved_results_render_as_charts() {
         let specific: &[&str] = match (release.folder, name) {
             ("v0.2", "run.json") | (_, "orders.json" | "branches.json") => &[],
             (_, "run.json") => &["load"],
-            (_, "estate.json") => &["objectives", "recovery"],
+            (_, "estate.json" | "list.json") => &["objectives", "recovery"],
+            (_, "cold.json") => &["objectives"],
             (_, "agreement.json" | "passive.json" | "conditions.json" | "storm.json") => &["objectives", "designs"],
             (_, "sweep.json") => &["designs", "sweep"],
             (_, "sensitivity.json") => &["designs", "tornado"],
@@ -135,7 +141,7 @@ fn released_json_keys_are_still_written_with_their_types() {
     for (release, name, line, code) in results().into_iter().chain(OTHER_JSON) {
         let released = parse(&release.fixture(name));
         let mut line = format!("{line} --format json");
-        if name == "estate.json" && release.folder != V0_8.folder {
+        if name == "estate.json" && [V0_6, V0_7].iter().any(|one| one.folder == release.folder) {
             // Its guests restarted in the other site, without their data. That event takes a second host in their own.
             line += " -P services.hosts.instances=2";
         }
@@ -240,9 +246,9 @@ fn released_csv_columns_come_first() {
         let [released, current] = [released, current].map(|csv| format!("{},", csv.lines().next().expect("a header")));
         assert!(current.starts_with(&released), "`{current}` does not start with `{released}`");
     };
-    // The commands of 0.8 include every study of the earlier releases. `fit` writes no CSV.
-    for (_, line, code) in V0_8.results.iter().filter(|(name, ..)| *name != "fit.json") {
-        let current = V0_8.shared_output(&format!("{line} --format csv"), *code);
+    // The commands of 0.9 include every study of the earlier releases. `fit` writes no CSV.
+    for (_, line, code) in V0_9.results.iter().filter(|(name, ..)| *name != "fit.json") {
+        let current = V0_9.shared_output(&format!("{line} --format csv"), *code);
         for release in RELEASES {
             assert_prefix(release.fixture("columns.csv"), current.clone());
         }
@@ -259,7 +265,7 @@ fn released_csv_columns_come_first() {
     let written = |name| fs::read_to_string(folder.path().join(name)).expect("the file is written");
     assert_prefix(V0_7.fixture("drill.csv"), written("drill.csv"));
     for name in ["schedule.csv", "targets.csv"] {
-        for release in [V0_6, V0_7, V0_8] {
+        for release in [V0_6, V0_7, V0_8, V0_9] {
             assert_prefix(release.fixture(name), written(name));
         }
     }
@@ -280,6 +286,7 @@ fn released_csv_records_are_still_written() {
         (V0_6, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
         (V0_7, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
         (V0_8, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
+        (V0_9, "capacity.csv", "capacity mirror.yaml --growth 20% --years 2"),
     ] {
         let current = release.shared_output(&format!("{line} --format csv"), 0);
         assert_subset(&labels(release.fixture(name)), &labels(current));
@@ -302,6 +309,8 @@ fn csv_metrics_since_0_5_are_still_written() {
         (V0_7, "passive", 4),
         (V0_8, "agreement", 4),
         (V0_8, "passive", 4),
+        (V0_9, "agreement", 4),
+        (V0_9, "passive", 4),
     ] {
         let current = release.shared_output(&format!("run {name}.yaml --format csv"), code);
         assert_subset(&metrics(release.fixture(&format!("{name}.csv"))), &metrics(current));

@@ -1,8 +1,9 @@
 //! The routes of `hadr serve`, their parameters and their JSON names. The folder `serve/` of a release has its
-//! responses for `pool.yaml`, which is the same in each. `charts.json` is without its pictures.
+//! responses for `pool.yaml`, which is the same in each. `list-*.json` are for `list.yaml`. Charts are
+//! without their pictures.
 
 use crate::formats::{assert_keys_and_types_kept, parse};
-use crate::{V0_5, V0_6, V0_7, V0_8};
+use crate::{Release, V0_5, V0_6, V0_7, V0_8, V0_9};
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -22,7 +23,7 @@ fn released_json_keys_are_still_served_with_their_types() {
         ("controls", parse(&server.get("controls", 200))),
         ("events", server.first_event()),
     ] {
-        for release in [V0_5, V0_6, V0_7, V0_8] {
+        for release in [V0_5, V0_6, V0_7, V0_8, V0_9] {
             let released = parse(&release.fixture(&format!("serve/{route}.json")));
             assert_keys_and_types_kept(&released, &current, &format!("{}/{route}", release.folder));
         }
@@ -34,19 +35,32 @@ fn released_json_keys_are_still_served_with_their_types() {
 
 #[test]
 #[ignore = "slow: run with --include-ignored"]
-fn the_routes_of_0_8_still_answer() {
+fn the_routes_since_0_8_still_answer() {
     let server = Server::start();
     for (route, query) in
         [("fixes", "objective=recovery&set=services.web.instances%3D1"), ("charts", "designs=all&when=instance+web/1")]
     {
-        let released = parse(&V0_8.fixture(&format!("serve/{route}.json")));
-        assert_keys_and_types_kept(&released, &parse(&server.get(&format!("{route}?{query}"), 200)), route);
+        let current = parse(&server.get(&format!("{route}?{query}"), 200));
+        for release in [V0_8, V0_9] {
+            let released = parse(&release.fixture(&format!("serve/{route}.json")));
+            assert_keys_and_types_kept(&released, &current, &format!("{}/{route}", release.folder));
+        }
     }
     assert!(server.get("chart?kind=timeline", 200).contains("PNG\r\n"));
     assert!(server.get("workbook", 200).starts_with("PK"));
     assert_eq!(hadr::read_report("result", server.get("result", 200).as_bytes()).expect("a result").title, "Pool");
     server.get("stop", 200);
     server.get("resume", 200);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_routes_of_a_list_still_answer() {
+    let server = Server::serve(V0_9, "list.yaml");
+    for route in ["fixes", "charts"] {
+        let released = parse(&V0_9.fixture(&format!("serve/list-{route}.json")));
+        assert_keys_and_types_kept(&released, &parse(&server.get(&format!("{route}?scope=applications"), 200)), route);
+    }
 }
 
 #[test]
@@ -75,7 +89,11 @@ struct Server {
 
 impl Server {
     fn start() -> Self {
-        let mut command = V0_5.hadr("serve pool.yaml --port 0 --no-open --threads 1 -P title=Pool");
+        Self::serve(V0_5, "pool.yaml -P title=Pool")
+    }
+
+    fn serve(release: Release, scenario: &str) -> Self {
+        let mut command = release.hadr(&format!("serve {scenario} --port 0 --no-open --threads 1"));
         let process = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the program starts");
         let mut server = Self { process, address: String::new() };
         let output = server.process.stdout.as_mut().expect("a pipe");
