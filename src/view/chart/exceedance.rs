@@ -23,14 +23,25 @@ struct Chance {
     /// In seconds.
     downtime: f64,
     share: f64,
+    /// That of `share`.
     interval: Option<(f64, f64)>,
-    /// Whether `downtime` is what an objective allows.
-    is_target: bool,
+    source: Source,
+}
+
+/// Which half of a `Chance` is given. Each kind is estimated on its own.
+#[derive(Clone, Copy, PartialEq)]
+enum Source {
+    /// The downtime that an objective allows.
+    Target,
+    /// The share. The downtime is estimated, and has this interval.
+    Percentile(Option<(f64, f64)>),
+    /// A round downtime.
+    Threshold,
 }
 
 impl Chance {
-    fn of(row: &Row, downtime: f64) -> Self {
-        Self { downtime, share: row.value, interval: row.interval, is_target: row.metric == Metric::Breach }
+    fn of(row: &Row, downtime: f64, source: Source) -> Self {
+        Self { downtime, share: row.value, interval: row.interval, source }
     }
 
     fn extent(&self) -> [f64; 3] {
@@ -59,7 +70,7 @@ struct Distribution {
     axes: [String; 2],
     chances: Vec<Chance>,
     limit: Option<Limit>,
-    /// A line for the figure in the title, if no dot has it.
+    /// A line for the figure in the title, unless that is the chance at the target.
     mark: Option<Limit>,
 }
 
@@ -80,12 +91,13 @@ impl Chart<'_> {
         if chances.is_empty() {
             return Err("the result has no complete years: set `study.year.horizon` to a year or more".into());
         }
+        chances.extend(percentiles(decisive.rows, &subject));
         let objective = if subject == decisive.figure { decisive.objective.as_ref() } else { None };
         let breach = objective.and_then(|objective| Some((objective, yearly_breach(report, objective)?)));
         let mut notes = Vec::from_iter(self.contract_note());
         let (title, mark) = match breach {
             Some((objective, row)) => {
-                let target = Chance::of(row, subject.id.measure.seconds(objective.limit));
+                let target = Chance::of(row, subject.id.measure.seconds(objective.limit), Source::Target);
                 chances.push(target);
                 if report.contract(objective).is_none() {
                     notes.push(format!("The target is missed in {}", breaches(report, &objective.name)));
@@ -118,11 +130,17 @@ impl Chart<'_> {
         let mut chances = Vec::new();
         for above in &contract.exceedance {
             let downtime = above.multiple * allowed;
-            chances.push(Chance { downtime, share: above.share, interval: Some(above.interval), is_target: false });
+            let interval = Some(above.interval);
+            chances.push(Chance { downtime, share: above.share, interval, source: Source::Threshold });
         }
         chances.retain(|chance| chance.downtime > 0.0 && chance.downtime < length);
         cut_after_first_zero(&mut chances);
-        chances.push(Chance { downtime: allowed, share: missed.value, interval: missed.interval, is_target: true });
+        chances.push(Chance {
+            downtime: allowed,
+            share: missed.value,
+            interval: missed.interval,
+            source: Source::Target,
+        });
 
         let periods = measure.periods();
         let title =
@@ -178,10 +196,53 @@ fn typical_year(rows: &[Row], subject: &Figure) -> (String, Option<Limit>) {
     )
 }
 
-/// The chance of missing the target is estimated on its own. A neighbor that contradicts it by sampling error is left out.
-fn keep_falling(chances: &mut Vec<Chance>) {
-    let Some(target) = chances.iter().find(|chance| chance.is_target).copied() else { return };
-    chances.retain(|chance| (chance.downtime - target.downtime) * (chance.share - target.share) <= 0.0);
+/// The thresholds are up to a decade apart, so a line through them alone misses the percentiles. One without downtime
+/// has no place on the curve.
+fn percentiles(rows: &[Row], subject: &Figure) -> Vec<Chance> {
+    let mut chances = Vec::new();
+    for (metric, share) in [(Metric::MedianDowntime, 0.5), (Metric::P95Downtime, 0.05)] {
+        for row in rows_of(rows, subject, metric).filter(|row| row.value > 0.0) {
+            chances.push(Chance {
+                downtime: row.value,
+                share,
+                interval: None,
+                source: Source::Percentile(row.interval),
+            });
+        }
+    }
+    chances
+}
+
+/// Sampling error can make two kinds of estimate contradict each other. This leaves out a percentile that contradicts
+/// the target, and a threshold that no period exceeded if it precedes a mark.
+fn drop_contradictions(chances: &mut Vec<Chance>) {
+    let agree = |a: &Chance, b: &Chance| (a.downtime - b.downtime) * (a.share - b.share) <= 0.0;
+    if let Some(target) = chances.iter().find(|chance| chance.source == Source::Target).copied() {
+        chances.retain(|chance| chance.source == Source::Threshold || agree(chance, &target));
+    }
+    let marks = marks(chances);
+    chances.retain(|chance| chance.share > 0.0 || marks.iter().all(|mark| agree(chance, mark)));
+}
+
+/// The target and the percentiles.
+fn marks(chances: &[Chance]) -> Vec<Chance> {
+    chances.iter().copied().filter(|chance| chance.source != Source::Threshold).collect()
+}
+
+/// A falling line through the marks. It passes beside a threshold that contradicts one; without that threshold, it
+/// could be decades off there.
+fn curve(chances: &[Chance]) -> Vec<(f64, f64)> {
+    let marks = marks(chances);
+    let mut points = Vec::new();
+    for &Chance { downtime, mut share, .. } in chances.iter().filter(|chance| chance.share > 0.0) {
+        for mark in marks.iter().filter(|mark| mark.downtime != downtime) {
+            share = if mark.downtime < downtime { share.min(mark.share) } else { share.max(mark.share) };
+        }
+        if share > 0.0 {
+            points.push((downtime, share));
+        }
+    }
+    points
 }
 
 /// Earlier results bound each chance on its own, but none exceeds that of a shorter duration.
@@ -190,44 +251,59 @@ fn tighten_bounds(chances: &mut [Chance]) {
     let mut bound = 1.0_f64;
     for chance in chances {
         let Some((_, high)) = &mut chance.interval else { continue };
+        // A threshold that contradicts the target shows its own uncertainty.
+        if chance.share > bound {
+            continue;
+        }
         bound = bound.min(*high);
-        *high = bound.max(chance.share);
+        *high = bound;
     }
 }
 
 impl Distribution {
     fn draw(self, area: &Area) -> Drawn {
         let Self { axes: [x_title, y_title], mut chances, limit, mark } = self;
-        chances.shared_sort_by(|a, b| a.downtime.total_cmp(&b.downtime));
-        keep_falling(&mut chances);
+        chances.shared_sort_by(|a, b| a.downtime.total_cmp(&b.downtime).then(b.share.total_cmp(&a.share)));
+        drop_contradictions(&mut chances);
         tighten_bounds(&mut chances);
         let lines = limit.iter().chain(&mark).map(|line| line.value);
-        let durations: Vec<f64> = chances.iter().map(|chance| chance.downtime).chain(lines).collect();
+        let mut durations: Vec<f64> = chances.iter().map(|chance| chance.downtime).chain(lines).collect();
+        for chance in &chances {
+            if let Source::Percentile(Some((least, most))) = chance.source {
+                durations.extend([least, most].into_iter().filter(|end| *end > 0.0));
+            }
+        }
         let x = Scale::durations(&x_title, &durations, "");
         let y = Scale::probabilities(&y_title, &Vec::from_iter(chances.iter().flat_map(Chance::extent)));
         let frame = Frame { left: BODY.left + 130, top: BODY.top + 26, bottom: BODY.bottom - axis_height(&x), ..BODY };
         let mut plot = Plot::new(area, frame, x, y, TEXT)?;
         plot.x_limits(limit.as_slice())?;
         plot.x_lines(mark.as_slice())?;
-        let seen = chances.iter().filter(|chance| chance.share > 0.0);
-        plot.curve(&Vec::from_iter(seen.map(|chance| (chance.downtime, chance.share))), BLUE)?;
-        let color = |chance: &Chance| if chance.is_target { INK } else { BLUE };
+        plot.curve(&curve(&chances), BLUE)?;
+        let color = |chance: &Chance| if chance.source == Source::Target { INK } else { BLUE };
         for chance in &chances {
             let [share, low, high] = chance.extent();
-            // An interval from zero runs down to the axis.
-            plot.whisker((chance.downtime, low.max(f64::MIN_POSITIVE)), (chance.downtime, high), color(chance))?;
+            // An interval from zero runs to the axis.
+            let (from, to) = match chance.source {
+                Source::Percentile(Some((least, most))) => ((least.max(f64::MIN_POSITIVE), share), (most, share)),
+                _ => ((chance.downtime, low.max(f64::MIN_POSITIVE)), (chance.downtime, high)),
+            };
+            plot.whisker(from, to, color(chance))?;
             if share > 0.0 {
                 plot.dot((chance.downtime, share), color(chance))?;
             }
         }
         // Labels that find no room are left out, but not that of the target.
-        chances.shared_sort_by_key(|chance| !chance.is_target);
+        chances.shared_sort_by_key(|chance| (chance.source != Source::Target, chance.source == Source::Threshold));
         for chance in &chances {
             let letters = Letters { color: color(chance), bold: true, ..TEXT };
             let [share, _, bound] = chance.extent();
             let point = (chance.downtime, if share > 0.0 { share } else { bound });
-            if chance.is_target {
+            if chance.source == Source::Target {
                 plot.main_label(&chance.text(), point, letters)?;
+            } else if chance.source != Source::Threshold {
+                let name = if share == 0.5 { "median" } else { "95th percentile" };
+                plot.label(&format!("{name} {}", time(chance.downtime)), point, letters)?;
             } else if share == 0.0 {
                 // Its bound can exceed the estimate for a shorter downtime, and would be read as a rise.
                 plot.label("none observed", point, letters)?;
@@ -252,8 +328,10 @@ fn with_distribution(report: &Report, Downtime { figure: wanted, rows, .. }: &Do
 
 /// The chance of each threshold of annual downtime.
 fn thresholds<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<Chance> {
-    let chance =
-        |row: &Row| Some(Chance::of(row, LIMITS.iter().find(|(_, text)| row.because.as_deref() == Some(text))?.0));
+    let chance = |row: &Row| {
+        let (downtime, _) = LIMITS.iter().find(|(_, text)| row.because.as_deref() == Some(text))?;
+        Some(Chance::of(row, *downtime, Source::Threshold))
+    };
     let mut chances = rows.filter_map(chance).collect();
     cut_after_first_zero(&mut chances);
     chances
