@@ -25,7 +25,7 @@ pub fn all(report: &Report) -> Vec<Svg> {
 }
 
 /// 3,000 users on all but one of 3, 4, 5 and 7 servers for 1,000 each: 150%, 100%, 75% and 50%.
-fn sizes() -> Report {
+pub fn sizes() -> Report {
     compared(
         [(3, 1e-3), (4, 1e-4), (5, 1e-5), (7, 1e-6)]
             .map(|(servers, unavailability)| {
@@ -37,22 +37,6 @@ fn sizes() -> Report {
             })
             .into(),
     )
-}
-
-#[test]
-fn designs_are_a_decade_apart_and_one_is_on_the_target() {
-    let report = sizes();
-    let svg = Svg::new(chart::availability(&report, false, Format::Svg));
-    let bars = [svg.shapes(FAIL), svg.shapes(PASS)].concat();
-    assert!(bars[0][2] - bars[0][0] > 500.0);
-    assert_near!((bars[0][2] - bars[0][0]) / 10.0, bars[1][2] - bars[1][0], PIXELS);
-    assert_near!(bars[1][2], svg.limit().0, PIXELS);
-    assert_near!(bars[1][2], svg.text("Target 99.99%").x, PIXELS);
-    assert_near!((bars[2][1] + bars[2][3]) / 2.0, svg.text("5 web servers").y, PIXELS);
-    svg.text(
-        "Smallest design that meets all objectives: 5 web servers · Missing other objectives: 3 web servers, \
-         4 web servers",
-    );
 }
 
 #[test]
@@ -282,22 +266,6 @@ what_if:
     let first = svg.text("Target 99.99% in service hours");
     assert_near!(first.y, svg.text("RTO 4 min, 95th percentile").y, PIXELS);
     assert_near!(first.x, svg.text("excluding maintenance (19 min)").x, PIXELS);
-}
-
-#[test]
-fn a_line_for_two_targets_has_the_exclusions_of_neither() {
-    let report = super::simulate(
-        "
-hadr: 1
-services: {web: {}}
-users: {staff: {count: 90, enter: web}}
-maintenance: {patching: {of: web, every: 1 week, duration: 1 h}}
-objectives: {contract: {availability: 99.8%, planned: excluded}, overall: {availability: 99.8%}}
-study: {incidents: {trials: 2}, year: {trials: 8, horizon: 1 year, sampling: plain}}
-",
-    );
-    let texts = Svg::new(chart::availability(&report, false, Format::Svg)).texts().into_iter().map(|text| text.content);
-    assert_eq!(texts.filter(|text| text.starts_with("Target")).collect::<Vec<_>>(), ["Target 99.8%"]);
 }
 
 /// Twenty outages do not fit, so they are merged. The RTO covers only the first, which is the shortest.

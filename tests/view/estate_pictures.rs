@@ -175,7 +175,7 @@ objectives: {open again: {rto: 1 min}, uptime: {availability: 99.9%}}";
 /// The features come by alphabet from the best to the worst.
 #[test]
 #[ignore = "slow: run with --include-ignored"]
-fn the_worst_features_get_the_panels_and_the_others_are_counted() {
+fn each_feature_has_a_row_and_the_worst_comes_first() {
     let mut services = String::new();
     let mut features = String::new();
     for (name, sla) in [("a", 99.95), ("b", 99.9), ("c", 99.5), ("d", 99.0), ("e", 98.0), ("f", 96.0)] {
@@ -187,6 +187,7 @@ fn the_worst_features_get_the_panels_and_the_others_are_counted() {
           users: {{staff: {{count: 10, enter: web}}}}, what_if: {{better: {{services: {{web: {{sla: 99.995%}}}}}}}}}}"
     );
     let svg = Svg::new(chart(&Study::new(&model(&text)).run().unwrap()).availability(false));
-    assert_eq!(svg.row("use f"), "use f | use e | use d | use c");
-    assert_says(&svg.words(), &["3 more panels not shown"]);
+    let rows = ["use f", "use e", "use d", "use c", "use b", "use a", "whole service"].map(|name| svg.text(name).y);
+    assert!(rows.is_sorted(), "{rows:?}");
+    assert_omits(&svg.words(), &["not shown"]);
 }

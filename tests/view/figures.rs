@@ -116,11 +116,17 @@ fn tabulated_and_plotted_values_are_those_of_a_direct_run() {
     }
 }
 
-/// The number of marks that were checked. A bar ends at its value.
+/// The number of marks that were checked. A bar ends at its value, and a dot is on it.
 fn check_sides_in_rows(svg: &Svg) -> usize {
     let dashes = svg.shapes(DASH);
     let mut checked = 0;
     for (color, is_miss) in [(PASS, false), (RED, true)] {
+        // On a scale of nines, a miss is left of its limit.
+        for (x, y) in svg.dots_in(color) {
+            let limit = dashes.iter().find(|dash| (dash[1] - y).abs() < 7.0).expect("a limit in its row")[0];
+            assert!(if is_miss { x <= limit } else { x >= limit }, "{x} against {limit} in {}", svg.0);
+            checked += 1;
+        }
         for [left, top, right, bottom] in svg.shapes(color) {
             // The first limit from the start of a bar on is that of its panel, unless it is off the axis.
             let in_row = dashes.iter().filter(|dash| dash[0] >= left && dash[1] <= bottom && top <= dash[3]);

@@ -1,6 +1,8 @@
 //! The flagship's first screen and report, and its images in the README.
 
+use super::availability_chart::assert_mark;
 use super::line;
+use super::svg::Svg;
 use crate::support::{assert_says, assert_snapshot, model, read_text};
 use hadr::view::chart::{self, Chart, Format};
 use hadr::{Study, view};
@@ -42,6 +44,17 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     ];
     for (name, svg) in images {
         assert_snapshot(Path::new(&format!("docs/images/lync-{name}.svg")), &String::from_utf8(svg.unwrap()).unwrap());
+    }
+
+    let availability = Svg::new(chart.availability(false));
+    assert_says(
+        &availability.texts()[0].content,
+        &["Both availability targets are met", "conferences (down 7 h a year)"],
+    );
+    for feature in ["calls", "phone calls", "presence", "conferences", "remote media"] {
+        let totals =
+            report.downtime().into_iter().filter(|figure| figure.id.measure.feature.as_deref() == Some(feature));
+        assert_mark(&availability, feature, totals.map(|figure| figure.value).fold(0.0, f64::max));
     }
 
     let timeline = String::from_utf8(chart.timeline(Some("Lisbon is lost")).unwrap()).unwrap();

@@ -6,6 +6,8 @@ mod against;
 mod agreement;
 mod applications;
 #[cfg(feature = "charts")]
+mod availability_chart;
+#[cfg(feature = "charts")]
 mod capacity_chart;
 #[cfg(feature = "charts")]
 mod chart_verdicts;

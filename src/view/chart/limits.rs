@@ -1,7 +1,6 @@
 //! Objectives as lines in a chart.
 
 use hadr_core::phrase::one_line;
-use hadr_core::value::Share;
 use hadr_results::comparison::series::{Point, Series};
 use hadr_results::figure::amount::time;
 use hadr_results::{Measure, Metric, Report, Verdict};
@@ -22,16 +21,6 @@ impl Limit {
             _ => "Target",
         };
         Self { value: objective.limit, label: one_line(&format!("{kind} {}", report.target_of(objective))) }
-    }
-
-    /// Equal targets share a line, so it states no hours or exclusions unless `all` of them have the same.
-    pub fn of_availability<'a>(report: &Report, objective: &Verdict, all: impl Iterator<Item = &'a Verdict>) -> Self {
-        let limit = Self::of(report, objective);
-        let mut on_same_line = all.filter(|other| other.limit == limit.value);
-        if on_same_line.all(|other| Self::of(report, other).label == limit.label) {
-            return limit;
-        }
-        Self { label: format!("Target {}", Share(1.0 - limit.value)), ..limit }
     }
 
     /// The limit that all designs share; none if they have none, or different ones.

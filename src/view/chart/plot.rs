@@ -120,6 +120,11 @@ impl<'a, 'p> Plot<'a, 'p> {
     /// Tints the side of a limit that misses it. Call it before drawing marks.
     pub fn shade(&mut self, corners: [Point; 2]) -> Drawn {
         self.bar(corners, SHADE)?;
+        self.grid()
+    }
+
+    /// Draws the gridlines again, over a tint.
+    pub fn grid(&mut self) -> Drawn {
         self.chart
             .configure_mesh()
             .disable_axes()

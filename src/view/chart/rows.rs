@@ -21,6 +21,7 @@ const NAMES: f64 = 340.0;
 const COLUMN: f64 = 250.0;
 const GAP: f64 = 18.0;
 const PLOT: f64 = 340.0;
+const WRAPPED_COLUMN: f64 = 170.0;
 
 pub(super) struct Cell {
     pub text: String,
@@ -43,19 +44,31 @@ impl From<String> for Cell {
 }
 
 pub(super) struct Rows {
-    names: Vec<String>,
+    names: Vec<Cell>,
     columns: Vec<(String, Vec<Cell>)>,
     highlighted: Vec<usize>,
+    /// Whether long texts take two lines before the letters fall below ten points.
+    wraps: bool,
 }
 
 impl Rows {
-    pub fn new(names: impl IntoIterator<Item = String>) -> Self {
-        Self { names: names.into_iter().collect(), columns: Vec::new(), highlighted: Vec::new() }
+    pub fn new(names: impl IntoIterator<Item = impl Into<Cell>>) -> Self {
+        Self {
+            names: names.into_iter().map(Into::into).collect(),
+            columns: Vec::new(),
+            highlighted: Vec::new(),
+            wraps: false,
+        }
     }
 
     /// Shades the rows that the title names.
     pub fn highlight(self, rows: impl IntoIterator<Item = usize>) -> Self {
         if self.names.len() > 1 { Self { highlighted: rows.into_iter().collect(), ..self } } else { self }
+    }
+
+    /// For a table with many columns: wraps its texts, if the rows have room for that.
+    pub fn narrow(self) -> Self {
+        Self { wraps: self.names.len() <= RANKED, ..self }
     }
 
     /// Adds a column, unless all its cells are empty. The heading may have two lines.
@@ -69,7 +82,12 @@ impl Rows {
 
     /// Draws all but the marks. The rows are at y = 0, 1, 2 and so on, from the top.
     pub fn plot<'a, 'p>(&self, area: &'a Area<'p>, scale: Scale) -> Drawn<Plot<'a, 'p>> {
-        let frame = Frame { top: BODY.top + 2 * LINE + 4, bottom: BODY.bottom - axis_height(&scale), ..BODY };
+        self.plot_in(area, BODY, scale)
+    }
+
+    /// `plot`, between the top and the bottom of `band`.
+    pub fn plot_in<'a, 'p>(&self, area: &'a Area<'p>, band: Frame, scale: Scale) -> Drawn<Plot<'a, 'p>> {
+        let frame = Frame { top: band.top + 2 * LINE + 4, bottom: band.bottom - axis_height(&scale), ..BODY };
         let height = self.row_height(frame);
         let letters = self.letters(height);
         let (names, columns) = self.widths(letters);
@@ -80,10 +98,13 @@ impl Rows {
             let [top, bottom] = [row, row + 1].map(|edge| frame.top + (edge as f64 * height) as i32);
             area.draw(&Rectangle::new([(BODY.left - 8, top), (BODY.right + 8, bottom)], SHADE.filled()))?;
         }
-        let rows = Scale::categories("", self.names.iter().cloned()).reversed().unlabeled();
+        let texts: Vec<String> = self.names.iter().map(|name| name.text.clone()).collect();
+        let rows = Scale::categories("", texts.iter().cloned()).reversed().unlabeled();
         let plot = Plot::new(area, frame, scale, rows, letters)?;
-        for (y, (name, shortened)) in positions(self.names.iter().zip(letters.names(&self.names, names))) {
-            let whole = |letters| Some((wrapped(name, letters, names, height)?, letters));
+        let broadest = Letters { bold: self.names.iter().any(|name| name.bold), ..letters };
+        for (y, (name, shortened)) in positions(self.names.iter().zip(broadest.names(&texts, names))) {
+            let letters = Letters { color: name.color, bold: name.bold, ..letters };
+            let whole = |letters| Some((wrapped(&name.text, letters, names, height)?, letters));
             let smaller = Letters { size: letters.size.min(TEN_POINTS), ..letters };
             let (text, letters) = whole(letters).or_else(|| whole(smaller)).unwrap_or((shortened, letters));
             write(area, &text, (frame.left - 10, plot.pixel((0.0, y)).1), HPos::Right, letters)?;
@@ -127,16 +148,21 @@ impl Rows {
             letters.size + 2.5 <= height && names + columns.iter().sum::<f64>() + PLOT <= BODY.width()
         };
         let sized = |size| Letters { size, ..TEXT };
-        [16.0, 15.0, 14.0, TEN_POINTS].map(sized).into_iter().find(fits).unwrap_or(sized(12.0))
+        [16.0, 15.0, 14.0, TEN_POINTS].map(sized).into_iter().find(fits).unwrap_or(sized(if self.wraps {
+            TEN_POINTS
+        } else {
+            12.0
+        }))
     }
 
     fn widths(&self, letters: Letters) -> (f64, Vec<f64>) {
+        let most = if self.wraps { WRAPPED_COLUMN } else { COLUMN };
         let column = |(heading, cells): &(String, Vec<Cell>)| {
-            let cells = cells.iter().map(|cell| Letters { bold: cell.bold, ..letters }.width(&cell.text).min(COLUMN));
+            let cells = cells.iter().map(|cell| Letters { bold: cell.bold, ..letters }.width(&cell.text).min(most));
             cells.fold(widest(heading, heading_style(letters)), f64::max).ceil() + GAP
         };
-        let names = self.names.iter().map(|name| letters.width(name)).fold(0.0, f64::max);
-        (names.ceil().min(NAMES), self.columns.iter().map(column).collect())
+        let names = self.names.iter().map(|name| Letters { bold: name.bold, ..letters }.width(&name.text));
+        (names.fold(0.0, f64::max).ceil().min(NAMES), self.columns.iter().map(column).collect())
     }
 }
 
