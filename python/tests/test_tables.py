@@ -107,3 +107,18 @@ def test_each_application_has_a_row() -> None:
         assert (row["rto.value"], row["rto.verdict"]) == figures[row["rto.objective"], row["name"]]
     with pytest.raises(hadr.UsageError, match="has no `questions`"):
         _ = hadr.load_report(STORED / "capacity.json").questions
+
+
+def test_each_failure_has_its_effects() -> None:
+    report = hadr.load(ROOT / "scenarios/one-pool.yaml").run(trials=5)
+    assert {row["when"] for row in report.effects} == {row["name"] for row in report.table("losses")}
+    longest: dict[str, float] = {}
+    for row in report.failures:
+        if row["metric"] == "time_to_recover":
+            longest[row["when"]] = max(row["value"], longest.get(row["when"], 0))
+    assert {row["when"]: row["down_for"] for row in report.effects if row["down_for"]} == {
+        when: seconds for when, seconds in longest.items() if seconds
+    }
+    assert any(row["load.taken_by"] for row in report.effects)
+    with pytest.raises(hadr.UsageError, match="has no `effects`"):
+        _ = hadr.load_report(STORED / "capacity.json").effects

@@ -55,12 +55,17 @@ class Report:
     @property
     def applications(self) -> Table:
         """The verdict, RTO, RPO and main wait of each application, the worst first."""
-        return self._since_0_9("applications")
+        return self._since((0, 9), "applications")
 
     @property
     def questions(self) -> Table:
         """Each guess once, in words. Those that can change a verdict come first."""
-        return self._since_0_9("questions")
+        return self._since((0, 9), "questions")
+
+    @property
+    def effects(self) -> Table:
+        """What each failure does, the worst first: its rate, who is down and for how long, and who takes the load."""
+        return self._since((0, 10), "effects")
 
     @property
     def reasons(self) -> Table:
@@ -140,9 +145,9 @@ class Report:
         # The JSON may omit an empty list.
         return self.table(key) if key in self.data else []
 
-    def _since_0_9(self, key: str) -> Table:
-        # An empty table would say that nothing is late or guessed.
-        if re.match(r"0\.[0-8]\.", self.data["hadr"]):
+    def _since(self, release: tuple[int, int], key: str) -> Table:
+        # An empty table would say that nothing is late, guessed or down.
+        if tuple(int(part) for part in re.findall(r"\d+", self.data["hadr"])[:2]) < release:
             raise UsageError(f"a result of hadr {self.data['hadr']} has no `{key}`: run it again, or see its `page()`")
         return self._entries(key)
 

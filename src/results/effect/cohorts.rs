@@ -10,9 +10,8 @@ use hadr_core::ordering::SharedSort;
 use hadr_scenario::without_place;
 use std::collections::BTreeSet;
 
-/// The unit in which an estate counts who is affected, from `MANY_GROUPS` on.
-pub const GROUPS: &str = "user groups";
-pub(super) const MANY_GROUPS: usize = 3;
+pub use super::groups::GROUPS;
+
 /// Durations within this factor share a cohort.
 const SIMILAR: f64 = 1.25;
 /// The most cohorts of one unit. The last one takes all the shorter durations.

@@ -1,10 +1,13 @@
 //! How many users of each group are down or degraded in a failure, and for how long.
 
 use super::NEGLIGIBLE_SECONDS;
-use super::cohorts::{GROUPS, MANY_GROUPS};
 use super::interruption::{FailbackStart, degradations, length, outages};
 use crate::{Curve, Metric, Row};
 use std::collections::BTreeMap;
+
+/// The unit in which an estate counts who is affected, from `MANY_GROUPS` on.
+pub const GROUPS: &str = "user groups";
+const MANY_GROUPS: usize = 3;
 
 #[derive(Clone, Copy)]
 pub(super) struct GroupImpact<'a> {

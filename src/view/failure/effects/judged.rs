@@ -2,6 +2,7 @@
 
 use crate::failure::scope::selects;
 use hadr_core::ordering::CollectTree;
+use hadr_results::estate::objective_label;
 use hadr_results::failure::overload::FULL;
 use hadr_results::figure::amount::beside;
 use hadr_results::{ALWAYS, Condition, Disruption, Held, Loss, Metric, Report, Row, Statistic, Verdict};
@@ -11,6 +12,7 @@ use std::collections::BTreeMap;
 /// The verdict of one objective on one failure.
 #[derive(Clone, Copy)]
 pub(crate) struct Judged<'a> {
+    report: &'a Report,
     pub objective: &'a Verdict,
     pub verdict: Held,
     /// What the objective judges, which can be a percentile, or count from the decision.
@@ -18,6 +20,11 @@ pub(crate) struct Judged<'a> {
 }
 
 impl Judged<'_> {
+    /// That of the objective.
+    pub fn label(&self) -> String {
+        objective_label(self.report, self.objective)
+    }
+
     /// With the digits that tell it from the limit.
     pub fn figure(&self) -> String {
         match self.objective.metric {
@@ -42,7 +49,7 @@ pub(super) fn by_failure(report: &Report) -> BTreeMap<&str, Vec<Judged<'_>>> {
             }
         }
         for (when, verdict, value) in cases {
-            all.entry(when).or_default().push(Judged { objective, verdict, value });
+            all.entry(when).or_default().push(Judged { report, objective, verdict, value });
         }
     }
     all

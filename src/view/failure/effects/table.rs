@@ -32,7 +32,8 @@ impl Effects<'_> {
         }
         let mut table = empty("IF THIS FAILS", self.unit);
         for row in &self.rows {
-            table.row(cells(&row.title(), row.per_year, self.unit, &row.worst, row.worst.notices()));
+            let name = marked(&row.title(), row.worst.stands_out());
+            table.row(cells(&name, row.per_year, self.unit, &row.worst, row.worst.notices()));
         }
         let notes = self.notes(rest);
         if !notes.is_empty() {
@@ -100,13 +101,22 @@ pub(crate) fn each_failure<'a>(report: &'a Report, summaries: &'a [FailureSummar
         }
         // A rate is that at any time of the week, and at any age of the backups.
         let per_year = summary.per_year().filter(|_| !FailureName(&summary.failure.name).is_variation());
-        table.row(cells(&and_like_it(&summary.label, summary.components()), per_year, unit, &worst, notices));
+        let name = marked(&and_like_it(&summary.label, summary.components()), worst.stands_out() || summary.is_severe);
+        let mut row = cells(&name, per_year, unit, &worst, notices);
+        if summary.is_severe {
+            row[0] = Cell::new(name, Ink::Bad);
+        }
+        table.row(row);
     }
     table
 }
 
 fn empty(heading: &str, unit: &str) -> Table {
     Table::text(&[heading, "a year", unit, "what they notice", "load goes to"]).with_figures(1..3).in_one_piece()
+}
+
+fn marked(name: &str, stands_out: bool) -> String {
+    format!("{} {name}", if stands_out { "!" } else { " " })
 }
 
 fn cells(name: &str, per_year: Option<f64>, unit: &str, worst: &Worst, mut notices: Vec<String>) -> Vec<Cell> {
@@ -117,9 +127,8 @@ fn cells(name: &str, per_year: Option<f64>, unit: &str, worst: &Worst, mut notic
         () if worst.busiest().is_overloaded() => Ink::Bad,
         () => Ink::Plain,
     };
-    let mark = if worst.verdict() == Some(Held::Missed) || worst.is_single_point() { "!" } else { " " };
     vec![
-        Cell::new(format!("{mark} {name}"), ink),
+        Cell::new(name, ink),
         per_year.map(frequency).unwrap_or_default().into(),
         worst.users(unit).into(),
         Cell::new(notices.join("; "), ink),

@@ -17,6 +17,7 @@ use std::collections::BTreeMap;
 const FEATURES: usize = 2;
 const NAME: usize = 40;
 const USERS: &str = "users";
+const SINGLE_POINT: &str = "single point of failure";
 
 pub(crate) struct Worst<'a> {
     /// Never empty.
@@ -95,6 +96,10 @@ impl<'a> Worst<'a> {
         self.judgments.first().filter(|judged| matches!(judged.verdict, Held::Missed | Held::Undecided))
     }
 
+    pub fn stands_out(&self) -> bool {
+        self.verdict() == Some(Held::Missed) || self.is_single_point()
+    }
+
     pub fn is_harmless(&self) -> bool {
         self.unmet().is_none() && !self.is_single_point() && !self.cases.iter().any(|case| case.has_impact())
     }
@@ -157,6 +162,10 @@ impl<'a> Worst<'a> {
         if phrases.is_empty() && self.busiest().is_overloaded() {
             phrases.push("slow or failed requests".into());
         }
+        // An earlier result can count users without a duration.
+        if phrases.is_empty() && !self.most_users().is_empty() {
+            phrases.push("down in some trials".into());
+        }
         if phrases.is_empty() {
             phrases.push(format!("nothing{}", longest.condition()));
         }
@@ -176,7 +185,7 @@ impl<'a> Worst<'a> {
     pub fn miss(&self) -> Option<String> {
         let judged = self.unmet()?;
         let (word, _) = terms::verdict(judged.verdict);
-        Some(format!("{word} “{}” ({})", cut(&judged.objective.name, NAME), judged.figure()))
+        Some(format!("{word} “{}” ({})", cut(&judged.label(), NAME), judged.figure()))
     }
 
     /// `other 7: 47 → 54%`, `sql/2`, or `single point of failure`. Empty if no load moves.
@@ -187,9 +196,15 @@ impl<'a> Worst<'a> {
     }
 
     fn load_text(&self, omits_places: bool) -> String {
-        if self.is_single_point() {
-            return "single point of failure".into();
+        let has_utilization = self.busiest().takeover.is_some_and(|takeover| takeover.utilization.is_some());
+        match (self.is_single_point(), has_utilization) {
+            (true, false) => SINGLE_POINT.into(),
+            (true, true) => format!("{SINGLE_POINT}; {}", self.takeover_text(omits_places)),
+            (false, _) => self.takeover_text(omits_places),
         }
+    }
+
+    fn takeover_text(&self, omits_places: bool) -> String {
         let case = self.busiest();
         let Some(takeover) = case.takeover else { return String::new() };
         let is_own_pool = takeover.pool == case.failure.of;
@@ -291,6 +306,15 @@ fn degradation(summary: &FailureSummary, row_users: &str) -> Option<String> {
     let longest = summary.degraded.last()?;
     let users = without_unit(&by_unit(std::slice::from_ref(longest)), USERS);
     let duration = how_long(summary.degraded_for);
+    // Without an outage, the row counts all who are degraded, so the others need their duration too.
+    if let [first, further @ ..] = &summary.degraded[..]
+        && !further.is_empty()
+        && summary.down.is_empty()
+    {
+        let is_exact = further.len() == 1 && time(first.shortest) == time(first.longest);
+        let bound = if is_exact { "" } else { " or more" };
+        return Some(format!("degraded {}{bound}, {users} of them {duration}", time(first.shortest)));
+    }
     Some(match summary.degraded_until() {
         _ if users != row_users => format!("{users} degraded {duration}"),
         Some(seconds) => format!("full service after {}", time(seconds)),
