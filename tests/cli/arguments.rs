@@ -104,7 +104,8 @@ fn a_saved_result_gives_the_same_report_and_charts_as_its_scenario() {
         let Outcome { stdout, stderr, .. } = hadr_in(directory.path(), arguments).exits(0);
         [stdout, stderr]
     };
-    assert_eq!(streams(&format!("run {pool} -o result.json -o again.html")), ["", "No objectives are defined.\n"]);
+    let [stdout, summary] = streams(&format!("run {pool} -o result.json -o again.html"));
+    assert!(stdout.is_empty() && summary.contains("\nIF THIS FAILS"), "{stdout}{summary}");
     assert_eq!(streams("report result.json -o page.html"), ["", ""]);
     assert_eq!(contents("page.html"), contents("again.html"));
     assert_eq!(streams("chart result.json timeline -o a.svg"), ["", ""]);

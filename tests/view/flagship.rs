@@ -14,11 +14,11 @@ const FLAGSHIP: &str = "scenarios/lync-paired-datacenters.yaml";
 fn the_flagship_meets_its_objectives_on_failures() {
     let baseline = model(&read_text(FLAGSHIP)).without_variants();
     let report = Study::new(&baseline).without_annual_estimate().run().expect("a report");
-    let text = view::answer(&report, false);
+    let text = view::TextStyle::new(false).with_width(100).answer(&report);
     for (objective, result) in [
-        ("failback in 90 min", "recovery 80 min"),
+        ("failback in 90 min", "recovery, from the decision 80 min"),
         ("calls within 10 min", "recovery 8.1 min"),
-        ("pool failover in 30 min", "recovery 22 min"),
+        ("pool failover in 30 min", "recovery, from the decision 22 min"),
         ("data loss within 30 min", "data loss 2.5 min"),
         ("back end within 5 min", "recovery 13 s"),
     ] {
@@ -58,11 +58,14 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     }
 
     let timeline = String::from_utf8(chart.timeline(Some("Lisbon is lost")).unwrap()).unwrap();
-    assert_says(&timeline, &["full service after 97 min", "degraded for 2.9 h in all, with the failback"]);
+    assert_says(&timeline, &["full service after 97 min", "failback: down for 2.7 min, full service after 80 min"]);
 
     let text = view::answer(&report, false);
     let first_lines = Vec::from_iter(text.lines().take(5)).join("\n");
-    assert!(read_text("README.md").contains(&first_lines), "the README should show:\n{first_lines}");
+    let failures = text.split("\n\n").find(|section| section.starts_with("IF THIS FAILS")).expect(&text);
+    for excerpt in [&first_lines, failures] {
+        assert!(read_text("README.md").contains(excerpt), "the README should show:\n{excerpt}");
+    }
     assert!(text.lines().all(|line| !line.trim_start().trim_start_matches('…').contains('…')), "{text}");
     let availability = text.split("\nDOWNTIME A YEAR").nth(1).expect(&text).split("\n\n").next().unwrap();
     for feature in ["calls", "phone calls", "presence", "conferences", "remote media"] {
@@ -80,8 +83,8 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
         assert_eq!(line(&text, &format!("  {variant}  ")).matches('*').count(), annual_misses, "{text}");
     }
     // 25,000 and then 50,000 users share 8 servers.
-    assert_says(&text, &["front-end@porto 8 3,125 → 6,250 users 47% → 94%"]);
-    assert!(text.lines().count() <= 40, "{text}");
+    assert_says(&text, &["47 → 94%", "25,000 users moved from front-end@lisbon to front-end@porto"]);
+    assert!(text.lines().count() <= 46, "{text}");
     assert_says(&view::full(&report, false), &["meets all objectives: baseline"]);
 
     let page = view::page(&report);

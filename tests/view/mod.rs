@@ -16,6 +16,7 @@ mod charts;
 mod comparisons;
 #[cfg(feature = "charts")]
 mod deciding;
+mod effects;
 #[cfg(feature = "charts")]
 mod estate_pictures;
 mod examples;
@@ -58,7 +59,7 @@ mod whom;
 mod wording;
 mod workbook;
 
-use crate::support::{assert_snapshot, designs, read_text, run};
+use crate::support::{assert_says, assert_snapshot, designs, read_text, run};
 use hadr::results::{Comparison, Kind, Loss, Metric, Report, Row};
 use hadr::study::Asked;
 use hadr::view;
@@ -141,9 +142,9 @@ fn detailed_views_match_their_snapshots() {
 #[test]
 fn two_sites_are_listed_and_sixty_are_merged() {
     let text = view::full(&report("lync"), false);
-    assert!(line(text.split_once("FAILURE IMPACT").unwrap().1, "  site porto").contains("1,600"));
+    assert!(line(text.split_once("EACH FAILURE").unwrap().1, "  site porto").contains("1,600"));
     let summary = view::TextStyle::new(false).with_width(200).answer(&company(300));
-    assert!(summary.contains("site site-5 and 58 like it"), "{summary}");
+    assert!(summary.contains("  site (60)*  "), "{summary}");
 }
 
 #[test]
@@ -176,7 +177,7 @@ fn an_outage_until_the_repair_is_highlighted() {
     let text = view::full(&company(300), false);
     assert!(line(&text, "site site-0  ").starts_with("! "));
     assert!(view::full(&company(300), true).contains("\x1b[1;31m! site site-0"));
-    assert!(!view::failures(&report("web-shop"), false).contains("\n! "));
+    assert!(!view::full(&report("lync"), false).split_once("EACH FAILURE").unwrap().1.contains("\n! site"));
 }
 
 #[test]
@@ -198,9 +199,12 @@ fn scripted_incidents_follow_the_single_failures() {
         });
     }
     let text = view::full(&report, false);
-    let (_, incidents) = text.split_once("\nSCRIPTED INCIDENTS\n").expect("they have a heading");
-    assert!(line(incidents, "fire in the west").contains("40,000    15 min"));
-    assert!(line(incidents, "a quiet night").ends_with("no impact"));
+    let (_, each) = text.split_once("\nEACH FAILURE").expect("a heading");
+    assert_says(line(each, "fire in the west"), &["40,000 down 15 min"]);
+    assert_says(line(each, "a quiet night"), &["0 nothing"]);
+    let summary = view::failures(&report, false);
+    assert!(summary.find("  orders primary").expect(&summary) < summary.find("… ").expect(&summary), "{summary}");
+    assert!(!summary.contains("fire in the west"), "{summary}");
 }
 
 #[test]
@@ -219,10 +223,8 @@ fn omitted_rows_are_counted() {
             report.losses.push(Loss { name, ..failure.clone() });
         }
     }
-    // Only a summary without objectives lists the failures.
-    report.objectives.clear();
     let text = view::answer(&report, false);
-    assert!(text.lines().count() <= 40 && text.contains(" more: see --full"), "{text}");
+    assert!(text.lines().count() <= 46 && text.contains(" more: see --full"), "{text}");
 }
 
 #[test]
@@ -316,7 +318,7 @@ fn the_markdown_summary_matches_its_snapshot_and_escapes_names() {
     assert_output("web-shop.md", &view::markdown(&report("web-shop")));
     let mut report = report("one-pool");
     report.losses[0].name = "a|b".into();
-    assert!(view::markdown(&report).contains("no impact: a\\|b"));
+    assert!(view::markdown(&report).contains("a\\|b"));
 }
 
 /// A synthetic report of a large system. Each service has its own user group, and all depend on `site-0`.

@@ -60,9 +60,9 @@ fn a_comparison_shows_each_design_against_its_limit() {
 }
 
 #[test]
-fn without_objectives_the_worst_failures_take_their_place() {
+fn without_objectives_the_failures_take_their_place() {
     let text = text(&mean_times("{hadr: 1, services: {web: {mttr: 3 h}}, users: {staff: {count: 25, enter: web}}}"));
-    assert_says(&text, &["No objectives", "Worst failures", "25 users", "3 h", "No load moves"]);
+    assert_says(&text, &["No objectives", "IF THIS FAILS", "25 users", "3 h", "No load moves"]);
     assert!(!text.contains("PASS"), "{text}");
 }
 

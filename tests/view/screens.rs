@@ -85,7 +85,7 @@ fn a_merged_row_is_one_real_failure_and_hides_no_worse_one() {
     }
     assert_says(
         &view::failures(&report, false),
-        &["service-0 and 611 like it 1,200 10 s", "service-7 and 67 like it 400 26 s"],
+        &["and 33 more (612) 1,200 down 10 s", "and 1 more (68) 400 down 26 s"],
     );
 }
 
@@ -98,7 +98,10 @@ fn a_time_has_one_unit_whatever_stands_beside_it() {
             (drawn.p5, drawn.median, drawn.p95, drawn.worst) = (50.0, 103.0, 130.0, 138.0);
         }
     }
-    assert_says(&view::full(&report, false), &["1.7 min 2.3 min", "1.7 min 50 s 1.7 min 2.2 min 2.3 min"]);
+    assert_says(
+        &view::full(&report, false),
+        &["down 1.7 min; down 2.3 min in the worst trial", "1.7 min 50 s 1.7 min 2.2 min 2.3 min"],
+    );
     assert_omits(&view::full(&report, false), &["103 s"]);
 }
 

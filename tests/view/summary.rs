@@ -12,8 +12,8 @@ fn mean_times(text: &str) -> Report {
     Study::new(&model(text)).trials(0).without_annual_estimate().run().expect("a report")
 }
 
-/// The lines of a summary besides its objectives and warnings. These reports have no annual estimate and no variants,
-/// for which 8 of the 30 lines are left.
+/// The lines of a summary besides its objectives, failures and warnings. These reports have no annual estimate and no
+/// variants, for which 8 of the 30 lines are left.
 const FIXED_LINES: usize = 22;
 /// The most lines of the reason for a miss, and of all caveats of an objective or one warning.
 const REASON_LINES: usize = 5;
@@ -56,7 +56,13 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
             let most = FIXED_LINES + report.objectives.len() + REASON_LINES * unmet + CAVEAT_LINES * caveats;
             let is_warning = |line: &&str| line.starts_with("! ");
             let warnings = CAVEAT_LINES * text.lines().filter(is_warning).count();
-            assert!(text.lines().count() <= (most + warnings).min(30 + report.objectives.len()), "{text}");
+            let is_table = |section: &&str| section.starts_with("IF THIS FAILS");
+            let failures = text.split("\n\n").find(is_table).unwrap_or_default();
+            // Besides its rows, the table has a heading and a note. Their further lines are indented.
+            let most_rows = if report.objectives.is_empty() { 12 } else { 6 };
+            assert!(failures.lines().filter(|line| !line.starts_with("    ")).count() <= most_rows + 2, "{text}");
+            let table = failures.lines().count() + 1;
+            assert!(text.lines().count() - table <= (most + warnings).min(30 + report.objectives.len()), "{text}");
         }
     }
 }
@@ -91,7 +97,7 @@ fn variants_take_a_row_each_and_the_advice_is_in_the_full_report() {
             "FAIL busy $200 still misses “room” (150%); overloads web (150%, over capacity for 5.9 h)",
         ],
     );
-    for moved in ["Cheapest design", "SCRIPTED INCIDENTS", "2 servers"] {
+    for moved in ["Cheapest design", "EACH FAILURE", "2 servers"] {
         assert!(!text.says(moved) && view::full(&report, false).contains(moved), "{moved}\n{text}");
     }
 }
@@ -118,9 +124,8 @@ fn no_figure_name_or_option_is_broken() {
         ));
         let timeline = view::timeline(&report, None, false, false).expect("a timeline");
         let summary = view::answer(&report, false);
-        for row in [&name, "instance web/1 and 3 like it"] {
-            assert!(super::line(&summary, &format!("  {row}  ")).contains(" requests/s  "), "{summary}");
-        }
+        assert_says(&summary, &["a year requests/s what they", "web (4) 4.8 250 down 26 s"]);
+        assert_says(super::line(&summary, "“the"), &["1,000 down"]);
         for text in [summary, timeline, TextStyle::new(false).full(&report)] {
             for (line, next) in text.lines().zip(text.lines().skip(1)) {
                 let unit = next.split([' ', ',', '.', ';']).find(|word| !word.is_empty());
@@ -141,8 +146,8 @@ fn equal_incidents_keep_their_rows_and_equal_servers_add_their_rates() {
         incidents.join(", ")
     ));
     let text = view::answer(&report, false);
-    assert_says(&text, &["instance web/1 and 3 like it 10 years", "2 more: see --full"]);
-    assert_eq!(text.matches("\n  fire ").count(), 6, "{text}");
+    assert_says(&text, &["web (4) 0.1 25 down 26 s"]);
+    assert_eq!(text.matches("\n  “fire ").count(), 8, "{text}");
 }
 
 #[test]

@@ -238,8 +238,9 @@ fn duty_hours_make_time_matter() {
 #[test]
 fn an_outage_that_the_repair_ends_before_the_failover_is_marked() {
     let on_friday = ON_WEEKDAYS.must_replace("{rto: 1 h}", "{rto: {at_most: 1 h, hours: Fri 18:00-23:00}}");
-    let text = view::failures(&mean_times(&on_friday, &[]), false);
-    assert!(super::line(&text, "at Fri 18:00").starts_with("! primary db/1"), "{text}");
+    let full = view::full(&mean_times(&on_friday, &[]), false);
+    let text = full.split("\n\n").find(|section| section.contains("EACH FAILURE")).expect(&full);
+    assert!(super::line(text, "at Fri 18:00").starts_with("! primary db/1"), "{text}");
     assert_eq!(text.matches("\n! ").count(), 1, "{text}");
 }
 

@@ -27,7 +27,10 @@ incidents:
 ");
     assert_says(&timeline(&report, "slow"), &["11,000 users degraded for 30 min and 400 users for 12 h"]);
     assert_says(&timeline(&report, "mixed"), &["11,000 users down for 30 min, 400 users degraded for 12 h"]);
-    assert_says(&view::failures(&report, false), &["12 h (400 users)", "11,400 → 11,000", "A → B"]);
+    assert_says(
+        &view::failures(&report, false),
+        &["11,000 down 30 min; 400 degraded 12 h", "11,400 degraded 30 min, 400 of them 12 h"],
+    );
 }
 
 #[test]

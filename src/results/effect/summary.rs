@@ -214,7 +214,7 @@ impl<'a> FailureSummary<'a> {
         // Degraded mode is the usual reason for which a feature is missing.
         let times_without = |feature: &str| &sources.lacking.get(feature).unwrap_or(&impairments)[..];
         let is_severe = sources.awaits_repair || recovery_time.is_infinite() || data_loss.is_infinite();
-        Self {
+        let mut summary = Self {
             failure,
             label: with_site_title(report, failure, &failure.label()),
             sentence: with_site_title(report, failure, &failure.sentence()),
@@ -243,7 +243,10 @@ impl<'a> FailureSummary<'a> {
             is_severe,
             is_replica: sources.is_replica,
             is_single_point: is_single_point(report, failure, sources.is_replica && !is_severe),
-        }
+        };
+        // Callers can ride out every repair of a component without redundancy, as with a UPS.
+        summary.is_single_point &= summary.has_impact() || summary.occurrence.harmless_for.is_some();
+        summary
     }
 
     /// Greater for a worse failure, by the first figure that differs.

@@ -1,0 +1,239 @@
+//! The table "If this fails" and the JSON's `effects`, against the events of each failure's timeline.
+
+use super::{line, report};
+use crate::support::{
+    Says, assert_omits, assert_says, baseline, check_files, files, read_text, run_failures, run_with,
+};
+use hadr::Report;
+use hadr::study::Asked;
+use hadr::view::TextStyle;
+use hadr_results::figure::amount::{count, frequency, time};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+const FLAGSHIP: &str = "scenarios/lync-paired-datacenters.yaml";
+
+/// What the events of a timeline say that users go through, in seconds.
+#[derive(Debug, Default)]
+struct Observed {
+    users: f64,
+    down_for: f64,
+    /// When the last users are served again, and when the last ones have full service.
+    served_at: f64,
+    full_service_at: f64,
+    failback_at: Option<f64>,
+    down_in_failback: f64,
+}
+
+fn items<'a>(value: &'a Value, key: &str) -> &'a [Value] {
+    value[key].as_array().map_or(&[], Vec::as_slice)
+}
+
+fn text<'a>(value: &'a Value, key: &str) -> &'a str {
+    value[key].as_str().expect(key)
+}
+
+fn number(value: &Value, key: &str) -> f64 {
+    value[key].as_f64().unwrap_or_else(|| panic!("no `{key}` in {value}"))
+}
+
+fn entry<'a>(result: &'a Value, key: &str, when: &str) -> &'a Value {
+    items(result, key).iter().find(|entry| entry["when"] == when).unwrap_or_else(|| panic!("no {key} of {when}"))
+}
+
+fn observe(result: &Value, failure: &Value) -> Observed {
+    let events = items(entry(result, "timelines", text(failure, "name")), "events");
+    let first_back = events.iter().find(|event| event["kind"] == "back" || event["kind"] == "replaced");
+    let repaired_at = first_back.map_or(f64::INFINITY, |event| number(event, "at"));
+    let mut observed = Observed::default();
+    let mut down_since = BTreeMap::new();
+    let mut users = BTreeMap::new();
+    for event in events.iter().filter(|event| event["subject_kind"] == "users") {
+        let (at, group) = (number(event, "at"), text(event, "subject"));
+        if event["kind"] == "users_down" {
+            down_since.entry(group).or_insert(at);
+            if at >= repaired_at {
+                observed.failback_at.get_or_insert(at);
+            } else {
+                let most = users.entry(group).or_insert(0.0);
+                *most = number(event, "users").max(*most);
+            }
+        } else if event["kind"] == "service_restored" {
+            let duration = at - down_since.remove(group).expect("they were down");
+            if observed.failback_at.is_some() {
+                observed.down_in_failback = duration.max(observed.down_in_failback);
+            } else {
+                observed.down_for = duration.max(observed.down_for);
+                observed.served_at = at;
+            }
+        } else if event["kind"] == "full_service_restored" && observed.failback_at.is_none() {
+            observed.full_service_at = at;
+        }
+    }
+    assert!(down_since.is_empty(), "{down_since:?} never recover");
+    observed.users = users.values().sum();
+    observed
+}
+
+/// The cells of each row, by the position of the headings: name, rate, users, what they notice, and load.
+fn table(report: &Report) -> (Vec<[String; 5]>, String) {
+    let text = TextStyle::new(false).with_width(300).failures(report);
+    let mut lines = text.lines().skip_while(|line| !line.starts_with("IF THIS FAILS"));
+    let heading = lines.next().unwrap_or_else(|| panic!("no table in:\n{text}"));
+    let [rate_end, notices, load] = ["a year", "what they notice", "load goes to"].map(|name| heading.find(name));
+    let (rate_end, notices) = (rate_end.unwrap() + "a year".len(), notices.unwrap());
+    let load = load.unwrap_or(usize::MAX);
+    let (mut rows, mut notes) = (Vec::new(), String::new());
+    for line in lines {
+        if ["…", "No impact", "Harmful", "The only site", "* Worst"].iter().any(|start| line.trim().starts_with(start))
+        {
+            notes += line;
+            continue;
+        }
+        let part = |from: usize, to: usize| line.chars().take(to).skip(from).collect::<String>().trim().to_owned();
+        let rate_start = rate_end - "a year".len();
+        let bounds = [0, rate_start, rate_end, notices, load, usize::MAX];
+        rows.push(std::array::from_fn(|column| part(bounds[column], bounds[column + 1])));
+    }
+    (rows, notes)
+}
+
+/// Whether a reader takes the name of a row, such as `zone a, b (2)*`, to include the failure.
+fn is_named(title: &str, failure: &Value) -> bool {
+    let (name, kind, of) = (text(failure, "name"), text(failure, "kind"), text(failure, "of"));
+    let service = of.split('@').next().unwrap();
+    let names: Vec<String> = match kind {
+        "instance" | "leader" => {
+            let role = if kind == "leader" { "primary" } else { "replica" };
+            let instance = name.split(' ').nth(1).unwrap();
+            vec![of.into(), service.into(), format!("{of} {role}"), format!("{service} {role}"), instance.into()]
+        }
+        "site" | "zone" | "link" => vec![kind.into(), format!("{kind} {of}"), of.into()],
+        "incident" => vec![format!("“{name}”")],
+        "disaster" => vec![name.into()],
+        _ => vec![of.into()],
+    };
+    let listed = title.trim_start_matches("! ").trim_end_matches('*').split(" (").next().unwrap();
+    listed.split(", ").any(|part| names.iter().any(|name| name == part))
+}
+
+fn assert_matches_timelines(report: &Report) {
+    let result = serde_json::to_value(report).unwrap();
+    let failures = items(&result, "losses");
+    let is_near = |a: f64, b: f64| (a - b).abs() < 0.06;
+    for failure in failures {
+        let (effect, observed) = (entry(&result, "effects", text(failure, "name")), observe(&result, failure));
+        assert!(is_near(number(effect, "down_for"), observed.down_for), "{effect} {observed:?}");
+        let failback = effect["failback"]["down_for"].as_f64().unwrap_or(0.0);
+        assert!(is_near(failback, observed.down_in_failback), "{effect} {observed:?}");
+        // A timeline has no event for a feature that is missing while nobody is down.
+        if observed.down_for > 0.0 {
+            let restored = observed.served_at.max(observed.full_service_at);
+            assert!(is_near(number(effect, "full_service_after"), restored), "{effect} {observed:?}");
+        }
+    }
+
+    let (rows, notes) = table(report);
+    for [title, rate, users, notices, load] in &rows {
+        let own: Vec<&Value> = failures.iter().filter(|failure| is_named(title, failure)).collect();
+        assert!(!own.is_empty(), "`{title}` names no failure");
+        // A variation at another time shares the rate of its failure, whose name it extends.
+        let is_variation = |failure: &Value| {
+            own.iter().any(|other| text(failure, "name").starts_with(&format!("{} ", text(other, "name"))))
+        };
+        let rates = own.iter().filter(|failure| !is_variation(failure)).filter_map(|failure| {
+            let each = result["occurrences"][text(failure, "name")]["per_year"].as_f64()?;
+            Some(each * number(failure, "any_of").max(1.0))
+        });
+        assert_eq!(*rate, rates.reduce(|a, b| a + b).map(frequency).unwrap_or_default(), "{title}");
+
+        let observed: Vec<Observed> = own.iter().map(|failure| observe(&result, failure)).collect();
+        let most = |figure: fn(&Observed) -> f64| observed.iter().map(figure).fold(0.0, f64::max);
+        let (down_for, full_service_at) = (most(|one| one.down_for), most(|one| one.full_service_at));
+        if down_for > 0.0 {
+            assert_eq!(*users, count(most(|one| one.users)), "{title}");
+            assert!(notices.contains(&format!("down {}", time(down_for))), "{title}: {notices}, not {down_for} s");
+        } else {
+            assert!(!notices.contains("down"), "{title}: {notices}");
+        }
+        if time(full_service_at.max(down_for)) != time(down_for) {
+            assert!(notices.contains(&format!("full service after {}", time(full_service_at))), "{title}: {notices}");
+        }
+        if !title.ends_with('*') {
+            let is_equal = |one: &Observed| time(one.down_for) == time(down_for) && one.users == observed[0].users;
+            assert!(observed.iter().all(is_equal), "{title} merges {observed:?}");
+        }
+        if let Some((_, peak)) = load.split_once(" → ") {
+            let pools = own.iter().flat_map(|one| items(entry(&result, "redistribution", text(one, "name")), "pools"));
+            let mut peaks = pools.filter_map(|pool| pool["peak"]["utilization"].as_f64());
+            let shown: f64 = peak.trim_end_matches('%').parse().unwrap();
+            assert!(peaks.any(|peak| (100.0 * peak - shown).abs() <= 0.51), "{title}: {load}");
+        }
+    }
+
+    // A destruction with the effect of an outage shares the row of its site.
+    for failure in failures.iter().filter(|failure| failure["kind"] != "disaster") {
+        let has_row = rows.iter().any(|[title, ..]| is_named(title, failure));
+        assert!(has_row || observe(&result, failure).down_for == 0.0 || notes.says("more:"), "{failure} has no row");
+    }
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn each_cell_follows_from_the_timelines_of_its_row() {
+    let mut paths = files("src/hadr/cli/templates", "yaml");
+    paths.push(FLAGSHIP.into());
+    check_files(&paths, &|path| assert_matches_timelines(&run_failures(baseline(&read_text(path)), &Asked::default())));
+}
+
+#[test]
+fn the_failback_of_the_flagship_is_told_apart() {
+    let report = run_with(&read_text(FLAGSHIP), &[]);
+    let result = serde_json::to_value(&report).unwrap();
+    let site = entry(&result, "effects", "site lisbon");
+    assert_eq!((number(site, "down_for"), number(site, "full_service_after")), (471.25, 2230.0));
+    let failback =
+        json!({"at": 58_500.0, "down": {"users": 25_000.0}, "down_for": 161.25, "full_service_after": 4800.0});
+    assert_eq!(site["failback"], failback);
+
+    // The only file server takes 5.9 h to repair, and 7 front ends share the users of 8.
+    let (rows, _) = table(&report);
+    assert_eq!(rows[0], ["! files (2)", "2.4", "25,000", "no conferences, 5.9 h", "single point of failure"]);
+    assert_eq!(rows[2], ["front-end (16)", "19", "3,125", "down 82 s", "other 7: 47 → 54%"]);
+}
+
+#[test]
+fn a_row_that_misses_an_objective_has_the_judged_figure() {
+    // The mean repair takes 4 h, and one in twenty takes over 4 h × ln 20 = 12 h.
+    let scenario = "{hadr: 1, services: {web: {mtbf: 1 y, mttr: 4 h}}, users: {staff: {count: 10, enter: web}},
+                     objectives: {quick: {rto: 6 h}}}";
+    let report = run_failures(baseline(scenario), &Asked::default());
+    let (rows, _) = table(&report);
+    let [title, _, _, notices, _] = &rows[0];
+    assert_eq!(title, "! web");
+    let judged = report.objectives[0].value;
+    assert!((9.0..15.0).contains(&(judged / 3600.0)), "{judged}");
+    assert_eq!(*notices, format!("down 4 h; FAIL “quick” ({})", time(judged)));
+}
+
+#[test]
+fn rows_that_are_left_out_are_counted_with_their_single_points() {
+    let names: Vec<String> = (1..=9).map(|hours| format!("s{hours}")).collect();
+    let services: String = (1..=9).map(|hours| format!("  s{hours}: {{mttr: {hours} h}}\n")).collect();
+    let scenario = format!(
+        "hadr: 1\nservices:\n  web: {{instances: 2, capacity_each: 100 users, needs: {names:?}}}\n{services}\
+         users: {{staff: {{count: 10, enter: web}}}}\nobjectives: {{headroom: {{utilization: 80%}}}}"
+    );
+    let (rows, notes) = table(&run_with(&scenario, &[]));
+    let titles: Vec<&str> = rows.iter().map(|[title, ..]| title.as_str()).collect();
+    assert_eq!(titles, ["! s9", "! s8", "! s7", "! s6", "! s5", "! s4"]);
+    assert_says(&notes, &["… 4 more, including 3 single points of failure"]);
+}
+
+#[test]
+fn a_result_of_an_earlier_release_has_the_table() {
+    let report = report("lync");
+    let text = TextStyle::new(false).with_width(300).failures(&report);
+    assert_says(line(&text, " site"), &["down"]);
+    assert_omits(&serde_json::to_string(&report).unwrap(), &["\"effects\""]);
+}
