@@ -64,7 +64,36 @@ pub(crate) fn edges(cards: &[Card], scene: &Scene) -> Edges {
         add_unused(dependency, &index, &mut edges);
     }
     add_alternatives(&scene.topology.dependencies, &index, &mut edges);
+    bypass_failed_sites(cards, scene, &mut edges);
     edges
+}
+
+/// No solid arrow enters a site that is down. A group of services keeps its card there, so its traffic is drawn
+/// straight to the members that serve it.
+fn bypass_failed_sites(cards: &[Card], scene: &Scene, edges: &mut Edges) {
+    let is_down = |id: CardId| cards[id.0].site.is_some_and(|site| scene.state.places_down.contains(site));
+    let is_traffic = |kind: EdgeKind| matches!(kind, EdgeKind::Traffic | EdgeKind::CrossSite);
+    for (&(from, to), kind) in edges.iter_mut() {
+        if *kind == EdgeKind::Support && is_down(to) && !is_down(from) {
+            *kind = EdgeKind::Idle;
+        }
+    }
+    for card in (0..cards.len()).map(CardId).filter(|&id| is_down(id) && matches!(cards[id.0].of, Caller::Service(_))) {
+        let mut callers = Vec::new();
+        let mut members = Vec::new();
+        for (&(from, to), kind) in edges.iter_mut().filter(|(_, kind)| is_traffic(**kind)) {
+            if to == card {
+                callers.push(from);
+                *kind = EdgeKind::Idle;
+            } else if from == card {
+                members.push((to, *kind));
+                *kind = EdgeKind::Idle;
+            }
+        }
+        for from in callers {
+            edges.extend(members.iter().filter(|(to, _)| *to != from).map(|&(to, kind)| ((from, to), kind)));
+        }
+    }
 }
 
 /// The replication that has no single primary instance: between the members of a group, between several writers, and

@@ -160,6 +160,27 @@ fn mermaid_has_each_edge_and_escapes_names() {
     assert!(text.contains("#60;em#62;#34;#93;#38;amp#59;") && !text.replace("<br>", "").contains('<'), "{text}");
 }
 
+/// The group has its card in the east, but only its member in the west serves.
+#[test]
+fn no_solid_arrow_enters_a_failed_site() {
+    let report = simulate(
+        "{hadr: 1, places: [east, west], users: {staff: {count: 10, enter: shop}},
+          services: {shop: {members: [main, spare], failover: {voters: managed}}, main: {in: east}, spare: {in: west}}}",
+    );
+    let solid_arrows = |when| {
+        let text = view::mermaid(&report, when).expect("it has a topology");
+        let name = |id: &str| {
+            let card = text.lines().find(|line| line.trim().split(['(', '[']).next() == Some(id)).expect(id);
+            ["staff", "shop", "main", "spare"].into_iter().find(|name| card.contains(name)).expect(card)
+        };
+        let arrows = text.lines().filter(|line| line.contains(" --> ") || line.contains("==>"));
+        let ends = arrows.map(|line| Vec::from_iter(line.split_whitespace()));
+        Vec::from_iter(ends.map(|words| format!("{} → {}", name(words[0]), name(words[words.len() - 1]))))
+    };
+    assert_eq!(solid_arrows(None), ["staff → shop", "shop → main"]);
+    assert_eq!(solid_arrows(Some("site east")), ["staff → spare"]);
+}
+
 /// 20 callers with 25 dependencies each have 500 edges, and users add one.
 #[test]
 fn mermaid_warns_above_its_default_limit_of_edges() {
