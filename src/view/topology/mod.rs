@@ -7,7 +7,7 @@ pub(super) mod edges;
 mod mermaid;
 pub(super) mod needs;
 #[cfg(feature = "charts")]
-mod recorded;
+pub(super) mod recorded;
 pub(super) mod scene;
 mod text;
 

@@ -47,14 +47,14 @@ fn state_at(recording: &Recording, when: &str, at: f64, stored: &State) -> Optio
     Some(state)
 }
 
-/// A recording after the events at one time.
-struct Frame<'a> {
-    tracks: &'a [Track],
-    at: f64,
+/// A recording after the events at one time. At a negative time, it has the state before the failure.
+pub(crate) struct Frame<'a> {
+    pub tracks: &'a [Track],
+    pub at: f64,
 }
 
 impl Frame<'_> {
-    fn down(&self, parts: &BTreeMap<String, TrackId>) -> BTreeSet<String> {
+    pub fn down(&self, parts: &BTreeMap<String, TrackId>) -> BTreeSet<String> {
         let mut down = BTreeSet::new();
         for (name, &id) in parts {
             if self.value(id) > 0.0 {
@@ -79,7 +79,7 @@ impl Frame<'_> {
     }
 
     /// It has the name of its first instance. None for unused autoscaling slots.
-    fn group(&self, alike: &Instances, names: &[String]) -> Option<InstanceGroup> {
+    pub fn group(&self, alike: &Instances, names: &[String]) -> Option<InstanceGroup> {
         let condition = self.step(&alike.conditions)?.clone()?;
         let group = InstanceGroupFields {
             name: names.get(*alike.positions.first()? as usize)?.clone(),
@@ -95,11 +95,11 @@ impl Frame<'_> {
     }
 
     /// A saved result can be damaged, and lack the track.
-    fn value(&self, TrackId(position): TrackId) -> f64 {
+    pub fn value(&self, TrackId(position): TrackId) -> f64 {
         self.tracks.get(position).map_or(0.0, |track| track.value_at(self.at))
     }
 
-    fn step<'s, T>(&self, steps: &'s [(f64, T)]) -> Option<&'s T> {
-        steps.iter().rfind(|(from, _)| *from <= self.at).map(|(_, value)| value)
+    pub fn step<'s, T>(&self, steps: &'s [(f64, T)]) -> Option<&'s T> {
+        steps.iter().rfind(|(from, _)| *from <= self.at).or(steps.first()).map(|(_, value)| value)
     }
 }

@@ -1,5 +1,6 @@
 //! The load chart: the pool that a failure loads most, and the one that the load comes from.
 
+use super::bump;
 use super::pools::{Series, VISIBLE, series};
 use super::targets::Target;
 use super::title::basis;
@@ -42,6 +43,8 @@ struct Curves<'a> {
     collapses: bool,
     /// How long the first pool is overloaded, in seconds.
     overloaded_for: f64,
+    /// A point of the first curve that needs an explanation, and that text.
+    bump: Option<((f64, f64), String)>,
 }
 
 impl Chart<'_> {
@@ -57,6 +60,7 @@ impl Chart<'_> {
         let has_capacity = first.pools[0].stages.peak.utilization.is_some();
         let collapses = collapses(report, &load.when, &first.pools[0].pool);
         let overloaded_for = overload_of(report, load, first).map_or(0.0, |overload| overload.duration);
+        let bump = bump::find(report, &load.when, first);
         let mut moves = load.moves.iter();
         let inflow = moves.find(|moved| first.pools.iter().any(|pool| moved.to.split('/').next() == Some(&pool.pool)));
         let inflow = inflow.map(|moved| sentence(report, &load.when, moved));
@@ -84,7 +88,7 @@ impl Chart<'_> {
         slide.explain_conditions(
             targets.iter().any(|target| target.verdict.is_some() && report.is_conditional(target.objective)),
         );
-        let curves = Curves { shown, targets, has_capacity, collapses, overloaded_for };
+        let curves = Curves { shown, targets, has_capacity, collapses, overloaded_for, bump };
         slide.render(self.format, |area| curves.draw(area, load.repaired_at))
     }
 }
@@ -232,6 +236,14 @@ impl Curves<'_> {
                 (series.peak_label(letters, LABEL) + if collapses { ", without retries" } else { "" }, series.peak())
             };
             plot.curve_label(&text, &anchors(series, window, level), letters)?;
+        }
+        if let Some(((at, load), text)) = &self.bump
+            && window.contains(*at)
+        {
+            // The label ends at the top, above the rise that it explains.
+            let letters = Letters { color: COLORS[0], ..TEXT };
+            let half = letters.width(text) / 2.0 * (to - from) / f64::from(plot.chart.plotting_area().dim_in_pixel().0);
+            plot.curve_label(text, &[(window.x(*at) - half, *load)], letters)?;
         }
         Ok(())
     }
