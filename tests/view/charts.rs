@@ -20,6 +20,7 @@ pub fn all(report: &Report) -> Vec<Svg> {
         [chart::designs, chart::sweep, chart::cost, chart::tornado, chart::causes, chart::exceedance, chart::losses];
     let charts = plain.map(|chart| chart(report, Format::Svg)).into_iter();
     let charts = charts.chain([chart::timeline, chart::load].map(|chart| chart(report, None, Format::Svg)));
+    let charts = charts.chain([chart::Chart::new(report, Format::Svg).failure(None)]);
     let charts = charts.chain([false, true].map(|full| chart::availability(report, full, Format::Svg)));
     charts.filter(Result::is_ok).map(Svg::new).collect()
 }
@@ -212,7 +213,7 @@ fn extreme_results_stay_readable() {
             .collect(),
     );
     let charts = all(&report);
-    assert_eq!(charts.len(), 9);
+    assert_eq!(charts.len(), 10);
     // All designs miss their RPO, so those within the plotted limit are gray.
     let [passes, misses] = ["fill=\"#647082\"", FAIL].map(|color| charts[0].shapes(color));
     assert_eq!([passes.len(), misses.len()], [23, 7]);
@@ -229,7 +230,7 @@ fn results_without_scorecards_are_drawn() {
     let released = |name| saved(&format!("tests/compat/v0.2/{name}.json"));
     let reports = [released("sweep"), released("sensitivity"), report("lync"), company(100), Report::default()];
     let counts = reports.map(|report| all(&report).len());
-    assert_eq!(counts, [8, 9, 5, 4, 0]);
+    assert_eq!(counts, [9, 10, 6, 4, 0]);
 }
 
 /// Arabic needs shaping, whatever fonts are installed.

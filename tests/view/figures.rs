@@ -231,7 +231,11 @@ fn a_chart_takes_a_title_and_a_subject() {
     let report = run(&generate(1));
     let chart = Chart::new(&report, Format::Svg).title("Q3 <review>\nof the shop");
     let all = [chart.availability(false), chart.designs(), chart.cost(), chart.causes(), chart.exceedance()];
-    for svg in all.into_iter().chain([chart.losses(), chart.load(None), chart.timeline(None)]).map(Svg::new) {
+    for svg in all
+        .into_iter()
+        .chain([chart.losses(), chart.load(None), chart.timeline(None), chart.failure(None)])
+        .map(Svg::new)
+    {
         svg.text("Q3 <review> of the shop");
     }
     let causes = |name| Svg::new(chart.of(name).causes()).0;

@@ -39,6 +39,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     let chart = Chart::new(&report, Format::Svg);
     let images = [
         ("availability", chart.availability(false)),
+        ("failure", chart.failure(Some("site lisbon"))),
         ("load", chart.load(Some("site lisbon"))),
         ("topology", chart::topology(&report, None, Format::Svg).map_err(|error| error.to_string())),
     ];

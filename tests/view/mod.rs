@@ -21,6 +21,8 @@ mod effects;
 mod estate_pictures;
 mod examples;
 #[cfg(feature = "charts")]
+mod failure_chart;
+#[cfg(feature = "charts")]
 mod false_comfort;
 #[cfg(feature = "charts")]
 mod figures;

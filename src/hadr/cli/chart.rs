@@ -24,7 +24,7 @@ pub struct Chart {
     output: Vec<PathBuf>,
     #[command(flatten)]
     overwrite: Overwrite,
-    /// The failure, incident or sequence ("A, then B") of a timeline, load or recovery chart; the deciding one by default
+    /// The failure, incident or sequence ("A, then B") of a failure, timeline, load or recovery chart; the deciding one by default
     #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
     /// The objective, feature or user group to show, or the pool of a load chart; by default, what decides

@@ -12,6 +12,8 @@ pub enum Kind {
     Objectives,
     /// The verdict of each design, with its cost or else the figure that decides
     Designs,
+    /// One failure on one slide: the interruption, and the servers of each place before and after
+    Failure,
     /// Affected users and the phases of recovery during a failure
     Timeline,
     /// The load of the busiest servers during a failure
@@ -66,6 +68,7 @@ impl Kind {
     pub fn draw(self, chart: chart::Chart, when: Option<&str>, full: bool) -> Result<Vec<u8>, Failure> {
         let picture = match self {
             Self::Objectives => chart.objectives(),
+            Self::Failure => chart.failure(when),
             Self::Timeline => chart.timeline(when),
             Self::Load => chart.load(when),
             Self::Recovery => chart.recovery(when),

@@ -155,7 +155,7 @@ fn add_offered(table: &mut Table, report: &Report, load: &Redistribution) {
 }
 
 /// Whether no other column shows the peak.
-fn has_own_peak(stages: &LoadStages) -> bool {
+pub(crate) fn has_own_peak(stages: &LoadStages) -> bool {
     stages.peak.pressure() > VISIBLE * stages.before.pressure().max(stages.during.pressure())
 }
 

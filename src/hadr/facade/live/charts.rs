@@ -20,6 +20,7 @@ const KINDS: &[(&str, &str, Draw)] = &[
     ("designs", "Designs", |chart, _| chart.designs()),
     ("cost", "Cost", |chart, _| chart.cost()),
     ("recovery", "Recovery", |chart, gallery| chart.recovery(gallery.query.failure())),
+    ("failure", "One failure", |chart, gallery| chart.failure(gallery.query.failure())),
     ("timeline", "Timeline", |chart, gallery| chart.timeline(gallery.query.failure())),
     ("load", "Load", |chart, gallery| chart.load(gallery.query.failure())),
     ("losses", "Failures", |chart, _| chart.losses()),

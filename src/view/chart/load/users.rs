@@ -233,7 +233,7 @@ impl Column<'_> {
     fn objectives(&self, area: &Area, windows: &[Window]) -> Drawn {
         let mut chart = self.chart(area, self.content.objectives.len() as f64, 0)?;
         for (y, rto) in (0..).map(f64::from).zip(self.content.objectives.iter().rev()) {
-            let took = self.content.load.recovery_times.get(&rto.objective).map(|time| time.unwrap_or(f64::INFINITY));
+            let took = self.content.recovery_time(rto);
             let due = rto.from + rto.limit;
             let [left, mark, right] = [rto.from, due, rto.from + took.unwrap_or(0.0)].map(|time| self.window.x(time));
             let color = palette::of_verdict(Some(rto.verdict));
@@ -258,7 +258,8 @@ impl Column<'_> {
             }
             let home = windows.iter().find(|window| window.contains(rto.from)).unwrap_or(&windows[0]);
             if std::ptr::eq(home, self.window) {
-                self.label_from(&mut chart, &caption(rto, took, windows, self.content), (left, y + 0.68))?;
+                let place = if windows.iter().any(|window| window.contains(due)) { "" } else { " (off the axis)" };
+                self.label_from(&mut chart, &caption(rto, place, self.content), (left, y + 0.68))?;
             }
         }
         Ok(())
@@ -279,17 +280,15 @@ impl Column<'_> {
     }
 }
 
-/// `took` is the recovery time in the plotted trial. The verdict is that of all trials, and says so where they differ.
-fn caption(rto: &RtoMark, took: Option<f64>, windows: &[Window], content: &Content) -> String {
-    let is_visible = windows.iter().any(|window| window.contains(rto.from + rto.limit));
-    let place = if is_visible { "" } else { " (off the axis)" };
+/// `remark` follows the limit. The verdict is that of all trials, and says so where the plotted one differs.
+pub(super) fn caption(rto: &RtoMark, remark: &str, content: &Content) -> String {
     let word = |held| verdict_word(held, content.is_conditional(rto));
     let recovery =
         |seconds: f64| if seconds.is_finite() { times_beside(seconds, rto.limit) } else { "no recovery".into() };
     let objective = content.objective(rto);
     let name = objective.map_or_else(|| rto.objective.clone(), |objective| objective_label(content.report, objective));
-    let mut text = format!("{} · RTO {}{place}: {}", cut(&name, 60), time(rto.limit), word(rto.verdict));
-    if let Some(took) = took {
+    let mut text = format!("{} · RTO {}{remark}: {}", cut(&name, 60), time(rto.limit), word(rto.verdict));
+    if let Some(took) = content.recovery_time(rto) {
         let case = objective.and_then(|objective| judged::case(objective, &content.load.when));
         text += &match (rto.verdict, took <= rto.limit, objective.zip(case)) {
             (Held::Met, true, _) | (Held::Missed, false, _) => format!(", {}", recovery(took)),

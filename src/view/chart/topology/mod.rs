@@ -14,7 +14,7 @@ mod nets;
 mod routing;
 mod select;
 mod site;
-mod style;
+pub(super) mod style;
 mod tile;
 
 use super::Format;

@@ -19,11 +19,11 @@ pub(super) const CAPTION: Letters = Letters { size: 14.0, bold: false, color: SL
 pub(super) const NAME: Letters = Letters { size: 14.0, ..TITLE };
 pub(super) const NOTE: Letters = Letters { size: 12.0, ..CAPTION };
 
-pub(super) type Point = (f64, f64);
+pub(in crate::chart) type Point = (f64, f64);
 
 /// An interval on either axis.
 #[derive(Clone, Copy, Default, PartialEq)]
-pub(super) struct Span {
+pub(in crate::chart) struct Span {
     pub from: f64,
     pub to: f64,
 }
@@ -94,7 +94,7 @@ pub(super) fn wrap<T>(items: Vec<T>, max_width: f64, width: impl Fn(&T) -> f64) 
 }
 
 /// A rectangle with rounded corners.
-pub(super) fn panel(x: Span, y: Span, color: RGBColor, paper: &mut Paper) {
+pub(in crate::chart) fn panel(x: Span, y: Span, color: RGBColor, paper: &mut Paper) {
     let corner = |x: f64, y: f64, (ax, ay): Point, (bx, by): Point| {
         [(x + 4.0 * ax, y + 4.0 * ay), (x + ax + bx, y + ay + by), (x + 4.0 * bx, y + 4.0 * by)]
     };
@@ -108,7 +108,13 @@ pub(super) fn panel(x: Span, y: Span, color: RGBColor, paper: &mut Paper) {
     paper.area(corners.concat(), color);
 }
 
-pub(super) fn outlined(x: Span, y: Span, fill: RGBColor, (stroke, width): (RGBColor, f64), paper: &mut Paper) {
+pub(in crate::chart) fn outlined(
+    x: Span,
+    y: Span,
+    fill: RGBColor,
+    (stroke, width): (RGBColor, f64),
+    paper: &mut Paper,
+) {
     panel(x, y, stroke, paper);
     panel(x.inset(width), y.inset(width), fill, paper);
 }

@@ -1,0 +1,205 @@
+//! The upper half of the chart `failure`: what users notice, on a strip of time.
+
+use super::tiles::SMALL;
+use crate::chart::letters::{INK, Letters};
+use crate::chart::palette::{AMBER, GRID, VIOLET};
+use crate::chart::paper::{At, Paper};
+use crate::chart::slide::TEXT;
+use crate::chart::topology::style::{Span, panel};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::some_of;
+use hadr_results::effect::interruption::{Interruption, Stretch};
+use hadr_results::effect::{FailureSummary, MissingFeature, NEGLIGIBLE_SECONDS};
+use hadr_results::failure::stages;
+use hadr_results::figure::amount::time;
+use hadr_results::{Curve, Report};
+use plotters::style::{RGBColor, WHITE};
+
+/// The most stages on a slide, and the least width of one in pixels.
+const STAGES: usize = 6;
+const NARROWEST: f64 = 150.0;
+const PALE_AMBER: RGBColor = RGBColor(247, 222, 165);
+const PALE_BLUE: RGBColor = RGBColor(214, 233, 246);
+
+/// The service of the users who are worst off.
+#[derive(Clone, Copy, PartialEq)]
+enum Level {
+    Down,
+    Degraded,
+    WithoutFeature,
+    Full,
+    /// It stands for the stages that have no room.
+    Varying,
+}
+
+/// It lasts until the next one begins.
+struct Stage<'a> {
+    from: f64,
+    level: Level,
+    /// The features that are missing throughout.
+    missing: Vec<&'a str>,
+}
+
+pub(super) struct Strip<'a> {
+    stages: Vec<Stage<'a>>,
+    /// Who is down, if one number says it.
+    who: Option<String>,
+    /// The word for the service of users who are neither down nor degraded.
+    served: &'a str,
+}
+
+impl<'a> Strip<'a> {
+    /// It ends where the failback begins.
+    pub fn new(report: &Report, summary: &FailureSummary<'a>, curves: &[Curve]) -> Self {
+        let [outages, impairments] = interruptions(&summary.interruption, curves);
+        let mut gaps = Vec::new();
+        for feature in &summary.missing_features {
+            gaps.extend(times_without(feature, report, summary).into_iter().map(|gap| (feature.name, gap)));
+        }
+        let end = summary.failback.as_ref().map_or(f64::INFINITY, |failback| failback.at);
+        let mut times = vec![0.0, end];
+        times.extend(outages.iter().chain(&impairments).chain(gaps.iter().map(|(_, gap)| gap)).flatten());
+        times.retain(|at| (0.0..=end).contains(at));
+        times.shared_sort_by(f64::total_cmp);
+
+        let mut stages: Vec<Stage> = Vec::new();
+        for ends in times.windows(2).filter(|ends| ends[1] - ends[0] > NEGLIGIBLE_SECONDS) {
+            let is_open = |stretch: &Stretch| contains(*stretch, ends[0] + NEGLIGIBLE_SECONDS / 2.0);
+            let missing: Vec<&str> = gaps.iter().filter(|(_, gap)| is_open(gap)).map(|(name, _)| *name).collect();
+            let level = if outages.iter().any(is_open) {
+                Level::Down
+            } else if impairments.iter().any(is_open) {
+                Level::Degraded
+            } else if missing.is_empty() {
+                Level::Full
+            } else {
+                Level::WithoutFeature
+            };
+            let stage = Stage { from: if stages.is_empty() { 0.0 } else { ends[0] }, level, missing };
+            match stages.last_mut() {
+                Some(last) if last.level == stage.level && stage.level != Level::WithoutFeature => {
+                    last.missing.retain(|feature| stage.missing.contains(feature));
+                }
+                Some(last) if last.level == stage.level && last.missing == stage.missing => {}
+                _ => stages.push(stage),
+            }
+        }
+        if stages.len() > STAGES {
+            stages.drain(STAGES - 1..stages.len() - 1);
+            stages[STAGES - 2].level = Level::Varying;
+        }
+        let who = (summary.stages.is_empty() && !summary.has_cohorts()).then(|| summary.affected_text());
+        let served = if summary.is_overloaded() || summary.delays_work() { "served" } else { "full service" };
+        Self { stages, who, served }
+    }
+
+    /// Whether the width of each stage that ends is in proportion to its duration.
+    pub fn is_to_scale(&self, width: f64) -> bool {
+        self.widths(width).iter().rev().skip(1).all(|width| *width > NARROWEST)
+    }
+
+    /// The last stage has no end. It is as long as all the others, unless it is full service.
+    fn widths(&self, mut room: f64) -> Vec<f64> {
+        let mut durations: Vec<f64> = self.stages.windows(2).map(|pair| pair[1].from - pair[0].from).collect();
+        let Some(last) = self.stages.last() else { return Vec::new() };
+        durations.push(if last.level == Level::Full && last.from > 0.0 { 0.0 } else { last.from.max(1.0) });
+        let mut shortest_first: Vec<usize> = (0..durations.len()).collect();
+        shortest_first.shared_sort_by(|a, b| durations[*a].total_cmp(&durations[*b]));
+        let mut widths = vec![0.0; durations.len()];
+        let mut remaining: f64 = durations.iter().sum();
+        for index in shortest_first {
+            widths[index] = (room * durations[index] / remaining).max(NARROWEST);
+            room -= widths[index];
+            remaining -= durations[index];
+        }
+        widths
+    }
+
+    /// The times are above `y`.
+    pub fn draw(&self, x: Span, y: Span, paper: &mut Paper) {
+        let bold = Letters { bold: true, ..TEXT };
+        let mut left = x.from;
+        for (stage, width) in self.stages.iter().zip(self.widths(x.length())) {
+            if stage.from > 0.0 {
+                paper.text(&time(stage.from), (left, y.from - 12.0), At::Middle, bold);
+            } else {
+                paper.text("0", (left, y.from - 12.0), At::Left, TEXT);
+            }
+            let (word, detail, fill) = self.look(stage);
+            let color = if stage.level == Level::Down { WHITE } else { INK };
+            panel(Span::new(left, width - 2.0), y, fill, paper);
+            let mut lines = vec![(word.to_owned(), Letters { color, ..bold })];
+            for line in detail.iter().flat_map(|detail| SMALL.lines(detail, width - 20.0, 2)) {
+                lines.push((line, Letters { color, ..SMALL }));
+            }
+            for (index, (text, letters)) in lines.iter().enumerate() {
+                let offset = 17.0 * (index as f64 - (lines.len() - 1) as f64 / 2.0);
+                paper.text(text, (left + 10.0, y.middle() + offset), At::Left, *letters);
+            }
+            left += width;
+        }
+        if self.stages.last().is_some_and(|last| last.level != Level::Full) {
+            paper.text("no end", (x.to, y.from - 12.0), At::Right, bold);
+        }
+    }
+
+    /// The word, the detail and the color of a stage.
+    fn look(&self, stage: &Stage) -> (&str, Option<String>, RGBColor) {
+        let missing = some_of(stage.missing.iter().map(|feature| format!("no {feature}")), 3);
+        let missing = (!stage.missing.is_empty()).then_some(missing);
+        let outages = self.stages.iter().filter(|stage| matches!(stage.level, Level::Down | Level::Varying)).count();
+        match stage.level {
+            Level::Down => ("down", self.who.clone().filter(|_| outages == 1), VIOLET),
+            Level::Degraded => ("degraded", missing, AMBER),
+            Level::WithoutFeature => ("degraded", missing, PALE_AMBER),
+            Level::Full => (self.served, None, PALE_BLUE),
+            Level::Varying => ("intermittent", Some("see the timeline".into()), GRID),
+        }
+    }
+}
+
+fn contains([from, to]: Stretch, at: f64) -> bool {
+    (from..to).contains(&at)
+}
+
+/// The times in which anyone is down, and down or degraded. The account has the main one of each, and the curves add
+/// any others, as in an incident with several outages.
+fn interruptions(account: &Interruption, curves: &[Curve]) -> [Vec<Stretch>; 2] {
+    let outage = [account.down_at, account.down_at + account.down_for];
+    // One without an end has no known start, so it contains no time, and the curves give it.
+    let impairment = [account.impaired_until - account.impaired_for, account.impaired_until];
+    // Like the title, the strip ignores a short delay before the impact.
+    let is_immediate = account.is_immediate() && account.down_for.is_finite();
+    let mut outages = vec![if is_immediate { [0.0, account.down_for] } else { outage }];
+    let mut impairments = vec![[account.restored_after() - account.impaired_for, account.restored_after()]];
+
+    let mut points = stages::total(&curves.iter().collect::<Vec<_>>());
+    points.extend(points.last().map(|&[_, down, degraded]| [f64::INFINITY, down, degraded]));
+    for (&[from, down, degraded], &[to, next_down, next_degraded]) in points.iter().zip(points.iter().skip(1)) {
+        let is_outside = |main: Stretch| from < to && !contains(main, from.midpoint(to).min(f64::MAX));
+        if down + next_down > 0.0 && is_outside(outage) {
+            outages.push([from, to]);
+        }
+        if degraded + next_degraded > 0.0 && is_outside(impairment) {
+            impairments.push([from, to]);
+        }
+    }
+    [outages, impairments]
+}
+
+/// The account says for how long a feature is missing. Only a recording says whether that begins later, or recurs.
+fn times_without(feature: &MissingFeature, report: &Report, summary: &FailureSummary) -> Vec<Stretch> {
+    let recorded = || {
+        let recording = &report.replay()?.recording;
+        let failure = recording.failures.iter().find(|failure| failure.when == summary.failure.name)?;
+        let totals = failure.changes.totals.values().filter(|_| !failure.is_cut_short);
+        let mut gaps = Vec::new();
+        for track in totals.filter_map(|total| recording.tracks.get(total.lacking.get(feature.name)?.0)) {
+            let crossings: Vec<f64> = track.crossings(track.value_at(-1.0)).collect();
+            gaps.extend(crossings.chunks(2).map(|ends| [ends[0], ends.get(1).copied().unwrap_or(f64::INFINITY)]));
+        }
+        let end = summary.failback.as_ref().map_or(f64::INFINITY, |failback| failback.at - NEGLIGIBLE_SECONDS);
+        gaps.iter().any(|[from, _]| contains([NEGLIGIBLE_SECONDS, end], *from)).then_some(gaps)
+    };
+    recorded().unwrap_or_else(|| vec![[0.0, feature.seconds]])
+}
