@@ -220,7 +220,7 @@ fn a_partial_recovery_reports_the_duration_of_each_stage() {
     #[cfg(feature = "charts")]
     assert_says(
         &String::from_utf8(view::chart::losses(&report, view::chart::Format::Svg).unwrap()).unwrap(),
-        &["14 h (site east)"],
+        &["(site east)", "400 of them 14 h"],
     );
     assert_says(
         &view::full(&report, false),

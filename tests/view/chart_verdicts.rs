@@ -132,9 +132,13 @@ fn every_chart_marks_a_pass_with_conditions() {
     for (text, is_conditional) in [(stated, false), (guessed, true)] {
         let report = Study::new(&model(&text)).run().unwrap();
         let chart = chart(&report);
-        for picture in
-            [chart.objectives(), chart.losses(), chart.timeline(None), chart.availability(false), chart.causes()]
-        {
+        for picture in [
+            chart.objectives(),
+            chart.of("back").losses(),
+            chart.timeline(None),
+            chart.availability(false),
+            chart.causes(),
+        ] {
             let words = Svg::new(picture).words();
             assert_eq!(["PASS*", "* with conditions"].map(|mark| words.contains(mark)), [is_conditional; 2], "{words}");
         }

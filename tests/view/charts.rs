@@ -118,7 +118,7 @@ fn the_best_of_two_thousand_candidates_is_marked() {
 #[test]
 fn recovery_times_and_the_rto_share_an_axis() {
     let report = mean_times(ERP);
-    let svg = Svg::new(chart::losses(&report, Format::Svg));
+    let svg = Svg::new(chart::Chart::new(&report, Format::Svg).of("back").losses());
     let [left, _, right, _] = svg.shapes(PASS)[0];
     assert_near!(right - left, (svg.limit().0 - left) * 905.0 / 3600.0, PIXELS);
     assert_near!(svg.limit().0, svg.text("60").x, PIXELS);
@@ -219,7 +219,7 @@ fn extreme_results_stay_readable() {
     assert_eq!([passes.len(), misses.len()], [23, 7]);
     assert!(passes.iter().all(|bar| bar[2] + 300.0 < misses[0][2]));
     assert_eq!(charts[0].texts().iter().filter(|text| text.content.starts_with("a <very>")).count(), 30);
-    let losses = Svg::new(chart::losses(&report, Format::Svg));
+    let losses = Svg::new(chart::Chart::new(&report, Format::Svg).of("back").losses());
     let [_, top, right, bottom] = losses.shapes(PASS)[0];
     assert!(right > losses.limit().0 && (top..bottom).contains(&losses.text("never").y));
 }
@@ -269,9 +269,9 @@ what_if:
     assert_near!(first.x, svg.text("excluding maintenance (19 min)").x, PIXELS);
 }
 
-/// Twenty outages do not fit, so they are merged. The RTO covers only the first, which is the shortest.
+/// Twenty outages do not fit, and the RTO covers only the first, which is the shortest.
 #[test]
-fn a_merged_row_does_not_borrow_the_pass_of_another_failure() {
+fn a_row_does_not_borrow_the_pass_of_another_failure() {
     let incidents =
         (1..=20).map(|hours| format!("  drill{hours}: {{at: Tue {hours:02}:00, crash: web, for: {hours} h}}\n"));
     let text = format!(
@@ -283,6 +283,7 @@ incidents:\n{}",
         incidents.collect::<String>()
     );
     let report = crate::support::study_mean_times(&crate::support::model(&text));
-    let svg = Svg::new(chart::losses(&report, Format::Svg));
+    assert!(!Svg::new(chart::losses(&report, Format::Svg)).words().contains("PASS"));
+    let svg = Svg::new(chart::Chart::new(&report, Format::Svg).of("early").losses());
     assert_near!(svg.text("drill1").y, svg.text("PASS").y, PIXELS);
 }

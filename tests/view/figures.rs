@@ -174,7 +174,12 @@ fn each_mark_lies_on_the_side_of_its_limit_that_its_verdict_says_sampled() {
         let text = generate(seed);
         let report = run(&text);
         let chart = Chart::new(&report, Format::Svg);
-        let in_rows = [chart.availability(false), chart.availability(true), chart.of("back").designs(), chart.losses()];
+        let in_rows = [
+            chart.availability(false),
+            chart.availability(true),
+            chart.of("back").designs(),
+            chart.of("back").losses(),
+        ];
         for (count, svg) in checked.iter_mut().zip(in_rows) {
             *count += check_sides_in_rows(&Svg::new(svg));
         }

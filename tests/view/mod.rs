@@ -31,6 +31,8 @@ mod flagship;
 mod labels;
 #[cfg(feature = "charts")]
 mod load_chart;
+#[cfg(feature = "charts")]
+mod losses_chart;
 mod meanings;
 #[cfg(feature = "charts")]
 mod misreadings;

@@ -4,7 +4,7 @@ use super::charts::all;
 use super::examples::{ERP, compared, mean_times, pool, with_year};
 use super::saved;
 use super::svg::{PIXELS, Svg};
-use crate::support::{MustReplace, SHIPPED_BASELINES, assert_near, assert_omits, assert_says, model, read_text};
+use crate::support::{MustReplace, assert_near, assert_omits, assert_says, model, read_text};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Report, Study, view};
 use serde_json::json;
@@ -57,27 +57,13 @@ fn a_cost_is_the_stack_of_its_parts() {
     }
 }
 
-#[test]
-#[ignore = "slow: run with --include-ignored"]
-fn recovery_times_are_ranked_and_their_names_are_whole() {
-    for (path, report) in SHIPPED_BASELINES.iter() {
-        let svg = Svg::new(chart(report).losses());
-        let mut all = [PASS, FAIL, "#647082", "#966800"].map(|color| bars(&svg, color)).concat();
-        all.sort_by(|a, b| a[1].total_cmp(&b[1]));
-        assert!(all.is_sorted_by(|a, b| a[2] >= b[2]), "{path:?}");
-        for name in svg.texts().iter().skip(2).filter(|text| text.x < all[0][0]) {
-            assert_omits(&name.content, &["…"]);
-        }
-    }
-}
-
 /// The objective covers the site, but not the clerks, who wait for its repair.
 #[test]
 fn a_pass_for_some_users_does_not_hide_the_wait_of_others() {
     let text = ERP
         .must_replace("users:\n", "  archive: {in: dc1, failures: {}}\nusers:\n  clerks: {count: 5, enter: archive}\n");
     let report = mean_times(&text.must_replace("{rto: 1 h}", "{rto: 1 h, of: staff}"));
-    assert_says(&Svg::new(chart(&report).losses()).words(), &["Longest typical recovery: 14 h", "PASS"]);
+    assert_says(&Svg::new(chart(&report).losses()).words(), &["5 of them 14 h"]);
 }
 
 #[test]

@@ -205,11 +205,11 @@ fn the_charts_of_each_shipped_scenario_draw_their_titles() {
 
 /// Users are back after 15 min, but the objective measures a feature that takes 14 h.
 #[test]
-fn the_longest_recovery_is_that_of_any_row() {
+fn the_recovery_of_a_feature_is_drawn_against_its_rto() {
     let text = ERP.must_replace("  back: {rto: 1 h}", "  found: {rto: {at_most: 1 day, of: search, after: site}}");
     let text = text.must_replace("users:\n", "  index: {in: dc1}\nfeatures: {search: {needs: index}}\nusers:\n");
-    let svg = Svg::new(chart(&mean_times(&text)).losses());
-    assert_says(&title(&svg), &["Longest recovery: 14 h", "“found”"]);
+    let svg = Svg::new(chart(&mean_times(&text)).of("search").losses());
+    assert_says(&title(&svg), &["“found” (site dc1): recovery time 14 h"]);
     assert_draws_its_figures(&svg);
     assert_even_ticks(&svg);
 }
@@ -355,10 +355,10 @@ fn a_pass_has_a_check_mark_or_its_word() {
     let report = Study::new(&model).trials(0).without_annual_estimate();
     let report = report.sweep("services.sql.copies.dr.lag", ["30 s", "2 h"]).unwrap();
     let chart = chart(&report);
-    for svg in [chart.designs(), chart.losses()].map(Svg::new) {
+    for svg in [chart.designs(), chart.of("back").losses()].map(Svg::new) {
         assert!(svg.dots_in(PASS).is_empty(), "a dot beside a bar would look like data");
     }
-    Svg::new(chart.losses()).text("PASS*");
+    Svg::new(chart.of("back").losses()).text("PASS*");
     let svg = Svg::new(chart.sweep());
     let checks = svg.shapes("stroke=\"#FFFFFF\"");
     let dots = svg.dots_in(PASS);

@@ -28,7 +28,7 @@ pub enum Kind {
     Exceedance,
     /// Downtime by cause
     Causes,
-    /// The recovery time of each failure against the RTO, the longest first
+    /// What each failure does: who is down, for how long, and where the load goes
     #[value(alias = "failures")]
     Losses,
     /// The results of `hadr sweep`

@@ -6,10 +6,6 @@ use hadr_results::effect::FailureSummary;
 use hadr_results::figure::amount::count;
 use std::collections::BTreeMap;
 
-/// Explains the name of a group.
-#[cfg(feature = "charts")]
-pub const MERGED: &str = "Failures in one row have the same or less impact than the one named";
-
 /// Fewer places of one service are named one by one.
 pub const MANY_PLACES: usize = 3;
 
@@ -19,20 +15,11 @@ pub struct Alike<'a>(pub Vec<FailureSummary<'a>>);
 
 /// Merges similar failures with a growing tolerance, until they fit `rows` or no more can be merged. Keeps their order.
 pub fn fold<'a>(summaries: &[FailureSummary<'a>], rows: usize) -> Vec<Alike<'a>> {
-    fold_if(summaries, rows, &|_, _| true)
-}
-
-/// `fold`, in which only the failures that `may_merge` share a row.
-pub(crate) fn fold_if<'a>(
-    summaries: &[FailureSummary<'a>],
-    rows: usize,
-    may_merge: &dyn Fn(&FailureSummary, &FailureSummary) -> bool,
-) -> Vec<Alike<'a>> {
     let mut groups: Vec<Vec<&FailureSummary>> = summaries.iter().map(|summary| vec![summary]).collect();
     for factor in [1.01, 2.0, 10.0, f64::INFINITY] {
         if groups.len() > rows {
             groups = together(summaries, |first, summary| {
-                first.covers(summary, factor) && !is_named(first) && !is_named(summary) && may_merge(first, summary)
+                first.covers(summary, factor) && !is_named(first) && !is_named(summary)
             });
         }
     }

@@ -106,7 +106,7 @@ pub(crate) fn passes_only_in_hours(verdict: &Verdict) -> bool {
     has_hours && verdict.verdict == Held::Met && !verdict.is_annual() && verdict.metric != Metric::Utilization
 }
 
-fn after(verdict: &Verdict) -> Option<Kind> {
+pub(crate) fn after(verdict: &Verdict) -> Option<Kind> {
     let mut conditions = verdict.figure.as_ref()?.measure.conditions.iter();
     conditions.find_map(|condition| if let Condition::After(kind) = condition { Some(*kind) } else { None })
 }

@@ -28,7 +28,7 @@ fn render(report: &Report, picture: &Picture) -> (&'static str, Result<Vec<u8>, 
         Picture::RecoveryTimes if is_estate(report) => {
             ("Recovery time by service", chart.recovery(None).or_else(|_| chart.losses()))
         }
-        Picture::RecoveryTimes => ("Recovery time by failure", chart.losses()),
+        Picture::RecoveryTimes => ("What each failure does", chart.losses()),
         Picture::Sensitivity => ("Sensitivity", chart.tornado()),
         Picture::Timeline(when) => ("Timeline", chart.timeline(Some(when))),
         Picture::Topology(when) if chart.has_map() => ("Topology", chart.diagram(when.as_deref(), false)),

@@ -35,7 +35,7 @@ impl Judged<'_> {
 }
 
 /// A failure without an entry for an objective need not meet it: only an RTO lists all that it covers.
-pub(super) fn by_failure(report: &Report) -> BTreeMap<&str, Vec<Judged<'_>>> {
+pub(crate) fn by_failure(report: &Report) -> BTreeMap<&str, Vec<Judged<'_>>> {
     let mut all: BTreeMap<&str, Vec<Judged>> = BTreeMap::new();
     for objective in report.objectives.iter().filter(|one| !one.is_annual() && one.verdict != Held::Untested) {
         let mut cases: Vec<_> = objective.failures.iter().map(|case| (&*case.when, case.verdict, case.value)).collect();

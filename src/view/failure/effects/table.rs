@@ -35,14 +35,17 @@ impl Effects<'_> {
             let name = marked(&row.title(), row.worst.stands_out());
             table.row(cells(&name, row.per_year, self.unit, &row.worst, row.worst.notices()));
         }
-        let notes = self.notes(rest);
+        let mut notes = self.notes(rest);
+        if self.rows.iter().any(|row| row.is_worst_of_several) {
+            notes.push("* Worst case.".into());
+        }
         if !notes.is_empty() {
             table.note(&notes.join(" "));
         }
         Some(table)
     }
 
-    /// Sentences on what has no row, and on the mark of a row.
+    /// Sentences on what has no row.
     pub fn notes(&self, rest: &str) -> Vec<String> {
         let mut notes = Vec::from_iter(self.omitted().map(|omitted| format!("{omitted}: {rest}.")));
         for (label, names) in [("Harmful if long", &self.tolerated), ("No impact", &self.harmless)] {
@@ -52,9 +55,6 @@ impl Effects<'_> {
         }
         if self.omits_only_site {
             notes.push("The only site is a single point of failure.".into());
-        }
-        if self.rows.iter().any(|row| row.is_worst_of_several) {
-            notes.push("* Worst case.".into());
         }
         notes
     }

@@ -173,7 +173,7 @@ impl<'a> Worst<'a> {
         phrases
     }
 
-    pub(super) fn has_worse_failback(&self) -> bool {
+    pub fn has_worse_failback(&self) -> bool {
         let longest = self.longest_down();
         self.failback().is_some_and(|failback| {
             let [later, own] = [failback.interruption.down_for, longest.interruption.down_for];

@@ -1,0 +1,38 @@
+//! The verdict of an objective on one failure, in words.
+
+use crate::chart::conditions::verdict_word;
+use crate::failure::effects::judged::Judged;
+use crate::failure::scope::{after, clock};
+use crate::format::terms;
+use crate::objective::objectives;
+use crate::objective::reason_lines::judged_percentile;
+use hadr_core::phrase::cut;
+use hadr_results::estate::objective_label;
+use hadr_results::{Kind, Metric, Report, Verdict};
+
+/// `FAIL “back”: recovery time 70 min (95th percentile), target 1 h`, with the name of the `failure` if it is not clear.
+pub(super) fn sentence(report: &Report, judged: &Judged, failure: Option<&str>) -> String {
+    let objective = judged.objective;
+    let word = verdict_word(judged.verdict, report.is_conditional(objective));
+    let name = cut(&objective_label(report, objective), 60);
+    let failure = failure.map(|failure| format!(" ({failure})")).unwrap_or_default();
+    let is_failback = objective.metric == Metric::TimeToRecover && after(objective) == Some(Kind::Failback);
+    let measure = if is_failback { "failback".into() } else { terms::metric(objective.metric) };
+    let basis = judged_percentile(objective).map(|percentile| format!(" ({percentile})")).unwrap_or_default();
+    let target = report.target_of(objective);
+    format!("{word} “{name}”{failure}: {measure} {}{basis}{}, target {target}", figure(judged), clock(objective))
+}
+
+pub(super) fn figure(judged: &Judged) -> String {
+    format!("{}{}", if is_rough(judged) { "~" } else { "" }, judged.figure())
+}
+
+/// By the rule for an objective with this worst case. Only the real worst case has a confidence interval.
+pub(super) fn is_rough(judged: &Judged) -> bool {
+    let objective = judged.objective;
+    if judged.value == objective.value {
+        return objectives::is_rough(objective);
+    }
+    let when = objective.failures.iter().find(|case| case.value == judged.value).map(|case| case.when.clone());
+    objectives::is_rough(&Verdict { when, interval: None, ..objective.clone() })
+}
