@@ -224,7 +224,7 @@ fn a_partial_recovery_reports_the_duration_of_each_stage() {
     );
     assert_says(
         &view::full(&report, false),
-        &["! site east 43 years 1,200 → 400 14 h", "site east: 400 users (staff) down until the repair"],
+        &["! site east 0.023 1,200 down 1 min, 400 of them 14 h", "site east: 400 users (staff) down until the repair"],
     );
     assert_says(
         &view::timeline(&report, None, false, false).unwrap(),

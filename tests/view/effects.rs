@@ -231,6 +231,20 @@ fn rows_that_are_left_out_are_counted_with_their_single_points() {
 }
 
 #[test]
+fn full_service_counts_from_the_failure_if_a_feature_is_lost_later() {
+    // The cache bridges 2 h of a repair that takes 5 h.
+    let scenario = "{hadr: 1, services: {web: {instances: 2}, search: {instances: 2, needs: {index: {tolerate: 2 h}}},
+                     index: {mttr: 5 h}}, features: {browse: {}, search: {needs: search}}, users: {staff: {count: 10, enter: web}}}";
+    let report = run_with(scenario, &[]);
+    let result = serde_json::to_value(&report).unwrap();
+    let effect = entry(&result, "effects", "instance index/1");
+    let missing_for = number(&effect["missing_features"][0], "duration");
+    assert!((missing_for - 3.0 * 3600.0).abs() < 60.0, "{effect}");
+    assert!((number(effect, "full_service_after") - missing_for - 2.0 * 3600.0).abs() < 0.06, "{effect}");
+    assert_says(&TextStyle::new(false).with_width(200).failures(&report), &["later no search, 3 h"]);
+}
+
+#[test]
 fn a_result_of_an_earlier_release_has_the_table() {
     let report = report("lync");
     let text = TextStyle::new(false).with_width(300).failures(&report);

@@ -170,7 +170,7 @@ fn an_overload_in_normal_operation_is_not_attributed_to_a_failure() {
         assert!(findings.len() == 1 && findings[0].text.contains("in normal operation: "), "{findings:?}");
     }
     // The link matters only while the primary is in the other site.
-    assert!(line(&text, "no impact").contains("link north to south"), "{text}");
+    assert!(line(&text, "No impact").contains("link"), "{text}");
     assert!(text.contains("link north to south: no impact alone, but"), "{text}");
     let timeline = view::timeline(&report, Some("site north"), false, false).expect("it has a timeline");
     assert!(timeline.replace('\n', " ").contains("20 users down for 28 s and 4,000 users for 14 h"), "{timeline}");

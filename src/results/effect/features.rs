@@ -2,7 +2,7 @@
 
 use super::NEGLIGIBLE_SECONDS;
 use super::groups::{GroupImpact, by_unit};
-use super::interruption::{FailbackStart, Stretch};
+use super::interruption::{FailbackStart, Stretch, begins_later, longest};
 use crate::failure::replay::{RecordedFailure, Recording};
 use crate::{Metric, Row};
 use hadr_core::ordering::SharedSort;
@@ -14,6 +14,8 @@ pub struct MissingFeature<'a> {
     pub name: &'a str,
     /// The longest time without it before the failback, including any outage.
     pub seconds: f64,
+    /// When that ends, in seconds since the failure. A short delay before it begins does not count.
+    pub until: f64,
     /// By unit: the peak number of degraded users in the groups that lack it.
     pub users: BTreeMap<&'a str, f64>,
 }
@@ -45,12 +47,12 @@ pub(super) fn missing<'a, 's>(
     stretches: impl Fn(&str) -> &'s [Stretch],
 ) -> Vec<MissingFeature<'a>> {
     let mut lacking: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    let mut longest: BTreeMap<&str, f64> = BTreeMap::new();
+    let mut measured: BTreeMap<&str, f64> = BTreeMap::new();
     for row in rows.iter().filter(|row| row.value > NEGLIGIBLE_SECONDS) {
         match (row.metric, &row.feature) {
             (Metric::TimeLacking, Some(feature)) => lacking.entry(feature).or_default().push(&row.of),
             (Metric::TimeToRecover, Some(feature)) => {
-                let seconds = longest.entry(feature).or_default();
+                let seconds = measured.entry(feature).or_default();
                 *seconds = seconds.max(row.value);
             }
             _ => {}
@@ -58,11 +60,15 @@ pub(super) fn missing<'a, 's>(
     }
     let mut all = Vec::new();
     for (name, groups) in lacking {
-        let seconds = failback.longest_earlier(stretches(name), longest.get(name).copied().unwrap_or(0.0));
+        let seconds = failback.longest_earlier(stretches(name), measured.get(name).copied().unwrap_or(0.0));
+        let until = match longest(failback.earlier(stretches(name)).into_iter()) {
+            Some([start, _]) if begins_later(start, seconds) => start + seconds,
+            _ => seconds,
+        };
         let impacts = degraded.iter().copied().filter(|impact| groups.contains(&impact.group));
         let users = by_unit(impacts, counts_groups);
         if seconds > NEGLIGIBLE_SECONDS && !users.is_empty() {
-            all.push(MissingFeature { name, seconds, users });
+            all.push(MissingFeature { name, seconds, until, users });
         }
     }
     all.shared_sort_by(|a, b| b.seconds.total_cmp(&a.seconds));

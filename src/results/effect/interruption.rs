@@ -74,7 +74,7 @@ pub(super) fn is_longer(seconds: f64, other: f64) -> bool {
 }
 
 /// Whether the duration of an interruption would mislead as the time from the failure to its end.
-fn begins_later(start: f64, duration: f64) -> bool {
+pub(super) fn begins_later(start: f64, duration: f64) -> bool {
     start > duration / 10.0
 }
 
@@ -83,7 +83,7 @@ pub(super) fn length([start, end]: Stretch) -> f64 {
 }
 
 /// The first of the longest.
-fn longest(stretches: impl Iterator<Item = Stretch>) -> Option<Stretch> {
+pub(super) fn longest(stretches: impl Iterator<Item = Stretch>) -> Option<Stretch> {
     stretches.reduce(|longest, next| if length(next) > length(longest) + NEGLIGIBLE_SECONDS { next } else { longest })
 }
 

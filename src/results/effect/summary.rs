@@ -132,7 +132,7 @@ impl<'a> FailureSummary<'a> {
 
     /// The seconds until nobody is down or degraded or lacks a feature; infinite if that never happens.
     pub fn full_service_after(&self) -> f64 {
-        self.missing_features.iter().map(|feature| feature.seconds).fold(self.interruption.restored_after(), f64::max)
+        self.missing_features.iter().map(|feature| feature.until).fold(self.interruption.restored_after(), f64::max)
     }
 
     /// The features that stay missing when nobody is down or in degraded mode, the longest first.

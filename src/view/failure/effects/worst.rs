@@ -301,7 +301,8 @@ fn degradation(summary: &FailureSummary, row_users: &str) -> Option<String> {
         let features = some_of(as_long.map(|feature| cut(feature.name, NAME)), FEATURES);
         let users = without_unit(&longest.users, USERS);
         let lack = if users == row_users { "no".into() } else { format!("{users} without") };
-        return Some(format!("{lack} {features}, {}", how_long(longest.seconds)));
+        let later = if longest.until > longest.seconds { "later " } else { "" };
+        return Some(format!("{later}{lack} {features}, {}", how_long(longest.seconds)));
     }
     let longest = summary.degraded.last()?;
     let users = without_unit(&by_unit(std::slice::from_ref(longest)), USERS);
