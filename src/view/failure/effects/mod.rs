@@ -72,7 +72,7 @@ impl<'a> Effects<'a> {
         if groups.len() > most {
             groups = grouped(&notable, f64::INFINITY);
         }
-        groups.shared_sort_by_key(|group| rank(group));
+        groups.shared_sort_by_key(rank);
 
         let mut hidden = Vec::new();
         for group in groups.split_off(most.min(groups.len())) {

@@ -223,9 +223,10 @@ impl Table {
 }
 
 impl Cell {
-    /// The number of its leading spaces.
+    /// The number of its leading spaces, of which the first can hold a mark.
     fn margin(&self) -> usize {
-        self.text.len() - self.text.trim_start_matches(' ').len()
+        let text = self.text.strip_prefix("! ").unwrap_or(&self.text);
+        self.text.len() - text.trim_start_matches(' ').len()
     }
 
     /// Of a row that spans all columns. One that is indented below another row is a paragraph already.
@@ -240,16 +241,18 @@ impl Cell {
         }
         let margin = self.margin().min(MARGIN);
         let room = width.saturating_sub(margin);
-        let mut lines = wrap(&self.text, room, hang);
+        let text = &self.text[self.margin()..];
+        let mut lines = wrap(text, room, hang);
         // Two clauses read best with one on each line.
-        if let Some((first, second)) = self.text.trim_start().split_once("; ")
+        if let Some((first, second)) = text.split_once("; ")
             && lines.len() == 2
             && length(first) < room
             && hang + length(second) <= room
         {
             lines = vec![format!("{first};"), " ".repeat(hang) + second];
         }
-        lines.iter().map(|line| " ".repeat(margin) + line).collect()
+        let start = |number: usize| if number == 0 { self.text[..margin].into() } else { " ".repeat(margin) };
+        lines.iter().enumerate().map(|(number, line)| start(number) + line).collect()
     }
 }
 
