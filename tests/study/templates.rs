@@ -1,6 +1,7 @@
 //! The templates of `hadr init` for common designs, against arithmetic with mean times.
 
 use crate::support::{Tolerance, assert_near, assert_says, figure, hadr, read_text, run_with};
+use hadr::Model;
 use hadr::results::{Metric, Report};
 
 const MINUTE: f64 = 60.0;
@@ -160,4 +161,16 @@ fn the_list_and_the_manual_have_every_template_and_the_names_of_the_products() {
     ];
     assert_says(&list, &products);
     assert_says(&manual, &products);
+}
+
+#[test]
+fn every_template_asks_a_question() {
+    let list = hadr("init --list").exits(0).stdout;
+    let names: Vec<&str> = list.lines().filter_map(|line| line.split(' ').next()).collect();
+    assert!(names.contains(&"two-regions"), "{list}");
+    for name in names {
+        let model = Model::parse(name, hadr(&format!("init {name} -o -")).exits(0).stdout).expect("a valid template");
+        let question = &model.design().scenario.question;
+        assert!(question.as_ref().is_some_and(|question| question.ends_with('?')), "{name}: {question:?}");
+    }
 }

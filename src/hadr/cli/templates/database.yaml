@@ -1,5 +1,6 @@
 hadr: 1
 title: A mirrored SQL Server with a witness
+question: How long until the mirror takes over from the principal, and what if the mirror and the witness are both down?
 
 users:
   application: {rate: 200 writes/s, enter: sql}

@@ -1,6 +1,7 @@
 # `hadr import` can write a file like this from your manifests.
 hadr: 1
 title: A shop on Kubernetes in three zones
+question: A node or a zone fails. Can the remaining pods carry the load until the others are rescheduled?
 
 places:
   cluster: {zones: 3}

@@ -1,5 +1,6 @@
 hadr: 1
 title: Two paired Lync Server pools
+question: A site fails. When can its users make calls again, and when do they have full service?
 
 places: [lisbon, porto]
 

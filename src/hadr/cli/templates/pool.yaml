@@ -1,5 +1,6 @@
 hadr: 1
 title: A load-balanced pool
+question: A server fails. How long are its users down, and can the other servers carry the load?
 
 users:
   staff: {count: 6000, enter: web}

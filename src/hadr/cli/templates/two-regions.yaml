@@ -1,5 +1,6 @@
 hadr: 1
 title: A web shop in two regions
+question: A region fails. How long until the other one serves the shoppers, and how much data is lost?
 
 places:
   west: {zones: 3}                # west-a, west-b, west-c

@@ -1,5 +1,6 @@
 hadr: 1
 title: A web application in three zones
+question: A server or a zone fails. How long are customers down, and can the other zones carry the load?
 
 places:
   frankfurt: {zones: 3}           # one site; instances are spread over its zones
