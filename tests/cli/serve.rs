@@ -171,16 +171,16 @@ fn size_time_and_connections_are_limited() {
 fn an_edit_repeats_only_the_studies_of_the_designs_that_it_changes() {
     let server = Server::start(POOL);
     assert_eq!(server.tallies(""), "[[1,1],[0,1]]");
-    // The failures and the verdicts of the baseline, and the verdicts of the variant.
-    assert_eq!(server.status()["finished"], 3);
+    // The failures, the early verdicts and the whole study of the baseline, and the whole study of the variant.
+    assert_eq!(server.status()["finished"], 4);
 
     server.save(&format!("# A comment.\n{POOL}"));
     assert_eq!(server.tallies(""), "[[1,1],[0,1]]");
-    assert_eq!(server.status()["finished"], 3);
+    assert_eq!(server.status()["finished"], 4);
 
     server.save(&POOL.must_replace("instances: 3", "instances: 6"));
     assert_eq!(server.tallies(""), "[[1,1],[1,1]]");
-    assert_eq!(server.status()["finished"], 4);
+    assert_eq!(server.status()["finished"], 5);
     assert_eq!(server.tallies("set=services.web.instances%3D2"), "[[0,1],[1,1]]");
 }
 
@@ -198,6 +198,48 @@ fn a_replay_does_not_wait_for_the_study_which_the_next_edit_cancels() {
     server.save(POOL);
     server.wait_for(|| server.status()["canceled"] == 1);
     assert_eq!(server.tallies(""), "[[1,1],[0,1]]");
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn verdicts_on_failures_precede_the_annual_estimate_and_equal_those_of_the_whole_study() {
+    let scenario = POOL.must_replace("objectives: {", "objectives: {uptime: {availability: 99%}, back: {rto: 1 s}, ");
+    let server =
+        Server::start(&scenario.must_replace("year: {trials: 2}", "year: {trials: 100000000, precision: 0.0001%}"));
+    server.wait_for(|| server.get("study").json()["early"].is_object());
+    let study = server.get("study").json();
+    assert_eq!((&study["about"]["is_judged"], &study["explanation"]), (&Value::Bool(false), &Value::Null));
+    assert_eq!(study["early"]["awaited"], serde_json::json!(["uptime"]));
+    assert_says(&study["early"]["tally"].to_string(), &["1 of 2 objectives missed"]);
+
+    server.save(&scenario);
+    server.tallies("");
+    let whole = server.get("study").json();
+    assert_eq!(whole["early"], Value::Null);
+    let mut objectives = whole["explanation"]["objectives"].as_array().expect("objectives").clone();
+    objectives.retain(|objective| objective["name"] != "uptime");
+    assert_eq!(study["early"]["objectives"], Value::Array(objectives));
+}
+
+#[test]
+fn each_pool_has_its_control_and_its_line() {
+    let server = Server::start(
+        "hadr: 1
+places: [a, b]
+services:
+  web: {in_each: [a, b], instances: 4, needs: db.v2}
+  db.v2:
+    in_each:
+      a: {instances: 3}
+      b: {instances: 2}
+users: {staff: {count: 10, enter: web@a}}
+",
+    );
+    let controls = server.get("controls").json();
+    let pools = [0, 1, 2, 3].map(|position| controls[position]["pools"].to_string());
+    assert_eq!(pools, [r#"["web@a","web@b"]"#, r#"["db.v2@a"]"#, r#"["db.v2@b"]"#, "[]"]);
+    let lines = &server.get("study?set=services.web.instances%3D5").json()["about"]["service_lines"];
+    assert_eq!(*lines, serde_json::json!([["db.v2@a", 5], ["db.v2@b", 5], ["web@a", 4], ["web@b", 4]]));
 }
 
 #[test]

@@ -21,6 +21,8 @@ struct Control {
     current: Setting,
     /// The values to choose from, in ascending order, including the current value.
     values: Vec<String>,
+    /// The services whose number of instances it sets.
+    pools: Vec<String>,
 }
 
 /// The numbers of instances, the values that the file states, and then the defaults.
@@ -41,12 +43,19 @@ pub(super) fn all(model: &Model) -> Value {
     let mut seen = BTreeSet::new();
     let mut controls = Vec::new();
     for (group, members) in groups {
-        for Control { current, values } in members.into_iter().take(CONTROLS) {
+        for Control { current, values, pools } in members.into_iter().take(CONTROLS) {
             if seen.insert(current.path.clone()) {
                 let path = quoted_path(&current.path, design);
                 let label = terms::parameter(&current.path);
                 let value = current.value;
-                controls.push(json!({"group": group, "path": path, "label": label, "value": value, "values": values}));
+                controls.push(json!({
+                    "group": group,
+                    "path": path,
+                    "label": label,
+                    "value": value,
+                    "values": values,
+                    "pools": pools,
+                }));
             }
         }
     }
@@ -73,22 +82,27 @@ fn quoted_path(path: &str, design: &Design) -> String {
 
 /// The largest pool first.
 fn counts(design: &Design) -> Vec<Control> {
-    let mut pools = Vec::new();
+    // The places of `in_each` share a path, unless one states its own number.
+    let mut counts: Vec<(u32, String, Vec<String>)> = Vec::new();
     for (name, service) in &design.scenario.services {
         if let Some(Instances::Count(count)) = service.instances
             && !design.counts_per_place.contains_key(name)
         {
-            pools.push((count, design.service_path(name, "instances")));
+            let path = design.service_path(name, "instances");
+            match counts.iter_mut().find(|(_, known, _)| *known == path) {
+                Some((.., pools)) => pools.push(name.clone()),
+                None => counts.push((count, path, vec![name.clone()])),
+            }
         }
     }
-    pools.shared_sort_by(|a, b| b.0.cmp(&a.0));
-    let control = |(count, path): (u32, String)| {
+    counts.shared_sort_by(|a, b| b.0.cmp(&a.0));
+    let control = |(count, path, pools): (u32, String, Vec<String>)| {
         let stride = count.div_ceil(2 * COUNT_STEPS).max(1);
         let lowest = count - stride * COUNT_STEPS.min(count.saturating_sub(1) / stride);
         let values = (lowest..=count + stride * COUNT_STEPS).step_by(stride as usize).map(|value| value.to_string());
-        Control { current: Setting { path, value: count.to_string() }, values: values.collect() }
+        Control { current: Setting { path, value: count.to_string() }, values: values.collect(), pools }
     };
-    pools.into_iter().map(control).collect()
+    counts.into_iter().map(control).collect()
 }
 
 /// A control with multiples of the current value. None if that value is not a quantity.
@@ -99,7 +113,7 @@ fn scaled(current: Setting) -> Option<Control> {
     };
     let mut values: Vec<String> = FACTORS.into_iter().filter_map(step).collect();
     values.dedup();
-    Some(Control { current, values })
+    Some(Control { current, values, pools: Vec::new() })
 }
 
 /// A duration as a whole number of the unit in which hadr would show it: `11 min` for `675 s`. A few seconds keep their

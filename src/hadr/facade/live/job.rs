@@ -35,6 +35,8 @@ pub(super) enum Extent {
     Preliminary,
     /// Only what the table of applications needs.
     Applications,
+    /// The study without its annual estimate, whose verdicts are shown until the whole one is done.
+    EarlyVerdicts,
     /// The whole study.
     Verdicts,
     /// The search for changes that meet the objective of this name.
@@ -116,6 +118,7 @@ impl Job {
         Ok(match &self.extent {
             Extent::Failure(name) => Outcome::of_failures(&replay(&with_mean_times, &self.model.failure_name(name))?),
             Extent::Failures => Outcome::of_failures(&with_mean_times().run()?),
+            Extent::EarlyVerdicts => Outcome::of_early_verdicts(&study().without_annual_estimate().run()?),
             Extent::Verdicts => Outcome { text_digest: self.text_digest(), ..Outcome::of_study(&study().run()?) },
             Extent::Preliminary => Outcome::of_table(&with_mean_times().only_covered_failures().run()?),
             Extent::Applications => {

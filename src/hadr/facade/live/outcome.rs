@@ -2,7 +2,7 @@
 
 use hadr_results::{Held, Report, ReportBuilder};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The result of a job. It is serializable, so that it can leave a worker.
 #[derive(Default, Serialize, Deserialize)]
@@ -62,6 +62,18 @@ impl Outcome {
             doubts: doubts(report),
             ..Self::default()
         }
+    }
+
+    /// That of a study without the annual estimate. The objectives that need it are named, but not judged or counted.
+    pub(super) fn of_early_verdicts(report: &Report) -> Self {
+        let mut shown = without_lines(report);
+        // A recording refers to objectives by position, so the replays need all of them.
+        let replays = Self::with_replays(&shown);
+        let annual = shown.objectives.extract_if(.., |objective| objective.is_annual());
+        let awaited: Vec<String> = annual.map(|objective| objective.name).collect();
+        let (mut explanation, paths) = hadr_view::explained_verdicts(&shown);
+        explanation["awaited"] = json!(awaited);
+        Self { explanation: Some(explanation.to_string()), paths, ..replays }
     }
 
     pub(super) fn of_study(report: &Report) -> Self {

@@ -47,6 +47,7 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
             "estate": outcome.estate,
             "is_judged": true,
             "lines": {},
+            "service_lines": [],
         });
         return Ok(study_reply(about, Some(Arc::clone(outcome))));
     }
@@ -56,8 +57,12 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     let failures = verdicts.with_extent(Extent::Failures);
     let applications = verdicts.with_extent(Extent::Applications);
     let preliminary = verdicts.with_extent(Extent::Preliminary);
-    let mut jobs = if chosen.is_estate() { vec![&preliminary, &applications] } else { Vec::new() };
-    jobs.extend([&failures, &verdicts]);
+    let early_verdicts = verdicts.with_extent(Extent::EarlyVerdicts);
+    let jobs = if chosen.is_estate() {
+        vec![&preliminary, &applications, &failures, &verdicts]
+    } else {
+        vec![&failures, &early_verdicts, &verdicts]
+    };
     let mut studies: Vec<_> = jobs.into_iter().map(|job| (query.choice.clone(), job.clone())).collect();
     let mut tabs = Vec::new();
     for variant in workspace.scenario()?.model().designs().iter().map(|design| &design.name) {
@@ -77,18 +82,22 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     let judged = workspace.outcome(&verdicts.key());
     let sampled = judged.clone().or_else(|| workspace.outcome(&applications.key()));
     let table = sampled.clone().or_else(|| workspace.outcome(&preliminary.key()));
+    let early = workspace.outcome(&early_verdicts.key()).filter(|outcome| !outcome.has_failed);
+    let explained = judged.clone().or(early);
+    let in_file = select(workspace, &Choice { settings: Vec::new(), ..query.choice })?;
     let about = json!({
         "is_preliminary": sampled.is_none(),
-    "is_estate": sampled.as_ref().map_or(chosen.is_estate(), |outcome| !outcome.estate.is_null()),
+        "is_estate": sampled.as_ref().map_or(chosen.is_estate(), |outcome| !outcome.estate.is_null()),
         "estate": table.as_ref().map(|outcome| &outcome.estate),
         "estate_doubts": table.as_ref().map(|outcome| &outcome.doubts),
         "title": model.design().scenario.title,
         "warnings": model.warnings().render(false),
         "tabs": tabs,
         "is_judged": judged.is_some(),
-        "lines": chosen.lines(judged.as_ref().map_or(&[], |outcome| &outcome.paths)),
+        "lines": chosen.lines(explained.as_ref().map_or(&[], |outcome| &outcome.paths)),
+        "service_lines": in_file.service_lines(),
     });
-    Ok(study_reply(about, judged.or_else(|| workspace.outcome(&failures.key()))))
+    Ok(study_reply(about, explained.or_else(|| workspace.outcome(&failures.key()))))
 }
 
 fn tab(variant: &str, outcome: Option<&Outcome>) -> Value {
@@ -103,13 +112,16 @@ fn study_reply(mut about: Value, outcome: Option<Arc<Outcome>>) -> Reply {
         let outcome = outcome.unwrap_or_default();
         about["doubts"] = json!(outcome.doubts);
         let [document, explanation] = [&outcome.document, &outcome.explanation].map(or_null);
-        Ok(Answer::json(format!(r#"{{"about":{about},"document":{document},"explanation":{explanation}}}"#)))
+        // Callers take `explanation` for that of the whole study.
+        let (whole, early) = if about["is_judged"] == true { (explanation, "null") } else { ("null", explanation) };
+        Ok(Answer::json(format!(r#"{{"about":{about},"document":{document},"explanation":{whole},"early":{early}}}"#)))
     })
 }
 
 fn replay(workspace: &mut Workspace, Query { choice, when, .. }: Query) -> Result<Reply, String> {
     let job = Job::study(select(workspace, &choice)?.model());
-    let studied = [Extent::Verdicts, Extent::Failures].map(|extent| workspace.outcome(&job.key_of(&extent)));
+    let studied = [Extent::Verdicts, Extent::EarlyVerdicts, Extent::Failures]
+        .map(|extent| workspace.outcome(&job.key_of(&extent)));
     let ticket = match studied.into_iter().flatten().find(|outcome| outcome.failures.contains(&when)) {
         Some(outcome) => ready_ticket(outcome),
         None => workspace.request(job.with_extent(Extent::Failure(when.clone())))?,

@@ -62,6 +62,13 @@ impl Live {
         paths.iter().filter_map(|path| Some((path, design.locate(path).line.or_else(|| design.line(path))?))).collect()
     }
 
+    /// (name, line of its entry) of each service.
+    pub(super) fn service_lines(&self) -> Vec<(&str, usize)> {
+        let design = self.model.design();
+        let line = |name: &str| design.line(&format!("services.{name}"));
+        design.scenario.services.keys().filter_map(|name| Some((name.as_str(), line(name)?))).collect()
+    }
+
     /// The values to offer for a trial, as JSON.
     pub(crate) fn controls(&self) -> Value {
         controls::all(&self.model)
