@@ -88,6 +88,15 @@ test("a click on a site replays its failure, with the figures of `show --when`",
   });
 });
 
+test("without a miss, the replay stands where the load has moved", async () => {
+  await withPage(address(FLAGSHIP), async (page) => {
+    await choose(page, "site lisbon");
+    await shows(page.locator(".status"), /^25,000 served · 25,000 degraded$/);
+    await shows(part(page, "front-end@porto/1"), "94%");
+    await shows(part(page, "front-end@lisbon/1"), "✕");
+  });
+});
+
 test("a click on a server fails that server, and plays", async () => {
   const check = async (/** @type {Page} */ page) => {
     await part(page, "front-end@porto/5").click();

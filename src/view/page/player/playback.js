@@ -163,17 +163,36 @@ export class Playback {
     return this.source.roles[JSON.stringify(role)] ?? "";
   }
 
-  /** The deciding moment. Without one, a time late in the first interruption, or else in the longest harm. */
+  /**
+   * Whether something is still out of service, and an instance carries more than before the failure.
+   * @param {number} time
+   */
+  hasMovedLoad(time) {
+    const instances = [...this.services.values()].flatMap((service) => service.instances);
+    const isOut = (/** @type {Instances} */ { conditions }) => (stepAt(conditions, time)?.status ?? "up") !== "up";
+    const isCut = [...this.placesDown.values(), ...this.linksDown.values()].some((id) => this.value(id, time) > 0);
+    const hasGained = (/** @type {Instances} */ { load }) => this.value(load, time) > this.value(load, BEFORE);
+    return (isCut || instances.some(isOut)) && instances.some(hasGained);
+  }
+
+  /**
+   * The deciding moment. Without one, the end of the first interruption, or else of the longest harm, if the load has
+   * moved by then. If it has not, a time within it.
+   */
   tellingTime() {
     if (this.failure.caption.moment !== undefined) return this.failure.caption.moment;
     const phases = firstInterruption(this.failure);
     const end = phases.at(-1)?.[1] ?? 0;
+    if (end > 0 && this.hasMovedLoad(end)) return end;
     const last = phases.findLast(([from, to]) => to === null || to - from >= end / 5) ?? phases.at(-1);
     if (last) return last[1] === null ? last[0] : (last[0] + 2 * last[1]) / 3;
     const times = this.failure.marks.map(([at]) => at);
     const pauses = times.slice(1).map((to, index) => ({ middle: ((times[index] ?? 0) + to) / 2, to }));
     const longestFirst = pauses.sort((a, b) => b.to - b.middle - (a.to - a.middle)).map(({ middle }) => middle);
-    return longestFirst.find((at) => this.hasHarm(at)) ?? longestFirst[0] ?? 0;
+    const harmed = longestFirst.find((at) => this.hasHarm(at));
+    if (harmed === undefined) return longestFirst[0] ?? 0;
+    const healed = times.find((at) => at > harmed && !this.hasHarm(at));
+    return healed !== undefined && this.hasMovedLoad(healed) ? healed : harmed;
   }
 }
 
