@@ -32,14 +32,19 @@ export function startScreen({ version, templates, scenarios, notices }, opener, 
     return cards;
   };
 
+  const summary = element("summary", "", element("h2", "", `Explore one of ${scenarios.length} examples`));
+  const examples = element("details", "examples", summary, searchable(scenarios, "example"));
+  filter.addEventListener("input", () => {
+    examples.open = filter.value.trim() !== "";
+  });
+
   const drafts = allDrafts().map((draft) => draftCard(draft, opener));
   const page = element("main", "pane start", problem && problemBox(problem), dropZone(opener));
   if (drafts.length > 0) page.append(element("h2", "", "Continue your work"), element("div", "choices", ...drafts));
   page.append(
     element("div", "actions", element("h2", "", "Start from a template"), filter),
     searchable(templates, "template"),
-    element("h2", "", "Explore an example"),
-    searchable(scenarios, "example"),
+    examples,
     element("details", "dim", element("summary", "", `hadr ${version}: licenses`), element("pre", "", notices)),
   );
   return screen("Simulate failures, and see whether your design meets its RTO, RPO and availability", page);
