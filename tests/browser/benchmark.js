@@ -76,7 +76,7 @@ function median(times) {
 async function timeFlagship(page) {
   page.setDefaultTimeout(600000);
   await page.locator("input[type=file]").setInputFiles(FLAGSHIP);
-  await page.locator('.verdicts[aria-busy="false"]').waitFor();
+  await page.locator('.standing[aria-busy="false"]').waitFor();
   await press(page, "Stop");
   const inPage = await secondsOf(() => download(page, "Result"));
   await page.goto("about:blank");
@@ -91,7 +91,6 @@ test("benchmark", async () => {
     const timeEdits = async (/** @type {Page} */ page) => {
       const file = { name: "shop.yaml", mimeType: "text/plain", buffer: Buffer.from(SHOP) };
       await page.locator("input[type=file]").setInputFiles(file);
-      await press(page, "Scenario text");
       await press(page, view);
       console.log(`from an edit to ${view}: ${(await editToFigure(page)).toFixed(2)} s`);
     };

@@ -106,6 +106,37 @@ serverTest("the page turns to the deciding failure once it has verdicts", SHOP, 
   await shows(page.locator(".failure[aria-current=true]"), /^web\/1.*worst case: headroom/);
 });
 
+serverTest("− and + on a card move the slider of its pool", SHOP, async (page) => {
+  // 1,800 users on the servers that are left, each for 1,000.
+  await shows(page.locator(".standing"), /PASS.*60%/);
+  await press(page, "Fewer instances of web");
+  await shows(page.locator(".standing"), /FAIL.*90%/);
+  await shows(page.locator(".command"), "-P services.web.instances=3");
+  await shows(page.locator(".setting .tried"), "3");
+  await press(page, "More instances of web");
+  await shows(page.locator(".standing"), /PASS.*60%/);
+  await page.locator(".setting .tried").waitFor({ state: "detached" });
+});
+
+const ENDLESS = editedShop("year: {trials: 2}", "year: {trials: 100000000, precision: 0.0001%}").replace(
+  "objectives:\n",
+  "objectives:\n  uptime: {availability: 99%}\n",
+);
+
+serverTest("during the annual estimate, a design can fail but not pass", ENDLESS, async (page, { file }) => {
+  const headline = page.locator('.standing[aria-busy="false"]');
+  await shows(headline, /^So far 1 of 1 objective met; 1 awaits the annual estimate/);
+  assert.deepEqual(await page.locator(".objective .word").allTextContents(), ["PASS"]);
+  await press(page, "Verdicts");
+  await shows(page.locator(".overall"), /^So far/);
+  await shows(page.locator(".awaited"), "uptime");
+  writeFileSync(file, ENDLESS.replace("1800", "2700"));
+  await shows(page.locator(".overall"), /^FAILSo far 1 of 1 objective missed/);
+  writeFileSync(file, ENDLESS.replace("100000000", "2"));
+  await shows(page.locator(".overall"), /of 2 objectives/);
+  assert.equal(await page.locator(".awaited").count(), 0);
+});
+
 serverTest("a second failure is added at the playhead", SHOP, async (page) => {
   await part(page, "web/1").click();
   await shows(page.locator(".headline"), "web/1 fails");

@@ -27,6 +27,16 @@ function verdicts(page) {
 
 /**
  * @param {Page} page
+ * @param {string} name
+ * @param {string | Buffer} scenario
+ */
+async function openVerdicts(page, name, scenario) {
+  await open(page, name, scenario);
+  await press(page, "Verdicts");
+}
+
+/**
+ * @param {Page} page
  * @param {RegExp} name
  * @param {string} value
  */
@@ -89,6 +99,60 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
   await assertFits(page);
 });
 
+pageTest("a template opens on its text, its verdict and the load that has moved", async (page) => {
+  await press(page, /^A web shop in two regions/);
+  await shows(page.locator(".standing"), /PASS2 of 2 objectives met/);
+  await shows(editor(page), "title: A web shop in two regions");
+  await shows(page.locator(".headline"), "west");
+  await shows(page.locator(".status"), /^20,000 served$/);
+  // 20,000 users on six servers for 6,000 each.
+  await shows(part(page, "web@east/1"), "56%");
+  await shows(part(page, "web@west/1"), "✕");
+  await assertFits(page);
+  await page.locator(".standing button").click();
+  await shows(verdicts(page), "regional failover");
+});
+
+pageTest("a card tries another count, and its name leads to its line", async (page) => {
+  await open(page, "shop.yaml", SHOP);
+  // A zone takes two of four servers, and then two of six. Each holds 2,000 of the 5,000 users.
+  await shows(page.locator(".standing"), /FAIL.*125%/);
+  await press(page, "More instances of web");
+  await part(page, "web/5").waitFor();
+  await page.keyboard.press("Enter");
+  await part(page, "web/6").waitFor();
+  await shows(page.locator(".standing"), /PASS/);
+  await shows(page.locator(".figures"), "63%");
+  await shows(page.locator(".setting .tried"), "6");
+  assert.equal(await scenarioText(page), SHOP);
+  await press(page, "Fewer instances of web");
+  await shows(page.locator(".setting .tried"), "5");
+  await press(page, "keep");
+  await shows(editor(page), "web: {instances: 5");
+  await retype(page, `# One\n# Two\n${SHOP}`);
+  await press(page, "Scenario text");
+  await part(page, "web/5").waitFor({ state: "detached" });
+  await press(page.locator(".stage"), "database");
+  await shows(page.locator(".cm-activeLine"), "database: {instances: 2");
+});
+
+pageTest("a fix that was found during the annual estimate outlasts it", async (page) => {
+  await openVerdicts(page, "shop.yaml", `${SHOP}study: {year: {trials: 500, precision: 0.0001%}}\n`);
+  await press(page, "Find a fix");
+  await page.getByRole("button", { name: "Apply" }).first().focus();
+  await shows(page.locator(".activity"), "annual downtime");
+  await page.locator(".view-bar progress").waitFor({ state: "hidden" });
+  await page.keyboard.press("Enter");
+  await shows(page.locator(".message"), "Applied");
+});
+
+pageTest("a scenario with many applications opens on their table alone", async (page) => {
+  writeFileSync(`${SCRATCH}/five.csv`, "Name,RTO\npay,1 h\nfiles,2 h\nwiki,3 h\nmail,4 h\nchat,5 h\n");
+  await open(page, "five.yaml", hadr("import", `${SCRATCH}/five.csv`));
+  await shows(page.locator(".estate"), "chat");
+  assert.ok(await editor(page).isHidden());
+});
+
 pageTest("sheets and columns can be chosen", async (page) => {
   await open(page, "plan.xlsx", readFileSync(WORKBOOK));
   await page.getByLabel("Read the sheet Dependencies").uncheck();
@@ -112,7 +176,7 @@ pageTest("sheets and columns can be chosen", async (page) => {
 pageTest("settling a guess leaves the other guesses marked", async (page) => {
   const heirs = "  api: {like: web, instances: 3}\n  cache: {like: web}\nusers:";
   const scenario = SHOP.replace("needs: database", "guessed: [instances]").replace("users:", heirs);
-  await open(page, "shop.yaml", `${scenario}guessed: [users.customers.count]\n`);
+  await openVerdicts(page, "shop.yaml", `${scenario}guessed: [users.customers.count]\n`);
   await press(page, "Guesses 3");
   await page.getByLabel(/What to set with web/).selectOption("Set all 2 that share this value");
   await settle(page, /web/, "4");
@@ -155,7 +219,7 @@ pageTest("a faulty list can be imported in part, and its doubts name their cells
 });
 
 pageTest("links follow their lines while the text has errors", async (page) => {
-  await open(page, "shop.yaml", SHOP);
+  await openVerdicts(page, "shop.yaml", SHOP);
   await shows(verdicts(page), "125%");
   assert.doesNotMatch((await page.locator(".objectives").textContent()) ?? "", /line \d/);
   await showEditor(page);
@@ -169,7 +233,7 @@ pageTest("links follow their lines while the text has errors", async (page) => {
 pageTest("close RTOs share a label, the legend fits, and a tab counts misses", async (page) => {
   writeFileSync(`${SCRATCH}/close.csv`, "Name,RTO\npay,60 min\nfiles,61 min\nwiki,62 min\n");
   const variant = "what_if: {larger: {people: {team: {count: 3}}}}\n";
-  await open(page, "close.yaml", hadr("import", `${SCRATCH}/close.csv`) + variant);
+  await openVerdicts(page, "close.yaml", hadr("import", `${SCRATCH}/close.csv`) + variant);
   await shows(page.locator(".tabs"), "baseline3 missed");
   await press(page, "Watch the worst case");
   await shows(page.locator(".slider text"), "3 RTOs, 3 ✕");
@@ -177,7 +241,7 @@ pageTest("close RTOs share a label, the legend fits, and a tab counts misses", a
 });
 
 pageTest("the views follow an edit, and an error is marked where it is", async (page) => {
-  await open(page, "shop.yaml", SHOP.replaceAll("\n", "\r\n"));
+  await openVerdicts(page, "shop.yaml", SHOP.replaceAll("\n", "\r\n"));
   await shows(verdicts(page), "125%");
   await retype(page, `# Zürich 🏔\n${SHOP.replace("enter: web", "enter: wbe")}`);
   await shows(page.locator(".cm-lintRange-error"), /^wbe$/);
@@ -195,7 +259,7 @@ pageTest("the views follow an edit, and an error is marked where it is", async (
 
 pageTest("a condition leads to its line, and stating its key settles it", async (page) => {
   const scenario = SHOP.replace("  headroom: {utilization: 80%}\n", "");
-  await open(page, "shop.yaml", scenario);
+  await openVerdicts(page, "shop.yaml", scenario);
   await shows(verdicts(page), "1 with conditions");
   await press(page.locator(".condition"), "services.web.overload");
   await shows(page.locator(".cm-activeLine"), "web: {instances: 4");
@@ -204,10 +268,10 @@ pageTest("a condition leads to its line, and stating its key settles it", async 
 });
 
 pageTest("a tried value is saved only if it is kept, and the editor stays closed", async (page) => {
-  await open(page, "shop.yaml", SHOP);
+  await openVerdicts(page, "shop.yaml", SHOP);
   await shows(verdicts(page), "125%");
+  await press(page, "Scenario text");
   await page.reload();
-  await press(page, "Watch the worst case");
   await page.getByRole("slider", { name: "services.web.instances" }).press("ArrowRight");
   assert.equal(readFileSync(await savedBy(page, () => press(page, "Save")), "utf8"), SHOP);
   await shows(page.locator(".message"), /Saved without .*web instances: 5/);
@@ -224,7 +288,7 @@ pageTest("a tried value is saved only if it is kept, and the editor stays closed
 });
 
 pageTest("keys are completed and described", async (page) => {
-  await open(page, "shop.yaml", SHOP);
+  await openVerdicts(page, "shop.yaml", SHOP);
   await shows(verdicts(page), "FAIL");
   for (const start of ["  cache:\n    ", "  cache: {instances: 2, "]) {
     await retype(page, `hadr: 1\nservices:\n${start}`);
@@ -245,7 +309,7 @@ pageTest("unsaved text survives a reload and another file", async (page) => {
   await page.reload();
   await shows(editor(page), "unfinished");
   await drop(page, "web.yaml", Buffer.from(SHOP));
-  await shows(verdicts(page), "125%");
+  await shows(page.locator(".standing"), "125%");
   await retype(page, "hadr: 1\nanother");
   await press(page, /^hadr$/);
   await shows(page.locator(".start"), /Last edit: another.*Last edit: unfinished/);
@@ -266,8 +330,22 @@ pageTest("the search finds a template by its product", async (page) => {
   assert.equal(await scenarioText(page), readFileSync("src/hadr/cli/templates/replicated-vms.yaml", "utf8"));
 });
 
+pageTest("the examples are folded, and the search finds them", async (page) => {
+  const flagship = page.getByRole("button", { name: /^Two paired datacenters/ });
+  const search = page.getByRole("textbox", { name: "Search the templates and examples" });
+  await search.waitFor();
+  assert.ok(await flagship.isHidden());
+  for (const question of await page.locator(".choice:visible .dim").allTextContents()) assert.match(question, /\?/);
+  await search.fill("lync");
+  await flagship.waitFor();
+  await search.fill("");
+  await flagship.waitFor({ state: "hidden" });
+  await page.getByText(/^Explore one of \d+ examples$/).click();
+  await flagship.waitFor();
+});
+
 pageTest("a full storage is reported, and the text stays in the page", async (page) => {
-  await open(page, "shop.yaml", SHOP);
+  await openVerdicts(page, "shop.yaml", SHOP);
   await page.evaluate(() => {
     Storage.prototype.setItem = () => {
       throw new DOMException("full", "QuotaExceededError");
@@ -282,7 +360,7 @@ pageTest("a full storage is reported, and the text stays in the page", async (pa
 
 for (const [name, remedy] of Object.entries({ workspace: "Restart", "lane 0": "Try again" })) {
   pageTest(`work goes on after a crash of the worker "${name}"`, async (page) => {
-    await open(page, "shop.yaml", SHOP);
+    await openVerdicts(page, "shop.yaml", SHOP);
     await shows(verdicts(page), "125%");
     // Until the repair, that worker gets a call on which the engine panics.
     await page.evaluate(
@@ -300,12 +378,13 @@ for (const [name, remedy] of Object.entries({ workspace: "Restart", "lane 0": "T
     await page.getByRole("button", { name: remedy }).waitFor();
     await page.dispatchEvent("body", "repair");
     await press(page, remedy);
+    await press(page, "Verdicts");
     await shows(verdicts(page), "75%");
   });
 }
 
 pageTest("long work shows its progress, and can be stopped", async (page) => {
-  await open(page, "shop.yaml", ENDLESS);
+  await openVerdicts(page, "shop.yaml", ENDLESS);
   await shows(page.locator(".activity"), "Simulating: annual downtime");
   await press(page, "Download");
   await press(page, /^Report/);
@@ -390,7 +469,7 @@ test("the comparison ignores only rounding and the order of rows", () => {
 for (const name of COMPARED) {
   pageTest(`${name} has the verdicts and figures of the program`, async (page) => {
     page.setDefaultTimeout(STUDY_MILLISECONDS);
-    await open(page, name, readFileSync(`scenarios/${name}`));
+    await openVerdicts(page, name, readFileSync(`scenarios/${name}`));
     await verdicts(page).waitFor();
     await assertFits(page);
     const result = JSON.parse(readFileSync(await download(page, "Result"), "utf8"));

@@ -26,6 +26,8 @@ const MODULES: &[&str] = &[
 const SERVED_MODULES: &[&str] = &[
     include_str!("player/requests.js"),
     include_str!("player/trying.js"),
+    include_str!("player/pools.js"),
+    include_str!("player/headline.js"),
     include_str!("player/verdicts.js"),
     include_str!("player/fields.js"),
     include_str!("player/rows.js"),

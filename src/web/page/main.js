@@ -79,8 +79,11 @@ class App {
     }
   }
 
-  /** @param {Draft} draft */
-  openDraft(draft, showsEditor = false) {
+  /**
+   * @param {Draft} draft
+   * @param {boolean} [showsEditor] As it was before a reload.
+   */
+  openDraft(draft, showsEditor) {
     const workbench = new Workbench(draft, this);
     this.show(workbench);
     workbench.showEditor(showsEditor);

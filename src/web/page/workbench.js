@@ -51,6 +51,8 @@ export class Workbench {
     const parts = [element("b", "source-head", draft.name), this.editor.view.dom, this.editor.help];
     this.source = labeled(element("section", "source", ...parts), "Editor");
     this.toggle = button("save", () => this.showEditor(Boolean(this.source.hidden)), "Scenario text");
+    /** Whether the editor is as the page has opened it, and has not been used. */
+    this.isEditorUnasked = false;
     this.guessBadge = element("span", "assumed");
     this.guessNote = element("p", "caveat guess-note");
     this.guessNote.hidden = true;
@@ -76,9 +78,13 @@ export class Workbench {
     frame.commands.append(button("save primary", () => this.save(), "Save"));
     frame.problem.after(this.unkept);
     frame.bar.before(this.source);
-    frame.showView("Verdicts");
+    // The verdicts of an import say what it had to guess.
+    frame.showView(this.draft.choices ? "Verdicts" : "Replay");
     verdicts.node.prepend(this.guessNote);
     viewer.host.onVerdicts = ({ explanation }) => this.guesses.showUses(explanation?.objectives ?? []);
+    viewer.host.onEstate = () => {
+      if (this.isEditorUnasked) this.showEditor(false);
+    };
     this.node.replaceChildren(viewer.node);
     return viewer;
   }
@@ -99,6 +105,7 @@ export class Workbench {
 
   edited() {
     const { text } = this.editor;
+    this.isEditorUnasked = false;
     this.store({ text, changes: this.known.get(text) ?? withTyping(this.revision, text) });
     this.viewer.host.markEdited(true);
     this.viewer.host.frame.say("");
@@ -151,8 +158,10 @@ export class Workbench {
     this.guessNote.hidden = guesses.length === 0;
   }
 
-  /** @param {boolean} isShown */
-  showEditor(isShown) {
+  /** @param {boolean} [isWanted] By default, it is shown except for an import or a list of applications. */
+  showEditor(isWanted) {
+    const isShown = isWanted ?? !this.draft.choices;
+    this.isEditorUnasked = isWanted === undefined;
     this.source.hidden = !isShown;
     this.toggle.ariaPressed = String(isShown);
     this.remember();

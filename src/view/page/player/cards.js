@@ -10,9 +10,16 @@ import { loadByUnit, mixesUnits } from "./units.js";
 /** @import {Playback} from "./playback.js" */
 
 /** @typedef {{node: HTMLElement, draw: (time: number) => void}} Part */
-/** @typedef {{playback: Playback, layout: Layout, pick: (target: Target) => void}} Context */
+/** @typedef {{playback: Playback, layout: Layout, pick: (target: Target) => void, tools?: CardTools}} Context */
 /** @typedef {"down" | "blocked" | "faulty" | "overloaded" | "busy" | "unrated" | "idle" | "absent"} TileState */
 /** @typedef {{state: TileState, level: number, lines: string[], zone: string, detail: string}} Look */
+
+/**
+ * What a page that can change the design adds to the card of a service.
+ * @typedef {object} CardTools
+ * @property {(plan: CardPlan, title: string) => HTMLElement} name
+ * @property {(plan: CardPlan) => HTMLElement | string} stepper
+ */
 
 /** A card with more instances has small tiles without text, and with yet more, each tile stands for several. */
 const LARGE_TILES = 12;
@@ -56,9 +63,11 @@ export function serviceCard(plan, context) {
   const blocks = positions.flatMap((_, index) => (index % size ? [] : [positions.slice(index, index + size)]));
   const tiles = blocks.map((block) => tile(block, plan, context));
   const node = element("div", `card service ${isLarge ? "large" : "small"}`);
-  node.append(element("div", "head", element("b", "", title), element("span", "load", earlier, load)));
+  const name = context.tools?.name(plan, title) ?? element("b", "", title);
+  node.append(element("div", "head", name, element("span", "load", earlier, load)));
   if (tiles.length > 0) node.append(element("div", "tiles", ...tiles.map((tile) => tile.node)));
   if (!isLarge || tiles.length === 0) node.append(note);
+  if (context.tools) node.append(context.tools.stepper(plan));
   node.dataset.service = service.name;
 
   const tileWidth = hasRoles ? ROLE_WIDTH : TILE_WIDTH;

@@ -7,7 +7,7 @@ import { stepAt } from "./playback.js";
 import { wires } from "./wires.js";
 
 /** @import {Target} from "./types.js" */
-/** @import {Context, Part} from "./cards.js" */
+/** @import {CardTools, Context, Part} from "./cards.js" */
 /** @import {Layout, SitePlan} from "./layout.js" */
 /** @import {Playback} from "./playback.js" */
 /** @import {Box, Wire} from "./wires.js" */
@@ -54,6 +54,8 @@ export class Diagram {
     const bands = element("span", "key last", "bands: users served");
     this.node = element("div", "panel topology", this.viewport, element("div", "legend", this.detail, ...keys, bands));
 
+    /** @type {CardTools | undefined} */
+    this.tools = undefined;
     /** @type {Context | undefined} */
     this.context = undefined;
     /** @type {Part[]} */
@@ -82,7 +84,7 @@ export class Diagram {
    */
   show(playback, opened) {
     const layout = layoutOf(playback.design);
-    const context = { playback, layout, pick: this.pick };
+    const context = { playback, layout, pick: this.pick, tools: this.tools };
     const focus = opened ?? layout.focus(playback);
     const columns = focus ? [...layout.central, focus] : layout.central;
     const focused = this.stage.querySelector(":focus")?.getAttribute("data-target");

@@ -5,14 +5,16 @@ import { ApplicationPane } from "./applications.js";
 import { button, element, setText } from "./dom.js";
 import { Frame } from "./frame.js";
 import { Gallery } from "./gallery.js";
+import { Headline, overallVerdict } from "./headline.js";
 import { heading } from "./lists.js";
 import { BEFORE, decidingFailure, failureOf, Playback } from "./playback.js";
 import { Player } from "./player.js";
+import { PoolTools } from "./pools.js";
 import { Requests } from "./requests.js";
 import { TrialPanel } from "./trying.js";
 import { VerdictPane } from "./verdicts.js";
 
-/** @import {About, Control, Design, Editing, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
+/** @import {About, Control, Design, Editing, Explanation, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
 /** @import {StudyAnswer, Target, Transport, WorkspaceStatus} from "./types.js" */
 
 const HAS_ERRORS = "Correct the errors in the scenario first.";
@@ -37,6 +39,10 @@ export class LiveHost {
     this.frame = new Frame(root, this.player, this, keepTrial);
     this.applications = new ApplicationPane(this.requests, this, editing);
     this.verdicts = new VerdictPane(this.requests, this, editing);
+    this.headline = new Headline(() => this.frame.showView("Verdicts").focus());
+    this.frame.triedBox.after(this.headline.node);
+    this.pools = new PoolTools(this.trying, editing);
+    this.player.diagram.tools = this.pools;
     this.gallery = new Gallery(this.requests, {
       save: (suffix, content) => this.frame.save(suffix, this.status?.problem ? HAS_ERRORS : content),
       say: (text) => this.frame.say(text),
@@ -44,14 +50,16 @@ export class LiveHost {
     });
     this.estateTab = this.frame.addView("Applications", this.applications.node);
     this.estateTab.hidden = true;
-    this.frame.addView("Verdicts", this.verdicts.node);
     this.frame.addView("Replay");
+    this.frame.addView("Verdicts", this.verdicts.node);
     this.frame.addView("Charts", this.gallery.node, () => this.gallery.load());
     for (const [route, suffix, label] of DOWNLOADS) {
       this.frame.addDownload(label, suffix, () => this.download(route, suffix));
     }
     /** @type {((answer: StudyAnswer) => void) | undefined} */
     this.onVerdicts = undefined;
+    /** @type {(() => void) | undefined} Called when the page turns to the table of applications. */
+    this.onEstate = undefined;
     this.command = element("code", "command");
     this.second = button("second", () => this.arm(!this.isArmed), "+ Second failure here");
     const copy = button("plain", () => navigator.clipboard.writeText(this.command.textContent ?? ""), "copy");
@@ -172,13 +180,16 @@ export class LiveHost {
     this.requests.nextTurn("study");
     this.applications.expire();
     this.verdicts.expire();
+    this.headline.expire();
     this.gallery.expire();
     this.frame.showTried(this.trying.settings());
     player.main.ariaBusy = "true";
     this.listed = null;
     player.objectives.expire();
     player.failures.node.ariaBusy = "true";
-    const refusal = this.when ? await this.loadReplay(this.when, player.time) : "";
+    // A playhead that the user has not moved follows the moment that it stands for.
+    const time = player.time === player.playback?.tellingTime() ? undefined : player.time;
+    const refusal = this.when ? await this.loadReplay(this.when, time) : "";
     if (!this.requests.isCurrent("refresh", turn)) return;
     this.lacksFailure = refusal !== "";
     await this.loadStudy();
@@ -235,16 +246,17 @@ export class LiveHost {
     if (this.lacksFailure) this.when = "";
     this.lacksFailure = false;
     this.showEstate(about);
+    this.updateCards(() => {
+      this.pools.lines = new Map(about.service_lines);
+    });
     if (!about.is_listed) return;
 
     this.listed = answer.document;
     const design = this.listed?.designs[0];
     player.failures.show(design);
     player.failures.node.ariaBusy = "false";
+    if (about.is_judged || answer.early) this.showVerdicts(answer);
     if (about.is_judged) {
-      player.objectives.show(design, about.doubts, this.beforeChange(design));
-      this.trying.suggest(design?.objectives ?? []);
-      this.verdicts.show(answer, this.beforeChange(design));
       this.gallery.offer(design, tabs.length > 1 && this.trying.values.size === 0);
       this.onVerdicts?.(answer);
     }
@@ -264,11 +276,34 @@ export class LiveHost {
     }
   }
 
+  /** @param {StudyAnswer} answer */
+  showVerdicts(answer) {
+    const { about, explanation, early } = answer;
+    const simulated = answer.document?.designs[0];
+    const design = simulated && early ? withoutAwaited(simulated, early) : simulated;
+    const before = this.beforeChange(design);
+    this.player.objectives.show(design, about.doubts, before);
+    this.trying.suggest(design?.objectives ?? []);
+    this.verdicts.show(answer, before);
+    this.headline.show(explanation ?? early, design, about.doubts);
+  }
+
+  /** @param {() => void} update It may change the lines or the controls of the services. */
+  updateCards(update) {
+    const { diagram, playback } = this.player;
+    const earlier = this.pools.state();
+    update();
+    if (playback && this.pools.state() !== earlier) diagram.show(playback);
+  }
+
   /** @param {About} about */
   showEstate(about) {
     const { is_estate, estate, is_judged, is_preliminary } = about;
     const { frame, applications } = this;
-    if (is_estate && this.estateTab.hidden) frame.showView("Applications");
+    if (is_estate && this.estateTab.hidden) {
+      frame.showView("Applications");
+      this.onEstate?.();
+    }
     if (!is_estate && !applications.node.hidden) frame.showView("Verdicts");
     this.estateTab.hidden = !is_estate;
     frame.root.classList.toggle("has-estate", is_estate);
@@ -304,7 +339,7 @@ export class LiveHost {
   async loadControls() {
     /** @type {Control[] | string | undefined} */
     const answer = await this.requests.ask("controls");
-    if (typeof answer === "object") this.trying.offer(answer);
+    if (typeof answer === "object") this.updateCards(() => this.trying.offer(answer));
   }
 
   /** @param {string} when */
@@ -347,6 +382,18 @@ export class LiveHost {
     const isStale = this.isEdited || Boolean(this.lost || this.status?.problem);
     this.frame.showStatus(this.status, { problem, isStale, isLost: this.lost !== "" });
   }
+}
+
+/**
+ * A study without the annual estimate calls its annual objectives untested, although they only have to wait.
+ * @param {Design} design
+ * @param {Explanation} early
+ * @returns {Design}
+ */
+function withoutAwaited(design, early) {
+  if (!early.awaited?.length) return design;
+  const objectives = design.objectives.filter(({ name }) => !early.awaited?.includes(name));
+  return { ...design, objectives, tally: overallVerdict(early).tally };
 }
 
 /**

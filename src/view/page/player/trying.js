@@ -96,6 +96,35 @@ export class TrialPanel {
     this.change(() => this.values.set(path.trim(), value.trim()));
   }
 
+  /**
+   * The count beside the current one on the slider of a pool. None at its end.
+   * @param {Control} control
+   * @param {-1 | 1} direction
+   */
+  nextCount({ path, value, values }, direction) {
+    const current = Number(this.values.get(path) ?? value);
+    if (direction > 0) return values.find((count) => Number(count) > current);
+    return values.findLast((count) => Number(count) < current);
+  }
+
+  /**
+   * @param {Control} control
+   * @param {-1 | 1} direction
+   */
+  step(control, direction) {
+    const count = this.nextCount(control, direction);
+    if (count !== undefined) this.change(() => this.choose(control, count));
+  }
+
+  /**
+   * @param {Control} control
+   * @param {string} chosen The value of the file ends the trial.
+   */
+  choose({ path, value }, chosen) {
+    if (chosen === value) this.values.delete(path);
+    else this.values.set(path, chosen);
+  }
+
   /** @param {() => void} edit */
   change(edit) {
     edit();
@@ -130,7 +159,8 @@ export class TrialPanel {
   }
 
   /** @param {Control} control */
-  slider({ path, label, value, values }) {
+  slider(control) {
+    const { path, label, value, values } = control;
     const tried = this.values.get(path);
     const shown = element("b", tried === undefined ? "" : "tried", tried ?? value);
     const input = labeled(element("input"), path);
@@ -140,8 +170,7 @@ export class TrialPanel {
     input.ariaValueText = tried ?? value;
     input.addEventListener("input", () => {
       const chosen = values[input.valueAsNumber] ?? value;
-      if (chosen === value) this.values.delete(path);
-      else this.values.set(path, chosen);
+      this.choose(control, chosen);
       setText(shown, chosen);
       shown.className = chosen === value ? "" : "tried";
       input.ariaValueText = chosen;

@@ -257,9 +257,16 @@
 
 /** @typedef {{text: string, share: number | null}} Progress */
 /** @typedef {{doubts: string[], document: ReplayDocument}} ReplayAnswer */
-/** @typedef {{about: About, document: ReplayDocument | null, explanation: Explanation | null}} StudyAnswer */
 /** @typedef {{kind: string, label: string, svg: string}} Chart */
-/** @typedef {{group: string, path: string, label: string, value: string, values: string[]}} Control */
+/** @typedef {{group: string, path: string, label: string, value: string, values: string[], pools: string[]}} Control */
+
+/**
+ * @typedef {object} StudyAnswer
+ * @property {About} about
+ * @property {ReplayDocument | null} document
+ * @property {Explanation | null} explanation That of the whole study.
+ * @property {Explanation | null} early Until then, that of the objectives which need no annual estimate.
+ */
 
 /**
  * @typedef {object} About
@@ -274,6 +281,7 @@
  * @property {boolean} is_judged
  * @property {string[]} doubts
  * @property {Record<string, number>} lines By each path of the explanation: its line in the current text.
+ * @property {[service: string, line: number][]} service_lines
  */
 
 /**
@@ -282,6 +290,7 @@
  * @property {string | null} word
  * @property {string} tally
  * @property {ExplainedObjective[]} objectives
+ * @property {string[]} [awaited] The objectives that are left out, since the annual estimate is not done.
  * @property {string[]} notes
  */
 

@@ -1,12 +1,14 @@
 // Each verdict with its reason, the lines that it rests on, and the search for a fix.
 
 import { button, element, labeled } from "./dom.js";
+import { overallVerdict } from "./headline.js";
 
 /** @import {Requests} from "./requests.js" */
 /** @import {Design, Editing, ExplainedObjective, Fix, Hunk, StudyAnswer, Term} from "./types.js" */
 
 const NO_OBJECTIVES =
   "The replay and the charts show what happens. For a verdict, add a line such as objectives: {recovery: {rto: 5 min}}";
+const AWAITED = " awaits the annual estimate.";
 
 export class VerdictPane {
   /**
@@ -18,13 +20,17 @@ export class VerdictPane {
     this.requests = requests;
     this.host = host;
     this.editing = editing;
-    const waiting = element("p", "blank", "The verdicts appear when the study is done. The replay is ready sooner.");
+    const waiting = element("p", "blank", "The verdicts appear when the failures are simulated.");
     this.content = element("fieldset", "figured", waiting);
     this.node = labeled(element("section", "pane verdicts", this.content), "Verdicts");
     /** @type {Map<string, boolean>} By objective: whether the user has opened or closed it. */
     this.opened = new Map();
     /** @type {Record<string, number>} */
     this.lines = {};
+    /** @type {Map<string, HTMLElement>} By the JSON of a current verdict: its card, with any fixes that were found. */
+    this.cards = new Map();
+    /** Whether it shows the whole study. */
+    this.isJudged = false;
     this.expire();
   }
 
@@ -32,15 +38,18 @@ export class VerdictPane {
   expire() {
     this.node.ariaBusy = "true";
     this.content.disabled = true;
+    this.cards.clear();
   }
 
   /**
-   * Current verdicts stay, with their fixes, when the study of another design ends.
+   * Current verdicts stay, with their fixes, when the annual estimate or the study of another design ends.
    * @param {StudyAnswer} answer
    * @param {Design} [before] The same design before a change.
    */
-  show({ about, document: source, explanation }, before) {
-    if (!this.content.disabled) return;
+  show({ about, document: source, explanation: whole, early }, before) {
+    if (!this.content.disabled && this.isJudged === about.is_judged) return;
+    const explanation = whole ?? early;
+    this.isJudged = about.is_judged;
     this.node.ariaBusy = "false";
     this.content.disabled = false;
     this.lines = about.lines;
@@ -50,22 +59,32 @@ export class VerdictPane {
       return;
     }
     const design = source?.designs[0];
-    const headline = element("h3", `overall ${explanation.verdict ?? ""}`, explanation.tally);
-    if (explanation.word) headline.prepend(element("span", "word", explanation.word));
+    const { verdict, word, tally } = overallVerdict(explanation);
+    const headline = element("h3", `overall ${verdict ?? ""}`, tally);
+    if (word) headline.prepend(element("span", "word", word));
     headline.append(element("small", "", design?.inventory ?? ""));
     const cards = explanation.objectives.map((objective, index) => {
       const { name } = objective;
+      const key = JSON.stringify(objective);
+      const shown = this.cards.get(key);
+      if (shown) return shown;
       const summary = objectiveSummary(objective, design, before);
       const card = element("details", "panel judged", summary, this.body(objective, design));
       card.open = this.opened.get(name) ?? index === 0;
       summary.addEventListener("click", () => this.opened.set(name, !card.open));
+      this.cards.set(key, card);
       return card;
     });
     const notes = (/** @type {string[]} */ texts) => texts.map((text) => element("p", "caveat", text));
     const remarks = notes(explanation.notes);
     const parts = explanation.verdict === "missed" ? [...cards, ...remarks] : [...remarks, ...cards];
-    this.content.replaceChildren(headline, ...notes(about.doubts), ...parts);
-    if (cards.length === 0) this.content.append(element("p", "blank", NO_OBJECTIVES));
+    const awaited = (explanation.awaited ?? []).map((name) =>
+      element("p", "panel awaited", element("b", "", name), AWAITED),
+    );
+    const focused = this.content.querySelector(":focus");
+    this.content.replaceChildren(headline, ...notes(about.doubts), ...parts, ...awaited);
+    if (focused instanceof HTMLElement) focused.focus({ preventScroll: true });
+    if (cards.length + awaited.length === 0) this.content.append(element("p", "blank", NO_OBJECTIVES));
   }
 
   /**
