@@ -94,6 +94,9 @@ test("without a miss, the replay stands where the load has moved", async () => {
     await shows(page.locator(".status"), /^25,000 served · 25,000 degraded$/);
     await shows(part(page, "front-end@porto/1"), "94%");
     await shows(part(page, "front-end@lisbon/1"), "✕");
+    // The failback is told in a phrase, which must leave room for the title.
+    await shows(page.locator("#replay .remarks"), /^failback: /);
+    assert.ok(await page.locator(".headline").evaluate((node) => node.scrollWidth <= node.clientWidth));
   });
 });
 

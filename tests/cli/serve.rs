@@ -219,6 +219,8 @@ fn verdicts_on_failures_precede_the_annual_estimate_and_equal_those_of_the_whole
     let mut objectives = whole["explanation"]["objectives"].as_array().expect("objectives").clone();
     objectives.retain(|objective| objective["name"] != "uptime");
     assert_eq!(study["early"]["objectives"], Value::Array(objectives));
+    assert_eq!(study["early"]["effects"][0][0], "IF THIS FAILS");
+    assert_eq!(study["early"]["effects"], whole["explanation"]["effects"]);
 }
 
 #[test]

@@ -25,11 +25,16 @@ pub fn explained_verdicts(report: &Report) -> (Value, Vec<String>) {
     let shared = Conditions::of(report, &ordered).shared();
     let notes = summary.notes.iter().map(|note| &note.text).filter(|text| !shared.contains(text));
     let notes = notes.chain(&summary.downtime_doubts);
+    let effects = summary.effects(report, "see the failures of the replay").map(|table| {
+        let row = |cells: Vec<&str>| Vec::from_iter(cells.into_iter().map(|text| writer.backticks.to_quotes(text)));
+        Vec::from_iter(table.texts().into_iter().map(row))
+    });
     let verdicts = json!({
         "verdict": summary.headline.verdict,
         "word": summary.headline.verdict.map(|held| terms::verdict(held).0),
         "tally": summary.headline.tally,
         "objectives": objectives,
+        "effects": effects,
         "notes": notes.map(|note| writer.backticks.to_quotes(note)).collect::<Vec<_>>(),
     });
     (verdicts, writer.paths)

@@ -25,6 +25,8 @@ const PLAYING_MILLISECONDS = 20000;
 const FINE_STEP = 0.005;
 /** A title with more letters is smaller, and wraps. */
 const LONG_TITLE = 36;
+/** A figure with more letters is a phrase, which goes on a line below the others. */
+const LONG_FIGURE = 20;
 const ICONS = {
   previous: "M3 3h2v10H3zM13 3v10L6 8z",
   play: "M4 2.5v11L13.5 8z",
@@ -54,6 +56,7 @@ export class Player {
     this.subtitle = element("p");
     this.subtitle.role = "status";
     this.figures = element("dl", "figures");
+    this.remarks = element("p", "remarks");
     this.playButton = button("play", () => this.toggle());
     this.clock = element("b", "clock");
     this.status = element("span", "status");
@@ -61,7 +64,7 @@ export class Player {
     this.main = element(
       "div",
       "main",
-      element("div", "about", element("div", "titles", this.headline, this.subtitle), this.figures),
+      element("div", "about", element("div", "titles", this.headline, this.subtitle), this.figures, this.remarks),
       this.diagram.node,
       element("div", "panel course", this.controls, this.timeline.node),
     );
@@ -117,7 +120,9 @@ export class Player {
     this.say("");
     const figure = (/** @type {[string, string]} */ [name, value]) =>
       element("div", "", element("dt", "", name), element("dd", "", value));
-    this.figures.replaceChildren(...caption.figures.map(figure));
+    const phrases = caption.figures.filter(([, value]) => value.length > LONG_FIGURE);
+    this.figures.replaceChildren(...caption.figures.filter((one) => !phrases.includes(one)).map(figure));
+    setText(this.remarks, phrases.map(([name, value]) => `${name}: ${value}`).join(" · "));
     this.failures.select(caption.when);
     const afterFailures = playback.design.objectives.filter(({ when }) => when !== "year").map(({ name }) => name);
     this.objectives.dim(playback.failure.is_unlisted ? afterFailures : (caption.not_covered_by ?? []));

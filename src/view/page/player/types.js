@@ -290,6 +290,7 @@
  * @property {string | null} word
  * @property {string} tally
  * @property {ExplainedObjective[]} objectives
+ * @property {string[][] | null} effects The table "If this fails": its headings, its rows, and notes of one cell.
  * @property {string[]} [awaited] The objectives that are left out, since the annual estimate is not done.
  * @property {string[]} notes
  */

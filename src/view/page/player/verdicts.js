@@ -85,6 +85,7 @@ export class VerdictPane {
     this.content.replaceChildren(headline, ...notes(about.doubts), ...parts, ...awaited);
     if (focused instanceof HTMLElement) focused.focus({ preventScroll: true });
     if (cards.length + awaited.length === 0) this.content.append(element("p", "blank", NO_OBJECTIVES));
+    if (explanation.effects) this.content.append(effectsPanel(explanation.effects));
   }
 
   /**
@@ -202,6 +203,18 @@ function objectiveSummary({ name, verdict, word, result, caveats, is_conditional
   ];
   if (verdict !== "missed") parts.push(...caveats.map((text) => element("small", "", text)));
   return element("summary", verdict, ...parts);
+}
+
+/** @param {string[][]} rows */
+function effectsPanel([head = [], ...rows]) {
+  const table = element("table");
+  const panel = element("div", "panel effects", table);
+  table.insertRow().append(...head.map((text) => element("th", "", text)));
+  for (const cells of rows) {
+    if (cells.length === 1) panel.append(element("p", "dim", ...cells));
+    else table.insertRow().append(...cells.map((text) => element("td", "", text)));
+  }
+  return panel;
 }
 
 /** @param {Hunk} hunk */
