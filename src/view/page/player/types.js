@@ -1,4 +1,4 @@
-// The JSON that Rust writes: `view/replay/document.rs`, `results/replay/`, `view/page/explained.rs` and
+// The JSON that Rust writes: `view/replay/document.rs`, `results/failure/replay/`, `view/page/explained.rs` and
 // `facade/live/`.
 // Times are in seconds since the failure. This file has only types, and is not part of a page.
 
