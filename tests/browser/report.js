@@ -82,7 +82,7 @@ pageTest("the first screen has all objectives, and the picture of its question",
 });
 
 pageTest("tables are folded, and open without a script", "two-sites", { javaScriptEnabled: false }, async (page) => {
-  assert.equal(await page.locator("table:visible").count(), 0);
+  assert.deepEqual(await page.locator("table:visible th:first-child").allTextContents(), ["IF THIS FAILS"]);
   await page.locator("summary", { hasText: "Sources and assumptions" }).click();
   assertHas(await page.locator("#assumptions").innerText(), "assume.server.mtbf");
 });
