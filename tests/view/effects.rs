@@ -231,6 +231,56 @@ fn rows_that_are_left_out_are_counted_with_their_single_points() {
 }
 
 #[test]
+fn a_merged_row_understates_none_of_its_failures() {
+    // One host has the machine of 500 users, which starts in 2 min. Another has that of 80, which takes 4 min.
+    let hosts = "{hadr: 1, services: {esx: {instances: 3, reschedule: vmware-ha}, erp: {runs_on: esx, start: 4 min},
+        mail: {runs_on: esx, start: 2 min}, intranet: {runs_on: esx, instances: 2, start: 1 min}},
+        users: {finance: {count: 80, enter: erp}, staff: {count: 500, enter: mail}, readers: {count: 300, enter: intranet}}}";
+    let (rows, _) = table(&run_with(hosts, &[]));
+    assert_eq!(rows[0][..4], ["esx (3)*", "3.6", "500", "down up to 4.3 min"]);
+
+    let sites = "{hadr: 1, places: [east, west], services: {recs: {in_each: [east, west], mttr: 1 h},
+        web: {in_each: [east, west], instances: 2, needs: {recs: {then: limited}}}},
+        users: {many: {count: 5000, enter: web@west}, few: {count: 4000, enter: web@east}}}";
+    let (rows, _) = table(&run_with(sites, &[]));
+    let row = rows.iter().find(|[title, ..]| title.contains("recs (2)*")).unwrap_or_else(|| panic!("{rows:?}"));
+    assert_eq!(row[2..4], ["5,000", "degraded 1 h"]);
+}
+
+#[test]
+fn a_site_with_the_figures_of_its_destruction_has_each_of_its_misses() {
+    // The copy lags by 30 s, and its promotion waits 40 min for a person.
+    let scenario = "{hadr: 1, places: [main, dr], users: {clerks: {count: 600, enter: sql}},
+        services: {sql: {in: main, instances: 2, failover: patroni, copies: {far: {in: dr, lag: 30 s, promoted_by: dba}}}},
+        people: {dba: {notice: 10 min, decide: 30 min}}, objectives: {dr: {rto: 30 min, rpo: 10 s, after: disaster}}}";
+    let (rows, _) = table(&run_with(scenario, &[]));
+    let [title, _, _, notices, _] = &rows[0];
+    assert_eq!(title, "! site main");
+    assert_says(notices, &["FAIL “dr (rpo)” (30 s if destroyed), “dr (rto)” (40 min if destroyed)"]);
+    assert!(rows.iter().all(|[title, ..]| !title.contains("disaster")), "{rows:?}");
+}
+
+#[cfg(feature = "charts")]
+#[test]
+fn the_slide_of_a_failure_has_each_miss_with_its_judged_figure() {
+    use hadr::view::chart::{Chart, Format};
+    let slide = |scenario: &str, when: &str| {
+        let report = run_failures(baseline(scenario), &Asked::default());
+        let svg = Chart::new(&report, Format::Svg).failure(Some(when)).unwrap();
+        (String::from_utf8(svg).unwrap(), report.objectives[0].value)
+    };
+    // 3 servers have room for 3,000 of 3,600 users.
+    let pool = "{hadr: 1, services: {web: {instances: 4, capacity_each: 1000 users}},
+        users: {staff: {count: 3600, enter: web}}, objectives: {room: {utilization: 100%}, back: {rto: 1 min}}}";
+    assert_says(&slide(pool, "instance web/1").0, &["room: FAIL, 120%"]);
+
+    let single = "{hadr: 1, services: {web: {mtbf: 1 y, mttr: 4 h}}, users: {staff: {count: 10, enter: web}},
+        objectives: {back: {rto: 1 h}}}";
+    let (svg, judged) = slide(single, "instance web/1");
+    assert_says(&svg, &[&format!("{}; 4 h in this trial", time(judged))]);
+}
+
+#[test]
 fn full_service_counts_from_the_failure_if_a_feature_is_lost_later() {
     // The cache bridges 2 h of a repair that takes 5 h.
     let scenario = "{hadr: 1, services: {web: {instances: 2}, search: {instances: 2, needs: {index: {tolerate: 2 h}}},

@@ -12,12 +12,13 @@ use crate::chart::paper::{At, Paper};
 use crate::chart::request::Chart;
 use crate::chart::slide::{BODY, Slide, TEXT};
 use crate::chart::topology::style::Span;
+use crate::failure::effects::judged::by_failure;
 use hadr_core::phrase::{cut, some_of};
 use hadr_results::effect::{Failback, FailureSummary, NEGLIGIBLE_SECONDS};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::figure::amount::time;
 use hadr_results::figure::frequency::how_often;
-use hadr_results::{Course, Held, Redistribution, RtoMark};
+use hadr_results::{Course, Held, Metric, Redistribution, Report, RtoMark};
 
 /// In pixels: the strip, the width of the failback beside it, and the pitch of the lines below it.
 const STRIP: Span = Span { from: 116.0, to: 174.0 };
@@ -48,6 +49,7 @@ impl Chart<'_> {
         if !summary.stages.is_empty() || summary.has_cohorts() || summary.affected.is_empty() {
             lines.push((summary.describe(), TEXT));
         }
+        lines.extend(further_misses(report, &load.when));
         lines.extend(verdict_lines(&content, &mut slide));
         let tiles = Tiles { report, load, places: Places::new(report, load) };
         explain(&tiles, &mut slide);
@@ -75,6 +77,15 @@ fn rate(summary: &FailureSummary) -> Option<String> {
     let per_year = summary.occurrence.per_year.filter(|_| !summary.failure.is_sequence())?;
     let any_time = if FailureName(&summary.failure.name).is_variation() { ", at any time" } else { "" };
     Some(how_often(per_year, 2) + any_time)
+}
+
+/// A line for the objectives other than RTOs that the failure misses. Without it, the slide could look like a pass.
+fn further_misses(report: &Report, when: &str) -> Option<(String, Letters)> {
+    let mut judgments = by_failure(report).remove(when)?;
+    judgments.retain(|judged| judged.verdict == Held::Missed && judged.objective.metric != Metric::TimeToRecover);
+    let misses: Vec<String> = judgments.iter().map(|one| format!("{}: FAIL, {}", one.label(), one.figure())).collect();
+    let color = palette::of_verdict(Some(Held::Missed));
+    (!misses.is_empty()).then(|| (misses.join(" · "), Letters { color, ..SMALL }))
 }
 
 /// A line for each of the first RTOs that cover the failure. The footer counts the others.

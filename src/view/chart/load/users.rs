@@ -290,8 +290,11 @@ pub(super) fn caption(rto: &RtoMark, remark: &str, content: &Content) -> String 
     let mut text = format!("{} · RTO {}{remark}: {}", cut(&name, 60), time(rto.limit), word(rto.verdict));
     if let Some(took) = content.recovery_time(rto) {
         let case = objective.and_then(|objective| judged::case(objective, &content.load.when));
+        // A miss gives the figure of the summary, which can be far above the typical one.
+        let is_judged = case.is_none_or(|case| time(case.value) == time(took));
         text += &match (rto.verdict, took <= rto.limit, objective.zip(case)) {
-            (Held::Met, true, _) | (Held::Missed, false, _) => format!(", {}", recovery(took)),
+            (Held::Met, true, _) => format!(", {}", recovery(took)),
+            (Held::Missed, false, _) if is_judged => format!(", {}", recovery(took)),
             (.., Some((objective, case))) => {
                 format!(", {}; {} in this trial", judged::figure(objective, case), recovery(took))
             }

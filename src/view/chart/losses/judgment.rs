@@ -20,7 +20,8 @@ pub(super) fn sentence(report: &Report, judged: &Judged, failure: Option<&str>) 
     let measure = if is_failback { "failback".into() } else { terms::metric(objective.metric) };
     let basis = judged_percentile(objective).map(|percentile| format!(" ({percentile})")).unwrap_or_default();
     let target = report.target_of(objective);
-    format!("{word} “{name}”{failure}: {measure} {}{basis}{}, target {target}", figure(judged), clock(objective))
+    let figure = figure(judged) + judged.proviso();
+    format!("{word} “{name}”{failure}: {measure} {figure}{basis}{}, target {target}", clock(objective))
 }
 
 pub(super) fn figure(judged: &Judged) -> String {

@@ -17,12 +17,23 @@ pub(crate) struct Judged<'a> {
     pub verdict: Held,
     /// What the objective judges, which can be a percentile, or count from the decision.
     pub value: f64,
+    /// Whether it is the verdict on the destruction of a site, in the row of its outage.
+    is_of_destruction: bool,
 }
 
 impl Judged<'_> {
     /// That of the objective.
     pub fn label(&self) -> String {
         objective_label(self.report, self.objective)
+    }
+
+    pub(super) fn with_destruction(self, is_of_destruction: bool) -> Self {
+        Self { is_of_destruction, ..self }
+    }
+
+    /// What follows its figure.
+    pub fn proviso(&self) -> &'static str {
+        if self.is_of_destruction { " if destroyed" } else { "" }
     }
 
     /// With the digits that tell it from the limit.
@@ -49,7 +60,7 @@ pub(crate) fn by_failure(report: &Report) -> BTreeMap<&str, Vec<Judged<'_>>> {
             }
         }
         for (when, verdict, value) in cases {
-            all.entry(when).or_default().push(Judged { report, objective, verdict, value });
+            all.entry(when).or_default().push(Judged { report, objective, verdict, value, is_of_destruction: false });
         }
     }
     all

@@ -150,21 +150,25 @@ fn failures<'a>(report: &'a Report, summaries: &'a [FailureSummary<'a>]) -> Grou
 }
 
 /// A destruction that only an objective asks for often has the effect of an outage of its site. Its verdicts then go to
-/// that outage, unless they are worse.
+/// that outage, whose row would otherwise look like a pass with the figures of a miss.
 fn without_repeated_disasters(all: Group) -> Group {
     let (disasters, mut kept): (Group, Group) =
         all.into_iter().partition(|failure| Disruption::from_released(failure.usual().failure).is_hypothetical());
     let cells = |case: &FailureSummary| Worst::of_one(case).comparable_cells();
     for disaster in disasters {
-        let own = disaster.worst();
         let is_same = |site: &&mut Failure| {
             let failure = site.usual().failure;
             (failure.kind, &failure.of) == (Kind::Site, &disaster.usual().failure.of)
                 && disaster.cases.iter().all(|case| site.cases.iter().any(|other| cells(other) == cells(case)))
-                && (own.unmet().is_none() || site.worst().verdict() == own.verdict())
         };
         match kept.iter_mut().find(is_same) {
-            Some(site) => site.judgments.extend(disaster.judgments),
+            Some(site) => {
+                for judged in disaster.judgments {
+                    let agrees = |own: &Judged| (own.objective, own.verdict) == (judged.objective, judged.verdict);
+                    let is_of_destruction = !site.judgments.iter().any(agrees);
+                    site.judgments.push(judged.with_destruction(is_of_destruction));
+                }
+            }
             None => kept.push(disaster),
         }
     }

@@ -6,15 +6,16 @@ use hadr_core::numerals::with_unit;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, some_of};
 use hadr_results::effect::cohorts::Cohort;
-use hadr_results::effect::{Failback, FailureSummary, Takeover, Taker, users_text};
+use hadr_results::effect::{Failback, FailureSummary, MissingFeature, Takeover, Taker, users_text};
 use hadr_results::failure::overload::height;
 use hadr_results::figure::amount::{count, time};
 use hadr_results::{Held, Kind};
 use hadr_scenario::without_place;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// The most features in a cell, and the most columns of a feature or an objective.
+/// The most features and objectives in a cell, and the most columns of each.
 const FEATURES: usize = 2;
+const MISSES: usize = 2;
 const NAME: usize = 40;
 const USERS: &str = "users";
 const SINGLE_POINT: &str = "single point of failure";
@@ -148,8 +149,8 @@ impl<'a> Worst<'a> {
     /// What users notice, in phrases. The failback is one of them only if it is worse than the failure.
     pub fn notices(&self) -> Vec<String> {
         let longest = self.longest_down();
-        let mut phrases = Vec::from_iter(outage(longest));
-        phrases.extend(degradation(self.last_restored(), &self.users(USERS)));
+        let mut phrases = Vec::from_iter(self.outage());
+        phrases.extend(self.degradation());
         phrases.extend(longest.interruption.relapse.map(|seconds| format!("again {}", how_long(seconds))));
         if self.cases.iter().any(|case| case.loses_data()) {
             let loss = self.data_loss();
@@ -173,6 +174,43 @@ impl<'a> Worst<'a> {
         phrases
     }
 
+    /// The stages of one failure could understate another, in which more users wait longer than its first stage.
+    fn outage(&self) -> Option<String> {
+        let longest = self.longest_down();
+        let own = outage(longest, Stages::Each)?;
+        let mut all = self.cases.iter().filter_map(|case| outage(case, Stages::Each));
+        if all.all(|other| other == own) { Some(own) } else { outage(longest, Stages::Longest) }
+    }
+
+    /// `no conferences, 5.9 h` or `full service after 37 min`. It gives the users unless they are those of the row.
+    fn degradation(&self) -> Option<String> {
+        let summary = self.last_restored();
+        let most = longest_degraded(self.highest(|case| total(&longest_degraded(case))));
+        let users = without_unit(&most, USERS);
+        let are_all = users == self.users(USERS);
+        if let [longest, ..] = summary.lasting_features() {
+            let is_as_long = |other: &&MissingFeature| time(other.seconds) == time(longest.seconds);
+            let as_long = summary.lasting_features().iter().filter(is_as_long);
+            let features = some_of(as_long.map(|feature| cut(feature.name, NAME)), FEATURES);
+            let lack = if are_all { "no".into() } else { format!("{users} without") };
+            let later = if longest.until > longest.seconds { "later " } else { "" };
+            return Some(format!("{later}{lack} {features}, {}", how_long(longest.seconds)));
+        }
+        let (first, further) = summary.degraded.split_first()?;
+        let duration = how_long(summary.degraded_for);
+        // Without an outage, the row counts all who are degraded, so the others need their duration too.
+        if !are_all && !further.is_empty() && summary.down.is_empty() {
+            let is_exact = self.cases.len() == 1 && further.len() == 1 && time(first.shortest) == time(first.longest);
+            let bound = if is_exact { "" } else { " or more" };
+            return Some(format!("degraded {}{bound}, {users} of them {duration}", time(first.shortest)));
+        }
+        Some(match summary.degraded_until() {
+            _ if !are_all => format!("{users} degraded {duration}"),
+            Some(seconds) => format!("full service after {}", time(seconds)),
+            None => format!("degraded {duration}"),
+        })
+    }
+
     pub fn has_worse_failback(&self) -> bool {
         let longest = self.longest_down();
         self.failback().is_some_and(|failback| {
@@ -181,11 +219,17 @@ impl<'a> Worst<'a> {
         })
     }
 
-    /// `FAIL “back in 1 min” (70 s)`. It gives the judged figure, since the typical one can be within the limit.
+    /// `FAIL “back in 1 min” (70 s)`. It gives each judged figure, since the typical one can be within the limit.
     pub fn miss(&self) -> Option<String> {
-        let judged = self.unmet()?;
-        let (word, _) = terms::verdict(judged.verdict);
-        Some(format!("{word} “{}” ({})", cut(&judged.label(), NAME), judged.figure()))
+        let verdict = self.unmet()?.verdict;
+        let mut named = BTreeSet::new();
+        let mut misses = Vec::new();
+        for judged in self.judgments.iter().filter(|judged| judged.verdict == verdict) {
+            if named.insert(&judged.objective.name) {
+                misses.push(format!("“{}” ({}{})", cut(&judged.label(), NAME), judged.figure(), judged.proviso()));
+            }
+        }
+        Some(format!("{} {}", terms::verdict(verdict).0, some_of(misses, MISSES)))
     }
 
     /// `other 7: 47 → 54%`, `sql/2`, or `single point of failure`. Empty if no load moves.
@@ -264,8 +308,15 @@ fn how_long(seconds: f64) -> String {
     if seconds.is_finite() { time(seconds) } else { "for good".into() }
 }
 
-/// `down 82 s`, or `down 1 min, 400 of them 14 h`.
-fn outage(summary: &FailureSummary) -> Option<String> {
+/// What to say of an outage from which users recover at different times.
+#[derive(PartialEq)]
+enum Stages {
+    Each,
+    Longest,
+}
+
+/// `down 82 s`, `down 1 min, 400 of them 14 h` or `down up to 14 h`.
+fn outage(summary: &FailureSummary, stages: Stages) -> Option<String> {
     let longest = summary.interruption.down_for;
     if longest <= 0.0 {
         return None;
@@ -284,7 +335,7 @@ fn outage(summary: &FailureSummary) -> Option<String> {
         return Some(format!("{down} {duration}"));
     }
     let bound = if has_two_steps { "" } else { " or more" };
-    Some(match summary.lasting() {
+    Some(match summary.lasting().filter(|_| stages == Stages::Each) {
         Some((_, slowest)) if users(summary).len() == 1 => {
             format!("{down} {}{bound}, {} of them {duration}", time(shortest), count(slowest))
         }
@@ -294,31 +345,11 @@ fn outage(summary: &FailureSummary) -> Option<String> {
     })
 }
 
-/// `no conferences, 5.9 h` or `full service after 37 min`. It gives the users unless they are those of the row.
-fn degradation(summary: &FailureSummary, row_users: &str) -> Option<String> {
-    if let [longest, ..] = summary.lasting_features() {
-        let as_long = summary.lasting_features().iter().filter(|other| time(other.seconds) == time(longest.seconds));
-        let features = some_of(as_long.map(|feature| cut(feature.name, NAME)), FEATURES);
-        let users = without_unit(&longest.users, USERS);
-        let lack = if users == row_users { "no".into() } else { format!("{users} without") };
-        let later = if longest.until > longest.seconds { "later " } else { "" };
-        return Some(format!("{later}{lack} {features}, {}", how_long(longest.seconds)));
+/// By unit: the users who lack a feature, or are degraded, for the longest time.
+fn longest_degraded<'a>(summary: &FailureSummary<'a>) -> BTreeMap<&'a str, f64> {
+    match (summary.lasting_features().first(), summary.degraded.last()) {
+        (Some(feature), _) => feature.users.clone(),
+        (None, Some(cohort)) => by_unit(std::slice::from_ref(cohort)),
+        (None, None) => BTreeMap::new(),
     }
-    let longest = summary.degraded.last()?;
-    let users = without_unit(&by_unit(std::slice::from_ref(longest)), USERS);
-    let duration = how_long(summary.degraded_for);
-    // Without an outage, the row counts all who are degraded, so the others need their duration too.
-    if let [first, further @ ..] = &summary.degraded[..]
-        && !further.is_empty()
-        && summary.down.is_empty()
-    {
-        let is_exact = further.len() == 1 && time(first.shortest) == time(first.longest);
-        let bound = if is_exact { "" } else { " or more" };
-        return Some(format!("degraded {}{bound}, {users} of them {duration}", time(first.shortest)));
-    }
-    Some(match summary.degraded_until() {
-        _ if users != row_users => format!("{users} degraded {duration}"),
-        Some(seconds) => format!("full service after {}", time(seconds)),
-        None => format!("degraded {duration}"),
-    })
 }
