@@ -402,5 +402,5 @@ services: {db: {instances: 2, failover: {decided_by: admin, promotion: 2 min, fa
 people: {admin: {notice: 5 min, decide: 10 min}}
 users: {staff: {count: 6000, enter: db, demand: {base: 30%, periods: [Mon-Fri 09:00-17:00]}}}";
     let report = crate::support::run_mean_times(crate::support::baseline(text));
-    assert_says(&view::full(&report, false), &["primary db/1 10 months 6,000 17 min"]);
+    assert_says(&view::full(&report, false), &["primary db/1 1.2 6,000 down 17 min; failback: down for 2 min"]);
 }

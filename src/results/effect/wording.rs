@@ -31,7 +31,7 @@ impl FailureSummary<'_> {
         if self.delay.is_finite() {
             format!("work waits up to {}", time(self.delay))
         } else {
-            "work waits for good".into()
+            "work waits indefinitely".into()
         }
     }
 

@@ -43,7 +43,7 @@ impl Chart<'_> {
             (VIOLET, "down", rows.iter().any(|row| row.down_for > 0.0)),
             (AMBER, "degraded", rows.iter().any(|row| row.full_service_after > row.down_for)),
             (SLATE, "load before", has_load),
-            (BLUE, "load taken over", has_load),
+            (BLUE, "added load", has_load),
         ];
         slide.legend = keys.into_iter().filter(|key| key.2).map(|(color, name, _)| (color, name.into())).collect();
         let unmet = || effects.rows.iter().filter_map(|row| row.worst.unmet());

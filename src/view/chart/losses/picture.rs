@@ -106,7 +106,7 @@ fn draw_rows(paper: &mut Paper, rows: &[Row], mut top: f64, bottom: f64) -> f64 
 /// Those of the times and of the utilizations.
 fn scales(rows: &[Row]) -> [Scale; 2] {
     let times = rows.iter().flat_map(|row| [row.down_for, row.full_service_after]).filter(|seconds| *seconds > 0.0);
-    let time = Scale::durations("", &times.chain([1.0]).collect::<Vec<_>>(), "for good");
+    let time = Scale::durations("", &times.chain([1.0]).collect::<Vec<_>>(), "never ends");
     let peaks = rows.iter().filter_map(|row| Some(row.utilization?[1])).filter(|peak| peak.is_finite());
     let load = Scale::marked("", 0.0..peaks.fold(1.0, f64::max), vec![(1.0, "100%".into())]);
     [time.thinned(COLUMNS[TIME].1, |label| NOTE.width(label) + 8.0), load]

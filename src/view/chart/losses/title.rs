@@ -18,7 +18,7 @@ pub(super) fn of(report: &Report, effects: &Effects) -> String {
     }
     let longest = highest(effects, |worst| worst.longest_down().interruption.down_for);
     let outage = match longest {
-        Some((row, f64::INFINITY)) => format!("users are down for good ({})", name(row)),
+        Some((row, f64::INFINITY)) => format!("users are down indefinitely ({})", name(row)),
         Some((row, seconds)) if row.worst.is_single_point() => {
             format!("a single point of failure ({}) takes users down for {}", name(row), time(seconds))
         }

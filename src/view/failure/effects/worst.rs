@@ -305,7 +305,7 @@ fn without_unit(users: &BTreeMap<&str, f64>, unit: &str) -> String {
 }
 
 fn how_long(seconds: f64) -> String {
-    if seconds.is_finite() { time(seconds) } else { "for good".into() }
+    if seconds.is_finite() { time(seconds) } else { "indefinitely".into() }
 }
 
 /// What to say of an outage from which users recover at different times.

@@ -32,6 +32,8 @@ const ROOMY: Floor = Floor { text: 24, figure: 18, word: 40, name: 46 };
 const TIGHT: Floor = Floor { text: 16, figure: 12, word: 20, name: 46 };
 /// Only for a table whose rows could not be told apart in a second band, and for a band of two columns.
 const CRAMPED: Floor = Floor { name: 0, ..TIGHT };
+/// Only for a table that must stay in one piece.
+const NARROWEST: Floor = Floor { text: 14, word: 12, ..CRAMPED };
 
 /// The index and the width of each column of a band.
 type Band = Vec<(usize, usize)>;
@@ -101,7 +103,11 @@ impl Table {
     }
 
     fn bands(&self, width: usize) -> Vec<Band> {
-        let floor = if self.names() == 0 { TIGHT } else { CRAMPED };
+        let floor = match self.names() {
+            _ if self.is_one_piece => NARROWEST,
+            0 => TIGHT,
+            _ => CRAMPED,
+        };
         if self.least_width(&self.shown_columns(), floor) <= width {
             return vec![self.band(&self.shown_columns(), width)];
         }
@@ -132,7 +138,7 @@ impl Table {
     fn band(&self, columns: &[usize], width: usize) -> Band {
         let natural = |at: usize| self.cells_of(at).chain([&self.head[at]]).map(|cell| length(&cell.text)).max();
         let mut widths: Vec<usize> = columns.iter().map(|&at| natural(at).unwrap_or(0)).collect();
-        for floor in [ONLY_HEADINGS, ROOMY, TIGHT, CRAMPED] {
+        for floor in [ONLY_HEADINGS, ROOMY, TIGHT, CRAMPED].into_iter().chain(self.is_one_piece.then_some(NARROWEST)) {
             if line_width(widths.iter().copied()) <= width {
                 break;
             }
