@@ -1,7 +1,7 @@
 //! The companion of a report: all that results have gained since their public types were frozen.
 //!
 //! `Report`, `Row`, `Verdict`, `Finding`, `Timeline` and `Loss` can be built and matched exhaustively, so they can gain
-//! no field. The companion travels in the report's `Inventory`, which can, and `saved.rs` writes its members beside the
+//! no field. The companion travels in the report's `Inventory`, which can, and `saved/` writes its members beside the
 //! released keys. Only a `ReportBuilder` writes to it.
 //!
 //! Callers may edit the public fields. So data is kept with the text that was made from it, and is ignored once the
