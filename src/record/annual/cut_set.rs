@@ -156,7 +156,9 @@ fn kind_and_name(component: Component, system: &System) -> (CauseKind, String) {
     let kind = match component {
         Component::Instance(instance) => return (CauseKind::Instance, service(instance, system).name.clone()),
         Component::Work(instance) => return (CauseKind::Maintenance, service(instance, system).name.clone()),
-        Component::Place(_) if system.places.len() == 1 => CauseKind::OnlySite,
+        Component::Place(_) if system.places.iter().filter(|place| place.site != system.anywhere()).count() == 1 => {
+            CauseKind::OnlySite
+        }
         Component::Place(place) if system.place(place).is_zone => CauseKind::Zone,
         Component::Place(_) => CauseKind::Site,
         Component::Link(_) => CauseKind::Link,

@@ -27,7 +27,7 @@ use crate::query::check_depth::CheckDepths;
 use crate::query::cluster::ClusterShape;
 use crate::query::guest_size;
 use crate::query::placement::{Volume, arrays_of_hosts};
-use crate::query::{find, listener, promotion, standby, stored_on};
+use crate::query::{find, implied_site, listener, promotion, standby, stored_on};
 use crate::syntax::limits::{Budget, Total};
 use crate::syntax::problem::{Lines, Place, Problems};
 use crate::syntax::tree::Node;
@@ -286,6 +286,10 @@ impl<'t> Draft<'t> {
                 {
                     restore.duration = Law::Fixed(Span(0.0));
                 }
+            }
+            if !notes.positions.contains_key("places") {
+                let is_named = |site: &str| notes.names.iter().any(|(_, _, name)| name == site);
+                implied_site::spare_managed_services(&mut scenario, &is_named);
             }
             promotion::mark_stated(&mut scenario, &|path| notes.positions.contains_key(path));
             listener::mark_users(&mut scenario, &|path| notes.positions.contains_key(path));

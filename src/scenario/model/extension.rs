@@ -54,6 +54,10 @@ pub(crate) struct ScenarioExtension {
     #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(skip)]
     pub omits_on_call: bool,
+    /// Whether the managed services are outside the only site, which the file does not name.
+    #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
+    pub has_managed_outside: bool,
 }
 
 impl ScenarioExtension {
@@ -331,6 +335,10 @@ impl FileOrder {
 
     pub(crate) fn cache_address(&mut self, users: String) {
         self.extension.users.entry(users).or_default().caches_address = true;
+    }
+
+    pub(crate) fn put_managed_outside(&mut self) {
+        self.extension.has_managed_outside = true;
     }
 
     pub(crate) fn omit_on_call(&mut self) {

@@ -180,8 +180,7 @@ pub fn sites_in_use(scenario: &Scenario) -> BTreeSet<&str> {
     let mut places: BTreeSet<&str> = BTreeSet::new();
     let mut uses_first = false;
     for service in scenario.services.values() {
-        let has_servers = service.sla.is_none() && service.runs_on.is_none() && service.members.is_empty();
-        uses_first |= has_servers && service.places.is_empty() && service.in_each.is_empty();
+        uses_first |= has_servers(service) && service.places.is_empty() && service.in_each.is_empty();
         places.extend(service.places.iter().map(|place| &**place));
         places.extend(service.in_each.keys().map(String::as_str));
         places.extend(service.copies.iter().map(|(name, copy)| place_of(scenario, name, copy)));
@@ -196,11 +195,16 @@ pub fn sites_in_use(scenario: &Scenario) -> BTreeSet<&str> {
     places.into_iter().filter_map(|place| site(scenario, place)).collect_tree()
 }
 
+pub(super) fn has_servers(service: &Service) -> bool {
+    service.sla.is_none() && service.runs_on.is_none() && service.members.is_empty()
+}
+
 fn first_site(scenario: &Scenario) -> Option<&str> {
     scenario.order.sorted(&["places"], &scenario.places).first().map(|(name, _)| name.as_str())
 }
 
-/// The place of a managed service that names no site while several are in use. Every site that is up reaches it.
+/// The place of a managed service that names no site while several are in use; see also `implied_site`. Every site that
+/// is up reaches it.
 pub const OUTSIDE: &str = "outside of all sites";
 
 /// The candidate zones of a service: one list for each entry of its `in`. A managed service fails as a whole, so its
@@ -212,7 +216,7 @@ pub fn grounds(scenario: &Scenario, service: &Service) -> Vec<Vec<String>> {
         // `places` is empty only if none could be parsed. The checks still run then, and need a place.
         None => first_site(scenario).unwrap_or(OUTSIDE),
         Some(_) => match Vec::from_iter(sites_in_use(scenario))[..] {
-            [only] => only,
+            [only] if !scenario.extension().has_managed_outside => only,
             _ => OUTSIDE,
         },
     };

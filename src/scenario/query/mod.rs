@@ -9,6 +9,7 @@ pub mod find;
 pub(crate) mod growth;
 pub mod guest_size;
 pub mod hosts;
+pub mod implied_site;
 pub(crate) mod listener;
 mod load;
 pub mod placement;

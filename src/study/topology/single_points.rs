@@ -9,6 +9,8 @@ use crate::failures::case::{Case, LONG_FOLLOW_UP};
 use crate::structure::symmetry::Symmetry;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::sorted::{SortedMap, SortedSet};
+use hadr_record::baseline::Affected;
+use hadr_record::dependencies::Dependencies;
 use hadr_results::Kind;
 use hadr_results::failure::topology::{SinglePoint, SinglePointFields};
 use hadr_scenario::EqualSites;
@@ -279,12 +281,20 @@ impl Tally {
 
 /// The failure of the only site is usually not simulated, because nothing survives it.
 fn only_site(system: &System) -> Option<SinglePoint> {
-    let site = system.place(system.exempt_site?);
+    let place = system.exempt_site?;
+    let site = system.place(place);
     let can_fail = site.repair.is_some();
     if !can_fail {
         return None;
     }
-    let users = system.user_groups().iter().map(|users| users.name.clone()).collect_tree();
+    let needs_site = |group: usize| {
+        Dependencies::of(Affected::Users { group, full: false }, system).may_need(Component::Place(place), system)
+    };
+    let groups = system.user_groups().iter().enumerate().filter(|(group, _)| needs_site(*group));
+    let users: BTreeSet<String> = groups.map(|(_, users)| users.name.clone()).collect_tree();
+    if users.is_empty() && !system.user_groups().is_empty() {
+        return None;
+    }
     Some(SinglePointFields { users, ..point(Kind::Site, &site.name).into() }.build())
 }
 

@@ -8,6 +8,7 @@ mod empty_start;
 mod generated;
 mod joint_tests;
 mod large;
+mod managed;
 mod placement;
 mod planned;
 mod sampler;
