@@ -41,7 +41,8 @@ pub use expand::data::{PRODUCTS, PRODUCTS_YAML, default_lag, defaults, product, 
 pub use expand::limits::{Harm, ProfileLimit, Situation};
 pub use expand::recovery_order::RECOVERY_ORDER;
 pub use expand::shorthands::objective_entry;
-pub use grammar::shape;
+pub use grammar::key_path::KeyPath;
+pub use grammar::{meaning, shape};
 pub use model::extension::FileOrder;
 pub use model::{Scenario, outage_name, without_place};
 pub use query::equal_sites::{EqualSites, RepeatedSites, SAMPLE_SIZE};

@@ -10,30 +10,21 @@ use hadr_results::Metric;
 use hadr_results::figure::amount::data_rate;
 use hadr_results::objective::condition::required_value;
 use hadr_results::objective::reason::WaitKind;
-use hadr_scenario::{Assumption, Design, Setting, without_place};
+use hadr_scenario::meaning::Trait;
+use hadr_scenario::{Assumption, Design, KeyPath, Setting, without_place};
 
-/// The keys of times that are a matter of configuration, and can be cut to this share.
-const CONFIGURED: [&str; 9] =
-    ["every", "logs_every", "flush_every", "ttl", "evict_after", "restart_first", "interval", "lag", "tested"];
+/// The share to which a time can be cut if it is a matter of configuration.
 pub(super) const LEAST_CONFIGURED: f64 = 0.005;
 /// The same share for the time that work takes.
 const LEAST_WORK: f64 = 0.2;
-/// The keys of times that need only be set, and are tried before anything is added.
-const SETTINGS: [&str; 5] = ["every", "logs_every", "flush_every", "ttl", "evict_after"];
-/// The keys of other values that anyone can set, and that so need no test.
-const TIMERS: [&str; 8] = ["restart_first", "interval", "tested", "timeout", "renew", "poll", "retry", "keep"];
 /// Backups that are more frequent than this are an engineering task, in seconds.
 pub(super) const USUAL_BACKUP_INTERVAL: f64 = HOUR;
 /// The same for log backups.
 pub(super) const USUAL_LOG_INTERVAL: f64 = 60.0;
-/// Keys on a path that make its value a premise, or that gain nothing by being shorter.
-const FIXED: [&str; 9] = ["failures", "outages", "mtbf", "mttr", "afr", "tolerate", "keep", "turnaround", "repair"];
 pub(super) const CAPACITY_FACTORS: [f64; 7] = [1.25, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0];
 /// The largest factor for what one server or consumer handles: the next size of machine. Links and storage come in
 /// wider ranges.
 const LARGER_SERVER: f64 = 2.0;
-/// The keys of times that only the vendor can shorten, if they come from its documentation.
-const VENDOR_TIMES: [&str; 2] = ["promotion", "replaced_after"];
 
 pub(super) fn configured_times(clues: &Clues) -> Vec<Remedy> {
     // These rarely decide an annual figure, and each estimate is costly.
@@ -41,12 +32,12 @@ pub(super) fn configured_times(clues: &Clues) -> Vec<Remedy> {
         return Vec::new();
     }
     shorter_times(clues, &|path| {
-        let least = match last_key(path) {
+        let least = match path.key() {
             "logs_every" => USUAL_LOG_INTERVAL,
-            _ if path.contains(".backups.") => USUAL_BACKUP_INTERVAL,
+            _ if path.passes("backups") => USUAL_BACKUP_INTERVAL,
             _ => 0.0,
         };
-        SETTINGS.contains(&last_key(path)).then_some(least)
+        path.is(Trait::Setting).then_some(least)
     })
 }
 
@@ -55,18 +46,19 @@ pub(super) fn times(clues: &Clues) -> Vec<Remedy> {
 }
 
 /// `least` gives the fewest seconds for the time at a path, or none to leave it as it is.
-fn shorter_times(clues: &Clues, least: &dyn Fn(&str) -> Option<f64>) -> Vec<Remedy> {
+fn shorter_times(clues: &Clues, least: &dyn Fn(&KeyPath) -> Option<f64>) -> Vec<Remedy> {
     let defaults = clues.design.assumed.iter().filter(|default| !is_vendor_time(default));
     let defaults = defaults.map(|default| Setting { path: default.path.clone(), value: default.value.clone() });
     let mut inputs: Vec<Setting> = clues.stated.iter().cloned().chain(defaults).collect();
-    inputs.retain(|input| !input.path.split('.').skip(2).any(|key| FIXED.contains(&key)));
+    inputs.retain(|input| !KeyPath::within(&input.path, clues.scenario).lies_in(Trait::Premise));
     let mut all = Vec::new();
     for path in distinct(timed_paths(clues)) {
         // A short form states the value at a shorter path.
         let related = inputs.iter().filter(|input| overlap(&input.path, &path));
         for input in related {
-            let Some(least) = least(&input.path) else { continue };
-            let share = if CONFIGURED.contains(&last_key(&input.path)) { LEAST_CONFIGURED } else { LEAST_WORK };
+            let keys = KeyPath::within(&input.path, clues.scenario);
+            let Some(least) = least(&keys) else { continue };
+            let share = if keys.is(Trait::Configured) { LEAST_CONFIGURED } else { LEAST_WORK };
             let values = shorter(input, share, least.max(floor(input, &inputs)));
             all.push(requirement(clues, &input.path, &input.value, values));
         }
@@ -75,11 +67,7 @@ fn shorter_times(clues: &Clues, least: &dyn Fn(&str) -> Option<f64>) -> Vec<Reme
 }
 
 fn is_vendor_time(default: &Assumption) -> bool {
-    !default.assumed && default.path.split('.').skip(2).any(|key| VENDOR_TIMES.contains(&key))
-}
-
-fn last_key(path: &str) -> &str {
-    path.rsplit('.').next().unwrap_or(path)
+    !default.assumed && KeyPath::new(&default.path).lies_in(Trait::Vendor)
 }
 
 /// The least seconds that make sense for a time: periodic work must pause for as long as it runs, and a base
@@ -236,7 +224,7 @@ fn requirement(clues: &Clues, path: &str, old: &str, values: Vec<String>) -> Rem
     let is_scripted = clues.verdict.when.as_ref().is_some_and(|when| clues.scenario.incidents.contains_key(when));
     let edit = |new: String| {
         let mut edit = required(clues.design, path, old, &new);
-        if is_scripted && last_key(path) == "every" {
+        if is_scripted && KeyPath::new(path).key() == "every" {
             edit = edit.caveat("this holds for the incident's own time; at another, the copy can be older".into());
         }
         if is_assumed { edit.caveat(format!("`{path}` is only assumed, so measure it first")) } else { edit }
@@ -247,8 +235,9 @@ fn requirement(clues: &Clues, path: &str, old: &str, values: Vec<String>) -> Rem
 /// Sets one value. A time or a speed that somebody has to achieve is marked as such.
 pub(super) fn required(design: &Design, path: &str, old: &str, new: &str) -> Edit {
     let edit = Edit::default().requiring(format!("`{path}: {new}` instead of {old}")).set(path.into(), new);
-    let key = last_key(path);
-    if SETTINGS.contains(&key) || TIMERS.contains(&key) {
+    let keys = KeyPath::within(path, &design.scenario);
+    let key = keys.key();
+    if keys.is(Trait::Setting) || keys.is(Trait::Timer) {
         let words = match (path.strip_prefix("services.").and_then(|rest| rest.rsplit_once(".backups.")), key) {
             (Some((name, _)), "every") => format!("back up {name} every {new} instead of every {old}"),
             (Some((name, _)), "logs_every") => format!("back up the logs of {name} every {new} instead of every {old}"),

@@ -1,7 +1,7 @@
 //! The guesses of a scenario as questions. Applications that share a guess share its question.
 
 use super::application::{applications, shares_conditions};
-use super::topics::{Effect, Topic, answer, entry, may_affect};
+use super::topics::{Topic, answer, limited_objective, may_affect};
 use crate::failure::label::site;
 use crate::figure::parameter::parameter;
 use crate::objective::condition::requirement;
@@ -11,6 +11,7 @@ use crate::report::subjects::named_services;
 use crate::{Report, Verdict};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_scenario::meaning::Effect;
 use serde::Serialize;
 use std::collections::BTreeSet;
 
@@ -106,7 +107,7 @@ impl<'a> Group<'a> {
             group.is_on_applications =
                 guess.path.starts_with("users.") || topic.subjects.iter().any(|name| applications.contains(*name));
             group.subjects = topic.subjects.into_iter().map(String::from).collect_tree();
-        } else if let Some(name) = entry(&guess.path, "objectives", "*.at_most")
+        } else if let Some(name) = limited_objective(&guess.path)
             && let Some(objective) = report.objectives.iter().find(|objective| objective.name == name)
         {
             group.is_structural = true;

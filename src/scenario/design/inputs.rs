@@ -2,6 +2,8 @@
 
 use super::setting::Setting;
 use crate::Scenario;
+use crate::grammar::key_path::KeyPath;
+use crate::grammar::meaning::{Scale, Trait};
 use crate::grammar::{currency, failure_rate};
 use crate::syntax::tree::{Kind, Node};
 use hadr_core::value::{Amount, Law, Share, Span, ambiguous_separator, number};
@@ -21,20 +23,16 @@ impl Setting {
     /// This setting with every duration, rate, probability or amount multiplied by `factor`; `None` if it contains
     /// none, or if the result is impossible. Of an `sla` or a `success`, the complement is multiplied.
     pub fn scaled(&self, factor: f64) -> Option<Self> {
-        let key = self.path.rsplit('.').next().unwrap_or_default();
-        let is_demand = self.path.trim_start_matches("assume.").starts_with("users.");
-        let is_data = self.path.rsplit('.').nth(1) == Some("data");
-        let value = match key {
-            "sla" | "success" => probability(&self.value, |up| 1.0 - factor * (1.0 - up)),
-            "beta" | "fails" | "fails_to_start" => probability(&self.value, |share| factor * share),
-            "size" | "throughput" | "rebuild_throughput" | "write_rate" if is_data => with_unit(&self.value, factor),
-            "capacity_each" => amount(&self.value, |capacity| Some(capacity * factor)),
-            "count" if is_demand => amount(&self.value, |count| rounded(count, factor)),
-            "count" if self.path.starts_with("people.") || self.path.starts_with("spares.") => {
-                whole(&self.value, factor)
-            }
-            "healthy_threshold" | "unhealthy_threshold" | "retries" => whole(&self.value, factor),
-            _ => self.scaled_times(factor),
+        let path = KeyPath::new(&self.path);
+        let scale = path.traits().find_map(|one| if let Trait::Scaled(scale) = one { Some(scale) } else { None });
+        let value = match scale {
+            Some(Scale::Complement) => probability(&self.value, |up| 1.0 - factor * (1.0 - up)),
+            Some(Scale::Probability) => probability(&self.value, |share| factor * share),
+            Some(Scale::Bytes) => with_unit(&self.value, factor),
+            Some(Scale::Capacity) => amount(&self.value, |capacity| Some(capacity * factor)),
+            Some(Scale::Users) => amount(&self.value, |count| rounded(count, factor)),
+            Some(Scale::Whole) => whole(&self.value, factor),
+            None => self.scaled_times(factor),
         };
         Some(Self { path: self.path.clone(), value: value? })
     }
@@ -43,23 +41,15 @@ impl Setting {
     /// trials that stay on one side of it. That is assumed of any key that is not known to leave one.
     #[doc(hidden)]
     pub fn is_limit(&self, scenario: &Scenario) -> bool {
-        const RATES: [&str; 7] = ["mtbf", "sla", "beta", "success", "fails", "fails_to_start", "sign_in_rate_each"];
-        const CHECKS: [&str; 7] = ["noticed_after", "interval", "timeout", "poll", "renew", "ttl", "retry"];
-        const THRESHOLDS: [&str; 2] = ["healthy_threshold", "unhealthy_threshold"];
-        const PEOPLE: [&str; 7] = ["notice", "decide", "act", "call_in", "response", "base", "per_1000_users"];
-        const RECOVERY: [&str; 7] = ["mttr", "duration", "promotion", "else", "start", "restart", "resync_per_hour"];
         let acts_on_load = scenario.has_overload_limits()
             || scenario.services.values().any(|service| {
                 service.spill_over.is_some() || service.autoscale.is_some() || service.runs_on.is_some()
             });
-        let (owner, key) = self.path.rsplit_once('.').unwrap_or_default();
-        if key == "capacity_each" {
+        let path = KeyPath::within(&self.path, scenario);
+        if path.key() == "capacity_each" {
             return acts_on_load;
         }
-        let leaves_trace =
-            [&RATES[..], &CHECKS, &THRESHOLDS, &PEOPLE, &RECOVERY].iter().any(|keys| keys.contains(&key));
-        // The duration of a backup decides which one is complete.
-        !leaves_trace || owner.split('.').any(|key| key == "backups")
+        !path.is(Trait::Traced) || path.lies_in(Trait::Limits)
     }
 
     fn scaled_times(&self, factor: f64) -> Option<String> {

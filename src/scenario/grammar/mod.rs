@@ -5,7 +5,9 @@
 pub(crate) mod currency;
 pub(crate) mod failure_rate;
 pub(crate) mod hint;
+pub(crate) mod key_path;
 mod lint;
+pub mod meaning;
 pub(crate) mod normalize;
 pub(crate) mod path;
 pub(crate) mod proposal;

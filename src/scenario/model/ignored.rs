@@ -29,11 +29,11 @@ impl Owner {
             let below = path.strip_prefix(section).and_then(|rest| rest.strip_prefix(name));
             below.is_some_and(|keys| keys.starts_with(['.', '@']))
         };
-        let mut services = scenario.services.keys().map(|name| super::without_place(name));
-        let mut users = scenario.users.keys().map(|name| super::without_place(name));
-        if let Some(name) = services.find(|name| is_within("services.", name)) {
+        let services = scenario.services.keys().map(|name| super::without_place(name));
+        let users = scenario.users.keys().map(|name| super::without_place(name));
+        if let Some(name) = services.filter(|name| is_within("services.", name)).max_by_key(|name| name.len()) {
             Self::Service(name.into())
-        } else if let Some(name) = users.find(|name| is_within("users.", name)) {
+        } else if let Some(name) = users.filter(|name| is_within("users.", name)).max_by_key(|name| name.len()) {
             Self::Users(name.into())
         } else {
             Self::Design

@@ -3,6 +3,7 @@
 mod defaults;
 mod docs;
 mod document;
+mod meanings;
 mod schema;
 mod table;
 mod warnings;

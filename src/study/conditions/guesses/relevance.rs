@@ -9,64 +9,24 @@ use crate::structure::independence::Influence;
 use hadr_core::sorted::SortedSet;
 use hadr_record::TrialRecord;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
-use hadr_scenario::{RECOVERY_ORDER, without_place};
+use hadr_scenario::meaning::Aspect;
+use hadr_scenario::{KeyPath, RECOVERY_ORDER, Scenario, without_place};
 use hadr_sim::Injection;
 use hadr_sim::engine::{TICK, on_grid};
 use hadr_sim::system::dependencies::TriggerSubject;
 use hadr_sim::system::{Component, Runbook, Service, System, When};
 
-/// What a key describes.
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Aspect {
-    Price,
-    FailureRate,
-    Repair,
-    /// How old a backup is when it is needed.
-    RecoveryPoint,
-    RestoreTime,
-    /// How long data takes to copy, in a restore or to a server that returns.
-    CopyTime,
-    /// Whether there is a backup to restore.
-    Backup,
-    Lag,
-    Load,
-    Failback,
-    /// What calls what.
-    Routing,
-    /// How many copies there are, and where.
-    Layout,
-    /// Any other time or rule of a recovery.
-    Recovery,
+/// The path of a guess, read once for all objectives.
+struct Guessed<'p> {
+    path: &'p str,
+    keys: KeyPath<'p>,
+    aspect: Aspect,
 }
 
-impl Aspect {
-    /// The innermost known key of a path decides. The name of the entry is no key.
-    pub fn of(path: &str) -> Self {
-        let keys: Vec<&str> = path.split('.').collect();
-        for (depth, key) in keys.iter().enumerate().skip(2).rev() {
-            let is_in = |outer: &str| keys[2..depth].contains(&outer);
-            return match *key {
-                "cost" | "cost_each" | "downtime_cost" | "data_loss_cost" | "growth" => Self::Price,
-                "mtbf" | "sla" | "beta" | "outages" => Self::FailureRate,
-                "mttr" | "repair" | "failures" => Self::Repair,
-                "every" | "logs_every" if is_in("backups") => Self::RecoveryPoint,
-                "noticed_after" if is_in("restore") || is_in("corruptions") => Self::RecoveryPoint,
-                "restore" => Self::RestoreTime,
-                "data" => Self::CopyTime,
-                "backups" | "corruptions" => Self::Backup,
-                _ if is_in("backups") || keys[0] == "people" => continue,
-                "lag" | "batches" => Self::Lag,
-                "count" | "rate" | "demand" | "writes" if keys[0] == "users" => Self::Load,
-                "capacity_each" | "capacities" | "size_each" | "load" | "load_without" | "autoscale" => Self::Load,
-                "failback" => Self::Failback,
-                "needs" | "enter" | "fallback" | "split" | "members" => Self::Routing,
-                "in" | "in_each" | "instances" | "zones" | "runs_on" | "placement" | "min_available" | "stored_on"
-                | "stateful" | "copies" | "replication" | "partitions" | "bandwidth" | "write_rate" => Self::Layout,
-                "failover" if depth + 1 == keys.len() => Self::Layout,
-                _ => continue,
-            };
-        }
-        Self::Recovery
+impl<'p> Guessed<'p> {
+    fn new(path: &'p str, scenario: &Scenario) -> Self {
+        let keys = KeyPath::within(path, scenario);
+        Self { path, aspect: keys.aspect(), keys }
     }
 }
 
@@ -79,9 +39,10 @@ pub(crate) fn candidates(evidence: &Evidence) -> Vec<Vec<VerdictCondition>> {
         return by_objective;
     }
     let influence = Influence::new(evidence.system());
+    let paths = Vec::from_iter(guessed.iter().map(|(_, guess)| Guessed::new(&guess.path, evidence.study.scenario)));
     for (goal, conditions) in goals.iter().zip(&mut by_objective) {
         let involved = Involved::new(goal, evidence, &influence);
-        for (_, guess) in guessed.iter().filter(|(_, guess)| involved.includes(&guess.path, goal, evidence)) {
+        for ((_, guess), _) in guessed.iter().zip(&paths).filter(|(_, path)| involved.includes(path, goal, evidence)) {
             let kind = ConditionKind::Guessed { value: guess.value.clone(), is_decisive: true, doubt: None };
             conditions.push(VerdictCondition::new(kind, Vec::new(), guess.path.clone(), None));
         }
@@ -102,8 +63,10 @@ impl Entries {
         self.0.extend(sections.iter().map(ToString::to_string));
     }
 
-    fn contain(&self, path: &str) -> bool {
-        self.0.contains(path) || path.match_indices('.').any(|(end, _)| self.0.contains(&path[..end]))
+    fn contain(&self, Guessed { path, keys, .. }: &Guessed) -> bool {
+        let end_of_entry = keys.section().len() + 1 + keys.name.map_or(0, str::len);
+        let mut ends = path.match_indices('.').map(|(end, _)| end).chain([path.len()]);
+        self.0.contains(keys.section()) || ends.any(|end| end >= end_of_entry && self.0.contains(&path[..end]))
     }
 }
 
@@ -237,27 +200,27 @@ impl Involved {
         }
     }
 
-    fn includes(&self, path: &str, goal: &Goal, evidence: &Evidence) -> bool {
-        let is_needed = self.needed.contain(path);
-        match path.split('.').next() {
-            Some("objectives") => return format!("{path}.").starts_with(&format!("objectives.{}.", goal.name)),
-            Some("incidents") => return is_needed,
+    fn includes(&self, guess: &Guessed, goal: &Goal, evidence: &Evidence) -> bool {
+        let is_needed = self.needed.contain(guess);
+        match guess.keys.section() {
+            "objectives" => return guess.keys.name == Some(goal.name),
+            "incidents" => return is_needed,
             _ => {}
         }
         let is_on_data = goal.limits_data_loss() || goal.limits_loss_frequency();
         let is_on_time = !is_on_data && !goal.limits_load();
-        let is_replicated = self.replicated.contain(path);
-        match Aspect::of(path) {
-            _ if path == RECOVERY_ORDER => self.has_queue,
-            Aspect::Recovery | Aspect::RestoreTime | Aspect::CopyTime if self.ahead.contain(path) => true,
+        let is_replicated = self.replicated.contain(guess);
+        match guess.aspect {
+            _ if guess.path == RECOVERY_ORDER => self.has_queue,
+            Aspect::Recovery | Aspect::RestoreTime | Aspect::CopyTime if self.ahead.contain(guess) => true,
             Aspect::RecoveryPoint | Aspect::RestoreTime | Aspect::Backup if is_replicated => false,
             Aspect::CopyTime if is_replicated && !self.has_return => false,
             Aspect::Price => false,
             Aspect::FailureRate => is_needed && goal.is_annual(),
             Aspect::Repair if goal.is_annual() => is_needed,
-            Aspect::Repair => is_on_time && self.repaired.contain(path),
+            Aspect::Repair => is_on_time && self.repaired.contain(guess),
             Aspect::RecoveryPoint => is_needed && self.damages_data && is_on_data,
-            Aspect::CopyTime if !self.has_return && !self.restorable.contain(path) => false,
+            Aspect::CopyTime if !self.has_return && !self.restorable.contain(guess) => false,
             Aspect::RestoreTime | Aspect::CopyTime => {
                 is_needed && self.damages_data && (is_on_time || goal.is_annual())
             }
@@ -265,12 +228,12 @@ impl Involved {
             Aspect::Lag => is_needed && is_on_data,
             Aspect::Load if is_on_data => false,
             // Other users and guests compete for the same pools and hosts.
-            Aspect::Load if path.starts_with("users.") => follows_load(goal, evidence),
-            Aspect::Load => is_needed || path.ends_with(".size_each"),
-            Aspect::Failback => !is_on_data && self.has_return && self.recovered.contain(path),
+            Aspect::Load if guess.keys.section() == "users" => follows_load(goal, evidence),
+            Aspect::Load => is_needed || guess.keys.key() == "size_each",
+            Aspect::Failback => !is_on_data && self.has_return && self.recovered.contain(guess),
             Aspect::Routing => is_needed && !is_on_data,
             Aspect::Layout => is_needed,
-            Aspect::Recovery => is_on_time && self.recovered.contain(path),
+            Aspect::Recovery => is_on_time && self.recovered.contain(guess),
         }
     }
 }

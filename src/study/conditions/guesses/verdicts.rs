@@ -1,12 +1,12 @@
 //! Compares the guessed values with the arithmetic of a verdict.
 
-use super::relevance::Aspect;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition, guess_reason};
 use hadr_results::objective::reason::{Arithmetic, ObstacleKind, Reason, ScenarioKey, Wait, WaitKind};
 use hadr_results::{Held, Verdict};
-use hadr_scenario::{Assumption, Design, RECOVERY_ORDER, without_place};
+use hadr_scenario::meaning::Aspect;
+use hadr_scenario::{Assumption, Design, KeyPath, RECOVERY_ORDER, without_place};
 
 /// By the path that states the value. Entries that inherit it with `like` or from `assume` share it.
 pub(crate) struct Guesses<'d>(SortedMap<String, Guess<'d>>);
@@ -87,7 +87,7 @@ impl<'d> Guesses<'d> {
             let is_part = weight > 0.0 && (is_candidate || !verdict.is_annual());
             let is_limit = path.starts_with("objectives.");
             let is_circumstance = circumstances.iter().any(|key| guess.paths(path).any(|path| overlap(key, path)))
-                || (is_on_load && matches!(Aspect::of(&guess.uses[0].path), Aspect::Load | Aspect::Routing));
+                || (is_on_load && matches!(KeyPath::new(&guess.uses[0].path).aspect(), Aspect::Load | Aspect::Routing));
             if is_part || (is_candidate && (verdict.verdict == Held::Met || is_limit || is_circumstance)) {
                 are_all_parts &= is_part;
                 found.push((if is_limit { f64::INFINITY } else { weight }, path, guess));

@@ -1,0 +1,202 @@
+//! What each key means to the studies, the fixes and the reports. A test requires a row for each key of the schema.
+
+use Aspect::*;
+use Effect::*;
+use Scale::*;
+use Trait::*;
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Trait {
+    /// What it describes, as do the keys below it that have no aspect of their own.
+    About(Aspect),
+    /// What it describes, unlike the keys below it.
+    AsWhole(Aspect),
+    /// How a factor changes it. Without this trait, its durations and rates are multiplied.
+    Scaled(Scale),
+    /// It leaves a trace in every trial that reads it, as a duration or a rate does. Any other key may be a limit.
+    Traced,
+    /// No key below it is `Traced`: the duration of a backup decides which one is complete.
+    Limits,
+    /// A wait that its author expects in every recovery. Any other key can be about something that never happens in
+    /// the design, such as a restore, or could only shorten an outage.
+    Wait,
+    /// A time that need only be set, and that a fix tries before it adds anything.
+    Setting,
+    /// Another value that anyone can set, and that so needs no test.
+    Timer,
+    /// A time that is a matter of configuration, and can be cut far more than work can.
+    Configured,
+    /// It and the keys below it are premises, or gain nothing by being shorter.
+    Premise,
+    /// Only the vendor can shorten it and the times below it, if they come from its documentation.
+    Vendor,
+    /// The question that replaces a guess of it, in which `{}` stands for the names of the entries.
+    Asks(Effect, &'static str),
+}
+
+/// What a key describes.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Aspect {
+    Price,
+    FailureRate,
+    Repair,
+    /// How old a backup is when it is needed.
+    RecoveryPoint,
+    RestoreTime,
+    /// How long data takes to copy, in a restore or to a server that returns.
+    CopyTime,
+    /// Whether there is a backup to restore.
+    Backup,
+    Lag,
+    Load,
+    Failback,
+    /// What calls what.
+    Routing,
+    /// How many copies there are, and where.
+    Layout,
+    /// Any other time or rule of a recovery.
+    Recovery,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Scale {
+    Complement,
+    Probability,
+    Bytes,
+    Capacity,
+    Users,
+    Whole,
+}
+
+/// What the answer to a question can change.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Effect {
+    RecoveryTime,
+    DataLoss,
+    /// It decides who waits.
+    Order,
+    /// It decides whether there is anything to recover.
+    Survival,
+    /// At most annual figures, or what follows a recovery.
+    Other,
+}
+
+/// Keys with their traits. `users.count` is a `count` anywhere below `users`, and also has the traits of `count`.
+#[rustfmt::skip]
+pub const TABLE: &[(&[&str], &[Trait])] = &[
+    // Keys that mean more within another.
+    (&["people.count"], &[Scaled(Whole), Asks(Order, "How many people work in “{}”?")]),
+    (&["people.notice"], &[Asks(RecoveryTime, "How soon does “{}” notice a failure?")]),
+    (&["people.decide"], &[Asks(RecoveryTime, "How long does “{}” take to decide?")]),
+    (&["spares.count"], &[Scaled(Whole)]),
+    (&["links.bandwidth"], &[Asks(RecoveryTime, "How fast is the link {}?")]),
+    (&["users.count"], &[About(Load), Scaled(Users), Asks(Other, "How many users are in {}?")]),
+    (&["users.rate", "users.demand", "users.writes"], &[About(Load)]),
+    (&["services.instances"], &[Asks(RecoveryTime, "How many servers are there for {}?")]),
+    (&["services.reschedule"], &[Asks(RecoveryTime, "What restarts the virtual machines on {}?")]),
+    (&["services.size_each"], &[Asks(RecoveryTime, "How much memory is needed for {}?")]),
+    (&["services.mtbf"], &[Asks(Other, "What is the time between failures of {}?")]),
+    (&["services.sla"], &[Asks(Other, "What availability is promised for {}?")]),
+    (&["data.throughput"], &[Scaled(Bytes), Asks(RecoveryTime, "How fast is the data of {} restored?")]),
+    (&["data.size"], &[Scaled(Bytes), Asks(RecoveryTime, "How large is the data of {}?")]),
+    (&["data.rebuild_throughput", "data.write_rate"], &[Scaled(Bytes)]),
+    (&["restore.duration"], &[Asks(RecoveryTime, "How much work is a restore of {}?")]),
+    (&["restore.noticed_after", "corruptions.noticed_after"], &[About(RecoveryPoint)]),
+    (&["backups.in"], &[About(Backup), Asks(Survival, "Where are the backups of {} kept?")]),
+    (&["backups.every"], &[About(RecoveryPoint), Asks(DataLoss, "How far apart are the backups of {}?")]),
+    (&["backups.logs_every"], &[About(RecoveryPoint), Asks(DataLoss, "How far apart are the log backups of {}?")]),
+    (&["backups.keep"], &[Asks(DataLoss, "How long are the backups of {} kept?")]),
+    (&["failover.promotion", "promotion.duration"], &[Asks(RecoveryTime, "How long does a failover of {} take?")]),
+    (&["failover.witness"], &[Asks(RecoveryTime, "Where is the witness for the failover of {}?")]),
+    (&["failover.failback"], &[Asks(Other, "When does the failback of {} begin?")]),
+    (&["asynchronous.lag"], &[Asks(DataLoss, "How far behind is the replica of {}?")]),
+    // Keys that mean the same wherever they stand.
+    (&["cost", "cost_each", "downtime_cost", "data_loss_cost", "growth"], &[About(Price)]),
+    (&["mtbf"], &[About(FailureRate), Traced, Premise]),
+    (&["sla"], &[About(FailureRate), Scaled(Complement), Traced]),
+    (&["beta"], &[About(FailureRate), Scaled(Probability), Traced]),
+    (&["outages"], &[About(FailureRate), Premise]),
+    (&["mttr"], &[About(Repair), Traced, Premise]),
+    (&["repair", "failures"], &[About(Repair), Premise]),
+    (&["restore"], &[About(RestoreTime)]),
+    (&["data"], &[About(CopyTime)]),
+    (&["backups"], &[About(Backup), Limits]),
+    (&["corruptions"], &[About(Backup)]),
+    (&["lag"], &[About(Lag), Configured]),
+    (&["batches"], &[About(Lag)]),
+    (&["capacity_each"], &[About(Load), Scaled(Capacity)]),
+    (&["capacities", "size_each", "load", "load_without", "autoscale"], &[About(Load)]),
+    (&["failback"], &[About(Failback)]),
+    (&["needs", "enter", "fallback", "split", "members"], &[About(Routing)]),
+    (&["in", "in_each", "instances", "zones", "runs_on", "placement", "min_available", "stored_on", "stateful",
+       "copies", "replication", "partitions", "bandwidth", "write_rate"], &[About(Layout)]),
+    (&["failover"], &[AsWhole(Layout)]),
+    (&["success"], &[Scaled(Complement), Traced]),
+    (&["fails", "fails_to_start"], &[Scaled(Probability), Traced]),
+    (&["healthy_threshold", "unhealthy_threshold"], &[Scaled(Whole), Traced]),
+    (&["retries"], &[Scaled(Whole)]),
+    (&["sign_in_rate_each", "noticed_after", "base", "per_1000_users", "duration", "else", "start", "restart",
+       "resync_per_hour"], &[Traced]),
+    (&["interval"], &[Traced, Timer, Configured]),
+    (&["timeout", "poll", "renew", "retry"], &[Traced, Timer]),
+    (&["ttl"], &[Traced, Setting, Configured]),
+    (&["notice", "decide", "act", "call_in", "response"], &[Traced, Wait]),
+    (&["promotion"], &[Traced, Wait, Vendor]),
+    (&["client", "detect", "health_check", "via"], &[Wait]),
+    (&["every", "logs_every", "flush_every", "evict_after"], &[Setting, Configured]),
+    (&["restart_first", "tested"], &[Timer, Configured]),
+    (&["keep"], &[Timer, Premise]),
+    (&["afr", "tolerate", "turnaround"], &[Premise]),
+    (&["replaced_after"], &[Vendor]),
+    // Without traits of their own: the file and the study.
+    (&["after", "assume", "bad_releases", "between", "demand", "exponential", "features", "guessed", "hadr", "horizon",
+       "incidents", "links", "lognormal", "maintenance", "max_pair_trials", "mean", "median", "objectives", "p95",
+       "people", "places", "precision", "question", "runbooks", "sampling", "seed", "services", "shape", "source",
+       "sources", "spares", "study", "title", "trials", "triangular", "uniform", "users", "was", "weibull", "what_if",
+       "year"], &[]),
+    // Without traits of their own: objectives and incidents.
+    (&["accepts", "at", "at_least", "at_most", "availability", "below", "beyond", "confidence", "corrupt", "crash",
+       "credits", "cut", "delay", "destroy", "during", "fail_back", "fail_over", "for", "hours", "judged", "kill",
+       "level", "maintain", "missed_at_most", "of", "outage", "planned", "release", "remove_witness", "repoint", "rpo",
+       "rto", "since", "then", "total_loss", "untested", "until", "utilization", "window", "write_loss"], &[]),
+    // Without traits of their own: failover groups.
+    (&["advertisement", "agree", "asynchronous", "automatic", "balance", "bootstrap", "continues_alone", "count",
+       "cross_site", "decided_by", "diverged", "drop_after", "drop_lagging_after", "drop_on_reset", "dynamic_quorum",
+       "election", "failback_at", "failback_check", "fencing", "forced_by", "heartbeat", "in_sync_only", "lease",
+       "like", "max_failovers", "max_lag", "membership", "passive_in", "prefer_local", "quorum", "read_from", "rejoins",
+       "relay", "renewed_by_writes", "reset", "resync_in_order", "returns_after", "shared_storage", "spread", "standby",
+       "standby_serves", "start_with", "status_timeout", "step_down", "sticky", "store", "synchronous", "tick",
+       "timeout_from_reset", "voters", "voting_members", "wait_for", "warm", "within", "witness", "witness_role",
+       "write_majority", "writers"], &[]),
+    // Without traits of their own: people and their work.
+    (&["back", "by", "drain", "from", "full", "lost", "max_unavailable", "nothing_needs", "only_if", "priority",
+       "requires", "rollback", "rollout", "steps", "to", "undo", "unless", "up", "users_meanwhile", "when"], &[]),
+    // Without traits of their own: all other entries.
+    (&["above", "anti_affinity", "apart_from", "automatic_promotion", "backlog", "backup", "collapses", "deep",
+       "destroys", "dns", "event", "fail_open", "hosts", "interval_from", "latency", "limit", "link", "load_balancer",
+       "log_only", "manual_promotion", "max", "moves_stateful", "on_host", "only", "overload", "overprovisioning",
+       "periods", "pieces_needed", "promoted_by", "rate", "rebuild_throughput", "recovery_order", "reported_after",
+       "reschedule", "runs_probes", "scale_in_after", "server", "site", "size", "spill_over", "start_empty", "target",
+       "throughput", "tier", "total", "transit", "warm_up", "works_in_limited_mode", "writes", "zone"], &[]),
+];
+
+/// The traits of the last of some keys, which lead from the top of a file to it. Those of a narrower row come first.
+pub(super) fn traits<'k>(keys: &'k [&str]) -> impl Iterator<Item = Trait> + 'k {
+    /// The outer key that a row requires, and its traits.
+    type Row = (Option<&'static str>, &'static [Trait]);
+    static BY_KEY: LazyLock<HashMap<&str, Vec<Row>>> = LazyLock::new(|| {
+        let mut by_key: HashMap<&str, Vec<Row>> = HashMap::new();
+        for &(keys, traits) in TABLE {
+            for &key in keys {
+                let (outer, key) = key.split_once('.').map_or((None, key), |(outer, key)| (Some(outer), key));
+                by_key.entry(key).or_default().push((outer, traits));
+            }
+        }
+        by_key
+    });
+    let rows = keys.last().and_then(|key| BY_KEY.get(*key)).into_iter().flatten();
+    rows.filter(move |(outer, _)| outer.is_none_or(|outer| keys.contains(&outer)))
+        .flat_map(|(_, traits)| traits.iter().copied())
+}
