@@ -36,6 +36,7 @@ mod unused;
 pub use design::Design;
 pub use design::setting::Setting;
 pub use design::variants::Selection;
+pub use design::waits;
 pub use expand::complete::Assumption;
 pub use expand::data::{PRODUCTS, PRODUCTS_YAML, default_lag, defaults, product, products, source};
 pub use expand::limits::{Harm, ProfileLimit, Situation};

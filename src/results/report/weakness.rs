@@ -143,6 +143,15 @@ pub enum WeaknessKind {
         other_failures: usize,
         event: TimelineEvent,
     },
+    /// A stated wait of `delay` seconds changes no figure of any failure, even if it is much longer.
+    IdleWait {
+        delay: f64,
+        help: String,
+    },
+    /// The trials for `IdleWait` have reached their bound. The subject has the first wait that is left.
+    UntriedWaits {
+        count: usize,
+    },
     AssumedRepair {
         when: String,
         #[serde(deserialize_with = "endless")]
@@ -257,6 +266,8 @@ impl WeaknessKind {
             | LostBase { .. }
             | NoEffect { .. }
             | FailedStep { .. }
+            | IdleWait { .. }
+            | UntriedWaits { .. }
             | AssumedRepair { .. }
             | StretchedCluster { .. }
             | TransientPeak { .. } => Rank::Observed,
@@ -296,6 +307,7 @@ impl Weakness {
             PartialBackup { .. } => "; if it is a full backup, raise its `duration`".into(),
             LostBase { base, .. } => format!("; if it holds only logs, replace it with `logs_every` on {base}"),
             UndrainedMaintenance { .. } => "; set `drain` to move them before each shutdown".into(),
+            IdleWait { help, .. } => format!("; {help}"),
             AssumedRepair { .. } => "; state `for` or `restart`".into(),
             StretchedCluster { .. } => "; if they cannot, set `placement.within: site`".into(),
             TransientPeak { when: Some(when), trial, .. } => how_to_replay(&label::failure(report, when), *trial),
@@ -412,6 +424,10 @@ impl Weakness {
             NoEffect { when, event } => format!("{when}: {event}"),
             FailedStep { when, other_failures, event } => {
                 format!("{}{}: {event}", failure(when), and_others(*other_failures, "other failure"))
+            }
+            IdleWait { delay, .. } => format!("the wait of {} in `{}` delays no recovery", time(*delay), self.path),
+            UntriedWaits { count } => {
+                format!("not tested for an effect, to save time: {}", plural(*count, "stated wait"))
             }
             AssumedRepair { when, duration } => {
                 format!("{when}: {it} is assumed to be down for {}", time(*duration))

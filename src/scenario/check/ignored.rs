@@ -1,15 +1,17 @@
-//! Warns of names that are read as something wider, and of fallbacks and runbook steps that change nothing.
+//! Warns of names that are read as something wider, and of fallbacks, health checks and runbook steps that do not do
+//! what they seem to.
 //!
 //! Each would make a design seem better than its author has described it, so a pass that it could reverse gets a condition.
 
 use super::Checker;
 use crate::grammar::hint::code;
 use crate::grammar::path::without_places;
-use crate::model::{Ignored, Only, Owner, Readiness, Runbook, Scenario, Service, Standby, without_place};
+use crate::model::{Ignored, Only, Owner, Readiness, Runbook, Scenario, Service, Standby, Via, without_place};
 use crate::query::find::{callers, find, grounds, host_pools, is_within, site, stand};
+use crate::query::listener::has_choice;
 use crate::query::standby;
 use hadr_core::phrase::quote;
-use hadr_core::value::Law;
+use hadr_core::value::{Law, Span};
 use std::collections::BTreeSet;
 
 impl Checker<'_> {
@@ -71,6 +73,7 @@ fn separate_places(name: &str, by_site: bool, spots: &[String], scenario: &Scena
 pub fn check(checker: &mut Checker<'_>) {
     fallbacks(checker);
     cold_groups(checker);
+    slow_checks(checker);
     for (name, runbook) in &checker.scenario.runbooks {
         steps(checker, name, runbook);
     }
@@ -125,6 +128,35 @@ fn cold_groups(checker: &mut Checker<'_>) {
             let delay = scenario.services[fallback].start.as_ref().map_or(0.0, Law::mean);
             let owner = Owner::Users(without_place(name).into());
             checker.ignore(&format!("services.{fallback}.failover.standby"), owner, Some(delay), message, help.into());
+        }
+    }
+}
+
+/// The probe of a global balancer is easily written on the service, where it chooses only among the instances. It has an
+/// effect there, so no trial can show the mistake.
+fn slow_checks(checker: &mut Checker<'_>) {
+    let scenario = checker.scenario;
+    for (name, users) in scenario.users.iter().filter(|(_, users)| has_choice(users)) {
+        let Via::Dns(dns) = &users.via else { continue };
+        if dns.decided_by.is_some()
+            || checker.notes.positions.contains_key(&format!("users.{name}.via.dns.health_check"))
+        {
+            continue;
+        }
+        let default = dns.health_check.detection_time();
+        let entries = users.split.keys().map(String::as_str).chain([&*users.enter]);
+        for entry in entries.flat_map(|entry| find(scenario, entry, users.place.as_deref()).unwrap_or_default()) {
+            let service = &scenario.services[entry];
+            let Some(check) = service.health_check.as_ref().filter(|_| service.health_check_is_stated) else {
+                continue;
+            };
+            if check.detection_time() > default {
+                let message = format!("DNS does not use this check, but its own default of {}", Span(default));
+                let help = "state the check that moves users to another entry as their `via.dns.health_check`";
+                let owner = Owner::Service(without_place(entry).into());
+                let delay = Some(check.detection_time() - default);
+                checker.ignore(&format!("services.{entry}.health_check"), owner, delay, message, help.into());
+            }
         }
     }
 }

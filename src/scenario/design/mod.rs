@@ -6,6 +6,7 @@ pub(crate) mod inputs;
 mod locate;
 pub(crate) mod setting;
 pub(crate) mod variants;
+pub mod waits;
 
 use super::check::{UnknownFailures, check};
 use super::model::without_place;
@@ -48,6 +49,7 @@ pub struct Design {
     /// What the file states, but the simulation does not follow.
     #[doc(hidden)]
     pub ignored: Vec<Ignored>,
+    waits: Vec<waits::StatedWait>,
     lines: SharedHashMap<String, usize>,
     /// By path: the product profile that an object is `like`.
     products: HashMap<String, String>,
@@ -320,6 +322,7 @@ impl<'t> Draft<'t> {
             }
         }
         warnings.add(&name, (&scenario, &tree), &unused, &notes.positions);
+        let waits = waits::find(&mut scenario, &tree, &unused);
         let demand = scenario.stated_demand();
         for sample in guesses.iter_mut().chain([&mut scenario]) {
             sample.scale_demand(demand);
@@ -352,6 +355,7 @@ impl<'t> Draft<'t> {
             scenario,
             assumed: assumed.into_values().collect(),
             ignored,
+            waits,
             lines,
             products,
             former_values,

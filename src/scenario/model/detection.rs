@@ -31,6 +31,13 @@ pub struct HealthCheck {
     pub fail_open: Option<bool>,
 }
 
+impl HealthCheck {
+    /// About how long it takes to detect a failure, in seconds.
+    pub(crate) fn detection_time(&self) -> f64 {
+        self.noticed_after.as_ref().map_or(self.interval.0 * f64::from(self.unhealthy_threshold), Law::mean)
+    }
+}
+
 /// The moment of a health check from which the next interval counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]

@@ -13,6 +13,7 @@ mod counterfactual;
 mod defaults;
 mod evidence;
 pub(crate) mod guesses;
+mod idle_waits;
 mod ignored;
 mod incident_times;
 mod model_limits;
@@ -33,8 +34,14 @@ use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::{Held, ReportBuilder};
 use hadr_scenario::Design;
 
-/// Also notes the limits of the model on which a pass rests, and the services that it leaves out.
-pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, report: &mut ReportBuilder) {
+/// Also notes the limits of the model on which a pass rests, and the services that it leaves out, and reports the
+/// stated waits that delay nothing. `awaited` has the keys on the critical paths of the failures.
+pub(super) fn collect(
+    evidence: &Evidence,
+    missed_readings: &MissedReadings,
+    awaited: &SortedSet<String>,
+    report: &mut ReportBuilder,
+) {
     let goals = evidence.study.context.goals;
     let may_pass = |&number: &usize| goals[number].is_annual() || report.objectives[number].verdict == Held::Met;
     let passing: Vec<usize> = (0..goals.len()).filter(may_pass).collect();
@@ -46,6 +53,7 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
         by_objective[number].push(condition);
     }
 
+    let idle = idle_waits::find(evidence, awaited, report);
     let mut profile_limits = profile_limits::ProfileLimits::new(evidence);
     let mut seen_failures = SortedSet::new();
     let mut seen_pools = SortedSet::new();
@@ -65,6 +73,7 @@ pub(super) fn collect(evidence: &Evidence, missed_readings: &MissedReadings, rep
             conditions.extend(missed_readings.conditions(number, goal, evidence));
             conditions.extend(backups::untested(goal, evidence));
             conditions.extend(ignored::conditions(goal, &report.objectives[number], evidence));
+            conditions.extend(idle_waits::condition(&idle, goal, &report.objectives[number], evidence));
             conditions.extend(unserved::load(goal, evidence));
             let (running_standbys, note_on_standbys) = standbys::find(number, goal, evidence);
             conditions.extend(running_standbys);

@@ -154,7 +154,7 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     if has_replay {
         reasons::add(&FailureStudy { cases: &results.cases, ..study }, &results.outcomes, asked.trial, &mut report);
     }
-    let Results { mut cases, mut outcomes, mut loads, traces, missed_readings, .. } = results;
+    let Results { mut cases, mut outcomes, mut loads, traces, missed_readings, awaited, .. } = results;
     overloads::revise_rtos(&FailureStudy { cases: &cases, ..study }, &outcomes, &mut loads, asked, &mut report);
     let is_probe = asked.verdicts_only && asked.only.is_some();
     if let Some(design) = task.design
@@ -165,7 +165,7 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
         let study = &FailureStudy { cases: &cases, ..study };
         let is_sampled = context.plan.is_sampled();
         let evidence = Evidence { study, outcomes: &outcomes, normal, design, is_sampled };
-        conditions::collect(&evidence, &missed_readings, &mut report);
+        conditions::collect(&evidence, &missed_readings, &awaited, &mut report);
     }
     omit_rtos_missed_without_failure(&mut loads, &report);
     report.redistribution = loads;

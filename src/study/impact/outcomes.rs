@@ -35,6 +35,8 @@ pub(super) struct Results {
     /// The objectives that are missed only because repair times vary.
     pub missed_by_spread: SortedSet<Key>,
     pub missed_readings: MissedReadings,
+    /// The keys of the waits on the critical paths. Empty unless `has_replay`.
+    pub awaited: SortedSet<String>,
 }
 
 /// Simulates `study.cases` and their variations. `results` has the timelines of the first cases, and `normal` is the
@@ -146,6 +148,7 @@ struct FirstTrial {
     outcome: Outcome,
     load: Redistribution,
     trace: Option<Trace>,
+    awaited: SortedSet<String>,
 }
 
 impl Results {
@@ -162,11 +165,12 @@ impl Results {
             first_trial(&FailureStudy { context, ..*study }, case, chance, asked, trial, tracer.as_mut())
         };
         let store = |result: Option<FirstTrial>| {
-            if let Some(FirstTrial { case, outcome, load, trace }) = result {
+            if let Some(FirstTrial { case, outcome, load, trace, awaited }) = result {
                 results.cases.push(case);
                 results.outcomes.push(outcome);
                 results.loads.push(load);
                 results.traces.extend(trace);
+                results.awaited.extend(awaited);
             }
         };
         let init = || (Trial::new(context.system), has_replay.then(Tracer::default));
@@ -191,6 +195,7 @@ impl Results {
         self.outcomes.append(&mut added.outcomes);
         self.loads.append(&mut added.loads);
         self.traces.append(&mut added.traces);
+        self.awaited.extend(added.awaited);
     }
 }
 
@@ -210,13 +215,14 @@ fn first_trial(
         tracer.begin(traced_failure(&case, context));
     }
     let (mut outcome, load) = trial_with_timeline(study, &case, chance, trial, tracer.as_deref_mut())?;
+    let mut awaited = SortedSet::new();
     if tracer.is_some() {
-        outcome.history.bottlenecks = reasons::bottlenecks(study, &case, asked.trial, &outcome.history);
+        outcome.history.bottlenecks = reasons::bottlenecks(study, &case, asked.trial, &outcome.history, &mut awaited);
     }
     // The bottlenecks are read from the journal, so it can be dropped only now.
     outcome.history.journal = Journal::default();
     let trace = tracer.map(|tracer| tracer.finish(&outcome, context.system));
-    Some(FirstTrial { case, outcome, load, trace })
+    Some(FirstTrial { case, outcome, load, trace, awaited })
 }
 
 fn traced_failure(case: &Case, context: &Context) -> TracedFailure {

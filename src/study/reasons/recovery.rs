@@ -5,6 +5,7 @@ use crate::critical_path::{Interruption, ObstacleProbe, Setting};
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::trial::failure_study::FailureStudy;
+use hadr_core::sorted::SortedSet;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Affected;
 use hadr_results::Bottleneck;
@@ -85,12 +86,14 @@ fn without_failure(study: &FailureStudy, goal: &Goal) -> Option<CriticalPath> {
     Some(setting.describe(&traces[0], probe.obstacles(0, &setting, record)))
 }
 
-/// What decides the recovery time of each user group that is down in the logged `record` of a trial.
+/// What decides the recovery time of each user group that is down in the logged `record` of a trial. Adds the keys
+/// of those waits to `awaited`.
 pub(crate) fn bottlenecks(
     study: &FailureStudy,
     case: &Case,
     number: Option<u32>,
     record: &TrialRecord,
+    awaited: &mut SortedSet<String>,
 ) -> Vec<(String, Bottleneck)> {
     let mut interruptions = Vec::new();
     for (group, users) in record.kinds.iter().enumerate() {
@@ -104,6 +107,8 @@ pub(crate) fn bottlenecks(
     let mut all = Vec::new();
     for trace in &traces {
         let path = setting.describe(trace, Vec::new());
+        let timed = path.waits.iter().filter(|wait| wait.duration > 0.0);
+        awaited.extend(timed.filter_map(|wait| Some(wait.key.as_ref()?.path.clone())));
         all.push((path.subject.clone(), Bottleneck::of(&path)));
     }
 
@@ -123,7 +128,9 @@ pub(crate) fn bottlenecks(
 /// Why users wait for the repair of a failure, with mean times.
 pub(crate) fn first_obstacle(study: &FailureStudy, case: &Case) -> Option<Obstacle> {
     let (record, _) = DecidingTrial { case, number: None }.observe(study, &mut Unobserved);
-    bottlenecks(study, case, None, &record).into_iter().find_map(|(_, bottleneck)| bottleneck.obstacle)
+    bottlenecks(study, case, None, &record, &mut SortedSet::new())
+        .into_iter()
+        .find_map(|(_, bottleneck)| bottleneck.obstacle)
 }
 
 pub(super) fn setting<'a>(study: &FailureStudy<'a>, case: Option<&'a Case>) -> Setting<'a> {

@@ -37,8 +37,11 @@ pub(crate) fn doubts(report: &Report, figures: Doubted) -> Vec<String> {
 /// None for a finding that stands beside its objective, or that questions no verdict.
 fn doubted(report: &Report, weakness: &Weakness) -> Option<Doubted> {
     let is_met_utilization = |one: &Verdict| (one.metric, one.verdict) == (Metric::Utilization, Held::Met);
+    let mut conditions =
+        report.objectives.iter().flat_map(|objective| report.conditions(objective).unwrap_or_default());
     match weakness.kind {
         WeaknessKind::DecisiveAssumption { .. } => None,
+        WeaknessKind::IdleWait { .. } if conditions.any(|condition| condition.key == weakness.path) => None,
         WeaknessKind::TransientPeak { .. } if !report.objectives.iter().any(is_met_utilization) => None,
         WeaknessKind::ImpliedLinks { .. } | WeaknessKind::GuessedCause { .. } => Some(Doubted::AnnualDowntime),
         _ => Some(Doubted::All),

@@ -2,6 +2,7 @@
 
 mod examples;
 mod generated;
+mod idle_waits;
 mod profiles;
 
 use crate::support::{read, run_failures};

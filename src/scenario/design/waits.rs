@@ -1,0 +1,236 @@
+//! The waits of a recovery that a file states, so that a study can lengthen each and see whether it counts.
+
+use super::Design;
+use crate::grammar::path::without_places;
+use crate::model::{Detect, HealthCheck, Owner, Scenario, Service, Via};
+use crate::syntax::problem::{File, Place};
+use crate::syntax::tree::{Kind, Node};
+use crate::unused::Unused;
+use hadr_core::value::{Law, Span};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The factor by which a wait is lengthened.
+const FACTOR: f64 = 10.0;
+
+/// One statement of a file. `like`, `in_each` and anchors copy it, and it counts if any of its copies does.
+#[derive(Clone)]
+pub struct StatedWait {
+    /// The entry and the path of each copy, as in `services.web@lisbon.start`. Never empty.
+    pub copies: Vec<(Waiter, String)>,
+    /// The mean of the first copy.
+    pub seconds: f64,
+    /// Whether a variant has it from the baseline, which may be the design that needs it.
+    pub is_inherited: bool,
+    place: Place,
+}
+
+/// The entry that has a wait.
+#[derive(Clone, PartialEq)]
+pub enum Waiter {
+    Service(String),
+    /// A service, for a wait that only its restore has.
+    Restore(String),
+    Users(String),
+    Person(String),
+    Runbook(String),
+}
+
+impl Waiter {
+    fn entry(&self) -> [&str; 2] {
+        match self {
+            Self::Service(name) | Self::Restore(name) => ["services", name],
+            Self::Users(name) => ["users", name],
+            Self::Person(name) => ["people", name],
+            Self::Runbook(name) => ["runbooks", name],
+        }
+    }
+
+    fn path(&self, key: &str) -> String {
+        format!("{}.{key}", self.entry().join("."))
+    }
+}
+
+impl StatedWait {
+    /// A scenario in which it takes ten times as long, and `extra` seconds more. A wait is never shortened, since one
+    /// that is ignored can start to count when it ends before another.
+    pub fn lengthened(&self, scenario: &Scenario, extra: f64) -> Scenario {
+        let paths: BTreeSet<&String> = self.copies.iter().map(|(_, path)| path).collect();
+        let mut lengthened = scenario.clone();
+        visit(&mut lengthened, &mut |waiter, key, time| {
+            if paths.contains(&waiter.path(key)) {
+                time.lengthen(extra);
+            }
+        });
+        lengthened
+    }
+
+    /// What to do if it delays no recovery.
+    pub fn help(&self, scenario: &Scenario) -> &'static str {
+        let is_manual = |name: &str| scenario.services[name].failover.as_ref().is_some_and(|group| group.is_manual());
+        match &self.copies[0] {
+            (Waiter::Runbook(_), _) => {
+                "if users wait for this step, add its `duration` to that of the step that brings them back"
+            }
+            (waiter @ Waiter::Service(name), path) if *path == waiter.path("failover.detect") && is_manual(name) => {
+                "a person decides this failover; if it is automatic, set `failover.automatic: anywhere`"
+            }
+            _ => "remove it, or see in `--timeline` what the recovery waits for instead",
+        }
+    }
+}
+
+/// The stated waits of a design in the order of its file, except guesses and those that have had a warning.
+pub fn of(design: &Design) -> Vec<&StatedWait> {
+    let mut skipped: BTreeSet<String> = design.uses_of_guesses().into_iter().map(|(_, guess)| guess.path).collect();
+    for ignored in &design.ignored {
+        skipped.insert(ignored.path.clone());
+        // Users whose route is ignored need none of the waits on it.
+        if let (None, Owner::Users(name)) = (ignored.delay, &ignored.owner) {
+            skipped.insert(format!("users.{name}"));
+        }
+        // The delay of an ignored step includes the times before it.
+        for (name, runbook) in &design.scenario.runbooks {
+            if ignored.path.starts_with(&format!("runbooks.{name}.steps.")) {
+                skipped.extend([format!("runbooks.{name}"), format!("people.{}", &*runbook.by)]);
+            }
+        }
+    }
+    let is_skipped = |path: &str| {
+        let below = format!("{}.", without_places(path));
+        below.match_indices('.').any(|(end, _)| skipped.contains(&below[..end]))
+            || skipped.range(below.clone()..).next().is_some_and(|next| next.starts_with(&below))
+    };
+    design.waits.iter().filter(|wait| !wait.copies.iter().any(|(_, path)| is_skipped(path))).collect()
+}
+
+/// `tree` is the completed design. The scenario is left as it is.
+pub(super) fn find(scenario: &mut Scenario, tree: &Node<'_>, unused: &Unused) -> Vec<StatedWait> {
+    // A setting has the position of the object that it changes, so the position alone does not identify a statement.
+    let mut all: BTreeMap<(Place, String), StatedWait> = BTreeMap::new();
+    visit(scenario, &mut |waiter, key, time| {
+        let Some(place) = tree.descend(&waiter.entry()).and_then(|entry| stated_time(entry.at(key)?)) else { return };
+        let (path, seconds) = (waiter.path(key), time.seconds());
+        let is_unused_check = matches!(time, Time::Check(_))
+            && ["interval", "noticed_after"].iter().all(|key| unused.contains(&format!("{path}.{key}")));
+        if seconds > 0.0 && !unused.contains(&path) && !is_unused_check {
+            let first = StatedWait { copies: Vec::new(), seconds, is_inherited: false, place };
+            let wait = all.entry((place, key.into())).or_insert(first);
+            wait.copies.push((waiter.clone(), path));
+        }
+    });
+    all.into_values().collect()
+}
+
+/// `changes` is what a variant states.
+pub(super) fn mark_inherited(variant: &mut Design, changes: &Node<'_>) {
+    fn has(node: &Node<'_>, place: Place) -> bool {
+        node.place == place || node.children().any(|child| has(child, place))
+    }
+    for wait in &mut variant.waits {
+        wait.is_inherited = !has(changes, wait.place);
+    }
+}
+
+/// The position of a duration or a threshold in a value, if the file states one.
+fn stated_time(node: &Node<'_>) -> Option<Place> {
+    match &node.kind {
+        Kind::Text(_) | Kind::Number(_) if node.place.file != File::Own => None,
+        Kind::Text(_) => node.read::<Span>().is_ok().then_some(node.place),
+        Kind::Number(_) => Some(node.place),
+        _ => node.children().find_map(stated_time),
+    }
+}
+
+enum Time<'s> {
+    Law(&'s mut Law),
+    Span(&'s mut Span),
+    Check(&'s mut HealthCheck),
+}
+
+impl Time<'_> {
+    fn seconds(&self) -> f64 {
+        match self {
+            Self::Law(law) => law.mean(),
+            Self::Span(span) => span.0,
+            Self::Check(check) => check.detection_time(),
+        }
+    }
+
+    fn lengthen(self, extra: f64) {
+        match self {
+            Self::Law(law) => *law = Law::Fixed(Span(FACTOR * law.mean() + extra)),
+            Self::Span(span) => span.0 = FACTOR * span.0 + extra,
+            Self::Check(HealthCheck { noticed_after: Some(law), .. }) => Time::Law(law).lengthen(extra),
+            Self::Check(HealthCheck { interval, .. }) => Time::Span(interval).lengthen(extra),
+        }
+    }
+}
+
+/// Gets the entry of a wait, its key in that entry, and its value.
+type Visitor<'v> = dyn FnMut(&Waiter, &str, Time) + 'v;
+
+/// Visits each wait of a recovery, stated or not. A health check or a detector is one wait.
+fn visit(scenario: &mut Scenario, each: &mut Visitor) {
+    for (name, service) in &mut scenario.services {
+        visit_service(name, service, each);
+    }
+    for (name, users) in &mut scenario.users {
+        let waiter = &Waiter::Users(name.clone());
+        match &mut users.via {
+            Via::Dns(dns) => {
+                each(waiter, "via.dns.ttl", Time::Span(&mut dns.ttl));
+                each(waiter, "via.dns.health_check", Time::Check(&mut dns.health_check));
+            }
+            Via::LoadBalancer(balancer) => {
+                each(waiter, "via.load_balancer.health_check", Time::Check(&mut balancer.health_check));
+            }
+            Via::Client => {}
+        }
+    }
+    for (name, person) in &mut scenario.people {
+        for (key, law) in [("notice", &mut person.notice), ("decide", &mut person.decide), ("act", &mut person.act)] {
+            each(&Waiter::Person(name.clone()), key, Time::Law(law));
+        }
+    }
+    for (name, runbook) in scenario.runbooks.iter_mut().filter(|(_, runbook)| runbook.when.back.is_empty()) {
+        for (number, step) in (1..).zip(&mut runbook.steps) {
+            let key = format!("steps.{number}.duration");
+            each(&Waiter::Runbook(name.clone()), &key, Time::Law(&mut step.duration.base));
+        }
+    }
+}
+
+fn visit_service(name: &str, service: &mut Service, each: &mut Visitor) {
+    let waiter = &Waiter::Service(name.into());
+    if let Some(start) = &mut service.start {
+        each(waiter, "start", Time::Law(start));
+    }
+    if let Some(check) = service.health_check.as_mut().filter(|_| service.health_check_is_stated) {
+        each(waiter, "health_check", Time::Check(check));
+    }
+    if let Some(timeout) = &mut service.placement.evict_after {
+        each(waiter, "placement.evict_after", Time::Span(timeout));
+    }
+    if let Some(scheduler) = &mut service.reschedule {
+        each(waiter, "reschedule.noticed_after", Time::Law(&mut scheduler.noticed_after));
+        each(waiter, "reschedule.evict_after", Time::Span(&mut scheduler.evict_after));
+        each(waiter, "reschedule.start", Time::Law(&mut scheduler.start));
+    }
+    if let Some(restore) = &mut service.restore {
+        each(&Waiter::Restore(name.into()), "restore.duration", Time::Law(&mut restore.duration));
+    }
+    let Some(failover) = &mut service.failover else { return };
+    // With two promotion times, the failures may need only one.
+    if failover.promotion.cross_site.is_none() {
+        each(waiter, "failover.promotion.duration", Time::Law(&mut failover.promotion.duration));
+    }
+    let detection = match &mut failover.detect {
+        Detect::Heartbeat(heartbeat) => Time::Span(&mut heartbeat.timeout),
+        Detect::Lease(lease) => Time::Span(&mut lease.ttl),
+        Detect::Election(election) => Time::Span(&mut election.timeout),
+        Detect::Advertisement(advertisement) => Time::Span(&mut advertisement.interval),
+        Detect::HealthCheck(check) => Time::Check(check),
+        Detect::NoticedAfter(law) => Time::Law(law),
+    };
+    each(waiter, "failover.detect", detection);
+}

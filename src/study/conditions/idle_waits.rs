@@ -1,0 +1,368 @@
+//! Finds the stated waits that delay no recovery, by making each much longer and repeating the failures.
+//!
+//! A wait on a critical path needs no trial. Nor is one tried that no failure concerns, such as that of a person who
+//! acts only after a second failure. A variant can make a wait of the baseline needless, so it reports that only as a
+//! condition.
+
+use super::evidence::{Evidence, counts_for};
+use crate::execution::context::Context;
+use crate::failures::case::Case;
+use crate::failures::script::Action;
+use crate::goal::Goal;
+use crate::search::refine::exceeds;
+use crate::structure::independence::{Influence, Reach};
+use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_core::event::{EventKind, Subject, SubjectKind};
+use hadr_core::seconds::YEAR;
+use hadr_core::sorted::{SortedMap, SortedSet};
+use hadr_record::baseline::Affected;
+use hadr_record::dependencies::Dependencies;
+use hadr_record::{Key, figures};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::{Disruption, Kind, Metric, Origin, ReportBuilder, Verdict};
+use hadr_scenario::waits::{self, StatedWait, Waiter};
+use hadr_sim::engine::Chance;
+use hadr_sim::system::dependencies::TriggerSubject;
+use hadr_sim::system::shortcuts::Shortcuts;
+use hadr_sim::system::{Component, Runbook, System, When};
+use hadr_sim::{Injection, Observer, Trial};
+
+/// The most trials with a lengthened wait in one design.
+const MAX_TRIALS: usize = 200;
+/// A trial takes longer with more services, so their product is bounded too.
+const MAX_SERVICE_TRIALS: usize = 10_000;
+
+/// A wait that delays no recovery.
+pub(super) struct IdleWait<'a> {
+    wait: &'a StatedWait,
+    path: String,
+    /// By failure: the services and user groups in whose recovery its author may expect it.
+    concerns: Vec<Vec<TriggerSubject>>,
+}
+
+/// Also adds their findings. `awaited` has the keys on the critical paths of the failures.
+pub(super) fn find<'a>(
+    evidence: &Evidence<'a>,
+    awaited: &SortedSet<String>,
+    report: &mut ReportBuilder,
+) -> Vec<IdleWait<'a>> {
+    let plan = evidence.study.context.plan;
+    let has_all_failures = plan.asked.only.is_none() && !plan.request.is_covered_only;
+    if !has_all_failures || plan.asked.trial.is_some() {
+        return Vec::new();
+    }
+    let mut open = waits::of(evidence.design);
+    open.retain(|wait| wait.copies.iter().all(|(_, path)| !awaited.contains(path)));
+    if open.is_empty() {
+        return Vec::new();
+    }
+
+    let mut trials = Trials::new(evidence);
+    let mut idle = Vec::new();
+    let mut untried = Vec::new();
+    for wait in open {
+        let concerns = trials.concerns(wait);
+        if concerns.iter().all(Vec::is_empty) {
+            continue;
+        }
+        let (waiter, path) = &wait.copies[0];
+        let path = evidence.design.locate(path).path;
+        match trials.changes_a_figure(wait, &concerns) {
+            Some(true) => {}
+            Some(false) => {
+                let help = wait.help(evidence.study.scenario).into();
+                let kind = WeaknessKind::IdleWait { delay: wait.seconds, help };
+                if !wait.is_inherited {
+                    report.add_finding(kind.of(subject(waiter), path.clone()), None);
+                }
+                idle.push(IdleWait { wait, path, concerns });
+            }
+            None => untried.push((waiter, path)),
+        }
+    }
+    if let Some((waiter, path)) = untried.first() {
+        let kind = WeaknessKind::UntriedWaits { count: untried.len() };
+        report.add_finding(kind.of(subject(waiter), path.clone()), None);
+    }
+    idle
+}
+
+fn subject(waiter: &Waiter) -> Subject {
+    match waiter {
+        Waiter::Service(name) | Waiter::Restore(name) => Subject::service(name),
+        Waiter::Users(name) => Subject::users(name),
+        Waiter::Person(name) => Subject::new(SubjectKind::Person, name),
+        Waiter::Runbook(name) => Subject::new(SubjectKind::Runbook, name),
+    }
+}
+
+/// The condition of a pass that the idle waits would reverse, if each covered failure had those that it concerns. Its
+/// figure is an upper bound. For an availability, it is what the estimate would gain.
+pub(super) fn condition(
+    idle: &[IdleWait],
+    goal: &Goal,
+    verdict: &Verdict,
+    evidence: &Evidence,
+) -> Option<VerdictCondition> {
+    if idle.is_empty() || !(goal.limits_recovery() || goal.limits_downtime()) {
+        return None;
+    }
+    let system = evidence.system();
+    let needed = goal.dependencies(system);
+    let mut figure = 0.0;
+    let mut longest_delay = 0.0;
+    let mut involved = SortedSet::new();
+    for (position, (case, record)) in
+        evidence.failures().enumerate().filter(|(_, (case, record))| counts_for(goal, case, record))
+    {
+        let is_concerned = |number: &usize| idle[*number].concerns[position].iter().any(|&one| has(&needed, one));
+        let numbers: Vec<usize> = (0..idle.len()).filter(is_concerned).collect();
+        let delay: f64 = numbers.iter().map(|&number| idle[number].wait.seconds).sum();
+        if goal.limits_recovery() {
+            let judged = verdict.failures.iter().find(|failure| failure.when == case.disruption.name);
+            let value = judged.map_or_else(|| goal.measure(record, system), |failure| failure.value);
+            if value == 0.0 || value + delay <= goal.limit() {
+                continue;
+            }
+            figure = f64::max(figure, value + delay);
+        } else {
+            let is_down = goal.downtimes(record, &(case.at..case.at + YEAR), system).iter().any(|&time| time > 0.0);
+            let Some(mtbf) = case.disruption.mtbf.filter(|_| is_down) else { continue };
+            figure += goal.annual_effect(delay, mtbf / f64::from(case.disruption.origin.count()));
+        }
+        longest_delay = f64::max(longest_delay, delay);
+        involved.extend(numbers);
+    }
+
+    let IdleWait { wait, path, .. } =
+        involved.iter().map(|&number| &idle[number]).max_by(|a, b| a.wait.seconds.total_cmp(&b.wait.seconds))?;
+    let message = match involved.len() {
+        1 => format!("`{path}` delays no recovery"),
+        count => format!("{count} waits, such as `{path}`, delay no recovery"),
+    };
+    let help = wait.help(evidence.study.scenario).into();
+    let kind = ConditionKind::Ignored { message, help, delay: Some(longest_delay) };
+    Some(VerdictCondition::new(kind, Vec::new(), path.clone(), Some(goal.otherwise(figure, None))))
+}
+
+fn has(needed: &Dependencies, subject: TriggerSubject) -> bool {
+    match subject {
+        TriggerSubject::Service(service) => needed.contain(service),
+        TriggerSubject::Users(group) => needed.users().contains(&group),
+    }
+}
+
+/// The failures of a design, repeated with one lengthened wait at a time.
+struct Trials<'e, 'a> {
+    evidence: &'e Evidence<'a>,
+    /// By failure: what each of its components can interrupt.
+    reaches: Vec<Vec<Reach>>,
+    /// The positions of the failures with a recovery that could be delayed: an outage begins, and all outages end.
+    recovering: Vec<usize>,
+    /// What any user group or objective needs.
+    needed: Vec<Dependencies>,
+    /// The longest finite recovery, in seconds. A wait that is longer by this much outlasts any that runs beside it.
+    longest_recovery: f64,
+    /// By the name of a failure, once it is needed.
+    unchanged: SortedMap<String, Observed>,
+    left: usize,
+}
+
+impl<'e, 'a> Trials<'e, 'a> {
+    fn new(evidence: &'e Evidence<'a>) -> Self {
+        let system = evidence.system();
+        let influence = Influence::new(system);
+        let reach =
+            |case: &Case| case.failures(system).map(|(_, component)| influence.reach(component, system)).collect();
+        let users = Vec::from_iter((0..system.user_groups().len()).map(|group| Affected::Users { group, full: true }));
+        let mut needed = vec![Dependencies::of_all(&users, system)];
+        needed.extend(evidence.study.context.goals.iter().map(|goal| goal.dependencies(system)));
+        let figures = evidence.outcomes.iter().flat_map(|outcome| outcome.expected.iter());
+        let recoveries = figures
+            .filter(|(key, time)| key.metric == Metric::TimeToRecover && !key.is_objective() && time.is_finite());
+        let has_recovery = |position: &usize| {
+            let record = &evidence.outcomes[*position].history;
+            let rtos = evidence.study.context.goals.iter().filter(|goal| goal.limits_recovery());
+            let harm = rtos.map(|goal| goal.measure(record, system)).fold(record.severity(), f64::max);
+            harm > 0.0 && harm.is_finite()
+        };
+        Self {
+            evidence,
+            recovering: (0..evidence.outcomes.len()).filter(has_recovery).collect(),
+            reaches: evidence.study.cases.iter().map(reach).collect(),
+            needed,
+            longest_recovery: recoveries.map(|(_, time)| *time).fold(0.0, f64::max),
+            unchanged: SortedMap::new(),
+            left: MAX_TRIALS.min(MAX_SERVICE_TRIALS / system.services.len().max(1)),
+        }
+    }
+
+    /// See `IdleWait::concerns`.
+    fn concerns(&self, wait: &StatedWait) -> Vec<Vec<TriggerSubject>> {
+        let mut by_failure = vec![Vec::new(); self.reaches.len()];
+        for (waiter, _) in wait.copies.iter().filter(|(waiter, _)| !self.is_aborted(waiter)) {
+            for (subject, runbook) in subjects(waiter, self.evidence.system()) {
+                if !self.needed.iter().any(|needed| has(needed, subject)) {
+                    continue;
+                }
+                for &position in &self.recovering {
+                    let record = &self.evidence.outcomes[position].history;
+                    let is_concerned = match (runbook, subject) {
+                        (Some(runbook), _) => record.works.iter().any(|work| work.runbook == runbook),
+                        (None, TriggerSubject::Service(service)) => {
+                            self.reaches[position].iter().any(|reach| reach.has_service(service))
+                        }
+                        (None, TriggerSubject::Users(group)) => !record.kinds[group as usize].is_unaffected(),
+                    };
+                    if is_concerned {
+                        by_failure[position].push(subject);
+                    }
+                }
+            }
+        }
+        by_failure
+    }
+
+    /// Whether it is a runbook that some failure aborts. The steps that it does not reach may be meant for that failure.
+    fn is_aborted(&self, waiter: &Waiter) -> bool {
+        let Waiter::Runbook(name) = waiter else { return false };
+        let mut events = self.evidence.failures().flat_map(|(_, record)| &record.log).map(|logged| &logged.event);
+        events.any(|event| matches!(event.kind, EventKind::RunbookAborted { .. }) && event.subject.name == *name)
+    }
+
+    /// None if the trials are used up first. A trial that goes wrong counts as a change.
+    fn changes_a_figure(&mut self, wait: &StatedWait, concerns: &[Vec<TriggerSubject>]) -> Option<bool> {
+        if self.left == 0 {
+            return None;
+        }
+        let evidence = self.evidence;
+        let study = evidence.study;
+        // The failures that are most likely to show the wait come first.
+        let (concerned, others): (Vec<_>, Vec<_>) =
+            study.cases.iter().zip(concerns).partition(|(_, subjects)| !subjects.is_empty());
+        let triggers = lost_triggers(wait, concerns, evidence.system());
+        let cases = concerned.into_iter().chain(others).map(|(case, _)| case).chain(&triggers);
+
+        let scenario = &wait.lengthened(study.scenario, self.longest_recovery);
+        let system = &Shortcuts::of(evidence.system()).compile(scenario);
+        let goals = &Goal::all(scenario, system);
+        for case in cases {
+            self.left = self.left.checked_sub(1)?;
+            let run = |context: &Context| {
+                Observed::of(case, &FailureStudy { context, cases: &[], scenario, unlimited: None, baseline: None })
+            };
+            let changed = study.context.aside(|context| Some(context.with_part(system, goals, run)));
+            let name = &case.disruption.name;
+            if !self.unchanged.contains_key(name) {
+                let run = |study: &FailureStudy| Observed::of(case, &FailureStudy { baseline: None, ..*study });
+                self.unchanged.insert(name.clone(), evidence.aside(run).unwrap_or_default());
+            }
+            if study.context.is_stopped() || changed.is_none_or(|changed| changed.differs_from(&self.unchanged[name])) {
+                return Some(true);
+            }
+        }
+        Some(false)
+    }
+}
+
+/// The loss of each service that calls for the work of a wait, and of nothing else. A runbook can be meant for that,
+/// although it takes several failures, and be needless after the loss of a whole site.
+fn lost_triggers(wait: &StatedWait, concerns: &[Vec<TriggerSubject>], system: &System) -> Vec<Case> {
+    /// In seconds on the trial's clock.
+    const START: f64 = 60.0;
+    if !matches!(wait.copies[0].0, Waiter::Person(_) | Waiter::Runbook(_)) {
+        return Vec::new();
+    }
+    let mut services = SortedSet::new();
+    for subject in concerns.iter().flatten() {
+        if let TriggerSubject::Service(service) = *subject {
+            services.insert(service);
+        }
+    }
+    let mut cases = Vec::new();
+    for spec in services.into_iter().map(|service| system.service(service)).filter(|spec| !spec.instances.is_empty()) {
+        let fail = |instance| Action::new(START, Injection::Fail(Component::Instance(instance), false));
+        let origin = Origin::Failure { kind: Kind::Service, count: 1 };
+        let disruption =
+            Disruption::new(format!("all of {}", spec.name), origin, Vec::new(), spec.name.clone(), f64::INFINITY);
+        cases.push(Case::new(disruption, spec.instances.clone().map(fail).collect()));
+    }
+    cases
+}
+
+/// The services and user groups in whose recovery the waits of an entry may be expected. One with a runbook counts only
+/// where that has run: an implicit runbook is a last resort, but a stated one is what its author expects to happen.
+fn subjects(waiter: &Waiter, system: &System) -> Vec<(TriggerSubject, Option<Runbook>)> {
+    let services = (0..).zip(&system.services);
+    let groups = (0..).zip(system.user_groups());
+    let mut all = Vec::new();
+    match waiter {
+        Waiter::Service(name) => all.extend(
+            services
+                .filter(|(_, spec)| spec.name == *name)
+                .map(|(service, _)| (TriggerSubject::Service(service), None)),
+        ),
+        Waiter::Users(name) => all.extend(
+            groups.filter(|(_, spec)| spec.name == *name).map(|(group, _)| (TriggerSubject::Users(group), None)),
+        ),
+        Waiter::Restore(_) | Waiter::Person(_) | Waiter::Runbook(_) => {}
+    }
+    for (runbook, spec) in (0..).zip(&system.runbooks) {
+        let has_wait = match (waiter, spec.when) {
+            (_, When::Back(_) | When::Apart(_)) => false,
+            (Waiter::Restore(name), When::Bad(service)) => system.service(service).name == *name,
+            (Waiter::Person(name), _) => system.person(spec.by).name == *name,
+            (Waiter::Runbook(name), _) => system.runbook_subject(runbook).is_some_and(|stated| stated.name == *name),
+            _ => false,
+        };
+        if has_wait {
+            all.push((spec.when.subject(system), spec.name.is_none().then_some(runbook)));
+        }
+    }
+    all
+}
+
+/// What a lengthened wait may change in a trial: outages, lost data, loads, and when servers are up. The times of the
+/// steps themselves, and the reasons for which users wait, are left out.
+#[derive(Default)]
+struct Observed {
+    figures: Vec<(Key, f64)>,
+    /// The times at which any instance has changed its state.
+    changes: Vec<f64>,
+}
+
+impl Observed {
+    fn of(case: &Case, study: &FailureStudy) -> Self {
+        let system = study.context.system;
+        let mut result = Self::default();
+        let record = study.simulate(&mut Trial::new(system), case, Chance::Expected, Detail::Observed(&mut result));
+        result.figures = figures(&record, system);
+        result.figures.retain(|(key, _)| key.metric != Metric::Waiting);
+        result.figures.extend(study.objective_values(case, &record));
+        // The value of an RTO is only that of its slowest subject.
+        for (number, goal) in (0..).zip(study.context.goals).filter(|(_, goal)| goal.limits_recovery()) {
+            let interruptions = goal.covered_interruptions(&record, system);
+            result.figures.extend(interruptions.iter().map(|one| (Key::objective(number), one.duration())));
+        }
+        result
+    }
+
+    fn differs_from(&self, other: &Self) -> bool {
+        let differ = |one: f64, other: f64| exceeds(one, other) || exceeds(other, one);
+        let mut figures = self.figures.iter().zip(&other.figures);
+        self.changes != other.changes
+            || self.figures.len() != other.figures.len()
+            || figures.any(|(one, other)| one.0 != other.0 || differ(one.1, other.1))
+    }
+}
+
+impl Observer for Observed {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        if !trial.health.changed().is_empty() {
+            self.changes.push(trial.at.now);
+        }
+    }
+}
