@@ -41,7 +41,7 @@ fn other_objectives_and_figures_do_not_see_the_pairs() {
             .iter()
             .all(|objective| objective.verdict == Held::Missed && objective.when.as_ref().unwrap().contains(", then "))
     );
-    assert_says(&hadr::view::full(&after, false), &["DOUBLE FAILURES"]);
+    assert_says(&hadr::view::full(&after, false), &["! site east, then site west"]);
 }
 
 #[test]

@@ -84,7 +84,7 @@ impl EffectRow<'_> {
     }
 }
 
-/// A row for each of `summaries`, with any failback and the longest outage of any trial.
+/// A row for each of `summaries`, with any failback, the longest outage of any trial, and what prevents a recovery.
 pub(crate) fn each_failure<'a>(report: &'a Report, summaries: &'a [FailureSummary<'a>]) -> Table {
     let mut judgments = judged::by_failure(report);
     let unit = common_unit(summaries);
@@ -99,6 +99,8 @@ pub(crate) fn each_failure<'a>(report: &'a Report, summaries: &'a [FailureSummar
                 seconds => format!("down {} in the worst trial", time(seconds)),
             });
         }
+        let is_endless = summary.recovery_time.is_infinite();
+        notices.extend(summary.reason.clone().filter(|_| is_endless));
         // A rate is that at any time of the week, and at any age of the backups.
         let per_year = summary.per_year().filter(|_| !FailureName(&summary.failure.name).is_variation());
         let name = marked(&and_like_it(&summary.label, summary.components()), worst.stands_out() || summary.is_severe);
