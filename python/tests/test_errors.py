@@ -86,7 +86,7 @@ def test_no_output_replaces_the_times_of_a_drill(shop: hadr.Scenario) -> None:
             report.save(sheet)
         assert sheet.read_text(encoding) == blank + "2 min"
         sheet.write_text(blank, encoding)
-        report.save(sheet)
+        report.save(sheet, force=True)
 
 
 def test_no_output_replaces_a_drill_in_markdown(shop: hadr.Scenario) -> None:
@@ -97,7 +97,20 @@ def test_no_output_replaces_a_drill_in_markdown(shop: hadr.Scenario) -> None:
     with pytest.raises(hadr.UsageError, match="measured times of a drill"):
         report.save(sheet)
     sheet.write_text(blank + "|")
-    report.save(sheet)
+    report.save(sheet, force=True)
+
+
+def test_save_keeps_what_the_command_keeps(shop: hadr.Scenario) -> None:
+    report = shop.run(trials=5)
+    mine = "Application,RTO\nLedger,8 h\n"
+    for save, name in [(report.save, "mine.csv"), (report.save, "mine.json"), (shop.show().save, "mine.mmd")]:
+        Path(name).write_text(mine)
+        with pytest.raises(hadr.FileError, match="not an unedited output"):
+            save(name)
+        assert Path(name).read_text() == mine
+        save(name, force=True)
+        save(name)
+        assert Path(name).read_text() != mine
 
 
 def test_no_output_replaces_a_drill_in_a_workbook(shop: hadr.Scenario) -> None:

@@ -11,6 +11,7 @@ import pytest
 
 import hadr
 from hadr import _scenario
+from support import ROOT
 
 POOL = """\
 hadr: 1
@@ -58,6 +59,12 @@ def test_no_call_replaces_an_input() -> None:
 def test_the_copy_of_a_windows_path_stays_in_its_directory(path: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_scenario, "PurePath", PureWindowsPath)
     assert _scenario._shown(path) == "shop.yaml"
+
+
+def test_the_earlier_result_of_a_chart_may_have_a_relative_path() -> None:
+    for name in ["old.json", "new.json"]:
+        Path(name).write_bytes((ROOT / "tests/compat/v0.9/estate.json").read_bytes())
+    assert hadr.load_report("new.json").chart("changes", before="old.json").svg.startswith("<svg")
 
 
 def test_each_compared_scenario_keeps_its_changes() -> None:

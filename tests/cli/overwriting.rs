@@ -95,6 +95,10 @@ fn a_table_a_log_or_json_of_a_user_is_replaced_only_with_force() {
         ("drill.csv", "dba decides,0:15:00,0:21:00\n"),
         ("drill.csv", "what,expected,measured,Actual\ndba decides,0:15:00,,0:21:00\n"),
         ("plan.md", &format!("{PLAN}\nCall Kim first.\n")),
+        ("schedule.csv", "team,person,start,end,task,owner\ndba,1,0:00:00,0:05:00,decides,Kim\n"),
+        ("schedule.csv", "team,person,start,end,task\ndba,1,0:00:00,0:05:00,decides,Kim\n"),
+        ("targets.csv", "service,rto,recovery_time,rto_verdict,rpo,data_loss,rpo_verdict,owner\n"),
+        ("notes.html", "<html><p>Call Kim first.</p></html>"),
     ] {
         assert!(is_kept(name, content.as_bytes()), "{name}: {content}");
     }
@@ -116,6 +120,9 @@ fn the_outputs_of_earlier_releases_need_no_force() {
         ("v02.md", "## Shop\n\n**1 of 2 objectives missed, 1 met.** Worst: back\n\n| a |\n|---|\n"),
         ("v03.md", "## Shop\n\n**Objectives: 1 of 2 met.** \n\n| a |\n|---|\n"),
         ("v04.md", "## Shop\n\n**At 20% growth a year, headroom lasts.**\n\n**Objectives: none defined.**\n"),
+        ("v09.md", "## Shop\n\nPASS\n\nhadr 0.9.0, random seed 1\n"),
+        ("schedule.csv", "team,person,start,end,task\ndba,1,0:00:00,0:05:00,\"notices a, b\"\n"),
+        ("targets.csv", &read_text("tests/compat/v0.9/targets.csv")),
         ("plan.md", PLAN),
     ] {
         assert!(!is_kept(name, content.as_bytes()), "{name}");
@@ -146,6 +153,23 @@ fn a_plan_with_notes_or_measured_times_is_kept() {
     let compared = plan("--measured plan.md").exits(0).stdout;
     assert_says(&compared, &["0:21:00"]);
     assert_omits(&compared, &["in the sheet:", "unmatched"]);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn an_edited_report_and_a_foreign_diagram_are_kept() {
+    let directory = temp_dir();
+    let path = |name: &str| directory.path().join(name);
+    fs::write(path("shop.yaml"), SHOP).expect("writable");
+    hadr_in(directory.path(), "run shop.yaml -o r.md").exits(0);
+    let report = read_text(path("r.md"));
+    assert!(!is_kept("r.md", report.replace('\n', "\r\n").as_bytes()));
+    assert!(is_kept("r.md", report.replacen('\n', "\n\nAgreed in May.\n", 1).as_bytes()));
+
+    let diagram = "flowchart TB\n  %% by hand\n  web --> db\n";
+    fs::write(path("network.mmd"), diagram).expect("writable");
+    assert_says(&hadr_in(directory.path(), "show shop.yaml -o network.mmd").exits(1).stderr, &["`--force`"]);
+    assert_eq!(read_text(path("network.mmd")), diagram);
 }
 
 #[cfg(feature = "charts")]

@@ -20,10 +20,10 @@ class Picture:
     def svg(self) -> str:
         return self._svg
 
-    def save(self, path: FilePath) -> None:
-        """Writes .svg or .png, or for a diagram also .mmd or .txt."""
+    def save(self, path: FilePath, *, force: bool = False) -> None:
+        """Writes .svg or .png, or for a diagram also .mmd or .txt. `force` is the command's `--force`."""
         check_output(path, self._inputs)
-        write(path, self._draw("picture" + Path(path).suffix))
+        write(path, self._draw("picture" + Path(path).suffix), force)
 
     def _repr_svg_(self) -> str:
         return self._svg

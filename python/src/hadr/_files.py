@@ -1,18 +1,15 @@
 """Reads and writes the user's files."""
 
-import codecs
-import csv
 import os
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import TypeAlias
 
+from ._command import execute
 from ._errors import FileError, UsageError
 
 FilePath: TypeAlias = str | os.PathLike[str]
-
-_UNMEASURED = ("", "\N{EN DASH}", "n/a", "measured")
 
 
 def absolute(path: FilePath) -> Path:
@@ -39,29 +36,7 @@ def read(path: FilePath) -> bytes:
         raise FileError(f"cannot read `{path}`: {error.strerror}") from error
 
 
-def write(path: FilePath, content: bytes) -> None:
-    """Like the command, it refuses to replace a drill sheet that is filled in."""
-    try:
-        if _holds_drill_times(absolute(path)):
-            raise UsageError(f"`{path}` holds the measured times of a drill: choose another name for the output")
-        absolute(path).write_bytes(content)
-    except OSError as error:
-        raise FileError(f"cannot write `{path}`: {error.strerror}") from error
-
-
-def _holds_drill_times(file: Path) -> bool:
-    if file.suffix.lower() not in ("", ".csv", ".txt", ".md") or not file.is_file():
-        return False
-    content = file.read_bytes()
-    encoding = "utf-16" if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig"
-    lines = content.decode(encoding, errors="replace").lower().splitlines()
-    for separator in ",;\t|":
-        rows = ([cell.strip() for cell in row] for row in csv.reader(lines, delimiter=separator))
-        # A file that is no CSV is no drill sheet.
-        with suppress(csv.Error):
-            for header in rows:
-                if "what" in header and "measured" in header:
-                    column = header.index("measured")
-                    # Dashes and colons underline the header in Markdown.
-                    return any(len(row) > column and row[column].strip(":-") not in _UNMEASURED for row in rows)
-    return False
+def write(path: FilePath, content: bytes, force: bool) -> None:
+    """Only the command can tell whether an existing file holds the user's work."""
+    options = [f"--output={absolute(path)}", *(["--force"] if force else [])]
+    execute("copy", options, ["content"], {"content": content})

@@ -120,18 +120,14 @@ class Report:
     def save(self, path: FilePath, *, force: bool = False) -> None:
         """Writes .html, .xlsx, .json, .csv, .md or .txt.
 
-        It replaces no input and no filled-in drill sheet, and only with `force` a workbook that another program saved.
+        It keeps the files that the command keeps, and `force` is the command's `--force`.
         """
         check_output(path, self._inputs)
         suffix = Path(path).suffix.lower()
         if suffix in self._formats:
-            write(path, self._formats[suffix])
-        elif suffix == ".xlsx":
-            # Only the command can tell what an existing workbook holds.
-            options = flags({"output": path, "force": force}, self._inputs).words
-            execute("report", options, [_RESULT], {_RESULT: self._formats[".json"]})
-        elif suffix in (".html", ".csv", ".md", ".txt"):
-            write(path, self._render("report", "report" + suffix))
+            write(path, self._formats[suffix], force)
+        elif suffix in (".html", ".xlsx", ".csv", ".md", ".txt"):
+            write(path, self._render("report", "report" + suffix), force)
         else:
             raise UsageError(f"this result cannot be saved as `{path}`: use .html, .xlsx, .json, .csv, .md or .txt")
 

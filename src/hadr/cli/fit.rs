@@ -2,6 +2,7 @@ use super::console::say;
 use super::end::{End, Failure};
 use super::input::{read, warn};
 use super::new_scenario::{announce, check_vacant, save};
+use super::old_file::with_checksum;
 use super::options::{Overrides, Sampling};
 use super::output::{Output, Overwrite, check_distinct, refused, suffix, write_each};
 use super::parse::pair;
@@ -210,7 +211,7 @@ fn content(path: &Path) -> Result<Content, Failure> {
         Some("yaml" | "yml") => Ok(Content::Scenario),
         Some("txt") => Ok(Content::Result(Format::Text)),
         Some("json") => Ok(Content::Result(Format::Json)),
-        Some("md") => Ok(Content::Document(view::markdown)),
+        Some("md") => Ok(Content::Document(|report| with_checksum(&view::markdown(report)))),
         #[cfg(feature = "charts")]
         Some("html") => Ok(Content::Document(view::page)),
         #[cfg(feature = "charts")]

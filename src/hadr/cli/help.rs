@@ -21,7 +21,7 @@ pub fn with_groups(command: Command, words: &[OsString]) -> Command {
         return command;
     }
     let is_listed = |subcommand: &Command| GROUPS.iter().any(|(_, names)| names.contains(&subcommand.get_name()));
-    assert!(command.get_subcommands().all(is_listed), "each command is in a group");
+    assert!(command.get_subcommands().all(|one| one.is_hide_set() || is_listed(one)), "each command is in a group");
     let heading = *command.get_styles().get_header();
     let literal = *command.get_styles().get_literal();
     let mut groups = String::new();

@@ -8,6 +8,7 @@ mod check;
 mod compare;
 mod completions;
 mod console;
+mod copy;
 mod csv;
 mod end;
 mod explain;
@@ -90,6 +91,7 @@ enum Verb {
     Resume(resume::Resume),
     Merge(merge::Merge),
     Completions(completions::Completions),
+    Copy(copy::CopyFile),
 }
 
 fn run() -> Result<end::End, end::Failure> {
@@ -112,6 +114,7 @@ fn dispatch(verb: Verb) -> Result<end::End, end::Failure> {
         Verb::Import(import) => import.run(),
         Verb::Completions(completions) => completions.run(Args::command()),
         Verb::Study(study) => study.job().and_then(job::Job::run),
+        Verb::Copy(copy) => copy.run(),
         Verb::Batch(batch) => batch.run(),
         Verb::Resume(resume) => resume.run(),
         Verb::Merge(merge) => merge.run(),

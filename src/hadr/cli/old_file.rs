@@ -12,17 +12,22 @@ use std::path::Path;
 
 /// Bytes. No scenario, drill or document of hadr is larger, and a saved result shows in its beginning.
 const LARGEST: u64 = 1 << 24;
-/// How the CSV of a result begins, also in 0.1, and that of `--schedule` and `--targets`.
-const OWN_HEADERS: [&str; 4] = [
-    "variant,when,of,feature,because,metric,",
-    "study,kind,subject,figure,part,unit,",
+/// The headers of a result, also in 0.1, of `--schedule`, and of `--targets`, also up to 0.8.
+const OWN_HEADERS: [&str; 5] = [
+    "variant,when,of,feature,because,metric,value,unit,low,high,trials,p5,median,p95,worst,limit,verdict,inputs_low,\
+    inputs_high,before,judged",
+    "study,kind,subject,figure,part,unit,value,lower,upper,story,p5,p95,worst",
     "team,person,start,end,task",
-    "service,rto,recovery_time,rto_verdict,",
+    "service,rto,recovery_time,rto_verdict,rpo,data_loss,rpo_verdict,verdict,main_wait,conditions",
+    "service,rto,recovery_time,rto_verdict,rpo,data_loss,rpo_verdict",
 ];
 const BLANK_DRILL: &str = "what,expected,measured";
+/// Every diagram in Mermaid lies between these.
+const MERMAID_START: &str = "flowchart TB\n  %% ";
+const MERMAID_END: &str = "classDef alert stroke:#a51c30,stroke-width:3px";
 /// The columns of the steps in a plan. Those after the third are from 0.2.
 const STEP_COLUMNS: [&str; 6] = ["step", "expected", "90% of trials", "what", "in 9 of 10 cases", "in the drill"];
-/// How the last line of a plan begins.
+/// How the last line of a plan or a report in Markdown begins.
 const CHECKSUM: &str = "<!-- hadr checksum ";
 
 /// Why not even `--force` may replace a file.
@@ -97,10 +102,10 @@ fn has_key(text: &str, key: &str, value: &str) -> bool {
     })
 }
 
-/// Whether a file may be a table, a log or JSON. Text output has no fixed form, so a `.txt` is judged by its lines.
+/// Whether a file may be a table, a log, JSON, a page or a diagram. Text output has no fixed form, so a `.txt` is judged by its lines.
 fn may_hold_data(suffix: &str, text: &str) -> bool {
     let text = text.trim_start();
-    if ["csv", "json", "md"].contains(&suffix) {
+    if ["csv", "json", "md", "html", "mmd"].contains(&suffix) {
         return true;
     } else if text.starts_with('<') {
         return text.contains("<table");
@@ -129,22 +134,37 @@ fn is_record(line: &str) -> bool {
 }
 
 fn is_own_output(text: &str) -> bool {
+    // Git may change the ends of lines.
+    let text = &text.replace("\r\n", "\n");
     let mut lines = text.lines();
     let first = lines.next().unwrap_or_default();
-    if first == BLANK_DRILL {
+    if let Some((document, _)) = text.rsplit_once(CHECKSUM).filter(|_| first.starts_with('#')) {
+        return with_checksum(document).trim_end() == text;
+    } else if OWN_HEADERS.contains(&first) {
+        return has_no_further_column(text);
+    } else if first == BLANK_DRILL {
         // Only the name of a step can hold a comma, and it is then quoted.
         let is_blank =
             |line: &str| line.ends_with(',') && line.rsplit('"').next().unwrap_or(line).matches(',').count() == 2;
         return lines.all(is_blank);
     }
     let has_version = || (0..10).any(|major| has_key(text, "hadr", &format!("\"{major}.")));
-    OWN_HEADERS.iter().any(|header| first.starts_with(header))
+    text.starts_with(MERMAID_START) && text.ends_with(MERMAID_END)
         || text.starts_with('{') && (has_version() || hadr_input::legacy::is_result(text))
         || text.starts_with('<') && text.rsplit_once("<footer").is_some_and(|(_, footer)| footer.contains("hadr"))
         || is_own_report(text)
         || is_own_plan(text)
 }
 
+/// Whether no row of a CSV has more cells than the first.
+fn has_no_further_column(text: &str) -> bool {
+    let unquoted: String = text.split('"').step_by(2).collect();
+    let mut widths = unquoted.lines().map(|row| row.matches(',').count());
+    let first = widths.next();
+    widths.all(|width| Some(width) <= first)
+}
+
+/// One without a checksum: up to 0.9, or from the standard output.
 fn is_own_report(text: &str) -> bool {
     let last = text.lines().next_back().unwrap_or_default();
     let has_footer = last.starts_with("hadr ") && last.contains(", random seed ");
@@ -161,20 +181,15 @@ fn is_own_report(text: &str) -> bool {
         || text.starts_with("# ") && text.lines().any(is_footer_of_0_1)
 }
 
-/// A plan as it is written to a file. Its prose has no fixed form, so only a checksum can show an edit.
-pub fn with_checksum(plan: &str) -> String {
-    let plan = plan.trim_end();
-    format!("{plan}\n\n{CHECKSUM}{} -->\n", digest(plan.as_bytes()))
+/// Markdown as it is written to a file. Its prose has no fixed form, so only a checksum can show an edit.
+pub fn with_checksum(document: &str) -> String {
+    let document = document.trim_end();
+    format!("{document}\n\n{CHECKSUM}{} -->\n", digest(document.as_bytes()))
 }
 
 /// Without a checksum, as up to 0.8, a plan ends with its timeline. It has a blank column for the times of a drill,
 /// unless hadr has compared them with its own.
 fn is_own_plan(text: &str) -> bool {
-    // Git may change the ends of lines.
-    let text = text.replace("\r\n", "\n");
-    if let Some((plan, _)) = text.rsplit_once(CHECKSUM) {
-        return with_checksum(plan).trim_end() == text;
-    }
     let has_preface =
         ["Times count from the failure", "and seconds after the loss"].iter().any(|one| text.contains(one));
     let timeline = text.rsplit_once("\n## Expected timeline\n").map_or("", |(_, timeline)| timeline);
@@ -182,7 +197,7 @@ fn is_own_plan(text: &str) -> bool {
     if !text.starts_with("# Recovery plan: ") || !has_preface || has_appendix {
         return false;
     }
-    let Some((header, steps)) = step_table(&text) else { return !text.contains("| 1. ") };
+    let Some((header, steps)) = step_table(text) else { return !text.contains("| 1. ") };
     let is_compared = header.last().is_some_and(|name| name == "result" || name == "so it was");
     let is_blank = |step: &Vec<String>| {
         header.iter().zip(step).all(|(name, cell)| STEP_COLUMNS.contains(&&**name) || cell.is_empty())
@@ -195,7 +210,7 @@ fn is_filled_in_plan(text: &str) -> bool {
     let Some((header, steps)) = step_table(text) else { return false };
     let has_time =
         |step: &Vec<String>| header.iter().zip(step).any(|(name, cell)| name == "measured" && !cell.is_empty());
-    steps.iter().any(has_time) && !is_own_plan(text.trim())
+    steps.iter().any(has_time) && !is_own_output(text.trim())
 }
 
 /// The header and the rows of the steps in a plan.

@@ -20,7 +20,7 @@ pub const REPLACE: &str = "choose another name, or replace it with `--force`";
 /// Whether an output may replace a file that hadr has not written.
 #[derive(Args, Clone, Copy, Default)]
 pub struct Overwrite {
-    /// Let an output replace a scenario, a write-protected file, an edited plan or workbook, or another program's data
+    /// Let an output replace a scenario, a write-protected file, an edited output, or another program's data
     #[arg(long, requires = "output")]
     pub force: bool,
 }

@@ -3,6 +3,7 @@
 use super::console::{color, error_style, say, say_verbatim};
 use super::csv::CsvEncoding;
 use super::end::{End, Failure};
+use super::old_file::with_checksum;
 use super::output::{Output, Overwrite, check_distinct, refused, suffix, write_each};
 use clap::{Args, ValueEnum};
 use hadr::results::Held;
@@ -183,8 +184,7 @@ impl Sinks {
     pub fn write_outputs(&self, report: &Report, analysis: &Analysis) -> Result<(), Failure> {
         let when = if let Screen::Timeline(when) = &self.screen { when.as_deref() } else { None };
         write_each(&self.outputs, |(format, output)| {
-            let bytes =
-                self.render(*format, report, analysis, output.style()).map_err(|error| error.or_limit(report, when))?;
+            let bytes = self.render(*format, report, analysis, output).map_err(|error| error.or_limit(report, when))?;
             output.write_result(report, bytes.strip_prefix(self.printed.as_bytes()).unwrap_or(&bytes))
         })
     }
@@ -219,10 +219,11 @@ impl Sinks {
         format: Format,
         report: &Report,
         analysis: &Analysis,
-        style: TextStyle,
+        output: &Output,
     ) -> Result<Vec<u8>, Failure> {
         Ok(match format {
-            Format::Text => self.text(report, analysis, style)?.into(),
+            Format::Text => self.text(report, analysis, output.style())?.into(),
+            Format::Markdown if output.is_file() => with_checksum(&view::markdown(report)).into(),
             Format::Markdown => view::markdown(report).into(),
             Format::Json => view::json(report).into(),
             Format::Csv => self.csv.encode(view::csv(report)).into(),

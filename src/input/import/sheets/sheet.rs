@@ -202,7 +202,13 @@ impl<'t> Sheet<'t> {
             let cells = outside.as_ref().unwrap_or(cells);
             let texts = || (0..cells.len()).map(|column| cell(cells, column));
             let is_own_header = sheet.has_header && at == layout.header || Some(at) == upper_row;
-            if is_own_header || texts().eq(&sheet.header) || outside.is_some() && texts().all(str::is_empty) {
+            // Excel takes the separator from a first line such as `sep=;`.
+            let is_directive = at == 0 && cell(cells, 0) == "sep=";
+            if is_own_header
+                || is_directive
+                || texts().eq(&sheet.header)
+                || outside.is_some() && texts().all(str::is_empty)
+            {
                 return Ok(true);
             }
             // A header of two rows has its first names merged over both.

@@ -1,0 +1,24 @@
+use super::end::{End, Failure};
+use super::output::{Output, Overwrite};
+use clap::Args;
+use std::path::PathBuf;
+
+/// Copy a file as any output is written, so that the Python module keeps the same files as the command
+#[derive(Args)]
+#[command(hide = true)]
+pub struct CopyFile {
+    file: String,
+    #[arg(long)]
+    output: PathBuf,
+    #[command(flatten)]
+    overwrite: Overwrite,
+}
+
+impl CopyFile {
+    pub fn run(&self) -> Result<End, Failure> {
+        let output = Output::new(Some(&self.output), &[&self.file], self.overwrite)?;
+        let unreadable = |error| Failure::input_output(format!("cannot read `{}`: {error}", self.file));
+        output.write(&std::fs::read(&self.file).map_err(unreadable)?)?;
+        Ok(End::Fine)
+    }
+}
