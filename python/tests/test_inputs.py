@@ -8,10 +8,10 @@ from pathlib import Path, PureWindowsPath
 
 import pandas
 import pytest
+from support import ROOT
 
 import hadr
 from hadr import _scenario
-from support import ROOT
 
 POOL = """\
 hadr: 1

@@ -69,6 +69,17 @@ fn an_address_without_its_last_slash_is_redirected() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_list_is_followed_as_it_is_saved() {
+    let server = Server::of_file("apps.csv", "Application,RTO,Recovery\nerp,8 h,1 h");
+    assert_eq!(server.tallies(""), "[[1,1]]");
+    server.save("Application,RTO,Recovery\nerp,8 h,soon");
+    assert_says(&server.problem(), &["`soon` under `Recovery`"]);
+    server.save("Application,RTO,Recovery\nerp,8 h,40 h");
+    assert_eq!(server.tallies(""), "[[0,1]]");
+}
+
+#[test]
 fn the_answer_to_head_has_no_body() {
     let server = Server::start(POOL);
     for (route, status) in [("", 200), ("events", 200), ("nothing", 404)] {
@@ -383,6 +394,7 @@ fn ctrl_c_stops_it_with_a_message() {
 struct Server {
     process: Child,
     directory: TempDir,
+    file: &'static str,
     port: u16,
     token: String,
 }
@@ -395,15 +407,19 @@ struct Answer {
 
 impl Server {
     fn start(scenario: &str) -> Self {
+        Self::of_file("scenario.yaml", scenario)
+    }
+
+    fn of_file(file: &'static str, text: &str) -> Self {
         let directory = temp_dir();
-        fs::write(directory.path().join("scenario.yaml"), scenario).unwrap();
-        let mut serve = command("serve scenario.yaml --no-open --threads 1");
+        fs::write(directory.path().join(file), text).unwrap();
+        let mut serve = command(&format!("serve {file} --no-open --threads 1"));
         serve.current_dir(directory.path()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut process = serve.spawn().expect("the program starts");
         let mut address = String::new();
         BufReader::new(process.stdout.take().unwrap()).read_line(&mut address).unwrap();
         let parts: Vec<&str> = address.strip_prefix("http://127.0.0.1:").expect("an address").split('/').collect();
-        Self { process, directory, port: parts[0].parse().unwrap(), token: parts[1].into() }
+        Self { process, directory, file, port: parts[0].parse().unwrap(), token: parts[1].into() }
     }
 
     fn connect(&self) -> TcpStream {
@@ -450,7 +466,7 @@ impl Server {
     fn change(&self, edit: impl Fn(&std::path::Path)) {
         let mut events = self.events().map(|status| [status["version"].clone(), status["problem"].clone()]);
         let before = events.next().expect("a status");
-        edit(&self.directory.path().join("scenario.yaml"));
+        edit(&self.directory.path().join(self.file));
         assert!(events.take(30).any(|status| status != before), "the change was not noticed");
     }
 

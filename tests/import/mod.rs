@@ -15,6 +15,7 @@ mod headers_and_cells;
 mod joining;
 mod kubernetes;
 mod layouts;
+mod lists;
 mod old_results;
 mod old_scenarios;
 mod operators;

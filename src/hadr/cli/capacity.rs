@@ -1,6 +1,7 @@
 use super::end::Failure;
-use super::input::{read, warn};
+use super::input::warn;
 use super::job::Job;
+use super::list::read_or_import;
 use super::options::{Execution, Selection};
 use super::target::Target;
 use clap::Args;
@@ -35,7 +36,7 @@ impl Capacity {
     pub fn job(&self) -> Result<Job<'_>, Failure> {
         let Self { file, growth, years, selection, target, execution } = self;
         let sinks = target.open(&[file], None)?;
-        let bytes = read(file)?;
+        let bytes = read_or_import(file)?;
         let model = selection.parse_one(file, &bytes)?;
         // The warnings are those of the scenario with this growth rate.
         let setting = growth.and_then(|growth| format!("study.growth={:.4}%", 100.0 * growth.0).parse().ok());

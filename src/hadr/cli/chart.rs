@@ -1,5 +1,6 @@
 use super::end::{End, Failure};
-use super::input::{read, saved_result};
+use super::input::saved_result;
+use super::list::read_or_import;
 use super::options::{Grid, Sampling, Selection};
 use super::output::{Output, Overwrite, check_distinct, suffix, write_each};
 use super::picture::{Kind, checked};
@@ -13,7 +14,7 @@ use std::path::{Path, PathBuf};
 /// Draw a 16:9 chart from a scenario or a saved result
 #[derive(Args)]
 pub struct Chart {
-    /// A scenario, or a result in JSON; `-` is the standard input
+    /// A scenario, a list of applications, or a result in JSON; `-` is the standard input
     file: String,
     /// By default `recovery` for many applications, `objectives` after another run that has some, `backtest` after a
     /// fit, `cost` after a search, `designs` if there are several, as in a sweep, or else `availability`
@@ -55,7 +56,7 @@ impl Chart {
         let outputs =
             self.output.iter().map(|path| Ok((format(path)?, Output::new(Some(path), &inputs, self.overwrite)?)));
         let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
-        let bytes = read(&self.file)?;
+        let bytes = read_or_import(&self.file)?;
         let saved = saved_result(&self.file, &bytes)?;
         let or_limit = if saved.is_some() { Failure::or_saved_limit } else { Failure::or_limit };
         if saved.is_some() {
@@ -94,7 +95,7 @@ impl Chart {
     fn earlier_result(&self, bytes: &[u8]) -> Result<Option<Report>, Failure> {
         let is_changed = self.selection.variant.is_some() || !self.selection.settings.is_empty();
         let (file, bytes) = match &self.before {
-            Some(file) => (file, read(file)?),
+            Some(file) => (file, read_or_import(file)?),
             None if is_changed && self.chart == Some(Kind::Changes) => (&self.file, bytes.to_vec()),
             None => return Ok(None),
         };

@@ -1,6 +1,7 @@
 use super::check::Format;
 use super::end::{End, Failure};
-use super::input::{read, saved_result, with_warnings};
+use super::input::{saved_result, with_warnings};
+use super::list::read_or_import;
 use super::options::{Sampling, Selection};
 use super::output::Output;
 use super::supervise::{supervise_with, warn_unstable};
@@ -14,7 +15,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 /// A full run confirms each change. No file is written.
 #[derive(Args)]
 pub struct Explain {
-    /// A scenario, or a result in JSON, which gives only the reasons; `-` is the standard input
+    /// A scenario, a list of applications, or a result in JSON, which gives only the reasons; `-` is the standard input
     file: String,
     /// The name of an objective; by default those that are missed, or else all
     objective: Option<String>,
@@ -39,7 +40,7 @@ impl Explain {
         if self.no_fix {
             inquiry = inquiry.without_fixes();
         }
-        let bytes = read(&self.file)?;
+        let bytes = read_or_import(&self.file)?;
         let output = Output::STANDARD;
         // The bytes of the text that are out already. After an error, the last write tries again and reports it.
         let printed = AtomicUsize::new(0);

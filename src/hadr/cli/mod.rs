@@ -20,6 +20,7 @@ mod init;
 mod input;
 mod interrupt;
 mod job;
+mod list;
 mod merge;
 mod new_scenario;
 mod old_file;

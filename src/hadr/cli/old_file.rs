@@ -84,7 +84,7 @@ fn is_unreadable_drill(bytes: &[u8]) -> bool {
 }
 
 /// Whether a text is meant as a scenario. One with errors is the user's work too, so it is not parsed.
-fn is_scenario(text: &str) -> bool {
+pub fn is_scenario(text: &str) -> bool {
     let is_markup = text.trim_start().starts_with('<');
     let has_services = ["{", "[", "\n", "\r", "#"].iter().any(|value| has_key(text, "services", value));
     let is_unversioned_or_old = !hadr::is_result(text) && (has_services || has_key(text, "schema", "\"hadr/"));

@@ -1,6 +1,7 @@
 //! Options that several commands share.
 
 use super::end::Failure;
+use super::list::read_or_import;
 use super::{input, shard};
 use clap::Args;
 use hadr::scenario::Setting;
@@ -57,7 +58,7 @@ pub struct Overrides {
 
 impl Overrides {
     pub fn load(&self, file: &str) -> Result<Model, Failure> {
-        Ok(input::with_warnings(Model::parse_with(file, &input::read(file)?, &self.settings)?))
+        Ok(input::with_warnings(Model::parse_with(file, &read_or_import(file)?, &self.settings)?))
     }
 
     /// These options as words of a command line.

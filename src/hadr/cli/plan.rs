@@ -3,6 +3,7 @@ use super::csv::CsvEncoding;
 use super::end::{End, Failure};
 use super::input::read;
 use super::job::for_verdicts;
+use super::list::read_or_import;
 use super::old_file::with_checksum;
 use super::options::{Sampling, Selection};
 use super::output::{Output, Overwrite, check_distinct, refused, suffix, write_each};
@@ -75,7 +76,7 @@ impl Plan {
         }
         self.csv.check(outputs.iter().any(|(format, _)| !matches!(format, Format::Plan | Format::Workbook)))?;
         let view::DrillSheet { steps: drill, expected, .. } = self.drill_sheet()?;
-        let model = self.selection.load_one(&self.file, &read(&self.file)?)?;
+        let model = self.selection.load_one(&self.file, &read_or_import(&self.file)?)?;
         let study = || self.sampling.study(&model).without_annual_estimate();
         let asked = self.when.as_deref().map(|when| model.failure_name(when));
         let asked = asked.as_deref();

@@ -1,5 +1,6 @@
 use super::end::{End, Failure};
-use super::input::{read, saved_result, with_warnings};
+use super::input::{saved_result, with_warnings};
+use super::list::read_or_import;
 use super::options::{Sampling, Selection};
 use super::supervise::analyze;
 use super::target::{Format, Screen, Target, say_verdict};
@@ -10,7 +11,7 @@ use hadr::Analysis;
 #[derive(Args)]
 #[command(mut_arg("strict", |arg| arg.hide(true)))]
 pub struct Report {
-    /// A scenario, or a result in JSON; `-` is the standard input
+    /// A scenario, a list of applications, or a result in JSON; `-` is the standard input
     file: String,
     #[command(flatten)]
     target: Target,
@@ -25,7 +26,7 @@ impl Report {
         self.target.refuse_strict()?;
         let usual = if self.target.output.is_empty() { Format::Text } else { Format::Html };
         let mut sinks = self.target.open_as(usual, &[&self.file], None)?;
-        let bytes = read(&self.file)?;
+        let bytes = read_or_import(&self.file)?;
         if let Some(report) = saved_result(&self.file, &bytes)? {
             self.selection.check_saved_result()?;
             sinks.screen = Screen::Saved;

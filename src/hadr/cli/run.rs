@@ -2,6 +2,7 @@ use super::console::say;
 use super::end::Failure;
 use super::input::{read, warn, with_warnings};
 use super::job::Job;
+use super::list::read_or_import;
 use super::options::{Execution, Selection};
 use super::target::{Format, Screen, Target};
 use clap::Args;
@@ -12,7 +13,7 @@ use hadr::{Analysis, Error, Model};
 #[derive(Args)]
 #[command(override_usage = "hadr run FILE [OPTIONS]")]
 pub struct Run {
-    /// The scenario, in YAML or JSON; `-` is the standard input
+    /// The scenario, in YAML or JSON, or a list of applications; `-` is the standard input
     #[arg(required_unless_present = "timeline")]
     file: Option<String>,
     /// Print the events and load redistribution of a failure, incident or sequence ("A, then B"); the deciding one by
@@ -54,7 +55,7 @@ impl Run {
             return Err(Failure::usage(format!("{options} do not change Markdown: omit them, or write a .txt file")));
         }
         let parse = if is_detail { Selection::parse_one } else { Selection::parse };
-        let model = with_warnings(self.add_objectives(parse(&self.selection, &file, &read(&file)?)?)?);
+        let model = with_warnings(self.add_objectives(parse(&self.selection, &file, &read_or_import(&file)?)?)?);
         if self.assumed {
             sinks.screen = Screen::Assumptions;
         } else if self.timeline.is_some() || trial.is_some() && !target.full {
@@ -74,7 +75,7 @@ impl Run {
     /// A change that repairs an invalid scenario is judged on its own.
     fn analysis(&self) -> Result<Analysis, Failure> {
         let Some(file) = &self.against else { return Ok(Analysis::Run) };
-        Ok(Model::parse(file, read(file)?).map(Analysis::Against).unwrap_or_else(|_| {
+        Ok(Model::parse(file, read_or_import(file)?).map(Analysis::Against).unwrap_or_else(|_| {
             say(&format!("warning: no comparison, because `{file}` has errors: `hadr check` lists them"));
             Analysis::Run
         }))

@@ -1,6 +1,6 @@
 use super::end::Failure;
-use super::input::read;
 use super::job::Job;
+use super::list::read_or_import;
 use super::options::{Execution, Selection};
 use super::target::Target;
 use clap::Args;
@@ -24,7 +24,7 @@ impl Sensitivity {
     pub fn job(&self) -> Result<Job<'_>, Failure> {
         let Self { file, selection, target, execution } = self;
         let sinks = target.open(&[file], execution.work_dir.as_deref())?;
-        let model = selection.load_one(file, &read(file)?)?;
+        let model = selection.load_one(file, &read_or_import(file)?)?;
         Ok(Job { sinks, model, analysis: Analysis::Sensitivity, trial: None, target, execution })
     }
 }

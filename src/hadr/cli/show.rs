@@ -1,6 +1,7 @@
 use super::console::say;
 use super::end::{End, Failure};
-use super::input::{read, saved_result};
+use super::input::saved_result;
+use super::list::read_or_import;
 use super::options::{Selection, Threads};
 use super::output::{Output, Overwrite, check_distinct, refused, suffix, write_each};
 use super::supervise::analyze;
@@ -11,7 +12,7 @@ use std::path::{Path, PathBuf};
 /// Print or draw the topology: placement, primaries, dependencies, load and single points of failure
 #[derive(Args)]
 pub struct Show {
-    /// A scenario, or a result in JSON; `-` is the standard input
+    /// A scenario, a list of applications, or a result in JSON; `-` is the standard input
     file: String,
     /// Show what is down and where the load went during this failure, incident or sequence ("A, then B")
     #[arg(long, value_name = "FAILURE")]
@@ -46,7 +47,7 @@ impl Show {
         let outputs =
             self.output.iter().map(|path| Ok((format(path)?, Output::new(Some(path), &[&self.file], self.overwrite)?)));
         let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
-        let bytes = read(&self.file)?;
+        let bytes = read_or_import(&self.file)?;
         let mut when = self.when.clone();
         let saved = saved_result(&self.file, &bytes)?;
         let or_limit = if saved.is_some() { Failure::or_saved_limit } else { Failure::or_limit };

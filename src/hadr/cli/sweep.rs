@@ -1,6 +1,6 @@
 use super::end::Failure;
-use super::input::read;
 use super::job::Job;
+use super::list::read_or_import;
 use super::options::{Execution, Grid};
 use super::target::Target;
 use clap::Args;
@@ -22,7 +22,7 @@ impl Sweep {
     pub fn job(&self) -> Result<Job<'_>, Failure> {
         let Self { grid, target, execution } = self;
         let sinks = target.open(&[&grid.file], execution.work_dir.as_deref())?;
-        let model = grid.load(&read(&grid.file)?)?;
+        let model = grid.load(&read_or_import(&grid.file)?)?;
         Ok(Job { sinks, model, analysis: Analysis::Sweep(grid.parameters.clone()), trial: None, target, execution })
     }
 }

@@ -51,6 +51,8 @@ pub struct Design {
     pub ignored: Vec<Ignored>,
     waits: Vec<waits::StatedWait>,
     lines: SharedHashMap<String, usize>,
+    /// Whether the user has a file with these lines.
+    pub(crate) has_file: bool,
     /// By path: the product profile that an object is `like`.
     products: HashMap<String, String>,
     /// By path: the `was` of a guess.
@@ -200,7 +202,7 @@ impl Design {
     /// The line, from 1, of a path such as `services.web.instances`, or of its nearest ancestor that the file states.
     pub fn line(&self, path: &str) -> Option<usize> {
         let owners = std::iter::successors(Some(path), |path| path.rsplit_once('.').map(|(owner, _)| owner));
-        owners.into_iter().find_map(|path| self.lines.get(path).copied())
+        owners.into_iter().find_map(|path| self.lines.get(path).copied()).filter(|_| self.has_file)
     }
 }
 
@@ -357,6 +359,7 @@ impl<'t> Draft<'t> {
             ignored,
             waits,
             lines,
+            has_file: true,
             products,
             former_values,
             takers,

@@ -196,6 +196,8 @@ impl Problems {
             let title = level.primary_title(message.as_str());
             let mut group = if self.has_added_section && *place == Place::START {
                 title.element(Origin::path(format!("a setting for {}", self.name)))
+            } else if is_table(&self.name) && place.file == File::Own {
+                title.element(Origin::path(&*self.name))
             } else if to - from > LONGEST_LINE {
                 let column = self.text[from..start].chars().count() + 1;
                 title.element(Origin::path(&*self.name).line(line).char_column(column))
@@ -235,6 +237,12 @@ impl fmt::Display for Problems {
 }
 
 impl std::error::Error for Problems {}
+
+/// Whether a file is named as a table. Its scenario is then imported in memory, and has no lines that a user could open.
+pub fn is_table(name: &str) -> bool {
+    let suffix = std::path::Path::new(name).extension().unwrap_or_default();
+    ["csv", "tsv", "md", "markdown", "xls", "xlsx", "ods"].iter().any(|known| suffix.eq_ignore_ascii_case(known))
+}
 
 /// An index of line starts, which maps byte offsets to lines.
 pub struct Lines<'t> {

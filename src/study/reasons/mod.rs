@@ -108,5 +108,7 @@ pub(super) fn locate_keys(report: &mut ReportBuilder, design: &Design) {
 
 fn locate(key: &mut ScenarioKey, design: &Design) {
     let location = design.locate(&key.path);
-    *key = ScenarioKeyFields { path: location.path, line: location.line, assumed: location.is_assumed }.build();
+    let from_list = design.states(&location.path) && design.line(&location.path).is_none();
+    *key =
+        ScenarioKeyFields { path: location.path, line: location.line, assumed: location.is_assumed, from_list }.build();
 }

@@ -250,6 +250,7 @@ fn row(texts: &[&str], key: Option<&ScenarioKey>) -> Vec<Cell> {
         (Some(line), false) => line.to_string(),
         (Some(line), true) => format!("{line}, assumed"),
         (None, true) => "assumed".into(),
+        (None, false) if key.from_list => "list".into(),
         (None, false) => "default".into(),
     });
     cells.push(key.map_or("", |key| &key.path).into());

@@ -38,7 +38,7 @@ use watch::Watcher;
 /// Replay failures in a browser, try changes, and follow the scenario as you edit it
 #[derive(Args)]
 pub struct Serve {
-    /// The scenario, in YAML or JSON
+    /// The scenario, in YAML or JSON, or a list of applications
     file: String,
     /// The port on 127.0.0.1; a free one by default
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]

@@ -3,6 +3,7 @@
 use super::host::Host;
 use crate::cli::console::{color, say};
 use crate::cli::end::Failure;
+use crate::cli::list::import_if_list;
 use hadr::live::Live;
 use hadr::phrase::one_line;
 use hadr::scenario::Setting;
@@ -58,7 +59,8 @@ impl<'a> Watcher<'a> {
 
     fn publish(&self, host: &Host) {
         let opened = match &self.content {
-            Ok(bytes) => Live::open(self.file, bytes, self.settings).map_err(Failure::from),
+            Ok(bytes) => import_if_list(self.file, bytes.clone())
+                .and_then(|scenario| Ok(Live::open(self.file, &scenario, self.settings)?)),
             Err(reason) => Err(Failure::input_output(reason)),
         };
         match opened {

@@ -15,12 +15,15 @@ pub struct ScenarioKey {
     pub line: Option<usize>,
     /// Whether the value is a default without a known source, or is marked as guessed.
     pub assumed: bool,
+    /// Whether a list that was imported in memory states the value, which then has no line.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub from_list: bool,
 }
 
 impl ScenarioKey {
     /// A key that is not located in the file yet. Its path names a service as results do: `services.web@lisbon.start`.
     #[doc(hidden)]
     pub fn new(path: String) -> Self {
-        Self { path, line: None, assumed: false }
+        Self { path, line: None, assumed: false, from_list: false }
     }
 }
