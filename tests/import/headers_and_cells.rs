@@ -58,7 +58,7 @@ fn a_cell_with_one_meaning_is_read_and_a_doubt_is_resolved_safely() {
         ("RTO", "30 min to 2 h", "30 min", "at their lower end"),
         ("RTO", "Next business day", "24 h", "the shortest that they can mean"),
         ("RTO", "72+ hours", "72 h", "the shortest that they can mean"),
-        ("RTO", "Best effort", "", "state no target"),
+        ("RTO", "Best effort", "", "state no target, so none is judged"),
         ("RPO", "0-15 min", "15 min", "at their upper end"),
         ("RPO", "0 (no data loss)", "0", ""),
         ("RPO", "Near zero", "0", "the shortest that they can mean"),

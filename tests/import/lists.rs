@@ -1,8 +1,107 @@
 //! Small lists against arithmetic. Each recovery begins after 98 min of guessed decision, storage failover and start.
 
-use super::support::{imported, text};
+use super::support::{assert_entry, assert_warns, body, doubts, imported, sheet, study, text};
 use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
+use hadr::import::Imported;
+use hadr::results::Held::{self, Met, Missed};
+use hadr_results::estate::{Application, TargetResult, applications};
 use std::fs;
+
+const HOUR: f64 = 3600.0;
+
+/// The results of the applications with mean times.
+struct Results(Vec<Application>);
+
+impl Results {
+    fn of(imported: &Imported) -> Self {
+        Self(applications(&study(imported, "")))
+    }
+
+    fn get(&self, name: &str) -> &Application {
+        self.0.iter().find(|one| one.name == name).expect(name)
+    }
+
+    fn recovery(&self, name: &str) -> (Held, f64) {
+        hours(self.get(name).rto.as_ref())
+    }
+
+    fn loss(&self, name: &str) -> (Held, f64) {
+        hours(self.get(name).rpo.as_ref())
+    }
+}
+
+/// To a tenth of an hour.
+fn hours(target: Option<&TargetResult>) -> (Held, f64) {
+    let target = target.expect("a target");
+    (target.verdict, (target.value.expect("a figure") / HOUR * 10.0).round() / 10.0)
+}
+
+fn case(name: &str) -> Imported {
+    imported(&format!("lists/{name}.csv"))
+}
+
+#[test]
+fn usual_headers_are_read_in_other_words_and_languages() {
+    let german = Results::of(&case("german"));
+    assert_eq!([german.recovery("Ledger"), german.loss("Ledger")], [(Missed, 13.6), (Missed, 168.0)]);
+    assert_eq!(Results::of(&case("upstream")).recovery("Ledger"), (Missed, 6.6));
+    assert_eq!(Results::of(&case("depends-header")).recovery("Orders"), (Missed, 10.6));
+    let results = Results::of(&case("headers"));
+    assert_eq!([results.recovery("Archive"), results.loss("Archive")], [(Missed, 13.6), (Missed, 168.0)]);
+    assert_eq!(results.loss("Oncology"), (Met, 4.0));
+    let french = sheet("Application;Criticité;Durée de reprise;Dépendances\na;1;2 h;b\nb;2;1 h");
+    assert_eq!(body(&french), body(&sheet("Name,Tier,Recovery,Needs\na,1,2 h,b\nb,2,1 h")));
+}
+
+#[test]
+fn usual_units_and_ranges_are_read() {
+    let plain = "Name,RTO,Recovery,Data size\nLedger,72 h,7 h,1.5 TB\nBadge,72 h,2 days,500 GB\nWiki,72 h,8 h,10 GB
+Rota,72 h,7 h,10 GB\nArchive,72 h,12 h,10 GB";
+    assert_eq!(body(&case("refused")), body(&sheet(plain)));
+}
+
+#[test]
+fn the_products_of_the_templates_replicate() {
+    let imported = case("products");
+    assert_eq!(doubts(&imported), [""; 0]);
+    assert_eq!(Vec::from_iter(Results::of(&imported).0.iter().map(|one| one.verdict)), [Some(Met); 5]);
+}
+
+#[test]
+fn a_doubtful_cell_takes_the_harder_reading() {
+    let weekdays = Results::of(&case("weekdays"));
+    assert_eq!(["Ledger", "Badge"].map(|name| weekdays.loss(name)), [(Missed, 72.0); 2]);
+    let offsite = Results::of(&case("offsite"));
+    assert_eq!(["Ledger", "Badge"].map(|name| offsite.loss(name)), [(Missed, 168.0), (Met, 24.0)]);
+    assert_eq!(Results::of(&case("longer-remark")).recovery("Ledger"), (Missed, 11.6));
+    for (schedule, gap) in [
+        ("Daily (weekdays)", "3 days"),
+        ("Weeknights", "3 days"),
+        ("24 h (Mo-Fr)", "3 days"),
+        ("Hourly (8am-6pm)", "14 h"),
+        ("Hourly 07:30-19:30", "12 h"),
+    ] {
+        assert_entry(&sheet(&format!("Name,Backup frequency\na,{schedule}")), "a", &[&format!("every: {gap}")]);
+    }
+    let time_of_day = sheet("Name,RPO,Protection,Backup schedule\na,4 h,backup,2:00:00\nb,,backup,Daily");
+    assert_eq!(Results::of(&time_of_day).loss("a"), (Missed, 24.0));
+}
+
+#[test]
+fn of_several_schedules_the_shortest_counts_and_is_a_doubt() {
+    let imported = case("two-schedules");
+    let results = Results::of(&imported);
+    let losses = ["Repository", "Files", "Orders", "Catalog", "Wiki"].map(|name| results.loss(name));
+    assert_eq!(losses, [24.0, 24.0, 1.0, 1.0, 24.0].map(|hours| (Met, hours)));
+    assert_says(&doubts(&imported).concat(), &["`Daily + hourly snapshots`", "`Daily, weekly, monthly`"]);
+    assert_omits(&doubts(&imported).concat(), &["incremental"]);
+}
+
+#[test]
+fn a_target_of_years_may_be_a_date() {
+    assert_warns(&case("serial"), "may be dates: `46120`");
+    assert_says(&doubts(&case("serial")).concat(), &["`46120` under `RTO (hours)`"]);
+}
 
 #[test]
 fn the_line_that_names_the_separator_is_no_title() {

@@ -24,7 +24,7 @@ fn only_what_leaves_the_site_survives_it() {
         ("London,-,Off-site", [false, true, false]),
         ("London,-,Leeds", [false, true, true]),
         ("London,Leeds,Server room NAS", [true, true, true]),
-        ("London,Leeds,Tape sent to Leeds weekly", [true, true, true]),
+        ("London,Leeds,Tape sent to Leeds weekly", [true, false, true]),
         ("London,Planned,", [true, true, true]),
         ("London,✓,", [true, true, true]),
         ("London,Leeds,✓", [true, true, true]),
@@ -84,7 +84,7 @@ fn the_mode_of_a_replication_decides_the_loss_and_the_work() {
 fn an_unclear_site_or_failover_time_is_a_doubt_and_no_mistake() {
     for (list, doubt) in [
         ("Name,RTO,Lag,Failover time\na,1 h,1 s,quick", "`quick` under `Failover time`"),
-        ("Name,RPO,Backup frequency\na,24 h,Daily (Mon-Fri)", "has a remark that is not read"),
+        ("Name,RPO,Backup frequency\na,24 h,Daily (mostly)", "has a remark that is not read"),
         ("Name,RPO,Replication\na,0,Manual sync\nb,,Sync", "`Manual sync` under `Replication`"),
         ("Name,RPO,Protection\na,0,Sync replication\nb,1 h,Veeam", "`Veeam` under `Protection`"),
         ("Name,RPO,Protection,Replication\na,1 h,Weekly backup,Yes", "`Yes` under `Replication`"),

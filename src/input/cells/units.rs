@@ -43,7 +43,7 @@ pub(crate) const UNITS: [Unit; 5] = [
         role: "days",
         names: &["days", "tage", "jours", "días", "dias"],
         other_words: &["day", "d", "tag", "jour", "día", "dia", "giorni", "dagen", "дн", "日", "天", "일"],
-        letters: &["dd", "ddd", "tt", "jj"],
+        letters: &["dd", "ddd", "tt", "j", "jj"],
     },
     Unit {
         seconds: 1e-3,
@@ -82,6 +82,13 @@ const SIZES: [(&str, f64); 6] = [
 
 /// The unit among the words of a text, and its bytes: `GB` in `RAM (gb)` or `MemoryGB`.
 pub(crate) fn size_unit(text: &str) -> Option<(&'static str, f64)> {
+    // `Go` and `To` are French units, but also English words.
+    let french = ["Mo", "Go", "To"]
+        .iter()
+        .position(|unit| text.rsplit('(').next().is_some_and(|last| last.trim_end_matches(')') == *unit));
+    if let Some(position) = french {
+        return Some(SIZES[position]);
+    }
     let words = words(&text.replace("iB", "ib"));
     SIZES.into_iter().find(|(unit, _)| words.iter().any(|word| word.eq_ignore_ascii_case(unit)))
 }

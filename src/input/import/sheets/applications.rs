@@ -4,6 +4,7 @@ use super::clauses::Method;
 use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
 use super::names::{key, service_name};
+use super::phrases::{Phrase, longest};
 use super::protections::{self, Copies, Protection, Statement};
 use super::remarks::{is_formula_error, is_none, is_plainly_stateless, is_stateless, is_unknown, without_note};
 use super::roles::Role;
@@ -324,6 +325,12 @@ impl<'r> RowReader<'r> {
             });
         } else if !agrees {
             self.doubt(Role::Protection, CONTRADICTS);
+        }
+        // Under `Offsite copy`, `Weekly` says how old the backup is that survives the site.
+        let offsite = longest(Phrase::read(self.text(Role::BackupSite)).periods);
+        if let Some(every) = offsite.filter(|_| copies.backups != Statement::Absent && !copies.replica.is_present()) {
+            copies.backups.add(Statement::every(every));
+            copies.logs.add(if copies.logs.is_present() { Statement::every(every) } else { Statement::Unstated });
         }
         if !copies.add(self.copies_in(Role::LogInterval, Some(Method::Logs), Cell::logs)) {
             self.doubt(Role::LogInterval, CONTRADICTS);

@@ -19,7 +19,7 @@ impl<'o> Choices<'o> {
         let mut choices = Vec::new();
         for (word, name) in options {
             let Some((role, ..)) = ROLES.iter().find(|(_, known, _)| known.eq_ignore_ascii_case(word)) else {
-                let help = instead(word, ROLES.map(|(_, known, _)| known));
+                let help = instead(word, ROLES.iter().map(|(_, known, _)| *known));
                 return Err(format!("`--column` has no role {}: {help}", quote(word)));
             };
             choices.push((*role, name.as_str()));
@@ -42,7 +42,7 @@ impl<'o> Choices<'o> {
             usual[column] = None;
         }
         let mut roles = Vec::new();
-        for (role, ..) in ROLES.into_iter().filter(|(role, ..)| !role.is_supplement()) {
+        for &(role, ..) in ROLES.iter().filter(|(role, ..)| !role.is_supplement()) {
             let mut columns = self.columns(role, header);
             if columns.is_empty() && !self.names.contains(&(role, "")) {
                 let is_in_pair = |column: usize| role.is_target() && target_pair(&header[column]).is_some();

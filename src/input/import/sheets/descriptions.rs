@@ -8,6 +8,7 @@ use super::protections::{Clarity, Copies, Statement, subject};
 use super::remarks::{has_mark, is_denial, note};
 use super::roles::{Role, is_among};
 use super::sheet::{Row, Sheet};
+use super::vocabulary::headers::DESCRIPTIONS;
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::cell;
@@ -15,10 +16,6 @@ use hadr_core::phrase::quote;
 use hadr_core::spelling::folded;
 use std::collections::{HashMap, HashSet};
 
-/// Headers whose cells are usually sentences. Unlike that of a role, they do not make a table a list.
-const HEADERS: &str = "backup backups backupstrategy backupmethod backuptype backupsolution replication \
-    replicationmethod replicationstrategy replicationtype replicationmode replicated backupreplication drsolution \
-    backupdr strategy resiliencestrategy drapproach dr disasterrecovery";
 const NOT_UNDERSTOOD: &str = "these protections are not understood, or contradict other cells, so they count as \
     empty; write, for example, `replication`, `daily backup` or `none`";
 
@@ -27,7 +24,7 @@ const NOT_UNDERSTOOD: &str = "these protections are not understood, or contradic
 pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
     let mut describing = Vec::new();
     for (column, heading) in sheet.header.iter().enumerate() {
-        if sheet.columns.is_read(column) || !is_among(&words(heading).concat(), HEADERS) {
+        if sheet.columns.is_read(column) || !is_among(&words(heading).concat(), DESCRIPTIONS) {
             continue;
         }
         if sheet.rows.iter().any(|row| Copies::read(cell(&row.cells, column), subject(heading)).is_some()) {
@@ -94,7 +91,7 @@ pub(super) fn clear_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
         for sheet in sheets.iter_mut() {
             let Some(column) = sheet.columns.first(role) else { continue };
             let is_described = sheet.has_descriptions
-                && (role == Role::Protection || is_among(&words(&sheet.header[column]).concat(), HEADERS));
+                && (role == Role::Protection || is_among(&words(&sheet.header[column]).concat(), DESCRIPTIONS));
             for position in 0..sheet.rows.len() {
                 let row = &sheet.rows[position];
                 let text = sheet.text(row, role);

@@ -2,6 +2,7 @@
 //!
 //! | file | job |
 //! |---|---|
+//! | `vocabulary` | the words that are understood, as data |
 //! | `search` | finds the tables to read in a file |
 //! | `joining` | decides which tables form one list, and which of their rows one application |
 //! | `roles`, `columns` | read one header, and find the role of each column |
@@ -62,6 +63,7 @@ mod times;
 mod titles;
 mod unlisted;
 mod values;
+mod vocabulary;
 mod write;
 
 use super::Imported;

@@ -1,20 +1,9 @@
 //! Separates the times in a short text from its other words, so that a reader can account for all of it.
 
-use super::remarks::RANGE_MARKS;
 use super::roles::is_among;
-use hadr_core::seconds::{DAY, HOUR, WEEK};
+use super::vocabulary::cells::{DAYS, FREQUENCIES, RANGE_MARKS};
+use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
-
-const FREQUENCIES: [(&str, f64); 7] = [
-    ("hourly", HOUR),
-    ("daily nightly", DAY),
-    ("weekly", WEEK),
-    ("fortnightly biweekly", 2.0 * WEEK),
-    ("monthly", 31.0 * DAY),
-    ("quarterly", 92.0 * DAY),
-    ("yearly annually", 366.0 * DAY),
-];
-const DAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 
 #[derive(Default)]
 pub(super) struct Phrase {
@@ -57,62 +46,47 @@ impl Phrase {
         phrase
     }
 
-    /// Replaces days of the week, as in `Mon-Fri` or `every Sunday`, by their longest gap. `text` is what was read.
-    pub fn with_days_as_period(mut self, text: &str) -> Self {
-        let names = Vec::from_iter(self.words.iter().filter(|word| !days(word).is_empty()));
-        let mut numbers = Vec::from_iter(names.iter().flat_map(|name| days(name)));
+    /// Adds the longest gap that `Mon-Fri`, `every Sunday` or `8am-6pm` leaves as a period. `text` is what was read.
+    pub fn with_gaps(mut self, text: &str) -> Self {
+        let text = text.to_lowercase();
+        self.periods.extend(text.split_whitespace().find_map(night));
+        let names = Vec::from_iter(self.words.iter().filter(|word| DAYS.get(word).is_some()));
+        let mut numbers = Vec::from_iter(DAYS.classify(&self.words).into_iter().flatten().flatten().copied());
         if let ([from, to], &[first, last]) = (&names[..], &numbers[..])
-            && RANGE_MARKS.iter().any(|mark| text.to_lowercase().contains(&format!("{from}{mark}{to}")))
+            && RANGE_MARKS.iter().any(|mark| text.contains(&format!("{from}{mark}{to}")))
         {
             numbers = (0..=(last + 7 - first) % 7).map(|later| (first + later) % 7).collect();
         }
         let gap_after = |day: &usize| (1..=7).find(|gap| numbers.contains(&((day + gap) % 7)));
-        let is_monthly = self.words.windows(2).any(|pair| pair[0] == "second" && !days(&pair[1]).is_empty());
+        let is_monthly = self.words.windows(2).any(|pair| pair[0] == "second" && DAYS.get(&pair[1]).is_some());
         if let Some(gap) = numbers.iter().filter_map(gap_after).max().filter(|_| !is_monthly) {
             self.periods.push(Span(gap as f64 * DAY));
-            self.words.retain(|word| days(word).is_empty() && !is_among(word, "every each on to"));
+            self.words.retain(|word| DAYS.get(word).is_none() && !is_among(word, "every each on to"));
         }
         self
-    }
-
-    /// Whether any of its words is in a list.
-    pub fn has(&self, list: &str) -> bool {
-        self.words.iter().any(|word| is_among(word, list))
-    }
-
-    /// Whether each of its words is in one of the lists.
-    pub fn has_only(&self, lists: &[&str]) -> bool {
-        self.words.iter().all(|word| lists.iter().any(|list| is_among(word, list)))
     }
 
     pub fn all_times(&self) -> impl Iterator<Item = Span> {
         self.periods.iter().chain(&self.times).copied()
     }
-
-    pub fn append(&mut self, other: Self) {
-        self.words.extend(other.words);
-        self.periods.extend(other.periods);
-        self.times.extend(other.times);
-    }
 }
 
 /// The period that a word in lower case, such as `hourly`, stands for.
 pub(super) fn frequency(word: &str) -> Option<Span> {
-    FREQUENCIES.iter().find(|(names, _)| is_among(word, names)).map(|(_, seconds)| Span(*seconds))
+    FREQUENCIES.get(word).map(Span)
 }
 
-/// The days that a word in lower case stands for. Monday is 0.
-fn days(word: &str) -> Vec<usize> {
-    match word.trim_end_matches('s') {
-        "weekday" | "workday" => vec![0, 1, 2, 3, 4],
-        "weekend" => vec![5, 6],
-        name => Vec::from_iter(DAYS.iter().position(|day| name.len() >= 3 && day.starts_with(name))),
-    }
-}
-
-/// A number of this century.
-pub(super) fn is_year(word: &str) -> bool {
-    word.parse().is_ok_and(|year: u32| (2000..2100).contains(&year))
+/// The time outside the hours of `8am-6pm` or `08:00-18:00`.
+fn night(range: &str) -> Option<Span> {
+    let clock = |text: &str| {
+        let digits = text.trim_end_matches(['a', 'p', 'm']);
+        let (hours, minutes) = digits.split_once(':').or((digits != text).then_some((digits, "0")))?;
+        let hours = hours.parse::<u8>().ok()?;
+        let hours = if digits == text { hours } else { hours % 12 + if text.ends_with("pm") { 12 } else { 0 } };
+        Some((f64::from(hours) + f64::from(minutes.parse::<u8>().ok()?) / 60.0) * HOUR)
+    };
+    let (from, to) = range.trim_matches(|c: char| !c.is_alphanumeric()).split_once(['-', '–'])?;
+    Some(Span((clock(from)? - clock(to)?).rem_euclid(DAY)))
 }
 
 pub(super) fn longest(times: impl IntoIterator<Item = Span>) -> Option<Span> {

@@ -1,8 +1,9 @@
 //! What the cells of an application say about the copies of its data. Where they can mean two things, the worse holds.
 
 use super::clauses::{Clause, Method, clauses};
-use super::phrases::{Phrase, longest};
+use super::phrases::longest;
 use super::roles::is_among;
+use super::vocabulary::protections::Term;
 use crate::cells::headings::words;
 use hadr_core::value::Span;
 
@@ -88,7 +89,7 @@ impl Copies {
         let is_plain = text.chars().all(|c| c.is_alphanumeric() || is_punctuation(c)) && !text.contains("+)");
         // The denial of `No backups and replicas` may extend to both.
         let is_denial_open = clauses.iter().skip_while(|one| !one.is_denied()).any(|one| !one.is_denied())
-            && (text.contains('&') || Phrase::read(text).has("and"));
+            && (text.contains('&') || words(text).iter().any(|word| Term::of(word) == Term::And));
         let is_whole = is_plain && !is_denial_open && clauses.iter().all(Clause::is_clear);
         let mut clarity = if is_whole { Clarity::Whole } else { Clarity::Partial };
 
@@ -112,8 +113,8 @@ impl Copies {
         if copies.replica.is_present() {
             let mut remote = replicas.iter().filter(|clause| !clause.is_local());
             copies.is_synchronous = copies.replica.period().is_none() && remote.clone().all(|one| one.is_synchronous());
-            copies.is_log_shipping = remote.clone().any(|clause| clause.phrase.has("logshipping"));
-            copies.is_automatic = remote.any(|clause| is_automatic(&clause.phrase));
+            copies.is_log_shipping = remote.clone().any(|clause| clause.has(Term::LogShipping));
+            copies.is_automatic = remote.any(|clause| clause.is_automatic());
         }
         Some((copies, clarity))
     }
@@ -173,27 +174,19 @@ fn statement(clauses: &[&Clause], may_be_local: bool, clarity: &mut Clarity) -> 
         *clarity = Clarity::Void;
         return Statement::Absent;
     }
-    let [mut full, mut incremental] = [Statement::Present(None); 2];
-    let has_offsite_period = counted.iter().any(|clause| clause.is_offsite() && clause.period().is_some());
-    for clause in counted {
-        // In `Daily incremental, tapes sent offsite weekly`, the increments may be lost with the site.
-        let may_stay = has_offsite_period && !clause.is_offsite();
-        let sum = if clause.is_incremental() && !may_stay { &mut incremental } else { &mut full };
-        if !sum.add(Statement::Present(clause.period())) {
-            *clarity = Clarity::Partial.max(*clarity);
-        }
+    let mut timed = Vec::from_iter(counted.iter().filter_map(|clause| Some((clause.period()?, clause))));
+    timed.sort_by(|one, other| one.0.0.total_cmp(&other.0.0));
+    let (Some(&(shortest, first)), Some(&(longest, _))) = (timed.first(), timed.last()) else {
+        return Statement::Present(None);
+    };
+    // In `Daily incremental, tapes sent offsite weekly`, the increments are taken to stay in the site.
+    let offsite = timed.iter().find(|(_, clause)| clause.is_offsite()).map(|(period, _)| *period);
+    let period = if first.method == Some(Method::Backups) { offsite.unwrap_or(shortest) } else { longest };
+    // Increments go where their full backup goes. Of other schedules, it is open which leave the site.
+    if shortest != longest && !(period == shortest && (first.is_incremental() || first.is_offsite())) {
+        *clarity = Clarity::Partial.max(*clarity);
     }
-    // An incremental backup is a recovery point too.
-    let periods = full.period().into_iter().chain(incremental.period());
-    Statement::Present(periods.min_by(|one, other| one.0.total_cmp(&other.0)))
-}
-
-/// `Active-active` or `Replica with automatic failover`. In `Automatic replication`, only the copying is automatic.
-fn is_automatic(phrase: &Phrase) -> bool {
-    let is_stated = |pair: &[String]| is_among(&pair[0], "automatic automated auto") && pair[1] == "failover";
-    // Active-active storage says nothing about the servers.
-    (phrase.has("activeactive") || phrase.words.windows(2).any(is_stated))
-        && !phrase.has("manual san storage no not without")
+    Statement::every(period)
 }
 
 /// The method that a column of protections is about, so that its cells need not repeat it.

@@ -1,34 +1,25 @@
 //! Cells that state no value, and remarks beside a value.
 
 use super::roles::is_among;
+use super::vocabulary::cells::{BLANKS, Blank};
 use crate::cells::headings::{without_remark, words};
 
-pub(super) const RANGE_MARKS: [&str; 4] = [" to ", "–", "—", "-"];
-
-/// Words for a copy or a site that is planned, ended or broken.
-pub(super) const NOT_IN_SERVICE: &str = "planned planning pending proposed future procurement roadmap budgeted \
-    ordered progress soon will being next construction consideration considered evaluation poc requested \
-    decommissioned retired removed discontinued ended stopped cancelled canceled former formerly previously was until \
-    expired deprecated disabled suspended paused off abandoned terminated deleted inactive closed \
-    broken failed failing down faulty stale corrupt corrupted unreliable";
 /// These question a value, or refer to a footnote.
 const MARKS: [char; 8] = ['?', '？', '*', '†', '‡', '¹', '²', '³'];
 
-const NONE: [&str; 11] = ["", "-", "--", "–", "—", "n/a", "na", "n.a.", "null", "none", "not applicable"];
-
 /// Whether a cell says that there is no such thing.
 pub(super) fn is_none(text: &str) -> bool {
-    is_one_of(text, &NONE) || is_stateless(text)
+    text.is_empty() || blank(text) == Some(Blank::None) || is_stateless(text)
 }
 
 /// `No`, `None` or a dash, but not an empty cell.
 pub(super) fn is_denial(text: &str) -> bool {
-    !text.is_empty() && (is_one_of(text, &NONE) || is_one_of(text, &["no", "n", "false", "not replicated"]))
+    matches!(blank(text), Some(Blank::None | Blank::No))
 }
 
 /// `None (stateless)`, which is clear in any column. There, `N/A (no data)` may mean that the value is not known.
 pub(super) fn is_plainly_stateless(text: &str) -> bool {
-    is_stateless(text) && is_one_of(text, &NONE) && text.to_lowercase().contains("stateless")
+    is_stateless(text) && blank(text) == Some(Blank::None) && text.to_lowercase().contains("stateless")
 }
 
 /// Whether a cell says that its application holds no data, as `0 (stateless)` or `N/A - no data` does.
@@ -57,7 +48,7 @@ fn says_stateless(text: &str) -> bool {
 
 /// Whether a cell says that its value is not known.
 pub(super) fn is_unknown(text: &str) -> bool {
-    is_one_of(text, &["", "?", "??", "???", "tbd", "tbc", "tba", "todo", "unknown", "#n/a"])
+    text.is_empty() || blank(text) == Some(Blank::Unknown)
 }
 
 pub(super) fn has_mark(text: &str) -> bool {
@@ -80,6 +71,6 @@ pub(super) fn note(text: &str) -> &str {
     &text[without_note(text).len()..]
 }
 
-fn is_one_of(text: &str, words: &[&str]) -> bool {
-    words.iter().any(|word| without_note(text).eq_ignore_ascii_case(word))
+fn blank(text: &str) -> Option<Blank> {
+    BLANKS.get(&without_note(text).to_lowercase())
 }

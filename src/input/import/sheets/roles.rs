@@ -1,145 +1,37 @@
-//! The roles of columns, and what the words of a header say about its column.
+//! Reads one header: finds a usual name in it, and lets its other words change or deny that role.
 
+use super::vocabulary::headers::{FIGURES, HEADERS, QUALIFIERS, Qualifier};
+pub(super) use super::vocabulary::headers::{ROLES, Role};
 use crate::cells::headings::{without_remark, words};
 use crate::cells::units::{Unit, size_unit};
-use std::sync::LazyLock;
-
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Role {
-    Name,
-    Tier,
-    Rto,
-    Rpo,
-    Recovery,
-    Memory,
-    DataSize,
-    Users,
-    Protection,
-    Lag,
-    BackupInterval,
-    LogInterval,
-    Failover,
-    /// The order of recovery within a tier.
-    Order,
-    Site,
-    RecoverySite,
-    BackupSite,
-    Needs,
-    NeededBy,
-    Caller,
-    Callee,
-    /// In a table of dependencies: how the caller relates to the callee.
-    Relation,
-}
-
-/// Each role, its word in `--column`, and the usual names of its column, of which the first one present is used.
-pub(super) const ROLES: [(Role, &str, &str); 22] = [
-    (
-        Role::Name,
-        "name",
-        "application applicationname applications app appname businessapplication name system systemname \
-        service servicename itservice workload vm vmname anwendung",
-    ),
-    (
-        Role::Tier,
-        "tier",
-        "drtier recoverytier tier servicetier criticalitytier recoverypriority priority criticality \
-        businesscriticality prioritytier restorepriority restorationpriority importance recoveryorder restoreorder \
-        recoverysequence recoveryphase recoverywave phase wave",
-    ),
-    (Role::Rto, "rto", "rto recoverytimeobjective recoverytimerto recoverytimeobjectiverto rtorecoverytimeobjective"),
-    (
-        Role::Rpo,
-        "rpo",
-        "rpo recoverypointobjective recoverypointrpo recoverypointobjectiverpo rporecoverypointobjective",
-    ),
-    (
-        Role::Recovery,
-        "recovery",
-        "recoveryduration recoveryeffort recovery recoverytime restoretime restoreduration timetorecover \
-        timetorestore restorationtime handsontime",
-    ),
-    (Role::Memory, "memory", "ram memory vram memorysize"),
-    (Role::DataSize, "data-size", "datasize datavolume databasesize dbsize backupsize storagesize disksize"),
-    (Role::Users, "users", "users usercount numberusers nousers benutzer"),
-    (Role::Protection, "protection", "protection dataprotection drmethod recoverymethod drstrategy recoverystrategy"),
-    (Role::Lag, "lag", "replicationlag lag"),
-    (Role::BackupInterval, "backup-interval", "backupinterval backupfrequency backupcadence"),
-    // `supplements` knows the names of these six.
-    (Role::LogInterval, "log-interval", ""),
-    (Role::Failover, "failover", ""),
-    (Role::Order, "order", ""),
-    (Role::Site, "site", ""),
-    (Role::RecoverySite, "dr-site", ""),
-    (Role::BackupSite, "backup-site", ""),
-    (
-        Role::Needs,
-        "needs",
-        "dependson dependencies dependency needs requires prerequisites abhängigkeiten dependsupon dependenton \
-        relieson",
-    ),
-    (Role::NeededBy, "needed-by", "usedby neededby requiredby calledby consumedby dependedonby dependents"),
-    (Role::Caller, "caller", "caller client consumer source from parent"),
-    (Role::Callee, "callee", "callee server provider target destination to child"),
-    (Role::Relation, "relation", "relationshiptype relationtype relationship relation dependencytype type"),
-];
-
-/// A header of only these words, such as `System / Component`, is that of the names. The first one is preferred.
-const SUBJECTS: &str = "application applications app apps system systems service services workload workloads \
-    component components asset assets function functions process processes activity resource resources database \
-    datastore store capability item ci software name";
-/// These may precede the words of any role without changing it.
-const ADJECTIVES: &str = "business it critical key core main primary technical information technology infrastructure \
-    application system service data dr upstream hard configuration";
-const FILLERS: &str = "in of the or and level max maximum total approx approximate number";
-/// These make a figure a requirement.
-const WISHES: &str = "required target targets desired proposed planned goal objective agreed approved requested \
-    requirement requirements committed acceptable tolerable allowable future sla";
-/// These make a figure a description of today.
-pub(super) const FACTS: &str = "current currently actual actuals achieved achievable attained tested test measured observed \
-    estimated estimate expected last today existing capability drill";
-/// These make a column about backups one about those of the transaction log.
-pub(super) const LOGS: &str = "log logs tlog wal binlog";
-/// What a requirement on the figure is called in plain words.
-const TARGETS: [(Role, &str); 2] = [
-    (Role::Rto, "recovery recoverytime restoretime timetorecover timetorestore"),
-    (Role::Rpo, "dataloss recoverypoint"),
-];
-const FACTORS: [(&str, f64); 2] = [("thousand thousands k 000 000s 1000 1000s", 1e3), ("million millions m", 1e6)];
-/// Ranks names that lack a preferred word after all that have it.
-const STEP: usize = 100;
 
 /// What a header says about its column.
 pub(super) struct Heading {
     pub role: Role,
     /// Of several columns with one role, the one with the lowest rank is read.
-    pub rank: usize,
+    pub rank: (Fit, usize),
     /// The words of its remark that were not understood.
     pub unknown: Vec<String>,
 }
 
-impl Role {
-    /// Its word in `--column`.
-    pub fn word(self) -> &'static str {
-        ROLES.iter().find(|(role, ..)| *role == self).map_or("", |(_, word, _)| word)
-    }
+/// How a header names its role, the most convincing first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Fit {
+    /// `Required RTO`.
+    Demanded,
+    Usual,
+    /// `Business priority`.
+    Qualified,
+    /// `Acceptable data loss`, or `Storage (GB)`.
+    Implied,
+    /// `RTO / RPO`.
+    Shared,
+}
 
-    pub fn is_target(self) -> bool {
-        matches!(self, Self::Rto | Self::Rpo)
-    }
-
-    /// Whether its column neither makes a table a list, nor can refuse one.
-    pub fn is_supplement(self) -> bool {
-        matches!(
-            self,
-            Self::LogInterval | Self::Failover | Self::Order | Self::Site | Self::RecoverySite | Self::BackupSite
-        )
-    }
-
-    /// Whether its cells name other applications. Only such a role may have several columns.
-    pub fn is_dependency(self) -> bool {
-        matches!(self, Self::Needs | Self::NeededBy)
-    }
+#[derive(Clone)]
+struct Word {
+    text: String,
+    qualifier: Option<Qualifier>,
 }
 
 impl Heading {
@@ -148,49 +40,55 @@ impl Heading {
         if header.is_empty() {
             return None;
         } else if let Some([role, _]) = target_pair(header) {
-            return Some(Self { role, rank: 5 * STEP, unknown: Vec::new() });
+            return Some(Self::new(role, Fit::Shared, 0));
         }
-        let all = significant_words(header);
-        let main = significant_words(without_remark(header));
-        let remark = significant_words(&header[without_remark(header).len()..]);
-        let of_remark = usual(&remark).or_else(|| bare(&remark));
-        // As in `Data loss (RPO)`.
-        let decisive = of_remark.filter(|(role, _)| role.is_target() && !all.iter().any(|word| is_among(word, FACTS)));
-        let (mut role, mut rank) = usual(&all)
-            .or(decisive
-                .filter(|_| usual(&main).or_else(|| bare(&main)).is_none_or(|(role, _)| role == Role::Recovery)))
-            .or_else(|| usual(&main))
-            .or_else(|| bare(&main).map(|(role, rank)| (role, rank + STEP)))
-            .or_else(|| sized(header, &main))
-            .or_else(|| target_in_words(&all).map(|role| (role, 4 * STEP)))?;
-        let has = |list| all.iter().any(|word| is_among(word, list));
-        let mut is_remark_known = of_remark.is_some_and(|(other, _)| other == role);
-        if role == Role::Recovery && has(WISHES) {
-            (role, rank) = (Role::Rto, 4 * STEP);
-        } else if role == Role::Needs && is_reversed(&all) {
-            (role, is_remark_known) = (Role::NeededBy, true);
-        }
-        match role {
-            Role::Rto | Role::Rpo if has(FACTS) => return None,
-            // `RTO` yields to `Required RTO`, but not to `RTO approved`.
-            Role::Rto | Role::Rpo if !has("required target desired proposed goal") => rank += 2 * STEP,
-            // What is only planned protects nothing.
-            Role::Protection | Role::Lag | Role::BackupInterval if has(WISHES) => return None,
-            Role::BackupInterval if has(LOGS) => return None,
-            // Some mean the callers by it, and some the callees.
-            Role::Needs if has("downstream") => return None,
-            _ => {}
-        }
-        let is_known = |word: &String| {
-            is_remark_known
-                || [WISHES, FACTS, "upstream hard"].iter().any(|list| is_among(word, list))
-                || role == Role::Rto && is_among(word, "max maximum downtime outage")
-                || role == Role::Rpo && is_among(word, "max maximum data loss")
-                || role.is_target() && word == "business"
-                || role == Role::BackupInterval && word == "full"
-                || role == Role::Users && factor(word) != 1.0
+        let (main, remark) = header.split_at(without_remark(header).len());
+        let [all, main, remark] = [header, main, remark].map(classified);
+        let of_remark = named(&remark);
+        let role_of_remark = of_remark.as_ref().map(|heading| heading.role);
+        let found = match (named(&main), of_remark) {
+            // As in `Data loss (RPO)`.
+            (None | Some(Self { role: Role::Recovery, .. }), Some(target))
+                if target.role.is_target() && !has(&all, Qualifier::is_fact) =>
+            {
+                Some(target)
+            }
+            (of_main, _) => of_main,
         };
-        Some(Self { role, rank, unknown: remark.into_iter().filter(|word| !is_known(word)).collect() })
+        let found = usual(&all).or(found).or_else(|| size(header, &main)).or_else(|| target_in_words(&all))?;
+        let named_role = found.role;
+        let mut heading = found.qualified(&all)?;
+        if role_of_remark != Some(named_role) && (named_role, heading.role) != (Role::Needs, Role::NeededBy) {
+            let is_known = |word: &Word| word.qualifier.is_some_and(|qualifier| explains(qualifier, heading.role));
+            heading.unknown = remark.into_iter().filter(|word| !is_known(word)).map(|word| word.text).collect();
+        }
+        Some(heading)
+    }
+
+    fn new(role: Role, fit: Fit, position: usize) -> Self {
+        Self { role, rank: (fit, position), unknown: Vec::new() }
+    }
+
+    /// Applies the other words of its header.
+    fn qualified(self, words: &[Word]) -> Option<Self> {
+        let texts = Vec::from_iter(words.iter().map(|word| word.text.clone()));
+        let is_reversed = || QUALIFIERS.classify(&texts).contains(&Some(Qualifier::Reversed));
+        let includes = |qualifier| has(words, |other| other == qualifier);
+        let (is_wish, is_fact) = (has(words, Qualifier::is_wish), has(words, Qualifier::is_fact));
+        let (fit, position) = self.rank;
+        match self.role {
+            Role::Rto | Role::Rpo if is_fact => None,
+            Role::Rto | Role::Rpo if includes(Qualifier::Demand) && fit < Fit::Implied => {
+                Some(Self::new(self.role, Fit::Demanded, position))
+            }
+            Role::Recovery if is_wish => (!is_fact).then(|| Self::new(Role::Rto, Fit::Implied, 0)),
+            // What is only planned protects nothing.
+            Role::Protection | Role::Lag | Role::BackupInterval if is_wish => None,
+            Role::BackupInterval if includes(Qualifier::Log) => None,
+            Role::Needs if is_reversed() => Some(Self { role: Role::NeededBy, ..self }),
+            Role::Needs if includes(Qualifier::Downstream) => None,
+            _ => Some(self),
+        }
     }
 }
 
@@ -199,9 +97,10 @@ pub(super) fn target_pair(header: &str) -> Option<[Role; 2]> {
     if !header.to_ascii_lowercase().contains("rpo") {
         return None;
     }
-    let mut words = significant_words(header);
-    words.retain(|word| !is_among(word, WISHES) && !is_among(word, "and business max"));
-    match &*words.concat() {
+    let is_extra = |word: Qualifier| {
+        word.is_wish() || matches!(word, Qualifier::Conjunction | Qualifier::Business | Qualifier::Maximum)
+    };
+    match &*joined(&without(&classified(header), is_extra)) {
         "rtorpo" => Some([Role::Rto, Role::Rpo]),
         "rporto" => Some([Role::Rpo, Role::Rto]),
         _ => None,
@@ -210,9 +109,12 @@ pub(super) fn target_pair(header: &str) -> Option<[Role; 2]> {
 
 /// What the counts of a column are multiplied by, as in `Users (thousands)`.
 pub(super) fn factor(header: &str) -> f64 {
-    let words = words(header);
-    let stated = FACTORS.iter().find(|(names, _)| words.iter().any(|word| is_among(word, names)));
-    stated.map_or(1.0, |(_, factor)| *factor)
+    let stated = words(header).iter().find_map(|word| match QUALIFIERS.get(word)? {
+        Qualifier::Thousands => Some(1e3),
+        Qualifier::Millions => Some(1e6),
+        _ => None,
+    });
+    stated.unwrap_or(1.0)
 }
 
 pub(super) fn is_among(word: &str, list: &str) -> bool {
@@ -226,62 +128,82 @@ pub(super) fn significant_words(text: &str) -> Vec<String> {
     words
 }
 
-/// The role that has these words as a name, and the rank of that name.
-fn usual(words: &[String]) -> Option<(Role, usize)> {
-    // Every header is looked up many times, so the lists are split once.
-    static NAMES: LazyLock<[Vec<&str>; ROLES.len()]> =
-        LazyLock::new(|| ROLES.map(|(_, _, names)| names.split_whitespace().collect()));
-
-    let key = words.concat();
-    for ((role, ..), names) in ROLES.into_iter().zip(&*NAMES) {
-        // As in `Dependency 2`.
-        let key = key.trim_end_matches(|c: char| role.is_dependency() && c.is_ascii_digit());
-        if let Some(rank) = names.iter().position(|&known| known == key) {
-            return Some((role, rank));
-        }
-    }
-    None
+fn classified(text: &str) -> Vec<Word> {
+    significant_words(text).into_iter().map(|text| Word { qualifier: QUALIFIERS.get(&text), text }).collect()
 }
 
-/// Like `usual`, for a name with further words that leave its role as it is.
-fn bare(words: &[String]) -> Option<(Role, usize)> {
-    if let Some(rank) = subject(words) {
-        return Some((Role::Name, rank));
+fn named(words: &[Word]) -> Option<Heading> {
+    usual(words).or_else(|| subjects(words)).or_else(|| usual_with_extras(words))
+}
+
+fn usual(words: &[Word]) -> Option<Heading> {
+    let key = joined(words);
+    // As in `Dependency 2`.
+    let numbered = || HEADERS.ranked(key.trim_end_matches(char::is_numeric)).filter(|(role, _)| role.is_dependency());
+    let (role, position) = HEADERS.ranked(&key).or_else(numbered)?;
+    Some(Heading::new(role, Fit::Usual, position))
+}
+
+/// `System / Component`, or `Business function`.
+fn subjects(words: &[Word]) -> Option<Heading> {
+    let fits = |word: Qualifier| {
+        word.is_subject() || word.is_adjective() && word != Qualifier::Upstream || word == Qualifier::Conjunction
+    };
+    if !without(words, fits).is_empty() {
+        return None;
     }
-    let is_extra = |word: &String| [FILLERS, WISHES, FACTS].iter().any(|list| is_among(word, list));
-    let rest: Vec<String> = words.iter().filter(|word| !is_extra(word) && factor(word) == 1.0).cloned().collect();
-    let adjectives = rest.iter().take_while(|word| is_among(word, ADJECTIVES)).count();
-    // `Last recovery test` is a date.
+    let ranked = words.iter().filter_map(|word| QUALIFIERS.ranked(&word.text));
+    let position = ranked.filter(|(word, _)| word.is_subject()).map(|(_, position)| position).min()?;
+    Some(Heading::new(Role::Name, Fit::Qualified, position))
+}
+
+fn usual_with_extras(words: &[Word]) -> Option<Heading> {
+    let rest = without(words, Qualifier::is_extra);
+    let adjectives = rest.iter().take_while(|word| word.qualifier.is_some_and(Qualifier::is_adjective)).count();
     let names = (0..=adjectives).map(|skipped| &rest[skipped..]);
-    let found = names.filter(|name| *name != ["recovery"]).find_map(usual);
+    // `Last recovery test` is a date.
+    let Heading { role, rank, .. } = names.filter(|name| joined(name) != "recovery").find_map(usual)?;
     // `Data source` is no caller, and `Target system` no name.
-    found.filter(|(role, _)| ![Role::Name, Role::Caller, Role::Callee, Role::Relation].contains(role))
-}
-
-fn subject(words: &[String]) -> Option<usize> {
-    let rank = |word: &String| SUBJECTS.split(' ').position(|known| known == word);
-    let is_fit = |word: &String| rank(word).is_some() || is_among(word, ADJECTIVES) || is_among(word, "or and");
-    let is_dependency = words.iter().any(|word| word == "upstream");
-    if is_dependency || !words.iter().all(is_fit) { None } else { words.iter().filter_map(rank).min() }
+    let needs_exact_name = matches!(role, Role::Name | Role::Caller | Role::Callee | Role::Relation);
+    (!needs_exact_name).then(|| Heading::new(role, Fit::Qualified, rank.1))
 }
 
 /// `Size` or `Storage` holds sizes of data only if it has their unit.
-fn sized(header: &str, main: &[String]) -> Option<(Role, usize)> {
-    let is_size = !main.is_empty() && main.iter().all(|word| is_among(word, "size data storage disk used total"));
-    (is_size && size_unit(header).is_some()).then_some((Role::DataSize, 2 * STEP))
+fn size(header: &str, main: &[Word]) -> Option<Heading> {
+    let others = without(main, |word| matches!(word, Qualifier::Size | Qualifier::Data | Qualifier::Total));
+    let is_size = !main.is_empty() && others.is_empty() && size_unit(header).is_some();
+    is_size.then(|| Heading::new(Role::DataSize, Fit::Implied, 0))
 }
 
 /// `Acceptable data loss` is an RPO.
-fn target_in_words(words: &[String]) -> Option<Role> {
-    let is_limit = |word: &&String| is_among(word, WISHES) || is_among(word, "max maximum tolerance");
-    let key: String = words.iter().filter(|word| !is_limit(word)).map(String::as_str).collect();
-    let (role, _) = TARGETS.iter().find(|(_, names)| is_among(&key, names))?;
-    words.iter().any(|word| is_limit(&word)).then_some(*role)
+fn target_in_words(words: &[Word]) -> Option<Heading> {
+    let is_limit = |word: Qualifier| word.is_wish() || matches!(word, Qualifier::Maximum | Qualifier::Tolerance);
+    let role = FIGURES.get(&joined(&without(words, is_limit)))?;
+    let position = usize::from(!has(words, |word| word == Qualifier::Demand));
+    has(words, is_limit).then(|| Heading::new(role, Fit::Implied, position))
 }
 
-/// Whether a column of dependencies lists those that depend on its row.
-fn is_reversed(words: &[String]) -> bool {
-    let is_passive = |pair: &[String]| pair[1] == "by" && is_among(&pair[0], "used needed required called consumed on");
-    words.windows(2).any(is_passive)
-        || words.iter().any(|word| is_among(word, "dependents consumers callers reverse inbound incoming supports"))
+/// Whether a word in the remark of a header leaves the meaning of its cells as it is.
+fn explains(word: Qualifier, role: Role) -> bool {
+    match word {
+        Qualifier::Upstream | Qualifier::Hard => true,
+        Qualifier::Maximum | Qualifier::Business => role.is_target(),
+        Qualifier::Downtime => role == Role::Rto,
+        Qualifier::Data | Qualifier::Loss => role == Role::Rpo,
+        Qualifier::Full => role == Role::BackupInterval,
+        Qualifier::Thousands | Qualifier::Millions => role == Role::Users,
+        _ => word.is_wish() || word.is_fact(),
+    }
+}
+
+fn has(words: &[Word], test: impl Fn(Qualifier) -> bool) -> bool {
+    words.iter().any(|word| word.qualifier.is_some_and(&test))
+}
+
+fn without(words: &[Word], test: impl Fn(Qualifier) -> bool) -> Vec<Word> {
+    words.iter().filter(|word| !word.qualifier.is_some_and(&test)).cloned().collect()
+}
+
+fn joined(words: &[Word]) -> String {
+    words.iter().map(|word| word.text.as_str()).collect()
 }

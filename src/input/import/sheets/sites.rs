@@ -7,9 +7,10 @@
 
 use super::joining::Source;
 use super::protections::fails_over_automatically;
-use super::remarks::{NOT_IN_SERVICE, is_denial, is_unknown, note, without_note};
+use super::remarks::{is_denial, is_unknown, note, without_note};
 use super::roles::{Role, is_among};
 use super::sheet::{Sheet, Suspect};
+use super::vocabulary::protections::Term;
 use crate::cells::headings::words;
 use crate::import::warnings::label;
 use hadr_core::ordering::CollectTree;
@@ -181,7 +182,7 @@ pub(super) fn has_remark(text: &str) -> bool {
 
 fn is_unsure(word: &str) -> bool {
     // `Off site` is a place.
-    is_among(word, UNSURE) || is_among(word, NOT_IN_SERVICE) && word != "off"
+    is_among(word, UNSURE) || Term::of(word) == Term::OutOfService && word != "off"
 }
 
 fn place((sheet, row): Source, role: Role, primary: &Name) -> Place {

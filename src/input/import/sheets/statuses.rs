@@ -1,13 +1,13 @@
 //! Doubts an application if a column that is not read, such as `Replication status`, takes its protection back.
 
-use super::clauses::{DENIALS, Method};
+use super::clauses::Method;
 use super::columns::Choices;
 use super::descriptions::confirms;
-use super::phrases::is_year;
 use super::protections::subject;
-use super::remarks::{NOT_IN_SERVICE, has_mark, is_denial, is_stateless};
+use super::remarks::{has_mark, is_denial, is_stateless};
 use super::roles::{Heading, Role, is_among, significant_words};
 use super::sheet::Sheet;
+use super::vocabulary::protections::{Term, is_year};
 use crate::cells::headings::words;
 use crate::tabular::cell;
 
@@ -58,7 +58,8 @@ pub(super) fn check(sheet: &mut Sheet, choices: &Choices) {
 fn may_weaken(text: &str, header: &[String]) -> bool {
     let words = words(&text.replace("ff-site", "ffsite"));
     let is_in = |word: &String, lists: &[&str]| lists.iter().any(|list| is_among(word, list));
-    let denies = words.iter().any(|word| is_in(word, &[DENIALS, NOT_IN_SERVICE, WEAKENING]));
+    let is_negative = |term: Term| term.is_denial() || term == Term::OutOfService;
+    let denies = words.iter().any(|word| is_negative(Term::of(word)) || is_among(word, WEAKENING));
     let is_question = header.iter().all(|word| is_in(word, &[REPLICATION, BACKUPS, PROTECTION, QUESTIONS]));
     let affirms = text.to_lowercase().split_whitespace().all(|word| is_among(word, AFFIRMING));
     let is_date = words.iter().any(|word| is_year(word)) || words.len() > 1 && !text.contains(char::is_alphabetic);

@@ -3,34 +3,17 @@
 
 use super::columns::Choices;
 use super::names::key;
-use super::roles::{FACTS, LOGS, Role, is_among, significant_words};
+use super::roles::{Role, is_among, significant_words};
 use super::sheet::Sheet;
+use super::vocabulary::headers::{FILLERS, PATTERNS, QUALIFIERS, Qualifier};
 use crate::import::warnings::Warnings;
 use hadr_core::spelling::folded;
 use std::collections::HashMap;
 
 pub(super) const DOUBTFUL: &str = "these cells put verdicts in doubt";
 
-const PLACES: &str = "site location datacenter datacentre center centre dc region";
-/// A header has a word of each list, and no other words than these, `EXTRAS` and `FACTS`.
-const HEADERS: [(Role, &[&str]); 12] = [
-    (Role::LogInterval, &[LOGS, "backup backups archive archiving frequency interval"]),
-    (Role::LogInterval, &["point", "time", "recovery restore"]),
-    (Role::LogInterval, &["pitr"]),
-    (Role::Failover, &["failover switchover", "time duration"]),
-    (Role::Order, &["order sequence seq rank priority wave", "recovery restore restoration start startup boot dr"]),
-    (Role::Order, &["order sequence", "order sequence within tier"]),
-    (Role::Site, &["primary production prod main home hosting active", PLACES]),
-    (Role::Site, &[PLACES]),
-    (Role::RecoverySite, &["dr disaster recovery secondary standby failover alternate", PLACES]),
-    (Role::BackupSite, &["offsite", "offsite backup backups copy location"]),
-    (Role::BackupSite, &["backup backups", PLACES]),
-    (Role::BackupSite, &["backup backups", "target destination repository stored"]),
-];
-const EXTRAS: &str = "data storage name to at transaction t pitr enabled";
-
 pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
-    for (role, lists) in HEADERS {
+    for (role, lists) in PATTERNS {
         let mut columns = choices.columns(role, &sheet.header);
         if !choices.has(role) {
             columns.extend((0..sheet.header.len()).filter(|column| fits(&sheet.header[*column], lists)));
@@ -49,8 +32,9 @@ fn fits(header: &str, lists: &[&str]) -> bool {
         return false;
     }
     let words = significant_words(&header.replace("ff-site", "ffsite"));
+    let is_filler = |word: &String| is_among(word, FILLERS) || QUALIFIERS.get(word).is_some_and(Qualifier::is_fact);
     lists.iter().all(|list| words.iter().any(|word| is_among(word, list)))
-        && words.iter().all(|word| lists.iter().chain(&[EXTRAS, FACTS]).any(|list| is_among(word, list)))
+        && words.iter().all(|word| is_filler(word) || lists.iter().any(|list| is_among(word, list)))
 }
 
 /// Empties the cells that cannot be read, or that differ from an earlier row of their application.

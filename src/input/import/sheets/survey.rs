@@ -40,8 +40,8 @@ pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
         }
     }
     let roles =
-        ROLES.map(|(role, word, _)| json!({"word": word, "label": label(role), "repeats": role.is_dependency()}));
-    json!({"tables": tables, "roles": roles})
+        ROLES.iter().map(|(role, word, label)| json!({"word": word, "label": label, "repeats": role.is_dependency()}));
+    json!({"tables": tables, "roles": Vec::from_iter(roles)})
 }
 
 fn read_columns(sheet: &Sheet) -> Vec<Value> {
@@ -79,31 +79,4 @@ fn columns(header: &[String], rows: &[StringRecord], role_of: &dyn Fn(usize) -> 
         columns.push(json!({"name": option_name(header, column), "header": name, "role": role, "cells": cells}));
     }
     columns
-}
-
-fn label(role: Role) -> &'static str {
-    match role {
-        Role::Name => "Application",
-        Role::Tier => "Tier",
-        Role::Rto => "RTO",
-        Role::Rpo => "RPO",
-        Role::Recovery => "Work to recover",
-        Role::Memory => "Memory",
-        Role::DataSize => "Data size",
-        Role::Users => "Users",
-        Role::Protection => "Protection",
-        Role::Lag => "Replication lag",
-        Role::BackupInterval => "Backup interval",
-        Role::Order => "Order within a tier",
-        Role::LogInterval => "Log backup interval",
-        Role::Failover => "Failover time",
-        Role::Site => "Primary site",
-        Role::RecoverySite => "DR site",
-        Role::BackupSite => "Backup location",
-        Role::Needs => "Depends on",
-        Role::NeededBy => "Needed by",
-        Role::Caller => "Caller",
-        Role::Callee => "Callee",
-        Role::Relation => "Relation",
-    }
 }

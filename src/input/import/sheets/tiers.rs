@@ -1,19 +1,11 @@
 //! Reads a tier: a number, a letter or a name. The lowest number is the most urgent.
 
-use super::remarks::{RANGE_MARKS, without_note};
+use super::remarks::without_note;
 use super::roles::is_among;
+use super::vocabulary::cells::{RANGE_MARKS, TIERS};
 use crate::cells::headings::words;
 use crate::cells::numbers::Number;
 
-/// The names of tiers 0 to 5, with their words joined. Roman numerals and letters count from 1.
-const NAMES: [&str; 6] = [
-    "platinum missioncritical",
-    "gold critical businesscritical veryhigh highest vital i a",
-    "silver high essential ii b",
-    "bronze medium med moderate normal standard important necessary iii c",
-    "low noncritical notcritical nonessential minor iv d",
-    "verylow lowest deferrable deferred besteffort v e",
-];
 const LABELS: [&str; 7] = ["tier", "priority", "class", "level", "category", "phase", "wave"];
 
 /// `1`, `Tier 1`, `P1` or `1 - Critical`.
@@ -33,8 +25,7 @@ pub(super) fn by_number(text: &str) -> Option<u32> {
 
 /// `Gold`, `Mission critical`, `Tier B` or `B - High`, of which the first part counts.
 pub(super) fn by_name(text: &str) -> Option<u32> {
-    let key = key(text);
-    (0..).zip(NAMES).find(|(_, names)| names.split(' ').any(|name| name == key)).map(|(tier, _)| tier)
+    TIERS.get(&key(text))
 }
 
 pub(super) fn is_tier(text: &str) -> bool {

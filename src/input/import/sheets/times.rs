@@ -4,65 +4,41 @@
 //! As a target, `3 business days` or `near zero` is the shortest time that it can mean, and `best effort` is none.
 //! `None` is an RPO of 0 s, but unreadable as an RTO.
 
-use super::phrases::{Phrase, frequency, has_capital_m};
-use super::remarks::{RANGE_MARKS, note, without_note};
+use super::phrases::{Phrase, frequency, has_capital_m, longest};
+use super::remarks::{note, without_note};
 use super::roles::is_among;
 use super::values::{AMBIGUOUS, Cell, Doubt, Reading};
+use super::vocabulary::cells::{AT_LEAST, AT_MOST, OR_LESS, RANGE_MARKS, TIMES, TimeInWords};
+use super::vocabulary::protections::{Term, terms};
 use crate::cells::durations::Unreadable;
 use crate::cells::headings::{duration_format, words};
 use crate::cells::numbers::Number;
 use crate::tabular::has_digit;
+use hadr_core::seconds::DAY;
 use hadr_core::value::Span;
 
 const INVALID: &str = "is not a duration: write one time, like `4 h` or `15 min`";
-/// What may precede or follow a time that is its upper bound, or near enough.
-const BEFORE: [&str; 22] = [
-    "<",
-    "≤",
-    "⩽",
-    "=",
-    "~",
-    "≈",
-    "up to ",
-    "within ",
-    "under ",
-    "less than ",
-    "no more than ",
-    "at most ",
-    "maximum ",
-    "max. ",
-    "max ",
-    "about ",
-    "around ",
-    "approx. ",
-    "approx ",
-    "approximately ",
-    "every ",
-    "once ",
-];
-const AFTER: [&str; 4] = [" or less", " max", " maximum", " at most"];
-const AT_LEAST: [&str; 5] = [">", "≥", "more than ", "over ", "at least "];
-/// A remark of these words says how, and not when, as in `Daily (snapshot)`.
-const METHODS: &str = "snapshot snapshots dump full incremental differential tested measured max maximum";
-/// These, like the next two, have their words joined.
-const ZERO: &str = "zero nodataloss zerodataloss noloss nodowntime zerodowntime";
-const NEARLY_ZERO: &str =
-    "nearzero near0 immediate immediately instant realtime nearrealtime continuous continuously synchronous";
-const NOT_MEASURED: &str = "nottested notyettested nevertested untested notmeasured notknown";
-const NO_TARGET: &str = "besteffort bestefforts notarget notdefined undefined notrequired notset asneeded deferred";
+/// A longer target is more likely the number of a date, into which a spreadsheet has turned `4-8`.
+const LONGEST_TARGET: Span = Span(366.0 * DAY);
 
 /// What a time stands for, which decides the safe end of a range.
 #[derive(Clone, Copy, PartialEq)]
 enum Use {
     /// An RTO or an RPO: the shorter, the harder to meet.
     Target,
-    /// A recovery time, a lag or an interval: the longer, the worse the result.
+    /// A recovery time or a lag: the longer, the worse the result.
     Ability,
+    /// The same, but a time in its remark may be a retention.
+    Interval,
 }
 
 impl Cell<'_> {
     pub fn target(&mut self) -> Reading<Option<Span>> {
-        self.time(Use::Target)
+        let target = self.time(Use::Target)?;
+        if target.is_some_and(|target| target.0 > LONGEST_TARGET.0) {
+            self.doubts.push(Doubt::Years);
+        }
+        Ok(target)
     }
 
     pub fn duration(&mut self) -> Reading<Option<Span>> {
@@ -70,16 +46,19 @@ impl Cell<'_> {
     }
 
     pub fn interval(&mut self) -> Reading<Option<Span>> {
-        match self.time(Use::Ability) {
+        let is_clock = self.text.contains(':') && self.heading.to_lowercase().contains("schedule");
+        match self.time(Use::Interval) {
             Ok(Some(Span(0.0))) => Err("is no interval: write a time above zero, or `none`"),
-            Ok(_) if is_like_time_of_day(self.text) => Err("may be a time of day: write `daily`, or a time like `2 h`"),
+            Ok(_) if is_clock || is_like_time_of_day(self.text) => {
+                Err("may be a time of day: write `daily`, or a time like `2 h`")
+            }
             interval => interval,
         }
     }
 
     fn time(&mut self, used_as: Use) -> Reading<Option<Span>> {
         if has_capital_m(without_note(self.text)) {
-            if used_as == Use::Ability {
+            if used_as != Use::Target {
                 return Err("may be months or minutes: write it like `1 month` or `1 min`");
             }
             self.doubts.push(Doubt::Strictest);
@@ -100,19 +79,26 @@ impl Cell<'_> {
         Ok(if note(self.text).is_empty() { time } else { self.with_remark(time, used_as) })
     }
 
-    /// A remark is understood if it only repeats the time, or names a method. A target takes the shortest time in it.
+    /// A remark is understood if it only repeats the time, or names a method. Otherwise the harder time counts.
     fn with_remark(&mut self, time: Option<Span>, used_as: Use) -> Option<Span> {
         let mut remark = Phrase::read(note(self.text));
-        if is_among(&remark.words.concat(), ZERO) {
+        if TIMES.get(&remark.words.concat()) == Some(TimeInWords::Zero) {
             remark.words.clear();
             remark.times.push(Span(0.0));
         }
         let is_empty = remark.words.is_empty() && remark.all_times().next().is_none();
-        if is_empty || !remark.has_only(&[METHODS]) || remark.all_times().any(|other| Some(other) != time) {
+        let terms = terms(&remark.words);
+        let says_how = |term: &Term| {
+            matches!(term, Term::Snapshot | Term::Backup | Term::Full | Term::Increment | Term::Test | Term::Bound)
+        };
+        if is_empty || !terms.iter().all(says_how) || remark.all_times().any(|other| Some(other) != time) {
             self.doubts.push(Doubt::Remark);
         }
+        if used_as == Use::Ability && !terms.contains(&Term::Date) {
+            return time.and(longest(time.into_iter().chain(remark.times)));
+        }
         let shortest = time.into_iter().chain(remark.times).min_by(|one, other| one.0.total_cmp(&other.0));
-        if used_as == Use::Ability || shortest == time {
+        if used_as != Use::Target || shortest == time {
             return time;
         }
         self.doubts.retain(|doubt| *doubt != Doubt::NoTarget);
@@ -124,24 +110,27 @@ impl Cell<'_> {
     fn phrase(&mut self, text: &str, used_as: Use) -> Reading<Option<Span>> {
         let exact = self.exact(text);
         let key = words(text).concat();
+        let in_words = TIMES.get(&key);
         let is_target = used_as == Use::Target;
         let (time, doubt) = if let Some(period) = frequency(text) {
             return Ok(Some(period));
         } else if exact.is_ok() {
             return exact.map(Some);
-        } else if is_among(&key, ZERO) {
+        } else if in_words == Some(TimeInWords::Zero) {
             return Ok(Some(Span(0.0)));
+        } else if !is_target && in_words == Some(TimeInWords::HalfDay) {
+            return Ok(Some(Span(DAY / 2.0)));
         } else if is_target && key == "none" {
             // No loss is a target that can be met, but no time to recover is more likely no target.
             if !words(self.heading).iter().any(|word| is_among(word, "rpo point loss downtime")) {
                 return Err("may mean no target or no time: write `n/a` or `0`");
             }
             (Some(Span(0.0)), Doubt::Strictest)
-        } else if is_among(&key, NEARLY_ZERO) {
+        } else if in_words == Some(TimeInWords::NearlyZero) {
             if is_target { (Some(Span(0.0)), Doubt::Strictest) } else { (None, Doubt::NoFigure) }
-        } else if !is_target && is_among(&key, NOT_MEASURED) {
+        } else if !is_target && in_words == Some(TimeInWords::NotMeasured) {
             (None, Doubt::NoFigure)
-        } else if is_target && is_among(&key, NO_TARGET) {
+        } else if is_target && in_words == Some(TimeInWords::NoTarget) {
             (None, Doubt::NoTarget)
         } else if let Some([low, high]) = self.range(text) {
             if is_target && low.0 > 0.0 { (Some(low), Doubt::LowerEnd) } else { (Some(high), Doubt::UpperEnd) }
@@ -214,8 +203,8 @@ fn is_like_time_of_day(text: &str) -> bool {
 }
 
 fn without_bound(mut text: &str) -> &str {
-    while let Some(rest) = BEFORE.iter().find_map(|word| text.strip_prefix(word)) {
+    while let Some(rest) = AT_MOST.split('|').find_map(|word| text.strip_prefix(word)) {
         text = rest.trim_start();
     }
-    AFTER.iter().find_map(|word| text.strip_suffix(word)).unwrap_or(text)
+    OR_LESS.iter().find_map(|word| text.strip_suffix(word)).unwrap_or(text)
 }

@@ -38,6 +38,7 @@ pub(super) enum Doubt {
     NoTarget,
     NoFigure,
     Strategy,
+    Years,
 }
 
 impl Doubt {
@@ -53,8 +54,9 @@ impl Doubt {
             Self::UpperEnd => "these ranges were read at their upper end",
             Self::MoreUrgent => "these tiers are ranges, and were read as the more urgent",
             Self::Strictest => "these targets are no exact times, and were read as the shortest that they can mean",
-            Self::NoTarget => "these cells state no target, so they count as empty",
+            Self::NoTarget => "these cells state no target, so none is judged",
             Self::Strategy => "these were read as replication, with a copy of the data in `dr`",
+            Self::Years => "these targets are longer than a year, and may be dates",
             Self::NoFigure => "these cells state no time, so they count as empty",
         }
     }
@@ -68,6 +70,7 @@ impl Doubt {
             Self::UnknownWords => Some("is understood only in part"),
             Self::NoCopy => Some("names a copy that does not count"),
             Self::BothTargets => Some("is taken for both targets"),
+            Self::Years => Some("is longer than a year, and may be a date"),
             Self::MoreUrgent => Some("is read as the more urgent tier"),
             Self::LowerEnd | Self::UpperEnd | Self::Strictest | Self::NoTarget | Self::NoFigure | Self::Strategy => {
                 None
@@ -165,7 +168,11 @@ impl<'c> Cell<'c> {
         let is_better = |copies: &Copies| match interval {
             Ok(None) => copies.replica.is_present() || copies.logs.is_present(),
             // A time has more notations than a description knows.
-            Ok(Some(_)) => !copies.is_only(method) || Ok(*copies) == plain && self.doubts.is_empty(),
+            Ok(Some(every)) => {
+                let period = copies.backups.period().or(copies.logs.period());
+                let is_rarer = period.is_some_and(|gap| gap.0 > every.0);
+                !copies.is_only(method) || is_rarer || period.is_some() && self.doubts.is_empty()
+            }
             Err(_) => !is_bare_time(self.text) && !has_capital_m(self.text),
         };
         if let Some(copies) = described.filter(is_better) {
