@@ -32,7 +32,7 @@ fn usual_headers_have_their_roles() {
 fn a_column_about_a_figure_is_not_taken_for_it() {
     let list =
         "Name,RTO,RTO approved,Recovery target,Last recovery test,Backup schedule\na,4 h,yes,dc2,2025-01-02,2:00:00";
-    assert_same(&[list], "Name,RTO\na,4 h");
+    assert_eq!(values(&sheet(list)), values(&sheet("Name,RTO,Last recovery test\na,4 h,2025-01-02")));
 }
 
 #[test]
@@ -70,9 +70,9 @@ fn a_cell_with_one_meaning_is_read_and_a_doubt_is_resolved_safely() {
         ("Backup frequency", "every hour", "1 h", ""),
         ("Backup frequency", "Daily (snapshot)", "24 h", ""),
         ("Lag", "Continuous", "", "state no time"),
-        ("Tier", "0–1", "0", "read as the more urgent: `0–1` under `Tier`"),
-        ("Tier", "Tier 3 to Tier 2", "2", "the more urgent"),
-        ("Tier", "Medium-High", "2", "the more urgent"),
+        ("Tier", "0–1", "0", "`0–1` (tier: tier 0)"),
+        ("Tier", "Tier 3 to Tier 2", "2", "read correctly?"),
+        ("Tier", "Medium-High", "2", "read correctly?"),
         ("RAM", "64G", "64 GB", ""),
         ("RAM", "64Gi", "64 GiB", ""),
         ("Users", "5k", "5000", ""),
@@ -256,14 +256,14 @@ fn a_row_for_the_whole_is_no_application() {
 fn a_strategy_with_one_meaning_is_a_protection() {
     let list = |protection| format!("Name,DR strategy\na,{protection}");
     for written in ["Active/Passive", "Hot standby", "Pilot light", "Active-active storage", "Automatic replication"] {
-        assert_warns(&assert_same(&[&list(written)], &list("replication")), "copy of the data in `dr`");
+        assert_says(&assert_same(&[&list(written)], &list("replication")).notes.concat(), &["(1): replication"]);
     }
     assert_same(&[&list("Manual restore")], &list("backup"));
     for written in ["Multi-AZ", "Active-Active (planned)", "Local hot standby"] {
-        assert_warns(&assert_same(&[&list(written)], &list("")), "so they do not count");
+        assert_warns(&assert_same(&[&list(written)], &list("")), "(protection: no replication)");
     }
     for written in ["Cold standby", "Manual"] {
-        assert_warns(&assert_same(&[&list(written)], &list("")), "are not understood");
+        assert_warns(&assert_same(&[&list(written)], &list("")), "(protection: not understood)");
     }
 }
 
@@ -318,7 +318,7 @@ fn a_continuous_backup_frequency_is_a_replication() {
     for written in ["Continuous replication", "Continuous", "Real-time"] {
         let list = format!("Name,Backup frequency\na,{written}\nb,hourly");
         let imported = assert_same(&[&list], "Name,Protection,Backup frequency\na,replication\nb,,1 h");
-        assert_warns(&imported, "were read as replication");
+        assert_says(&imported.notes.concat(), &[&format!("`{written}` (1): replication")]);
         assert_same(&[&format!("Name,Protection,Backup frequency\na,backup,{written}")], "Name,Protection\na,backup");
     }
 }

@@ -53,10 +53,10 @@ fn tables_that_conflict_or_have_nothing_in_common_are_not_joined() {
 fn free_text_is_judged_over_all_tables() {
     let first = ("One", "App,RTO,Recovery method\na,1 h,Call the vendor\nb,1 h,See the runbook");
     let imported = page(&[first, ("Two", "App,RTO,Recovery method\nc,2 h,Backup")]).unwrap();
-    assert_warns(&imported, "`Call the vendor` in ");
+    assert_warns(&imported, "`Call the vendor` (protection: not understood)");
     assert_warns(&imported, "add a column `Backup interval`: c");
     let imported = page(&[first, ("Two", "App,RTO,Recovery method\nc,2 h,Ask Kim")]).unwrap();
-    assert_warns(&imported, "so they were not read: Recovery method");
+    assert_warns(&imported, "`Ask Kim` (protection: not understood)");
 }
 
 #[test]

@@ -1,44 +1,9 @@
 //! Small lists against arithmetic. Each recovery begins after 98 min of guessed decision, storage failover and start.
 
-use super::support::{assert_entry, assert_warns, body, doubts, imported, sheet, study, text};
+use super::support::{Results, assert_entry, assert_warns, body, case, doubts, imported, sheet, text};
 use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
-use hadr::import::Imported;
-use hadr::results::Held::{self, Met, Missed};
-use hadr_results::estate::{Application, TargetResult, applications};
+use hadr::results::Held::{Met, Missed};
 use std::fs;
-
-const HOUR: f64 = 3600.0;
-
-/// The results of the applications with mean times.
-struct Results(Vec<Application>);
-
-impl Results {
-    fn of(imported: &Imported) -> Self {
-        Self(applications(&study(imported, "")))
-    }
-
-    fn get(&self, name: &str) -> &Application {
-        self.0.iter().find(|one| one.name == name).expect(name)
-    }
-
-    fn recovery(&self, name: &str) -> (Held, f64) {
-        hours(self.get(name).rto.as_ref())
-    }
-
-    fn loss(&self, name: &str) -> (Held, f64) {
-        hours(self.get(name).rpo.as_ref())
-    }
-}
-
-/// To a tenth of an hour.
-fn hours(target: Option<&TargetResult>) -> (Held, f64) {
-    let target = target.expect("a target");
-    (target.verdict, (target.value.expect("a figure") / HOUR * 10.0).round() / 10.0)
-}
-
-fn case(name: &str) -> Imported {
-    imported(&format!("lists/{name}.csv"))
-}
 
 #[test]
 fn usual_headers_are_read_in_other_words_and_languages() {

@@ -21,6 +21,7 @@ mod old_scenarios;
 mod operators;
 mod order;
 mod protections;
+mod questions;
 mod quorums;
 mod replicas;
 mod robustness;

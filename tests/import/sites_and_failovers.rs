@@ -48,7 +48,7 @@ fn only_what_leaves_the_site_survives_it() {
 fn another_primary_site_is_a_doubt_of_all_that_need_it() {
     let list = "Name,RTO,Site,Needs\nshop 2.0,2 days,London,erp\nerp,,London,db\ndb,,Leeds\nhr,3 days,London";
     let imported = sheet(list);
-    let cell = "`Leeds` under `Site` (`a.csv`, line 4) is another primary site";
+    let cell = "`Leeds` under `Site` (`a.csv`, line 4) is taken for another site";
     assert_eq!(doubts(&imported).len(), 1);
     assert_says(&doubts(&imported)[0], &["no tier - shop 2.0", cell]);
     let directory = temp_dir();

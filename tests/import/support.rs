@@ -2,7 +2,9 @@
 
 use crate::support::{assert_omits, read_text};
 use hadr::import::{Imported, Options, import, import_with};
+use hadr::results::Held;
 use hadr::{Model, Report};
+use hadr_results::estate::{Application, TargetResult, applications};
 use serde_json::{Value, json};
 
 /// Planted in every fixture, wherever real files hold secrets.
@@ -142,4 +144,35 @@ pub fn doubts(imported: &Imported) -> Vec<String> {
 /// 25 applications in Leeds and Reading.
 pub fn register() -> Imported {
     import(&[("applications.xlsx", &std::fs::read(path("estate/applications.xlsx")).unwrap())]).unwrap()
+}
+
+/// The results of the applications with mean times.
+pub struct Results(pub Vec<Application>);
+
+impl Results {
+    pub fn of(imported: &Imported) -> Self {
+        Self(applications(&study(imported, "")))
+    }
+
+    pub fn get(&self, name: &str) -> &Application {
+        self.0.iter().find(|one| one.name == name).expect(name)
+    }
+
+    pub fn recovery(&self, name: &str) -> (Held, f64) {
+        hours(self.get(name).rto.as_ref())
+    }
+
+    pub fn loss(&self, name: &str) -> (Held, f64) {
+        hours(self.get(name).rpo.as_ref())
+    }
+}
+
+/// To a tenth of an hour.
+fn hours(target: Option<&TargetResult>) -> (Held, f64) {
+    let target = target.expect("a target");
+    (target.verdict, (target.value.expect("a figure") / 3600.0 * 10.0).round() / 10.0)
+}
+
+pub fn case(name: &str) -> Imported {
+    imported(&format!("lists/{name}.csv"))
 }

@@ -28,11 +28,21 @@ pub struct Import {
     /// The workload, Service or load balancer that users enter; repeat it for several. By default, all public ones
     #[arg(long = "entry", value_name = "NAME")]
     entries: Vec<String>,
-    /// Name the column of a role in a table: name, tier, rto, rpo, recovery, memory, data-size, users, protection, lag,
-    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, needs, needed-by, caller, callee
-    /// or relation
+    /// Name the column of a role in a table: name, id, tier, rto, rpo, recovery, memory, data-size, users, protection, lag,
+    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, needs, needed-by, caller, callee,
+    /// relation or ignore
     #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
     columns: Vec<(String, String)>,
+    /// Say what a value of tier, protection, backup-interval, log-interval, site, dr-site or backup-site means, as in
+    /// 'dr-site:Out of scope=none'. Without a meaning, this confirms the printed one
+    #[arg(long = "value", value_name = "ROLE:VALUE[=MEANING]", value_parser = value)]
+    values: Vec<(String, String, String)>,
+    /// The primary site that the disaster destroys; by default, that of most applications
+    #[arg(long, value_name = "SITE")]
+    lose: Option<String>,
+    /// Repeat the choices of the import that wrote this scenario; other options add to them
+    #[arg(long, value_name = "FILE")]
+    choices: Option<String>,
     /// The sheet of a workbook or the table of a Markdown page; repeat it for several. By default, the one that fits
     #[arg(long = "sheet", value_name = "NAME", allow_hyphen_values = true)]
     sheets: Vec<String>,
@@ -76,6 +86,11 @@ impl Import {
         options.columns.clone_from(&self.columns);
         options.sheets.clone_from(&self.sheets);
         options.bandwidth.clone_from(&self.bandwidth);
+        options.values.clone_from(&self.values);
+        options.lost_site.clone_from(&self.lose);
+        if let Some(file) = &self.choices {
+            hadr_input::import::add_kept_choices(&mut options, file, &read(file)?).map_err(Failure::usage)?;
+        }
         if let Some(path) = self.output.as_ref().map(|path| path.display().to_string()) {
             let is_like_option = path.starts_with('-') && path != "-";
             options.other_arguments = vec!["-o".into(), if is_like_option { format!("./{path}") } else { path }];
@@ -84,6 +99,13 @@ impl Import {
         import_with(&files, &options)
             .map_err(|error| Failure { end: End::Invalid, ..Failure::usage(error.to_string()) })
     }
+}
+
+/// The role, the value and its meaning.
+fn value(text: &str) -> Result<(String, String, String), &'static str> {
+    let (role, rest) = text.split_once(':').ok_or("write it like `protection:Veeam=backup`")?;
+    let (value, meaning) = rest.rsplit_once('=').unwrap_or((rest, rest));
+    Ok((role.trim().into(), value.trim().into(), meaning.trim().into()))
 }
 
 fn summarize(imported: &Imported) {

@@ -8,6 +8,10 @@ pub(super) fn command<'n>(files: impl Iterator<Item = &'n str>, options: &Option
     words.extend(files.map(shell_file));
     words.extend(options.sheets.iter().map(|sheet| shell_option("--sheet", sheet)));
     words.extend(options.columns.iter().map(|(role, name)| shell_option("--column", &format!("{role}={name}"))));
+    for (role, text, meaning) in &options.values {
+        words.push(shell_option("--value", &format!("{role}:{text}={meaning}")));
+    }
+    words.extend(options.lost_site.iter().map(|site| shell_option("--lose", site)));
     words.extend(options.entries.iter().map(|entry| shell_option("--entry", entry)));
     words.extend(options.bandwidth.iter().map(|rate| shell_option("--bandwidth", rate)));
     for argument in &options.other_arguments {

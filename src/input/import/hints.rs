@@ -3,6 +3,10 @@
 /// Each is the part of a message that says what to do.
 pub(super) struct Hints {
     pub give_role: &'static str,
+    pub give_or_ignore: &'static str,
+    pub set_value: &'static str,
+    pub confirm_site: &'static str,
+    pub lose_site: &'static str,
     pub choose_column: &'static str,
     pub choose_position: &'static str,
     pub name_columns: &'static str,
@@ -18,6 +22,10 @@ pub(super) struct Hints {
 
 pub(super) const COMMAND: Hints = Hints {
     give_role: "`--column ROLE=NAME` gives one a role",
+    give_or_ignore: "Answer with `--column ROLE=NAME`, or `--column ignore=NAME`",
+    set_value: "Confirm one with `--value ROLE:VALUE`, or correct it with `--value ROLE:VALUE=MEANING`",
+    confirm_site: "Answer with `--value dr-site:NAME`, or `--value dr-site:NAME=none`",
+    lose_site: "`--lose SITE` loses another",
     choose_column: "choose one with `--column ROLE=NAME`, or rename one",
     choose_position: "choose one by its position, as in `--column \"ROLE=#4\"`, or rename one",
     name_columns: "name the columns, as in `--column name=System --column rto=Deadline`",
@@ -34,6 +42,10 @@ pub(super) const COMMAND: Hints = Hints {
 
 pub(super) const PAGE: Hints = Hints {
     give_role: "to use one, choose what it is “read as”",
+    give_or_ignore: "Choose what each is “read as”, or “Nothing that matters”",
+    set_value: "Confirm or correct each under “What each value means”",
+    confirm_site: "Answer under “What each value means”",
+    lose_site: "choose another “Site that is lost”",
     choose_column: "set all but one to “not read”",
     choose_position: "set all but one to “not read”",
     name_columns: "choose what each column is “read as”",

@@ -10,6 +10,7 @@ mod failback;
 mod graph;
 mod hints;
 mod images;
+mod kept;
 mod kubernetes;
 mod links;
 mod parse;
@@ -29,6 +30,7 @@ use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::quote;
 use hadr_core::value::DataRate;
 use hints::Hints;
+pub use kept::add_kept_choices;
 use parse::BadLine;
 pub use sheets::survey;
 use sheets::{Choices, Mistakes, Remedy, Search};
@@ -53,6 +55,11 @@ pub struct Options {
     /// The bandwidth between the two sites of a list of applications, such as `1 Gbit/s`, which restores
     /// share. By default, unlimited.
     pub bandwidth: Option<String>,
+    /// Roles, such as `protection`, each with a value of its column and what that means. A value that means itself is
+    /// confirmed as it is read.
+    pub values: Vec<(String, String, String)>,
+    /// The primary site of a list of applications that the disaster destroys. By default, that of most rows.
+    pub lost_site: Option<String>,
     /// The other arguments of the command line, such as `-o` and its file. A suggested command repeats them.
     pub other_arguments: Vec<String>,
 }
@@ -240,18 +247,26 @@ fn working_options(
 }
 
 fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Imported, Refusal> {
-    let choices = Choices::new(&options.columns, hints).map_err(table_error)?;
+    let choices = Choices::new(options, hints).map_err(table_error)?;
     let search = Search { choices: &choices, sheets: &options.sheets, is_only_input: inputs.len() == 1 };
     search.check_sheets(inputs).map_err(table_error)?;
     let bandwidth = options.bandwidth.as_deref().map(checked_bandwidth).transpose().map_err(table_error)?;
-    let no_list = || table_error(String::from("a bandwidth is only for a list of applications: leave it out"));
+    let of_lists = [
+        (bandwidth.is_some(), "a bandwidth"),
+        (options.lost_site.is_some(), "a site to lose"),
+        (!options.values.is_empty(), "the meaning of a value"),
+    ];
+    let no_list = of_lists
+        .iter()
+        .find(|(is_set, _)| *is_set)
+        .map(|(_, option)| table_error(format!("{option} is only for a list of applications: leave it out")));
     if let [Document { name, text, .. }] = inputs
         && let Some(converted) = legacy::convert_scenario(name, text, &[])
     {
         if !options.entries.is_empty() {
             return Err(Error::Format { name: (*name).into(), help: hints.own_entries }.into());
-        } else if bandwidth.is_some() {
-            return Err(no_list());
+        } else if let Some(refusal) = no_list {
+            return Err(refusal);
         }
         sheets::check_choices(&choices, &[]).map_err(table_error)?;
         let converted = converted.map_err(|source| Error::Legacy { name: (*name).into(), source })?;
@@ -290,8 +305,8 @@ fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Impo
     }
     if parsed.is_empty() && !tables.is_empty() {
         return sheets::import(&mut tables, &choices, bandwidth, topology.warnings).map_err(table_error);
-    } else if bandwidth.is_some() {
-        return Err(no_list());
+    } else if let Some(refusal) = no_list {
+        return Err(refusal);
     }
     if let Some(name) = kubernetes::second_cluster(&parsed) {
         return Err(Error::Format { name: name.into(), help: TWO_CLUSTERS }.into());

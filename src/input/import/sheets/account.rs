@@ -32,7 +32,9 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
                 }
             } else if !sheet.is_of_tiers() && sheet.rows.iter().any(|row| !cell(&row.cells, column).is_empty()) {
                 let name = if name.is_empty() { &format!("column {}", column + 1) } else { name };
-                warnings.add(format!("these columns were not read; {}", choices.hints.give_role), name);
+                if !choices.columns(Role::Ignored, &sheet.header).contains(&column) {
+                    warnings.add(format!("these columns were not read; {}", choices.hints.give_role), name);
+                }
                 ignored.push(quote(name));
             }
         }
@@ -61,7 +63,10 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
         _ => role.word(),
     };
     let detail = match role {
-        Role::Tier => Some(named_tiers(sheet, warnings)),
+        Role::Tier => {
+            warn_of_equal_tiers(sheet, warnings);
+            Some("the lowest first".into())
+        }
         Role::Order => Some("the lowest first within its tier".into()),
         Role::Rto
         | Role::Rpo
@@ -77,13 +82,12 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
         Role::Users => (factor(name) > 1.0).then(|| format!("times {}", factor(name))),
         Role::Needs | Role::NeededBy => example(sheet, role, column),
         Role::Name | Role::Protection | Role::Caller | Role::Callee | Role::Relation => None,
-        Role::Site | Role::RecoverySite | Role::BackupSite => None,
+        Role::Site | Role::RecoverySite | Role::BackupSite | Role::Ignored | Role::Id => None,
     };
     detail.map_or(word.into(), |detail| format!("{word}, {detail}"))
 }
 
-/// The order of the tiers, with the number of each name.
-fn named_tiers(sheet: &Sheet, warnings: &mut Warnings) -> String {
+fn warn_of_equal_tiers(sheet: &Sheet, warnings: &mut Warnings) {
     let texts: BTreeSet<&str> = sheet.rows.iter().map(|row| sheet.text(row, Role::Tier)).collect();
     let mut names: BTreeMap<u32, BTreeMap<String, &str>> = BTreeMap::new();
     for text in texts.into_iter().filter(|text| !text.contains(char::is_numeric)) {
@@ -91,15 +95,12 @@ fn named_tiers(sheet: &Sheet, warnings: &mut Warnings) -> String {
             names.entry(tier).or_default().insert(tiers::key(text), text);
         }
     }
-    let mut meaning = String::from("the lowest first");
-    for (tier, names) in names {
+    for names in names.values() {
         let quoted: Vec<String> = names.values().map(|name| quote(name)).collect();
         if quoted.len() > 1 {
             warnings.add("these tiers got the same number; write numbers to tell them apart", &quoted.join(" and "));
         }
-        meaning += &format!(", {} = {tier}", quoted.join(" = "));
     }
-    meaning
 }
 
 /// The first dependency in a column, as a sentence.

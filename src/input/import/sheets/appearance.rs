@@ -30,7 +30,7 @@ fn suspects(sheet: &Sheet, at: usize, warnings: &mut Warnings) -> Vec<Suspect> {
     let is_header = sheet.has_header && at == sheet.at;
     let mut suspects = Vec::new();
     for column in 0..sheet.header.len() {
-        let Some(role) = sheet.columns.role_of(column) else { continue };
+        let Some(role) = sheet.columns.role_of(column).filter(|role| !role.is_record()) else { continue };
         for &flag in sheet.file.flags(at, column) {
             let is_harmless = match flag {
                 // As in `"Tier "0`.

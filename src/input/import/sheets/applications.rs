@@ -1,6 +1,7 @@
 //! Turns the rows of lists into applications. What a row does not state stays open here.
 
 use super::clauses::Method;
+use super::columns::Choices;
 use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
 use super::names::{key, service_name};
@@ -9,7 +10,7 @@ use super::protections::{self, Copies, Protection, Statement};
 use super::remarks::{is_formula_error, is_none, is_plainly_stateless, is_stateless, is_unknown, without_note};
 use super::roles::Role;
 use super::sheet::{Sheet, Suspect};
-use super::sites::{self, Name, Sites};
+use super::sites::{self, Geography, Sites};
 use super::supplements::DOUBTFUL;
 use super::tier_targets;
 use super::values::{Cell, Doubt, Reading};
@@ -49,6 +50,8 @@ pub(super) struct Application {
     /// Whether it already runs in both sites, and fails over without anyone's decision.
     pub is_automatic: bool,
     pub sites: Sites,
+    /// Where it runs, if that is not the site that is lost. It then survives, as one does that a provider runs.
+    pub other_site: Option<String>,
     pub has_stated_backups: bool,
     pub backup_interval: Option<Span>,
     /// Whether its transaction log is saved between the backups.
@@ -105,6 +108,20 @@ impl Application {
         matches!(self.protection, None | Some(Protection::Backup)) || self.has_standby_and_backups()
     }
 
+    /// Whether the work to recover it is left to a guess.
+    pub fn lacks_work(&self) -> bool {
+        self.recovery.or(self.restore).is_none()
+            && !matches!(self.protection, Some(Protection::None | Protection::Hosted))
+    }
+
+    /// Whether the time that decides its data loss is left to a guess.
+    pub fn lacks_loss(&self) -> bool {
+        match self.protection {
+            Some(Protection::Replication) => self.lag.is_none() && !self.is_synchronous,
+            _ => self.has_backups() && if self.has_logs { self.log_interval } else { self.backup_interval }.is_none(),
+        }
+    }
+
     pub fn restore_work(&self) -> Option<Span> {
         if self.has_failover() { self.restore } else { self.recovery }
     }
@@ -135,9 +152,14 @@ impl Application {
 }
 
 /// Sorted by name, so that nothing which follows depends on the order of the rows.
-pub(super) fn read(sheets: &[Sheet], mistakes: &mut Mistakes, warnings: &mut Warnings) -> Vec<Application> {
+pub(super) fn read(
+    sheets: &[Sheet],
+    geography: &Geography,
+    choices: &Choices,
+    mistakes: &mut Mistakes,
+    warnings: &mut Warnings,
+) -> Vec<Application> {
     let mut applications = Vec::new();
-    let main_site = sites::main_site(sheets);
     for rows in rows_by_application(sheets, mistakes, warnings) {
         let (sheet, row) = rows[0];
         let name = sheet.text(row, Role::Name);
@@ -152,11 +174,15 @@ pub(super) fn read(sheets: &[Sheet], mistakes: &mut Mistakes, warnings: &mut War
         }
         applications.push(
             RowReader { sheets, rows: &rows, mistakes, warnings, untested_targets: Vec::new(), suspects: Vec::new() }
-                .application(&main_site),
+                .application(geography),
         );
     }
     applications.sort_by_cached_key(|one| key(&one.name));
     add_suspects(sheets, &mut applications);
+    for one in &mut applications {
+        let survives = one.is_hosted();
+        one.suspects.retain(|suspect| !(suspect.is_answered(choices) || survives && suspect.role.is_of_recovery()));
+    }
     applications
 }
 
@@ -225,7 +251,7 @@ struct RowReader<'r> {
 }
 
 impl<'r> RowReader<'r> {
-    fn application(&mut self, main_site: &Name) -> Application {
+    fn application(&mut self, geography: &Geography) -> Application {
         let tier = self.value(Role::Tier, Cell::tier).or_else(|| self.rows.iter().find_map(|(sheet, _)| sheet.tier));
         let mut application = Application {
             name: service_name(self.text(Role::Name)),
@@ -237,40 +263,55 @@ impl<'r> RowReader<'r> {
             untested_targets: std::mem::take(&mut self.untested_targets),
             ..Application::default()
         };
-        if sites::is_hosted(self.source(Role::Site)) {
-            application.protection = Some(Protection::Hosted);
-            let (sheet, row) = self.source(Role::Site);
-            let reason =
-                sheet.suspect(row, Role::Site, "is taken for a provider, whose recovery is not simulated").doubt;
-            self.warnings.add("the objectives of these are untested, and their protection is not read", &reason);
-            for (role, limit) in [(Role::Rto, application.rto), (Role::Rpo, application.rpo)] {
-                if limit.is_some() {
-                    application.untested_targets.push(UntestedTarget { role, limit, reason: reason.clone() });
-                }
-            }
+        let (sheet, row) = self.source(Role::Site);
+        if sites::is_hosted((sheet, row)) {
+            self.leave_untested(&mut application, "is taken for a provider, whose recovery is not simulated");
+        } else if geography.survives(&|role| self.source(role)) {
+            let site = sheet.cell(row, Role::Site).map_or("the usual site", |cell| cell.text);
+            application.other_site = Some(site.into());
+            self.leave_untested(&mut application, "is not the site that is lost");
+            let doubt = geography.doubt_survival(&|role| self.source(role));
+            self.suspects.extend(doubt);
         } else {
-            application = self.with_recovery(application, main_site);
+            application = self.with_recovery(application, geography);
         }
         application.suspects.append(&mut self.suspects);
         application
+    }
+
+    /// The disaster does not strike it, and so says nothing about its targets. `problem` is that of its site.
+    fn leave_untested(&self, application: &mut Application, problem: &str) {
+        application.protection = Some(Protection::Hosted);
+        let (sheet, row) = self.source(Role::Site);
+        let reason = match sheet.columns.first(Role::Site) {
+            Some(_) => sheet.suspect(row, Role::Site, problem).doubt,
+            None => format!("its site {problem}"),
+        };
+        for (role, limit) in [(Role::Rto, application.rto), (Role::Rpo, application.rpo)] {
+            if limit.is_some() {
+                application.untested_targets.push(UntestedTarget { role, limit, reason: reason.clone() });
+            }
+        }
     }
 
     fn doubt(&mut self, role: Role, problem: &str) {
         self.doubt_in(self.source(role), role, problem);
     }
 
+    /// A doubt that follows from the row, and so is settled by no meaning of the value.
     fn doubt_in(&mut self, (sheet, row): Source, role: Role, problem: &str) {
-        let suspect = sheet.suspect(row, role, problem);
+        let suspect = Suspect { value: None, ..sheet.suspect(row, role, problem) };
         self.warnings.add(DOUBTFUL, &suspect.doubt);
         self.suspects.push(suspect);
     }
 
     /// Adds the sizes, the sites and the protection of an application.
-    fn with_recovery(&mut self, application: Application, main_site: &Name) -> Application {
+    fn with_recovery(&mut self, application: Application, geography: &Geography) -> Application {
         let copies = self.copies();
         let protection = copies.protection();
         let is_replicated = protection == Some(Protection::Replication);
-        let mut sites = self.sites(main_site, protection);
+        let (mut sites, suspects) = geography.read(&|role| self.source(role), is_replicated);
+        self.suspects.extend(suspects);
         if copies.has_local_backups {
             (sites.has_offsite_backups, sites.is_backup_site_stated) = (false, true);
         }
@@ -286,7 +327,9 @@ impl<'r> RowReader<'r> {
         };
         application.set_backups(&copies);
         if application.is_automatic {
-            self.doubt(Role::Protection, "is taken for running servers in both sites, which fail over by themselves");
+            let (sheet, row) = self.source(Role::Protection);
+            let problem = "is taken for running servers in both sites, which fail over by themselves";
+            self.suspects.push(sheet.suspect(row, Role::Protection, problem));
         }
         application.is_synchronous =
             is_replicated && copies.is_synchronous && application.lag.is_none_or(|lag| lag.0 == 0.0);
@@ -309,8 +352,6 @@ impl<'r> RowReader<'r> {
         // Beside the protection `backup`, continuous backups are no replica, and a lag is a contradiction.
         if subject.is_none() && copies.has_backups() && copies.replica == Statement::Unstated {
             (copies.replica, others.replica) = (Statement::Absent, Statement::Unstated);
-        } else if others.replica.is_present() {
-            self.warn(Doubt::Strategy, Role::BackupInterval);
         }
         let lag = self.value(Role::Lag, Cell::duration).flatten().map_or(Statement::Unstated, Statement::every);
         let agrees = [copies.add(others), copies.replica.add(lag)] == [true; 2];
@@ -377,16 +418,6 @@ impl<'r> RowReader<'r> {
         if let Some((limit, reason)) = application.rpo.take().zip(reason) {
             application.untested_targets.push(UntestedTarget { role: Role::Rpo, limit: Some(limit), reason });
         }
-    }
-
-    fn sites(&mut self, main: &Name, protection: Option<Protection>) -> Sites {
-        let (sites, suspects) =
-            sites::read(&|role| self.source(role), main, protection == Some(Protection::Replication));
-        for suspect in suspects {
-            self.warnings.add(DOUBTFUL, &suspect.doubt);
-            self.suspects.push(suspect);
-        }
-        sites
     }
 
     /// Decides which of the stated times is that of a failover, and which that of a restore.
@@ -478,13 +509,6 @@ impl<'r> RowReader<'r> {
         sheet.text(row, role)
     }
 
-    fn warn(&mut self, doubt: Doubt, role: Role) {
-        let (sheet, row) = self.source(role);
-        if let Some(cell) = sheet.cell(row, role) {
-            self.warnings.add(doubt.warning(), &format!("{} under {}", quote(cell.text), quote(cell.heading)));
-        }
-    }
-
     fn value<T>(&mut self, role: Role, read: fn(&mut Cell<'r>) -> Reading<T>) -> Option<T> {
         self.value_in(self.source(role), role, read)
     }
@@ -498,8 +522,8 @@ impl<'r> RowReader<'r> {
             self.mistakes.suggest_column(role, "");
             sheet.report(self.mistakes, (row, sheet.columns.first(role)), || format!("{} {reason}", subject()));
         }
-        // `doubts` has warned of the others.
-        for doubt in cell.doubts.iter().filter(|doubt| doubt.problem().is_none()) {
+        // `doubts` has warned of the others, and `meanings` says how each value is read.
+        for doubt in cell.doubts.iter().filter(|doubt| doubt.problem().is_none() && !role.has_meanings()) {
             self.warnings.add(doubt.warning(), &subject());
         }
         value.ok()

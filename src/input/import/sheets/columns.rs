@@ -4,27 +4,50 @@ use super::mistakes::Mistakes;
 use super::roles::{Heading, ROLES, Role, target_pair};
 use super::values::Cell;
 use crate::cells::headings::{self, position, without_remark, words};
+use crate::import::Options;
 use crate::import::hints::Hints;
 use crate::tabular::{Score, has_digit};
 use hadr_core::phrase::{instead, quote};
+use hadr_core::spelling::folded;
 
-/// The names of columns that the user has given a role, and how to make further choices.
+/// The options of an import with their roles, and how to make further choices.
 pub(in crate::import) struct Choices<'o> {
+    /// The names of columns.
     pub(super) names: Vec<(Role, &'o str)>,
+    /// Values, each with its meaning.
+    pub(super) values: Vec<(Role, &'o str, &'o str)>,
+    pub(super) options: &'o Options,
     pub(super) hints: &'o Hints,
 }
 
 impl<'o> Choices<'o> {
-    pub fn new(options: &'o [(String, String)], hints: &'o Hints) -> Result<Self, String> {
-        let mut choices = Vec::new();
-        for (word, name) in options {
-            let Some((role, ..)) = ROLES.iter().find(|(_, known, _)| known.eq_ignore_ascii_case(word)) else {
-                let help = instead(word, ROLES.iter().map(|(_, known, _)| *known));
-                return Err(format!("`--column` has no role {}: {help}", quote(word)));
-            };
-            choices.push((*role, name.as_str()));
+    pub fn new(options: &'o Options, hints: &'o Hints) -> Result<Self, String> {
+        let role = |flag: &str, word: &str, fits: fn(Role) -> bool| {
+            let roles = || ROLES.iter().filter(|(role, ..)| fits(*role));
+            let found = roles().find(|(_, known, _)| known.eq_ignore_ascii_case(word)).map(|(role, ..)| *role);
+            let help = || instead(word, roles().map(|(_, known, _)| *known));
+            found.ok_or_else(|| format!("`{flag}` has no role {}: {}", quote(word), help()))
+        };
+        let mut choices = Self { names: Vec::new(), values: Vec::new(), options, hints };
+        for (word, name) in &options.columns {
+            choices.names.push((role("--column", word, |_| true)?, name));
         }
-        Ok(Self { names: choices, hints })
+        for (word, text, meaning) in &options.values {
+            choices.values.push((role("--value", word, Role::has_meanings)?, text, meaning));
+        }
+        Ok(choices)
+    }
+
+    /// What the user has set a value to. One that is confirmed as it is read means itself.
+    pub(super) fn meaning(&self, role: Role, text: &str) -> Option<&'o str> {
+        let chosen = self.values.iter().rev().find(|value| value.0 == role && folded(value.1) == folded(text));
+        chosen.map(|(.., meaning)| *meaning)
+    }
+
+    /// Whether the user has ignored a column, or chosen otherwise for the role of its header.
+    pub(super) fn declines(&self, header: &[String], column: usize) -> bool {
+        self.columns(Role::Ignored, header).contains(&column)
+            || Heading::read(&header[column]).is_some_and(|heading| self.has(heading.role))
     }
 
     pub(super) fn has_positions(&self) -> bool {
@@ -81,7 +104,9 @@ pub(super) fn is_twin(header: &[String], column: usize) -> bool {
 
 /// Whether a name with a role, such as `RTO`, occurs twice.
 pub(super) fn has_usual_twins(header: &[String]) -> bool {
-    (0..header.len()).any(|column| is_twin(header, column) && Heading::read(&header[column]).is_some())
+    (0..header.len()).any(|column| {
+        is_twin(header, column) && Heading::read(&header[column]).is_some_and(|one| !one.role.is_supplement())
+    })
 }
 
 /// What `--column` calls a column: its name, or its position if another has the same.

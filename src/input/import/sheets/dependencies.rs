@@ -33,7 +33,7 @@ pub(super) fn connect_applications(
     mistakes: &mut Mistakes,
     warnings: &mut Warnings,
 ) {
-    let positions: HashMap<String, usize> = applications.iter().map(|one| key(&one.name)).zip(0..).collect();
+    let positions = positions(sheets, applications);
     let find = |name: &str| positions.get(&key(name)).copied();
     let mut unlisted = Unlisted::default();
     for (sheet, row) in rows(sheets) {
@@ -75,6 +75,20 @@ pub(super) fn connect_applications(
             }
         }
     }
+}
+
+/// The position of each application, by the key of its name, and of each ID that no other has.
+pub(super) fn positions(sheets: &[Sheet], applications: &[Application]) -> HashMap<String, usize> {
+    let by_name: HashMap<String, usize> = applications.iter().map(|one| key(&one.name)).zip(0..).collect();
+    let mut by_id = HashMap::new();
+    for (sheet, row) in rows(sheets) {
+        if let Some(id) = sheet.cell(row, Role::Id) {
+            let own = by_name.get(&key(sheet.text(row, Role::Name))).copied();
+            let known = by_id.entry(key(id.text)).or_insert(own);
+            known.take_if(|other| Some(*other) != own);
+        }
+    }
+    by_id.into_iter().filter_map(|(id, position)| Some((id, position?))).chain(by_name).collect()
 }
 
 fn add_call(caller: usize, callee: usize, all: &mut [Application], warnings: &mut Warnings) -> Result<(), String> {

@@ -1,4 +1,4 @@
-//! Reads what it can of a column that describes protections in free text, and names the cells that it cannot read.
+//! Reads what it can of a column that describes protections in free text, and doubts the cells that it cannot read.
 
 use super::clauses::Method;
 use super::columns::Choices;
@@ -10,21 +10,17 @@ use super::roles::{Role, is_among};
 use super::sheet::{Row, Sheet};
 use super::vocabulary::headers::DESCRIPTIONS;
 use crate::cells::headings::words;
-use crate::import::warnings::Warnings;
 use crate::tabular::cell;
-use hadr_core::phrase::quote;
 use hadr_core::spelling::folded;
 use std::collections::{HashMap, HashSet};
-
-const NOT_UNDERSTOOD: &str = "these protections are not understood, or contradict other cells, so they count as \
-    empty; write, for example, `replication`, `daily backup` or `none`";
 
 /// Gives a list without a column of protections the only one that describes them. One that is only about backups can
 /// stand in for their frequency. What the others say is a doubt.
 pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
     let mut describing = Vec::new();
     for (column, heading) in sheet.header.iter().enumerate() {
-        if sheet.columns.is_read(column) || !is_among(&words(heading).concat(), DESCRIPTIONS) {
+        let is_taken = sheet.columns.is_read(column) || choices.declines(&sheet.header, column);
+        if is_taken || !is_among(&words(heading).concat(), DESCRIPTIONS) {
             continue;
         }
         if sheet.rows.iter().any(|row| Copies::read(cell(&row.cells, column), subject(heading)).is_some()) {
@@ -80,7 +76,7 @@ pub(super) fn confirms(sheet: &Sheet, row: &Row, text: &str, subject: Option<Met
 }
 
 /// Empties the descriptions that are not understood, or on which the rows of an application differ.
-pub(super) fn clear_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
+pub(super) fn clear_unclear(sheets: &mut [Sheet]) {
     for role in [Role::Protection, Role::BackupInterval] {
         let mut texts: HashMap<String, HashSet<String>> = HashMap::new();
         for sheet in sheets.iter().filter(|sheet| sheet.columns.first(role).is_some()) {
@@ -102,8 +98,6 @@ pub(super) fn clear_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
                 };
                 let is_disputed = is_described && texts[&key(sheet.text(row, Role::Name))].len() > 1;
                 if !text.is_empty() && (is_unclear || is_disputed) {
-                    let place = sheet.file.locate_cell(row.at, Some(column));
-                    warnings.add(NOT_UNDERSTOOD, &format!("{} in {place}", quote(text)));
                     let suspect = sheet.suspect(row, role, "is unclear, and counts as empty");
                     sheet.rows[position].set(column, "");
                     sheet.rows[position].suspects.push(suspect);

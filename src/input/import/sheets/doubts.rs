@@ -39,7 +39,8 @@ fn header_suspects(sheet: &Sheet, choices: &Choices) -> Vec<Suspect> {
     for role in [Role::Recovery, Role::Lag, Role::BackupInterval].into_iter().filter(|role| !choices.has(*role)) {
         let Some(header) = sheet.columns.first(role).map(|column| &sheet.header[column]) else { continue };
         if Heading::read(header).is_some_and(|heading| !heading.unknown.is_empty()) {
-            suspects.push(Suspect { role, doubt: format!("the remark in the header {} is not read", quote(header)) });
+            let doubt = format!("the remark in the header {} is not read", quote(header));
+            suspects.push(Suspect { role, doubt, value: None });
         }
     }
     suspects
@@ -51,8 +52,8 @@ fn suspects(sheet: &Sheet, row: &Row, names: &HashSet<String>, warnings: &mut Wa
         let text = cell(&row.cells, column);
         let doubt = if role.is_dependency() { of_dependencies(text, names) } else { of_value(sheet, row, role) };
         let Some((doubt, problem)) = doubt.and_then(|doubt| Some((doubt, doubt.problem()?))) else { continue };
-        // `dependencies` warns of each name.
-        if !role.is_dependency() {
+        // `dependencies` warns of each name, and `meanings` of each value.
+        if !role.is_dependency() && !role.has_meanings() {
             warnings.add(doubt.warning(), &format!("{} under {}", quote(text), quote(&sheet.header[column])));
         }
         if is_stateless(sheet.text(row, role)) {
@@ -77,7 +78,7 @@ fn of_dependencies(text: &str, names: &HashSet<String>) -> Option<Doubt> {
 
 fn of_value(sheet: &Sheet, row: &Row, role: Role) -> Option<Doubt> {
     let text = sheet.text(row, role);
-    if text.is_empty() || matches!(role, Role::Name | Role::Relation) {
+    if text.is_empty() || role.is_record() || matches!(role, Role::Name | Role::Relation) {
         return None;
     } else if is_unknown(text) && note(text).is_empty() {
         // A lag alone makes a replica. Any other value that is not known is guessed, or is no target.
@@ -102,7 +103,14 @@ fn of_value(sheet: &Sheet, row: &Row, role: Role) -> Option<Doubt> {
         Role::RecoverySite => return sites::has_remark(text).then_some(Doubt::Remark),
         // `sites` accounts for each word of these.
         Role::Site | Role::BackupSite => {}
-        Role::Name | Role::Needs | Role::NeededBy | Role::Caller | Role::Callee | Role::Relation => {}
+        Role::Name
+        | Role::Needs
+        | Role::NeededBy
+        | Role::Caller
+        | Role::Callee
+        | Role::Relation
+        | Role::Ignored
+        | Role::Id => {}
     }
     if sheet.lacks_second_target(row, role) {
         cell.doubts.push(Doubt::BothTargets);

@@ -16,6 +16,8 @@
 //! | `phrases`, `clauses`, `protections` | read the description of a protection |
 //! | `doubts` | puts the verdicts in doubt that rest on a cell which is not understood whole |
 //! | `statuses` | does the same where a column that is not read denies or weakens a protection |
+//! | `unread` | asks about the unread columns that hold names of other rows, or times |
+//! | `meanings` | lists the distinct values of a role, and applies the meanings that the user sets |
 //! | `applications` | turns rows into applications |
 //! | `dependencies`, `short_names`, `unlisted` | resolve the names of callees, among applications or among imported services |
 //! | `mistakes` | collects the mistakes, and the options that would get past them |
@@ -36,6 +38,7 @@ mod doubts;
 mod guesses;
 mod joining;
 mod losses;
+mod meanings;
 mod mistakes;
 mod names;
 mod objectives;
@@ -62,6 +65,7 @@ mod tiers;
 mod times;
 mod titles;
 mod unlisted;
+mod unread;
 mod values;
 mod vocabulary;
 mod write;
@@ -88,21 +92,26 @@ pub(super) fn import(
     let mut mistakes = Mistakes::default();
     tidy::tidy(sheets, choices, &mut mistakes, &mut warnings);
     check_appearance(sheets, &mut warnings);
-    let notes = describe(sheets, choices, &mut warnings);
-    let mut applications = applications::read(sheets, &mut mistakes, &mut warnings);
+    let geography = sites::Geography::of(sheets, choices.options.lost_site.as_deref())?;
+    let mut notes = describe(sheets, choices, &mut warnings);
+    let mut applications = applications::read(sheets, &geography, choices, &mut mistakes, &mut warnings);
     if applications.is_empty() {
         let help = "import a list of them with the callers and callees, or Terraform or Kubernetes files";
         return Err(format!("the input has no applications: {help}").into());
     }
     dependencies::connect_applications(sheets, &mut applications, &mut mistakes, &mut warnings);
+    let values = meanings::values(sheets, &applications, &geography, choices);
+    meanings::check(&values, choices, &mut warnings)?;
     mistakes.count_losses(sheets);
     mistakes.into_result()?;
+    notes.extend(meanings::describe(&values, choices.hints, &mut warnings));
+    unread::check(sheets, &mut applications, choices, &mut warnings);
     applications::share_doubts(&mut applications);
-    review::add_warnings(&applications, bandwidth, &mut warnings);
+    review::add_warnings(&applications, bandwidth, choices.hints, &mut warnings);
     let order = order::Order::of(&applications, &mut warnings);
-    let titles = write::Titles { list: titles::of_list(sheets), sites: sites::titles(sheets) };
+    let titles = write::Titles { list: titles::of_list(sheets), sites: geography.titles(sheets) };
     Ok(Imported {
-        scenario: write::scenario(&applications, &order, &titles, bandwidth, &warnings),
+        scenario: write::scenario(&applications, &order, &titles, bandwidth, choices.options, &warnings),
         warnings: warnings.lines(),
         notes,
         imported: applications.len(),

@@ -89,11 +89,13 @@ fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &
         }
     }
     objectives_on_dependencies(draft, applications, doubted);
-    for Application { name, untested_targets, .. } in applications {
+    for Application { name, untested_targets, other_site, .. } in applications {
         for UntestedTarget { role, limit, reason } in untested_targets {
             let at_most = limit.unwrap_or(Span(0.0)).to_string();
             let target = json!({"at_most": at_most, "after": "disaster", "of": [name], "untested": reason});
-            let help = if limit.is_some() {
+            let help = if limit.is_some() && other_site.is_some() {
+                "import the list again, and lose its site"
+            } else if limit.is_some() {
                 "compare it with the contract, then delete it"
             } else {
                 "state `at_most`, and remove `untested`"
@@ -103,7 +105,7 @@ fn objectives<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &
     }
 }
 
-/// Whatever its provider promises, a hosted application misses its RTO if it waits longer for what it needs.
+/// An application that survives still misses its RTO if it waits longer for what it needs.
 fn objectives_on_dependencies<'a>(draft: &mut Draft, applications: &'a [Application], doubted: &mut Doubted<'a>) {
     if applications.iter().all(Application::is_hosted) {
         return;

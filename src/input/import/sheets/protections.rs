@@ -15,7 +15,7 @@ pub(super) enum Protection {
     None,
     /// It has no data to protect.
     Stateless,
-    /// A provider runs it outside both sites, and answers for its data.
+    /// It runs at a provider, or in another site than the one that is lost, so its recovery is not simulated.
     Hosted,
 }
 
@@ -207,11 +207,6 @@ pub(super) fn is_name(text: &str) -> bool {
     let mut words = words(text);
     words.retain(|word| !is_among(word, "san storage async asynchronous offsite and from only"));
     is_among(&words.concat(), NAMES)
-}
-
-/// Whether a text speaks of replication or backups, in whatever sense.
-pub(super) fn is_mentioned(text: &str) -> bool {
-    clauses(text, None).iter().any(|clause| clause.method.is_some())
 }
 
 pub(super) fn fails_over_automatically(text: &str) -> bool {

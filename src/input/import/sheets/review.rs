@@ -3,12 +3,16 @@
 use super::applications::Application;
 use super::protections::Protection;
 use super::roles::Role;
+use crate::import::hints::Hints;
 use crate::import::warnings::Warnings;
 
 type Test = fn(&Application) -> bool;
 
 /// Each warning, and the applications that it concerns.
-const GAPS: [(&str, Test); 16] = [
+const GAPS: [(&str, Test); 17] = [
+    ("a provider runs these, so their objectives are untested, and their protection is not read", |one| {
+        one.is_hosted() && one.other_site.is_none()
+    }),
     (
         "a daily backup in `dr` is guessed, whatever the RPO; a column `Protection` can say `replication`, `backup` or `none`",
         |one| one.protection.is_none() && one.sites.has_offsite_backups,
@@ -35,9 +39,7 @@ const GAPS: [(&str, Test); 16] = [
     ("the backups of these are in their own site, and are lost with it", |one| {
         one.has_backups() && !one.sites.has_offsite_backups
     }),
-    ("the work to recover these is guessed; state it in a column `Recovery`", |one| {
-        one.recovery.or(one.restore).is_none() && !matches!(one.protection, Some(Protection::None | Protection::Hosted))
-    }),
+    ("the work to recover these is guessed; state it in a column `Recovery`", Application::lacks_work),
     (
         "the time to fail these over is guessed, since the list states that of a restore; correct `failover.promotion`",
         |one| one.restore.is_some() && one.recovery.is_none(),
@@ -59,7 +61,17 @@ const GAPS: [(&str, Test); 16] = [
     }),
 ];
 
-pub(super) fn add_warnings(applications: &[Application], bandwidth: Option<&str>, warnings: &mut Warnings) {
+pub(super) fn add_warnings(
+    applications: &[Application],
+    bandwidth: Option<&str>,
+    hints: &Hints,
+    warnings: &mut Warnings,
+) {
+    for application in applications.iter().filter(|one| one.other_site.is_some()) {
+        let message =
+            format!("these run in a site that survives, so their objectives are untested; {}", hints.lose_site);
+        warnings.add(message, &application.name);
+    }
     if applications.iter().any(Application::is_guest) {
         warnings.add("the people, the storage and the hosts are guessed, and every recovery time depends on them", "");
         warnings.add("everything fits on the hosts until you give them a `capacity_each`, such as `512 GB`", "");

@@ -13,6 +13,7 @@ use crate::import::warnings::Warnings;
 use crate::tabular::{Candidate, File, Score, cell, find_header, has_digit, without_header};
 use csv::StringRecord;
 use hadr_core::phrase::{instead, quote};
+use hadr_core::spelling::folded;
 use std::collections::BTreeSet;
 
 const MAX_ROWS: usize = 10_000;
@@ -44,6 +45,8 @@ pub(super) struct Row {
     pub has_sums: bool,
     /// The cells that may be misread.
     pub suspects: Vec<Suspect>,
+    /// By column: the texts that have been replaced.
+    originals: Vec<(usize, String)>,
 }
 
 /// A cell that may not mean what is read from it.
@@ -52,20 +55,32 @@ pub(super) struct Suspect {
     pub role: Role,
     /// A clause that names the cell.
     pub doubt: String,
+    /// The role and the folded text, if it is in doubt wherever it stands, so that its meaning settles the doubt.
+    pub value: Option<(Role, String)>,
 }
 
 impl Suspect {
     pub fn misread(role: Role, place: &str) -> Self {
-        Self { role, doubt: format!("the list may be misread in {place}") }
+        Self { role, doubt: format!("the list may be misread in {place}"), value: None }
+    }
+
+    pub fn is_answered(&self, choices: &Choices) -> bool {
+        self.value.as_ref().is_some_and(|(role, text)| choices.meaning(*role, text).is_some())
     }
 }
 
 impl Row {
     fn new(cells: StringRecord, at: usize) -> Self {
-        Self { cells, at, has_sums: false, suspects: Vec::new() }
+        Self { cells, at, has_sums: false, suspects: Vec::new(), originals: Vec::new() }
+    }
+
+    /// The text of a cell as the file has it.
+    pub fn written(&self, column: usize) -> &str {
+        self.originals.iter().find(|(at, _)| *at == column).map_or(cell(&self.cells, column), |(_, text)| text)
     }
 
     pub fn set(&mut self, column: usize, text: &str) {
+        self.originals.push((column, cell(&self.cells, column).into()));
         let width = self.cells.len().max(column + 1);
         self.cells =
             (0..width).map(|at| if at == column { text } else { self.cells.get(at).unwrap_or_default() }).collect();
@@ -323,10 +338,11 @@ impl<'t> Sheet<'t> {
     }
 
     pub(super) fn suspect_in(&self, row: &Row, role: Role, column: usize, problem: &str) -> Suspect {
-        let text = cell(&row.cells, column);
+        let text = row.written(column);
+        let value = self.columns.role_of(column).filter(|role| role.has_meanings()).map(|role| (role, folded(text)));
         let text = if text.is_empty() { "the empty cell".into() } else { quote(text) };
         let place = self.file.locate_cell(row.at, Some(column));
-        Suspect { role, doubt: format!("{text} under {} ({place}) {problem}", quote(&self.header[column])) }
+        Suspect { role, doubt: format!("{text} under {} ({place}) {problem}", quote(&self.header[column])), value }
     }
 
     /// Records a mistake in the cell of a column, or else in the row.

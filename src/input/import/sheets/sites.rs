@@ -1,29 +1,28 @@
-//! Tells whether an application has a recovery site, and whether its backups leave its own site.
+//! Tells whether an application is in the site that is lost, has a recovery site, and keeps its backups elsewhere.
 //!
 //! The scenario has one production site, so this only compares names. What remains open is a doubt.
 //!
-//! An empty or planned DR site counts as `dr`, and a name that resembles the primary site as `prod`, both with a doubt.
-//! Without a DR site, the backups stay in `prod`, unless the row names another location.
+//! A planned DR site counts as `dr`, and a name that resembles the primary site as `prod`, both with a doubt. Without a
+//! DR site, the backups stay in `prod`, unless the row names another location.
 
 use super::joining::Source;
 use super::protections::fails_over_automatically;
 use super::remarks::{is_denial, is_unknown, note, without_note};
-use super::roles::{Role, is_among};
+use super::roles::Role;
 use super::sheet::{Sheet, Suspect};
-use super::vocabulary::protections::Term;
+use super::vocabulary::sites::SiteWord;
 use crate::cells::headings::words;
 use crate::import::warnings::label;
 use hadr_core::ordering::CollectTree;
+use hadr_core::phrase::{instead, quote};
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
 
-const OWN_SITE: &str = "local locally onsite onprem onpremise onpremises same";
-const OFF_SITE: &str = "off site offsite remote dr yes";
-const CLOUDS: &str = "cloud aws s3 azure blob gcp gcs";
-const UNSURE: &str = "partial tbc tbd tba maybe probably possibly perhaps unconfirmed";
-
 /// The words of a site's name. Empty if none is stated.
-pub(super) type Name = BTreeSet<String>;
+type Name = BTreeSet<String>;
+
+/// Gives the row that states a role.
+type Rows<'a, 's> = &'a dyn Fn(Role) -> Source<'s>;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub(super) struct Sites {
@@ -33,7 +32,7 @@ pub(super) struct Sites {
     pub is_backup_site_stated: bool,
 }
 
-/// Where a cell puts something, relative to the site of its application.
+/// Where a cell puts something, relative to another site.
 #[derive(Clone, Copy, PartialEq)]
 enum Place {
     Unstated,
@@ -46,117 +45,181 @@ enum Place {
     Other,
 }
 
-/// The primary site of most rows, which `prod` stands for. The fewest words win a tie, and then the alphabet.
-pub(super) fn main_site(sheets: &[Sheet]) -> Name {
-    let rows = sheets.iter().flat_map(|sheet| sheet.rows.iter().map(move |row| (sheet, row)));
-    let names: Vec<Name> =
-        rows.filter(|row| !is_hosted(*row)).map(|row| name(row, Role::Site)).filter(|name| !name.is_empty()).collect();
-    let mut counts: HashMap<&Name, usize> = HashMap::new();
-    for name in &names {
-        *counts.entry(name).or_default() += 1;
-    }
-    names.iter().min_by_key(|name| (Reverse(counts[*name]), name.len(), *name)).cloned().unwrap_or_default()
+/// The sites of a whole list.
+#[derive(Default)]
+pub(super) struct Geography {
+    /// The primary site of most rows, and so of those that name none.
+    usual: Name,
+    /// What `prod` stands for.
+    lost: Name,
+    /// With the number of their rows.
+    primaries: HashMap<Name, usize>,
+    /// Those of the rows in the site that is lost.
+    recovery_sites: BTreeSet<Name>,
 }
 
-/// What the list calls `prod` and `dr`. Since `dr` stands for every recovery site, it has a title only if most rows agree.
-pub(super) fn titles(sheets: &[Sheet]) -> [Option<String>; 2] {
-    let main = main_site(sheets);
-    let mut texts = [Vec::new(), Vec::new()];
-    for sheet in sheets {
-        for row in sheet.rows.iter().filter(|row| !is_hosted((sheet, row))) {
-            if !main.is_empty() && name((sheet, row), Role::Site) == main {
+impl Geography {
+    /// By default, the usual site is lost. The fewest words win a tie, and then the alphabet.
+    pub fn of(sheets: &[Sheet], lost: Option<&str>) -> Result<Self, String> {
+        let mut geography = Self::default();
+        for name in own_rows(sheets).map(|row| name(row, Role::Site)).filter(|name| !name.is_empty()) {
+            *geography.primaries.entry(name).or_default() += 1;
+        }
+        let usual = geography.primaries.iter().min_by_key(|(name, count)| (Reverse(**count), name.len(), *name));
+        geography.usual = usual.map(|(name, _)| name.clone()).unwrap_or_default();
+        geography.lost = lost.map_or(geography.usual.clone(), name_in);
+        if let Some(lost) = lost.filter(|_| !geography.primaries.contains_key(&geography.lost)) {
+            let known: BTreeSet<&str> =
+                own_rows(sheets).filter_map(|(sheet, row)| Some(sheet.cell(row, Role::Site)?.text)).collect_tree();
+            return Err(format!("no row has the primary site {}: {}", quote(lost), instead(lost, known)));
+        }
+        let lost_rows = own_rows(sheets).filter(|row| !geography.survives(&|_| *row));
+        geography.recovery_sites = lost_rows.filter_map(|row| geography.recovery_site(row)).map(name_in).collect_tree();
+        Ok(geography)
+    }
+
+    /// What the list calls `prod` and `dr`. Since `dr` stands for every recovery site, it has a title only if most rows agree.
+    pub fn titles(&self, sheets: &[Sheet]) -> [Option<String>; 2] {
+        let mut texts = [Vec::new(), Vec::new()];
+        for (sheet, row) in own_rows(sheets).filter(|row| !self.survives(&|_| *row)) {
+            if !self.lost.is_empty() && name((sheet, row), Role::Site) == self.lost {
                 texts[0].push(sheet.text(row, Role::Site));
             }
-            if place((sheet, row), Role::RecoverySite, &main) == Place::Other {
-                texts[1].push(without_note(sheet.text(row, Role::RecoverySite)));
-            }
+            texts[1].extend(self.recovery_site((sheet, row)));
         }
+        texts.map(|mut texts| {
+            texts.sort_unstable();
+            let usual = texts.chunk_by(|a, b| a == b).max_by_key(|equal| equal.len())?[0];
+            let name = name_in(usual);
+            let is_majority = 2 * texts.iter().filter(|text| name_in(text) == name).count() > texts.len();
+            (is_majority && !is_generic(&name)).then(|| label(usual))
+        })
     }
-    texts.map(|mut texts| {
-        texts.sort_unstable();
-        let usual = texts.chunk_by(|a, b| a == b).max_by_key(|equal| equal.len())?[0];
-        let name = name_in(usual);
-        let is_majority = 2 * texts.iter().filter(|text| name_in(text) == name).count() > texts.len();
-        let is_name = !name.iter().all(|word| is_among(word, "yes y x true both dr prod"));
-        (is_majority && is_name).then(|| label(usual))
-    })
+
+    /// Whether an application runs in another site than the one that is lost.
+    pub fn survives(&self, source: Rows) -> bool {
+        let primary = self.primary(source);
+        primary != self.lost && compare(&primary, &self.lost) == Place::Other
+    }
+
+    /// That of an application that survives, unless its site is known to differ from the one that is lost.
+    pub fn doubt_survival(&self, source: Rows) -> Option<Suspect> {
+        let (sheet, row) = source(Role::Site);
+        let is_open = !self.recovery_sites.contains(&self.primary(source)) && sheet.columns.first(Role::Site).is_some();
+        is_open.then(|| sheet.suspect(row, Role::Site, "is taken for another site, which survives"))
+    }
+
+    /// Whether its DR site may be any remark, such as `Out of scope`, since nothing runs there.
+    pub fn is_unconfirmed(&self, row: Source) -> bool {
+        let name = self.recovery_site(row).map(name_in);
+        name.is_some_and(|name| !self.primaries.contains_key(&name) && !is_generic(&name))
+    }
+
+    /// The sites of an application in the site that is lost.
+    pub fn read(&self, source: Rows, is_replicated: bool) -> (Sites, Vec<Suspect>) {
+        let mut suspects = Vec::new();
+        let mut doubt = |role, problem: &str| {
+            let (sheet, row) = source(role);
+            suspects.extend(sheet.columns.first(role).map(|_| sheet.suspect(row, role, problem)));
+        };
+        let named = |role| name(source(role), role);
+        let primary = &self.primary(source);
+        if *primary != self.lost {
+            doubt(Role::Site, "is taken for the site that is lost");
+        }
+        let (sheet, row) = source(Role::RecoverySite);
+        let is_blank =
+            sheet.columns.first(Role::RecoverySite).is_some() && sheet.text(row, Role::RecoverySite).is_empty();
+        let mut recovery = match first_of_two_sites(source, &self.lost) {
+            Some(_) => Place::Other,
+            None => place((sheet, row), Role::RecoverySite, primary),
+        };
+        match recovery {
+            Place::Unstated if is_blank && !self.recovery_sites.is_empty() => {
+                recovery = Place::Own;
+                doubt(Role::RecoverySite, "is taken for no DR site");
+            }
+            Place::Unstated | Place::Unclear => doubt(Role::RecoverySite, "names no site, but `dr` is assumed"),
+            Place::Own if is_replicated => doubt(Role::RecoverySite, "leaves the replica in the primary site"),
+            Place::PerhapsOwn => doubt(Role::RecoverySite, "is taken for the primary site"),
+            Place::Other if self.recovery_sites.len() > 1 && self.is_unconfirmed((sheet, row)) => {
+                doubt(Role::RecoverySite, "is taken for a DR site");
+            }
+            Place::Own | Place::Other => {}
+        }
+        let backup = place(source(Role::BackupSite), Role::BackupSite, primary);
+        let recovery_name = named(Role::RecoverySite);
+        // As in `London and Leeds`.
+        let is_in_recovery_site = recovery == Place::Other
+            && !recovery_name.is_subset(primary)
+            && recovery_name.is_subset(&named(Role::BackupSite));
+        if backup == Place::PerhapsOwn && !is_in_recovery_site {
+            doubt(Role::BackupSite, "is taken for the primary site");
+        }
+        let is_clear =
+            |word: &String| SiteWord::of(word).is_elsewhere() || primary.contains(word) || recovery_name.contains(word);
+        let is_elsewhere = backup == Place::Other || is_in_recovery_site;
+        if backup == Place::Unclear || (is_elsewhere && !named(Role::BackupSite).iter().all(is_clear)) {
+            doubt(Role::BackupSite, "is taken for another site, which gets each backup at once");
+        }
+        let has_recovery_site = matches!(recovery, Place::Unstated | Place::Unclear | Place::Other);
+        let has_offsite_backups = match backup {
+            Place::Unstated => has_recovery_site,
+            Place::Own | Place::PerhapsOwn => is_in_recovery_site,
+            Place::Unclear | Place::Other => true,
+        };
+        let is_backup_site_stated = is_in_recovery_site || backup == Place::Own;
+        (Sites { has_recovery_site, has_offsite_backups, is_backup_site_stated }, suspects)
+    }
+
+    fn primary(&self, source: Rows) -> Name {
+        let stated = first_of_two_sites(source, &self.lost).unwrap_or_else(|| name(source(Role::Site), Role::Site));
+        if stated.is_empty() { self.usual.clone() } else { stated }
+    }
+
+    /// The text that names another site than the primary one.
+    fn recovery_site<'s>(&self, (sheet, row): Source<'s>) -> Option<&'s str> {
+        let is_named = place((sheet, row), Role::RecoverySite, &self.primary(&|_| (sheet, row))) == Place::Other;
+        is_named.then(|| without_note(sheet.text(row, Role::RecoverySite)))
+    }
 }
 
 /// Whether the primary site is that of a provider, as in `SaaS` or `Vendor hosted`. A cloud alone may hold own servers.
 pub(super) fn is_hosted(row: Source) -> bool {
-    const PROVIDERS: &str = "vendor provider supplier party externally m365 o365 microsoft365 office365";
-    const DETAILS: &str = "third 3rd hosted managed cloud external by at the";
-    let name = name(row, Role::Site);
-    let has = |list| name.iter().any(|word| is_among(word, list));
-    if has("saas") {
-        return !name.iter().any(|word| is_unsure(word)) && !has(OWN_SITE) && !has("no non not to hybrid");
+    use SiteWord::*;
+    let words = classified(&name(row, Role::Site));
+    if words.contains(&Saas) {
+        return !words.iter().any(|word| matches!(word, Unsure | Own | No | Moving));
     }
-    has(PROVIDERS) && name.iter().all(|word| is_among(word, PROVIDERS) || is_among(word, DETAILS))
+    words.contains(&Provider) && words.iter().all(|word| matches!(word, Provider | Hosting | AnyCloud))
 }
 
-/// `source` gives the row that states a role.
-pub(super) fn read<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name, is_replicated: bool) -> (Sites, Vec<Suspect>) {
-    let mut suspects = Vec::new();
-    let mut doubt = |role, problem: &str| {
-        let (sheet, row) = source(role);
-        suspects.extend(sheet.columns.first(role).map(|_| sheet.suspect(row, role, problem)));
-    };
-    let named = |role| name(source(role), role);
-    let first_of_two = first_of_two_sites(source, main);
-    let stated = first_of_two.clone().unwrap_or_else(|| named(Role::Site));
-    let primary = if stated.is_empty() { main } else { &stated };
-    if primary != main {
-        doubt(Role::Site, "is another primary site, but is simulated as `prod`");
-    }
-    let recovery = match first_of_two {
-        Some(_) => Place::Other,
-        None => place(source(Role::RecoverySite), Role::RecoverySite, primary),
-    };
-    match recovery {
-        Place::Unstated | Place::Unclear => doubt(Role::RecoverySite, "names no site, but `dr` is assumed"),
-        Place::Own if is_replicated => doubt(Role::RecoverySite, "leaves the replica in the primary site"),
-        Place::PerhapsOwn => doubt(Role::RecoverySite, "is taken for the primary site"),
-        Place::Own | Place::Other => {}
-    }
-    let backup = place(source(Role::BackupSite), Role::BackupSite, primary);
-    let recovery_name = named(Role::RecoverySite);
-    // As in `London and Leeds`.
-    let is_in_recovery_site = recovery == Place::Other
-        && !recovery_name.is_subset(primary)
-        && recovery_name.is_subset(&named(Role::BackupSite));
-    if backup == Place::PerhapsOwn && !is_in_recovery_site {
-        doubt(Role::BackupSite, "is taken for the primary site");
-    }
-    let is_clear = |word: &String| {
-        is_among(word, OFF_SITE)
-            || is_among(word, CLOUDS)
-            || word == "and"
-            || primary.contains(word)
-            || recovery_name.contains(word)
-    };
-    let is_elsewhere = backup == Place::Other || is_in_recovery_site;
-    if backup == Place::Unclear || (is_elsewhere && !named(Role::BackupSite).iter().all(is_clear)) {
-        doubt(Role::BackupSite, "is taken for another site, which gets each backup at once");
-    }
-    let has_recovery_site = matches!(recovery, Place::Unstated | Place::Unclear | Place::Other);
-    let has_offsite_backups = match backup {
-        Place::Unstated => has_recovery_site,
-        Place::Own | Place::PerhapsOwn => is_in_recovery_site,
-        Place::Unclear | Place::Other => true,
-    };
-    let is_backup_site_stated = is_in_recovery_site || backup == Place::Own;
-    (Sites { has_recovery_site, has_offsite_backups, is_backup_site_stated }, suspects)
+/// The rows of the applications that no provider runs.
+fn own_rows<'s>(sheets: &'s [Sheet<'s>]) -> impl Iterator<Item = Source<'s>> {
+    let lists = sheets.iter().filter(|sheet| sheet.is_list());
+    lists.flat_map(|sheet| sheet.rows.iter().map(move |row| (sheet, row))).filter(|row| !is_hosted(*row))
+}
+
+/// `Yes` or `DR`.
+fn is_generic(name: &Name) -> bool {
+    classified(name)
+        .iter()
+        .all(|word| matches!(word, SiteWord::Yes | SiteWord::Both | SiteWord::Dr | SiteWord::Primary))
+}
+
+fn classified(name: &Name) -> Vec<SiteWord> {
+    name.iter().map(|word| SiteWord::of(word)).collect()
 }
 
 /// The primary site, if its cell also names the recovery site, as `London / Leeds` or `Both` does. Since
 /// `London / Hall 2` is one site, the DR site or the protection must confirm that.
-fn first_of_two_sites<'s>(source: &dyn Fn(Role) -> Source<'s>, main: &Name) -> Option<Name> {
+fn first_of_two_sites(source: Rows, main: &Name) -> Option<Name> {
     let text = |role| {
         let (sheet, row) = source(role);
         sheet.text(row, role)
     };
     let is_automatic = fails_over_automatically(text(Role::Protection));
-    if is_automatic && name_in(text(Role::Site)).contains("both") {
+    if is_automatic && classified(&name_in(text(Role::Site))).contains(&SiteWord::Both) {
         return Some(main.clone());
     }
     let list = text(Role::Site).replace(" and ", "&");
@@ -180,32 +243,28 @@ pub(super) fn has_remark(text: &str) -> bool {
     !note(&text).is_empty() || text.split([',', ';', ':', '\n']).skip(1).any(is_prose)
 }
 
-fn is_unsure(word: &str) -> bool {
-    // `Off site` is a place.
-    is_among(word, UNSURE) || Term::of(word) == Term::OutOfService && word != "off"
+fn place((sheet, row): Source, role: Role, primary: &Name) -> Place {
+    match sheet.text(row, role) {
+        text if is_unknown(text) => Place::Unstated,
+        text if is_denial(text) => Place::Own,
+        _ => compare(&name((sheet, row), role), primary),
+    }
 }
 
-fn place((sheet, row): Source, role: Role, primary: &Name) -> Place {
-    let text = sheet.text(row, role);
-    let name = name((sheet, row), role);
-    let is_own_word =
-        |word: &String| is_among(word, OWN_SITE) || is_among(word, "primary production prod no not none nein non 0");
-    if is_unknown(text) {
-        Place::Unstated
-    } else if is_denial(text) {
-        Place::Own
-    } else if name.is_empty() || name.iter().any(|word| is_unsure(word)) {
+fn compare(name: &Name, primary: &Name) -> Place {
+    use SiteWord::*;
+    let words = classified(name);
+    let is_own = |word: &SiteWord| matches!(word, Own | Primary | No);
+    if name.is_empty() || words.contains(&Unsure) {
         Place::Unclear
-    } else if name == *primary && name.iter().all(|word| is_among(word, CLOUDS)) {
+    } else if name == primary && words.iter().all(|word| matches!(word, Cloud | AnyCloud)) {
         // A cloud has many sites.
         Place::PerhapsOwn
-    } else if name == *primary || name.iter().all(|word| is_own_word(word) || word == "site") {
+    } else if name == primary || words.iter().all(|word| is_own(word) || *word == Site) {
         Place::Own
-    } else if name.difference(primary).eq(["dr"]) {
+    } else if name.difference(primary).map(|word| SiteWord::of(word)).eq([Dr]) {
         Place::Other
-    } else if name.iter().any(is_own_word)
-        || !primary.is_empty() && (primary.is_subset(&name) || name.is_subset(primary))
-    {
+    } else if words.iter().any(is_own) || !primary.is_empty() && (primary.is_subset(name) || name.is_subset(primary)) {
         Place::PerhapsOwn
     } else {
         Place::Other
@@ -221,7 +280,9 @@ fn name_in(text: &str) -> Name {
     let mut parts: Vec<String> = Vec::new();
     for word in words(&text.to_lowercase()) {
         match parts.last_mut() {
-            Some(last) if word.starts_with(char::is_numeric) || is_among(&format!("{last}{word}"), OWN_SITE) => {
+            Some(last)
+                if word.starts_with(char::is_numeric) || SiteWord::of(&format!("{last}{word}")) == SiteWord::Own =>
+            {
                 *last += &word
             }
             _ => parts.push(word),

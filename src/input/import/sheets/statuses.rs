@@ -5,7 +5,7 @@ use super::columns::Choices;
 use super::descriptions::confirms;
 use super::protections::subject;
 use super::remarks::{has_mark, is_denial, is_stateless};
-use super::roles::{Heading, Role, is_among, significant_words};
+use super::roles::{Role, is_among, significant_words};
 use super::sheet::Sheet;
 use super::vocabulary::protections::{Term, is_year};
 use crate::cells::headings::words;
@@ -30,7 +30,7 @@ pub(super) fn check(sheet: &mut Sheet, choices: &Choices) {
         let heading = &sheet.header[column];
         let header = significant_words(&heading.replace("ff-site", "ffsite").replace("ff site", "ffsite"));
         let has = |list| header.iter().any(|word| is_among(word, list));
-        let is_declined = Heading::read(heading).is_some_and(|heading| choices.has(heading.role));
+        let is_declined = choices.declines(&sheet.header, column);
         let has_topic = [REPLICATION, BACKUPS, PROTECTION].into_iter().any(has);
         if sheet.columns.is_read(column) || is_declined || !has_topic || has(UNRELATED) {
             continue;

@@ -3,7 +3,7 @@
 
 use super::columns::Choices;
 use super::names::key;
-use super::roles::{Role, is_among, significant_words};
+use super::roles::{Heading, ROLES, Role, is_among, significant_words};
 use super::sheet::Sheet;
 use super::vocabulary::headers::{FILLERS, PATTERNS, QUALIFIERS, Qualifier};
 use crate::import::warnings::Warnings;
@@ -13,15 +13,20 @@ use std::collections::HashMap;
 pub(super) const DOUBTFUL: &str = "these cells put verdicts in doubt";
 
 pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
-    for (role, lists) in PATTERNS {
+    let headings = Vec::from_iter(sheet.header.iter().map(|name| Heading::read(name)));
+    for &(role, ..) in ROLES.iter().filter(|(role, ..)| role.is_supplement() && *role != Role::Ignored) {
         let mut columns = choices.columns(role, &sheet.header);
         if !choices.has(role) {
-            columns.extend((0..sheet.header.len()).filter(|column| fits(&sheet.header[*column], lists)));
+            let all = 0..sheet.header.len();
+            let rank = |column: &usize| headings[*column].as_ref().filter(|one| one.role == role).map(|one| one.rank);
+            columns.extend(all.clone().filter(|column| rank(column).is_some()));
+            columns.sort_by_key(rank);
+            for (_, lists) in PATTERNS.iter().filter(|(other, _)| *other == role) {
+                columns.extend(all.clone().filter(|column| fits(&sheet.header[*column], lists)));
+            }
             columns.retain(|column| choices.names.iter().all(|(_, name)| sheet.header[*column] != *name));
         }
-        if let Some(column) = columns.into_iter().find(|column| !sheet.columns.is_read(*column))
-            && sheet.columns.first(role).is_none()
-        {
+        if let Some(column) = columns.into_iter().find(|column| !sheet.columns.is_read(*column)) {
             sheet.columns.add(role, column);
         }
     }
@@ -42,7 +47,10 @@ pub(super) fn doubt_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
     let mut firsts = HashMap::new();
     for sheet in sheets {
         for column in 0..sheet.header.len() {
-            let Some(role) = sheet.columns.role_of(column).filter(|role| role.is_supplement()) else { continue };
+            let Some(role) = sheet.columns.role_of(column).filter(|role| role.is_supplement() && !role.is_record())
+            else {
+                continue;
+            };
             for position in 0..sheet.rows.len() {
                 let row = &sheet.rows[position];
                 let text = folded(sheet.text(row, role));
@@ -57,8 +65,11 @@ pub(super) fn doubt_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
                     _ => None,
                 });
                 if let Some(problem) = unreadable.or((*first != text).then_some("differs from an earlier row")) {
-                    let suspect = sheet.suspect(row, role, problem);
-                    warnings.add(DOUBTFUL, &suspect.doubt);
+                    let mut suspect = sheet.suspect(row, role, problem);
+                    suspect.value.take_if(|_| unreadable.is_none());
+                    if suspect.value.is_none() {
+                        warnings.add(DOUBTFUL, &suspect.doubt);
+                    }
                     sheet.rows[position].set(column, "");
                     sheet.rows[position].suspects.push(suspect);
                 }

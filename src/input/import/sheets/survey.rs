@@ -5,7 +5,9 @@ use super::mistakes::Mistakes;
 use super::roles::{ROLES, Role};
 use super::search::Search;
 use super::sheet::Sheet;
+use super::sites::Geography;
 use super::tidy::tidy;
+use super::{applications, meanings};
 use crate::import::Options;
 use crate::import::hints::PAGE;
 use crate::import::warnings::Warnings;
@@ -18,12 +20,15 @@ const SAMPLE_ROWS: usize = 4;
 /// The `Survey` of `web/page/types.js`. It also has the tables of an import that fails, whose error says why.
 pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
     let files = without_lock_files(files);
-    let choices = Choices::new(&options.columns, &PAGE).unwrap_or(Choices { names: Vec::new(), hints: &PAGE });
+    let none = Options::default();
+    let choices = Choices::new(options, &PAGE).or_else(|_| Choices::new(&none, &PAGE)).expect("no option is wrong");
     let search = Search { choices: &choices, sheets: &options.sheets, is_only_input: files.len() == 1 };
     let warnings = &mut Warnings::default();
     let mut tables = Vec::new();
-    for document in files.iter().filter_map(|(name, bytes)| Document::open(name, bytes).ok()) {
-        let mut sheets = search.read(&document, warnings).unwrap_or_default();
+    let mut lists = Vec::new();
+    let documents = Vec::from_iter(files.iter().filter_map(|(name, bytes)| Document::open(name, bytes).ok()));
+    for document in &documents {
+        let mut sheets = search.read(document, warnings).unwrap_or_default();
         tidy(&mut sheets, &choices, &mut Mistakes::default(), warnings);
         let mut parts = document.parts();
         if parts.is_empty() && (!sheets.is_empty() || has_suffix(document.name, &[".csv", ".tsv"])) {
@@ -35,18 +40,40 @@ pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
                 "file": document.name,
                 "sheet": document.has_parts().then(|| part.title()),
                 "is_read": sheet.is_some(),
-                "columns": sheet.map_or_else(|| likely_columns(part, &choices), read_columns),
+                "columns": sheet.map_or_else(|| likely_columns(part, &choices), |sheet| read_columns(sheet, &choices)),
             }));
         }
+        lists.extend(sheets);
     }
     let roles =
-        ROLES.iter().map(|(role, word, label)| json!({"word": word, "label": label, "repeats": role.is_dependency()}));
-    json!({"tables": tables, "roles": Vec::from_iter(roles)})
+        ROLES.iter().map(|(role, word, label)| json!({"word": word, "label": label, "repeats": role.is_dependency() || *role == Role::Ignored, "meanings": meanings::usual(*role)}));
+    json!({"tables": tables, "roles": Vec::from_iter(roles), "values": values(&lists, &choices)})
 }
 
-fn read_columns(sheet: &Sheet) -> Vec<Value> {
+fn values(sheets: &[Sheet], choices: &Choices) -> Vec<Value> {
+    let geography =
+        Geography::of(sheets, choices.options.lost_site.as_deref()).or_else(|_| Geography::of(sheets, None));
+    let geography = geography.expect("the usual site can be lost");
+    let applications =
+        applications::read(sheets, &geography, choices, &mut Mistakes::default(), &mut Warnings::default());
+    let describe = |value: &meanings::Value| {
+        json!({
+            "role": value.role.word(),
+            "text": value.text,
+            "count": value.count,
+            "meaning": value.meaning(),
+            "is_question": value.is_question,
+            "can_be_lost": value.can_be_lost,
+        })
+    };
+    meanings::values(sheets, &applications, &geography, choices).iter().map(describe).collect()
+}
+
+fn read_columns(sheet: &Sheet, choices: &Choices) -> Vec<Value> {
     let rows: Vec<StringRecord> = sheet.rows.iter().take(SAMPLE_ROWS).map(|row| row.cells.clone()).collect();
-    columns(&sheet.header, &rows, &|column| match sheet.columns.role_of(column)? {
+    let ignored = choices.columns(Role::Ignored, &sheet.header);
+    let role_of = |column| sheet.columns.role_of(column).or(ignored.contains(&column).then_some(Role::Ignored));
+    columns(&sheet.header, &rows, &|column| match role_of(column)? {
         Role::Name if !sheet.is_list() => Some(Role::Caller),
         Role::Needs if !sheet.is_list() => Some(Role::Callee),
         role => Some(role),

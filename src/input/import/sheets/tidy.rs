@@ -6,7 +6,7 @@ use super::names::key;
 use super::roles::{Role, is_among};
 use super::sheet::{LEFT_OUT, Row, Sheet, TOTALS};
 use super::values::Cell;
-use super::{appearance, descriptions, doubts, protections, servers, statuses, supplements, tiers, titles};
+use super::{appearance, descriptions, doubts, meanings, protections, servers, statuses, supplements, tiers, titles};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::{cell, has_digit};
@@ -25,6 +25,7 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, mistakes: &mut Mista
         }
     }
     sheets.iter_mut().for_each(appearance::clear_placeholders);
+    meanings::apply(sheets, choices);
     drop_free_text(sheets, choices, warnings);
     let has_several_lists = sheets.iter().filter(|sheet| sheet.is_list()).count() > 1;
     for position in 0..sheets.len() {
@@ -53,6 +54,8 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, mistakes: &mut Mista
             descriptions::find_columns(sheet, choices);
         }
     }
+    // More columns have their roles now.
+    meanings::apply(sheets, choices);
     titles::leave_out(sheets, warnings);
     // Sums replace the sizes, with their remarks.
     doubts::check_cells(sheets, choices, warnings);
@@ -61,7 +64,10 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, mistakes: &mut Mista
         servers::add_sizes(sheet, warnings);
     }
     supplements::doubt_unclear(sheets, warnings);
-    descriptions::clear_unclear(sheets, warnings);
+    descriptions::clear_unclear(sheets);
+    for row in sheets.iter_mut().flat_map(|sheet| &mut sheet.rows) {
+        row.suspects.retain(|suspect| !suspect.is_answered(choices));
+    }
 }
 
 /// Whether a table such as `Application,Depends on,Criticality` names only applications of another list.
@@ -91,11 +97,10 @@ fn drop_free_text(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warnin
         for (header, group) in by_header {
             let cells = group.iter().flat_map(|sheet| sheet.rows.iter().filter_map(move |row| sheet.cell(row, role)));
             let cells: Vec<Cell> = cells.collect();
-            let describes = role == Role::Protection && cells.iter().any(|cell| protections::is_mentioned(cell.text));
             if !is_free_text(role, cells) {
                 continue;
             }
-            if describes {
+            if role == Role::Protection {
                 group.into_iter().for_each(|sheet| sheet.has_descriptions = true);
             } else {
                 warnings.add("these columns hold free text instead of values, so they were not read", &header);

@@ -4,6 +4,7 @@ use super::columns::{Choices, Columns};
 use super::remarks::without_note;
 use super::roles::Role;
 use super::tiers;
+use crate::cells::headings::words;
 use crate::tabular::{File, cell, without_header};
 use csv::StringRecord;
 use std::collections::HashSet;
@@ -48,6 +49,11 @@ pub(super) fn find(file: File, choices: &Choices) -> Vec<TierTable> {
         }
         Ok(true)
     });
+    // On a sheet `Tiers`, the names may be any words.
+    let is_titled = has_stem(file.title()) && words(file.title()).len() <= 2 && tiers::in_title(file.title()).is_none();
+    for table in tables.iter_mut().filter(|_| is_titled) {
+        table.names.take_if(|column| table.header[*column].eq_ignore_ascii_case("name"));
+    }
     tables.retain(TierTable::has_one_row_for_each_tier);
     tables
 }

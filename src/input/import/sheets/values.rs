@@ -37,7 +37,6 @@ pub(super) enum Doubt {
     Strictest,
     NoTarget,
     NoFigure,
-    Strategy,
     Years,
 }
 
@@ -55,7 +54,6 @@ impl Doubt {
             Self::MoreUrgent => "these tiers are ranges, and were read as the more urgent",
             Self::Strictest => "these targets are no exact times, and were read as the shortest that they can mean",
             Self::NoTarget => "these cells state no target, so none is judged",
-            Self::Strategy => "these were read as replication, with a copy of the data in `dr`",
             Self::Years => "these targets are longer than a year, and may be dates",
             Self::NoFigure => "these cells state no time, so they count as empty",
         }
@@ -72,9 +70,7 @@ impl Doubt {
             Self::BothTargets => Some("is taken for both targets"),
             Self::Years => Some("is longer than a year, and may be a date"),
             Self::MoreUrgent => Some("is read as the more urgent tier"),
-            Self::LowerEnd | Self::UpperEnd | Self::Strictest | Self::NoTarget | Self::NoFigure | Self::Strategy => {
-                None
-            }
+            Self::LowerEnd | Self::UpperEnd | Self::Strictest | Self::NoTarget | Self::NoFigure => None,
         }
     }
 }
@@ -135,12 +131,7 @@ impl<'c> Cell<'c> {
 
     pub fn protection(&mut self) -> Reading<Copies> {
         let subject = protections::subject(self.heading);
-        let copies =
-            self.description(subject).ok_or("is not a known protection: write `replication`, `backup` or `none`")?;
-        if copies.replica.is_present() && subject != Some(Method::Replica) && !protections::is_name(self.text) {
-            self.doubts.push(Doubt::Strategy);
-        }
-        Ok(copies)
+        self.description(subject).ok_or("is not a known protection: write `replication`, `backup` or `none`")
     }
 
     /// The frequency of backups: a time, or a description such as `Daily full + logs every 15 min`.

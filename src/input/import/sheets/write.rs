@@ -6,6 +6,7 @@ use super::objectives;
 use super::order::Order;
 use super::protections::Protection;
 use crate::import::warnings::Warnings;
+use crate::import::{Options, kept};
 use hadr_core::seconds::DAY;
 use hadr_core::value::Span;
 use hadr_scenario::syntax::draft::Draft;
@@ -33,6 +34,7 @@ pub(super) fn scenario(
     order: &Order,
     titles: &Titles,
     bandwidth: Option<&str>,
+    options: &Options,
     warnings: &Warnings,
 ) -> String {
     let mut draft = Draft::default();
@@ -40,6 +42,7 @@ pub(super) fn scenario(
     draft.comment("A value under `assume` applies to each entry that does not state its own.");
     warnings.write(&mut draft, 10);
     draft.entry(0, "hadr", &1.into());
+    kept::write(&mut draft, options);
     draft.entry(0, "title", &titles.list.as_deref().unwrap_or("Recovery of applications").into());
     let has_vault = bandwidth.is_some() && applications.iter().any(Application::copies_data);
     let places: Vec<&str> = SITES.into_iter().chain(has_vault.then_some(VAULT)).collect();
@@ -181,7 +184,11 @@ fn services(draft: &mut Draft, applications: &[Application], order: &Order, plat
         let listed = application.needs.iter().map(|need| &applications[*need].name);
         let needs: Vec<&String> = listed.chain(&application.unlisted_needs).collect();
         let tier = if has_team { application.tier } else { None };
-        if application.is_hosted() {
+        if let Some(site) = &application.other_site {
+            let entry = json!({"sla": GUESSED_SLA, "tier": tier, "needs": needs, "guessed": ["sla"]});
+            draft.inline(1, &application.name, &entry, &format!("survives in {site}"));
+            continue;
+        } else if application.is_hosted() {
             let entry = match first_hosted {
                 // One without a tier must not inherit that of the first.
                 Some((first, has_tier)) if has_tier == tier.is_some() => {

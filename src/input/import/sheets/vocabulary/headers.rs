@@ -2,9 +2,10 @@
 
 use super::Vocabulary;
 
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(in crate::import::sheets) enum Role {
     Name,
+    Id,
     Tier,
     Rto,
     Rpo,
@@ -28,11 +29,14 @@ pub(in crate::import::sheets) enum Role {
     Callee,
     /// In a table of dependencies: how the caller relates to the callee.
     Relation,
+    /// The user has said that it changes no verdict.
+    Ignored,
 }
 
 /// Each role, its word in `--column`, and its label in the page.
 pub(in crate::import::sheets) const ROLES: &[(Role, &str, &str)] = &[
     (Role::Name, "name", "Application"),
+    (Role::Id, "id", "ID"),
     (Role::Tier, "tier", "Tier"),
     (Role::Rto, "rto", "RTO"),
     (Role::Rpo, "rpo", "RPO"),
@@ -54,6 +58,7 @@ pub(in crate::import::sheets) const ROLES: &[(Role, &str, &str)] = &[
     (Role::Caller, "caller", "Caller"),
     (Role::Callee, "callee", "Callee"),
     (Role::Relation, "relation", "Relation"),
+    (Role::Ignored, "ignore", "Nothing that matters"),
 ];
 
 /// With their words joined, and without units, `in` and `of`. Of several headers with one role, the first is read.
@@ -76,6 +81,7 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
         "recoveryduration, recoveryeffort, recovery, recoverytime, restoretime, restoreduration, timetorecover, \
         timetorestore, restorationtime, handsontime, wiederherstellungsdauer, duréedereprise",
     ),
+    (Role::Id, "id, appid, applicationid, systemid, serviceid, assetid, ciid, cinumber, ref, reference"),
     (Role::Memory, "ram, memory, vram, memorysize"),
     (Role::DataSize, "datasize, datavolume, databasesize, dbsize, backupsize, storagesize, disksize"),
     (Role::Users, "users, usercount, numberusers, nousers, benutzer"),
@@ -222,9 +228,40 @@ impl Role {
 
     /// Whether its column neither makes a table a list, nor can refuse one.
     pub fn is_supplement(self) -> bool {
+        self.is_site()
+            || self.is_record()
+            || matches!(self, Self::LogInterval | Self::Failover | Self::Order | Self::Ignored)
+    }
+
+    /// Whether its cells are only copied, so that none can be misread.
+    pub fn is_record(self) -> bool {
+        matches!(self, Self::Id)
+    }
+
+    pub fn is_site(self) -> bool {
+        matches!(self, Self::Site | Self::RecoverySite | Self::BackupSite)
+    }
+
+    /// Whether its cells repeat a few values, whose meanings the user can set.
+    pub fn has_meanings(self) -> bool {
+        self.is_site() || matches!(self, Self::Tier | Self::Protection | Self::BackupInterval | Self::LogInterval)
+    }
+
+    /// Whether it matters only for an application that has to recover.
+    pub fn is_of_recovery(self) -> bool {
+        use Role::*;
         matches!(
             self,
-            Self::LogInterval | Self::Failover | Self::Order | Self::Site | Self::RecoverySite | Self::BackupSite
+            Recovery
+                | Failover
+                | Memory
+                | DataSize
+                | Protection
+                | Lag
+                | BackupInterval
+                | LogInterval
+                | RecoverySite
+                | BackupSite
         )
     }
 

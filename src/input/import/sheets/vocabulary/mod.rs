@@ -5,6 +5,7 @@
 pub(super) mod cells;
 pub(super) mod headers;
 pub(super) mod protections;
+pub(super) mod sites;
 
 use std::collections::HashMap;
 use std::sync::OnceLock;

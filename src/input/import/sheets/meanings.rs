@@ -1,0 +1,215 @@
+//! Gives each distinct protection, schedule, site and tier one meaning, which the user can see and set.
+//!
+//! A meaning that is set replaces the text of its cells, so every reader takes it as if the list had said so.
+
+use super::applications::Application;
+use super::columns::Choices;
+use super::names::key;
+use super::protections::{Copies, Statement};
+use super::remarks::{is_denial, is_none, is_stateless, is_unknown};
+use super::roles::Role;
+use super::sheet::{Row, Sheet};
+use super::sites::Geography;
+use super::values::Cell;
+use crate::import::hints::Hints;
+use crate::import::warnings::Warnings;
+use crate::tabular::cell;
+use hadr_core::phrase::{quote, some_of};
+use hadr_core::spelling::folded;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+
+const NOT_UNDERSTOOD: &str = "not understood";
+
+/// One distinct text in the columns of a role.
+pub(super) struct Value {
+    pub role: Role,
+    /// As its first cell has it.
+    pub text: String,
+    pub count: usize,
+    /// The meaning of a site can depend on its row.
+    meanings: BTreeSet<String>,
+    pub is_question: bool,
+    /// Whether it names a primary site, other than that of a provider.
+    pub can_be_lost: bool,
+}
+
+impl Value {
+    pub fn meaning(&self) -> String {
+        Vec::from_iter(self.meanings.iter().map(String::as_str)).join(", or ")
+    }
+
+    fn quoted(&self) -> String {
+        if self.text.is_empty() { "an empty cell".into() } else { quote(&self.text) }
+    }
+}
+
+/// What a value of this role is usually set to.
+pub(super) fn usual(role: Role) -> &'static [&'static str] {
+    match role {
+        Role::Tier => &["0", "1", "2", "3", "4", "5"],
+        Role::Protection => &["replication", "synchronous replication", "active-active", "backup", "none", "stateless"],
+        Role::BackupInterval => &["hourly", "every 4 h", "daily", "weekdays", "weekly", "monthly", "none"],
+        Role::LogInterval => &["every 5 min", "every 15 min", "hourly", "none"],
+        Role::Site => &["provider"],
+        Role::RecoverySite => &["none"],
+        Role::BackupSite => &["on-site", "off-site"],
+        _ => &[],
+    }
+}
+
+/// Replaces the values that the user has set, and the names that a table of tiers defines.
+pub(super) fn apply(sheets: &mut [Sheet], choices: &Choices) {
+    let mut tiers = HashMap::new();
+    for sheet in sheets.iter().filter(|sheet| sheet.is_of_tiers()) {
+        let beside = sheet.columns.first(Role::Tier).map(|column| column + 1);
+        for (row, column) in sheet.rows.iter().zip(beside.filter(|at| !sheet.columns.is_read(*at)).into_iter().cycle())
+        {
+            tiers.insert(folded(cell(&row.cells, column)), sheet.text(row, Role::Tier).to_owned());
+        }
+    }
+    tiers.retain(|name, _| name.contains(char::is_alphabetic));
+    for sheet in sheets {
+        for (role, column) in sheet.columns.iter().filter(|(role, _)| role.has_meanings()) {
+            for row in &mut sheet.rows {
+                let text = row.written(column);
+                let defined = || tiers.get(&folded(text)).filter(|_| role == Role::Tier).map(String::as_str);
+                if let Some(meaning) = choices.meaning(role, text).or_else(defined) {
+                    row.set(column, meaning);
+                }
+            }
+        }
+    }
+}
+
+/// A meaning must itself be understood, since nothing asks about it again.
+pub(super) fn check(values: &[Value], choices: &Choices, warnings: &mut Warnings) -> Result<(), String> {
+    let is_listed = |text: &str, fits: &dyn Fn(Role) -> bool| {
+        values.iter().any(|value| fits(value.role) && folded(&value.text) == folded(text))
+    };
+    for &(role, text, meaning) in &choices.values {
+        let mut cell = Cell { text: meaning, heading: "", is_comma_separated: false, doubts: Vec::new() };
+        let is_read = match role {
+            Role::Tier => cell.tier().is_ok(),
+            Role::Protection => cell.protection().is_ok(),
+            Role::BackupInterval => cell.schedule().is_ok(),
+            Role::LogInterval => cell.logs().is_ok(),
+            _ => is_listed(meaning, &Role::is_site),
+        };
+        let is_whole = is_read && cell.doubts.iter().all(|doubt| doubt.problem().is_none());
+        if !is_whole && !usual(role).contains(&meaning) && folded(meaning) != folded(text) {
+            let examples = some_of(usual(role).iter().map(|usual| quote(usual)), 7);
+            let or_site = if role.is_site() { ", or a site of the list" } else { "" };
+            return Err(format!("{} is no meaning for {}: write {examples}{or_site}", quote(meaning), quote(text)));
+        } else if !is_listed(text, &|other| other == role) {
+            warnings.add("these values have a meaning, but no cell that is read has them", &quote(text));
+        }
+    }
+    Ok(())
+}
+
+/// In the order of their roles, and then of their texts.
+pub(super) fn values(
+    sheets: &[Sheet],
+    applications: &[Application],
+    geography: &Geography,
+    choices: &Choices,
+) -> Vec<Value> {
+    let by_name: HashMap<String, &Application> = applications.iter().map(|one| (key(&one.name), one)).collect();
+    let suspects = applications.iter().flat_map(|one| &one.suspects);
+    let doubted: HashSet<&(Role, String)> = suspects.filter_map(|suspect| suspect.value.as_ref()).collect();
+    let mut values = BTreeMap::new();
+    for sheet in sheets.iter().filter(|sheet| sheet.is_list()) {
+        for row in &sheet.rows {
+            let Some(application) = by_name.get(&key(sheet.text(row, Role::Name))) else { continue };
+            for (role, column) in sheet.columns.iter().filter(|(role, _)| role.has_meanings()) {
+                let text = row.written(column);
+                let is_unused = application.is_hosted() && role.is_of_recovery();
+                if is_unused || text.is_empty() && role != Role::RecoverySite {
+                    continue;
+                }
+                let identity = (role, folded(text));
+                let is_unconfirmed = role == Role::RecoverySite
+                    && geography.is_unconfirmed((sheet, row))
+                    && choices.meaning(role, text).is_none();
+                let is_question = is_unconfirmed || doubted.contains(&identity);
+                let is_own_site = !application.is_hosted() || application.other_site.is_some();
+                let can_be_lost = role == Role::Site
+                    && is_own_site
+                    && sheet.text(row, role) == text
+                    && sheet.cell(row, role).is_some();
+                let new =
+                    || Value { role, text: text.into(), count: 0, meanings: BTreeSet::new(), is_question, can_be_lost };
+                let value = values.entry(identity).or_insert_with(new);
+                value.count += 1;
+                value.meanings.insert(meaning(sheet, row, role, application));
+            }
+        }
+    }
+    values.into_values().collect()
+}
+
+/// Lines for people. The questions also become warnings.
+pub(super) fn describe(values: &[Value], hints: &Hints, warnings: &mut Warnings) -> Vec<String> {
+    let mut lines = Vec::new();
+    for of_role in values.chunk_by(|one, next| one.role == next.role) {
+        lines.push(format!("Values of `{}`:", of_role[0].role.word()));
+        for value in of_role {
+            let mark = if value.is_question { "?" } else { "" };
+            lines.push(format!("  {} ({}): {}{mark}", value.quoted(), value.count, value.meaning()));
+        }
+    }
+    for value in values.iter().filter(|value| value.is_question) {
+        if value.role == Role::RecoverySite && value.meaning() == "a DR site" {
+            warnings.add(format!("is each of these a DR site? {}", hints.confirm_site), &value.quoted());
+        } else {
+            let subject = format!("{} ({}: {})", value.quoted(), value.role.word(), value.meaning());
+            warnings.add(format!("are these values read correctly? {}", hints.set_value), &subject);
+        }
+    }
+    lines
+}
+
+fn meaning(sheet: &Sheet, row: &Row, role: Role, application: &Application) -> String {
+    let text = sheet.text(row, role);
+    let meaning = match role {
+        Role::Site if application.other_site.is_some() => "another site, which survives",
+        Role::Site if application.is_hosted() => "a provider",
+        Role::Site => "the site that is lost",
+        Role::RecoverySite if application.sites.has_recovery_site => "a DR site",
+        Role::RecoverySite => "no DR site",
+        Role::BackupSite if application.sites.has_offsite_backups => "off-site",
+        Role::BackupSite => "on-site",
+        _ if text.is_empty() => NOT_UNDERSTOOD,
+        _ if is_stateless(text) => "stateless",
+        _ if is_none(text) || is_denial(text) => "none",
+        _ if is_unknown(text) => "not known",
+        _ => return sheet.cell(row, role).and_then(|cell| reading(cell, role)).unwrap_or(NOT_UNDERSTOOD.into()),
+    };
+    meaning.into()
+}
+
+fn reading(mut cell: Cell, role: Role) -> Option<String> {
+    let copies = match role {
+        Role::Tier => return cell.tier().ok().map(|tier| format!("tier {tier}")),
+        Role::Protection => cell.protection(),
+        Role::BackupInterval => cell.schedule(),
+        _ => cell.logs(),
+    };
+    let Copies { replica, backups, logs, is_synchronous, is_automatic, has_local_backups, .. } = copies.ok()?;
+    let replication = if is_synchronous { "synchronous replication" } else { "replication" };
+    let mut parts = Vec::new();
+    for (statement, name, before_time) in [
+        (replica, replication, "with a lag of"),
+        (backups, if has_local_backups { "on-site backup" } else { "backup" }, "every"),
+        (logs, "log backup", "every"),
+    ] {
+        match statement {
+            Statement::Unstated => {}
+            Statement::Absent => parts.push(format!("no {name}")),
+            Statement::Present(None) => parts.push(name.into()),
+            Statement::Present(Some(time)) => parts.push(format!("{name} {before_time} {time}")),
+        }
+    }
+    parts.extend(is_automatic.then(|| "automatic failover".into()));
+    (!parts.is_empty()).then(|| parts.join(", "))
+}

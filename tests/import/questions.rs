@@ -1,0 +1,142 @@
+//! What a list leaves open is a question and a condition, until an option answers it.
+
+use super::support::{Results, assert_warns, body, case, doubts, path, sheet, text, try_import, warns};
+use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
+use hadr::import::{Imported, Options, import, import_with};
+use hadr::results::Held::{Met, Missed, Untested};
+use std::fs;
+
+fn with_values(list: &str, values: &[(&str, &str, &str)]) -> Result<Imported, String> {
+    let mut options = Options::default();
+    options.values = values.iter().map(|&(role, text, meaning)| (role.into(), text.into(), meaning.into())).collect();
+    import_with(&[("a.csv", list.as_bytes())], &options).map_err(|error| error.to_string())
+}
+
+fn losing(site: &str, list: &str) -> Result<Imported, String> {
+    let mut options = Options::default();
+    options.lost_site = Some(site.into());
+    import_with(&[("a.csv", list.as_bytes())], &options).map_err(|error| error.to_string())
+}
+
+#[test]
+fn each_value_is_listed_once_and_can_be_set() {
+    let list = |protection: &str, tier: &str| {
+        format!("Name,RPO,Protection,Tier\na,1 h,{protection},{tier}\nb,1 h,{protection},{tier}\nc,1 h,Zerto,Gold")
+    };
+    let open = sheet(&list("Acme", "2"));
+    let lines = ["`Acme` (2): not understood?", "`Zerto` (1): replication", "`Gold` (1): tier 1"];
+    assert_says(&open.notes.join("\n"), &lines);
+    assert_eq!(open.warnings.concat().matches("Acme").count(), 1);
+    assert_says(&doubts(&open).concat(), &["`Acme` under `Protection`"]);
+
+    let values = [("protection", "ACME", "hourly backup"), ("tier", "Wichtig", "2")];
+    let answered = with_values(&list("Acme", "Wichtig"), &values).unwrap();
+    assert_eq!(body(&answered), body(&sheet(&list("hourly backup", "2"))));
+    assert_says(&answered.notes.join("\n"), &["`Acme` (2): backup every 1 h", "`Wichtig` (2): tier 2"]);
+    assert!(!warns(&answered, "read correctly"));
+}
+
+#[test]
+fn a_meaning_must_be_understood_and_settles_no_contradiction() {
+    let list = "Name,RPO,Protection,Backup interval,DR site\na,1 h,Acme,weekly,Leeds";
+    for (value, message) in [
+        (("protection", "Acme", "replica in part"), "is no meaning for `Acme`: write `replication`"),
+        (("dr-site", "Leeds", "nowhere"), "or a site of the list"),
+        (("rto", "soon", "4 h"), "`--value` has no role `rto`"),
+    ] {
+        assert_says(&with_values(list, &[value]).unwrap_err(), &[message]);
+    }
+    let hourly = with_values(list, &[("protection", "Acme", "hourly backup"), ("protection", "Acne", "none")]).unwrap();
+    assert_says(&doubts(&hourly).concat(), &["contradicts its row"]);
+    assert_warns(&hourly, "no cell that is read has them: `Acne`");
+}
+
+#[test]
+fn several_dr_sites_are_conditions_until_they_are_confirmed() {
+    let list = text("lists/dr-site.csv");
+    let open = sheet(&list);
+    assert_warns(&open, "`Out of scope`, `Tulsa`");
+    assert_says(&doubts(&open).concat(), &["`Out of scope` under `DR site`", "`Tulsa` under `DR site`"]);
+
+    let confirmed = with_values(&list, &[("dr-site", "Tulsa", "Tulsa")]).unwrap();
+    assert_says(&doubts(&confirmed).concat(), &["`Out of scope`"]);
+    assert_omits(&doubts(&confirmed).concat(), &["`Tulsa`"]);
+
+    // A single DR site is still a question, but no condition.
+    let denied = with_values(&list, &[("dr-site", "Out of scope", "none")]).unwrap();
+    assert_eq!(Results::of(&denied).recovery("Ledger"), (Missed, f64::INFINITY));
+    assert_eq!(doubts(&denied), [""; 0]);
+    assert_warns(&denied, "is each of these a DR site?");
+}
+
+#[test]
+fn a_blank_among_dr_sites_is_none_and_a_question() {
+    let open = case("blank-dr-site");
+    assert_eq!(Results::of(&open).recovery("Door control"), (Missed, f64::INFINITY));
+    assert_warns(&open, "an empty cell (dr-site: no DR site)");
+    let answered = with_values(&text("lists/blank-dr-site.csv"), &[("dr-site", "", "South")]).unwrap();
+    assert_eq!(Results::of(&answered).recovery("Door control").0, Met);
+}
+
+#[test]
+fn a_dependency_may_be_an_id() {
+    assert_eq!(Results::of(&case("ids")).recovery("Ledger"), (Missed, 6.6));
+    assert_warns(&sheet("ID,Name,Needs\nX-9,ledger\nX-9,wiki\nX-7,shop,X-9"), "always up: X-9");
+}
+
+#[test]
+fn the_cells_of_an_unread_column_decide_whether_it_is_a_question() {
+    let list = "Name,RTO,Recovery,Kräver,Tid,Ansvarig,Cost per hour\nledger,9 h,,directory,11 h,Kim,900\ndirectory,1 day,1 h,,2 h,Ann";
+    let open = sheet(list);
+    assert_says(&doubts(&open).concat(), &["`directory` under `Kräver`", "`11 h` under `Tid`"]);
+    assert_omits(&doubts(&open).concat(), &["Ansvarig", "`2 h`", "Cost"]);
+    assert_warns(&open, "`--column ignore=NAME`: `Kräver`");
+    let answered = try_import(&[list], &[("needs", "Kräver"), ("ignore", "Tid")]).unwrap();
+    assert_eq!(doubts(&answered), [""; 0]);
+}
+
+/// After 90 min, two people fail over ERP and CRM in 1 h, and then one restores Payroll in 3 h.
+#[test]
+fn only_one_site_is_lost() {
+    let list = text("lists/other-site.csv");
+    let results = Results::of(&sheet(&list));
+    assert_eq!(["Intranet", "Portal"].map(|name| results.get(name).verdict), [Some(Untested); 2]);
+    assert_eq!(results.recovery("Payroll"), (Met, 5.5));
+
+    let south = Results::of(&losing("south", &list).unwrap());
+    assert_eq!(south.recovery("Intranet"), (Missed, 4.6));
+    assert_eq!(south.get("ERP").verdict, Some(Untested));
+    assert_says(&losing("Suoth", &list).unwrap_err(), &["no row has the primary site `Suoth`", "`South`"]);
+
+    let waiting = sheet("Name,RTO,Recovery,Site,Needs\ndb,9 h,4 h,York\nhr,9 h,1 h,York\nshop,2 h,,Hull,db");
+    assert_eq!(Results::of(&waiting).recovery("shop"), (Missed, 5.6));
+}
+
+#[test]
+fn the_scenario_keeps_its_choices_for_the_next_import() {
+    let folder = temp_dir();
+    let hadr = |line: &str| hadr_in(folder.path(), &format!("import a.csv {line}"));
+    let list = "Name,Frist,Protection,Site,DR site\na,4 h,007,York,Hull\nb,4 h,Acme,Hull,\nc,4 h,Acme,Hull,York";
+    fs::write(folder.path().join("a.csv"), list).unwrap();
+    let first = "--column rto=Frist --value protection:007=none --value dr-site:=York --lose Hull";
+    hadr(&format!("{first} --value protection:Acme=backup -o old.yaml")).exits(0);
+    assert_eq!(hadr("--choices old.yaml").exits(0).stdout, read_text(folder.path().join("old.yaml")));
+    let change = "--value protection:Acme=replication";
+    assert_eq!(
+        hadr(&format!("--choices old.yaml {change}")).exits(0).stdout,
+        hadr(&format!("{first} {change}")).stdout
+    );
+    assert_says(&hadr("--choices a.csv").exits(2).stderr, &["is no scenario"]);
+}
+
+#[test]
+fn a_whole_register_raises_few_questions() {
+    for (name, applications) in [("hospital", 40), ("manufacturer", 120), ("tier-sheet", 5)] {
+        let bytes = fs::read(path(&format!("lists/{name}.xlsx"))).unwrap();
+        let imported = import(&[("register.xlsx", &bytes)]).unwrap();
+        assert_eq!(imported.imported, applications);
+        let on_values = imported.notes.iter().filter(|line| line.ends_with('?')).count();
+        let on_columns = imported.warnings.iter().filter(|line| line.contains("ignore=NAME")).count();
+        assert!(on_values + on_columns <= 8, "{name}: {:#?}", imported.notes);
+    }
+}
