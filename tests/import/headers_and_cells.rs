@@ -37,9 +37,9 @@ fn a_column_about_a_figure_is_not_taken_for_it() {
 
 #[test]
 fn a_word_that_changes_a_column_is_obeyed_or_named() {
-    let imported = assert_same(&["Name,RTO (current),Desired RTO\na,12 h,4 h"], "Name,RTO\na,4 h");
-    assert_says(&imported.notes.join("\n"), &["`Desired RTO`: rto", "ignored: `RTO (current)`"]);
-    assert_same(&["Name,Tier,RTO (achieved),Protection (planned)\na,1,9 h,replication"], "Name,Tier\na,1");
+    let notes = sheet("Name,RTO (current),Desired RTO\na,12 h,4 h").notes.join("\n");
+    assert_says(&notes, &["`Desired RTO`: rto", "`RTO (current)`: test-recovery-time"]);
+    assert_same(&["Name,Tier,Protection (planned)\na,1,replication"], "Name,Tier\na,1");
     assert_same(&["Name,Users (thousands)\na,1.2"], "Name,Users\na,1200");
     let imported = assert_same(&["Name,Tier,Dependencies (used by)\nad,1,hr\nhr,2,"], "Name,Tier,Needs\nad,1\nhr,2,ad");
     assert_says(&imported.notes.join("\n"), &["needed-by, so `hr` needs `ad`"]);

@@ -1,6 +1,6 @@
 //! Sheets as people keep them: with headings, two rows of headers, a table of tiers, and the debris of Excel.
 
-use super::support::{assert_warns, body, doubts, sheet, study, try_import, warns};
+use super::support::{assert_warns, body, doubts, sheet, study, try_import, values, warns};
 use crate::support::assert_says;
 use hadr::import::import;
 use hadr::results::Held;
@@ -39,7 +39,8 @@ fn the_row_above_or_a_position_chooses_between_equal_headers() {
         ",,Actual,Actual,Target,Target\nApplication,Tier,RTO,RPO,RTO,RPO",
     ] {
         let list = format!("{header}\n{rows}");
-        assert_eq!(body(&sheet(&list)), body(&sheet(PLAIN)), "{header}");
+        let measured = sheet(&format!("Application,Tier,RTA,RPA,RTO,RPO\n{rows}"));
+        assert_eq!(values(&sheet(&list)), values(&measured), "{header}");
         let chosen = try_import(&[&list], &[("rto", "#3"), ("rpo", "#6")]).unwrap();
         assert_says(body(&chosen), &["rpo: 1 h, rto: 2 days"]);
     }

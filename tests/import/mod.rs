@@ -23,6 +23,7 @@ mod order;
 mod protections;
 mod questions;
 mod quorums;
+mod registers;
 mod replicas;
 mod robustness;
 mod roles;

@@ -57,12 +57,11 @@ fn a_mistake_has_its_line_and_a_remedy() {
 
 #[test]
 fn what_is_left_out_or_doubtful_is_named() {
-    let imported = sheet("Title\nName,Tier,RTO,Owner,Needs\na/b,1,1 day,Kim,a/b\nc,5,1 h\nFinance\nTotal,,,2\n");
+    let imported = sheet("Title\nName,Tier,RTO,Keeper,Needs\na/b,1,1 day,Kim,a/b\nc,5,1 h\nFinance\nTotal,,,2\n");
     for warning in [
         "header were left out: `a.csv`, line 1",
         "notes were left out: `a.csv`, line 6",
-        "a role: Owner",
-        "became `-`: a/b",
+        "a role: Keeper",
         "that is an application: Finance",
         "themselves were left out: a-b",
         "data loss is not judged: a-b, c",

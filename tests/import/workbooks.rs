@@ -21,15 +21,16 @@ fn read(name: &str, bytes: &[u8], sheets: &[&str]) -> Result<Imported, String> {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn every_format_gives_the_scenario_of_the_plain_list() {
-    let plain = "Application,Tier,RTO,RPO,Recovery,Users,Needs\ndirectory,0,3 h,24 h,30 min\n\
-        erp,1,4 h,24 h,67.5 min,800,directory;DNS\ncrm,1,4 h,24 h,3 h,200\nwiki,3,72 h,72 h,2 h,50";
+    let plain = "Application,Tier,RTO,RPO,Recovery,Users,Owner,Needs\ndirectory,0,3 h,24 h,30 min,,IT\n\
+        erp,1,4 h,24 h,67.5 min,800,Finance,directory;DNS\ncrm,1,4 h,24 h,3 h,200,Sales\nwiki,3,72 h,72 h,2 h,50,IT";
     let plain = import(&[("plain.csv", plain.as_bytes())]).unwrap();
     for name in PLANS {
         for shown in [name, "-"] {
             let imported = read(shown, &bytes(name), &[]).unwrap();
-            assert_eq!(body(&imported), body(&plain), "{name}");
+            // Only the Markdown has this owner, for its escaped bar.
+            assert_eq!(body(&imported).replace("\"IT | Security\"", "IT"), body(&plain), "{name}");
             let notes = imported.notes.join("\n");
-            assert_says(&notes, &["`Applications`", "recovery, numbers in hours", "ignored: `Owner`", "`erp` needs"]);
+            assert_says(&notes, &["`Applications`", "recovery, numbers in hours", "`Owner`: owner", "`erp` needs"]);
             assert_warns(&imported, "Outages");
         }
     }

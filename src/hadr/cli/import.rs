@@ -29,7 +29,8 @@ pub struct Import {
     #[arg(long = "entry", value_name = "NAME")]
     entries: Vec<String>,
     /// Name the column of a role in a table: name, id, tier, rto, rpo, recovery, memory, data-size, users, protection, lag,
-    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, needs, needed-by, caller, callee,
+    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, owner, team, test-date, test-result,
+    /// test-recovery-time, test-data-loss, availability-target, needs, needed-by, caller, callee,
     /// relation or ignore
     #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
     columns: Vec<(String, String)>,

@@ -17,6 +17,10 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Application {
     /// That of its service.
     pub name: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub details: BTreeMap<String, String>,
     pub tier: Option<u32>,
     /// The worse of its RTO and its RPO. None without a target.
     pub verdict: Option<Held>,
@@ -82,6 +86,8 @@ pub fn applications_of(report: &Report, objectives: &[&Verdict]) -> Vec<Applicat
     let mut all = Vec::new();
     for (name, mut application) in by_name {
         application.tier = declared.tiers.get(&name).copied();
+        application.title = declared.titles.get(&name).cloned();
+        application.details = declared.details.get(&name).cloned().unwrap_or_default();
         application.name = name;
         application.complete(report);
         all.push(application);
@@ -101,6 +107,11 @@ pub(super) fn shares_conditions(objective: &Verdict, figure: &ServiceFigure) -> 
 }
 
 impl Application {
+    /// What people call it.
+    pub fn label(&self) -> &str {
+        self.title.as_ref().unwrap_or(&self.name)
+    }
+
     pub fn is_late(&self) -> bool {
         self.rto.as_ref().is_some_and(|rto| rto.verdict == Held::Missed)
     }

@@ -14,6 +14,10 @@ pub(crate) struct Declared {
     pub site_titles: BTreeMap<String, String>,
     /// By service.
     pub tiers: BTreeMap<String, u32>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub titles: BTreeMap<String, String>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub details: BTreeMap<String, BTreeMap<String, String>>,
     /// By untested RTO or RPO: the services that it names. A tested one has a figure for each.
     pub untested: BTreeMap<String, Vec<String>>,
     pub guesses: Vec<Guess>,
@@ -56,6 +60,8 @@ impl Declared {
         }
         for (name, service) in &scenario.services {
             declared.tiers.extend(service.tier.map(|tier| (name.clone(), tier)));
+            declared.titles.extend(scenario.service_title(name).map(|title| (name.clone(), one_line(title))));
+            declared.details.extend(scenario.service_details(name).map(|details| (name.clone(), details.clone())));
             if service.failover.as_ref().is_some_and(|failover| failover.replication.is_some()) {
                 declared.replicated.push(name.clone());
             }

@@ -151,11 +151,11 @@ pub const TABLE: &[(&[&str], &[Trait])] = &[
     (&["afr", "tolerate", "turnaround"], &[Premise]),
     (&["replaced_after"], &[Vendor]),
     // Without traits of their own: the file and the study.
-    (&["after", "assume", "bad_releases", "between", "demand", "exponential", "features", "guessed", "hadr", "horizon",
-       "incidents", "links", "lognormal", "maintenance", "max_pair_trials", "mean", "median", "objectives", "p95",
-       "people", "places", "precision", "question", "runbooks", "sampling", "seed", "services", "shape", "source",
-       "sources", "spares", "study", "title", "trials", "triangular", "uniform", "users", "was", "weibull", "what_if",
-       "year"], &[]),
+    (&["after", "assume", "bad_releases", "between", "demand", "details", "exponential", "features", "guessed", "hadr",
+       "horizon", "incidents", "links", "lognormal", "maintenance", "max_pair_trials", "mean", "median", "objectives",
+       "p95", "people", "places", "precision", "question", "runbooks", "sampling", "seed", "services", "shape",
+       "source", "sources", "spares", "study", "title", "trials", "triangular", "uniform", "users", "was", "weibull",
+       "what_if", "year"], &[]),
     // Without traits of their own: objectives and incidents.
     (&["accepts", "at", "at_least", "at_most", "availability", "below", "beyond", "confidence", "corrupt", "crash",
        "credits", "cut", "delay", "destroy", "during", "fail_back", "fail_over", "for", "hours", "judged", "kill",

@@ -96,6 +96,12 @@ pub(crate) struct PlaceExtension {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ServiceExtension {
+    /// What the table of applications calls it. Default: its key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
+    /// Facts that reports show, and that change no figure, such as its `owner` or `test_result`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub details: super::Map<String>,
     pub backups: super::Map<BackupExtension>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failover: Option<FailoverExtension>,

@@ -19,6 +19,18 @@ impl Scenario {
         self.extension().places.get(site)?.title.as_deref()
     }
 
+    /// The `title` of a service.
+    #[doc(hidden)]
+    pub fn service_title(&self, service: &str) -> Option<&str> {
+        self.extension().services.get(service)?.title.as_deref()
+    }
+
+    /// The `details` of a service.
+    #[doc(hidden)]
+    pub fn service_details(&self, service: &str) -> Option<&super::Map<String>> {
+        self.extension().services.get(service).map(|service| &service.details).filter(|details| !details.is_empty())
+    }
+
     /// The `untested` of the RTO or RPO with this name: why it is not judged.
     pub fn why_untested(&self, objective: &str) -> Option<&str> {
         let extension = self.extension().objectives.get(objective)?;

@@ -3,10 +3,12 @@
 use crate::format::block::{Detail, REST};
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
+use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{one_line, some_of};
 use hadr_results::estate::{Application, TargetResult};
 use hadr_results::failure::label::site;
 use hadr_results::{Held, Report};
+use std::collections::BTreeSet;
 
 /// The rows that fill a screen. Only passes and applications without a target are left out for it.
 pub(crate) const SCREEN_ROWS: usize = 30;
@@ -23,7 +25,7 @@ pub(crate) fn table(applications: &[Application], rows: usize, detail: Detail) -
     for application in shown {
         let (word, ink) = status(application);
         let tier = application.tier.map(|tier| tier.to_string()).unwrap_or_default();
-        let mut cells = vec![Cell::new(word, ink), Cell::from(&application.name), Cell::from(tier)];
+        let mut cells = vec![Cell::new(word, ink), Cell::from(application.label()), Cell::from(tier)];
         cells.extend(figures(application.rto.as_ref(), application.rto_texts(), detail));
         cells.extend(figures(application.rpo.as_ref(), application.rpo_texts(), detail));
         cells.push(main_wait(application).into());
@@ -36,6 +38,23 @@ pub(crate) fn table(applications: &[Application], rows: usize, detail: Detail) -
         table.note(legend);
     }
     table.narrowed(detail.width(), &[TIER_COLUMN])
+}
+
+/// The `details` of the applications, in their order. None if there are none.
+pub(crate) fn details(applications: &[Application], rows: usize) -> Option<Table> {
+    let keys = detail_keys(applications);
+    let headers = Vec::from_iter(keys.iter().map(|key| key.replace('_', " ")));
+    let mut table = Table::text(&Vec::from_iter(["DETAILS"].into_iter().chain(headers.iter().map(String::as_str))));
+    for application in split(applications, rows).0.iter().filter(|one| !one.details.is_empty()) {
+        let texts = keys.iter().map(|key| application.details.get(*key).map_or("", String::as_str));
+        table.row([application.label()].into_iter().chain(texts).map(Cell::from).collect());
+    }
+    table.note("The scenario states these. No availability target among them is judged.");
+    (!keys.is_empty()).then_some(table)
+}
+
+pub(crate) fn detail_keys(applications: &[Application]) -> BTreeSet<&str> {
+    applications.iter().flat_map(|one| one.details.keys()).map(String::as_str).collect_tree()
 }
 
 /// The first `rows`, but at least all that need attention; and the others.

@@ -44,6 +44,7 @@ pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec
     blocks.extend(limitations(report, summary));
     if let Some(estate) = &summary.estate {
         blocks.extend(questions::asked(&estate.questions, "see “Sources and assumptions”").map(Block::Table));
+        blocks.extend(applications::details(&estate.applications, detail.rows(usize::MAX)).map(Block::Table));
     }
     blocks.extend(other_designs(report));
     blocks.extend(scope(report).map(|text| Block::Paragraph(Ink::Faint, text)));

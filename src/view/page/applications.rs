@@ -3,7 +3,7 @@
 use super::bars::{badge, gauge};
 use crate::format::markup::Backticks;
 use crate::format::terms;
-use crate::objective::applications::{SCREEN_ROWS, figure_ink, legend, main_wait, omitted, split, status};
+use crate::objective::applications::{SCREEN_ROWS, details, figure_ink, legend, main_wait, omitted, split, status};
 use crate::objective::estate::Estate;
 use crate::objective::questions::folded;
 use hadr_core::phrase::one_line;
@@ -22,6 +22,9 @@ pub(super) fn panels(report: &Report, estate: &Estate, limitations: &Markup, bac
                     (table(shown))
                     @if !others.is_empty() { details { summary { (omitted(others)) } (table(others)) } }
                     @if let Some(legend) = legend(&estate.applications) { p.faint { (legend) } }
+                    @if let Some(table) = details(&estate.applications, usize::MAX) {
+                        details { summary { "Details of the applications" } (table.html(backticks)) }
+                    }
                 }
             }
             div {
@@ -61,7 +64,7 @@ fn row(application: &Application) -> Markup {
     html! {
         tr {
             td.faint { @if word.is_empty() { "no target" } @else { (badge((&word, ink))) } }
-            td { b { (one_line(&application.name)) } }
+            td { b { (one_line(application.label())) } }
             td.figure.extra { @if let Some(tier) = application.tier { (tier) } }
             (figures(rto, application.rto_texts()))
             td.extra {

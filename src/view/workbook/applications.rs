@@ -3,7 +3,7 @@
 use super::sheet::{Record, Sheet, Unit};
 use super::user_groups::UserGroup;
 use super::verdicts::qualified;
-use crate::objective::applications::{conditions, figure_ink, main_wait};
+use crate::objective::applications::{conditions, detail_keys, figure_ink, main_wait};
 use hadr_core::ordering::CollectTree;
 use hadr_results::Report;
 use hadr_results::estate::{Application, Question, requirements};
@@ -29,9 +29,10 @@ pub(super) fn sheet(report: &Report, applications: &[Application], groups: &[Use
         }
     }
     let requirements = requirements(report);
+    let keys = detail_keys(applications);
     for application in applications {
         let row = sheet.row();
-        row.text("application", &application.name);
+        row.text("application", application.label());
         add_words(row, application);
         add_minutes(row, application);
         add_users(row, report, users.get(&*application.name).map_or(&[], Vec::as_slice));
@@ -39,6 +40,12 @@ pub(super) fn sheet(report: &Report, applications: &[Application], groups: &[Use
             row.text(header, target.as_ref().map_or("", |target| &target.objective));
         }
         row.text("conditions", &conditions(application, &requirements));
+        for key in &keys {
+            row.text(
+                &format!("stated {}", key.replace('_', " ")),
+                application.details.get(*key).map_or("", String::as_str),
+            );
+        }
     }
     sheet
 }

@@ -72,6 +72,8 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
         | Role::Rpo
         | Role::Recovery
         | Role::Failover
+        | Role::TestRecovery
+        | Role::TestLoss
         | Role::Lag
         | Role::BackupInterval
         | Role::LogInterval => {
@@ -82,7 +84,7 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
         Role::Users => (factor(name) > 1.0).then(|| format!("times {}", factor(name))),
         Role::Needs | Role::NeededBy => example(sheet, role, column),
         Role::Name | Role::Protection | Role::Caller | Role::Callee | Role::Relation => None,
-        Role::Site | Role::RecoverySite | Role::BackupSite | Role::Ignored | Role::Id => None,
+        _ => None,
     };
     detail.map_or(word.into(), |detail| format!("{word}, {detail}"))
 }

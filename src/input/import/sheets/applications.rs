@@ -1,155 +1,32 @@
-//! Turns the rows of lists into applications. What a row does not state stays open here.
+//! Turns the rows of lists into applications.
 
+use super::application::{Application, UntestedTarget};
 use super::clauses::Method;
 use super::columns::Choices;
+use super::evidence::Test;
 use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
 use super::names::{key, service_name};
 use super::phrases::{Phrase, longest};
 use super::protections::{self, Copies, Protection, Statement};
 use super::remarks::{is_formula_error, is_none, is_plainly_stateless, is_stateless, is_unknown, without_note};
-use super::roles::Role;
+use super::roles::{ROLES, Role, is_measured};
 use super::sheet::{Sheet, Suspect};
-use super::sites::{self, Geography, Sites};
+use super::sites::{self, Geography};
 use super::supplements::DOUBTFUL;
 use super::tier_targets;
 use super::values::{Cell, Doubt, Reading};
 use crate::cells::headings::words;
-use crate::import::warnings::Warnings;
+use crate::import::warnings::{Warnings, label};
 use crate::tabular::cell;
 use hadr_core::phrase::quote;
-use hadr_core::seconds::{DAY, MINUTE};
 use hadr_core::value::Span;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 
 /// Leaves room in the language's limit for the name of a user group.
 const MAX_NAME: usize = 200;
 const CONTRADICTS: &str = "contradicts its row, so the worse of the two counts";
-pub(super) const GUESSED_BACKUP_INTERVAL: Span = Span(DAY);
-pub(super) const GUESSED_LOG_INTERVAL: Span = Span(15.0 * MINUTE);
 const RESERVED: [&str; 3] = ["local", "managed", "<<"];
-
-#[derive(Default)]
-pub(super) struct Application {
-    pub name: String,
-    pub tier: Option<u32>,
-    /// Its turn within its tier, if the list states one.
-    pub order: Option<u32>,
-    pub rto: Option<Span>,
-    pub rpo: Option<Span>,
-    /// The work of one person to bring it back, once its dependencies are up.
-    pub recovery: Option<Span>,
-    /// The work to restore it, if it can also fail over.
-    pub restore: Option<Span>,
-    pub memory: Option<String>,
-    pub data_size: Option<String>,
-    pub users: Option<u32>,
-    pub protection: Option<Protection>,
-    pub lag: Option<Span>,
-    pub is_synchronous: bool,
-    /// Whether it already runs in both sites, and fails over without anyone's decision.
-    pub is_automatic: bool,
-    pub sites: Sites,
-    /// Where it runs, if that is not the site that is lost. It then survives, as one does that a provider runs.
-    pub other_site: Option<String>,
-    pub has_stated_backups: bool,
-    pub backup_interval: Option<Span>,
-    /// Whether its transaction log is saved between the backups.
-    pub has_logs: bool,
-    pub log_interval: Option<Span>,
-    /// Positions among the applications.
-    pub needs: BTreeSet<usize>,
-    /// The names of its dependencies that have no row.
-    pub unlisted_needs: BTreeSet<String>,
-    pub untested_targets: Vec<UntestedTarget>,
-    pub suspects: Vec<Suspect>,
-}
-
-/// An RTO or RPO that cannot be judged.
-pub(super) struct UntestedTarget {
-    pub role: Role,
-    /// None if it cannot be read.
-    pub limit: Option<Span>,
-    /// It quotes a cell.
-    pub reason: String,
-}
-
-impl Application {
-    pub fn is_unread(&self, target: Role) -> bool {
-        self.untested_targets.iter().any(|one| one.role == target && one.limit.is_none())
-    }
-
-    pub fn is_hosted(&self) -> bool {
-        self.protection == Some(Protection::Hosted)
-    }
-
-    /// Whether it runs on the shared hosts, which start nothing in the recovery site until the storage is there.
-    pub fn is_guest(&self) -> bool {
-        !self.is_hosted() && !self.is_automatic
-    }
-
-    /// Whether the team fails it over or restores it.
-    pub fn needs_people(&self) -> bool {
-        self.is_guest() || self.has_backups()
-    }
-
-    pub fn has_failover(&self) -> bool {
-        matches!(self.protection, Some(Protection::Replication | Protection::Stateless))
-    }
-
-    /// Whether it is replicated to the recovery site, with nothing known about how.
-    pub fn is_on_shared_storage(&self) -> bool {
-        let has_own_replication = self.lag.is_some() || self.is_synchronous || self.is_automatic;
-        self.protection == Some(Protection::Replication) && !has_own_replication && self.sites.has_recovery_site
-    }
-
-    /// Whether it has backups, stated or guessed.
-    pub fn has_backups(&self) -> bool {
-        matches!(self.protection, None | Some(Protection::Backup)) || self.has_standby_and_backups()
-    }
-
-    /// Whether the work to recover it is left to a guess.
-    pub fn lacks_work(&self) -> bool {
-        self.recovery.or(self.restore).is_none()
-            && !matches!(self.protection, Some(Protection::None | Protection::Hosted))
-    }
-
-    /// Whether the time that decides its data loss is left to a guess.
-    pub fn lacks_loss(&self) -> bool {
-        match self.protection {
-            Some(Protection::Replication) => self.lag.is_none() && !self.is_synchronous,
-            _ => self.has_backups() && if self.has_logs { self.log_interval } else { self.backup_interval }.is_none(),
-        }
-    }
-
-    pub fn restore_work(&self) -> Option<Span> {
-        if self.has_failover() { self.restore } else { self.recovery }
-    }
-
-    /// Whether a restore takes time to copy its data.
-    pub fn copies_data(&self) -> bool {
-        self.has_backups() && self.data_size.is_some()
-    }
-
-    pub fn backup_name(&self) -> &'static str {
-        if self.sites.has_offsite_backups { "offsite" } else { "onsite" }
-    }
-
-    pub fn has_standby_and_backups(&self) -> bool {
-        self.protection == Some(Protection::Replication) && self.has_stated_backups
-    }
-
-    /// Logs that are saved no more often than their base add nothing.
-    fn set_backups(&mut self, copies: &Copies) {
-        let logs = copies.logs.period();
-        let rare_logs = logs.filter(|logs| logs.0 >= GUESSED_BACKUP_INTERVAL.0);
-        self.has_stated_backups = copies.has_backups();
-        self.backup_interval = copies.backups.period().or(rare_logs);
-        let base = self.backup_interval.unwrap_or(GUESSED_BACKUP_INTERVAL);
-        self.has_logs = copies.logs.is_present() && logs.unwrap_or(GUESSED_LOG_INTERVAL).0 < base.0;
-        self.log_interval = logs.filter(|_| self.has_logs);
-    }
-}
 
 /// Sorted by name, so that nothing which follows depends on the order of the rows.
 pub(super) fn read(
@@ -166,9 +43,6 @@ pub(super) fn read(
         if let Some(problem) = name_problem(name) {
             sheet.report(mistakes, (row, sheet.columns.first(Role::Name)), || problem);
         }
-        if name.contains(['@', '/']) {
-            warnings.add("`@` and `/` in these names became `-`", name);
-        }
         if rows.iter().all(|(_, row)| row.cells.iter().filter(|cell| !cell.trim().is_empty()).count() == 1) {
             warnings.add("these rows have only a name; delete those that are titles or notes", name);
         }
@@ -179,7 +53,9 @@ pub(super) fn read(
     }
     applications.sort_by_cached_key(|one| key(&one.name));
     add_suspects(sheets, &mut applications);
+    let mut teams = HashMap::new();
     for one in &mut applications {
+        one.team = one.team.take().map(|team| teams.entry(key(&team)).or_insert(team).clone());
         let survives = one.is_hosted();
         one.suspects.retain(|suspect| !(suspect.is_answered(choices) || survives && suspect.role.is_of_recovery()));
     }
@@ -227,6 +103,12 @@ pub(super) fn share_doubts(applications: &mut [Application]) {
     }
 }
 
+/// It cannot be that of the manager, or of the built-in `on-call`.
+fn team_name(text: &str) -> String {
+    let name = service_name(text);
+    if name.to_lowercase().ends_with("team") { name } else { format!("{name} team") }
+}
+
 /// Why a text cannot name a service.
 pub(super) fn name_problem(name: &str) -> Option<String> {
     let service = service_name(name);
@@ -255,6 +137,9 @@ impl<'r> RowReader<'r> {
         let tier = self.value(Role::Tier, Cell::tier).or_else(|| self.rows.iter().find_map(|(sheet, _)| sheet.tier));
         let mut application = Application {
             name: service_name(self.text(Role::Name)),
+            title: Some(self.text(Role::Name)).filter(|name| name.contains(['@', '/'])).map(String::from),
+            details: self.records(),
+            team: self.record(Role::Team).map(|team| team_name(&team)),
             tier,
             order: self.value(Role::Order, Cell::tier),
             rto: self.target(Role::Rto, tier),
@@ -339,7 +224,33 @@ impl<'r> RowReader<'r> {
         }
         self.recognize_stateless(&mut application);
         self.separate_failover(&mut application);
+        let (sheet, row) = self.source(Role::Recovery);
+        let is_stated_as_measured = sheet.cell(row, Role::Recovery).is_some_and(|cell| is_measured(cell.heading));
+        application.is_work_measured = is_stated_as_measured && application.restore_work().is_some();
+        let test = Test {
+            result: &self.record(Role::TestResult).unwrap_or_default(),
+            recovery_time: self.value(Role::TestRecovery, Cell::duration).flatten(),
+            data_loss: self.value(Role::TestLoss, Cell::duration).flatten(),
+        };
+        for (role, problem) in test.apply(&mut application) {
+            self.doubt(role, problem);
+        }
         application
+    }
+
+    /// The cells that reports show.
+    fn records(&self) -> BTreeMap<String, String> {
+        let roles = ROLES.iter().filter(|(role, ..)| role.is_record() || role.is_of_test());
+        roles.filter_map(|(role, word, _)| Some((word.replace('-', "_"), self.record(*role)?))).collect()
+    }
+
+    /// A time gets the unit of its header.
+    fn record(&self, role: Role) -> Option<String> {
+        let (sheet, row) = self.source(role);
+        let mut cell = sheet.cell(row, role)?;
+        let time =
+            if matches!(role, Role::TestRecovery | Role::TestLoss) { cell.duration().ok().flatten() } else { None };
+        Some(time.map_or_else(|| label(cell.text), |time| time.to_string()))
     }
 
     /// What the cells about its protection say together.

@@ -1,6 +1,6 @@
 //! Adds the dependencies that tables state, to a list of applications or to imported services.
 
-use super::applications::Application;
+use super::application::Application;
 use super::mistakes::Mistakes;
 use super::names::key;
 use super::relations::{Direction, direction, is_outside};

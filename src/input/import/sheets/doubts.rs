@@ -94,23 +94,17 @@ fn of_value(sheet: &Sheet, row: &Row, role: Role) -> Option<Doubt> {
     match role {
         Role::Tier | Role::Order => _ = cell.tier().ok()?,
         Role::Rto | Role::Rpo => _ = cell.target().ok()?,
-        Role::Recovery | Role::Failover | Role::Lag => _ = cell.duration().ok()?,
+        Role::Recovery | Role::Failover | Role::Lag | Role::TestRecovery | Role::TestLoss => {
+            _ = cell.duration().ok()?
+        }
         Role::Memory | Role::DataSize => _ = cell.size().ok()?,
         Role::Users => _ = cell.count().ok()?,
         Role::Protection => _ = cell.protection().ok()?,
         Role::BackupInterval => _ = cell.schedule().ok()?,
         Role::LogInterval => _ = cell.logs().ok()?,
         Role::RecoverySite => return sites::has_remark(text).then_some(Doubt::Remark),
-        // `sites` accounts for each word of these.
-        Role::Site | Role::BackupSite => {}
-        Role::Name
-        | Role::Needs
-        | Role::NeededBy
-        | Role::Caller
-        | Role::Callee
-        | Role::Relation
-        | Role::Ignored
-        | Role::Id => {}
+        // `sites` accounts for each word of a site, and the others have no value to read.
+        _ => {}
     }
     if sheet.lacks_second_target(row, role) {
         cell.doubts.push(Doubt::BothTargets);

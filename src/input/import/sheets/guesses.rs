@@ -2,7 +2,7 @@
 //!
 //! Every guessed value is a constant. One that followed from an RTO or an RPO would make that objective pass.
 
-use super::applications::{Application, GUESSED_BACKUP_INTERVAL};
+use super::application::{Application, GUESSED_BACKUP_INTERVAL};
 use super::order::Stated;
 use super::protections::Protection;
 use hadr_scenario::RECOVERY_ORDER;
@@ -36,7 +36,7 @@ pub(super) fn shared(applications: &[Application], open: &Open) -> Vec<SharedGue
         Stated::Part => add(RECOVERY_ORDER, json!("listed"), "the whole order within a tier"),
         Stated::All => {}
     }
-    if any(|one| one.data_size.is_some()) {
+    if any(|one| one.size_to_copy().is_some()) {
         add("assume.data.throughput", json!(open.bandwidth.unwrap_or("1 Gbit/s")), "the speed of a restore");
     }
     if let Some(site) = open.backup_site {

@@ -2,7 +2,7 @@
 //!
 //! A meaning that is set replaces the text of its cells, so every reader takes it as if the list had said so.
 
-use super::applications::Application;
+use super::application::Application;
 use super::columns::Choices;
 use super::names::key;
 use super::protections::{Copies, Statement};

@@ -18,7 +18,8 @@
 //! | `statuses` | does the same where a column that is not read denies or weakens a protection |
 //! | `unread` | asks about the unread columns that hold names of other rows, or times |
 //! | `meanings` | lists the distinct values of a role, and applies the meanings that the user sets |
-//! | `applications` | turns rows into applications |
+//! | `evidence` | lets the last test replace a guess, or contradict the list |
+//! | `application`, `applications` | hold one application, and turn rows into them |
 //! | `dependencies`, `short_names`, `unlisted` | resolve the names of callees, among applications or among imported services |
 //! | `mistakes` | collects the mistakes, and the options that would get past them |
 //! | `account` | says how each table was understood |
@@ -29,12 +30,14 @@
 
 mod account;
 mod appearance;
+mod application;
 mod applications;
 mod clauses;
 mod columns;
 mod dependencies;
 mod descriptions;
 mod doubts;
+mod evidence;
 mod guesses;
 mod joining;
 mod losses;

@@ -1,6 +1,6 @@
 //! Writes the targets of applications as objectives, and marks what doubtful cells can decide.
 
-use super::applications::{Application, UntestedTarget};
+use super::application::{Application, UntestedTarget};
 use super::guesses::SharedGuess;
 use super::roles::Role;
 use hadr_core::phrase::some_of;
@@ -37,14 +37,18 @@ fn doubted_values(applications: &[Application]) -> Doubted<'_> {
         for suspect in &one.suspects {
             let key = match suspect.role {
                 Role::Recovery if one.restore.is_some() => "restore.duration",
-                Role::Recovery | Role::Failover if one.has_failover() && one.recovery.is_some() => {
+                Role::Recovery | Role::Failover | Role::TestRecovery
+                    if one.has_failover() && one.recovery.is_some() =>
+                {
                     "failover.promotion.duration"
                 }
-                Role::Recovery if one.has_backups() && one.recovery.is_some() => "restore.duration",
+                Role::Recovery | Role::TestRecovery if one.has_backups() && one.recovery.is_some() => {
+                    "restore.duration"
+                }
                 Role::Lag if one.lag.is_some() && !one.is_synchronous => "failover.replication.asynchronous.lag",
                 Role::BackupInterval if one.backup_interval.is_some() => &interval,
                 Role::LogInterval if one.log_interval.is_some() => &log_interval,
-                Role::DataSize if one.data_size.is_some() => "data.size",
+                Role::DataSize if one.size_to_copy().is_some() => "data.size",
                 Role::Memory if one.is_guest() && one.memory.is_some() => "size_each",
                 _ => continue,
             };
@@ -124,8 +128,8 @@ fn objectives_on_dependencies<'a>(draft: &mut Draft, applications: &'a [Applicat
 /// that it can decide.
 fn doubt_limits<'a>(objective: &str, members: &[&'a Application], doubted: &mut Doubted<'a>) {
     let Application { rto, rpo, .. } = members[0];
-    let beside_loss = [Role::Rto, Role::Recovery, Role::Needs, Role::NeededBy];
-    for (kind, limit, unrelated) in [("rto", rto, &[Role::Rpo][..]), ("rpo", rpo, &beside_loss[..])] {
+    let beside_loss = [Role::Rto, Role::Recovery, Role::TestRecovery, Role::Needs, Role::NeededBy];
+    for (kind, limit, unrelated) in [("rto", rto, &[Role::Rpo, Role::TestLoss][..]), ("rpo", rpo, &beside_loss[..])] {
         let suspects = members.iter().flat_map(|one| &one.suspects);
         for suspect in suspects.filter(|suspect| limit.is_some() && !unrelated.contains(&suspect.role)) {
             // An entry with both targets is read as two objectives.

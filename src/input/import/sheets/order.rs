@@ -1,6 +1,6 @@
 //! The order in which the team takes the applications. That of the rows decides nothing.
 
-use super::applications::Application;
+use super::application::Application;
 use crate::import::warnings::Warnings;
 use hadr_core::ordering::SharedSort;
 use std::collections::HashSet;

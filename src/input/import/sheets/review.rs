@@ -1,6 +1,6 @@
 //! Warns of what a list of applications leaves open.
 
-use super::applications::Application;
+use super::application::Application;
 use super::protections::Protection;
 use super::roles::Role;
 use crate::import::hints::Hints;
@@ -90,7 +90,9 @@ pub(super) fn add_warnings(
         warnings.add("these dependencies have no row, so they are assumed to be always up", name);
     }
     if applications.iter().any(|one| one.data_size.is_some()) {
-        for application in applications.iter().filter(|one| one.has_backups() && one.data_size.is_none()) {
+        for application in
+            applications.iter().filter(|one| one.has_backups() && one.data_size.is_none() && !one.is_work_measured)
+        {
             warnings.add("these have no data size, so copying their data takes no time", &application.name);
         }
     }

@@ -77,7 +77,8 @@ impl Heading {
         let (is_wish, is_fact) = (has(words, Qualifier::is_wish), has(words, Qualifier::is_fact));
         let (fit, position) = self.rank;
         match self.role {
-            Role::Rto | Role::Rpo if is_fact => None,
+            Role::Rto if is_fact => Some(Self { role: Role::TestRecovery, ..self }),
+            Role::Rpo if is_fact => Some(Self { role: Role::TestLoss, ..self }),
             Role::Rto | Role::Rpo if includes(Qualifier::Demand) && fit < Fit::Implied => {
                 Some(Self::new(self.role, Fit::Demanded, position))
             }
@@ -105,6 +106,11 @@ pub(super) fn target_pair(header: &str) -> Option<[Role; 2]> {
         "rporto" => Some([Role::Rpo, Role::Rto]),
         _ => None,
     }
+}
+
+/// `Actual recovery time`, which includes the copy of the data.
+pub(super) fn is_measured(header: &str) -> bool {
+    has(&classified(header), |word| word == Qualifier::Measured)
 }
 
 /// What the counts of a column are multiplied by, as in `Users (thousands)`.

@@ -1,6 +1,6 @@
 //! Finds the application for which a dependency is a short form, if it can be no other system.
 
-use super::applications::Application;
+use super::application::Application;
 use super::remarks::without_note;
 use super::roles::is_among;
 use crate::cells::headings::words;

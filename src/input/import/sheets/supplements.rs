@@ -1,12 +1,13 @@
-//! Finds the columns of sites, of log backups, of the failover time and of the order. What is unclear in them is a
+//! Finds the columns that only add to a list, such as those of sites, teams and tests. What is unclear in them is a
 //! doubt, never a mistake.
 
-use super::columns::Choices;
+use super::columns::{Choices, is_time};
 use super::names::key;
 use super::roles::{Heading, ROLES, Role, is_among, significant_words};
 use super::sheet::Sheet;
 use super::vocabulary::headers::{FILLERS, PATTERNS, QUALIFIERS, Qualifier};
 use crate::import::warnings::Warnings;
+use crate::tabular::cell;
 use hadr_core::spelling::folded;
 use std::collections::HashMap;
 
@@ -20,6 +21,9 @@ pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
             let all = 0..sheet.header.len();
             let rank = |column: &usize| headings[*column].as_ref().filter(|one| one.role == role).map(|one| one.rank);
             columns.extend(all.clone().filter(|column| rank(column).is_some()));
+            // `RTO tested` may hold dates, or yes and no.
+            let has_time = |at: usize| sheet.rows.iter().any(|row| is_time(cell(&row.cells, at), &sheet.header[at]));
+            columns.retain(|column| !matches!(role, Role::TestRecovery | Role::TestLoss) || has_time(*column));
             columns.sort_by_key(rank);
             for (_, lists) in PATTERNS.iter().filter(|(other, _)| *other == role) {
                 columns.extend(all.clone().filter(|column| fits(&sheet.header[*column], lists)));
@@ -59,7 +63,7 @@ pub(super) fn doubt_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
                 }
                 let first = firsts.entry((key(sheet.text(row, Role::Name)), role.word())).or_insert(text.clone());
                 let unreadable = sheet.cell(row, role).and_then(|mut cell| match role {
-                    Role::Failover => cell.duration().err(),
+                    Role::Failover | Role::TestRecovery | Role::TestLoss => cell.duration().err(),
                     Role::LogInterval => cell.logs().err(),
                     Role::Order => cell.tier().err().map(|_| "is not a number"),
                     _ => None,

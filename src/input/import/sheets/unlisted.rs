@@ -1,6 +1,7 @@
 //! Tells a dependency that has no row of its own from a misspelled name of one that has.
 
-use super::applications::{Application, name_problem};
+use super::application::Application;
+use super::applications::name_problem;
 use super::names::{key, service_name};
 use super::remarks::without_note;
 use super::roles::is_among;

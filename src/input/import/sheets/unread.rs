@@ -1,6 +1,6 @@
 //! Asks about the unread columns that could change a verdict. Their cells decide, so their language does not matter.
 
-use super::applications::Application;
+use super::application::Application;
 use super::columns::Choices;
 use super::dependencies;
 use super::names::key;

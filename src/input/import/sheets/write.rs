@@ -1,6 +1,6 @@
 //! Writes applications as a scenario with a production site and a recovery site.
 
-use super::applications::{Application, GUESSED_LOG_INTERVAL};
+use super::application::{Application, GUESSED_LOG_INTERVAL};
 use super::guesses::{self, GUESSED_LAG, Open};
 use super::objectives;
 use super::order::Order;
@@ -119,7 +119,14 @@ fn people(draft: &mut Draft, applications: &[Application]) {
     }
     // A guest restarts on another host before the team would fail it over.
     let team = json!({"count": 2, "notice": "5 min", "decide": "0 s", "guessed": ["count", "notice", "decide"]});
-    draft.inline(1, "team", &team, "one application each at a time");
+    let teams: BTreeSet<&str> = applications.iter().filter(|one| one.needs_people()).map(team_of).collect();
+    for name in teams {
+        draft.inline(1, name, &team, "one application each at a time");
+    }
+}
+
+fn team_of(application: &Application) -> &str {
+    application.team.as_deref().unwrap_or("team")
 }
 
 /// The names of the services on which all applications run, and the guessed site of their backups.
@@ -179,31 +186,30 @@ fn sites(has_recovery_site: bool) -> &'static [&'static str] {
 fn services(draft: &mut Draft, applications: &[Application], order: &Order, platform: &Platform) {
     // Without a team, nothing waits, and a tier would have no effect.
     let has_team = applications.iter().any(Application::needs_people);
-    let mut first_hosted = None;
+    let mut first_hosted: Option<(&String, bool)> = None;
     for application in &order.applications {
         let listed = application.needs.iter().map(|need| &applications[*need].name);
         let needs: Vec<&String> = listed.chain(&application.unlisted_needs).collect();
         let tier = if has_team { application.tier } else { None };
-        if let Some(site) = &application.other_site {
-            let entry = json!({"sla": GUESSED_SLA, "tier": tier, "needs": needs, "guessed": ["sla"]});
-            draft.inline(1, &application.name, &entry, &format!("survives in {site}"));
-            continue;
-        } else if application.is_hosted() {
-            let entry = match first_hosted {
-                // One without a tier must not inherit that of the first.
-                Some((first, has_tier)) if has_tier == tier.is_some() => {
-                    json!({"like": first, "tier": tier, "needs": needs})
-                }
-                _ => {
-                    first_hosted = Some((&application.name, tier.is_some()));
-                    json!({"sla": GUESSED_SLA, "tier": tier, "needs": needs, "guessed": ["sla"]})
-                }
-            };
-            draft.inline(1, &application.name, &entry, "run by a provider");
+        let (title, details) = (&application.title, (!application.details.is_empty()).then_some(&application.details));
+        if application.is_hosted() {
+            let mut entry = json!({"title": title, "details": details, "tier": tier, "needs": needs});
+            // One must not inherit the tier, the title or the details of the first.
+            let is_plain = title.is_none() && details.is_none() && application.other_site.is_none();
+            if let Some((first, _)) = first_hosted.filter(|(_, has_tier)| is_plain && *has_tier == tier.is_some()) {
+                entry["like"] = json!(first);
+            } else {
+                first_hosted = is_plain.then_some((&application.name, tier.is_some()));
+                (entry["sla"], entry["guessed"]) = (json!(GUESSED_SLA), json!(["sla"]));
+            }
+            let place = application.other_site.as_ref().map(|site| format!("survives in {site}"));
+            draft.inline(1, &application.name, &entry, place.as_deref().unwrap_or("run by a provider"));
             continue;
         }
         let memory = if application.is_guest() { &application.memory } else { &None };
         let mut settings = vec![
+            ("title", json!(title)),
+            ("details", json!(details)),
             ("tier", json!(tier)),
             ("size_each", json!(memory)),
             ("needs", json!(needs)),
@@ -228,7 +234,7 @@ fn recovery_settings(application: &Application, platform: &Platform) -> Settings
     } else if application.has_backups() {
         settings.extend(backup_settings(application, platform, &mut guessed));
     }
-    if let Some(size) = &application.data_size {
+    if let Some(size) = application.size_to_copy() {
         settings.push(("data", json!({"size": size})));
     }
     settings.push(("guessed", json!((!guessed.is_empty()).then_some(guessed))));
@@ -239,7 +245,7 @@ fn failover_settings(application: &Application, platform: &Platform, guessed: &m
     let mut failover = json!({"promotion": text(application.recovery)});
     let mut settings = Settings::new();
     if !application.is_automatic {
-        failover["decided_by"] = json!("team");
+        failover["decided_by"] = json!(team_of(application));
         settings.push(("placement", json!({"within": "site"})));
     }
     if !application.sites.has_recovery_site {
@@ -277,7 +283,7 @@ fn backup_settings(application: &Application, platform: &Platform, guessed: &mut
     let [every, logs_every, keep] = [application.backup_interval, logs_every, keep].map(text);
     vec![
         ("backups", json!({name: {"every": every, "logs_every": logs_every, "keep": keep, "in": place}})),
-        ("restore", json!({"decided_by": "team", "duration": text(application.restore_work())})),
+        ("restore", json!({"decided_by": team_of(application), "duration": text(application.restore_work())})),
     ]
 }
 

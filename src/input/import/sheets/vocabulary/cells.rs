@@ -43,6 +43,12 @@ pub(in crate::import::sheets) static TIMES: Vocabulary<TimeInWords> = Vocabulary
     ),
 ]);
 
+/// The results that contradict no verdict.
+pub(in crate::import::sheets) static TEST_RESULTS: Vocabulary<()> = Vocabulary::new(&[(
+    (),
+    "pass, passed, ok, success, successful, met, yes, bestanden, not tested, never tested, untested",
+)]);
+
 /// In seconds.
 pub(in crate::import::sheets) static FREQUENCIES: Vocabulary<f64> = Vocabulary::new(&[
     (HOUR, "hourly, stündlich"),

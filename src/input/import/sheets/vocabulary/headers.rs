@@ -23,6 +23,14 @@ pub(in crate::import::sheets) enum Role {
     Site,
     RecoverySite,
     BackupSite,
+    Owner,
+    Team,
+    TestDate,
+    TestResult,
+    /// The recovery time in the last test.
+    TestRecovery,
+    TestLoss,
+    Availability,
     Needs,
     NeededBy,
     Caller,
@@ -53,6 +61,13 @@ pub(in crate::import::sheets) const ROLES: &[(Role, &str, &str)] = &[
     (Role::Site, "site", "Primary site"),
     (Role::RecoverySite, "dr-site", "DR site"),
     (Role::BackupSite, "backup-site", "Backup location"),
+    (Role::Owner, "owner", "Owner"),
+    (Role::Team, "team", "Recovery team"),
+    (Role::TestDate, "test-date", "Date of the last test"),
+    (Role::TestResult, "test-result", "Result of the last test"),
+    (Role::TestRecovery, "test-recovery-time", "Measured recovery time"),
+    (Role::TestLoss, "test-data-loss", "Measured data loss"),
+    (Role::Availability, "availability-target", "Availability target"),
     (Role::Needs, "needs", "Depends on"),
     (Role::NeededBy, "needed-by", "Needed by"),
     (Role::Caller, "caller", "Caller"),
@@ -82,6 +97,13 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
         timetorestore, restorationtime, handsontime, wiederherstellungsdauer, duréedereprise",
     ),
     (Role::Id, "id, appid, applicationid, systemid, serviceid, assetid, ciid, cinumber, ref, reference"),
+    (Role::Owner, "businessowner, owner, ownedby"),
+    (Role::Team, "recoveryteam, supportteam, supportgroup, assignmentgroup, team"),
+    (Role::TestDate, "lastdrtest, lastrecoverytest, lasttest, lasttested, lasttestdate, testdate"),
+    (Role::TestResult, "drtestresult, lasttestresult, testresult, testoutcome"),
+    (Role::TestRecovery, "rta"),
+    (Role::TestLoss, "rpa"),
+    (Role::Availability, "availabilitytarget, targetavailability, availabilitysla"),
     (Role::Memory, "ram, memory, vram, memorysize"),
     (Role::DataSize, "datasize, datavolume, databasesize, dbsize, backupsize, storagesize, disksize"),
     (Role::Users, "users, usercount, numberusers, nousers, benutzer"),
@@ -229,13 +251,18 @@ impl Role {
     /// Whether its column neither makes a table a list, nor can refuse one.
     pub fn is_supplement(self) -> bool {
         self.is_site()
+            || self.is_of_test()
             || self.is_record()
             || matches!(self, Self::LogInterval | Self::Failover | Self::Order | Self::Ignored)
     }
 
-    /// Whether its cells are only copied, so that none can be misread.
+    /// Whether its cells are taken as they are, so that none can be misread.
     pub fn is_record(self) -> bool {
-        matches!(self, Self::Id)
+        matches!(self, Self::Id | Self::Owner | Self::Team | Self::TestDate | Self::Availability)
+    }
+
+    pub fn is_of_test(self) -> bool {
+        matches!(self, Self::TestResult | Self::TestRecovery | Self::TestLoss)
     }
 
     pub fn is_site(self) -> bool {

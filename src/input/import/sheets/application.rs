@@ -1,0 +1,147 @@
+//! One application of a list. What its rows do not state stays open here.
+
+use super::protections::{Copies, Protection};
+use super::roles::Role;
+use super::sheet::Suspect;
+use super::sites::Sites;
+use hadr_core::seconds::{DAY, MINUTE};
+use hadr_core::value::Span;
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(super) const GUESSED_BACKUP_INTERVAL: Span = Span(DAY);
+pub(super) const GUESSED_LOG_INTERVAL: Span = Span(15.0 * MINUTE);
+
+#[derive(Default)]
+pub(super) struct Application {
+    pub name: String,
+    /// Its name in the list, if a service cannot have that.
+    pub title: Option<String>,
+    /// What reports only show, by the word of its role.
+    pub details: BTreeMap<String, String>,
+    /// The people who recover it, if the list names them.
+    pub team: Option<String>,
+    pub tier: Option<u32>,
+    /// Its turn within its tier, if the list states one.
+    pub order: Option<u32>,
+    pub rto: Option<Span>,
+    pub rpo: Option<Span>,
+    /// The work of one person to bring it back, once its dependencies are up.
+    pub recovery: Option<Span>,
+    /// Whether the work of its restore was measured, and so includes the copy of its data.
+    pub is_work_measured: bool,
+    /// The work to restore it, if it can also fail over.
+    pub restore: Option<Span>,
+    pub memory: Option<String>,
+    pub data_size: Option<String>,
+    pub users: Option<u32>,
+    pub protection: Option<Protection>,
+    pub lag: Option<Span>,
+    pub is_synchronous: bool,
+    /// Whether it already runs in both sites, and fails over without anyone's decision.
+    pub is_automatic: bool,
+    pub sites: Sites,
+    /// Where it runs, if that is not the site that is lost. It then survives, as one does that a provider runs.
+    pub other_site: Option<String>,
+    pub has_stated_backups: bool,
+    pub backup_interval: Option<Span>,
+    /// Whether its transaction log is saved between the backups.
+    pub has_logs: bool,
+    pub log_interval: Option<Span>,
+    /// Positions among the applications.
+    pub needs: BTreeSet<usize>,
+    /// The names of its dependencies that have no row.
+    pub unlisted_needs: BTreeSet<String>,
+    pub untested_targets: Vec<UntestedTarget>,
+    pub suspects: Vec<Suspect>,
+}
+
+/// An RTO or RPO that cannot be judged.
+pub(super) struct UntestedTarget {
+    pub role: Role,
+    /// None if it cannot be read.
+    pub limit: Option<Span>,
+    /// It quotes a cell.
+    pub reason: String,
+}
+
+impl Application {
+    pub fn is_unread(&self, target: Role) -> bool {
+        self.untested_targets.iter().any(|one| one.role == target && one.limit.is_none())
+    }
+
+    pub fn is_hosted(&self) -> bool {
+        self.protection == Some(Protection::Hosted)
+    }
+
+    /// Whether it runs on the shared hosts, which start nothing in the recovery site until the storage is there.
+    pub fn is_guest(&self) -> bool {
+        !self.is_hosted() && !self.is_automatic
+    }
+
+    /// Whether the team fails it over or restores it.
+    pub fn needs_people(&self) -> bool {
+        self.is_guest() || self.has_backups()
+    }
+
+    pub fn has_failover(&self) -> bool {
+        matches!(self.protection, Some(Protection::Replication | Protection::Stateless))
+    }
+
+    /// Whether it is replicated to the recovery site, with nothing known about how.
+    pub fn is_on_shared_storage(&self) -> bool {
+        let has_own_replication = self.lag.is_some() || self.is_synchronous || self.is_automatic;
+        self.protection == Some(Protection::Replication) && !has_own_replication && self.sites.has_recovery_site
+    }
+
+    /// Whether it has backups, stated or guessed.
+    pub fn has_backups(&self) -> bool {
+        matches!(self.protection, None | Some(Protection::Backup)) || self.has_standby_and_backups()
+    }
+
+    /// Whether the work to recover it is left to a guess.
+    pub fn lacks_work(&self) -> bool {
+        self.recovery.or(self.restore).is_none()
+            && !matches!(self.protection, Some(Protection::None | Protection::Hosted))
+    }
+
+    /// Whether the time that decides its data loss is left to a guess.
+    pub fn lacks_loss(&self) -> bool {
+        match self.protection {
+            Some(Protection::Replication) => self.lag.is_none() && !self.is_synchronous,
+            _ => self.has_backups() && if self.has_logs { self.log_interval } else { self.backup_interval }.is_none(),
+        }
+    }
+
+    pub fn restore_work(&self) -> Option<Span> {
+        if self.has_failover() { self.restore } else { self.recovery }
+    }
+
+    /// Whether a restore takes time to copy its data.
+    pub fn copies_data(&self) -> bool {
+        self.has_backups() && self.size_to_copy().is_some()
+    }
+
+    /// None if no restore or rebuild would copy it.
+    pub fn size_to_copy(&self) -> Option<&String> {
+        self.data_size.as_ref().filter(|_| !self.is_work_measured && self.protection != Some(Protection::None))
+    }
+
+    pub fn backup_name(&self) -> &'static str {
+        if self.sites.has_offsite_backups { "offsite" } else { "onsite" }
+    }
+
+    pub fn has_standby_and_backups(&self) -> bool {
+        self.protection == Some(Protection::Replication) && self.has_stated_backups
+    }
+
+    /// Logs that are saved no more often than their base add nothing.
+    pub fn set_backups(&mut self, copies: &Copies) {
+        let logs = copies.logs.period();
+        let rare_logs = logs.filter(|logs| logs.0 >= GUESSED_BACKUP_INTERVAL.0);
+        self.has_stated_backups = copies.has_backups();
+        self.backup_interval = copies.backups.period().or(rare_logs);
+        let base = self.backup_interval.unwrap_or(GUESSED_BACKUP_INTERVAL);
+        self.has_logs = copies.logs.is_present() && logs.unwrap_or(GUESSED_LOG_INTERVAL).0 < base.0;
+        self.log_interval = logs.filter(|_| self.has_logs);
+    }
+}

@@ -1,0 +1,58 @@
+//! What a register holds beside its targets: owners, teams, and the last test.
+
+use super::support::{Results, case, doubts, sheet, study};
+use crate::support::{assert_omits, assert_says};
+use hadr::results::Held::{Met, Missed};
+
+#[test]
+fn a_failed_test_contradicts_the_stated_time() {
+    let imported = case("failed-test");
+    let results = Results::of(&imported);
+    assert_eq!(results.recovery("Maternity"), (Missed, 12.6));
+    assert_eq!(results.0.iter().filter(|one| one.verdict == Some(Met)).count(), 4);
+    assert_says(&doubts(&imported).concat(), &["`Fail` under `Test Result`", "`11` under `Actual RTO (hrs)`"]);
+    assert_omits(&doubts(&imported).concat(), &["`Pass`", "`Not tested`"]);
+}
+
+#[test]
+fn measured_times_replace_guesses() {
+    let results = Results::of(&case("measured-columns"));
+    assert_eq!([results.recovery("Orders"), results.loss("Payroll")], [(Missed, 15.6), (Missed, 168.0)]);
+    assert_eq!([results.recovery("Files").0, results.recovery("Mail").0], [Missed, Met]);
+    for header in ["RTA", "Current RTO", "Achievable RTO", "RTO (tested)"] {
+        assert_eq!(Results::of(&sheet(&format!("Name,RTO,{header}\na,8 h,9 h"))).recovery("a"), (Missed, 10.6));
+    }
+    let synchronous = sheet("Name,RPO,Protection,RPA\na,0,Sync replication,30 min");
+    assert_eq!(Results::of(&synchronous).loss("a"), (Missed, 0.5));
+    assert_eq!(doubts(&sheet("Name,RTO,RTO tested\na,8 h,yes")), [""; 0]);
+}
+
+#[test]
+fn a_measured_restore_includes_the_copy() {
+    assert_eq!(Results::of(&case("measured-restore")).recovery("File shares"), (Met, 21.6));
+}
+
+#[test]
+fn teams_work_side_by_side() {
+    let results = Results::of(&case("teams"));
+    assert_eq!(Vec::from_iter(results.0.iter().map(|one| results.recovery(&one.name))), [(Met, 3.5); 5]);
+    let one_team = sheet("Name,RTO,Lag,Recovery,Team\na,4 h,1 s,2 h,DBA\nb,4 h,1 s,2 h,dba\nc,4 h,1 s,2 h,DBA team");
+    assert_eq!(Results::of(&one_team).recovery("c"), (Missed, 5.5));
+}
+
+#[test]
+fn names_and_details_reach_the_result() {
+    let imported = sheet(
+        "ID,Name,RTO,Owner,Last test,Availability target,Site\n007,SAP S/4HANA,9 h,Kim,2026-05-16,99.9%,York
+,a,9 h,Ann,,,SaaS\n,b,9 h,,,,SaaS\n,c,9 h,,,,York\n,d,9 h,,,,York",
+    );
+    let report = study(&imported, "");
+    let saved: serde_json::Value = serde_json::from_str(&hadr::view::json(&report)).unwrap();
+    let entry = |name: &str| saved["applications"].as_array().unwrap().iter().find(|one| one["name"] == name).unwrap();
+    let details =
+        serde_json::json!({"id": "007", "owner": "Kim", "test_date": "2026-05-16", "availability_target": "99.9%"});
+    assert_eq!(entry("SAP S-4HANA")["details"], details);
+    assert!(entry("b")["details"].is_null());
+    assert_says(&hadr::view::markdown(&report), &["SAP S/4HANA", "availability target", "Kim"]);
+    assert!(report.objectives.iter().all(|objective| !objective.is_annual()));
+}
