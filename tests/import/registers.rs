@@ -1,7 +1,7 @@
 //! What a register holds beside its targets: owners, teams, and the last test.
 
 use super::support::{Results, case, doubts, sheet, study};
-use crate::support::{assert_omits, assert_says};
+use crate::support::{assert_omits, assert_says, hadr_in, temp_dir};
 use hadr::results::Held::{Met, Missed};
 
 #[test]
@@ -55,4 +55,16 @@ fn names_and_details_reach_the_result() {
     assert!(entry("b")["details"].is_null());
     assert_says(&hadr::view::markdown(&report), &["SAP S/4HANA", "availability target", "Kim"]);
     assert!(report.objectives.iter().all(|objective| !objective.is_annual()));
+}
+
+#[test]
+fn the_empty_register_is_read_whole_and_without_a_question() {
+    let folder = temp_dir();
+    hadr_in(folder.path(), "init -o register.xlsx").exits(0);
+    assert_says(&hadr_in(folder.path(), "init -o register.xlsx").exits(1).stderr, &["already exists"]);
+    let bytes = std::fs::read(folder.path().join("register.xlsx")).unwrap();
+    let imported = hadr::import::import(&[("register.xlsx", &bytes)]).unwrap();
+    assert_omits(&[imported.notes.concat(), imported.warnings.concat()].concat(), &["?", "ignored", "not read"]);
+    assert_eq!(doubts(&imported), [""; 0]);
+    assert_eq!(Vec::from_iter(Results::of(&imported).0.iter().map(|one| one.verdict)), [Some(Met); 5]);
 }

@@ -1,6 +1,6 @@
 use super::end::{End, Failure};
 use super::new_scenario::{announce, check_suffix, create};
-use super::output::Output;
+use super::output::{Output, suffix};
 use clap::{Args, ValueEnum};
 use std::path::{Path, PathBuf};
 
@@ -10,7 +10,8 @@ pub struct Init {
     /// The kind of system
     #[arg(value_enum, ignore_case = true, default_value_t = Template::Web)]
     template: Template,
-    /// The file to create, which must not exist; `-` is the standard output
+    /// The file to create, which must not exist; `-` is the standard output. An .xlsx file is a list of applications to
+    /// fill in
     #[arg(short, long, value_name = "FILE", default_value = "scenario.yaml")]
     output: PathBuf,
     /// List the templates
@@ -80,6 +81,8 @@ impl Template {
     }
 }
 
+const REGISTER: &[u8] = include_bytes!("../../../assets/register.xlsx");
+const OTHER_NAME: &str = "choose another name with `-o FILE`";
 const HEADER: &str = "\
 # Simulate this file with `hadr run FILE`, and validate edits with `hadr check FILE`.
 # Anything not stated has a default: `hadr run FILE --assumed` lists them with their sources.
@@ -90,9 +93,12 @@ impl Init {
         let text = if self.list { list() } else { [HEADER, self.template.text()].concat() };
         if self.list || self.output == Path::new("-") {
             Output::STANDARD.write(text.as_bytes())?;
+        } else if matches!(self.template, Template::Web) && suffix(&self.output).as_deref() == Some("xlsx") {
+            create(&self.output, REGISTER, OTHER_NAME)?;
+            announce(&self.output);
         } else {
             check_suffix(&self.output)?;
-            create(&self.output, &text, "choose another name with `-o FILE`")?;
+            create(&self.output, text.as_bytes(), OTHER_NAME)?;
             announce(&self.output);
         }
         Ok(End::Fine)

@@ -16,9 +16,9 @@ pub fn check_suffix(path: &Path) -> Result<(), Failure> {
 }
 
 /// `help` says what to do if the file exists.
-pub fn create(path: &Path, text: &str, help: &str) -> Result<(), Failure> {
+pub fn create(path: &Path, bytes: &[u8], help: &str) -> Result<(), Failure> {
     // The first error is the one to report, so a failure to remove the partial file is ignored.
-    let write = |mut file: File| file.write_all(text.as_bytes()).inspect_err(|_| _ = std::fs::remove_file(path));
+    let write = |mut file: File| file.write_all(bytes).inspect_err(|_| _ = std::fs::remove_file(path));
     File::create_new(path).and_then(write).map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists => exists(path, help),
         _ => Failure::input_output(format!("cannot write `{}`: {error}", path.display())),
@@ -31,7 +31,7 @@ pub fn save(path: &Path, output: &Output, text: &str, force: bool) -> Result<(),
     if force || path.metadata().is_ok_and(|old| old.len() == 0 || old.len() == text.len() as u64 && is_same()) {
         return output.write(text.as_bytes());
     }
-    create(path, text, REPLACE)
+    create(path, text.as_bytes(), REPLACE)
 }
 
 /// Refuses a file with content before a long computation, rather than after it.

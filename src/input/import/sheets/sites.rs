@@ -204,7 +204,7 @@ fn own_rows<'s>(sheets: &'s [Sheet<'s>]) -> impl Iterator<Item = Source<'s>> {
 fn is_generic(name: &Name) -> bool {
     classified(name)
         .iter()
-        .all(|word| matches!(word, SiteWord::Yes | SiteWord::Both | SiteWord::Dr | SiteWord::Primary))
+        .all(|word| matches!(word, SiteWord::Yes | SiteWord::Both | SiteWord::Dr | SiteWord::Primary | SiteWord::Site))
 }
 
 fn classified(name: &Name) -> Vec<SiteWord> {
