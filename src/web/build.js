@@ -61,6 +61,7 @@ const page = `<!DOCTYPE html>
 <body class="live">
 <div id="app"><div id="screen"><p class="blank">Starting hadr… If this text stays, save the whole file, and open it in a browser that allows scripts.</p></div></div>
 ${embed("catalog", catalog)}
+${embed("register", readFileSync(resolve(ROOT, "assets/register.xlsx")).toString("base64"))}
 ${embed("worker", bundle("worker.js"))}
 ${embed("engine", gzipSync(wasm, { level: 9 }).toString("base64"))}
 <script>${script}</script>

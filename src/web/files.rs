@@ -46,8 +46,10 @@ pub struct Import {
 struct Choices {
     sheets: Vec<String>,
     columns: Vec<(String, String)>,
+    values: Vec<(String, String, String)>,
     entries: Vec<String>,
     bandwidth: Option<String>,
+    lost_site: Option<String>,
 }
 
 #[wasm_bindgen]
@@ -67,6 +69,8 @@ impl Import {
         let mut options = Options::default();
         options.sheets = choices.sheets;
         options.columns = choices.columns;
+        options.values = choices.values;
+        options.lost_site = choices.lost_site;
         options.entries = choices.entries;
         options.bandwidth = choices.bandwidth;
         let files: Vec<(&str, &[u8])> = self.files.iter().map(|(name, bytes)| (&**name, &**bytes)).collect();

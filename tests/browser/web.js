@@ -173,6 +173,18 @@ pageTest("sheets and columns can be chosen", async (page) => {
   await shows(verdicts(page), "target 9 h");
 });
 
+pageTest("a value and the site that is lost can be chosen, as by the command", async (page) => {
+  const list = "Name,RTO,Protection,Site,DR site\na,9 h,Acme,York,Hull\nb,9 h,Acme,York,Hull\nc,9 h,Acme,Hull,York\n";
+  await open(page, "sites.csv", list);
+  await shows(page.locator(".question"), /Acme.*not understood\?/);
+  await page.getByLabel("Meaning of Acme under Protection").selectOption("replication");
+  await shows(page.locator(".account"), "`Acme` (2): replication");
+  await page.getByLabel("Site that is lost").selectOption("Hull");
+  await shows(page.locator(".account"), "`Acme` (1): replication");
+  await press(page, "Simulate");
+  assert.match(await scenarioText(page), /lose: Hull\s+values: \[\[protection, Acme, replication\]\]/);
+});
+
 pageTest("settling a guess leaves the other guesses marked", async (page) => {
   const heirs = "  api: {like: web, instances: 3}\n  cache: {like: web}\nusers:";
   const scenario = SHOP.replace("needs: database", "guessed: [instances]").replace("users:", heirs);

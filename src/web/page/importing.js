@@ -1,10 +1,11 @@
-// Shows how files were understood, and imports them again after each choice of a sheet or a column.
+// Shows how files were understood, and imports them again after each choice of a sheet, a column or a value.
 
 import { button, element, labeled, setText } from "../../view/page/player/dom.js";
 import { reasonOf } from "../../view/page/player/requests.js";
 import { replay } from "./changes.js";
 import { linkLogo, problemBox, screen } from "./screen.js";
 import { Thread } from "./thread.js";
+import { valueChoices } from "./values.js";
 
 /** @import {Change} from "../../view/page/player/types.js" */
 /** @import {Draft} from "./drafts.js" */
@@ -20,7 +21,8 @@ export class ImportScreen {
   constructor(files, { accept, cancel }, earlier) {
     this.files = files;
     this.thread = new Thread("import");
-    this.choices = (earlier?.isLikely && earlier.draft.choices) || noChoices();
+    // A draft of an earlier release has fewer kinds of choices.
+    this.choices = { ...noChoices(), ...(earlier?.isLikely ? earlier.draft.choices : {}) };
     this.scenario = "";
     this.tables = element("div", "tables");
     this.account = element("div", "account");
@@ -74,7 +76,8 @@ export class ImportScreen {
     this.accept.disabled = true;
     setText(this.headline, "Reading…");
     this.thread.cancel();
-    const crashed = (/** @type {unknown} */ error) => ({ error: reasonOf(error), survey: { tables: [], roles: [] } });
+    const survey = { tables: [], roles: [], values: [] };
+    const crashed = (/** @type {unknown} */ error) => ({ error: reasonOf(error), survey });
     this.show(await this.thread.call("import", this.files, this.choices).catch(crashed));
   }
 
@@ -109,7 +112,8 @@ export class ImportScreen {
   }
 
   /** @param {Survey} survey */
-  showTables({ tables, roles }) {
+  showTables(survey) {
+    const { tables, roles } = survey;
     const chosen = tables.filter(
       ({ sheet, is_read }) => sheet === null || is_read || this.choices.sheets.includes(sheet),
     );
@@ -121,6 +125,7 @@ export class ImportScreen {
     this.tables.append(
       element("h3", "", "What each column means"),
       ...shown.map((table) => this.table(table, roles)),
+      ...valueChoices(survey, this.choices, (changed) => this.choose(changed)),
       element("h3", "", "Bandwidth between the sites"),
       field("Bandwidth", this.choices.bandwidth ?? "", "unlimited, or such as 1 Gbit/s", (text) =>
         this.choose({ bandwidth: text || null }),
@@ -201,7 +206,7 @@ export class ImportScreen {
 
 /** @returns {Choices} */
 function noChoices() {
-  return { sheets: [], columns: [], entries: [], bandwidth: null };
+  return { sheets: [], columns: [], values: [], entries: [], bandwidth: null, lost_site: null };
 }
 
 /**

@@ -4,6 +4,7 @@ import { button, element, labeled } from "../../view/page/player/dom.js";
 import { describe } from "./changes.js";
 import { allDrafts, discardDraft, newDraft } from "./drafts.js";
 import { filePicker, problemBox, screen } from "./screen.js";
+import { embedded } from "./thread.js";
 
 /** @import {Draft} from "./drafts.js" */
 /** @import {Catalog, Example} from "./types.js" */
@@ -53,11 +54,14 @@ export function startScreen({ version, templates, scenarios, notices }, opener, 
 /** @param {Opener} opener */
 function dropZone(opener) {
   const picker = filePicker((files) => opener.openFiles(files));
+  const register = element("a", "", "Download a list to fill in");
+  register.href = `data:application/octet-stream;base64,${embedded("register")}`;
+  register.download = "register.xlsx";
   return element(
     "section",
     "drop",
     element("h2", "", "Drop your list of applications here"),
-    element("p", "", "A workbook or CSV file with columns such as Application, RTO, RPO and Depends on."),
+    element("p", "", "A workbook or CSV file with columns such as Application, RTO, RPO and Depends on. ", register),
     button("action primary", () => picker.click(), "Choose a file"),
     element(
       "p",

@@ -23,15 +23,19 @@
  * @typedef {object} Choices
  * @property {string[]} sheets
  * @property {[role: string, name: string][]} columns
+ * @property {[role: string, value: string, meaning: string][]} values
  * @property {string[]} entries
  * @property {string | null} bandwidth
+ * @property {string | null} lost_site
  */
 
 // The name is what a choice calls the column: its header, or its position if another has the same.
 /** @typedef {{name: string, header: string, role: string | null, cells: string[]}} Column */
 /** @typedef {{file: string, sheet: string | null, is_read: boolean, columns: Column[]}} Table */
-/** @typedef {{word: string, label: string, repeats: boolean}} Role */
-/** @typedef {{tables: Table[], roles: Role[]}} Survey */
+/** @typedef {{word: string, label: string, repeats: boolean, meanings: string[]}} Role */
+/** @typedef {{meaning: string, is_question: boolean, can_be_lost: boolean}} Reading */
+/** @typedef {{role: string, text: string, count: number} & Reading} Value */
+/** @typedef {{tables: Table[], roles: Role[], values: Value[]}} Survey */
 
 /**
  * @typedef {object} Imported

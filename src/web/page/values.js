@@ -1,0 +1,71 @@
+// The distinct protections, schedules, sites and tiers of a list, each with a choice of its meaning.
+
+import { element, labeled } from "../../view/page/player/dom.js";
+
+/** @import {Choices, Role, Survey, Value} from "./types.js" */
+/** @typedef {(changed: Partial<Choices>) => void} Choose */
+
+/**
+ * @param {Survey} survey
+ * @param {Choices} choices
+ * @param {Choose} choose
+ */
+export function valueChoices({ roles, values }, choices, choose) {
+  if (values.length === 0) return [];
+  const sites = values.filter((value) => value.can_be_lost).map(({ text }) => text);
+  const recoverySites = values.filter(({ role, text }) => role === "dr-site" && text).map(({ text }) => text);
+  const table = element("table");
+  table.insertRow().append(...["value", "means", "rows"].map((text) => element("th", "", text)));
+  for (const role of roles) {
+    const others = { site: sites, "dr-site": recoverySites }[role.word] ?? [];
+    for (const value of values.filter((one) => one.role === role.word)) {
+      const meanings = [...role.meanings, ...others.filter((other) => other !== value.text)];
+      const row = table.insertRow();
+      row.className = value.is_question ? "question" : "read";
+      row.append(
+        element("td", "", value.text || "(empty)"),
+        element("td", "", meaningSelect(value, role, meanings, choices, choose)),
+        element("td", "dim", `${value.count} under ${role.label}`),
+      );
+    }
+  }
+  const nodes = [element("h3", "", "What each value means"), element("section", "panel sample meanings", table)];
+  if (sites.length > 1) nodes.push(element("h3", "", "Site that is lost"), lostSiteSelect(sites, choices, choose));
+  return nodes;
+}
+
+/**
+ * A value that means itself is confirmed as it is read.
+ * @param {Value} value
+ * @param {Role} role
+ * @param {string[]} meanings
+ * @param {Choices} choices
+ * @param {Choose} choose
+ */
+function meaningSelect({ text, meaning, is_question }, { word, label }, meanings, choices, choose) {
+  const others = choices.values.filter(([role, value]) => role !== word || value !== text);
+  /** @type {[label: string, meaning: string | null][]} */
+  const answers = meanings.map((one) => [one, one]);
+  if (is_question) answers.unshift(["Yes, that is right", text]);
+  if (others.length < choices.values.length) answers.push(["Undo this choice", null]);
+  const current = new Option(is_question ? `${meaning}?` : meaning);
+  const select = element("select", "", current, ...answers.map(([answer]) => new Option(answer)));
+  select.title = meaning;
+  select.addEventListener("change", () => {
+    const chosen = answers[select.selectedIndex - 1]?.[1] ?? null;
+    choose({ values: chosen === null ? others : [...others, [word, text, chosen]] });
+  });
+  return labeled(select, `Meaning of ${text || "an empty cell"} under ${label}`);
+}
+
+/**
+ * @param {string[]} sites
+ * @param {Choices} choices
+ * @param {Choose} choose
+ */
+function lostSiteSelect(sites, { lost_site }, choose) {
+  const options = sites.map((site) => new Option(site, site, false, site === lost_site));
+  const select = element("select", "", new Option("that of most applications", ""), ...options);
+  select.addEventListener("change", () => choose({ lost_site: select.value || null }));
+  return labeled(select, "Site that is lost");
+}
