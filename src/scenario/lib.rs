@@ -34,6 +34,7 @@ pub mod syntax;
 mod unused;
 
 pub use design::Design;
+pub use design::provenance::Unconfirmed;
 pub use design::setting::Setting;
 pub use design::variants::Selection;
 pub use design::waits;
@@ -45,7 +46,7 @@ pub use expand::shorthands::objective_entry;
 pub use grammar::key_path::KeyPath;
 pub use grammar::{meaning, shape};
 pub use model::extension::FileOrder;
-pub use model::{Scenario, outage_name, without_place};
+pub use model::{Scenario, corruption_name, outage_name, without_place};
 pub use query::equal_sites::{EqualSites, RepeatedSites, SAMPLE_SIZE};
 pub use query::growth::DEMAND_FACTORS;
 pub use read::{Document, document, is_json, read, read_with, stated, stated_by_variant, variant_names};

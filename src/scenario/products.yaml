@@ -3,6 +3,7 @@
 #
 # version   the release that is modeled
 # source    where the values come from
+# measured  set if docs/validation.md compares it with the real product
 # assumed   values that the product does not fix
 # covers    the numbers of members, witnesses and sites outside which `check` warns
 # shapes    rules for clusters that match `when`: settings of the group, of its `service`, or a `warning` with `help`.
@@ -28,6 +29,7 @@ failover:
         source: "Corosync 3.1, votequorum(5): two_node sets the quorum to 1"
   patroni:
     version: Patroni 3 and 4
+    measured: true
     documented: {own_voters: "Patroni's consensus store"}
     covers: {members: 2..}
     voters: managed
@@ -54,6 +56,7 @@ failover:
     # A primary that loses its standby and the monitor stops, unless the monitor had already dropped the standby
     # (`wait_primary`).
     version: pg_auto_failover 2
+    measured: true
     documented: {own_voters: "the monitor"}
     covers: {members: 2.., witnesses: 0..1}
     witness: managed
@@ -285,6 +288,7 @@ failover:
         help: "use one pool per site, paired by `lync-pool-pairing`"
   etcd:
     version: etcd 3
+    measured: true
     covers: {members: 2..7, witnesses: 0}
     detect: {election: {interval: 100 ms, timeout: 1 s, tick: 100 ms}}
     replication: {synchronous: {wait_for: majority}}
@@ -298,6 +302,7 @@ failover:
     source: "hashicorp/raft defaults times raft_multiplier 5"
   mongodb:
     version: MongoDB 8
+    measured: true
     covers: {members: 2..7, witnesses: 0..2}
     detect: {election: {interval: 2 s, timeout: 10 s, spread: 1.5 s, renewed_by_writes: true}}
     agree: 1
@@ -356,6 +361,7 @@ failover:
         source: "MySQL, responses to failure detection: group_replication_autorejoin_tries"
   galera:
     version: Galera 4
+    measured: true
     covers: {members: 2.., witnesses: 0..1}
     writers: all
     detect: {heartbeat: {interval: 1 s, timeout: 6 s, reset: false}} # The suspect timeout, and 1 s for the new view.
@@ -743,6 +749,7 @@ health_check:
     healthy_threshold: 2
     fail_open: false
     version: HAProxy 2
+    measured: true
     source: "configuration manual: inter, fall, rise; that inter counts from the end of a check was measured"
   aws-alb:
     interval: 30 s

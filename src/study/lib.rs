@@ -47,6 +47,7 @@ use execution::context::Context;
 use execution::plan::{Request, TrialCount};
 use execution::reuse::Memo;
 use goal::Goal;
+use hadr_results::findings::add_bases;
 use hadr_results::objective::exceeded::ExceededKind;
 use hadr_results::{Report, ReportBuilder};
 use hadr_scenario::{Design, Scenario};
@@ -80,6 +81,7 @@ impl Runner<'_> {
         report.add_input_ranges(&alternatives);
         self.keep_if_first(design, &minimal, annual);
 
+        add_bases(&mut report, design);
         reasons::locate_keys(&mut report, design);
         conditions::settle(&mut report, design);
         findings::complete(&mut report, design);

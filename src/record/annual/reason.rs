@@ -36,7 +36,9 @@ fn reason(subject: String, value: f64, causes: &[(CutSet, f64)], total: f64) -> 
     }
     let mut terms = Vec::new();
     for (cut_set, amount) in causes.iter().take(TERMS) {
-        terms.push(Term::new(TermKind::CutSet, value * amount / total, cut_set.label(), entry(cut_set)));
+        let mut term = Term::new(TermKind::CutSet, value * amount / total, cut_set.label(), entry(cut_set));
+        term.cut_set = Some(cut_set.clone());
+        terms.push(term);
     }
     if causes.len() > TERMS {
         let rest: f64 = causes[TERMS..].iter().map(|(_, amount)| amount).sum();

@@ -3,6 +3,7 @@
 //! May use `fields`.
 
 pub mod amount;
+pub mod basis;
 pub mod cut_set;
 pub mod frequency;
 pub(crate) mod identity;

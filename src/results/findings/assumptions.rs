@@ -97,9 +97,9 @@ pub(super) fn mark_causes(report: &mut Report, design: &Design) {
     let rows = report.rows.iter().filter(|row| row.scope() == Scope::Year && row.because.is_some());
     let mut paths = BTreeSet::new();
     for cut_set in rows.take(TOP_CAUSES).filter_map(|row| report.cut_set(row)) {
-        for (section, failures) in cut_set.0.iter().filter_map(|cause| failure_modes(cause, &design.scenario)) {
-            let inherited = Rate::ALL.into_iter().filter(|rate| rate.is_inherited_by(failures));
-            paths.extend(inherited.map(|rate| format!("assume.{section}.{}", rate.key())));
+        for modes in cut_set.0.iter().filter_map(|cause| failure_modes(cause, &design.scenario)) {
+            let inherited = Rate::ALL.into_iter().filter(|rate| rate.is_inherited_by(modes.stated));
+            paths.extend(inherited.map(|rate| format!("assume.{}.{}", modes.default, rate.key())));
         }
     }
     for assumption in report.assumed.iter_mut().filter(|assumption| assumption.assumed) {
@@ -107,25 +107,32 @@ pub(super) fn mark_causes(report: &mut Report, design: &Design) {
     }
 }
 
-/// The section of `assume` that completes the failure modes of a cause, and those that it states.
-fn failure_modes<'s>(cause: &Cause, scenario: &'s Scenario) -> Option<(&'static str, Option<&'s Map<Rates>>)> {
-    let subject = &cause.subject;
-    match cause.kind {
+/// Where a scenario has the failure modes of a component.
+pub(super) struct FailureModes<'s> {
+    /// The path of its entry, which a zone and an implied link lack.
+    pub entry: String,
+    /// The section of `assume` that completes them.
+    pub default: &'static str,
+    pub stated: Option<&'s Map<Rates>>,
+}
+
+pub(super) fn failure_modes<'s>(cause: &Cause, scenario: &'s Scenario) -> Option<FailureModes<'s>> {
+    let subject = if cause.kind == CauseKind::OnlySite { scenario.places.keys().next()? } else { &cause.subject };
+    let (section, default, stated) = match cause.kind {
         CauseKind::Instance => {
             let service = scenario.services.get(subject).filter(|service| service.fails_like_a_server())?;
-            Some(("server", service.failures.as_ref()))
+            ("services", "server", service.failures.as_ref())
         }
-        CauseKind::Site => Some(("site", scenario.places.get(subject)?.failures.as_ref())),
-        CauseKind::OnlySite => Some(("site", scenario.places.values().next()?.failures.as_ref())),
-        CauseKind::Zone => Some(("zone", None)),
-        // An implied link is not in the scenario.
-        CauseKind::Link => Some(("link", scenario.links.get(subject).and_then(|link| link.failures.as_ref()))),
+        CauseKind::Site | CauseKind::OnlySite => ("places", "site", scenario.places.get(subject)?.failures.as_ref()),
+        CauseKind::Zone => ("places", "zone", None),
+        CauseKind::Link => ("links", "link", scenario.links.get(subject).and_then(|link| link.failures.as_ref())),
         CauseKind::Maintenance
         | CauseKind::Release
         | CauseKind::Outage
         | CauseKind::Corruption
-        | CauseKind::DataLoss => None,
-    }
+        | CauseKind::DataLoss => return None,
+    };
+    Some(FailureModes { entry: format!("{section}.{subject}"), default, stated })
 }
 
 /// Marks the assumption that an overloaded pool still serves all its users.

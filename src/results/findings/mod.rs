@@ -1,8 +1,11 @@
-//! Derives findings from the rows of a report, each with the scenario key that affects it.
+//! Derives findings from the rows of a report, each with the scenario key that affects it, and the basis of its figures.
 //!
 //! May use `figure`, `objective`, `failure` and `report`.
 
 mod assumptions;
+mod basis;
+
+pub use basis::add_bases;
 
 use super::{Loss, Metric, Report, ReportBuilder, Row, Scope};
 use crate::failure::failure_name::FailureName;

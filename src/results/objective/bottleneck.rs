@@ -8,6 +8,9 @@ use std::collections::BTreeMap;
 pub struct Bottleneck {
     /// (start, end, kind) of each wait on the path, in seconds since the failure. Empty without a recovery.
     pub waits: Vec<(f64, f64, WaitKind)>,
+    /// The path of the key that sets each wait, with its place. Empty in results saved before 0.10.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub keys: Vec<Option<String>>,
     /// What is missing, if only a repair or a fall in demand ends the outage, or nothing does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub obstacle: Option<Obstacle>,
@@ -21,7 +24,8 @@ impl Bottleneck {
             let from = path.clock_start + wait.from;
             waits.push((from, from + wait.duration, wait.kind));
         }
-        Self { waits, obstacle: None }
+        let keys = path.waits.iter().map(|wait| wait.key.as_ref().map(|key| key.path.clone())).collect();
+        Self { waits, keys, obstacle: None }
     }
 
     /// The recovery time, in seconds.

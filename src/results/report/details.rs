@@ -9,6 +9,7 @@ use super::weakness::{Weakness, WeaknessKind};
 use crate::annual::failback::MissingFailback;
 use crate::failure::label::site;
 use crate::failure::timeline::TimelineEntry;
+use crate::figure::basis::Basis;
 use crate::figure::cut_set::{CauseKind, CutSet};
 use crate::figure::lost_data::LostData;
 use crate::objective::bottleneck::Bottleneck;
@@ -33,6 +34,22 @@ impl Report {
     /// affects it, or if a release before 0.6 saved the result.
     pub fn reason(&self, objective: &str) -> Option<&Reason> {
         self.extension().objectives.get(objective)?.reason.as_ref()
+    }
+
+    /// None for a utilization, a delay, and a figure of zero or without end; in a list of applications; and in results
+    /// saved before 0.10.
+    #[doc(hidden)]
+    pub fn basis(&self, verdict: &Verdict) -> Option<&Basis> {
+        self.objective(verdict)?.basis.as_ref()
+    }
+
+    /// None unless the row is the whole annual downtime of a user group or a feature.
+    #[doc(hidden)]
+    pub fn downtime_basis(&self, row: &Row) -> Option<&Basis> {
+        if row.metric != Metric::Unavailability || row.because.is_some() {
+            return None;
+        }
+        self.extension().bases.get(&(row.of.clone(), row.feature.clone(), row.value.to_bits()))
     }
 
     /// The events behind the moments of a timeline, in their order.

@@ -18,6 +18,7 @@ use crate::failure::repeated::Repeated;
 use crate::failure::replay::Replay;
 use crate::failure::schedule::{Schedule, ServiceFigure};
 use crate::failure::timeline::TimelineEntry;
+use crate::figure::basis::Basis;
 use crate::figure::cut_set::CutSet;
 use crate::figure::row::Row;
 use crate::objective::bottleneck::Bottleneck;
@@ -35,6 +36,8 @@ pub(crate) struct Extension {
     pub(crate) events: BTreeMap<String, Vec<TimelineEntry>>,
     /// By the `because` of a row, then by the bits of its value: a service can be named like a combination of others.
     pub(crate) cut_sets: BTreeMap<String, BTreeMap<u64, CutSet>>,
+    /// By the user group and the feature of an annual downtime, and by the bits of its value.
+    pub(crate) bases: BTreeMap<(String, Option<String>, u64), Basis>,
     /// Who takes a step, by the `of` of its `done_after` rows.
     pub(crate) operators: BTreeMap<String, String>,
     /// By failure, then by user group.
@@ -71,6 +74,12 @@ pub(crate) struct Extension {
     pub(crate) standing: Standing,
 }
 
+impl Extension {
+    pub(crate) fn set_basis(&mut self, row: &Row, basis: Basis) {
+        self.bases.insert((row.of.clone(), row.feature.clone(), row.value.to_bits()), basis);
+    }
+}
+
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ObjectiveData {
     pub target: Option<Target>,
@@ -86,6 +95,7 @@ pub(crate) struct ObjectiveData {
     /// The same without the weights of demand, if those matter.
     pub(crate) elapsed: Vec<Row>,
     pub reason: Option<Reason>,
+    pub basis: Option<Basis>,
     pub services: Vec<ServiceFigure>,
 }
 

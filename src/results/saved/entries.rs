@@ -3,6 +3,7 @@
 use super::beside::{Added, Beside, Readable};
 use crate::failure::schedule::ServiceFigure;
 use crate::failure::timeline::TimelineEntry;
+use crate::figure::basis::Basis;
 use crate::figure::cut_set::CutSet;
 use crate::objective::condition::VerdictCondition;
 use crate::objective::exceeded::Exceeded;
@@ -28,6 +29,8 @@ pub(super) struct RowData {
     operator: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     bottleneck: Option<Bottleneck>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    basis: Option<Basis>,
 }
 
 impl Added for RowData {
@@ -35,6 +38,7 @@ impl Added for RowData {
         match key {
             "cut_set" => self.cut_set = map.next_value::<Readable<_>>()?.known(),
             "bottleneck" => self.bottleneck = map.next_value::<Readable<_>>()?.known(),
+            "basis" => self.basis = map.next_value::<Readable<_>>()?.known(),
             "operator" => self.operator = map.next_value()?,
             _ => return Ok(false),
         }
@@ -46,16 +50,18 @@ impl<'a> SavedRow<'a> {
     pub fn new(row: &'a Row, report: &Report) -> Self {
         let cut_set = report.stored_cut_set(row).cloned();
         let operator = report.stored_operator(row).cloned();
-        Self {
-            released: Cow::Borrowed(row),
-            added: RowData { cut_set, operator, bottleneck: report.bottleneck(row).cloned() },
-        }
+        let bottleneck = report.bottleneck(row).cloned();
+        let basis = report.downtime_basis(row).cloned();
+        Self { released: Cow::Borrowed(row), added: RowData { cut_set, operator, bottleneck, basis } }
     }
 
     pub fn unpack(self, extension: &mut Extension) -> Row {
         let row = self.released.into_owned();
         if let Some((cut_set, because)) = self.added.cut_set.zip(row.because.as_ref()) {
             extension.cut_sets.entry(because.clone()).or_default().insert(row.value.to_bits(), cut_set);
+        }
+        if let Some(basis) = self.added.basis {
+            extension.set_basis(&row, basis);
         }
         if let Some(operator) = self.added.operator {
             extension.operators.insert(row.of.clone(), operator);
@@ -81,6 +87,8 @@ pub(super) struct VerdictData<'a> {
     elapsed: Vec<SavedRow<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Reason>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    basis: Option<Basis>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     services: Vec<ServiceFigure>,
 }
@@ -92,6 +100,7 @@ impl Added for VerdictData<'_> {
             "notes" => self.notes = map.next_value::<Readable<_>>()?.known().unwrap_or_default(),
             "conditions" => self.conditions = map.next_value::<Readable<_>>()?.known(),
             "reason" => self.reason = map.next_value::<Readable<_>>()?.known(),
+            "basis" => self.basis = map.next_value::<Readable<_>>()?.known(),
             "elapsed" => self.elapsed = map.next_value()?,
             "services" => self.services = map.next_value()?,
             "rows" => self.rows = map.next_value()?,
@@ -111,15 +120,16 @@ impl<'a> SavedVerdict<'a> {
         let elapsed = stored.flat_map(|objective| &objective.elapsed).map(|row| SavedRow::new(row, report)).collect();
         let services = report.service_figures(verdict).to_vec();
         let reason = report.reason(&verdict.name).cloned();
+        let basis = report.basis(verdict).cloned();
         Self {
             released: Cow::Borrowed(verdict),
-            added: VerdictData { target, notes, conditions, rows, elapsed, reason, services },
+            added: VerdictData { target, notes, conditions, rows, elapsed, reason, basis, services },
         }
     }
 
     pub fn unpack(self, extension: &mut Extension) -> Verdict {
         let verdict = self.released.into_owned();
-        let VerdictData { target, notes, conditions, rows, elapsed, reason, services } = self.added;
+        let VerdictData { target, notes, conditions, rows, elapsed, reason, basis, services } = self.added;
         let rows_in_hours = rows.into_iter().map(|row| row.unpack(extension)).collect();
         let objective = ObjectiveData {
             target,
@@ -130,6 +140,7 @@ impl<'a> SavedVerdict<'a> {
             rows_in_hours,
             elapsed: elapsed.into_iter().map(|row| row.unpack(extension)).collect(),
             reason,
+            basis,
             services,
         };
         extension.objectives.insert(verdict.name.clone(), objective);

@@ -4,6 +4,7 @@
 
 pub(crate) mod inputs;
 mod locate;
+pub(crate) mod provenance;
 pub(crate) mod setting;
 pub(crate) mod variants;
 pub mod waits;

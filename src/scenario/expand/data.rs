@@ -44,7 +44,7 @@ pub fn product(section: &str, name: &str) -> Option<&'static Node<'static>> {
 }
 
 /// A product by its name, in any letter case.
-fn find(section: &str, name: &str) -> Option<&'static Product> {
+pub(crate) fn find(section: &str, name: &str) -> Option<&'static Product> {
     PRODUCTS.iter().find(|product| product.section == section && same_word(product.name, name))
 }
 
@@ -178,6 +178,7 @@ struct Data {
     profile: Option<Profile>,
     /// By the offset of a value in its file.
     sources: BTreeMap<u32, Source>,
+    is_measured: bool,
 }
 
 static DEFAULTS: LazyLock<Data> = LazyLock::new(|| {
@@ -190,7 +191,7 @@ static DEFAULTS: LazyLock<Data> = LazyLock::new(|| {
         normalize(entry.name.split(' ').next().unwrap_or_default(), &mut entry.value, problems);
     }
     assert!(problems.errors() == 0, "the defaults are written in the language: {}", problems.json());
-    Data { settings, profile: None, sources }
+    Data { settings, profile: None, sources, is_measured: false }
 });
 
 /// An entry of `products.yaml`.
@@ -235,17 +236,23 @@ impl Product {
         self.parsed().profile.is_some()
     }
 
+    /// Whether its times have been compared with the real product.
+    pub fn is_measured(&self) -> bool {
+        self.parsed().is_measured
+    }
+
     fn parsed(&self) -> &Data {
         self.data.get_or_init(|| {
             let problems = &mut Problems::default();
             let mut settings = self.read(problems);
+            let is_measured = settings.take("measured").is_some();
             let mut sources = BTreeMap::new();
             take_sources(&mut settings, &mut sources);
             let profile = (self.section == "failover").then(|| Profile::take_from(&mut settings, problems));
             settings.take("version");
             normalize(self.section, &mut settings, problems);
             assert!(problems.errors() == 0, "the products are written in the language: {}", problems.json());
-            Data { settings, profile, sources }
+            Data { settings, profile, sources, is_measured }
         })
     }
 }

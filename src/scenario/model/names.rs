@@ -60,6 +60,11 @@ pub fn outage_name(services: &str, outage: &str) -> String {
     format!("{services} outage: {outage}")
 }
 
+/// The name of one of a service's `corruptions` in results.
+pub fn corruption_name(service: &str, corruption: &str) -> String {
+    format!("{corruption} of {service}")
+}
+
 macro_rules! names {
     ($($(#[$about:meta])* $name:ident)*) => {$(
         $(#[$about])*

@@ -2,10 +2,12 @@
 
 use super::outages::{by_subject, is_cut_set};
 use crate::failure::alike::and_like_it;
+use crate::format::basis;
 use crate::format::block::REST;
 use crate::format::table::{Cell, Table};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::one_line;
 use hadr_core::seconds::{HOUR, YEAR};
 use hadr_results::annual::mean_downtime::MeanDowntime;
 use hadr_results::comparison::series::Series;
@@ -104,7 +106,7 @@ fn is_planned(row: &Row) -> bool {
 /// Every user group with its features; none without an annual estimate.
 pub fn table(report: &Report) -> Option<Table> {
     let lines = downtimes(report);
-    let mut table = Table::new(&["AVAILABILITY", "downtime/year", "95% CI", "availability", "top cause"]);
+    let mut table = Table::new(&["AVAILABILITY", "downtime/year", "95% CI", "availability", "assumed", "top cause"]);
     for line in &lines {
         table.row(line.cells(report));
     }
@@ -129,6 +131,13 @@ pub fn table(report: &Report) -> Option<Table> {
 /// All lines for the summary, and whether each is the worst user group of a feature.
 fn summary_lines(report: &Report) -> (Vec<Downtime<'_>>, bool) {
     by_feature(report).map_or_else(|| (downtimes(report), false), |lines| (with_judged(report, lines), true))
+}
+
+/// What the first line of the `summary` rests on: `Downtime of staff: 56 min stated + 25 min assumed: …`.
+pub(crate) fn basis_of_first(report: &Report) -> Option<String> {
+    let (lines, _) = summary_lines(report);
+    let row = report.elapsed(lines.first()?.row);
+    Some(format!("Downtime of {}: {}.", one_line(&terms::subject(row)), basis::of_downtime(report, row)?))
 }
 
 /// The features whose worst user group has a row in the `summary`.
@@ -249,7 +258,8 @@ fn total_rows(total: &SiteTotal) -> [Vec<Cell>; 2] {
         together.push(format!("under {}", time(all_down.interval.1 * YEAR)));
     } else {
         let Yearly { time, between, availability } = yearly_in_table(all_down.unavailability, Some(all_down.interval));
-        together.extend([time, between, availability, format!("({})", how_often(all_down.per_year, 2))]);
+        let frequency = format!("({})", how_often(all_down.per_year, 2));
+        together.extend([time, between, availability, String::new(), frequency]);
     }
     [sum.map(Cell::from).into(), together.into_iter().map(Cell::from).collect()]
 }
@@ -270,6 +280,8 @@ impl Downtime<'_> {
 
         // An input range is only stored if it is wider than the confidence interval, so prefer it.
         let between = by_inputs(elapsed).unwrap_or(text.between);
-        [self.name.clone(), text.time, between, text.availability, cause.unwrap_or_default()].map(Cell::from).into()
+        let assumed = report.downtime_basis(elapsed).map(|basis| percent(basis.assumed / elapsed.value));
+        let [assumed, cause] = [assumed, cause].map(Option::unwrap_or_default);
+        [self.name.clone(), text.time, between, text.availability, assumed, cause].map(Cell::from).into()
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! May use nothing else of this crate.
 
+pub(crate) mod basis;
 pub(crate) mod block;
 pub(crate) mod markup;
 pub(crate) mod style;

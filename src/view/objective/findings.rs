@@ -43,13 +43,18 @@ fn doubted(report: &Report, weakness: &Weakness) -> Option<Doubted> {
         WeaknessKind::DecisiveAssumption { .. } => None,
         WeaknessKind::IdleWait { .. } if conditions.any(|condition| condition.key == weakness.path) => None,
         WeaknessKind::TransientPeak { .. } if !report.objectives.iter().any(is_met_utilization) => None,
+        // The basis of the downtime has their share.
+        WeaknessKind::ImpliedLinks { .. } if report.rows.iter().any(|row| report.downtime_basis(row).is_some()) => None,
         WeaknessKind::ImpliedLinks { .. } | WeaknessKind::GuessedCause { .. } => Some(Doubted::AnnualDowntime),
         _ => Some(Doubted::All),
     }
 }
 
-/// `the verdict depends on an assumed 10 min (people.dba.decide)`.
+/// `the verdict depends on an assumed 10 min (people.dba.decide)`, unless the basis of its figure says more.
 pub(crate) fn decisive_assumptions(report: &Report, objective: &Verdict) -> Option<String> {
+    if report.basis(objective).is_some() {
+        return None;
+    }
     let mut values = Vec::new();
     for (finding, weakness) in report.doubtful_findings() {
         if let Some(Weakness { kind: WeaknessKind::DecisiveAssumption { value, .. }, subject, .. }) = weakness

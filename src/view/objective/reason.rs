@@ -5,8 +5,8 @@ use super::reason_lines::{annual_amount, budget, chained, percentile, ratio, tas
 use crate::format::block::{Block, Detail};
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
-use crate::format::terms;
 use crate::format::wrap::wrap;
+use crate::format::{basis, terms};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{length, plural, some_of};
 use hadr_core::variants::unmatched_variant;
@@ -35,6 +35,7 @@ impl TextStyle {
         let (word, _) = terms::verdict(verdict.verdict);
         let mut lines = vec![format!("{}: {}", objective_label(report, verdict), result(report, verdict))];
         lines.extend(worst_case(report, verdict).map(|when| format!("worst case: {when}")));
+        lines.extend(basis::of_verdict(report, verdict));
         lines.extend(violations(report, verdict).map(|[how_often, _]| how_often));
         lines.extend(note(report, verdict));
 

@@ -5,17 +5,18 @@ use super::conditions::Conditions;
 use super::estate::Estate;
 use super::findings::{Doubted, doubts};
 use super::{caveats, coverage};
+use crate::annual::year;
 use crate::failure::effects::Effects;
 use crate::failure::{deciding, overload};
 use crate::format::table::{Ink, Table};
-use crate::format::terms;
+use crate::format::{basis, terms};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::estate::{is_estate, named_services};
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::objective::note::{self, Note};
-use hadr_results::{Held, Report, Verdict};
+use hadr_results::{Held, Metric, Report, Verdict};
 
 /// The most overloads with a note each. The others share one.
 const OVERLOADS: usize = 4;
@@ -28,6 +29,8 @@ pub(crate) struct Summary<'a> {
     pub objectives: Vec<Judgment<'a>>,
     /// What qualifies the verdict, and belongs to no single objective.
     pub notes: Vec<SummaryNote>,
+    /// What the highest annual downtime rests on, unless an objective says that of its own.
+    pub downtime_basis: Option<String>,
     /// The findings that can make the annual downtime wrong.
     pub downtime_doubts: Vec<String>,
     /// The worst first.
@@ -47,6 +50,8 @@ pub(crate) struct Headline {
 #[derive(Clone)]
 pub(crate) struct Judgment<'a> {
     pub objective: &'a Verdict,
+    /// How much of its figure is stated, and how much is assumed.
+    pub basis: Option<String>,
     /// Clauses that begin with a word of ours. The conditions that it shares with no other objective come first.
     pub caveats: Vec<String>,
     /// How many of them are conditions.
@@ -69,15 +74,18 @@ impl<'a> Summary<'a> {
             let mut caveats = conditions.only_of(objective);
             let own_conditions = caveats.len();
             caveats.extend(caveats::clauses(report, objective));
-            Judgment { objective, caveats, own_conditions }
+            Judgment { objective, basis: basis::of_verdict(report, objective), caveats, own_conditions }
         };
         let failures = summarize_failures(report);
         let estate = is_estate(report).then(|| Estate::new(report, &objectives));
+        let has_basis = |one: &&Verdict| one.metric == Metric::Unavailability && report.basis(one).is_some();
+        let downtime_basis = if objectives.iter().any(has_basis) { None } else { year::basis_of_first(report) };
         Self {
             headline: estate.as_ref().map_or_else(|| Headline::of(report), Headline::of_estate),
             estate,
             objectives: objectives.into_iter().map(judgment).collect(),
             notes: notes(report, &conditions),
+            downtime_basis,
             downtime_doubts: doubts(report, Doubted::AnnualDowntime),
             deciding: deciding::failure(report, &failures),
             failures,

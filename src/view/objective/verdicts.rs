@@ -77,7 +77,7 @@ fn table(report: &Report, all: &[Judgment], width: usize) -> Table {
     let shared = shared_caveats(all);
 
     let mut table = Table::text(&["", "OBJECTIVES", "measure", "result", "limit", ""]).with_figures(3..5);
-    for Judgment { objective, caveats: clauses, own_conditions } in all {
+    for Judgment { objective, basis, caveats: clauses, own_conditions } in all {
         let (word, ink) = terms::verdict(objective.verdict);
         let [measure, mut result, limit] = figures(report, objective);
         if objective.verdict == Held::Untested {
@@ -94,6 +94,9 @@ fn table(report: &Report, all: &[Judgment], width: usize) -> Table {
         let reason = reason(report, objective);
         if !reason.is_empty() {
             table.row(vec![format!("  {below_name}{}", reason.join(" ")).into()]);
+        }
+        if let Some(basis) = basis {
+            table.note(&format!("{below_name}{}", sentence(basis)));
         }
         let (conditions, clauses) = clauses.split_at(*own_conditions);
         for condition in conditions {

@@ -47,6 +47,7 @@ pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec
         blocks.extend(applications::details(&estate.applications, detail.rows(usize::MAX)).map(Block::Table));
     }
     blocks.extend(other_designs(report));
+    blocks.extend(summary.downtime_basis.clone().map(|text| Block::Paragraph(Ink::Plain, text)));
     blocks.extend(scope(report).map(|text| Block::Paragraph(Ink::Faint, text)));
     let caveats = sampling::doubts(report);
     if !caveats.is_empty() {
@@ -68,7 +69,7 @@ pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec
 
 fn objective_table(report: &Report, judgments: &[Judgment]) -> Table {
     let mut table = Table::text(&["OBJECTIVES", "verdict", "result", "worst case", "missed in", "note"]);
-    for Judgment { objective, caveats, .. } in judgments {
+    for Judgment { objective, basis, caveats, .. } in judgments {
         let (word, ink) = terms::verdict(objective.verdict);
         // The result and the caveats of an agreement say how often it is missed.
         let has_contract = report.contract(objective).is_some();
@@ -77,7 +78,7 @@ fn objective_table(report: &Report, judgments: &[Judgment]) -> Table {
         } else {
             objectives::breaches(report, &objective.name)
         };
-        let mut notes = caveats.clone();
+        let mut notes: Vec<String> = basis.iter().chain(caveats).cloned().collect();
         notes.extend(outages::in_hours(report, objective));
         table.row(vec![
             format!("  {}", objective.name).into(),

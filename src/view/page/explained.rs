@@ -24,7 +24,7 @@ pub fn explained_verdicts(report: &Report) -> (Value, Vec<String>) {
     // Each objective lists all of its conditions, with their keys.
     let shared = Conditions::of(report, &ordered).shared();
     let notes = summary.notes.iter().map(|note| &note.text).filter(|text| !shared.contains(text));
-    let notes = notes.chain(&summary.downtime_doubts);
+    let notes = notes.chain(&summary.downtime_basis).chain(&summary.downtime_doubts);
     let effects = summary.effects(report, "see the failures of the replay").map(|table| {
         let row = |cells: Vec<&str>| Vec::from_iter(cells.into_iter().map(|text| writer.backticks.to_quotes(text)));
         Vec::from_iter(table.texts().into_iter().map(row))
@@ -80,7 +80,7 @@ impl Writer<'_> {
     fn objective(&mut self, judgment: &Judgment) -> Value {
         let Self { report, backticks, .. } = *self;
         let verdict = judgment.objective;
-        let caveats = &judgment.caveats[judgment.own_conditions..];
+        let caveats = judgment.basis.iter().chain(&judgment.caveats[judgment.own_conditions..]);
         let reason = report.reason(&verdict.name);
         let mut remarks =
             vec![reason.map_or(reason::absence(verdict).into(), |reason| reason::source(verdict, reason))];
@@ -93,7 +93,7 @@ impl Writer<'_> {
             "when": verdict.when,
             "worst_case": objectives::worst_case(report, verdict),
             "reason": reason_lines::for_slide(report, verdict),
-            "caveats": caveats.iter().map(|clause| backticks.to_quotes(&sentence(clause))).collect::<Vec<_>>(),
+            "caveats": caveats.map(|clause| backticks.to_quotes(&sentence(clause))).collect::<Vec<_>>(),
             "is_conditional": report.is_conditional(verdict),
             "conditions": self.conditions(verdict),
             "terms": reason.map(|reason| self.terms(verdict, reason)).unwrap_or_default(),

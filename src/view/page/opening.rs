@@ -131,10 +131,10 @@ fn objective_list(report: &Report, all: &[Judgment], backticks: Backticks) -> Ma
     }
 }
 
-fn verdict(report: &Report, Judgment { objective, caveats, .. }: &Judgment, backticks: Backticks) -> Markup {
+fn verdict(report: &Report, Judgment { objective, basis, caveats, .. }: &Judgment, backticks: Backticks) -> Markup {
     let (word, ink) = terms::verdict(objective.verdict);
     let reason: Vec<String> = size_of_miss(objective).into_iter().chain(verdicts::reason(report, objective)).collect();
-    let mut notes: Vec<String> = caveats.iter().map(|clause| verdicts::sentence(clause)).collect();
+    let mut notes: Vec<String> = basis.iter().chain(caveats).map(|clause| verdicts::sentence(clause)).collect();
     notes.extend(outages::in_hours(report, objective));
     html! {
         li.(ink.class()) {
@@ -165,6 +165,7 @@ fn downtime(report: &Report, summary: &Summary, backticks: Backticks) -> Markup 
             div.panel #downtime {
                 h3 { "Downtime a year" }
                 @if let Some(most) = most { p { (backticks.html(&verdicts::sentence(&most))) } }
+                @if let Some(basis) = &summary.downtime_basis { p { (backticks.html(basis)) } }
                 @if !doubts.is_empty() { p.doubtful { (backticks.html(&doubts.join(" "))) } }
                 @if let Some(scope) = scope { p.faint { (backticks.html(&scope)) } }
             }

@@ -97,6 +97,7 @@ fn objective(judgment: &Judgment, report: &Report, backticks: Backticks) -> Obje
     let value = objectives::value(verdict);
     // An estimate of zero is only a bound, which the result states.
     let is_bound = verdict.value == 0.0 && verdict.interval.is_some_and(|(_, high)| high > 0.0);
+    let caveats = judgment.basis.iter().chain(&judgment.caveats);
     ObjectiveCaption {
         name: verdict.name.clone(),
         label: Some(objective_label(report, verdict)).filter(|label| *label != verdict.name),
@@ -107,7 +108,7 @@ fn objective(judgment: &Judgment, report: &Report, backticks: Backticks) -> Obje
         used: (used(verdict).min(1.0) * 1e3).round() / 1e3,
         when: verdict.when.clone(),
         reason: reason_lines::lines(report, verdict),
-        caveats: judgment.caveats.iter().map(|clause| backticks.to_quotes(&sentence(clause))).collect(),
+        caveats: caveats.map(|clause| backticks.to_quotes(&sentence(clause))).collect(),
         asks: Some(objectives::limit(report, verdict).map_or("unknown".into(), |_| scope::asks(verdict))),
         remark: remark(report, verdict),
         keys: report.reason(&verdict.name).map(Reason::key_paths).unwrap_or_default(),

@@ -56,6 +56,7 @@ impl TextStyle {
 
     fn annual_figures(self, report: &Report, summary: &Summary) -> String {
         let mut text = year::summary(report).map(|table| self.table(&table)).unwrap_or_default();
+        text.extend(summary.downtime_basis.iter().map(|basis| self.message(&format!("  {basis}"))));
         text.extend(data_risk::sentence(report).map(|sentence| self.paragraph(Ink::Plain, &(sentence + "."), 2)));
         match summary.downtime_doubts.len() {
             // Each application of an estate can have the same doubt.

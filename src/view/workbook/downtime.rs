@@ -3,7 +3,7 @@
 use super::sheet::{BARS, BarChart, Sheet, Unit};
 use crate::annual::outages::{by_subject, is_cut_set};
 use crate::annual::year::downtimes;
-use crate::format::terms;
+use crate::format::{basis, terms};
 use hadr_core::ordering::SharedSort;
 use hadr_results::annual::mean_downtime::MeanDowntime;
 use hadr_results::{Metric, PLANNED, Report, Row};
@@ -47,6 +47,7 @@ fn table(report: &Report, weighted: &Subjects, elapsed: &Subjects) -> Sheet {
         row.text("top cause", &cause_name.unwrap_or_default());
         row.number("its share", Unit::Percent, cause.map(|cause| cause.value / total.value));
         row.text("note", note(total));
+        row.text("rests on", &basis::of_downtime(report, total).unwrap_or_default());
     }
     for mean in MeanDowntime::all(report) {
         let row = sheet.row();

@@ -12,7 +12,7 @@ use hadr_results::{Held, Report, Verdict};
 pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
     let mut sheet = Sheet::new("Verdicts", "Each objective, with what limits its verdict; misses come first.");
     sheet.notes.extend(objectives::statistic(report).map(|statistic| format!("The {statistic}.")));
-    for Judgment { objective, caveats, own_conditions } in judgments {
+    for Judgment { objective, basis, caveats, own_conditions } in judgments {
         let unit = unit(objective);
         let target = objectives::limit(report, objective);
         let row = sheet.row();
@@ -28,6 +28,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
         row.text("conditions", &clauses(&conditions).join("; "));
         row.text("note", &caveats[*own_conditions..].join("; "));
         row.text("applications", &named_services(report, objective).join(", "));
+        row.text("rests on", basis.as_deref().unwrap_or_default());
     }
     sheet
 }

@@ -2,6 +2,7 @@
 
 use super::key::ScenarioKey;
 use crate::fields::{fields, macro_rules_derive};
+use crate::figure::cut_set::CutSet;
 use hadr_core::numerals::endless;
 use serde::{Deserialize, Serialize};
 
@@ -57,6 +58,10 @@ pub struct Term {
     /// None if no key sets it. For a cut set, the entry of its first component.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<ScenarioKey>,
+    /// The components of a cut set.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cut_set: Option<CutSet>,
 }
 
 /// What a term measures.
@@ -131,7 +136,7 @@ pub enum FactorKind {
 impl Term {
     #[doc(hidden)]
     pub fn new(kind: TermKind, value: f64, text: String, path: Option<String>) -> Self {
-        Self { kind, value, text, key: path.map(ScenarioKey::new) }
+        Self { kind, value, text, key: path.map(ScenarioKey::new), cut_set: None }
     }
 }
 

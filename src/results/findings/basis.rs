@@ -1,0 +1,241 @@
+//! Divides each recovery time, data loss and annual figure into what the file states and what is assumed.
+
+use super::assumptions::{FailureModes, failure_modes};
+use crate::figure::basis::{AssumedKind, AssumedPart, Basis, Profile};
+use crate::figure::cut_set::{Cause, CauseKind, CutSet};
+use crate::objective::reason::{Arithmetic, Reason, Term, TermKind, Wait, WaitKind};
+use crate::report::subjects::is_estate;
+use crate::{Bottleneck, Kind, Loss, Metric, Report, ReportBuilder, Row, Scope, Verdict};
+use hadr_scenario::{Design, Rate, Unconfirmed, corruption_name, outage_name, without_place};
+use std::collections::BTreeMap;
+
+/// The trial of a reason stands for its verdict if their figures differ by at most this share.
+const SAME_FIGURE: f64 = 0.01;
+/// A smaller share of a figure is rounding error.
+const ROUNDING: f64 = 1e-9;
+
+/// Call it while the keys of the reasons still name their places. A list of applications has its questions instead.
+pub fn add_bases(report: &mut ReportBuilder, design: &Design) {
+    if is_estate(report) {
+        return;
+    }
+    let mut divider = Divider { design, report, known: BTreeMap::new() };
+    let mut of_rows = divider.of_rows(&report.rows);
+    of_rows.extend(divider.of_rows(report.clock_time_rows()));
+    let of_verdicts: Vec<_> =
+        report.objectives.iter().map(|verdict| (verdict.name.clone(), divider.of_verdict(verdict, &of_rows))).collect();
+
+    let extension = report.extension_mut();
+    for (row, basis) in of_rows {
+        extension.set_basis(&row, basis);
+    }
+    for (name, basis) in of_verdicts {
+        extension.objectives.entry(name).or_default().basis = basis;
+    }
+}
+
+struct Divider<'a> {
+    design: &'a Design,
+    report: &'a Report,
+    /// By path. Each answer scans the assumptions of the design.
+    known: BTreeMap<String, Option<Unconfirmed>>,
+}
+
+impl<'a> Divider<'a> {
+    fn of_verdict(&mut self, verdict: &Verdict, of_rows: &[(Row, Basis)]) -> Option<Basis> {
+        let Reason { arithmetic, value, .. } = self.report.reason(&verdict.name)?;
+        if !value.is_normal() || (verdict.value / value - 1.0).abs() > SAME_FIGURE {
+            return None;
+        }
+        let mut basis = Basis::default();
+        match arithmetic {
+            Arithmetic::Recovery(path) => {
+                for wait in &path.waits {
+                    self.add_wait(wait, &mut basis);
+                }
+            }
+            Arithmetic::DataLoss(sum) => {
+                // The key of any other term permits the loss, but does not set its amount.
+                let is_set =
+                    |term: &&Term| matches!(term.kind, TermKind::Lag | TermKind::CopyAge | TermKind::Undetected);
+                for term in sum.terms.iter().filter(is_set) {
+                    self.add_time(term.key.as_ref().map(|key| &*key.path), term.value, &mut basis);
+                }
+            }
+            Arithmetic::Annual(sum) => {
+                let id = verdict.figure.as_ref()?;
+                // The rows list more causes than a reason does.
+                if let Some((_, basis)) = of_rows.iter().find(|(row, _)| id.has_subject_of(row) && row.value == *value)
+                {
+                    return Some(basis.clone());
+                }
+                let is_outage = verdict.metric == Metric::Unavailability && id.measure.row_feature().is_none();
+                for term in &sum.terms {
+                    if let Some(cut_set) = &term.cut_set {
+                        self.add_cause(cut_set, term.value, is_outage.then_some(&sum.subject), &mut basis);
+                    }
+                }
+            }
+            Arithmetic::Utilization(_) | Arithmetic::Backlog(_) => return None,
+        }
+        Some(completed(basis, *value))
+    }
+
+    /// The annual downtime of each user group and feature.
+    fn of_rows(&mut self, rows: &[Row]) -> Vec<(Row, Basis)> {
+        let annual = || rows.iter().filter(|row| row.metric == Metric::Unavailability && row.scope() == Scope::Year);
+        let mut by_subject: BTreeMap<_, Basis> = BTreeMap::new();
+        for row in annual() {
+            if let Some(cut_set) = self.report.stored_cut_set(row) {
+                let users = row.feature.is_none().then_some(&*row.of);
+                self.add_cause(cut_set, row.value, users, by_subject.entry((&row.of, &row.feature)).or_default());
+            }
+        }
+        let mut all = Vec::new();
+        for total in annual().filter(|row| row.because.is_none()) {
+            let basis = by_subject.remove(&(&total.of, &total.feature));
+            all.extend(basis.map(|basis| (total.clone(), completed(basis, total.value))));
+        }
+        all
+    }
+
+    /// A wait for a busy team consists of its other tasks.
+    fn add_wait(&mut self, wait: &Wait, basis: &mut Basis) {
+        match &wait.key {
+            _ if !wait.parts.is_empty() => wait.parts.iter().for_each(|part| self.add_wait(part, basis)),
+            // Only one of a service's `outages` has no key, and it has no default either.
+            None if wait.kind == WaitKind::Repair => basis.stated += wait.duration,
+            key => self.add_time(key.as_ref().map(|key| &*key.path), wait.duration, basis),
+        }
+    }
+
+    fn add_time(&mut self, key: Option<&str>, value: f64, basis: &mut Basis) {
+        match key.map(|key| self.unconfirmed(key)) {
+            Some(Some(unconfirmed)) => basis.assume(part(AssumedKind::Time, unconfirmed, value)),
+            Some(None) => basis.stated += value,
+            None => {}
+        }
+    }
+
+    /// A cut set is assumed if the rate of any of its components is. A single failure with a stated rate is divided as
+    /// the critical path of these `users` is. They are none for a figure that such a path does not explain.
+    fn add_cause(&mut self, cut_set: &CutSet, value: f64, users: Option<&str>, basis: &mut Basis) {
+        let causes = &cut_set.0;
+        if causes.is_empty() {
+            basis.normal_operation += value;
+            return;
+        }
+        if causes.iter().all(|cause| cause.kind == CauseKind::Maintenance) {
+            basis.planned += value;
+            return;
+        }
+        // An outage without end lasts as long as the horizon does.
+        if causes.iter().any(|cause| cause.kind == CauseKind::DataLoss) {
+            return;
+        }
+
+        let paths = users.map(|users| self.paths(cut_set, users)).unwrap_or_default();
+        let rates: &[Rate] = if paths.is_empty() { &Rate::ALL } else { &[Rate::Mtbf] };
+        // Places and links come last in a cut set, and are the likelier to be missing from the file.
+        for cause in causes.iter().rev() {
+            if let Some(unconfirmed) = self.rate_keys(cause, rates).iter().find_map(|key| self.unconfirmed(key)) {
+                return basis.assume(part(kind_of(cause), unconfirmed, value));
+            }
+        }
+        if paths.is_empty() {
+            basis.stated += value;
+        }
+        let total: f64 = paths.iter().map(|path| path.duration()).sum();
+        for ((from, to, _), key) in paths.iter().flat_map(|path| path.waits.iter().zip(&path.keys)) {
+            let share = value * (to - from) / total;
+            match key {
+                Some(key) => self.add_time(Some(key), share, basis),
+                None => basis.stated += share,
+            }
+        }
+    }
+
+    /// The critical paths of the simulated failures that are this cut set. An SLA has none, since it covers its outages.
+    fn paths(&self, cut_set: &CutSet, users: &str) -> Vec<&'a Bottleneck> {
+        let [cause @ Cause { count: 1, .. }] = &cut_set.0[..] else { return Vec::new() };
+        if self.sla_key(cause).is_some() {
+            return Vec::new();
+        }
+        let name = cut_set.failure();
+        let is_meant = |failure: &&Loss| match cause.kind {
+            CauseKind::Instance => matches!(failure.kind, Kind::Instance | Kind::Leader) && failure.of == cause.subject,
+            _ => name.as_ref() == Some(&failure.name),
+        };
+        let failures = self.report.losses.iter().filter(is_meant);
+        let paths = failures.filter_map(|failure| self.report.bottlenecks().get(&failure.name)?.get(users));
+        paths.filter(|path| path.duration().is_normal()).collect()
+    }
+
+    fn sla_key(&self, cause: &Cause) -> Option<String> {
+        let modes = failure_modes(cause, &self.design.scenario);
+        let entry = modes.map_or_else(|| format!("services.{}", cause.subject), |modes| modes.entry);
+        Some(format!("{entry}.sla")).filter(|key| self.design.states(key))
+    }
+
+    /// The keys that set these `rates` of a component.
+    fn rate_keys(&self, cause: &Cause, rates: &[Rate]) -> Vec<String> {
+        if let Some(sla) = self.sla_key(cause) {
+            return vec![sla];
+        }
+        let Some(FailureModes { entry, default, stated }) = failure_modes(cause, &self.design.scenario) else {
+            return Vec::from_iter(self.entry_with_rate(cause));
+        };
+        let mut keys = Vec::new();
+        for rate in rates {
+            if rate.is_inherited_by(stated) {
+                keys.push(format!("assume.{default}.{}", rate.key()));
+            }
+            let own = stated.into_iter().flatten().map(|(mode, _)| format!("{entry}.failures.{mode}.{}", rate.key()));
+            keys.extend(own.filter(|key| self.design.states(key)));
+        }
+        keys
+    }
+
+    /// The entry of a bad release, an outage or a corruption. Their rates have no defaults, but can be guessed.
+    fn entry_with_rate(&self, cause: &Cause) -> Option<String> {
+        if cause.kind == CauseKind::Release {
+            return Some(format!("bad_releases.{}", cause.subject));
+        }
+        for (name, service) in &self.design.scenario.services {
+            let owner = without_place(name);
+            if let Some(entry) = service.outages.keys().find(|entry| outage_name(owner, entry) == cause.subject) {
+                return Some(format!("services.{name}.outages.{entry}"));
+            }
+            if let Some(entry) = service.corruptions.keys().find(|entry| corruption_name(owner, entry) == cause.subject)
+            {
+                return Some(format!("services.{name}.corruptions.{entry}"));
+            }
+        }
+        None
+    }
+
+    fn unconfirmed(&mut self, path: &str) -> Option<Unconfirmed> {
+        self.known.entry(path.into()).or_insert_with(|| self.design.unconfirmed(path)).clone()
+    }
+}
+
+fn kind_of(cause: &Cause) -> AssumedKind {
+    match cause.kind {
+        CauseKind::Site | CauseKind::OnlySite => AssumedKind::Site,
+        CauseKind::Zone => AssumedKind::Zone,
+        CauseKind::Link => AssumedKind::Link,
+        CauseKind::Instance | CauseKind::Maintenance => AssumedKind::Server,
+        CauseKind::Release | CauseKind::Outage | CauseKind::Corruption | CauseKind::DataLoss => AssumedKind::Service,
+    }
+}
+
+fn part(kind: AssumedKind, Unconfirmed { path, is_guess, product }: Unconfirmed, value: f64) -> AssumedPart {
+    let profile = product.map(|product| Profile { name: product.name.into(), is_measured: product.is_measured() });
+    AssumedPart { kind, key: path, value, is_guess, profile }
+}
+
+/// Counts the rest of a `figure` as other.
+fn completed(basis: Basis, figure: f64) -> Basis {
+    let rest = figure - basis.total();
+    Basis { other: if rest > ROUNDING * figure { rest } else { 0.0 }, ..basis }
+}
