@@ -146,7 +146,12 @@ fn conversion(senders: &[&Use<'_>], from: &str, to: &str) -> String {
         return PER_INSTANCE.into();
     }
     if senders.iter().any(|sender| !sender.path.contains(".needs.")) {
-        return format!("{SAME}, or let a service that needs this one convert it with `load`");
+        let same = if from == "users" && !to.contains('/') {
+            "a `count` is always in users, so write the capacity in `users` too"
+        } else {
+            SAME
+        };
+        return format!("{same}, or let a service that needs this one convert it with `load`");
     }
     let callers: BTreeSet<&str> = senders.iter().map(|sender| without_place(sender.by)).collect_tree();
     let help = format!("{SAME}, or convert it with `load` in the `needs` of {}", all(&callers));

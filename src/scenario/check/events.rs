@@ -101,14 +101,20 @@ fn recovery_place(checker: &mut Checker<'_>, name: &str, service: &Service) {
 
 fn check_event(checker: &mut Checker<'_>, path: &str, event: &Event, changes_demand: bool) {
     for (word, names) in [("crash", &event.crash), ("kill", &event.kill), ("start", &event.orders.start)] {
-        instances(checker, &format!("{path}.{word}"), names);
+        for (at, name) in (1..).zip(names) {
+            let path = format!("{path}.{word}.{at}");
+            if word != "start" && !is_service(name, checker.scenario) && site(checker.scenario, name).is_some() {
+                let help = format!("a place takes `outage` instead of `{word}`, or `destroy` if its data is lost too");
+                checker.error(&path, format!("{} is a place, not a service", quote(name)), help);
+            } else {
+                instance(checker, &path, name);
+            }
+        }
     }
     for (at, name) in (1..).zip(&event.destroy) {
         let path = format!("{path}.destroy.{at}");
         let scenario = checker.scenario;
-        let is_service =
-            name.contains(['/', '@']) || scenario.services.contains_key(&**name) || !each(scenario, name).is_empty();
-        if is_service && site(scenario, name).is_none() {
+        if is_service(name, scenario) && site(scenario, name).is_none() {
             instance(checker, &path, name);
         } else {
             places::known(checker, &path, name);
@@ -119,6 +125,11 @@ fn check_event(checker: &mut Checker<'_>, path: &str, event: &Event, changes_dem
         let help = "only `crash`, `kill`, `outage`, `destroy`, `cut` and `demand` have a duration";
         checker.without_effect(path, "for", help);
     }
+}
+
+/// Whether a name is meant as that of a service or of an instance.
+fn is_service(name: &str, scenario: &Scenario) -> bool {
+    name.contains(['/', '@']) || scenario.services.contains_key(name) || !each(scenario, name).is_empty()
 }
 
 fn demand(checker: &mut Checker<'_>, path: &str, event: &EventExtension) {

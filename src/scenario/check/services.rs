@@ -127,12 +127,18 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
     let is_hosted = service.runs_on.is_some() && service.failures.is_none();
     // A plain `mttr` has been expanded into `failures`.
     let states_duration = checker.notes.positions.contains_key(&format!("{path}.mttr"));
-    let of_servers = ["instances", if states_duration { "mtbf" } else { "failures" }, "repair", "runs_on"];
+    let of_servers = [if states_duration { "mtbf" } else { "failures" }, "repair", "runs_on"];
     let add_capacity = load::add_capacity(checker.scenario);
-    let rules: [(bool, &[&str], &str); 8] = [
+    let rules: [(bool, &[&str], &str); 9] = [
         (has_members, &OF_INSTANCES, of_members),
         // With `failover`, callers may use the health check to find a new primary.
         (has_members && service.failover.is_none(), &["health_check"], of_members),
+        (
+            service.sla.is_some(),
+            &["instances"],
+            "an `sla` is that of the whole service: for servers with an SLA each, make each a service, and list them \
+             as the `members` of another; or replace `sla` with `mtbf` and `mttr`",
+        ),
         (
             service.sla.is_some(),
             &of_servers,

@@ -361,7 +361,9 @@ fn meant_products(section: &str, name: &str) -> Vec<&'static str> {
         }
     }
     if meant.is_empty() {
-        meant.extend(nearest(&name, data::products(section)));
+        // A name that differs more is that of another product, as `elasticsearch` is beside `elasticache`.
+        let is_similar = |product: &&str| product.len().abs_diff(name.len()) <= 1;
+        meant.extend(nearest(&name, data::products(section).filter(is_similar)));
     }
     meant
 }

@@ -181,6 +181,9 @@ fn whole_number(text: &str) -> Option<String> {
     {
         return Some(format!("write `{count}`"));
     }
+    if let Some((count, "connections" | "sessions" | "calls" | "mailboxes" | "phones")) = text.split_once(' ') {
+        return Some(format!("count them as users: write `{}`", value::count(count)?));
+    }
     let (count, place) = text.split_once(" per ")?;
     if !["region", "site", "datacenter", "zone"].contains(&place) {
         return None;

@@ -434,7 +434,9 @@ fn expected(shape: &Shape) -> (&str, &str) {
         Shape::Bool => ("`true` or `false`", "write one of the two"),
         Shape::List(..) => LIST,
         Shape::Names(_) => NAMES,
-        Shape::Word => ("a keyword without a value", "remove what follows it"),
+        Shape::Word => {
+            ("this keyword to stand alone", "it has no settings: write only the word, without braces or a colon")
+        }
         Shape::Object(_) | Shape::Choice(_) | Shape::Overrides(_) => OBJECT,
     }
 }

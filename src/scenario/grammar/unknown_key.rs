@@ -238,6 +238,11 @@ fn advice(object: &Object, owner: &Node<'_>, entry: &Entry<'_>) -> Option<String
         ("event", "mtbf" | "afr") => {
             "remove it: an incident happens once; a rate belongs in the `failures` of a service, place or link".into()
         }
+        ("rates", "availability" | "uptime" | "sla") => {
+            format!(
+                "a failure mode takes `mtbf`; a service, place or link can have `sla: {value}` in place of `failures`"
+            )
+        }
         ("rates" | "outage", "corrupt" | "corrupts") => {
             let mtbf = owner.get("mtbf").map_or("10 years".into(), ToString::to_string);
             let rate = code(&format!("corruptions: {{ransomware: {{mtbf: {mtbf}}}}}"));
