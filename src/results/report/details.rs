@@ -194,19 +194,13 @@ impl Report {
     /// The note of a verdict, without what only repeats the figure and the target.
     #[doc(hidden)]
     pub fn explanation(&self, verdict: &Verdict) -> Option<String> {
-        self.explanation_without(verdict, |_| false)
-    }
-
-    /// Like `explanation`, but also omits the notes for which `is_shown` holds, since they appear elsewhere.
-    #[doc(hidden)]
-    pub fn explanation_without(&self, verdict: &Verdict, is_shown: impl Fn(&Note) -> bool) -> Option<String> {
         let mut notes = self.notes(verdict).to_vec();
         let conditions = self.conditions(verdict).unwrap_or_default();
         if notes.is_empty() && conditions.is_empty() {
             let text = verdict.note.as_ref()?;
             return earlier::stated_figure(verdict).is_none().then(|| text.clone());
         }
-        notes.retain(|note| !note.repeats_figure() && !is_shown(note));
+        notes.retain(|note| !note.repeats_figure());
         note::with_conditions(&notes, conditions, verdict)
     }
 

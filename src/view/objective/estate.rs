@@ -1,7 +1,8 @@
 //! What the views of an estate say in place of its RTOs and RPOs.
 
 use super::applications::NAMED;
-use super::{caveats, objectives, reason_lines};
+use super::remarks::{self, Selection};
+use super::{objectives, reason_lines};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{one_line, some_of};
@@ -30,12 +31,12 @@ struct Remark {
 
 impl Estate {
     /// The remarks follow the order of `objectives`.
-    pub fn new(report: &Report, objectives: &[&Verdict]) -> Self {
+    pub fn new(report: &Report, objectives: &[&Verdict], selection: Selection) -> Self {
         let applications = applications_of(report, objectives);
         Self {
             headline: Headline::among(report, objectives, &applications),
             questions: questions(report),
-            remarks: remarks(report, objectives, &applications),
+            remarks: remarks(report, objectives, &applications, selection),
             applications,
         }
     }
@@ -58,7 +59,12 @@ impl Estate {
     }
 }
 
-fn remarks(report: &Report, objectives: &[&Verdict], applications: &[Application]) -> Vec<String> {
+fn remarks(
+    report: &Report,
+    objectives: &[&Verdict],
+    applications: &[Application],
+    selection: Selection,
+) -> Vec<String> {
     let mut all: Vec<Remark> = Vec::new();
     let mut statements = Vec::new();
     let misses = objectives.iter().filter(|objective| objective.verdict == Held::Missed);
@@ -72,7 +78,7 @@ fn remarks(report: &Report, objectives: &[&Verdict], applications: &[Application
             continue;
         }
         statements.extend(statements_of(report, objective));
-        let mut clauses = clauses(report, objective, applications);
+        let mut clauses = clauses(report, objective, applications, selection);
         // The headline names a failure only if it is behind every miss.
         if objective.verdict == Held::Missed && worst_cases.len() > 1 {
             clauses.extend(terms::worst_case(report, objective).map(|name| format!("the worst case is {name}")));
@@ -106,9 +112,10 @@ fn statements_of(report: &Report, objective: &Verdict) -> Vec<String> {
 }
 
 /// The caveats of an objective that no row and no statement shows.
-fn clauses(report: &Report, objective: &Verdict, applications: &[Application]) -> Vec<String> {
-    let mut clauses = caveats::clauses(report, objective);
+fn clauses(report: &Report, objective: &Verdict, applications: &[Application], selection: Selection) -> Vec<String> {
+    let mut clauses = remarks::of_verdict(report, objective, selection);
     for note in report.notes(objective) {
+        let Some(note) = &remarks::selected(report, note, selection) else { continue };
         let is_shown = match note {
             Note::MissedBy { .. } | Note::MarkedUntested { .. } | Note::GuestsWithoutHost { .. } => true,
             Note::UsersDownLonger { subject, duration, .. } => {

@@ -1,7 +1,8 @@
 //! What `hadr explain` prints: all reasons, and then the changes that pass. The text only grows during the
 //! search for these, so it can be printed in parts.
 
-use super::objectives;
+use super::{objectives, remarks};
+use crate::failure::scope;
 use crate::format::style::TextStyle;
 use crate::format::table::Ink;
 use crate::format::terms;
@@ -10,7 +11,7 @@ use hadr_core::phrase::{one_line, plural, quote, some_of};
 use hadr_results::estate::{Application, applications, is_estate, objective_label};
 use hadr_results::figure::amount::{data, percent, time};
 use hadr_results::studies::explanation::{ExplainedFigure, ExplainedObjective, Explanation, Fix, Hunk};
-use hadr_results::{Condition, Held, Kind, Metric, Report, Verdict};
+use hadr_results::{Held, Metric, Report, Verdict};
 
 /// The indentation of the further lines of a note.
 const HANG: usize = 6;
@@ -183,6 +184,10 @@ fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &s
     let mut text = style.paragraph(Ink::Plain, &format!("{opening}{}", proposal(fix)), HANG);
     text += &diff(explanation.file.as_deref().unwrap_or_default(), &fix.diff, style.color);
     text += &remark(style, &format!("verified: {}", outcome(&explanation.report, missed, fix)));
+    if fix.is_requirement {
+        text +=
+            &remark(style, "note: `guessed` marks the new value as untested; remove that entry once it is confirmed");
+    }
     text + &closing(&explanation.report, fix, style)
 }
 
@@ -250,10 +255,9 @@ pub(crate) fn cost(report: &Report, fix: &Fix) -> String {
 fn no_fix(report: &Report, objective: &ExplainedObjective, subject: &str, style: TextStyle) -> String {
     let note = format!("note: {subject}no fix found among the variants, counts, standard edits and shorter times");
     let mut text = style.paragraph(Ink::Plain, &note, HANG);
-    let worst = report.losses.iter().find(|failure| objective.verdict.when.as_ref() == Some(&failure.name));
-    let mut conditions = objective.verdict.figure.iter().flat_map(|figure| &figure.measure.conditions);
-    if let Some(incident) = worst.filter(|failure| failure.kind == Kind::Incident && failure.is_standard())
-        && !conditions.any(|condition| matches!(condition, Condition::After(Kind::Incident) | Condition::AfterListed))
+    // With an `after`, the remarks on the verdict have this advice.
+    if let Some(incident) = remarks::deciding_incident(report, &objective.verdict)
+        && scope::only_after(&objective.verdict).is_none()
     {
         let name = quote(&incident.name);
         text += &remark(

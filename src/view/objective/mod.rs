@@ -3,7 +3,6 @@
 //! May use `format`, `failure` and `annual`.
 
 pub(crate) mod applications;
-mod caveats;
 pub(crate) mod conditions;
 pub(crate) mod coverage;
 pub(crate) mod estate;
@@ -13,5 +12,6 @@ pub(crate) mod objectives;
 pub(crate) mod questions;
 pub mod reason;
 pub(crate) mod reason_lines;
+pub(crate) mod remarks;
 pub(crate) mod summary;
 pub(crate) mod verdicts;

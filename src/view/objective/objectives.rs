@@ -181,35 +181,6 @@ pub(crate) fn violations(report: &Report, objective: &Verdict) -> Option<[String
     ])
 }
 
-/// The note to show with an objective's result, if any.
-pub(crate) fn note(report: &Report, objective: &Verdict) -> Option<String> {
-    let Some(contract) = report.contract(objective) else {
-        let mut notes = Vec::from_iter(report.explanation(objective).or_else(|| standard_note(objective)));
-        if scope::passes_only_in_hours(objective) {
-            notes.push("failures outside its hours are not covered".into());
-        }
-        return (!notes.is_empty()).then(|| notes.join("; "));
-    };
-    let mut notes = Vec::new();
-    notes.extend(contract.years_with_miss.iter().map(|years| format!("at least one miss in {}", how_many(years))));
-    if objective.metric == Metric::Unavailability {
-        notes.push("the verdict is on the mean".into());
-    }
-    notes.extend(report.explanation_without(objective, |note| matches!(note, Note::WindowsMissed { .. })));
-    notes.extend(standard_note(objective));
-    (!notes.is_empty()).then(|| notes.join("; "))
-}
-
-pub(crate) fn standard_note(objective: &Verdict) -> Option<String> {
-    let standard = match objective.verdict {
-        Held::Untested if objective.is_annual() => Some("no year was simulated"),
-        Held::Untested => Some("it covers none of the simulated failures; change its `after`, or add an incident"),
-        Held::Undecided if objective.is_annual() => Some("the 95% confidence interval includes the target"),
-        _ => None,
-    };
-    standard.map(String::from)
-}
-
 /// The failure, or for an annual figure the user group or service if there are several.
 pub(crate) fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
     let when = match objective.when.as_deref() {

@@ -1,7 +1,8 @@
 //! The arithmetic behind a verdict, in full.
 
-use super::objectives::{note, result, violations, worst_case};
+use super::objectives::{result, worst_case};
 use super::reason_lines::{annual_amount, budget, chained, percentile, ratio, task_name};
+use super::remarks;
 use crate::format::block::{Block, Detail};
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
@@ -36,8 +37,7 @@ impl TextStyle {
         let mut lines = vec![format!("{}: {}", objective_label(report, verdict), result(report, verdict))];
         lines.extend(worst_case(report, verdict).map(|when| format!("worst case: {when}")));
         lines.extend(basis::of_verdict(report, verdict));
-        lines.extend(violations(report, verdict).map(|[how_often, _]| how_often));
-        lines.extend(note(report, verdict));
+        lines.extend(remarks::with_conditions(report, verdict));
 
         let indent = length(word) + 2;
         let mut text = String::new();

@@ -114,6 +114,7 @@ fn circumstances(path: &CriticalPath) -> Option<String> {
     {
         let start = match longest {
             Some(_) if awaits_absent_operator(path) => "Recovery waits for a repair, because",
+            Some(_) if obstacle.kind == ObstacleKind::Quorum => "There is no quorum:",
             Some(_) => "Meanwhile,",
             None => "There is no lasting recovery, because",
         };

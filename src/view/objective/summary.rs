@@ -3,23 +3,17 @@
 
 use super::conditions::Conditions;
 use super::estate::Estate;
-use super::findings::{Doubted, doubts};
-use super::{caveats, coverage};
+use super::remarks::{self, Doubted, Selection, SummaryNote};
 use crate::annual::year;
+use crate::failure::deciding;
 use crate::failure::effects::Effects;
-use crate::failure::{deciding, overload};
 use crate::format::table::{Ink, Table};
 use crate::format::{basis, terms};
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_core::phrase::plural;
 use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::estate::{is_estate, named_services};
-use hadr_results::failure::overload::PoolOverload;
-use hadr_results::objective::note::{self, Note};
 use hadr_results::{Held, Metric, Report, Verdict};
-
-/// The most overloads with a note each. The others share one.
-const OVERLOADS: usize = 4;
 
 pub(crate) struct Summary<'a> {
     pub headline: Headline,
@@ -58,14 +52,12 @@ pub(crate) struct Judgment<'a> {
     pub own_conditions: usize,
 }
 
-pub(crate) struct SummaryNote {
-    pub text: String,
-    /// The overload that it states, for the views that also draw it.
-    pub overload: Option<PoolOverload>,
-}
-
 impl<'a> Summary<'a> {
     pub fn of(report: &'a Report) -> Self {
+        Self::with(report, Selection::All)
+    }
+
+    pub fn with(report: &'a Report, selection: Selection) -> Self {
         let mut objectives: Vec<&Verdict> = report.objectives.iter().collect();
         let rank = |one: &Verdict| (one.verdict.rank(), one.verdict == Held::Missed && report.is_conditional(one));
         objectives.shared_sort_by(|a, b| rank(a).cmp(&rank(b)).then(used(b).total_cmp(&used(a))));
@@ -73,20 +65,20 @@ impl<'a> Summary<'a> {
         let judgment = |objective| {
             let mut caveats = conditions.only_of(objective);
             let own_conditions = caveats.len();
-            caveats.extend(caveats::clauses(report, objective));
+            caveats.extend(remarks::of_verdict(report, objective, selection));
             Judgment { objective, basis: basis::of_verdict(report, objective), caveats, own_conditions }
         };
         let failures = summarize_failures(report);
-        let estate = is_estate(report).then(|| Estate::new(report, &objectives));
+        let estate = is_estate(report).then(|| Estate::new(report, &objectives, selection));
         let has_basis = |one: &&Verdict| one.metric == Metric::Unavailability && report.basis(one).is_some();
         let downtime_basis = if objectives.iter().any(has_basis) { None } else { year::basis_of_first(report) };
         Self {
             headline: estate.as_ref().map_or_else(|| Headline::of(report), Headline::of_estate),
             estate,
             objectives: objectives.into_iter().map(judgment).collect(),
-            notes: notes(report, &conditions),
+            notes: remarks::of_design(report, &conditions, selection),
             downtime_basis,
-            downtime_doubts: doubts(report, Doubted::AnnualDowntime),
+            downtime_doubts: remarks::doubts(report, Doubted::AnnualDowntime),
             deciding: deciding::failure(report, &failures),
             failures,
         }
@@ -96,20 +88,6 @@ impl<'a> Summary<'a> {
     pub fn listed(&self, report: &Report) -> Vec<Judgment<'a>> {
         let is_listed = |one: &&Judgment| self.estate.is_none() || named_services(report, one.objective).is_empty();
         self.objectives.iter().filter(is_listed).cloned().collect()
-    }
-
-    /// Leaves out that other features are below a target, if a view shows the downtime of each of these `features`.
-    pub fn omit_notes_on(&mut self, features: &[&str], report: &Report) {
-        for Judgment { objective, caveats, .. } in &mut self.objectives {
-            for note in report.notes(objective) {
-                if let Note::FeaturesBelow { features: below, has_conditions: false } = note
-                    && below.iter().all(|(feature, _)| features.contains(&feature.as_str()))
-                {
-                    let clause = note::clause(note, objective);
-                    caveats.retain(|caveat| *caveat != clause);
-                }
-            }
-        }
     }
 
     /// The table "If this fails". None for an estate, which has its table of applications instead.
@@ -167,30 +145,4 @@ impl Headline {
 /// The share of its limit that a figure takes.
 pub(crate) fn used(objective: &Verdict) -> f64 {
     if objective.value > 0.0 { objective.value / objective.limit } else { 0.0 }
-}
-
-/// The shared conditions, the overloads, what no objective covers, and the findings that can make a verdict wrong.
-fn notes(report: &Report, conditions: &Conditions) -> Vec<SummaryNote> {
-    let mut overloads = overload::notable(report);
-    let mut further = overloads.split_off(overloads.len().min(OVERLOADS));
-    further.dedup_by(|later, earlier| later.pool == earlier.pool);
-    let mut on_conditions = conditions.shared();
-    if report.has_unchecked_pass() && !report.interrupted {
-        on_conditions.push("The conditions of these verdicts were not checked: run the scenario again.".into());
-    }
-    let mut notes: Vec<_> = on_conditions.into_iter().map(|text| SummaryNote { text, overload: None }).collect();
-    for overload in overloads {
-        let text = format!("Overload: {}.", overload::statement(report, &overload));
-        notes.push(SummaryNote { text, overload: Some(overload) });
-    }
-
-    let mut texts = Vec::new();
-    if !further.is_empty() {
-        let pools = some_of(further.iter().map(overload::brief), OVERLOADS);
-        texts.push(one_line(&format!("Further overloads: {pools}.")));
-    }
-    texts.extend(coverage::gaps(report));
-    texts.extend(doubts(report, Doubted::All));
-    notes.extend(texts.into_iter().map(|text| SummaryNote { text, overload: None }));
-    notes
 }

@@ -1,6 +1,5 @@
 //! The verdict on a screen: each objective as a bar against its limit, with the reason for a miss and every caveat.
 
-use super::caveats::shortened;
 use super::estate::Estate;
 use super::objectives::{self, endless, has_saturated_link, violations, worst_case};
 use super::summary::{Judgment, Summary, used};
@@ -39,7 +38,7 @@ impl TextStyle {
         text.extend(summary.estate.as_ref().map(|estate| self.applications(estate)));
         let listed = summary.listed(report);
         if !listed.is_empty() {
-            let mut table = table(report, &listed, self.width);
+            let mut table = table(report, &listed);
             for footnote in footnotes {
                 table.note(&sentence(footnote));
             }
@@ -69,11 +68,9 @@ impl TextStyle {
 }
 
 /// A caveat that several passes share follows the last row, with their names.
-fn table(report: &Report, all: &[Judgment], width: usize) -> Table {
+fn table(report: &Report, all: &[Judgment]) -> Table {
     let longest_word = all.iter().map(|one| length(terms::verdict(one.objective.verdict).0)).max().unwrap_or(0);
     let below_name = " ".repeat(longest_word + 2);
-    // A note has an indent of two, and ends with a period.
-    let room = width.saturating_sub(below_name.len() + 3);
     let shared = shared_caveats(all);
 
     let mut table = Table::text(&["", "OBJECTIVES", "measure", "result", "limit", ""]).with_figures(3..5);
@@ -105,7 +102,7 @@ fn table(report: &Report, all: &[Judgment], width: usize) -> Table {
         let mut caveats = Vec::new();
         for clause in clauses {
             if objective.verdict != Held::Met || shared.iter().all(|one| one.clause != clause) {
-                caveats.push(sentence(&shortened(report, objective, clause, room)));
+                caveats.push(sentence(clause));
             }
         }
         if !caveats.is_empty() {
@@ -118,7 +115,7 @@ fn table(report: &Report, all: &[Judgment], width: usize) -> Table {
     for SharedCaveat { clause, passes } in &shared {
         let names: Vec<String> = passes.iter().map(|pass| format!("“{}”", pass.name)).collect();
         let names = reason_lines::listed(&names).unwrap_or_default();
-        table.note(&format!("For {names}: {}", sentence(&shortened(report, passes[0], clause, room))));
+        table.note(&format!("For {names}: {}", sentence(clause)));
     }
     table
 }

@@ -17,6 +17,7 @@ use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use crate::objective::conditions::Conditions;
 use crate::objective::estate::Estate;
+use crate::objective::remarks::{self, Selection};
 use crate::objective::summary::Headline;
 use crate::objective::{applications, objectives, questions};
 use crate::summary::title::reliability_warnings;
@@ -168,7 +169,7 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
 
 /// The headline after the words `lead`, the applications, and what qualifies them.
 fn estate_parts(report: &Report, objectives: &[&Verdict], lead: &str, writer: Writer) -> Vec<String> {
-    let estate = Estate::new(report, objectives);
+    let estate = Estate::new(report, objectives, Selection::All);
     let headline = format!("{lead}{}. {}", Headline::of_estate(&estate).text(), estate.headline.detail);
     let mut parts = vec![
         writer.marked(headline.trim_end(), ["**"; 2]),
@@ -237,8 +238,9 @@ pub(crate) fn target_lines(report: &Report, summary: &FailureSummary) -> Vec<Str
                 .as_deref()
                 .filter(|when| *when != summary.failure.name && objective.verdict != Held::Untested);
             let worst = other.and(terms::worst_case(report, objective)).map(|name| format!("worst case: {name}"));
-            let facts = [Some(objectives::result(report, objective)), worst, objectives::note(report, objective)];
-            let facts: Vec<String> = facts.into_iter().flatten().collect();
+            let facts = [Some(objectives::result(report, objective)), worst];
+            let facts: Vec<String> =
+                facts.into_iter().flatten().chain(remarks::with_conditions(report, objective)).collect();
             format!("{label} “{}”: {}, {}", objective.name, terms::verdict(objective.verdict).0, facts.join("; "))
         }));
     }

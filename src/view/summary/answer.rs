@@ -1,5 +1,5 @@
 //! The summary of a run. It answers five questions: does the design pass, why not, what does each failure do, what happens
-//! in the deciding one, and how much downtime is there in a year. The rest is left to `--full`, but no miss or caveat is.
+//! in the deciding one, and how much downtime is there in a year. The rest is left to `--full`, except what could change a verdict.
 
 use super::consequences::{self, Pools};
 use crate::annual::{data_risk, sampling, year};
@@ -8,6 +8,7 @@ use crate::format::block::REST;
 use crate::format::style::TextStyle;
 use crate::format::table::Ink;
 use crate::format::terms;
+use crate::objective::remarks::Selection;
 use crate::objective::summary::Summary;
 use crate::objective::{objectives, verdicts};
 use hadr_core::phrase::length;
@@ -21,8 +22,7 @@ const MOST_LINES: usize = 46;
 
 impl TextStyle {
     pub fn answer(self, report: &Report) -> String {
-        let mut summary = Summary::of(report);
-        summary.omit_notes_on(&year::features_in_summary(report), report);
+        let summary = Summary::with(report, Selection::Essential);
         let text = self.sections(report, &summary, Pools::Shown);
         let is_overloaded = summary.deciding_failure().is_some_and(|deciding| deciding.is_overloaded());
         if text.lines().count() <= MOST_LINES || is_overloaded || summary.estate.is_some() {

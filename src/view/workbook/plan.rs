@@ -6,6 +6,7 @@ use super::{applications, assumptions, failures, load, verdicts, xlsx};
 use crate::failure::timeline::impact_sentence;
 use crate::format::table::Ink;
 use crate::objective::estate::Estate;
+use crate::objective::remarks::Selection;
 use crate::objective::summary::{Headline, Summary};
 use crate::plan::drilled::Choice;
 use crate::plan::schedule::planned;
@@ -30,7 +31,7 @@ pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[Measured]) ->
     let mut lines: Vec<Line> = vec![("recovery plan", failure.label.clone(), Ink::Heading)];
     let mut verdicts = verdicts::sheet(report, &objectives);
     let planned = planned(report);
-    let estate = Estate::new(report, &planned);
+    let estate = Estate::new(report, &planned, Selection::All);
     let mut applications = applications::sheet(report, &estate.applications, &[]);
     let steps = if drill.is_empty() {
         blank_drill(&steps(report, name))

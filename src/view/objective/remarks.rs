@@ -1,0 +1,310 @@
+//! Selects and words the remarks of all views: the notes, conditions and findings that qualify a verdict or a design.
+//!
+//! A screen keeps a remark only if it could change a verdict or what the reader does next, and says it once.
+
+use super::conditions::Conditions;
+use super::objectives::{bad_months, is_rough, violations};
+use super::reason_lines::listed;
+use super::{coverage, findings};
+use crate::annual::year;
+use crate::failure::{overload, scope};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{one_line, quote, some_of};
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::overload::{FULL, PoolOverload};
+use hadr_results::figure::amount::{beside, count};
+use hadr_results::objective::condition::{self, ConditionKind};
+use hadr_results::objective::contract::how_many;
+use hadr_results::objective::note::{self, Note};
+use hadr_results::objective::reason::Arithmetic;
+use hadr_results::report::weakness::{Weakness, WeaknessKind};
+use hadr_results::{ALWAYS, Condition, Held, Kind, Loss, Metric, Report, Verdict};
+use hadr_scenario::without_place;
+
+/// The most overloads with a remark each. The others share one.
+const OVERLOADS: usize = 4;
+
+/// Which remarks a view has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Selection {
+    All,
+    /// Those for the summary of a run.
+    Essential,
+}
+
+/// A sentence that belongs to no single objective.
+pub(crate) struct SummaryNote {
+    pub text: String,
+    /// The overload that it states, for the views that also draw it.
+    pub overload: Option<PoolOverload>,
+}
+
+/// The figures that a finding casts doubt on.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Doubted {
+    All,
+    AnnualDowntime,
+}
+
+/// For a view that shows one verdict by itself: all its remarks, and then its conditions.
+pub(crate) fn with_conditions(report: &Report, objective: &Verdict) -> Vec<String> {
+    let conditions = Vec::from_iter(report.conditions(objective).unwrap_or_default());
+    [of_verdict(report, objective, Selection::All), condition::clauses(&conditions)].concat()
+}
+
+/// What limits a verdict, apart from its conditions. Each is a clause that begins with a word of ours.
+pub(crate) fn of_verdict(report: &Report, objective: &Verdict, selection: Selection) -> Vec<String> {
+    let mut texts = Vec::new();
+    let contract = report.contract(objective);
+    if objective.metric == Metric::Unavailability {
+        // The downtime in the table is only that which these conditions count.
+        if objective.figure.as_ref().is_some_and(|id| !id.is_weighted && !id.measure.conditions.is_empty()) {
+            texts.push(format!("the target is {}", report.target_of(objective)));
+        }
+        texts.extend(
+            contract
+                .map(|contract| format!("the verdict is on the mean; it is missed in {}", how_many(&contract.missed))),
+        );
+    }
+    let on_average = if objective.verdict == Held::Met { "met on average, but " } else { "" };
+    texts.extend(bad_months(report, objective).map(|missed| format!("it is {on_average}{missed}")));
+    if let Some(years) = contract.and_then(|contract| contract.years_with_miss.as_ref()) {
+        texts.push(format!("there is at least one miss in {}", how_many(years)));
+    }
+    texts.extend(notes(report, objective, selection));
+    if scope::passes_only_in_hours(objective) {
+        texts.push("it does not cover failures outside its hours".into());
+    }
+    texts.extend(scope::uncovered_loss(report, objective).map(|judged| format!("it is {judged}")));
+    texts.extend(violations(report, objective).map(|[missed, _]| format!("it is {missed}")));
+    texts.extend(covered_incident(report, objective));
+    texts.extend(failure_in_maintenance(report, objective));
+    texts.extend(decisive_assumptions(report, objective));
+    texts.extend(sampling_error(objective));
+    texts
+}
+
+/// A clause for each note that says more than the figure and its agreement do.
+fn notes(report: &Report, objective: &Verdict, selection: Selection) -> Vec<String> {
+    let has_contract = report.contract(objective).is_some();
+    let notes = report.notes(objective);
+    let conditions = report.conditions(objective).unwrap_or_default();
+    let mut clauses = Vec::new();
+    // A result of an earlier release has only the text of its notes.
+    if notes.is_empty() && conditions.is_empty() {
+        clauses.extend(report.explanation(objective));
+    }
+    for note in notes.iter().filter(|note| !note.is_replaced_by(conditions) && !note.is_redundant()) {
+        if note.repeats_figure() || has_contract && matches!(note, Note::WindowsMissed { .. }) {
+            continue;
+        }
+        let Some(note) = selected(report, note, selection) else { continue };
+        let clause = note::clause(&note, objective);
+        match clauses.last_mut() {
+            Some(last) if note.is_consequence(objective) => *last += &format!(": {clause}"),
+            _ => clauses.push(clause),
+        }
+    }
+    if has_contract || clauses.is_empty() {
+        clauses.extend(standard_note(objective).map(String::from));
+    }
+    clauses
+}
+
+/// As much of a note as a view has.
+pub(super) fn selected(report: &Report, note: &Note, selection: Selection) -> Option<Note> {
+    match note {
+        _ if selection == Selection::All => Some(note.clone()),
+        // The author knows what `after` selects, and a failure within the limit would change no verdict.
+        Note::Narrowed { .. } => {
+            let [above_limit, _] = note.unjudged();
+            (!above_limit.is_empty()).then(|| Note::Narrowed {
+                after: Vec::new(),
+                then: Vec::new(),
+                above_limit: each_kind_first(report, above_limit),
+                other_kinds: Vec::new(),
+                within_limit: Vec::new(),
+                judged_elsewhere: Vec::new(),
+            })
+        }
+        // The table of downtime shows the same.
+        Note::FeaturesBelow { features, has_conditions: false } => {
+            let shown = year::features_in_summary(report);
+            features.iter().any(|(feature, _)| !shown.contains(&feature.as_str())).then(|| note.clone())
+        }
+        _ => Some(note.clone()),
+    }
+}
+
+/// A sentence names only the first few failures, so one of each kind precedes the second of any.
+fn each_kind_first(report: &Report, labels: Vec<String>) -> Vec<String> {
+    let known: Vec<(String, Kind)> =
+        report.losses.iter().map(|failure| (FailureName(&failure.label()).usual().into(), failure.kind)).collect();
+    let mut kinds = Vec::new();
+    let mut ranked = Vec::new();
+    for label in labels {
+        // A label can end with the number of failures like it.
+        let failures = known.iter().filter(|(name, _)| label.starts_with(name));
+        let kind = failures.max_by_key(|(name, _)| name.len()).map(|(_, kind)| *kind);
+        ranked.push((kinds.contains(&kind), label));
+        kinds.push(kind);
+    }
+    ranked.shared_sort_by_key(|(is_repeated, _)| *is_repeated);
+    ranked.into_iter().map(|(_, label)| label).collect()
+}
+
+fn standard_note(objective: &Verdict) -> Option<&'static str> {
+    match objective.verdict {
+        Held::Untested if objective.is_annual() => Some("no year was simulated"),
+        Held::Untested => Some("it covers none of the simulated failures; change its `after`, or add an incident"),
+        Held::Undecided if objective.is_annual() => Some("the 95% confidence interval includes the target"),
+        _ => None,
+    }
+}
+
+/// For a miss whose `after` names a kind of failure, and which an incident with such a failure decides.
+fn covered_incident(report: &Report, objective: &Verdict) -> Option<String> {
+    let incident = deciding_incident(report, objective)?;
+    let kind = scope::only_after(objective)?;
+    Some(format!("the incident counts as {kind}; to leave it out, add `judged: false` to {}", quote(&incident.name)))
+}
+
+/// The scripted incident that decides a miss, unless the objective asks for incidents or lists its failures.
+pub(super) fn deciding_incident<'r>(report: &'r Report, objective: &Verdict) -> Option<&'r Loss> {
+    let is_intended =
+        has_condition(objective, |one| matches!(one, Condition::After(Kind::Incident) | Condition::AfterListed));
+    let worst = report.losses.iter().find(|failure| objective.when.as_ref() == Some(&failure.name))?;
+    (objective.verdict == Held::Missed && worst.kind == Kind::Incident && worst.is_standard() && !is_intended)
+        .then_some(worst)
+}
+
+/// For a utilization that is met, but not with one instance fewer, as maintenance of its pool takes away.
+fn failure_in_maintenance(report: &Report, objective: &Verdict) -> Option<String> {
+    let Arithmetic::Utilization(load) = &report.reason(&objective.name)?.arithmetic else { return None };
+    let is_judged = |other: &Verdict| {
+        other.metric == Metric::Utilization
+            && has_condition(other, |one| matches!(one, Condition::DuringMaintenance | Condition::SecondFailure(_)))
+    };
+    let instances = f64::from(load.instances);
+    let has_room = objective.value * instances <= objective.limit * (instances - 1.0);
+    if objective.verdict != Held::Met || has_room || report.objectives.iter().any(is_judged) {
+        return None;
+    }
+    let is_round = |when: &str| report.losses.iter().any(|round| round.is_maintenance() && round.name == when);
+    let mut pools = report.redistribution.iter().filter(|one| is_round(&one.when)).flat_map(|round| &round.pools);
+    pools.find(|pool| pool.pool == load.pool && pool.stages.fewest_up < pool.stages.before.servers_up)?;
+    Some(format!(
+        "it does not cover a failure during the maintenance of {}; add `during: maintenance`, or run `hadr stress`",
+        load.pool
+    ))
+}
+
+fn has_condition(objective: &Verdict, is_meant: impl Fn(&Condition) -> bool) -> bool {
+    objective.figure.iter().flat_map(|figure| &figure.measure.conditions).any(is_meant)
+}
+
+/// `the verdict depends on an assumed 10 min (people.dba.decide)`, unless the basis of its figure says more.
+fn decisive_assumptions(report: &Report, objective: &Verdict) -> Option<String> {
+    if report.basis(objective).is_some() {
+        return None;
+    }
+    let mut values = Vec::new();
+    for (finding, weakness) in report.doubtful_findings() {
+        if let Some(Weakness { kind: WeaknessKind::DecisiveAssumption { value, .. }, subject, .. }) = weakness
+            && subject.name == objective.name
+            && report.conditions(objective).unwrap_or_default().iter().all(|condition| condition.key != finding.path)
+        {
+            values.push(format!("{value} ({})", finding.path));
+        }
+    }
+    Some(format!("the verdict depends on an assumed {}", listed(&values)?))
+}
+
+/// `it is estimated from 1,000 trials (95% CI: 19 h to 29 h)`, for a rough percentile.
+fn sampling_error(objective: &Verdict) -> Option<String> {
+    let case = objective.worst_case().filter(|_| is_rough(objective))?;
+    let mut text = format!("it is estimated from {} trials", count(case.trials.into()));
+    if let Some((low, high)) = objective.interval {
+        let [low, high] = [low, high].map(|end| beside(objective.metric, &objective.unit, end, objective.limit));
+        text += &format!(" (95% CI: {low} to {high})");
+    }
+    Some(text)
+}
+
+/// The shared conditions, the overloads, what no objective covers, and the findings that can make a verdict wrong.
+pub(super) fn of_design(report: &Report, conditions: &Conditions, selection: Selection) -> Vec<SummaryNote> {
+    let mut overloads = overload::notable(report);
+    overloads.retain(|overload| selection == Selection::All || !is_said_by_objective(report, overload));
+    let mut further = overloads.split_off(overloads.len().min(OVERLOADS));
+    further.dedup_by(|later, earlier| later.pool == earlier.pool);
+    let mut on_conditions = conditions.shared();
+    if report.has_unchecked_pass() && !report.interrupted {
+        on_conditions.push("The conditions of these verdicts were not checked: run the scenario again.".into());
+    }
+    let mut notes: Vec<_> = on_conditions.into_iter().map(|text| SummaryNote { text, overload: None }).collect();
+    for overload in overloads {
+        let text = format!("Overload: {}.", overload::statement(report, &overload));
+        notes.push(SummaryNote { text, overload: Some(overload) });
+    }
+
+    let mut texts = Vec::new();
+    if !further.is_empty() {
+        let pools = some_of(further.iter().map(overload::brief), OVERLOADS);
+        texts.push(one_line(&format!("Further overloads: {pools}.")));
+    }
+    texts.extend(coverage::gaps(report));
+    texts.extend(doubts(report, Doubted::All));
+    notes.extend(texts.into_iter().map(|text| SummaryNote { text, overload: None }));
+    notes
+}
+
+/// Whether the reason for a missed utilization, or the condition of a pass, already gives this overload. A crash or a
+/// collapse says more than either.
+fn is_said_by_objective(report: &Report, overload: &PoolOverload) -> bool {
+    let is_as_high = |utilization: f64| utilization * FULL >= overload.utilization;
+    let says_it = |objective: &Verdict| {
+        let is_of_pool = objective.figure.as_ref().is_some_and(|id| id.of.as_ref() == Some(&overload.pool));
+        let is_reason = (objective.metric, objective.verdict) == (Metric::Utilization, Held::Missed)
+            && is_of_pool
+            && objective.when.as_ref() == Some(&overload.when)
+            && is_as_high(objective.value);
+        is_reason
+            || report.conditions(objective).unwrap_or_default().iter().any(|condition| {
+                matches!(condition.kind, ConditionKind::ServedOverload { utilization } if is_as_high(utilization))
+                    && condition.subjects == [without_place(&overload.pool)]
+            })
+    };
+    !overload.crashes && !overload.collapses && overload.when != ALWAYS && report.objectives.iter().any(says_it)
+}
+
+/// The findings that can make these figures wrong, without their advice.
+pub(crate) fn doubts(report: &Report, figures: Doubted) -> Vec<String> {
+    let mut doubts = Vec::new();
+    for (finding, weakness) in report.doubtful_findings() {
+        match weakness {
+            Some(weakness) if doubted(report, weakness) == Some(figures) => {
+                let origin = finding.line.map_or_else(|| finding.path.clone(), |line| format!("line {line}"));
+                doubts.push(format!("{} ({origin})", weakness.statement(report)));
+            }
+            None if figures == Doubted::All => doubts.push(findings::sentence(finding)),
+            _ => {}
+        }
+    }
+    doubts
+}
+
+/// None for a finding that stands beside its objective, or that questions no verdict.
+fn doubted(report: &Report, weakness: &Weakness) -> Option<Doubted> {
+    let is_met_utilization = |one: &Verdict| (one.metric, one.verdict) == (Metric::Utilization, Held::Met);
+    let mut conditions =
+        report.objectives.iter().flat_map(|objective| report.conditions(objective).unwrap_or_default());
+    match weakness.kind {
+        WeaknessKind::DecisiveAssumption { .. } => None,
+        WeaknessKind::IdleWait { .. } if conditions.any(|condition| condition.key == weakness.path) => None,
+        WeaknessKind::TransientPeak { .. } if !report.objectives.iter().any(is_met_utilization) => None,
+        // The basis of the downtime has their share.
+        WeaknessKind::ImpliedLinks { .. } if report.rows.iter().any(|row| report.downtime_basis(row).is_some()) => None,
+        WeaknessKind::ImpliedLinks { .. } | WeaknessKind::GuessedCause { .. } => Some(Doubted::AnnualDowntime),
+        _ => Some(Doubted::All),
+    }
+}
