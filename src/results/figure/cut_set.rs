@@ -63,7 +63,7 @@ impl CutSet {
     /// The text in standard terms.
     pub fn label(&self) -> String {
         if self.0.is_empty() {
-            return "normal operation".into();
+            return "outages without a failure".into();
         }
         self.text(SHOWN_MAINTENANCE)
     }

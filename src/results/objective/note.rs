@@ -434,7 +434,7 @@ impl Note {
                     ));
                 }
                 if !within_limit.is_empty() {
-                    parts.push(format!("not covered: {}", some_of(within_limit, NAMED_FAILURES)));
+                    parts.push(format!("within the limit, but not covered: {}", some_of(within_limit, NAMED_FAILURES)));
                 }
                 parts.join("; ")
             }
@@ -467,7 +467,7 @@ impl Note {
             }
             Self::UsersStayDown { subject, when, duration } => {
                 let outage = typical_outage(subject, when, *duration);
-                format!("the load is measured without the users who are down: {outage}")
+                format!("users who are down send no load, so the result would be higher if they were served: {outage}")
             }
             Self::RepeatedInterruptions { subject, when, interruptions, total } => format!(
                 "only the longest interruption counts: {interruptions} of them add up to {} for {subject} ({when})",
@@ -564,7 +564,7 @@ impl Note {
                 format!("only the worst {sampled} double failures had random trials")
             }
             Self::NoCapacity => {
-                "no pool that it covers has a `capacity_each`; that of hosts counts only in the RTO of their guests"
+                "no pool that it covers has a `capacity_each`, so state one; the utilization of hosts is not judged"
                     .into()
             }
             Self::MarkedUntested { reason } => format!("it is not judged: {reason}"),

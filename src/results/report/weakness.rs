@@ -445,8 +445,8 @@ impl Weakness {
             TransientPeak { when, peak, limit, duration, .. } => {
                 let failure = when.as_deref().map(failure);
                 format!(
-                    "{}: when servers of {it} return, the first to pass its health check gets up to {} of its \
-                     capacity (above {} for {}); objectives ignore this brief peak",
+                    "{}: when servers of {it} return, the first one takes load before the others, and briefly reaches {} \
+                     (above {} for {}); no objective counts this peak",
                     failure.as_deref().unwrap_or("normal operation"),
                     percent(*peak),
                     percent(*limit),

@@ -263,7 +263,7 @@ impl Setting<'_> {
                 } else if *needed == 1 {
                     format!("{it} lacks the one vote that it needs{}", self.because(causes))
                 } else {
-                    format!("{it} has {votes} of the {needed} votes needed{}", self.because(causes))
+                    format!("{it} needs {needed} votes, but has {votes}{}", self.because(causes))
                 };
                 let has_witness = stated.failover.as_ref().is_some_and(|failover| failover.witness.is_some());
                 (Quorum, text, if has_witness { key("failover.witness") } else { failover })

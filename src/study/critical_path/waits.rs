@@ -6,7 +6,7 @@ use hadr_core::numerals::number;
 use hadr_core::phrase::some_of;
 use hadr_record::dependencies::{Node, nodes_of};
 use hadr_results::objective::reason::{ScenarioKey, Wait, WaitFields, WaitKind};
-use hadr_scenario::model::{self, Via};
+use hadr_scenario::model::{self, Readiness, Via};
 use hadr_scenario::without_place;
 use hadr_sim::journal::{
     ClusterWait, FullLink, InstanceWait, Label, MaintenanceWait, ServiceWait, Task, TaskWait, UsersWait,
@@ -53,6 +53,9 @@ impl Setting<'_> {
         }
         if let Some(service) = step.needed_by {
             text += &format!("; {} needs it", self.service_name(service));
+            if self.stated(service).standby == Some(Readiness::Cold) {
+                text += ", and a cold standby waits for its dependencies unless a runbook has a `start` step";
+            }
         }
         if let Some(team) = step.occupies {
             text += &format!("; this keeps {} busy", self.system.person(team).name);

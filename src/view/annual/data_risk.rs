@@ -17,7 +17,8 @@ pub(crate) fn sentence(report: &Report) -> Option<String> {
 pub(crate) fn sentences(report: &Report) -> impl Iterator<Item = String> {
     headlines(report).into_iter().filter(|risk| risk.per_year > 0.0).map(|risk| {
         let frequency = estimate_text(risk.per_year, Some(risk.interval));
-        format!("Data loss: {} loses {} {frequency}", report.repeated().service_label(&risk.service), extent(risk))
+        let service = report.repeated().service_label(&risk.service);
+        format!("Data loss: {service} loses {} {frequency}", extent(risk, "some writes"))
     })
 }
 
@@ -118,17 +119,17 @@ fn legend(risks: &[&DataRisk]) -> String {
 }
 
 fn name(report: &Report, risk: &DataRisk) -> String {
-    format!("  {}, {}", report.repeated().service_label(&risk.service), extent(risk))
+    format!("  {}, {}", report.repeated().service_label(&risk.service), extent(risk, "any writes"))
 }
 
-/// `all data`, `over 15 min of writes` or `any writes`.
+/// `all data`, `over 15 min of writes`, or else the words for `any_writes`.
 #[deny(clippy::wildcard_enum_match_arm)]
-fn extent(risk: &DataRisk) -> String {
+fn extent(risk: &DataRisk, any_writes: &str) -> String {
     match risk.lost {
         LostData::AllData => "all data".into(),
         LostData::Writes => match risk.beyond {
             Some(rpo) if rpo > 0.0 => format!("over {} of writes", time(rpo)),
-            _ => "any writes".into(),
+            _ => any_writes.into(),
         },
         _ => unmatched_variant(),
     }

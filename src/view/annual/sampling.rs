@@ -80,12 +80,12 @@ fn statement(caveats: &[Found], report: &Report) -> String {
             ),
             None if PoolOverload::all(report).iter().any(|overload| overload.collapses) => {
                 format!(
-                    "The yearly downtime of {subject} changes by about {} over study.year.horizon; if nothing ends a collapse, shed load or add capacity",
+                    "The downtime of {subject} is not steady: early and late simulated years differ by about {} of the mean, so it depends on study.year.horizon; if nothing ends a collapse, shed load or add capacity",
                     percent(value)
                 )
             }
             None => format!(
-                "The yearly downtime of {subject} changes by about {} over study.year.horizon; if a primary stays away after a failover, add a failback",
+                "The downtime of {subject} is not steady: early and late simulated years differ by about {} of the mean, so it depends on study.year.horizon; if a primary stays away after a failover, add a failback",
                 percent(value)
             ),
         },
@@ -129,7 +129,13 @@ pub(crate) fn statements(report: &Report) -> Vec<String> {
     let (small_sample, others): (Vec<_>, Vec<_>) = by_kind(report)
         .into_iter()
         .partition(|caveats| matches!(caveats[0].1.kind, PrecisionMissed | FewOutages | UntriedCombinations));
-    let shown = small_sample.first().into_iter().chain(&others);
+    // The finding that a primary never fails back gives the cause of such a drift, and its cost.
+    let is_explained = |caveat: &Caveat| {
+        let is_drift =
+            caveat.kind == CaveatKind::DependsOnHorizon && caveat.risk.is_none() && caveat.lost_data.is_none();
+        is_drift && report.missing_failback().is_some()
+    };
+    let shown = small_sample.first().into_iter().chain(others.iter().filter(|caveats| !is_explained(caveats[0].1)));
     shown.map(|caveats| statement(caveats, report) + ".").collect()
 }
 

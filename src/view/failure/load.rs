@@ -148,9 +148,12 @@ fn add_offered(table: &mut Table, report: &Report, load: &Redistribution) {
     {
         let is_collapse =
             |overload: &PoolOverload| overload.collapses && (&overload.when, &overload.pool) == (&load.when, pool);
-        let shown =
-            if PoolOverload::all(report).iter().any(is_collapse) { "without retries" } else { "that it carries" };
-        table.note(&format!("{pool} is offered up to {}; the table has the load {shown}", percent(utilization)));
+        let shown = if PoolOverload::all(report).iter().any(is_collapse) {
+            "leaves out its retries"
+        } else {
+            "shows only the load that it accepts"
+        };
+        table.note(&format!("demand reaches {} of the capacity of {pool}; the table {shown}", percent(utilization)));
     }
 }
 
@@ -307,17 +310,15 @@ fn cells(name: String, pool: &PoolRedistribution, stages: &LoadStages, with_peak
     cells
 }
 
-/// `8 → 0 → 8`.
+/// `8 → 0 → 8`, or `4 (at times 0)` if fewer are up between these points.
 fn servers_up(stages: &LoadStages, points: &[LoadPoint]) -> String {
     let mut servers: Vec<String> = points.iter().map(|point| count(point.servers_up.into())).collect();
-    if stages.fewest_up < stages.before.servers_up.min(stages.during.servers_up) {
-        servers.insert(1, count(stages.fewest_up.into()));
-        servers.dedup();
-    }
     if servers.iter().all(|up| *up == servers[0]) {
         servers.truncate(1);
     }
+    let has_dip = points.iter().all(|point| stages.fewest_up < point.servers_up);
     servers.join(" → ")
+        + &if has_dip { format!(" (at times {})", count(stages.fewest_up.into())) } else { String::new() }
 }
 
 /// Instances that autoscaling adds have not failed before.

@@ -93,6 +93,10 @@ fn interruption(summary: &FailureSummary) -> String {
             format!("Users recover in stages, typically with {}", listed(&stages).unwrap_or_default())
         }
         (_, Some(outage)) if down_for.is_infinite() => format!("{affected} down {}", outage.text()),
+        // Two equal numbers would read as the same users.
+        _ if summary.down.windows(2).any(|pair| pair[0].who() == pair[1].who()) => {
+            format!("User groups recover at different times: {}", typically(&summary.down, "down", down_for))
+        }
         _ => typically(&summary.down, "down", down_for),
     };
     match (clause(&summary.degraded, "degraded"), summary.degraded_until()) {
