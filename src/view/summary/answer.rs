@@ -9,7 +9,7 @@ use crate::format::style::TextStyle;
 use crate::format::table::Ink;
 use crate::format::terms;
 use crate::objective::remarks::Selection;
-use crate::objective::summary::Summary;
+use crate::objective::summary::{Judgment, Summary};
 use crate::objective::{objectives, verdicts};
 use hadr_core::phrase::length;
 use hadr_core::shell::shell_option;
@@ -17,23 +17,29 @@ use hadr_results::{Held, Report};
 
 /// A summary that fills so many lines does without the blank one above its footer.
 const SCREEN_LINES: usize = 40;
-/// A longer summary leaves the load of each pool to the timeline, unless one is overloaded.
+/// A longer summary leaves the load of each pool to the timeline, unless one is overloaded; and then the basis of a clear
+/// pass to the full report.
 const MOST_LINES: usize = 46;
 
 impl TextStyle {
     pub fn answer(self, report: &Report) -> String {
-        let summary = Summary::with(report, Selection::Essential);
-        let text = self.sections(report, &summary, Pools::Shown);
-        let is_overloaded = summary.deciding_failure().is_some_and(|deciding| deciding.is_overloaded());
-        if text.lines().count() <= MOST_LINES || is_overloaded || summary.estate.is_some() {
+        let mut summary = Summary::with(report, Selection::Essential);
+        let mut text = self.sections(report, &summary, Pools::Shown, &[]);
+        if text.lines().count() <= MOST_LINES || summary.estate.is_some() {
             return text;
         }
-        self.sections(report, &summary, Pools::OnlyMoves)
+        let is_overloaded = summary.deciding_failure().is_some_and(|deciding| deciding.is_overloaded());
+        let pools = if is_overloaded { Pools::Shown } else { Pools::OnlyMoves };
+        text = self.sections(report, &summary, pools, &[]);
+        if text.lines().count() > MOST_LINES && omit_harmless_bases(report, &mut summary) {
+            text = self.sections(report, &summary, pools, &["for what the other results rest on, see --full".into()]);
+        }
+        text
     }
 
-    fn sections(self, report: &Report, summary: &Summary, pools: Pools) -> String {
+    fn sections(self, report: &Report, summary: &Summary, pools: Pools, footnotes: &[String]) -> String {
         let deciding = summary.deciding_failure();
-        let mut sections = vec![self.title(report) + &self.objectives(report, summary, &[])];
+        let mut sections = vec![self.title(report) + &self.objectives(report, summary, footnotes)];
         sections.extend(summary.effects(report, REST).map(|table| self.table(&table)));
         // A table of applications says already what the failure does to them.
         if summary.estate.is_none() || summary.listed(report).iter().any(|one| !one.objective.is_annual()) {
@@ -102,4 +108,20 @@ impl TextStyle {
         let line = named.filter(|line| length(line) <= self.width).unwrap_or_else(|| hints("--timeline"));
         Ink::Faint.paint(&line, self.color) + "\n"
     }
+}
+
+/// Removes the basis of each pass that has room for twice its assumed part. Returns whether there was any.
+///
+/// That of the first annual figure stays, since an assumed failure rate can be wrong by much more.
+fn omit_harmless_bases(report: &Report, summary: &mut Summary) -> bool {
+    let mut has_omitted = false;
+    let first_annual = summary.objectives.iter().position(|one| one.objective.is_annual() && one.basis.is_some());
+    for (position, Judgment { objective, basis, .. }) in summary.objectives.iter_mut().enumerate() {
+        let has_room = report.basis(objective).is_some_and(|basis| objective.value + basis.assumed <= objective.limit);
+        if objective.verdict == Held::Met && has_room && Some(position) != first_annual {
+            *basis = None;
+            has_omitted = true;
+        }
+    }
+    has_omitted
 }
