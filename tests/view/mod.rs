@@ -7,6 +7,7 @@ mod agreement;
 mod applications;
 #[cfg(feature = "charts")]
 mod availability_chart;
+mod basis;
 #[cfg(feature = "charts")]
 mod capacity_chart;
 #[cfg(feature = "charts")]

@@ -132,10 +132,10 @@ fn below_notes(report: &Report) -> String {
 
 #[test]
 fn a_result_without_the_data_has_the_same_views() {
-    // Reasons, bottlenecks and rates have no sentence from which they could be recovered.
+    // Reasons, bases, bottlenecks and rates have no sentence from which they could be recovered.
     let mut result = json(&shop());
     result.as_object_mut().unwrap().remove("occurrences").unwrap();
-    for (list, key) in [("objectives", "reason"), ("rows", "bottleneck")] {
+    for (list, key) in [("objectives", "reason"), ("objectives", "basis"), ("rows", "bottleneck"), ("rows", "basis")] {
         for entry in result[list].as_array_mut().unwrap() {
             entry.as_object_mut().unwrap().remove(key);
         }

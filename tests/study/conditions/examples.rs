@@ -477,8 +477,9 @@ objectives: {o: {rpo: 9 h, after: data}}
 
 #[test]
 fn an_rpo_names_the_assumed_time_that_decides_it() {
-    assert_says(&summary(&judge(BACKED_UP, &[])), &["depends on an assumed 4 h"]);
-    assert!(!summary(&judge(BACKED_UP, &["objectives.o.rpo=13 h"])).contains("assumed"));
+    assert_says(&summary(&judge(BACKED_UP, &[])), &["4 h stated + 4 h assumed: services.files.restore.noticed_after"]);
+    let is_decisive = |settings: &[&str]| judge(BACKED_UP, settings).assumed.iter().any(|one| one.decides);
+    assert!(is_decisive(&[]) && !is_decisive(&["objectives.o.rpo=13 h"]));
 }
 
 #[test]
