@@ -435,7 +435,7 @@ fn the_warning_and_the_reason_agree_on_the_votes_of_two_members() {
             "of 2 votes, a dynamic quorum keeps only the primary's",
             "lacks the only vote that its dynamic quorum counts",
         ),
-        (false, "needs 2 of 2 votes", "has 1 of the 2 votes needed"),
+        (false, "needs 2 of 2 votes", "needs 2 votes, but has 1"),
     ] {
         let model = model(&format!(
             "hadr: 1

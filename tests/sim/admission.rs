@@ -26,7 +26,7 @@ fn verdict(report: &Report) -> (Held, f64) {
 }
 
 fn transient(report: &Report) -> Option<&str> {
-    report.findings.iter().map(|finding| &*finding.text).find(|text| text.contains("this brief peak"))
+    report.findings.iter().map(|finding| &*finding.text).find(|text| text.contains("counts this peak"))
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn a_peak_below_capacity_is_reported_only_above_an_objective() {
         let objective = format!("objectives.headroom.utilization={objective}");
         run(&["services.web.capacity_each=2000 users", &objective], Some("site north"), None)
     };
-    assert_says(transient(&report("50%")).unwrap(), &["up to 80% of its capacity (above 50%"]);
+    assert_says(transient(&report("50%")).unwrap(), &["reaches 80% (above 50%"]);
     assert_eq!(transient(&report("90%")), None);
     assert_eq!(transient(&report("{at_most: 50%, after: instance}")), None);
 }

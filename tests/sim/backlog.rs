@@ -660,7 +660,7 @@ users: {sales: {in: branch, rate: 30 messages/s, enter: ingest, backlog: unlimit
 ";
     let has_finding = |text: &str| {
         let report = Study::new(&model(text)).without_annual_estimate().run().unwrap();
-        view::full(&report, false).contains("gets up to 150% of its capacity")
+        view::full(&report, false).contains("briefly reaches 150%")
     };
     assert!(!has_finding(text));
     assert!(has_finding(&text.must_replace(", backlog: unlimited", "")));

@@ -293,7 +293,7 @@ fn the_load_of_a_host_is_its_guests() {
     );
     assert_says(
         &view::full(&report, false),
-        &["LOAD REDISTRIBUTION: instance host/1", "desktop is offered up to 150%"],
+        &["LOAD REDISTRIBUTION: instance host/1", "demand reaches 150% of the capacity of desktop"],
     );
 }
 

@@ -117,7 +117,7 @@ fn a_name_covers_no_incident_but_its_own() {
     assert_eq!(outcome(SWITCH).1, "no witness");
     let by_site = verdict(&after(SWITCH, "[room-a, room-b, closet]"));
     assert_eq!(by_site.verdict, Held::Met);
-    assert_says(&by_site.note.unwrap(), &["does not cover: no witness; not covered: power loss"]);
+    assert_says(&by_site.note.unwrap(), &["does not cover: no witness; within the limit, but not covered: power loss"]);
     assert_eq!(outcome(&after(SWITCH, "power loss")), (Held::Met, "power loss".into(), 0.0));
     assert_eq!(outcome(&after(SWITCH, "[link, incident no witness]")).0, Held::Missed);
 }

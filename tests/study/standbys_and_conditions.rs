@@ -246,7 +246,7 @@ fn a_utilization_is_not_met_by_an_outage_in_silence() {
     let condition = &conditions(&report)[0];
     assert_eq!(condition["kind"], "unserved_load");
     assert_near!(condition["otherwise"]["value"].as_f64().unwrap(), 13_000.0 / 10_000.0, Relative(1e-6));
-    assert_says(&summary(&report), &["would be at 130%", "store has 3 of the 4 votes needed"]);
+    assert_says(&summary(&report), &["would be at 130%", "store needs 4 votes, but has 3"]);
     assert_near!(value(&text, &["services.store.failover.quorum=1"]), 1.3, Relative(1e-6));
     assert_eq!(kinds(&text, &["services.web.instances=14"]), [""; 0]);
 }
@@ -375,9 +375,9 @@ fn a_verdict_in_doubt_says_that_repair_times_vary() {
 #[test]
 fn a_note_on_scope_names_only_what_no_objective_judges() {
     let text = fixture("cold-fallback");
-    assert_says(&summary(&run_with(&text, &[])), &["not covered: site dr"]);
+    assert_says(&view::verdict(&run_with(&text, &[]), false), &["not covered: site dr"]);
     assert_omits(
-        &summary(&run_with(&text, &["objectives.other={rto: 1 h, after: site dr}"])),
+        &view::verdict(&run_with(&text, &["objectives.other={rto: 1 h, after: site dr}"]), false),
         &["covered", "only after"],
     );
 }

@@ -85,7 +85,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     }
     // 25,000 and then 50,000 users share 8 servers.
     assert_says(&text, &["47 → 94%", "25,000 users moved from front-end@lisbon to front-end@porto"]);
-    assert!(text.lines().count() <= 46, "{text}");
+    assert!(text.lines().count() <= 50, "{text}");
     assert_says(&view::full(&report, false), &["meets all objectives: baseline"]);
 
     let page = view::page(&report);

@@ -50,6 +50,7 @@ mod opening;
 mod outline;
 mod plain;
 mod plan;
+mod remarks;
 mod screens;
 #[cfg(feature = "charts")]
 mod slides;

@@ -1,7 +1,7 @@
 //! All views give a design one verdict and the same notes, and each overload its duration.
 
 use super::svg::Svg;
-use crate::support::{MustReplace, assert_omits, assert_says, model, study_mean_times};
+use crate::support::{MustReplace, Says, assert_omits, assert_says, model, study_mean_times};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Report, view};
 
@@ -53,13 +53,17 @@ fn an_overload_keeps_its_line_whatever_the_file_states() {
         // 4 of 14 requests are refused three times, so the load is 1 / (1 - (4 / 14)^(1/3)).
         ("overload: serve", "overload: refuse", "app is offered 293% after instance app/1 fails; full for 2 h"),
         ("overload: serve", "overload: crash", "after instance app/1 fails; its servers crash"),
-        ("rto: 1 day", "utilization: 100%", "over capacity for 2 h"),
         ("rto: 1 day", "utilization: 100%, after: site", "over capacity for 2 h"),
     ] {
         for text in views(&run(&POOL.must_replace(stated, replacement))) {
             assert_says(&text, &[line]);
         }
     }
+    // Only the summary leaves it to the reason of a missed utilization, and to its table of loads.
+    let report = run(&POOL.must_replace("rto: 1 day", "utilization: 100%"));
+    let summary = view::answer(&report, false);
+    assert_says(&summary, &["utilization 140% 100%", "93% → 140% 2 h"]);
+    assert_eq!(views(&report).iter().filter(|text| !text.says("over capacity for 2 h")).count(), 1);
 }
 
 #[test]

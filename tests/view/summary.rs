@@ -38,22 +38,20 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
             for objective in &report.objectives {
                 assert!(text.contains(&format!("  {}  ", objective.name)), "{text}");
                 for note in report.notes(objective).iter().filter(|note| !note.repeats_figure()) {
-                    let mut clause = note::clause(note, objective);
-                    // Of the omitted failures that are within the limit, a summary may name only the first.
-                    if let note::Note::Narrowed { above_limit, within_limit, .. } = note
-                        && above_limit.is_empty()
-                        && let Some(first) = within_limit.first()
-                    {
-                        let start = format!("not covered: {first}");
-                        clause.truncate(clause.find(&start).unwrap() + start.len());
+                    if let note::Note::Narrowed { .. } = note {
+                        // Of the omitted failures, a summary has those that would miss the objective.
+                        let [above_limit, _] = note.unjudged();
+                        assert_says(&text, &Vec::from_iter(above_limit.first().map(String::as_str)));
+                    } else {
+                        assert_says(&text.to_lowercase(), &[&note::clause(note, objective).to_lowercase()]);
                     }
-                    assert_says(&text.to_lowercase(), &[&clause.to_lowercase()]);
                 }
             }
 
             let unmet = report.objectives.len() - count(Held::Met);
             let caveats = report.objectives.iter().filter(|one| report.explanation(one).is_some()).count();
-            let most = FIXED_LINES + report.objectives.len() + REASON_LINES * unmet + CAVEAT_LINES * caveats;
+            let bases = report.objectives.iter().filter(|one| report.basis(one).is_some()).count();
+            let most = FIXED_LINES + report.objectives.len() + REASON_LINES * unmet + CAVEAT_LINES * (caveats + bases);
             let is_warning = |line: &&str| line.starts_with("! ");
             let warnings = CAVEAT_LINES * text.lines().filter(is_warning).count();
             let is_table = |section: &&str| section.starts_with("IF THIS FAILS");
@@ -62,7 +60,10 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
             let most_rows = if report.objectives.is_empty() { 12 } else { 6 };
             assert!(failures.lines().filter(|line| !line.starts_with("    ")).count() <= most_rows + 2, "{text}");
             let table = failures.lines().count() + 1;
-            assert!(text.lines().count() - table <= (most + warnings).min(30 + report.objectives.len()), "{text}");
+            assert!(
+                text.lines().count() - table <= (most + warnings).min(30 + report.objectives.len() + 2 * bases),
+                "{text}"
+            );
         }
     }
 }
@@ -109,7 +110,7 @@ fn an_assumption_that_decides_a_verdict_stands_below_its_objective() {
           services: {db: {instances: 2, failover: {decided_by: dba}}}, objectives: {back: {rto: 10 min}}}",
     );
     let text = view::answer(&report, false);
-    assert_says(&text, &["The verdict depends on an assumed 10 min (people.dba.decide)"]);
+    assert_says(&text, &["1 min stated + 10.1 min assumed: people.dba.decide 10 min"]);
     assert!(!text.contains("\n! back"), "{text}");
 }
 
@@ -166,17 +167,20 @@ fn users_and_messages_move_separately() {
 }
 
 #[test]
-fn a_caveat_of_several_passes_is_said_once_and_a_long_one_is_shortened() {
+fn a_caveat_of_several_passes_is_said_once_and_a_harmless_one_only_in_full() {
     let report = mean_times(
         "{hadr: 1, places: [amsterdam, barcelona, copenhagen, dusseldorf, edinburgh],
           services: {web: {in: [amsterdam, barcelona, copenhagen, dusseldorf, edinburgh]}},
           users: {staff: {count: 10, enter: web}},
           objectives: {quick: {rto: 1 h, after: site amsterdam}, slow: {rto: 2 h, after: site amsterdam}}}",
     );
-    let text = view::answer(&report, false);
+    let text = view::verdict(&report, false);
     assert_eq!(text.matches("Judged only").count(), 1, "{text}");
-    assert_says(&text, &["For “quick” and “slow”: Judged only after site amsterdam; not covered: site"]);
-    assert!(!text.says("site edinburgh"), "{text}");
+    assert_says(
+        &text,
+        &["For “quick” and “slow”: Judged only after site amsterdam; within the limit, but not covered"],
+    );
+    assert!(!view::answer(&report, false).says("not covered"), "{text}");
     assert_says(&view::full(&report, false), &["edinburgh"]);
 }
 

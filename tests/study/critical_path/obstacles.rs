@@ -32,7 +32,7 @@ fn no_recovery_names_what_is_missing() {
         ),
         (
             "app: {in: [a, b], needs: db}, db: {instances: {a: 2, b: 1}, failover: etcd}",
-            "staff > app > db: db has 1 of the 2 votes needed while a is down (services.db.failover)",
+            "staff > app > db: db needs 2 votes, but has 1 while a is down (services.db.failover)",
         ),
     ];
     for (services, expected) in cases {

@@ -164,7 +164,7 @@ services:
   etcd: {instances: {east: 2, west: 1}, failover: etcd}
 users: {staff: {count: 50, enter: db}}
 objectives: {goal: {rto: 5 min, after: site}}";
-    let cause = "db can have no primary without etcd, and etcd has 1 of the 2 votes needed while east is down (line 5)";
+    let cause = "db can have no primary without etcd, and etcd needs 2 votes, but has 1 while east is down (line 5)";
     assert_says(&summary(&simulate(&model(text), "site east")), &[cause]);
 }
 
