@@ -555,3 +555,26 @@ objectives: {o: {rto: 2 min}}
         assert_limit(text, |note| matches!(note, Note::LastUsers { .. }), setting);
     }
 }
+
+#[test]
+fn a_guessed_step_beside_the_critical_path_is_a_condition() {
+    // The files take 45 min and the runbook 25, so a step of over 55 min would miss the RTO.
+    let scenario = "
+hadr: 1
+places: [main, dr]
+users: {staff: {count: 10, enter: app}}
+services:
+  app: {in: [main, dr], instances: 2, needs: [db, files]}
+  db: {in: [main, dr], failover: {decided_by: plan}}
+  files: {in: [main, dr], failover: {decided_by: storage, promotion: 40 min}}
+people: {dba: {notice: 0 s, decide: 5 min}, storage: {notice: 0 s, decide: 5 min}}
+runbooks: {plan: {when: {lost: db}, by: dba, steps: [{fail_over: db, duration: 20 min}]}}
+objectives: {back: {rto: 1 h, after: site}}
+guessed: {runbooks.plan.steps.1.duration: nobody has timed it}";
+    let report = crate::support::run_with(scenario, &[]);
+    let all = super::conditions(&report);
+    assert!(
+        all.iter().any(|one| one["kind"] == "guessed" && one["key"] == "runbooks.plan.steps.1.duration"),
+        "{all:?}"
+    );
+}

@@ -59,6 +59,13 @@ impl Entries {
         self.0.insert(format!("{section}.{}", without_place(name)));
     }
 
+    /// An implicit runbook has no entry.
+    fn add_runbook(&mut self, runbook: Runbook, system: &System) {
+        if let Some(stated) = system.runbook_subject(runbook) {
+            self.add("runbooks", &stated.name);
+        }
+    }
+
     fn add_sections(&mut self, sections: &[&str]) {
         self.0.extend(sections.iter().map(ToString::to_string));
     }
@@ -143,11 +150,9 @@ impl Involved {
             involved.needed.add("users", &system.user_group(group).name);
             involved.recovered.add("users", &system.user_group(group).name);
         }
-        for runbook in used.into_iter().map(|runbook| system.runbook(runbook)) {
-            involved.recovered.add("people", &system.person(runbook.by).name);
-            if let Some(name) = &runbook.name {
-                involved.recovered.add("runbooks", name);
-            }
+        for runbook in used {
+            involved.recovered.add("people", &system.person(system.runbook(runbook).by).name);
+            involved.recovered.add_runbook(runbook, system);
         }
         if let Some(feature) = goal.feature() {
             involved.needed.add("features", feature);
@@ -170,10 +175,9 @@ impl Involved {
                 continue;
             }
             self.has_queue = true;
-            for runbook in tasks.filter(|work| work.decided < last_start).map(|work| system.runbook(work.runbook)) {
-                if let Some(name) = &runbook.name {
-                    self.ahead.add("runbooks", name);
-                }
+            for work in tasks.filter(|work| work.decided < last_start) {
+                self.ahead.add_runbook(work.runbook, system);
+                let runbook = system.runbook(work.runbook);
                 if let TriggerSubject::Service(service) = runbook.when.subject(system) {
                     let name = without_place(&system.service(service).name);
                     let is_restore = matches!(runbook.when, When::Bad(_));
