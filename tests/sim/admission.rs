@@ -49,7 +49,10 @@ fn the_sustained_load_is_judged() {
 fn the_finding_names_a_trial_that_shows_the_peak() {
     let report = run(&[], Some("site north"), None);
     let text = transient(&report).unwrap();
-    assert_says(text, &["site north: when servers of web return", "up to 320%", "--timeline \"site north\" --trial"]);
+    assert_says(
+        text,
+        &["site north: when servers of web return", "briefly reaches 320%", "--timeline \"site north\" --trial"],
+    );
     let replay = run(&[], Some("site north"), text.rsplit(' ').next().unwrap().parse().ok());
     assert_eq!(transient(&replay), Some(text));
     let web = &replay.redistribution[0].pools.iter().find(|pool| pool.pool == "web").unwrap().stages;

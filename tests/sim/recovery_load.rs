@@ -125,7 +125,10 @@ fn a_pool_is_overloaded_for_its_whole_collapse() {
     let load = report.redistribution.iter().find(|load| load.when == "all").unwrap();
     let pool = load.pools.iter().find(|pool| pool.pool == "db").unwrap();
     assert_near!(pool.stages.time_over_capacity, 3940.0, Absolute(0.01));
-    assert_says(&hadr::view::timeline(&report, Some("all"), false, false).unwrap(), &["the load without retries"]);
+    assert_says(
+        &hadr::view::timeline(&report, Some("all"), false, false).unwrap(),
+        &["the table leaves out its retries"],
+    );
 }
 
 #[test]

@@ -213,7 +213,7 @@ fn a_row_that_misses_an_objective_has_the_judged_figure() {
     assert_eq!(title, "! web");
     let judged = report.objectives[0].value;
     assert!((9.0..15.0).contains(&(judged / 3600.0)), "{judged}");
-    assert_eq!(*notices, format!("down 4 h; FAIL “quick” ({})", time(judged)));
+    assert_eq!(*notices, format!("down 4 h; FAIL “quick” (~{})", time(judged)));
 }
 
 #[test]

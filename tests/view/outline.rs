@@ -85,7 +85,8 @@ fn read_html(page: &str) -> Document {
 
 fn read_markdown(markdown: &str) -> Document {
     let mut document = Document::default();
-    let lines: Vec<&str> = markdown.lines().collect();
+    // The checksum is a comment, which no reader sees.
+    let lines: Vec<&str> = markdown.lines().filter(|line| !line.starts_with("<!-- hadr checksum ")).collect();
     for (number, line) in lines.iter().enumerate() {
         let label = line.strip_prefix("<details><summary>").and_then(|rest| rest.strip_suffix("</summary>"));
         if *line == "</details>" || label.is_some_and(|label| label.starts_with("Show")) {

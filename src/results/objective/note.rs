@@ -418,7 +418,7 @@ impl Note {
             Self::RepairTimesVary => {
                 let outcome = if verdict.verdict == Held::Undecided { "in doubt" } else { "missed" };
                 format!(
-                    "{outcome} only because repair times vary; a fixed 4 h would be `mttr: {{uniform: [4 h, 4 h]}}`"
+                    "{outcome} only because repair times vary; a fixed time is written like `mttr: {{uniform: [1 h, 1 h]}}`"
                 )
             }
             Self::OutsideHours { incidents } => {
@@ -511,8 +511,8 @@ impl Note {
                 some_of(guests.iter().map(|(name, count, of)| format!("{count} of {of} instances of {name}")), NAMED)
             ),
             Self::StartTogether { services } => format!(
-                "the start of {} is assumed to overlap that of its dependencies; for a start in order, add \
-                 `only: start` to those `needs`",
+                "the start of {} is assumed to overlap that of its dependencies; if it must follow theirs, add \
+                 their time to its `start`",
                 some_of(services, NAMED)
             ),
             Self::OnlyPrimaryServes { subject, utilization } => format!(

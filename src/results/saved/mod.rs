@@ -139,7 +139,8 @@ impl<'a> Saved<'a> {
             losses: Borrowed(&report.losses),
             rows: report.rows.iter().map(|row| SavedRow::new(row, report)).collect(),
             objectives: report.objectives.iter().map(|verdict| SavedVerdict::new(verdict, report)).collect(),
-            effects: if predates(report, 10) { Vec::new() } else { Effect::all(report) },
+            // The report of unlisted failures within a replay has no version.
+            effects: if report.hadr.is_empty() || predates(report, 10) { Vec::new() } else { Effect::all(report) },
             headline: (derives && estate::is_estate(report)).then(|| Headline::of(report, &applications)),
             applications,
             questions: if derives { estate::questions(report) } else { Vec::new() },

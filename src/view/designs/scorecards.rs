@@ -1,9 +1,9 @@
 //! One line for each design: size, cost, the figures that decide, and the verdict.
 
+use crate::failure::effects::judged::is_rough;
 use crate::failure::overload::brief;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
-use crate::objective::objectives::is_rough;
 use hadr_core::debug_check;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};

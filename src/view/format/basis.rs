@@ -11,6 +11,8 @@ use hadr_results::{Metric, Report, Row, Verdict};
 const NAMED: usize = 3;
 /// An assumption is named from this share of the assumed amount on.
 const NOTABLE: f64 = 0.1;
+/// From this share of a figure on, a reader would miss the assumptions that are not named.
+const VISIBLE: f64 = 0.05;
 /// An amount below this share of an annual figure is left out, since the estimate is far less precise.
 const NEGLIGIBLE: f64 = 0.005;
 
@@ -63,6 +65,7 @@ fn sum(basis: &Basis, mut named: Vec<Named>, negligible: f64, amount: &dyn Fn(f6
     named.shared_sort_by(|a, b| b.value.total_cmp(&a.value));
     let notable = named.iter().filter(|one| one.value >= NOTABLE * basis.assumed).count();
     named.truncate(notable.clamp(1, NAMED));
+    let unnamed = basis.assumed - named.iter().map(|one| one.value).sum::<f64>();
     let mut names = Vec::new();
     for Named { mut name, value, is_guess, profile } in named {
         if amount(value) != amount(basis.assumed) {
@@ -75,6 +78,9 @@ fn sum(basis: &Basis, mut named: Vec<Named>, negligible: f64, amount: &dyn Fn(f6
             None => {}
         }
         names.push(name);
+    }
+    if unnamed >= VISIBLE * basis.total() {
+        names.push(format!("others {}", amount(unnamed)));
     }
     one_line(&format!("{text}: {}", names.join(", ")))
 }

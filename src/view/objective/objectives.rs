@@ -2,6 +2,7 @@
 
 use super::reason_lines;
 use crate::failure::alike::and_like_it;
+use crate::failure::effects::judged::is_rough;
 use crate::failure::{how_often, scope};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
@@ -43,17 +44,6 @@ pub(crate) fn frequencies(report: &Report) -> Option<String> {
     let missed: Vec<&Verdict> =
         report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).collect();
     Some(format!("how often: {}", how_often::of_objectives(report, &missed)?))
-}
-
-/// Whether the figure is a percentile of random trials that another seed would visibly move.
-pub(crate) fn is_rough(objective: &Verdict) -> bool {
-    /// A confidence interval up to this share of the figure moves little more than its second digit.
-    const NARROW: f64 = 0.1;
-    let Some(case) = objective.worst_case() else { return false };
-    let is_sampled = case.trials > 0 && case.value.is_normal() && case.value != case.mean_times;
-    // Too few trials give no interval. Their distance from the typical figure then shows how much they vary.
-    let width = objective.interval.map_or((case.value - case.mean_times).abs(), |(low, high)| high - low);
-    is_sampled && width > NARROW * case.value
 }
 
 /// What precedes the figure of an objective: `~` if it `is_rough`.

@@ -3,10 +3,11 @@
 //! A screen keeps a remark only if it could change a verdict or what the reader does next, and says it once.
 
 use super::conditions::Conditions;
-use super::objectives::{bad_months, is_rough, violations};
+use super::objectives::{bad_months, violations};
 use super::reason_lines::listed;
 use super::{coverage, findings};
 use crate::annual::year;
+use crate::failure::effects::judged::is_rough;
 use crate::failure::{overload, scope};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, quote, some_of};

@@ -16,7 +16,10 @@ const SECTIONS: [&str; 6] =
 const COPIED: &str = "is copied to a key that is generated, before anything is simulated";
 /// Keys as `OBJECT.KEY`, in which either part may be `*`, and why no generated design has them.
 const EXCLUDED: [(&[&str], &str); 11] = [
-    (&["scenario.title", "scenario.question", "scenario.sources", "place.title"], "text for the reader"),
+    (
+        &["scenario.title", "scenario.question", "scenario.sources", "place.title", "service.title", "service.details"],
+        "text for the reader",
+    ),
     (&["*.guessed", "guess.*"], "lists a value among the assumptions, and does not change it"),
     (
         &["*.cost", "users.downtime_cost", "service.data_loss_cost", "data_loss_cost.*"],

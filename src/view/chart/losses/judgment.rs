@@ -4,11 +4,10 @@ use crate::chart::conditions::verdict_word;
 use crate::failure::effects::judged::Judged;
 use crate::failure::scope::{after, clock};
 use crate::format::terms;
-use crate::objective::objectives;
 use crate::objective::reason_lines::judged_percentile;
 use hadr_core::phrase::cut;
 use hadr_results::estate::objective_label;
-use hadr_results::{Kind, Metric, Report, Verdict};
+use hadr_results::{Kind, Metric, Report};
 
 /// `FAIL “back”: recovery time 70 min (95th percentile), target 1 h`, with the name of the `failure` if it is not clear.
 pub(super) fn sentence(report: &Report, judged: &Judged, failure: Option<&str>) -> String {
@@ -20,20 +19,6 @@ pub(super) fn sentence(report: &Report, judged: &Judged, failure: Option<&str>) 
     let measure = if is_failback { "failback".into() } else { terms::metric(objective.metric) };
     let basis = judged_percentile(objective).map(|percentile| format!(" ({percentile})")).unwrap_or_default();
     let target = report.target_of(objective);
-    let figure = figure(judged) + judged.proviso();
+    let figure = judged.figure() + judged.proviso();
     format!("{word} “{name}”{failure}: {measure} {figure}{basis}{}, target {target}", clock(objective))
-}
-
-pub(super) fn figure(judged: &Judged) -> String {
-    format!("{}{}", if is_rough(judged) { "~" } else { "" }, judged.figure())
-}
-
-/// By the rule for an objective with this worst case. Only the real worst case has a confidence interval.
-pub(super) fn is_rough(judged: &Judged) -> bool {
-    let objective = judged.objective;
-    if judged.value == objective.value {
-        return objectives::is_rough(objective);
-    }
-    let when = objective.failures.iter().find(|case| case.value == judged.value).map(|case| case.when.clone());
-    objectives::is_rough(&Verdict { when, interval: None, ..objective.clone() })
 }

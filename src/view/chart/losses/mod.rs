@@ -9,6 +9,7 @@ use super::palette::{self, AMBER, BLUE, OCHER, SLATE, VIOLET};
 use super::request::Chart;
 use super::rows::Cell;
 use crate::designs::scorecards::SMALL_SAMPLE;
+use crate::failure::effects::judged::Judged;
 use crate::failure::effects::worst::failback;
 use crate::failure::effects::{EffectRow, Effects};
 use hadr_core::phrase::some_of;
@@ -48,7 +49,7 @@ impl Chart<'_> {
         slide.legend = keys.into_iter().filter(|key| key.2).map(|(color, name, _)| (color, name.into())).collect();
         let unmet = || effects.rows.iter().filter_map(|row| row.worst.unmet());
         slide.explain_conditions(unmet().any(|judged| self.report.is_conditional(judged.objective)));
-        slide.notes.extend(unmet().any(judgment::is_rough).then(|| SMALL_SAMPLE.into()));
+        slide.notes.extend(unmet().any(Judged::is_rough).then(|| SMALL_SAMPLE.into()));
         picture::render(&slide, &rows, effects.unit, &notes.join(" "), self.format)
     }
 }

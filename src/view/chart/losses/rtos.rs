@@ -43,7 +43,7 @@ impl Chart<'_> {
         let mut slide = self.slide(title, &format!("{measure} by failure, as each RTO judges it"));
         let color = |judged: &Judged| palette::of_verdict(Some(judged.verdict));
         slide.legend = legend(all().map(|judged| (terms::verdict(judged.verdict).0, color(judged))));
-        slide.notes.extend(all().any(judgment::is_rough).then(|| SMALL_SAMPLE.into()));
+        slide.notes.extend(all().any(Judged::is_rough).then(|| SMALL_SAMPLE.into()));
         slide.explain_conditions(all().any(|judged| report.is_conditional(judged.objective)));
         slide.omit_judged("row", hidden.iter().map(|(_, judged)| Some(judged.verdict)));
         slide.notes.extend(longest_unjudged(summaries, &objectives).filter(|_| self.of.is_none()));
@@ -114,7 +114,7 @@ fn table(report: &Report, entries: &[Entry], names_objectives: bool) -> Rows {
     };
     let all = || entries.iter().map(|(_, judged)| judged);
     Rows::new(entries.iter().map(name))
-        .column("Time", all().map(judgment::figure))
+        .column("Time", all().map(Judged::figure))
         .column("RTO\n(dashed)", all().filter(|_| names_objectives).map(|judged| time(judged.objective.limit)))
         .column("", all().map(|judged| Cell::verdict(Some(judged.verdict), report.is_conditional(judged.objective))))
 }

@@ -36,13 +36,35 @@ impl Judged<'_> {
         if self.is_of_destruction { " if destroyed" } else { "" }
     }
 
-    /// With the digits that tell it from the limit.
+    /// With the digits that tell it from the limit, and `~` if it is rough.
     pub fn figure(&self) -> String {
+        let mark = if self.is_rough() { "~" } else { "" };
         match self.objective.metric {
             Metric::TimeToRecover if self.value.is_infinite() => "never".into(),
-            metric => beside(metric, &self.objective.unit, self.value, self.objective.limit),
+            metric => format!("{mark}{}", beside(metric, &self.objective.unit, self.value, self.objective.limit)),
         }
     }
+
+    /// By the rule for an objective with this worst case. Only the real worst case has a confidence interval.
+    pub fn is_rough(&self) -> bool {
+        let objective = self.objective;
+        if self.value == objective.value {
+            return is_rough(objective);
+        }
+        let when = objective.failures.iter().find(|case| case.value == self.value).map(|case| case.when.clone());
+        is_rough(&Verdict { when, interval: None, ..objective.clone() })
+    }
+}
+
+/// Whether the figure is a percentile of random trials that another seed would visibly move.
+pub(crate) fn is_rough(objective: &Verdict) -> bool {
+    /// A confidence interval up to this share of the figure moves little more than its second digit.
+    const NARROW: f64 = 0.1;
+    let Some(case) = objective.worst_case() else { return false };
+    let is_sampled = case.trials > 0 && case.value.is_normal() && case.value != case.mean_times;
+    // Too few trials give no interval. Their distance from the typical figure then shows how much they vary.
+    let width = objective.interval.map_or((case.value - case.mean_times).abs(), |(low, high)| high - low);
+    is_sampled && width > NARROW * case.value
 }
 
 /// A failure without an entry for an objective need not meet it: only an RTO lists all that it covers.
