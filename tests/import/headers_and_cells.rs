@@ -112,8 +112,6 @@ fn a_refusal_lists_the_headers_and_a_command_that_works() {
     let error = try_import(&["Plan\nWhat,Owner,Back within\nerp,Kim,4 h"], &[]).unwrap_err();
     let command = r#"run: hadr import a.csv --column "name=What" --column "rto=Back within""#;
     assert_says(&error, &["line 2: the headers are `What`, `Owner`, `Back within`", command]);
-    let error = try_import(&["Name,RTO,Recovery strategy,Lag\na,1 h,Backup,1 h"], &[]).unwrap_err();
-    assert_says(&error, &[r#"run: hadr import a.csv --column "protection=""#]);
     let error = try_import(&["Name,Lag,Users\na,soon,all"], &[]).unwrap_err();
     assert!(!error.contains("run:"), "{error}");
     let error = try_import(&["Name,RTO,Loss\na,1 h,last run"], &[("lag", "Loss")]).unwrap_err();

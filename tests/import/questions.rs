@@ -95,6 +95,82 @@ fn the_cells_of_an_unread_column_decide_whether_it_is_a_question() {
     assert_eq!(doubts(&answered), [""; 0]);
 }
 
+/// The default output of `run`, on one line.
+fn run(list: &str) -> String {
+    let folder = temp_dir();
+    fs::write(folder.path().join("a.yaml"), sheet(list).scenario).unwrap();
+    Vec::from_iter(hadr_in(folder.path(), "run a.yaml").stdout.split_whitespace()).join(" ")
+}
+
+#[test]
+fn an_unread_column_may_be_the_protection_or_the_dr_site() {
+    let list = |cells: [&str; 3]| {
+        format!("Name,RTO,Site,Övrigt\na,1 day,York,{}\nb,1 day,York,{}\nc,1 day,Hull,{}", cells[0], cells[1], cells[2])
+    };
+    for cells in [
+        ["Umeå", "Umeå", "ingen"],
+        ["Hull", "ingen", ""],
+        ["Zerto", "band", ""],
+        ["Spiegel", "keine", ""],
+        ["none", "", ""],
+    ] {
+        let open = sheet(&list(cells));
+        assert_warns(&open, "state the protection or the DR site?");
+        assert_says(&doubts(&open).concat(), &["the DR site: `Övrigt`"]);
+        assert_eq!(doubts(&try_import(&[&list(cells)], &[("ignore", "Övrigt")]).unwrap()), [""; 0]);
+    }
+    assert_says(&run(&list(["Umeå", "Umeå", "ingen"])), &["PASS", "the DR site: `Övrigt`"]);
+    for cells in [["Kim", "Dr Lee", "-"], ["1", "1", "2"]] {
+        assert_omits(&doubts(&sheet(&list(cells))).concat(), &["Övrigt"]);
+    }
+    assert_eq!(
+        doubts(&sheet("Name,RTO,Protection,DR site,Kind\na,1 day,backup,Hull,web\nb,1 day,backup,Hull,web")),
+        [""; 0]
+    );
+}
+
+#[test]
+fn a_pass_names_its_unconfirmed_dr_site_among_other_doubts() {
+    let late: String = (1..9).map(|row| format!("late {row},{row} min,Acme {row},Hull,team {row}\n")).collect();
+    let text = run(&format!("Name,RTO,Protection,DR site,Team\n{late}clock,1 day,backup,ingen,HR"));
+    assert_says(&text, &["In doubt: `ingen` under `DR site` is taken for a DR site; and 8 more"]);
+    let rare = sheet("Name,RTO,DR site\na,1 day,ingen\nb,1 day,\nc,1 day,");
+    assert_says(&doubts(&rare).concat(), &["`ingen` under `DR site`"]);
+    assert_eq!(Results::of(&sheet("Name,RTO,DR site\na,1 day,keiner")).recovery("a"), (Missed, f64::INFINITY));
+}
+
+#[test]
+fn a_protection_that_contradicts_its_row_takes_the_worse_reading() {
+    for (cells, loss) in
+        [("keine,,täglich", f64::INFINITY), ("none,,daily", f64::INFINITY), ("backup,5 min,daily", 24.0)]
+    {
+        let imported = sheet(&format!("Name,RPO,Protection,Lag,Backup interval\na,1 h,{cells}"));
+        assert_eq!(Results::of(&imported).loss("a"), (Missed, loss));
+        assert_says(&doubts(&imported).concat(), &["under `Protection` (`a.csv`, line 2) contradicts its row"]);
+    }
+}
+
+#[test]
+fn a_note_on_a_protection_is_a_condition_of_its_row() {
+    let list = "Name,RPO,Protection,Lag,Comments\nerp,1 h,replication,5 min,new in May\ncrm,2 h,replication,5 min,replication broken since Nov";
+    let open = doubts(&sheet(list));
+    assert_eq!(open.len(), 1);
+    assert_says(&open[0], &["crm", "`replication broken since Nov` under `Comments`"]);
+    assert_eq!(doubts(&try_import(&[list], &[("ignore", "Comments")]).unwrap()), [""; 0]);
+}
+
+#[test]
+fn an_unknown_tier_names_the_option_that_sets_it() {
+    let error = try_import(&["Name,RTO,Tier\na,1 h,1\nb,1 h,hoch\nc,1 h,none"], &[]).unwrap_err();
+    assert_says(&error, &["`--value \"tier:hoch=1\"`", "all 3 values under `Tier`"]);
+}
+
+#[test]
+fn an_untested_target_of_zero_is_stated() {
+    let imported = losing("Hull", "Name,RPO,Site\na,0,York\nb,1 h,Hull").unwrap();
+    assert_says(&imported.scenario, &["its target is 0 s, but `York` under `Site`"]);
+}
+
 /// After 90 min, two people fail over ERP and CRM in 1 h, and then one restores Payroll in 3 h.
 #[test]
 fn only_one_site_is_lost() {
@@ -125,6 +201,10 @@ fn the_scenario_keeps_its_choices_for_the_next_import() {
     assert_eq!(
         hadr(&format!("--choices old.yaml {change}")).exits(0).stdout,
         hadr(&format!("{first} {change}")).stdout
+    );
+    assert_says(
+        &hadr("--choices old.yaml -o old.yaml --force").exits(0).stderr,
+        &["edits to that scenario are not kept"],
     );
     assert_says(&hadr("--choices a.csv").exits(2).stderr, &["is no scenario"]);
 }

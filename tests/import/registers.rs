@@ -19,12 +19,19 @@ fn measured_times_replace_guesses() {
     let results = Results::of(&case("measured-columns"));
     assert_eq!([results.recovery("Orders"), results.loss("Payroll")], [(Missed, 15.6), (Missed, 168.0)]);
     assert_eq!([results.recovery("Files").0, results.recovery("Mail").0], [Missed, Met]);
-    for header in ["RTA", "Current RTO", "Achievable RTO", "RTO (tested)"] {
+    for header in ["RTA", "Current RTO", "Achievable RTO", "RTO (tested)", "Actual Recovery (hrs)"] {
         assert_eq!(Results::of(&sheet(&format!("Name,RTO,{header}\na,8 h,9 h"))).recovery("a"), (Missed, 10.6));
     }
     let synchronous = sheet("Name,RPO,Protection,RPA\na,0,Sync replication,30 min");
     assert_eq!(Results::of(&synchronous).loss("a"), (Missed, 0.5));
     assert_eq!(doubts(&sheet("Name,RTO,RTO tested\na,8 h,yes")), [""; 0]);
+}
+
+#[test]
+fn a_measured_time_is_no_guess_but_a_condition_of_those_that_wait() {
+    let imported = sheet("Name,RTO,Lag,RTA,Needs\ndb,,1 s,2 h,\nshop,9 h,1 s,,db");
+    assert_omits(&imported.scenario, &["services.db"]);
+    assert_says(&doubts(&imported).concat(), &["`2 h` under `RTA`", "its waits are added"]);
 }
 
 #[test]
@@ -55,6 +62,8 @@ fn names_and_details_reach_the_result() {
     assert!(entry("b")["details"].is_null());
     assert_says(&hadr::view::markdown(&report), &["SAP S/4HANA", "availability target", "Kim"]);
     assert!(report.objectives.iter().all(|objective| !objective.is_annual()));
+    let chart = hadr::view::chart::Chart::new(&report, hadr::view::chart::Format::Svg).recovery(None).unwrap();
+    assert_says(&String::from_utf8_lossy(&chart), &["SAP S/4HANA"]);
 }
 
 #[test]

@@ -40,7 +40,6 @@ fn a_mistake_has_its_line_and_a_remedy() {
         ("Name,Tier\na,-1", "2: `-1` under `Tier` is not a tier: write"),
         ("Name,Users\na,all", "2: `all` under `Users` is not a count: write"),
         ("Name,Backup interval\na,4", "2: `4` under `Backup interval` has no unit: write"),
-        ("Name,Protection,Lag\na,backup,1 h", "2: the protection contradicts the lag"),
         ("Name,Tier\nerp,1\n\nERP,2", "4: `ERP` is also in `a.csv`, line 2: merge the rows"),
         ("Name,Needs\nfiles,\nerp,filse", "3: `filse` is not in the list of applications: write `files`"),
         ("Name,Needs\na,b\nb,c\nc,a", "4: `c` -> `a` -> `b` -> `c` is a cycle: remove"),

@@ -6,6 +6,7 @@ use super::output::{Output, Overwrite};
 use super::parse::pair;
 use clap::Args;
 use hadr::import::{Imported, Options, import_with};
+use hadr_core::phrase::quote;
 use std::path::{Path, PathBuf};
 
 /// Write a scenario from a list of applications (workbook, CSV or Markdown), Terraform JSON (AWS), Kubernetes
@@ -69,6 +70,12 @@ impl Import {
             None => output.write(imported.scenario.as_bytes())?,
         }
         summarize(&imported);
+        if let Some(file) = &self.choices {
+            say(&format!(
+                "Only the options that wrote {} are repeated: edits to that scenario are not kept.",
+                quote(file)
+            ));
+        }
         // The file is kept even if it has errors, so that they can be fixed by hand.
         let name = path.unwrap_or(Path::new("-")).to_string_lossy();
         warn(hadr::Model::parse(&name, &imported.scenario)?.warnings());

@@ -8,18 +8,20 @@ use crate::objective::condition::requirement;
 use crate::objective::reason::{Arithmetic, ScenarioKey};
 use crate::report::declared::{Declared, Guess};
 use crate::report::subjects::named_services;
-use crate::{Report, Verdict};
+use crate::{Held, Report, Verdict};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_scenario::meaning::Effect;
 use serde::Serialize;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most questions that a view asks. It counts the others.
 const MOST_ASKED: usize = 8;
 /// More subjects than this are counted.
 const NAMED: usize = 2;
 const NAMED_REASONS: usize = 5;
+/// The doubts about a list are long, so of those on which no application passes, only so many are named.
+const NAMED_DOUBTS: usize = 1;
 /// A guess that shapes a whole recovery ranks as if it took so much more of a limit.
 const STRUCTURAL_WEIGHT: f64 = 0.5;
 
@@ -50,12 +52,15 @@ struct Group<'a> {
     is_on_applications: bool,
     subjects: BTreeSet<String>,
     guesses: Vec<&'a Guess>,
+    /// The doubts about a list that concern an application which passes.
+    doubts_of_passes: BTreeSet<&'a str>,
 }
 
 /// Those that can change a verdict come first, by the largest share of a limit that each takes.
 pub fn questions(report: &Report) -> Vec<Question> {
     let declared = Declared::of(report);
-    let applications: BTreeSet<String> = applications(report).into_iter().map(|one| one.name).collect_tree();
+    let applications: BTreeMap<String, Option<Held>> =
+        applications(report).into_iter().map(|one| (one.name, one.verdict)).collect_tree();
     let mut groups: Vec<Group> = Vec::new();
     for guess in declared.guesses.iter().filter(|guess| guess.was.is_none()) {
         let group = Group::new(guess, report, &applications);
@@ -63,12 +68,18 @@ pub fn questions(report: &Report) -> Vec<Question> {
             Some(known) => {
                 known.subjects.extend(group.subjects);
                 known.guesses.push(guess);
+                known.doubts_of_passes.extend(group.doubts_of_passes);
             }
             None => groups.push(group),
         }
     }
     let mut ranked: Vec<(Option<f64>, Group)> = groups.into_iter().map(|group| (group.weight(report), group)).collect();
     ranked.shared_sort_by(|a, b| b.0.unwrap_or(-1.0).total_cmp(&a.0.unwrap_or(-1.0)));
+    // A pass that rests on a doubtful cell always names it.
+    let doubt = ranked.iter().position(|(weight, group)| weight.is_some() && !group.doubts_of_passes.is_empty());
+    if let Some(position) = doubt.filter(|position| *position >= MOST_ASKED) {
+        ranked[MOST_ASKED - 1..=position].rotate_right(1);
+    }
 
     let mut all = Vec::new();
     for (weight, group) in ranked {
@@ -92,7 +103,7 @@ pub fn requirements(report: &Report) -> Vec<String> {
 }
 
 impl<'a> Group<'a> {
-    fn new(guess: &'a Guess, report: &Report, applications: &BTreeSet<String>) -> Self {
+    fn new(guess: &'a Guess, report: &Report, applications: &BTreeMap<String, Option<Held>>) -> Self {
         let mut group = Self {
             wording: "What is the {}?",
             value: Some(&guess.value),
@@ -100,12 +111,13 @@ impl<'a> Group<'a> {
             is_on_applications: false,
             subjects: BTreeSet::from([parameter(&guess.key)]),
             guesses: vec![guess],
+            doubts_of_passes: BTreeSet::new(),
         };
         if let Some(topic) = Topic::of(guess) {
             group.wording = topic.question;
             group.is_structural = matches!(topic.effect, Effect::Order | Effect::Survival);
             group.is_on_applications =
-                guess.path.starts_with("users.") || topic.subjects.iter().any(|name| applications.contains(*name));
+                guess.path.starts_with("users.") || topic.subjects.iter().any(|name| applications.contains_key(*name));
             group.subjects = topic.subjects.into_iter().map(String::from).collect_tree();
         } else if let Some(name) = limited_objective(&guess.path)
             && let Some(objective) = report.objectives.iter().find(|objective| objective.name == name)
@@ -117,6 +129,8 @@ impl<'a> Group<'a> {
                 group.value = None;
                 group.is_on_applications = true;
                 group.subjects = services.into_iter().collect_tree();
+                let passes = group.subjects.iter().any(|name| applications.get(name) == Some(&Some(Held::Met)));
+                group.doubts_of_passes.extend(guess.reason.as_deref().filter(|_| passes));
             }
         }
         group
@@ -173,6 +187,12 @@ impl<'a> Group<'a> {
         };
         let keys: BTreeSet<String> = self.guesses.iter().map(|guess| guess.key.clone()).collect_tree();
         let reasons: BTreeSet<&str> = self.guesses.iter().filter_map(|guess| guess.reason.as_deref()).collect_tree();
+        let of_passes = &self.doubts_of_passes;
+        let most =
+            if self.value.is_some() { NAMED_REASONS } else { of_passes.len().clamp(NAMED_DOUBTS, NAMED_REASONS) };
+        let ordered = of_passes.iter().chain(reasons.difference(of_passes));
+        let mut named_reasons = Vec::from_iter(ordered.take(most).map(|reason| reason.to_string()));
+        named_reasons.extend((reasons.len() > most).then(|| format!("and {} more", reasons.len() - most)));
         Question {
             text: one_line(&self.wording.replace("{}", &named)),
             value: self.value.unwrap_or_default().into(),
@@ -180,7 +200,7 @@ impl<'a> Group<'a> {
             keys: Vec::from_iter(keys),
             paths: self.guesses.iter().map(|guess| guess.path.clone()).collect(),
             subjects,
-            reason: (!reasons.is_empty()).then(|| some_of(reasons, NAMED_REASONS)),
+            reason: (!reasons.is_empty()).then(|| named_reasons.join("; ")),
             ..Question::default()
         }
     }

@@ -204,7 +204,7 @@ impl Entry<'_> {
 fn tally(entries: &[Entry]) -> String {
     let all = plural(entries.iter().filter(|entry| entry.recovery.is_some()).count(), "service");
     let late: Vec<String> =
-        entries.iter().filter(|entry| entry.misses_here).map(|entry| cut(&entry.application.name, 30)).collect();
+        entries.iter().filter(|entry| entry.misses_here).map(|entry| cut(entry.application.label(), 30)).collect();
     if !late.is_empty() {
         format!("RTO missed by {} of {all} ({})", late.len(), some_of(&late, 3))
     } else if entries.iter().all(|entry| entry.objective.is_some() && entry.application.verdict == Some(Held::Met)) {
@@ -239,7 +239,7 @@ fn lines<'a>(entries: &[Entry<'a>]) -> Vec<Line<'a>> {
     let mut lines = Vec::new();
     for entries in single.iter().map(|entry| vec![*entry]).chain(together(grouped, are_alike)) {
         let name = match &entries[..] {
-            [only] => only.application.name.clone(),
+            [only] => only.application.label().into(),
             _ => format!("{} ({})", entries[0].tier(), plural(entries.len(), "application")),
         };
         lines.push(Line { name, entries });

@@ -1,12 +1,10 @@
 //! The guesses of an estate, as questions.
 
 use crate::format::table::{Cell, Ink, Table};
-use hadr_core::phrase::{cut, some_of};
+use hadr_core::phrase::some_of;
 use hadr_results::estate::Question;
 
 const HEADING: &str = "STILL GUESSED";
-/// Three lines of a terminal.
-const DOUBT_WIDTH: usize = 200;
 const NAMED_KEYS: usize = 3;
 
 /// Those that are not folded, and a line that counts the others and says where they are. None without any.
@@ -17,7 +15,7 @@ pub(crate) fn asked(questions: &[Question], hint: &str) -> Option<Table> {
     }
     for doubt in questions.iter().filter(|question| !question.is_folded && question.value.is_empty()) {
         if let Some(reason) = &doubt.reason {
-            table.note(&format!("In doubt: {}", cut(reason, DOUBT_WIDTH)));
+            table.note(&format!("In doubt: {reason}"));
         }
     }
     if let Some(count) = folded(questions) {

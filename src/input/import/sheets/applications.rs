@@ -17,6 +17,7 @@ use super::supplements::DOUBTFUL;
 use super::tier_targets;
 use super::values::{Cell, Doubt, Reading};
 use crate::cells::headings::words;
+use crate::import::hints::Hints;
 use crate::import::warnings::{Warnings, label};
 use crate::tabular::cell;
 use hadr_core::phrase::quote;
@@ -47,8 +48,16 @@ pub(super) fn read(
             warnings.add("these rows have only a name; delete those that are titles or notes", name);
         }
         applications.push(
-            RowReader { sheets, rows: &rows, mistakes, warnings, untested_targets: Vec::new(), suspects: Vec::new() }
-                .application(geography),
+            RowReader {
+                sheets,
+                rows: &rows,
+                hints: choices.hints,
+                mistakes,
+                warnings,
+                untested_targets: Vec::new(),
+                suspects: Vec::new(),
+            }
+            .application(geography),
         );
     }
     applications.sort_by_cached_key(|one| key(&one.name));
@@ -81,7 +90,9 @@ pub(super) fn share_doubts(applications: &mut [Application]) {
     const MOST: usize = 10;
     let shared_doubts = |one: &Application| -> Vec<Suspect> {
         let shared = |suspect: &Suspect| match suspect.role {
-            Role::Site | Role::RecoverySite | Role::BackupSite | Role::Needs => Some(suspect.clone()),
+            Role::Site | Role::RecoverySite | Role::BackupSite | Role::Needs | Role::TestRecovery => {
+                Some(suspect.clone())
+            }
             // It decides how long the others wait, but not what they lose.
             Role::Protection if !one.is_automatic => Some(Suspect { role: Role::Needs, ..suspect.clone() }),
             _ => None,
@@ -126,6 +137,7 @@ pub(super) fn name_problem(name: &str) -> Option<String> {
 struct RowReader<'r> {
     sheets: &'r [Sheet<'r>],
     rows: &'r [Source<'r>],
+    hints: &'r Hints,
     mistakes: &'r mut Mistakes,
     warnings: &'r mut Warnings,
     untested_targets: Vec<UntestedTarget>,
@@ -173,9 +185,10 @@ impl<'r> RowReader<'r> {
             None => format!("its site {problem}"),
         };
         for (role, limit) in [(Role::Rto, application.rto), (Role::Rpo, application.rpo)] {
-            if limit.is_some() {
-                application.untested_targets.push(UntestedTarget { role, limit, reason: reason.clone() });
-            }
+            let Some(Span(seconds)) = limit else { continue };
+            // Views cannot tell an untested limit of 0 from the placeholder for one that cannot be read.
+            let reason = if seconds == 0.0 { format!("its target is 0 s, but {reason}") } else { reason.clone() };
+            application.untested_targets.push(UntestedTarget { role, limit, reason });
         }
     }
 
@@ -214,7 +227,7 @@ impl<'r> RowReader<'r> {
         if application.is_automatic {
             let (sheet, row) = self.source(Role::Protection);
             let problem = "is taken for running servers in both sites, which fail over by themselves";
-            self.suspects.push(sheet.suspect(row, Role::Protection, problem));
+            self.suspects.push(sheet.suspect_value(row, Role::Protection, problem));
         }
         application.is_synchronous =
             is_replicated && copies.is_synchronous && application.lag.is_none_or(|lag| lag.0 == 0.0);
@@ -255,7 +268,7 @@ impl<'r> RowReader<'r> {
 
     /// What the cells about its protection say together.
     fn copies(&mut self) -> Copies {
-        let (sheet, row) = self.source(Role::Protection);
+        let (sheet, _) = self.source(Role::Protection);
         let column = sheet.columns.first(Role::Protection);
         let subject = column.and_then(|column| protections::subject(&sheet.header[column]));
         let mut copies = self.copies_in(Role::Protection, subject, Cell::protection);
@@ -267,16 +280,8 @@ impl<'r> RowReader<'r> {
         let lag = self.value(Role::Lag, Cell::duration).flatten().map_or(Statement::Unstated, Statement::every);
         let agrees = [copies.add(others), copies.replica.add(lag)] == [true; 2];
         let text = self.text(Role::Protection);
-        let is_plain = subject.is_none() && !sheet.has_descriptions && (protections::is_name(text) || is_none(text));
-        if text.is_empty() && !agrees {
-            self.doubt(Role::BackupInterval, CONTRADICTS);
-        } else if is_plain && !agrees {
-            self.mistakes.suggest_column(Role::Protection, "");
-            sheet.report(self.mistakes, (row, column), || {
-                "the protection contradicts the lag or the backup interval: correct one of them".into()
-            });
-        } else if !agrees {
-            self.doubt(Role::Protection, CONTRADICTS);
+        if !agrees {
+            self.doubt(if text.is_empty() { Role::BackupInterval } else { Role::Protection }, CONTRADICTS);
         }
         // Under `Offsite copy`, `Weekly` says how old the backup is that survives the site.
         let offsite = longest(Phrase::read(self.text(Role::BackupSite)).periods);
@@ -431,7 +436,9 @@ impl<'r> RowReader<'r> {
         let subject = || format!("{} under {}", quote(cell.text), quote(cell.heading));
         if let Err(reason) = value {
             self.mistakes.suggest_column(role, "");
-            sheet.report(self.mistakes, (row, sheet.columns.first(role)), || format!("{} {reason}", subject()));
+            let help =
+                if role == Role::Tier { self.hints.set_tier.replace("{}", &label(cell.text)) } else { String::new() };
+            sheet.report(self.mistakes, (row, sheet.columns.first(role)), || format!("{} {reason}{help}", subject()));
         }
         // `doubts` has warned of the others, and `meanings` says how each value is read.
         for doubt in cell.doubts.iter().filter(|doubt| doubt.problem().is_none() && !role.has_meanings()) {

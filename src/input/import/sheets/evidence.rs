@@ -25,7 +25,7 @@ impl Test<'_> {
         if let Some(time) = self.recovery_time.filter(|time| counts(*time, one.recovery, one.rto)) {
             one.recovery = Some(time);
             one.is_work_measured |= !one.has_failover();
-            doubts.push((Role::TestRecovery, "is taken for the work of the recovery"));
+            doubts.push((Role::TestRecovery, "is taken for the work of the recovery, and its waits are added"));
         }
         if let Some(loss) = self.data_loss
             && set_loss(one, loss)

@@ -3,7 +3,6 @@
 use super::mistakes::{Mistakes, Remedy};
 use super::remarks::{is_none, is_unknown};
 use super::sheet::Sheet;
-use crate::tabular::cell;
 use hadr_core::phrase::{plural, quote, some_of};
 use std::collections::BTreeSet;
 
@@ -23,10 +22,11 @@ fn lost_values(role: &str, sheets: &[Sheet]) -> Option<String> {
     let mut count = 0;
     for sheet in sheets {
         for (column, header) in sheet.header.iter().enumerate() {
-            if sheet.columns.role_of(column).is_some_and(|other| other.word() == role) {
+            if let Some(role) = sheet.columns.role_of(column).filter(|other| other.word() == role) {
                 headers.insert(quote(header));
-                let texts = sheet.rows.iter().map(|row| cell(&row.cells, column));
-                count += texts.filter(|text| !is_none(text) && !is_unknown(text)).count();
+                let texts = sheet.rows.iter().map(|row| row.written(column));
+                // `None` is a protection, but no time.
+                count += texts.filter(|text| !is_unknown(text) && (role.has_meanings() || !is_none(text))).count();
             }
         }
     }

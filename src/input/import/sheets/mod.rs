@@ -16,7 +16,7 @@
 //! | `phrases`, `clauses`, `protections` | read the description of a protection |
 //! | `doubts` | puts the verdicts in doubt that rest on a cell which is not understood whole |
 //! | `statuses` | does the same where a column that is not read denies or weakens a protection |
-//! | `unread` | asks about the unread columns that hold names of other rows, or times |
+//! | `unread` | asks about the unread columns that may hold dependencies, times, protections or DR sites |
 //! | `meanings` | lists the distinct values of a role, and applies the meanings that the user sets |
 //! | `evidence` | lets the last test replace a guess, or contradict the list |
 //! | `application`, `applications` | hold one application, and turn rows into them |

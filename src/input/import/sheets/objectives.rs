@@ -3,6 +3,7 @@
 use super::application::{Application, UntestedTarget};
 use super::guesses::SharedGuess;
 use super::roles::Role;
+use super::sheet::Suspect;
 use hadr_core::phrase::some_of;
 use hadr_core::value::Span;
 use hadr_scenario::syntax::draft::Draft;
@@ -21,12 +22,17 @@ pub(super) fn write(draft: &mut Draft, applications: &[Application], shared: &[S
         draft.inline(1, guess.path, &json!(format!("the list does not state {}", guess.gap)), "");
     }
     for (path, doubts) in doubted {
-        draft.inline(1, &path, &json!(some_of(doubts, NAMED_DOUBTS)), "");
+        draft.inline(1, &path, &json!(some_of(doubts.iter().map(|(_, doubt)| doubt), NAMED_DOUBTS)), "");
     }
 }
 
 /// The doubts about a value, by the path of that value.
-type Doubted<'a> = BTreeMap<String, BTreeSet<&'a str>>;
+type Doubted<'a> = BTreeMap<String, BTreeSet<(bool, &'a str)>>;
+
+/// Only the first doubts are named, and nothing recovers without its DR site.
+fn ranked(suspect: &Suspect) -> (bool, &str) {
+    (suspect.role != Role::RecoverySite, &suspect.doubt)
+}
 
 /// The stated times and sizes that may be misread. They also concern the applications that wait for these.
 fn doubted_values(applications: &[Application]) -> Doubted<'_> {
@@ -37,14 +43,10 @@ fn doubted_values(applications: &[Application]) -> Doubted<'_> {
         for suspect in &one.suspects {
             let key = match suspect.role {
                 Role::Recovery if one.restore.is_some() => "restore.duration",
-                Role::Recovery | Role::Failover | Role::TestRecovery
-                    if one.has_failover() && one.recovery.is_some() =>
-                {
+                Role::Recovery | Role::Failover if one.has_failover() && one.recovery.is_some() => {
                     "failover.promotion.duration"
                 }
-                Role::Recovery | Role::TestRecovery if one.has_backups() && one.recovery.is_some() => {
-                    "restore.duration"
-                }
+                Role::Recovery if one.has_backups() && one.recovery.is_some() => "restore.duration",
                 Role::Lag if one.lag.is_some() && !one.is_synchronous => "failover.replication.asynchronous.lag",
                 Role::BackupInterval if one.backup_interval.is_some() => &interval,
                 Role::LogInterval if one.log_interval.is_some() => &log_interval,
@@ -52,7 +54,7 @@ fn doubted_values(applications: &[Application]) -> Doubted<'_> {
                 Role::Memory if one.is_guest() && one.memory.is_some() => "size_each",
                 _ => continue,
             };
-            doubted.entry(format!("services.{}.{key}", one.name)).or_default().insert(&suspect.doubt);
+            doubted.entry(format!("services.{}.{key}", one.name)).or_default().insert(ranked(suspect));
         }
     }
     doubted
@@ -119,7 +121,7 @@ fn objectives_on_dependencies<'a>(draft: &mut Draft, applications: &'a [Applicat
         let name = format!("dependencies of {}", one.name);
         draft.inline(1, &name, &json!({"rto": rto.to_string(), "after": "disaster", "of": [one.name]}), "");
         for suspect in &one.suspects {
-            doubted.entry(format!("objectives.{name}.rto.at_most")).or_default().insert(&suspect.doubt);
+            doubted.entry(format!("objectives.{name}.rto.at_most")).or_default().insert(ranked(suspect));
         }
     }
 }
@@ -134,7 +136,7 @@ fn doubt_limits<'a>(objective: &str, members: &[&'a Application], doubted: &mut 
         for suspect in suspects.filter(|suspect| limit.is_some() && !unrelated.contains(&suspect.role)) {
             // An entry with both targets is read as two objectives.
             let name = if rto.is_some() && rpo.is_some() { &format!("{objective} ({kind})") } else { objective };
-            doubted.entry(format!("objectives.{name}.{kind}.at_most")).or_default().insert(&suspect.doubt);
+            doubted.entry(format!("objectives.{name}.{kind}.at_most")).or_default().insert(ranked(suspect));
         }
     }
 }

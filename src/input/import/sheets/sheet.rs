@@ -337,6 +337,13 @@ impl<'t> Sheet<'t> {
         self.suspect_in(row, role, self.columns.first(role).expect("the cell has been read"), problem)
     }
 
+    /// Without the place of the cell, so that the rows with this value share one doubt, and hide no other.
+    pub(super) fn suspect_value(&self, row: &Row, role: Role, problem: &str) -> Suspect {
+        let column = self.columns.first(role).expect("the cell has been read");
+        let doubt = format!("{} under {} {problem}", quote(row.written(column)), quote(&self.header[column]));
+        Suspect { doubt, ..self.suspect_in(row, role, column, problem) }
+    }
+
     pub(super) fn suspect_in(&self, row: &Row, role: Role, column: usize, problem: &str) -> Suspect {
         let text = row.written(column);
         let value = self.columns.role_of(column).filter(|role| role.has_meanings()).map(|role| (role, folded(text)));

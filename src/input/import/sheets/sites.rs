@@ -56,6 +56,8 @@ pub(super) struct Geography {
     primaries: HashMap<Name, usize>,
     /// Those of the rows in the site that is lost.
     recovery_sites: BTreeSet<Name>,
+    /// Whether there is only one, which most of those rows name.
+    has_common_recovery_site: bool,
 }
 
 impl Geography {
@@ -73,8 +75,11 @@ impl Geography {
                 own_rows(sheets).filter_map(|(sheet, row)| Some(sheet.cell(row, Role::Site)?.text)).collect_tree();
             return Err(format!("no row has the primary site {}: {}", quote(lost), instead(lost, known)));
         }
-        let lost_rows = own_rows(sheets).filter(|row| !geography.survives(&|_| *row));
-        geography.recovery_sites = lost_rows.filter_map(|row| geography.recovery_site(row)).map(name_in).collect_tree();
+        let lost_rows = Vec::from_iter(own_rows(sheets).filter(|row| !geography.survives(&|_| *row)));
+        let named = Vec::from_iter(lost_rows.iter().filter_map(|row| geography.recovery_site(*row)));
+        let asked = lost_rows.iter().filter(|(sheet, _)| sheet.columns.first(Role::RecoverySite).is_some()).count();
+        geography.recovery_sites = named.iter().copied().map(name_in).collect_tree();
+        geography.has_common_recovery_site = geography.recovery_sites.len() <= 1 && 2 * named.len() >= asked;
         Ok(geography)
     }
 
@@ -142,9 +147,6 @@ impl Geography {
             Place::Unstated | Place::Unclear => doubt(Role::RecoverySite, "names no site, but `dr` is assumed"),
             Place::Own if is_replicated => doubt(Role::RecoverySite, "leaves the replica in the primary site"),
             Place::PerhapsOwn => doubt(Role::RecoverySite, "is taken for the primary site"),
-            Place::Other if self.recovery_sites.len() > 1 && self.is_unconfirmed((sheet, row)) => {
-                doubt(Role::RecoverySite, "is taken for a DR site");
-            }
             Place::Own | Place::Other => {}
         }
         let backup = place(source(Role::BackupSite), Role::BackupSite, primary);
@@ -161,6 +163,9 @@ impl Geography {
         let is_elsewhere = backup == Place::Other || is_in_recovery_site;
         if backup == Place::Unclear || (is_elsewhere && !named(Role::BackupSite).iter().all(is_clear)) {
             doubt(Role::BackupSite, "is taken for another site, which gets each backup at once");
+        }
+        if recovery == Place::Other && !self.has_common_recovery_site && self.is_unconfirmed((sheet, row)) {
+            suspects.push(sheet.suspect_value(row, Role::RecoverySite, "is taken for a DR site"));
         }
         let has_recovery_site = matches!(recovery, Place::Unstated | Place::Unclear | Place::Other);
         let has_offsite_backups = match backup {

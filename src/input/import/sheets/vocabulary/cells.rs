@@ -13,7 +13,11 @@ pub(in crate::import::sheets) enum Blank {
 }
 
 pub(in crate::import::sheets) static BLANKS: Vocabulary<Blank> = Vocabulary::new(&[
-    (Blank::None, "-, --, –, —, n/a, na, n.a., n.a, null, none, nil, not applicable, kein, keine, aucun, aucune"),
+    (
+        Blank::None,
+        "-, --, –, —, n/a, na, n.a., n.a, null, none, nil, not applicable, kein, keine, keiner, keines, aucun, \
+        aucune, néant, ninguno, ninguna",
+    ),
     (Blank::No, "no, n, false, not replicated"),
     (Blank::Unknown, "?, ??, ???, tbd, tbc, tba, todo, unknown, #n/a"),
 ]);

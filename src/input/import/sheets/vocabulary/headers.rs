@@ -101,7 +101,7 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
     (Role::Team, "recoveryteam, supportteam, supportgroup, assignmentgroup, team"),
     (Role::TestDate, "lastdrtest, lastrecoverytest, lasttest, lasttested, lasttestdate, testdate"),
     (Role::TestResult, "drtestresult, lasttestresult, testresult, testoutcome"),
-    (Role::TestRecovery, "rta"),
+    (Role::TestRecovery, "rta, actualrecovery, measuredrecovery, achievedrecovery"),
     (Role::TestLoss, "rpa"),
     (Role::Availability, "availabilitytarget, targetavailability, availabilitysla"),
     (Role::Memory, "ram, memory, vram, memorysize"),
