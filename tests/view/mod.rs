@@ -2,6 +2,9 @@
 //! `HADR_RENEW=1 cargo test --test main view:: -- --include-ignored` rewrites the output, for review.
 
 #[cfg(feature = "charts")]
+mod adjacent_figures;
+mod affected_users;
+#[cfg(feature = "charts")]
 mod against;
 mod agreement;
 mod applications;
@@ -11,6 +14,8 @@ mod basis;
 #[cfg(feature = "charts")]
 mod capacity_chart;
 #[cfg(feature = "charts")]
+mod chart_subjects;
+#[cfg(feature = "charts")]
 mod chart_verdicts;
 #[cfg(feature = "charts")]
 mod charts;
@@ -18,37 +23,32 @@ mod comparisons;
 #[cfg(feature = "charts")]
 mod deciding;
 mod effects;
+mod elapsed_time;
 #[cfg(feature = "charts")]
 mod estate_pictures;
 mod examples;
 #[cfg(feature = "charts")]
 mod failure_chart;
 #[cfg(feature = "charts")]
-mod false_comfort;
-#[cfg(feature = "charts")]
 mod figures;
+mod first_page;
 #[cfg(feature = "charts")]
 mod flagship;
-mod labels;
+#[cfg(feature = "charts")]
+mod headline;
+#[cfg(feature = "charts")]
+mod hidden_misses;
 #[cfg(feature = "charts")]
 mod load_chart;
 #[cfg(feature = "charts")]
 mod losses_chart;
-mod meanings;
-#[cfg(feature = "charts")]
-mod misreadings;
 #[cfg(feature = "charts")]
 mod moment;
-mod offered;
-#[cfg(feature = "charts")]
-mod one_point;
-#[cfg(feature = "charts")]
-mod one_summary;
+mod offered_load;
 #[cfg(feature = "charts")]
 mod opening;
 #[cfg(feature = "charts")]
 mod outline;
-mod plain;
 mod plan;
 mod remarks;
 mod screens;
@@ -60,8 +60,8 @@ mod svg;
 #[cfg(feature = "charts")]
 mod titles;
 mod topology;
+mod user_counts;
 mod verdicts;
-mod whom;
 mod wording;
 mod workbook;
 
