@@ -236,7 +236,7 @@ fn guests_that_may_have_to_start_in_order_are_named() {
     let text = fixture("zero-in-recovery-site");
     let report = run_with(&text, &settings);
     assert_near!(report.objectives[0].value, 55.0 * MINUTE, Absolute(10.0));
-    assert_says(&summary(&report), &["The start of erp is assumed to overlap", "`only: start`"]);
+    assert_says(&summary(&report), &["The start of erp is assumed to overlap", "add their time to its `start`"]);
 }
 
 #[test]
