@@ -14,6 +14,7 @@ mod disasters;
 mod failback;
 mod fix_limits;
 mod fixes;
+mod hosts;
 mod latent_failures;
 mod log_backups;
 mod named_failures;

@@ -298,7 +298,10 @@ objectives: {goal: {rto: 12 h, after: trouble}}";
 #[test]
 fn the_summary_names_guests_without_a_host() {
     let text = fixture("guests-without-host");
-    assert_says(&summary(&run_with(&text, &[])), &["no host is left for 4 of 20 instances of vm", "`min_available`"]);
+    assert_says(
+        &summary(&run_with(&text, &[])),
+        &["no host is left for 4 of 20 instances of vm", "`min_available: all`"],
+    );
     assert_omits(&summary(&run_with(&text, &["services.vm.instances=16"])), &["no host is left"]);
 }
 

@@ -1,6 +1,7 @@
-//! The values without a known source on which a fix rests.
+//! What a fix rests on: values without a known source, and numbers that it keeps.
 
 use super::clues::own_path;
+use super::remedy::distinct;
 use hadr_core::phrase::some_of;
 use hadr_results::objective::reason::{Arithmetic, Reason};
 use hadr_scenario::{Design, Setting, without_place};
@@ -44,6 +45,24 @@ pub(crate) fn assumed_values(
         })
         .collect();
     (!described.is_empty()).then(|| format!("assumed values: {}", described.join("; ")))
+}
+
+/// A caveat for each `min_available` that was a majority of three or more, and that a fix leaves below one.
+pub(crate) fn lost_majorities(before: &Design, fixed: &Design) -> Vec<String> {
+    let mut caveats = Vec::new();
+    for (name, old) in &before.scenario.services {
+        let Some(new) = fixed.scenario.services.get(name) else { continue };
+        let (old_size, new_size) = (old.size(&before.scenario), new.size(&fixed.scenario));
+        let needed = new.min_available as usize;
+        if old_size >= 3 && old.min_available as usize == old_size / 2 + 1 && needed <= new_size / 2 {
+            caveats.push(format!(
+                "{} still needs only {needed} of {new_size}, which is no longer a majority; if it needs one, state \
+                 `min_available: majority`",
+                without_place(name)
+            ));
+        }
+    }
+    distinct(caveats)
 }
 
 /// The service that a path leads into, and the keys within it.

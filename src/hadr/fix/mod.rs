@@ -23,7 +23,7 @@ mod requirements;
 mod traffic;
 mod work;
 
-pub(crate) use assumptions::assumed_values;
+pub(crate) use assumptions::{assumed_values, lost_majorities};
 pub(crate) use clues::{Clues, obstacles};
 pub(crate) use diff::hunks;
 pub(crate) use premises::changes_premises;

@@ -304,10 +304,7 @@ fn host_classes(service: Service, trial: &Trial) -> Vec<ClassLoad> {
 }
 
 pub(super) fn unit(pool: PoolId, system: &System) -> String {
-    if let Some(unit) = system.placement_rules.size_units.get(&pool.0) {
-        return unit.clone();
-    }
-    if system.hosts.contains_key(&pool.0) { "instances".into() } else { system.unit_of(pool.0) }
+    if system.hosts.contains_key(&pool.0) { system.unit_of_guests(pool.0).into() } else { system.unit_of(pool.0) }
 }
 
 /// The last sample before a time, or else the first.

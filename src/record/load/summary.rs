@@ -64,6 +64,7 @@ pub fn summarize(recorder: &Recorder, failure: &Disruption, down: &[(f64, f64)],
         recovery_times: BTreeMap::new(),
         unrepaired: Vec::new(),
         demand: recorder.demand_by_unit(system),
+        hosts: Vec::new(),
     }
     .build()
 }

@@ -7,7 +7,7 @@ mod users;
 
 use super::course::CourseEvent;
 use super::curve::Curve;
-use super::load::{JudgedLoads, Transients};
+use super::load::{HostPeaks, JudgedLoads, Transients};
 use super::recoveries::Recoveries;
 use super::scope::UserScope;
 use super::services::ServiceCurves;
@@ -43,6 +43,9 @@ pub struct TrialRecord {
     /// What utilization objectives need beyond `peaks`.
     #[doc(hidden)]
     pub judged_loads: JudgedLoads,
+    /// Empty if it `skips_hosts`.
+    #[doc(hidden)]
+    pub hosts: HostPeaks,
     /// By service, in seconds: (writes missing on the new primary, writes lost permanently, time in split brain).
     pub data: Vec<(f64, f64, f64)>,
     /// Empty in a random trial without a timeline.
@@ -113,6 +116,9 @@ pub struct TrialRecord {
     pub skips_loads: bool,
     #[doc(hidden)]
     pub skips_reasons: bool,
+    /// Only an objective on hosts and the figures of a trial with mean times need their occupancy.
+    #[doc(hidden)]
+    pub skips_hosts: bool,
     /// None if all user groups and features are observed.
     #[doc(hidden)]
     pub scope: Option<UserScope>,

@@ -60,6 +60,9 @@ impl Observer for TrialRecord {
             self.judged_loads.advance(trial.at.now, trial, [self.transients.loads(); 2], &self.peaks);
             self.transients.observe(trial, &mut self.peaks);
         }
+        if !self.skips_hosts {
+            self.hosts.observe(trial);
+        }
         // The first instant precedes the failure, so the peaks after it are the normal loads.
         if self.normal.is_empty() {
             self.normal.clone_from(&self.peaks);

@@ -9,7 +9,7 @@ pub mod failure_name;
 pub mod label;
 pub mod occurrence;
 pub mod overload;
-pub(crate) mod redistribution;
+pub mod redistribution;
 pub mod repeated;
 pub mod replay;
 pub mod schedule;

@@ -36,6 +36,18 @@ pub struct Redistribution {
     /// By unit: (time, active demand of all user groups from then on). Only units with a demand profile are listed.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub demand: BTreeMap<String, Vec<(f64, f64)>>,
+    /// The pools of hosts that get fuller as a whole.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[doc(hidden)]
+    pub hosts: Vec<HostUtilization>,
+}
+
+/// The total size of the guests of a pool, over the capacity of the working hosts that they may use.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct HostUtilization {
+    pub pool: String,
+    pub before: f64,
+    pub peak: f64,
 }
 
 /// The load of one pool during one failure.

@@ -95,6 +95,12 @@ pub enum ConditionKind {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         cause: Option<String>,
     },
+    /// The subject is a pool of hosts that the objective does not judge.
+    HostUtilization,
+    /// The primaries of the subjects can run on the same host of the pool `hosts`.
+    SharedHost {
+        hosts: String,
+    },
 }
 
 /// The figure of an objective if a condition does not hold.
@@ -242,6 +248,15 @@ impl VerdictCondition {
                 let cause = cause.as_ref().map(|cause| format!(", because {cause}")).unwrap_or_default();
                 format!("users are down{cause}; if they were served, {subjects} {result}; see `{key}`")
             }
+            ConditionKind::HostUtilization => {
+                format!(
+                    "hosts are not judged, and {subjects} {result}; add a utilization objective with `of: {subjects}`"
+                )
+            }
+            ConditionKind::SharedHost { hosts } => format!(
+                "the primaries of {subjects} can meet on a host of {hosts}; if they share its capacity, it {result}; make \
+                 each host a service with that capacity and list these as `members`, or else state `{key}`"
+            ),
             ConditionKind::Features => {
                 format!("features do not count; for {}, {result}; to confirm, add `accepts: features`", self.worst())
             }

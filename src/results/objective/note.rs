@@ -507,7 +507,7 @@ impl Note {
                 some_of(services, NAMED)
             ),
             Self::GuestsWithoutHost { when, guests } => format!(
-                "after {when}, no host is left for {}; if a service needs all its instances, state `min_available`",
+                "after {when}, no host is left for {}; if a service needs all its instances, state `min_available: all`",
                 some_of(guests.iter().map(|(name, count, of)| format!("{count} of {of} instances of {name}")), NAMED)
             ),
             Self::StartTogether { services } => format!(
@@ -563,10 +563,7 @@ impl Note {
             Self::PairsPartlySampled { sampled } => {
                 format!("only the worst {sampled} double failures had random trials")
             }
-            Self::NoCapacity => {
-                "no pool that it covers has a `capacity_each`, so state one; the utilization of hosts is not judged"
-                    .into()
-            }
+            Self::NoCapacity => "no pool that it covers has a `capacity_each`, so state one".into(),
             Self::MarkedUntested { reason } => format!("it is not judged: {reason}"),
             Self::NoDataProtection => {
                 "no replication or backup is defined; state `failover.replication` or `backups`".into()

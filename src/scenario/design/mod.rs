@@ -292,6 +292,7 @@ impl<'t> Draft<'t> {
                     restore.duration = Law::Fixed(Span(0.0));
                 }
             }
+            crate::expand::min_available::resolve(&mut scenario);
             if !notes.positions.contains_key("places") {
                 let is_named = |site: &str| notes.names.iter().any(|(_, _, name)| name == site);
                 implied_site::spare_managed_services(&mut scenario, &is_named);

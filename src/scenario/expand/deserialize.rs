@@ -1,5 +1,6 @@
 //! Turns a completed tree into a `Scenario`, together with its extension.
 
+use super::min_available;
 use crate::grammar::shape;
 use crate::model::Scenario;
 use crate::model::extension::{FileOrder, ScenarioExtension};
@@ -15,6 +16,10 @@ pub(crate) fn scenario(tree: &Node<'_>, names: NameOrder) -> serde_json::Result<
     let mut lists = Vec::new();
     for (name, objective) in values.get_mut("objectives").and_then(Value::as_object_mut).into_iter().flatten() {
         lists.push((name.clone(), take_selectors(objective, "after"), take_selectors(objective, "then")));
+    }
+    let mut words = Vec::new();
+    for (name, service) in values.get_mut("services").and_then(Value::as_object_mut).into_iter().flatten() {
+        words.extend(min_available::take_word(service).map(|word| (name.clone(), word)));
     }
     let mut extension = ScenarioExtension::deserialize(&values)?;
     for (name, after, then) in lists {
@@ -33,7 +38,12 @@ pub(crate) fn scenario(tree: &Node<'_>, names: NameOrder) -> serde_json::Result<
         }
     }
     // Reading an owned value would compile the shared types a second time.
-    let scenario = Scenario::deserialize(&values)?;
+    let mut scenario = Scenario::deserialize(&values)?;
+    for (name, word) in words {
+        if let Some(service) = scenario.services.get_mut(&name) {
+            service.min_available_as = Some(word);
+        }
+    }
     Ok(Scenario { order: FileOrder::new(names, extension.without_defaults()), ..scenario })
 }
 

@@ -343,35 +343,12 @@ fn in_pool(owner: &Owner<'_, '_>, entry: &Entry<'_>) -> Option<String> {
                     remove it if all instances serve";
         return owner.node.get("members").is_none().then(|| help.into());
     }
-    let needed = match entry.value.text() {
-        Some(word) if value::same_word(word, "majority") => pool_size(owner).map(|size| size / 2 + 1),
-        Some(word) if value::same_word(word, "all") => pool_size(owner),
-        text => text.and_then(value::count),
-    };
-    let remedy = match needed {
-        Some(count) => format!("write `min_available: {count}`"),
-        None => "state how many must work as `min_available`".into(),
+    let is_word = |text: &str| ["majority", "all"].iter().any(|word| value::same_word(text, word));
+    let remedy = match entry.value.text() {
+        Some(text) if is_word(text) || value::count(text).is_some() => format!("write `min_available: {text}`"),
+        _ => "state how many must work as `min_available`".into(),
     };
     Some(format!("for a pool in which all instances serve, {remedy}; a primary with standbys has `failover.quorum`"))
-}
-
-/// The number of instances or members, if the service itself states it, and the same for each of its places.
-fn pool_size(owner: &Owner<'_, '_>) -> Option<u32> {
-    let service = owner.node;
-    let mut places = service.get("in_each").into_iter().flat_map(Node::entries);
-    if places.any(|place| place.value.get("instances").is_some()) {
-        return None;
-    }
-    let count = |node: &Node<'_>| node.text().and_then(value::count);
-    if let Some(instances) = service.get("instances") {
-        let mut counts = instances.children().map(count);
-        return count(instances)
-            .or_else(|| counts.try_fold(0_u32, |sum, more| sum.checked_add(more?)))
-            .filter(|n| *n > 0);
-    }
-    let listed = service.get("members").or(service.get("in")).filter(|_| !owner.inherits)?;
-    let is_open = listed.children().filter_map(Node::text).any(|name| name.ends_with("@any"));
-    u32::try_from(listed.children().count()).ok().filter(|size| *size > 0 && !is_open)
 }
 
 /// The value of the first key of a route with an entry in it, and with the other unknown ones that belong there.

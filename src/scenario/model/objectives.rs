@@ -105,7 +105,7 @@ pub struct Utilization {
     /// The objective must hold for a failure in this period.
     pub during: Option<During>,
     /// The service that is judged with its members, or a list of services that must all meet it. Default: all with a
-    /// capacity.
+    /// capacity for users, or else their hosts.
     #[schemars(with = "Option<Vec<AnyName>>")]
     pub of: Option<AnyName>,
     /// Only load in these hours counts. Default: load at any time.

@@ -2,7 +2,7 @@
 
 use super::data_loss::{Corruption, DataLossCost};
 use super::detection::HealthCheck;
-use super::failover::Failover;
+use super::failover::{Enough, Failover};
 use super::failures::{Outage, Rates, Repair};
 use super::names::{Map, PlaceName, ServiceName};
 use super::placement::Placement;
@@ -66,9 +66,14 @@ pub struct Service {
     /// order of `in`, or else as written here, and the first place has the primary. Default: one for each place of
     /// `in`, or 1.
     pub instances: Option<Instances>,
-    /// The service is down with fewer working instances or members.
-    #[schemars(range(min = 1))]
+    /// The service is down with fewer working instances or members, and hosts then run no guests. `all` and `majority`
+    /// follow their number.
+    #[schemars(with = "Enough")]
     pub min_available: u32,
+    /// The word from which `min_available` follows.
+    #[serde(skip)]
+    #[schemars(skip)]
+    pub(crate) min_available_as: Option<Enough>,
     /// Erasure coding: each instance stores one piece of the data, and this many are needed to read it. `min_available`
     /// is at least this. It cannot be combined with `failover`.
     #[schemars(range(min = 1))]

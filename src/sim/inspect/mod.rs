@@ -8,4 +8,5 @@ pub(crate) mod data_loss;
 pub(crate) mod exposure;
 pub(crate) mod link_use;
 pub mod obstacles;
+pub(crate) mod occupancy;
 pub(crate) mod phases;

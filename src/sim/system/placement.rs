@@ -16,6 +16,8 @@ pub struct PlacementRules {
     pub only_for_restores: SortedSet<Placement>,
     /// By host pool: the distinct `evict_after` of its guests, in seconds.
     pub eviction_timeouts: SortedMap<Service, Vec<f64>>,
+    /// The host pools with a `min_available` above 1.
+    pub quorum_pools: Vec<Service>,
     /// By host pool whose guests have sizes: their unit.
     pub size_units: SortedMap<Service, String>,
     /// By service, for those that recover without a repair.
@@ -82,6 +84,23 @@ impl System {
             .iter()
             .filter_map(|&guest| self.tenancy(guest, host))
             .fold(0, |sum, tenancy| sum.saturating_add(tenancy.slots))
+    }
+
+    /// Whether a service is a pool of hosts with limited room.
+    #[doc(hidden)]
+    pub fn has_capacity_for_guests(&self, pool: Service) -> bool {
+        self.hosts.contains_key(&pool) && self.slots_of(self.service(pool).instances.start) < usize::MAX
+    }
+
+    #[doc(hidden)]
+    pub fn hosts_with_capacity(&self) -> impl Iterator<Item = Service> {
+        self.hosts.keys().copied().filter(|&pool| self.has_capacity_for_guests(pool))
+    }
+
+    /// The unit of `room_in_units`.
+    #[doc(hidden)]
+    pub fn unit_of_guests(&self, pool: Service) -> &str {
+        self.placement_rules.size_units.get(&pool).map_or("instances", String::as_str)
     }
 
     /// A number of slots in the unit of a host pool.

@@ -16,7 +16,7 @@ pub(super) fn note(goal: &Goal, evidence: &Evidence) -> Option<Note> {
     if goal.limits_recovery() {
         let services = stores_without_failover(goal, evidence);
         (!services.is_empty()).then_some(Note::TakenAsPool { services })
-    } else if !goal.watches().is_empty() {
+    } else if !goal.watches().is_empty() || !goal.judged_hosts.is_empty() {
         None
     } else if goal.limits_load() {
         let pools = pools_without_capacity(goal, evidence);

@@ -399,6 +399,10 @@ impl Setting<'_> {
             HostShortage::Needs(needs, _) => {
                 (format!("{hosts} needs {}", self.service_name(needs)), format!("services.{hosts}"))
             }
+            HostShortage::TooFew(_) => {
+                let needed = self.system.service(pool).min_available;
+                (format!("{hosts} runs none with fewer than {needed} hosts"), self.service_key(pool, "min_available"))
+            }
             HostShortage::NoScheduler => {
                 (format!("{hosts} does not move guests"), self.service_key(pool, "reschedule"))
             }

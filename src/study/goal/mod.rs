@@ -9,6 +9,7 @@ mod decision;
 mod durability;
 mod frequency;
 mod hazard;
+mod hosts;
 mod judge;
 mod narrowing;
 mod premises;
@@ -62,6 +63,8 @@ pub struct Goal<'s> {
     hours: Option<Hours>,
     contract: Option<&'s ContractTerms>,
     pub(crate) readings: Vec<Reading>,
+    /// The pools of hosts whose utilization it limits.
+    pub(crate) judged_hosts: Vec<Service>,
 }
 
 enum Subject {
@@ -102,7 +105,9 @@ impl<'s> Goal<'s> {
                 subjects,
                 of: resolve_subject(name, objective, scenario, system),
                 readings: Vec::new(),
+                judged_hosts: Vec::new(),
             };
+            goal.judged_hosts = goal.find_judged_hosts(system);
             goal.readings = goal.find_readings(system);
             goals.push(goal);
         }
@@ -388,17 +393,21 @@ impl<'s> Goal<'s> {
     /// The covered pool with the highest peak utilization; none if no covered pool has a capacity.
     pub(crate) fn busiest(&self, record: &TrialRecord, system: &System) -> Option<(Service, f64)> {
         let mut busiest: Option<(Service, f64)> = None;
-        for pool in self.covered_pools(system) {
-            let capacity = system.service(pool).capacity;
-            if !capacity.is_finite() {
-                continue;
-            }
-            let load = record.judged_loads.of(pool as usize, record.peaks[pool as usize], self.hours);
-            let utilization = rounded(load / capacity);
-            // The last of equal pools is kept.
+        // The last of equal pools is kept.
+        let mut consider = |pool: Service, utilization: f64| {
             if busiest.is_none_or(|(_, highest)| utilization.total_cmp(&highest).is_ge()) {
                 busiest = Some((pool, utilization));
             }
+        };
+        for pool in self.covered_pools(system) {
+            let capacity = system.service(pool).capacity;
+            if capacity.is_finite() {
+                let load = record.judged_loads.of(pool as usize, record.peaks[pool as usize], self.hours);
+                consider(pool, rounded(load / capacity));
+            }
+        }
+        for &pool in &self.judged_hosts {
+            consider(pool, record.hosts.of(pool).map_or(0.0, |hosts| rounded(hosts.peak.utilization())));
         }
         busiest
     }
@@ -407,7 +416,8 @@ impl<'s> Goal<'s> {
     pub(crate) fn utilization_of(&self, pool: Service, system: &System) -> Option<&'s Utilization> {
         let Aim::Utilization(objective) = self.objective else { return None };
         let has_capacity = system.service(pool).capacity.is_finite();
-        (has_capacity && self.covered_pools(system).contains(&pool)).then_some(objective)
+        let is_judged = has_capacity && self.covered_pools(system).contains(&pool) || self.judged_hosts.contains(&pool);
+        is_judged.then_some(objective)
     }
 
     /// The pools for which the objective says how much load is acceptable.

@@ -113,7 +113,15 @@ impl Goal<'_> {
     /// The same objective of some user groups.
     fn for_users(&self, groups: Vec<usize>) -> Self {
         let (after, then) = (self.after.clone(), self.then.clone());
-        Self { of: Subject::Users(groups), subjects: Vec::new(), readings: Vec::new(), after, then, ..*self }
+        Self {
+            of: Subject::Users(groups),
+            subjects: Vec::new(),
+            readings: Vec::new(),
+            judged_hosts: Vec::new(),
+            after,
+            then,
+            ..*self
+        }
     }
 
     /// Beside an RTO that is met: the service-wide outages of all that its subject needs. No failure stands for them.

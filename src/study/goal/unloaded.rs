@@ -56,7 +56,10 @@ impl Goal<'_> {
 
     fn groups_with_load(&self, system: &System) -> SortedSet<usize> {
         let mut groups = SortedSet::new();
-        for pool in self.loaded_pools(system) {
+        let is_on_judged_hosts =
+            |&guest: &Service| system.pools_below(guest).iter().any(|pool| self.judged_hosts.contains(pool));
+        let guests = system.guests.keys().copied().filter(is_on_judged_hosts);
+        for pool in self.loaded_pools(system).into_iter().chain(guests) {
             let flows = system.graph.pools[PoolId(pool)].flows;
             groups.extend(system.graph.flows[flows].iter().map(|flow| flow.group.0 as usize));
         }

@@ -1,7 +1,7 @@
 //! The reason of a utilization: the state of the pool when it first reaches the judged load.
 
-use super::partitions;
 use super::recovery::setting;
+use super::{hosts, partitions};
 use crate::failures::case::Case;
 use crate::failures::script::follow_demand;
 use crate::goal::Goal;
@@ -39,6 +39,9 @@ pub(super) fn ratio(
     record: &TrialRecord,
 ) -> Option<LoadRatio> {
     let (pool, utilization) = goal.busiest(record, study.context.system)?;
+    if goal.judged_hosts.contains(&pool) {
+        return Some(hosts::ratio(record.hosts.of(pool)?, goal.limit(), study.scenario, study.context.system));
+    }
     let script = match case {
         Some(case) => case.script_in(chance),
         None => follow_demand(0.0..WEEK).to_vec().into(),

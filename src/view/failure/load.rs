@@ -6,6 +6,7 @@ use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
 use hadr_results::failure::overload::{FULL, PoolOverload};
+use hadr_results::failure::redistribution::HostUtilization;
 use hadr_results::figure::amount::{count, percent, time};
 use hadr_results::{LoadMove, LoadPoint, LoadStages, PoolRedistribution, Redistribution, Report};
 
@@ -128,6 +129,7 @@ pub(crate) fn table(report: &Report, load: &Redistribution) -> Table {
         }
     }
     add_offered(&mut table, report, load);
+    add_hosts(&mut table, report, load, &ordered(load));
     for transfer in &load.moves {
         let moved = sentence(report, &load.when, transfer);
         let users = if transfer.users.len() > 3 {
@@ -157,6 +159,25 @@ fn add_offered(table: &mut Table, report: &Report, load: &Redistribution) {
     }
 }
 
+/// The row of a pool of hosts has its busiest host, so this adds the utilization that an objective judges, if it differs.
+/// A pool that is not `shown` is added only if it gets nearly full, or decides a verdict.
+fn add_hosts(table: &mut Table, report: &Report, load: &Redistribution, shown: &[&PoolRedistribution]) {
+    let subjects = report.objectives.iter().filter_map(|verdict| verdict.figure.as_ref()?.of.as_ref());
+    for HostUtilization { pool, before, peak } in &load.hosts {
+        let is_new = match shown.iter().find(|row| row.pool == *pool) {
+            Some(row) => row.stages.peak.utilization.map(percent) != Some(percent(*peak)),
+            None => *peak >= NEARLY_FULL || subjects.clone().any(|subject| subject == pool),
+        };
+        if is_new {
+            table.note(&format!(
+                "guests need {} → {} of the working hosts of {pool}",
+                percent(*before),
+                percent(*peak)
+            ));
+        }
+    }
+}
+
 /// Whether no other column shows the peak.
 pub(crate) fn has_own_peak(stages: &LoadStages) -> bool {
     stages.peak.pressure() > VISIBLE * stages.before.pressure().max(stages.during.pressure())
@@ -172,6 +193,7 @@ pub(crate) fn brief(report: &Report, load: &Redistribution, pools: usize) -> Tab
         table.row(cells(format!("  {}", pool.pool), pool, &pool.stages, has_peak));
     }
     add_offered(&mut table, report, load);
+    add_hosts(&mut table, report, load, shown);
     let rest = (load.pools.len() > shown.len() || load.moves.len() > 1).then(|| "more: --timeline".to_owned());
     let first = load.moves.first().map(|moved| sentence(report, &load.when, moved));
     let notes: Vec<String> = first.into_iter().chain(rest).collect();
@@ -205,6 +227,7 @@ pub(crate) fn summary(report: &Report, load: &Redistribution, width: usize) -> O
     }
     table.more(hidden, "see --timeline");
     add_offered(&mut table, report, load);
+    add_hosts(&mut table, report, load, &pools);
     for moved in moves {
         // The summary has just said how long users are down.
         let (text, _) = move_and_delay(report, &load.when, moved);

@@ -53,7 +53,7 @@ fn payments() {
 #[test]
 fn skype() {
     let edits = [
-        ("min_available: 2", "quorum: majority", "@@"),
+        ("min_available: majority", "quorum: majority", "@@"),
         ("`paired_with`: remove it", ", paired_with: fe-dub", ""),
         ("`paired_with`: remove it", ", paired_with: fe-lon", ""),
         ("failover: {like: sql-mirroring, witness: managed}", "failover: sql-mirroring, witness: true", "@@"),
@@ -75,7 +75,7 @@ fn misplaced_keys_lead_to_the_design_that_was_meant() {
             "in_each: {main: {instances: 3}, dr: {instances: 2}}",
             "@@",
         ),
-        ("quorum: majority", "min_available: 2", "@@"),
+        ("quorum: majority", "min_available: majority", "@@"),
         ("replication: {lag: 1 s}", "failover: {replication: {asynchronous: {lag: 1 s}}}", "@@"),
         (", restore: 250 MB/s}}", "data: {size: 1 TB, throughput: 250 MB/s}", "}}, @@"),
         ("replicas: {main: 2, dr: 1}", "instances: {main: 2, dr: 1}", "@@"),
@@ -97,8 +97,7 @@ fn a_key_of_failover_does_not_idle_a_pool() {
         assert_matches(&help, "remove it if all instances serve");
         assert!(!help.contains("`failover: "), "{help}");
     }
-    // Only the baseline has the number of instances.
-    let variant = "services: {web: {instances: 3}}\nwhat_if: {v: {services: {web: {quorum: majority}}}}";
+    let variant = "services: {web: {instances: 3}}\nwhat_if: {v: {services: {web: {quorum: most}}}}";
     assert_matches(&problems(variant, &[]), "state how many must work as `min_available`");
 }
 

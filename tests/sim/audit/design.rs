@@ -99,6 +99,8 @@ pub struct Service {
     pub autoscale_max: Option<usize>,
     pub failover: Option<Failover>,
     pub store: Option<Store>,
+    #[serde(default)]
+    pub needs_majority: bool,
     /// Further keys, which no law reads.
     pub keys: Vec<String>,
 }

@@ -31,6 +31,8 @@ pub fn design(random: &mut Random) -> Design {
             name: HOSTS,
             instances: (0..sites).flat_map(|site| [site; 2]).collect(),
             repair: Some(repair(random)),
+            // With two sites, a majority would not survive the loss of either.
+            needs_majority: sites > 2,
             keys: vec!["reschedule: vmware-ha".into()],
             ..Service::default()
         });

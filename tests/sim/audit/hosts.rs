@@ -1,4 +1,4 @@
-//! Hosts: their guests never take more room than they have.
+//! Hosts: their guests never take more room than they have, and do not run without the majority that the hosts need.
 
 use super::design::{Design, HOSTS};
 use super::law::{Evidence, Law, Violation};
@@ -9,11 +9,29 @@ pub struct Hosts {
     violation: Option<Violation>,
 }
 
+impl Hosts {
+    fn check_majority(&mut self, trial: &Trial) {
+        let Trial { system, health, .. } = trial;
+        let hosts = system.named(HOSTS);
+        for &host in &hosts {
+            let site = health.site_of(host, system);
+            let reached = hosts.iter().filter(|&&other| health.serves(other, site, system)).count();
+            if 2 * reached <= hosts.len() && health.guests_of(host).iter().any(|&guest| health.up(guest)) {
+                let detail = format!("{reached} of {} hosts at {} s", hosts.len(), trial.at.now);
+                self.violation.get_or_insert(Violation::new("hosts: a guest runs without a majority", detail));
+            }
+        }
+    }
+}
+
 impl Law for Hosts {
     fn after(&mut self, design: &Design, trial: &Trial) {
         let stated = |name: &str| design.services.iter().find(|service| service.name == name);
-        let Some((room, _)) = stated(HOSTS).and_then(|hosts| hosts.capacity) else { return };
         let system = trial.system;
+        if stated(HOSTS).is_some_and(|hosts| hosts.needs_majority) {
+            self.check_majority(trial);
+        }
+        let Some((room, _)) = stated(HOSTS).and_then(|hosts| hosts.capacity) else { return };
         for host in system.named(HOSTS) {
             let guests = trial.health.guests_of(host).iter();
             let names = guests.map(|&guest| &system.services[system.service_of(guest) as usize].name);

@@ -72,6 +72,9 @@ fn service(service: &Service) -> String {
         keys.push(format!("runs_on: {HOSTS}"));
     }
     keys.extend(service.memory.map(|size| format!("size_each: {size} GB")));
+    if service.needs_majority {
+        keys.push("min_available: majority".into());
+    }
     if service.refuses {
         keys.push("overload: refuse".into());
     }

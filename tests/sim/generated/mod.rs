@@ -381,10 +381,11 @@ impl Generator {
                 ", reschedule: {evict_after: 0 s, start: 0 s, needs: referee}",
             ]);
             let instances = sites.len() + self.below(4);
+            let quorum = if instances.is_multiple_of(3) { ", min_available: majority" } else { "" };
             writeln!(text, "  agent: {{runs_on: host, instances: each}}")?;
             writeln!(
                 text,
-                "  host: {{in: [{}], instances: {instances}{needs}{capacity}{reschedule}}}",
+                "  host: {{in: [{}], instances: {instances}{needs}{capacity}{reschedule}{quorum}}}",
                 sites.join(", ")
             )?;
         }

@@ -24,7 +24,10 @@ services:
   node:
     instances: 6
     capacity_each: 20 instances
-    reschedule: kubernetes        # pods of a failed node restart elsewhere after about 6 min
+    reschedule: {like: kubernetes, needs: control-plane}   # pods of a failed node restart elsewhere after about 6 min
+  control-plane:                  # omit it if your provider runs it
+    instances: 3
+    min_available: majority       # of etcd; running pods do not need it
 
 objectives:
   recovery: {rto: 3 min}

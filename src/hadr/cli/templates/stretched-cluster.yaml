@@ -19,7 +19,7 @@ services:
   vm:
     runs_on: esxi
     instances: 40
-    min_available: 40             # each VM is needed; otherwise they are one load-balanced pool
+    min_available: all            # each VM is needed; otherwise they are one load-balanced pool
     stored_on: datastore
     placement: {within: anywhere} # a VM may restart in either site
     start: 3 min                  # to boot, and start the application

@@ -192,6 +192,7 @@ impl Incident {
                 recovery_times: Default::default(),
                 unrepaired: Vec::new(),
                 demand: Default::default(),
+                hosts: Vec::new(),
             }
             .build(),
         );

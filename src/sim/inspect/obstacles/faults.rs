@@ -73,6 +73,8 @@ pub enum HostShortage {
     },
     /// The hosts or their scheduler lack a service, which they call from a site.
     Needs(Service, Site),
+    /// Fewer than `min_available` hosts work, as seen from a site.
+    TooFew(Site),
     NoScheduler,
     /// The scheduler leaves such guests on their host.
     NotEvicted,
@@ -216,6 +218,7 @@ pub(super) fn causes(instances: impl Iterator<Item = Instance>, from: Site, tria
             causes.extend(health.separating_failures(system, from, health.site_of(instance, system)));
         } else if health.is_missing(instance) && !health.starts(instance) {
             causes.push(health.cause(instance, system));
+            causes.extend(health.hosts_of(instance).flat_map(|host| health.quorum_failures(host, system)));
         }
     }
     causes.sort_unstable();
@@ -268,12 +271,16 @@ fn missing_disks(instance: Instance, trial: &Trial) -> Option<Fault> {
 /// None unless a guest is down with its host, and stays there although other hosts run.
 fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
     let Trial { system, health, watch, at, .. } = trial;
-    let failed_host = health.host_of(guest).filter(|&host| !health.up(host))?;
+    let failed_host = health.host_of(guest).filter(|&host| !health.runs_guests(host))?;
     let own_pool = system.service_of(failed_host);
     let hosts = candidate_hosts(guest, own_pool, system);
     let running: Vec<Instance> =
-        hosts.iter().copied().filter(|&host| health.up(host) && !health.drains(host)).collect();
-    let &first_running = running.first()?;
+        hosts.iter().copied().filter(|&host| health.runs_guests(host) && !health.drains(host)).collect();
+    let Some(&first_running) = running.first() else {
+        let host = hosts.into_iter().find(|&host| health.lacks_quorum(host))?;
+        let shortage = HostShortage::TooFew(health.site_of(host, system));
+        return Some(Fault::NoHost { pool: system.service_of(host), shortage });
+    };
     let Some(scheduler) = &system.hosts[&own_pool].reschedule else {
         return Some(Fault::NoHost { pool: own_pool, shortage: HostShortage::NoScheduler });
     };

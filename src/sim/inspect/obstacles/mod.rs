@@ -205,6 +205,9 @@ impl<'a> Search<'a> {
             Some(&Fault::NoHost { shortage: HostShortage::Needs(needs, site), .. }) => {
                 self.add(visit, needs, site, Relevance::Alternative)
             }
+            Some(&Fault::NoHost { pool, shortage: HostShortage::TooFew(site) }) => {
+                self.add(visit, pool, site, Relevance::Alternative)
+            }
             Some(Fault::NoPrimary { blocker: Some(_), .. }) => {
                 for node in spec.group().iter().flat_map(|&group| &system.failover_group(group).nodes) {
                     if let Who::Service(voter) = node.who {

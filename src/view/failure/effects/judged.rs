@@ -97,12 +97,25 @@ fn further_misses<'a>(report: &'a Report, objective: &Verdict) -> BTreeMap<&'a s
     if !measure.conditions.iter().all(|condition| matches!(condition, Condition::After(_) | Condition::AfterListed)) {
         return misses;
     }
-    let values: Vec<(f64, &Row)> = match objective.metric {
-        Metric::Utilization => raised_utilizations(report),
+    let values: Vec<Figure> = match objective.metric {
+        Metric::Utilization => {
+            let mut values = raised_utilizations(report);
+            let hosts = raised_hosts(report);
+            // Without an `of`, hosts are judged only in place of other pools.
+            if measure.only.is_some() || hosts.iter().any(|hosts| figure.of.as_deref() == Some(hosts.of)) {
+                values.extend(hosts);
+            }
+            values
+        }
         Metric::DataLost => {
             let is_high = matches!(measure.statistic, Statistic::Quantile(share) if share >= 0.95);
             let judged = |row: &Row| row.drawn.filter(|_| is_high).map_or(row.value, |drawn| drawn.p95.max(row.value));
-            report.rows.iter().filter(|row| row.metric == Metric::DataLost).map(|row| (judged(row), row)).collect()
+            report
+                .rows
+                .iter()
+                .filter(|row| row.metric == Metric::DataLost)
+                .map(|row| Figure::new(judged(row), row))
+                .collect()
         }
         _ => return misses,
     };
@@ -117,22 +130,43 @@ fn further_misses<'a>(report: &'a Report, objective: &Verdict) -> BTreeMap<&'a s
         selects(objective, failure) && !(is_optional && measure.conditions.is_empty())
     };
     let failures: BTreeMap<&str, &Loss> = report.losses.iter().map(|failure| (&*failure.name, failure)).collect_tree();
-    for (value, row) in values {
+    for Figure { value, when, of } in values {
         if value > FULL * objective.limit
-            && is_subject(&row.of)
-            && failures.get(&*row.when).is_some_and(|failure| is_covered(failure))
+            && is_subject(of)
+            && failures.get(when).is_some_and(|failure| is_covered(failure))
         {
-            let highest = misses.entry(&*row.when).or_insert(value);
+            let highest = misses.entry(when).or_insert(value);
             *highest = value.max(*highest);
         }
     }
     misses
 }
 
+/// The value of a service in a failure.
+struct Figure<'a> {
+    value: f64,
+    when: &'a str,
+    of: &'a str,
+}
+
+impl<'a> Figure<'a> {
+    fn new(value: f64, row: &'a Row) -> Self {
+        Self { value, when: &row.when, of: &row.of }
+    }
+}
+
+fn raised_hosts(report: &Report) -> Vec<Figure<'_>> {
+    let mut all = Vec::new();
+    for load in &report.redistribution {
+        all.extend(load.hosts.iter().map(|hosts| Figure { value: hosts.peak, when: &load.when, of: &hosts.pool }));
+    }
+    all
+}
+
 /// No failure is to blame for a load that normal operation has too.
-fn raised_utilizations(report: &Report) -> Vec<(f64, &Row)> {
+fn raised_utilizations(report: &Report) -> Vec<Figure<'_>> {
     let usual = report.utilizations().filter(|(_, row)| row.when == ALWAYS);
     let normal: BTreeMap<&str, f64> = usual.map(|(utilization, row)| (&*row.of, utilization)).collect_tree();
     let is_raised = |(value, row): &(f64, &Row)| normal.get(&*row.of).is_none_or(|normal| *value > FULL * normal);
-    report.utilizations().filter(is_raised).collect()
+    report.utilizations().filter(is_raised).map(|(value, row)| Figure::new(value, row)).collect()
 }

@@ -50,7 +50,7 @@ impl Effects<'_> {
         let mut notes = Vec::from_iter(self.omitted().map(|omitted| format!("{omitted}: {rest}.")));
         for (label, names) in [("Harmful if long", &self.tolerated), ("No impact", &self.harmless)] {
             if !names.is_empty() {
-                notes.push(format!("{label}: {}.", some_of(names, NAMED)));
+                notes.push(format!("{label}: {}.", some_of(names, NAMED).trim_end_matches('.')));
             }
         }
         if self.omits_only_site {

@@ -1,0 +1,57 @@
+//! The occupancy of the host pools with a capacity, before a failure and at its peak.
+
+use hadr_results::failure::redistribution::HostUtilization;
+use hadr_sim::system::{Service, System};
+use hadr_sim::{Occupancy, Trial};
+
+#[derive(Clone, Copy, Debug)]
+pub struct HostPeak {
+    pub pool: Service,
+    /// The utilization when the pool first has a working host.
+    pub before: f64,
+    pub peak: Occupancy,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct HostPeaks {
+    all: Vec<HostPeak>,
+}
+
+impl HostPeaks {
+    pub fn observe(&mut self, trial: &Trial) {
+        let Trial { system, health, serve, watch, .. } = trial;
+        let has_changed = self.all.is_empty()
+            || watch.hosts.has_rescheduled_at(trial.at.now)
+            || !health.changed().is_empty()
+            || !serve.changed().is_empty()
+            || health.reach_changed();
+        if !has_changed {
+            return;
+        }
+        for pool in system.hosts_with_capacity() {
+            let Some(now) = Occupancy::of(pool, trial) else { continue };
+            match self.all.iter_mut().find(|known| known.pool == pool) {
+                Some(known) if now.utilization() > known.peak.utilization() => known.peak = now,
+                Some(_) => {}
+                None => self.all.push(HostPeak { pool, before: now.utilization(), peak: now }),
+            }
+        }
+    }
+
+    /// None if the pool has never had a working host, or has no capacity for guests.
+    pub fn of(&self, pool: Service) -> Option<&HostPeak> {
+        self.all.iter().find(|known| known.pool == pool)
+    }
+
+    /// The pools whose utilization has risen.
+    pub fn raised(&self, system: &System) -> Vec<HostUtilization> {
+        let mut raised = Vec::new();
+        for &HostPeak { pool, before, peak } in &self.all {
+            if peak.utilization() > before {
+                let pool = system.service(pool).name.clone();
+                raised.push(HostUtilization { pool, before, peak: peak.utilization() });
+            }
+        }
+        raised
+    }
+}

@@ -1,0 +1,89 @@
+//! What a utilization of other pools leaves out about their hosts: how full these get, and that guests share them.
+
+use super::evidence::Evidence;
+use crate::goal::Goal;
+use crate::search::refine::exceeds;
+use hadr_record::TrialRecord;
+use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_sim::system::graph::{PoolId, PoolKind};
+use hadr_sim::system::{Instance, Service, System};
+
+pub(super) fn conditions(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
+    let system = evidence.system();
+    let mut conditions = Vec::new();
+    if !goal.limits_load() {
+        return conditions;
+    }
+    for pool in goal.hosts_below(system) {
+        if !system.has_capacity_for_guests(pool) {
+            conditions.extend(shared_host(pool, goal, evidence));
+        } else if !goal.judged_hosts.contains(&pool) {
+            conditions.extend(full_hosts(pool, goal, evidence));
+        }
+    }
+    conditions
+}
+
+/// Hosts that the objective does not judge, and that exceed its limit. An objective of their own settles that.
+fn full_hosts(pool: Service, goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
+    if evidence.study.context.goals.iter().any(|other| other.judged_hosts.contains(&pool)) {
+        return None;
+    }
+    let utilization = |record: &TrialRecord| record.hosts.of(pool).map_or(0.0, |hosts| hosts.peak.utilization());
+    let otherwise = highest_above_limit(&utilization, goal, evidence)?;
+    let subjects = vec![evidence.system().service(pool).base.clone()];
+    Some(VerdictCondition::new(ConditionKind::HostUtilization, subjects, goal.key("of"), Some(otherwise)))
+}
+
+/// The primaries that can meet on a host of a pool without a capacity. Each keeps its whole `capacity_each` there, which
+/// may be meant as that of the host.
+fn shared_host(pool: Service, goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
+    let system = evidence.system();
+    let mut guests = goal.loaded_pools(system);
+    guests.retain(|&guest| {
+        let has_primary =
+            matches!(system.graph.pools[PoolId(guest)].kind, PoolKind::Primary(_) | PoolKind::ReadReplicas(..));
+        has_primary
+            && system.rules_of(system.service(guest).instances.start).is_some_and(|rules| rules.tenancy(pool).is_some())
+    });
+    let has_neighbor = |&guest: &Service| guests.iter().any(|&other| can_meet(guest, other, pool, system));
+    let sharing: Vec<Service> = guests.iter().copied().filter(has_neighbor).collect();
+    let utilization = |record: &TrialRecord| {
+        sharing.iter().map(|&guest| record.offered_peak(guest as usize) / system.service(guest).capacity).sum()
+    };
+    let otherwise = highest_above_limit(&utilization, goal, evidence)?;
+    let hosts = system.service(pool).base.clone();
+    let key = format!("services.{hosts}.capacity_each");
+    let subjects = sharing.iter().map(|&guest| system.service(guest).name.clone()).collect();
+    Some(VerdictCondition::new(ConditionKind::SharedHost { hosts }, subjects, key, Some(otherwise)))
+}
+
+/// Whether two services have instances on the same host of a pool, or its scheduler may put them there.
+fn can_meet(one: Service, other: Service, pool: Service, system: &System) -> bool {
+    let avoids = |guest: Service, avoided: Service| {
+        system.rules_of(system.service(guest).instances.start).is_some_and(|rules| rules.apart_from.contains(&avoided))
+    };
+    if one == other || avoids(one, other) || avoids(other, one) {
+        return false;
+    }
+    let hosts_of = |guest: Service| system.guests.get(&guest).map_or(&[][..], |spec| &spec.on);
+    let is_shared = |host: &Instance| system.service_of(*host) == pool && hosts_of(other).contains(host);
+    system.hosts[&pool].reschedule.is_some() || hosts_of(one).iter().any(is_shared)
+}
+
+/// The highest `utilization` in normal operation and in the covered failures, if it exceeds the objective's limit.
+fn highest_above_limit(
+    utilization: &dyn Fn(&TrialRecord) -> f64,
+    goal: &Goal,
+    evidence: &Evidence,
+) -> Option<Otherwise> {
+    let mut highest = utilization(evidence.normal);
+    let mut when = None;
+    for (case, record) in evidence.covered_by(goal) {
+        if exceeds(utilization(record), highest) {
+            highest = utilization(record);
+            when = Some(case.disruption.label());
+        }
+    }
+    exceeds(highest, goal.limit()).then(|| goal.otherwise(highest, when))
+}
