@@ -85,7 +85,9 @@ fn table(report: &Report) -> (Vec<[String; 5]>, String) {
     let load = load.unwrap_or(usize::MAX);
     let (mut rows, mut notes) = (Vec::new(), String::new());
     for line in lines {
-        if ["…", "No impact", "Harmful", "The only site", "* Worst"].iter().any(|start| line.trim().starts_with(start))
+        if ["…", "No impact", "Harmful", "The only site", "Not covered", "* Worst"]
+            .iter()
+            .any(|start| line.trim().starts_with(start))
         {
             notes += line;
             continue;

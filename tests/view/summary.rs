@@ -42,6 +42,9 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
                         // Of the omitted failures, a summary has those that would miss the objective.
                         let [above_limit, _] = note.unjudged();
                         assert_says(&text, &Vec::from_iter(above_limit.first().map(String::as_str)));
+                    } else if let note::Note::OnlySiteNotCovered { site, duration } = note {
+                        assert_says(&text, &[&note::only_site_outage(site, *duration)]);
+                        assert_eq!(text.matches("only site").count(), 1, "{text}");
                     } else {
                         assert_says(&text.to_lowercase(), &[&note::clause(note, objective).to_lowercase()]);
                     }

@@ -633,7 +633,7 @@ fn service_wide_outages(outages: &[String]) -> String {
     format!("service-wide outages, which count only in annual figures ({})", some_of(outages, NAMED))
 }
 
-fn only_site_outage(site: &str, duration: f64) -> String {
+pub fn only_site_outage(site: &str, duration: f64) -> String {
     // A scenario without `places` has one of this name.
     let name = if site == "site" { String::new() } else { format!(" {site},") };
     format!("an outage of the only site,{name} which lasts {}", time(duration))

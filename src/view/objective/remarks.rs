@@ -8,9 +8,11 @@ use super::reason_lines::listed;
 use super::{coverage, findings};
 use crate::annual::year;
 use crate::failure::effects::judged::is_rough;
+use crate::failure::effects::omits_only_site;
 use crate::failure::{overload, scope};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, quote, some_of};
+use hadr_results::estate::is_estate;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::{FULL, PoolOverload};
 use hadr_results::figure::amount::{beside, count};
@@ -128,6 +130,8 @@ pub(super) fn selected(report: &Report, note: &Note, selection: Selection) -> Op
                 judged_elsewhere: Vec::new(),
             })
         }
+        // The table of failures says it once for all objectives.
+        Note::OnlySiteNotCovered { .. } if omits_only_site(report) && !is_estate(report) => None,
         // The table of downtime shows the same.
         Note::FeaturesBelow { features, has_conditions: false } => {
             let shown = year::features_in_summary(report);

@@ -9,6 +9,7 @@ use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::effect::FailureSummary;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::topology::SinglePoint;
+use hadr_results::objective::note::Note;
 use hadr_results::{Disruption, Held, Kind, Report};
 use judged::Judged;
 use names::{Class, Names};
@@ -35,6 +36,8 @@ pub(crate) struct Effects<'a> {
     pub tolerated: Vec<String>,
     /// Whether the only site is a single point of failure that was not simulated.
     pub omits_only_site: bool,
+    /// The note of an objective that passes without that outage.
+    uncovered_site: Option<&'a Note>,
 }
 
 pub(crate) struct EffectRow<'a> {
@@ -80,17 +83,24 @@ impl<'a> Effects<'a> {
         }
         let (tolerated, harmless): (Group, Group) =
             harmless.into_iter().partition(|failure| failure.usual().occurrence.harmless_for.is_some());
-        let is_simulated = |point: &SinglePoint| report.losses.iter().any(|failure| failure.of == point.of);
-        let mut points = report.topology.iter().flat_map(|topology| &topology.single_points);
+        let mut notes = report.objectives.iter().flat_map(|objective| report.notes(objective));
         Self {
             rows: groups.iter().map(|group| EffectRow::new(group, &names)).collect(),
             hidden: hidden.iter().map(|group| EffectRow::new(group, &names)).collect(),
             unit: worst::common_unit(summaries),
             harmless: names.of(&harmless.iter().map(Failure::usual).collect::<Vec<_>>()),
             tolerated: names.with_tolerance(tolerated.iter().map(Failure::usual)),
-            omits_only_site: points.any(|point| point.kind == Kind::Site && !is_simulated(point)),
+            omits_only_site: omits_only_site(report),
+            uncovered_site: notes.find(|note| matches!(note, Note::OnlySiteNotCovered { .. })),
         }
     }
+}
+
+/// Whether a report has a table of failures, and that says below its rows that it lacks the outage of the only site.
+pub(crate) fn omits_only_site(report: &Report) -> bool {
+    let is_simulated = |point: &SinglePoint| report.losses.iter().any(|failure| failure.of == point.of);
+    let mut points = report.topology.iter().flat_map(|topology| &topology.single_points);
+    !report.losses.is_empty() && points.any(|point| point.kind == Kind::Site && !is_simulated(point))
 }
 
 impl<'a> EffectRow<'a> {

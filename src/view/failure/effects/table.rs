@@ -11,6 +11,7 @@ use hadr_core::phrase::{plural, some_of};
 use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::figure::amount::{count, frequency, time};
+use hadr_results::objective::note::{Note, only_site_outage};
 use hadr_results::{Held, Report};
 
 /// Further failures without impact are only counted.
@@ -53,7 +54,9 @@ impl Effects<'_> {
                 notes.push(format!("{label}: {}.", some_of(names, NAMED).trim_end_matches('.')));
             }
         }
-        if self.omits_only_site {
+        if let Some(Note::OnlySiteNotCovered { site, duration }) = self.uncovered_site {
+            notes.push(format!("Not covered: {}.", only_site_outage(site, *duration)));
+        } else if self.omits_only_site {
             notes.push("The only site is a single point of failure.".into());
         }
         notes
