@@ -1,7 +1,7 @@
 //! `hadr explain`, and the settings that its commands rely on.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{MustReplace, Outcome, assert_near, assert_omits, assert_says, hadr_in, temp_dir};
+use crate::support::{MustReplace, Outcome, assert_near, assert_omits, assert_says, hadr, hadr_in, temp_dir};
 use serde_json::Value;
 use std::fs;
 
@@ -175,4 +175,29 @@ fn a_fix_that_meets_several_objectives_is_printed_once() {
     // The search for one objective can miss what that for a later one finds.
     explanation.objectives[0].fixes.clear();
     assert_says(&hadr::view::explanation(&explanation, false), &["for `a`, the fix for `b` meets it too"]);
+}
+
+const LIST: &str = "tests/fixtures/import/lists/failed-test.csv";
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_list_gets_the_fixes_of_its_whole_plan_unless_one_application_is_named() {
+    let whole = hadr(&format!("explain {LIST}")).exits(0).stdout;
+    assert_says(&whole, &["name it: hadr explain FILE Maternity"]);
+    assert_omits(&whole, &["help:"]);
+
+    let one = hadr(&format!("explain {LIST} maternity")).exits(0).stdout;
+    assert_says(&one, &["RTO of Maternity", "help:"]);
+    assert_omits(&one, &["Payroll:", "name it:"]);
+    let json: Value = serde_json::from_str(&hadr(&format!("explain {LIST} --format json")).stdout).unwrap();
+    assert_eq!(json["objectives"][0]["searched"], true);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_summary_of_a_list_estimates_a_year_only_for_an_objective() {
+    let run = |options: &str| hadr(&format!("run {LIST} -P study.year.trials=2 {options}")).stdout;
+    assert_omits(&run(""), &["DOWNTIME A YEAR"]);
+    assert_says(&run("-P objectives.up.availability=99%"), &["DOWNTIME A YEAR"]);
+    assert_says(&run("--format json"), &["\"unavailability\""]);
 }

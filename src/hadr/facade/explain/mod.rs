@@ -15,9 +15,10 @@ use fixes::Fixer;
 use hadr_core::phrase::{instead, one_line};
 use hadr_core::spelling::folded;
 use hadr_results::Error;
-use hadr_results::estate::is_estate;
+use hadr_results::estate::{is_estate, named_services};
 use hadr_results::studies::explanation::{ExplainedObjectiveFields, Explanation, ExplanationFields};
 use hadr_results::{Held, Report, Verdict};
+use hadr_scenario::model::Objective;
 use hadr_scenario::objective_entry;
 use hadr_sim::system::System;
 use hadr_study::goal::Goal;
@@ -35,7 +36,8 @@ pub struct Inquiry {
 }
 
 impl Inquiry {
-    /// Only this objective, whatever its verdict. `dr` stands for both `dr (rto)` and `dr (rpo)`.
+    /// Only this objective, whatever its verdict. `dr` stands for both `dr (rto)` and `dr (rpo)`, and a service
+    /// for the RTOs and RPOs that name it.
     pub fn objective<'n>(self, name: impl Into<Option<&'n str>>) -> Self {
         Self { objective: name.into().map(Into::into), ..self }
     }
@@ -62,14 +64,19 @@ impl Inquiry {
             let message = "a result has reasons only for its worst cases: to explain a failure, name its scenario";
             return Err(Error::Parameters(message.into()));
         }
-        let named = self.select(&report.objectives.iter().map(|verdict| &*verdict.name).collect::<Vec<_>>())?;
+        let known: Vec<&str> = report.objectives.iter().map(|verdict| &*verdict.name).collect();
+        let services = |name: &str| {
+            let verdict = report.objectives.iter().find(|verdict| verdict.name == name);
+            verdict.map(|verdict| named_services(&report, verdict)).unwrap_or_default()
+        };
+        let named = self.select(&known, &services)?;
         let is_missed = |verdict: &Verdict| verdict.verdict == Held::Missed;
         let only_missed = self.objective.is_none() && report.objectives.iter().any(is_missed);
         Ok(reasons(report, &|verdict| named.contains(&verdict.name) && (!only_missed || is_missed(verdict))))
     }
 
-    /// The objectives that it names, or else all.
-    fn select(&self, known: &[&str]) -> Result<Vec<String>, Error> {
+    /// The objectives that it names, or else all. `services` gives those that an objective names.
+    fn select(&self, known: &[&str], services: &dyn Fn(&str) -> Vec<String>) -> Result<Vec<String>, Error> {
         let matching = |rule: &dyn Fn(&str) -> bool| -> Vec<String> {
             known.iter().filter(|name| rule(name)).map(ToString::to_string).collect()
         };
@@ -85,6 +92,7 @@ impl Inquiry {
             matching(&|name| name == typed),
             matching(&|name| folded(name) == wanted),
             matching(&|name| folded(objective_entry(name)) == wanted),
+            matching(&|name| services(name).iter().any(|service| folded(service) == wanted)),
         ];
         by_precedence.into_iter().find(|found| !found.is_empty()).ok_or_else(|| {
             let help = match matching(&|name| folded(name).contains(&wanted)) {
@@ -99,7 +107,13 @@ impl Inquiry {
 pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Result<Explanation, Error> {
     let scenario = &model.design().scenario;
     let goals = Goal::all(scenario, &System::new(scenario));
-    let named = inquiry.select(&goals.iter().map(|goal| goal.name).collect::<Vec<_>>())?;
+    let known: Vec<&str> = goals.iter().map(|goal| goal.name).collect();
+    let services = |name: &str| {
+        let is_target = matches!(scenario.objectives.get(name), Some(Objective::Rto(_) | Objective::Rpo(_)));
+        let subjects = if is_target { scenario.subjects_of(name) } else { Vec::new() };
+        subjects.into_iter().filter(|subject| scenario.services.contains_key(*subject)).map(String::from).collect()
+    };
+    let named = inquiry.select(&known, &services)?;
     let file = Some(model.name().to_owned());
     if let Some(typed) = &inquiry.when {
         return Ok(ExplanationFields { file, ..failure::explain(model, typed, &named, simulator)?.into() }.build());

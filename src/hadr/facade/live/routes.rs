@@ -58,7 +58,7 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     let applications = verdicts.with_extent(Extent::Applications);
     let preliminary = verdicts.with_extent(Extent::Preliminary);
     let early_verdicts = verdicts.with_extent(Extent::EarlyVerdicts);
-    let jobs = if chosen.is_estate() {
+    let jobs = if model.is_estate() {
         vec![&preliminary, &applications, &failures, &verdicts]
     } else {
         vec![&failures, &early_verdicts, &verdicts]
@@ -87,7 +87,7 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     let in_file = select(workspace, &Choice { settings: Vec::new(), ..query.choice })?;
     let about = json!({
         "is_preliminary": sampled.is_none(),
-        "is_estate": sampled.as_ref().map_or(chosen.is_estate(), |outcome| !outcome.estate.is_null()),
+        "is_estate": sampled.as_ref().map_or(model.is_estate(), |outcome| !outcome.estate.is_null()),
         "estate": table.as_ref().map(|outcome| &outcome.estate),
         "estate_doubts": table.as_ref().map(|outcome| &outcome.doubts),
         "title": model.design().scenario.title,
@@ -183,7 +183,9 @@ fn draw(
 
 /// The applications of the baseline before its changes. None unless it is an estate, and the chosen design differs.
 fn request_original(workspace: &mut Workspace, query: &Query) -> Result<Option<Ticket>, String> {
-    let Some(original) = workspace.original.as_ref().filter(|original| original.is_estate()) else { return Ok(None) };
+    let Some(original) = workspace.original.as_ref().filter(|original| original.model().is_estate()) else {
+        return Ok(None);
+    };
     let baseline = original.select("", &[]).map_err(|error| error.to_string())?;
     let chosen = select(workspace, &query.choice)?;
     if query.compares_designs || Job::study(baseline.model()).key() == Job::study(chosen.model()).key() {

@@ -5,11 +5,8 @@ use crate::facade::model::Model;
 use hadr_core::shell::{design_options, shell_file, shell_option};
 use hadr_input::legacy;
 use hadr_results::Error;
-use hadr_results::estate::LEAST_APPLICATIONS;
-use hadr_scenario::model::Objective;
-use hadr_scenario::{Problems, Setting, Severity, without_place};
+use hadr_scenario::{Problems, Setting, Severity};
 use serde_json::Value;
-use std::collections::BTreeSet;
 
 /// A scenario that a page shows, or one design of it. It reads no file.
 #[derive(Clone, Debug)]
@@ -41,19 +38,6 @@ impl Live {
     /// What to simulate.
     pub fn model(&self) -> &Model {
         &self.model
-    }
-
-    /// Whether its result will have a table of applications.
-    pub(super) fn is_estate(&self) -> bool {
-        let scenario = &self.model.design().scenario;
-        let mut named = BTreeSet::new();
-        for (name, objective) in &scenario.objectives {
-            if matches!(objective, Objective::Rto(_) | Objective::Rpo(_)) {
-                named.extend(scenario.subjects_of(name).into_iter().map(without_place));
-            }
-        }
-        let services: BTreeSet<&str> = scenario.services.keys().map(|name| without_place(name)).collect();
-        named.intersection(&services).count() >= LEAST_APPLICATIONS
     }
 
     /// By path: the line that states it, or else that of the entry which would.
