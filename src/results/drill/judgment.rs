@@ -20,7 +20,7 @@ pub struct Judgment<'a> {
     /// The worst finding for each RTO that the failure interrupts.
     pub rtos: Vec<(&'a Verdict, Finding<'a>)>,
     pub steps: usize,
-    /// The steps without a time. With any, no RTO is met.
+    /// The steps without a time. With any, an RTO is met only if its services are timed themselves.
     pub unmeasured: usize,
 }
 
@@ -91,10 +91,12 @@ pub fn judge<'a>(report: &'a Report, when: &'a str, matching: &'a Matching) -> J
     let time = |finding: &Finding| finding.recovery.as_ref().map_or(0.0, |recovery| recovery.time);
     let mut rtos = Vec::new();
     for objective in &report.objectives {
-        let findings = drill.interruptions(objective).into_iter().map(|one| drill.finding(objective, &one));
+        let interruptions = drill.interruptions(objective);
+        let findings = interruptions.iter().map(|one| drill.finding(objective, one));
         let worst = findings.min_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(time(b).total_cmp(&time(a))));
         let Some(mut finding) = worst.or_else(|| without_clock(objective, when)) else { continue };
-        if finding.verdict == Held::Met && unmeasured > 0 {
+        let has_each_service = interruptions.iter().all(|one| drill.has_timed_service(one));
+        if finding.verdict == Held::Met && unmeasured > 0 && !has_each_service {
             finding.verdict = Held::Undecided;
         }
         rtos.push((objective, finding));
@@ -149,6 +151,19 @@ impl<'a> Drill<'a> {
         all
     }
 
+    /// Whether the recovery of a service ends with a step of its own that has a time, and the steps of the services with
+    /// an RTO that it requires have one too. The decisions and the infrastructure before these need none.
+    fn has_timed_service(&self, interruption: &Interruption) -> bool {
+        let Some(service) = interruption.service else { return false };
+        let steps_of = |service: &'a str| self.steps.iter().filter(move |step| step.wording.recovers(service));
+        let scheduled = self.report.schedule(self.when).into_iter().flat_map(|schedule| &schedule.services);
+        let required = required_by(service, self.report);
+        let mut applications = scheduled.filter(|one| one.objective.is_some() && required.contains(&&*one.service));
+        let last = self.steps.iter().rfind(|step| step.wording.recovers(service));
+        last.is_some_and(|step| step.measured.is_some() && is_same(step.expected, interruption.to))
+            && applications.all(|one| steps_of(&one.service).all(|step| step.measured.is_some()))
+    }
+
     fn finding(&self, objective: &Verdict, interruption: &Interruption<'a>) -> Finding<'a> {
         let unknown = |verdict, what| Finding { verdict, service: interruption.service, recovery: Err(what) };
         let Some(end) = self.end_of_work(objective, interruption) else {
@@ -170,7 +185,7 @@ impl<'a> Drill<'a> {
         let Some(lower) = lower.filter(|measured| on_clock(*measured) >= 0.0) else {
             return unknown(Held::Undecided, Unknown::TimeOfLastStep);
         };
-        let is_lower_bound = needed.iter().any(|step| step.measured.is_none());
+        let is_lower_bound = needed.iter().any(|step| step.measured.is_none()) && !self.has_timed_service(interruption);
 
         let timed = earlier.iter().filter_map(|step| Some((step.text, step.measured?)));
         let upper = timed.chain(self.unmatched.iter().copied()).max_by(|a, b| a.1.total_cmp(&b.1));

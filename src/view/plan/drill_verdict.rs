@@ -14,6 +14,10 @@ pub(crate) fn headline(Judgment { rtos, steps, unmeasured }: &Judgment) -> Strin
     let mut text = tally(&verdicts);
     if *unmeasured > 0 {
         text += &format!("; no time was measured for {unmeasured} of {}", plural(*steps, "step"));
+        // Without the earlier steps, nothing would reveal a sheet that has the duration of each.
+        if verdicts.contains(&Held::Met) {
+            text += ", so check that each other time counts from the failure";
+        }
     }
     text
 }

@@ -130,3 +130,25 @@ fn an_rto_that_no_step_measures_is_untested() {
     let punctual = plan("--measured d.csv --column measured=expected").stdout;
     assert_says(&punctual, &["**UNTESTED: the drill met 1 of 3 RTOs", "“failback in 90 min” of 1:30:00: UNTESTED"]);
 }
+
+#[test]
+fn the_times_of_the_applications_suffice() {
+    // Nobody times the storage, which has no RTO, or the notices.
+    let scenario = "hadr: 1
+places: [east, west]
+people: {team: {count: 1, notice: 1 min, decide: 0 s}, manager: {notice: 0 s, decide: 0 s}}
+services:
+  san: {in: [east, west], failover: {decided_by: manager, promotion: 20 min}}
+  a: {in: [east, west], needs: san, failover: {decided_by: team, promotion: 5 min}}
+  b: {in: [east, west], needs: a, failover: {decided_by: team, promotion: 9 min}}
+users: {of b: {count: 1, enter: b}}
+objectives: {first: {rto: 30 min, after: site, of: a}, second: {rto: 1 h, after: site, of: b}}";
+    let judged = |a: &str, b: &str| {
+        let report = Study::new(&model(scenario)).threads(1).without_annual_estimate().only("site east").run().unwrap();
+        let sheet = format!("what,measured\nteam fails over a,{a}\nteam fails over b,{b}");
+        view::plan(&report, Some("site east"), &view::measured(&sheet).unwrap()).unwrap()
+    };
+    assert_says(&judged("29 min", "50 min"), &["**PASS:", "met 2 of 2 RTOs", "counts from the failure"]);
+    assert_says(&judged("31 min", "50 min"), &["**FAIL:", "missed 1 of 2 RTOs"]);
+    assert_says(&judged("", "50 min"), &["**INCONCLUSIVE:", "“second” of 1:00:00: INCONCLUSIVE"]);
+}
