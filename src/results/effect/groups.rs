@@ -22,7 +22,7 @@ pub(super) struct GroupImpact<'a> {
 #[derive(Clone)]
 pub(super) struct Groups<'a> {
     pub down: Vec<GroupImpact<'a>>,
-    /// Also those who only lack a feature.
+    /// Also the users who only lack a feature.
     pub degraded: Vec<GroupImpact<'a>>,
 }
 

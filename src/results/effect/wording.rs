@@ -97,7 +97,7 @@ impl FailureSummary<'_> {
         }
     }
 
-    /// Whether the users who are degraded are just those who have been named as down or affected.
+    /// Whether the users who are degraded are the same as the users named as down or affected.
     pub fn are_all_degraded(&self) -> bool {
         self.degraded.is_empty()
             || self.stages.is_empty() && self.is_everyone(&self.down) && self.is_everyone(&self.degraded)

@@ -134,13 +134,13 @@ impl<'a> Worst<'a> {
     }
 
     fn most_users(&self) -> BTreeMap<&'a str, f64> {
-        // Those who are only degraded in one case are not those who are down in another.
+        // The degraded users of one case are not the users who are down in another.
         let has_outage = self.longest_down().interruption.down_for > 0.0;
         let counts = |case: &FailureSummary| !has_outage || case.interruption.down_for > 0.0;
         users(self.highest(|case| if counts(case) { total(&users(case)) } else { -1.0 }))
     }
 
-    /// Those who are down or, if nobody is, degraded. It leaves out the `unit` that heads the column.
+    /// The users who are down or, if nobody is, degraded. It leaves out the `unit` that heads the column.
     pub fn users(&self, unit: &str) -> String {
         let users = self.most_users();
         if users.is_empty() { self.busiest().nobody_cell().into() } else { without_unit(&users, unit) }
@@ -280,7 +280,7 @@ pub(crate) fn failback(failback: &Failback) -> String {
     format!("failback: {}", failback.text())
 }
 
-/// By unit: those who are down or, if nobody is, degraded.
+/// By unit: the users who are down or, if nobody is, degraded.
 fn users<'a>(summary: &FailureSummary<'a>) -> BTreeMap<&'a str, f64> {
     if summary.down.is_empty() { summary.affected.clone() } else { by_unit(&summary.down) }
 }
