@@ -238,3 +238,22 @@ fn a_plan_names_inherited_doubts_and_untested_targets() {
     assert_says(&plan, &cells);
     assert_says(&plan, &["“dependencies of crm”: FAIL", "Marked as untested: “rto of crm”"]);
 }
+
+#[test]
+fn applications_follow_their_array_as_after_the_loss_of_its_site() {
+    let list = "Application,RTO,RPO,Protection,Recovery,Depends on
+Database,2 h,15 min,replication,30 min,
+ERP,2 h,15 min,replication,30 min,Database";
+    let report = study(&sheet(list), "");
+    let (decision, storage, each) = (15.0 + 45.0, 30.0, 30.0);
+    for failure in ["site prod", "leader storage/1"] {
+        assert_eq!(recovery(&report, failure, "ERP users"), (decision + storage + 2.0 * each) * 60.0, "{failure}");
+    }
+}
+
+#[test]
+fn a_restore_in_the_recovery_site_assumes_no_stretched_cluster() {
+    let report = study(&sheet("Application,Tier\nOrders,1\nMail,2"), "");
+    assert!(recovery(&report, "prod is destroyed", "Orders users").is_finite());
+    assert!(report.findings.iter().all(|finding| !finding.path.ends_with("placement.within")));
+}

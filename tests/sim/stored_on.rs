@@ -73,6 +73,18 @@ fn a_virtual_machine_on_a_mirrored_array_loses_only_the_lag() {
     assert_eq!(minutes, [48.0, 15.0]);
     assert_eq!(exposure(&report, "prod", "erp"), Some((15.0 * MINUTE, Some("replica san/2".into()))));
     assert_eq!(exposure(&report, "dr", "erp"), None);
+    assert_eq!(figure(&report, "leader san/1", "staff", Metric::TimeToRecover), 48.0 * MINUTE);
+    let assumes_stretched_cluster = |report: &Report| report.findings.iter().any(|it| it.path.ends_with("within"));
+    assert!(!assumes_stretched_cluster(&report));
+    let stretched = "services.san.failover={decided_by: null, voters: managed, replication: synchronous}";
+    assert!(assumes_stretched_cluster(&run(MIRRORED_SAN, &[stretched])));
+}
+
+#[test]
+fn a_guest_without_room_beside_its_storage_stays_down() {
+    let full = ["services.esx.capacity_each=1 instances", "services.other={runs_on: esx, in: dr, instances: 2}"];
+    let report = run(MIRRORED_SAN, &full);
+    assert_eq!(figure(&report, "leader san/1", "staff", Metric::TimeToRecover), f64::INFINITY);
 }
 
 #[test]

@@ -108,6 +108,10 @@ fn replicated_vms_boot_tier_by_tier() {
     let (decision, storage, tiers, ttl) = (5.0 + 25.0, 10.0, 10.0 + 10.0 + 5.0, 5.0);
     assert_recovery(&report, "disaster prod", "staff", (decision + storage + tiers + ttl) * MINUTE + DNS_CHECKS);
     assert_loss(&report, "disaster prod", "db@dr", (5.0 / 2.0 + 1.0) * MINUTE);
+    assert_recovery(&report, "leader storage/1", "staff", (decision + storage + tiers + ttl) * MINUTE + DNS_CHECKS);
+    // Users stay in `dr` until the failback, during which their DNS record changes.
+    let timeline = hadr("run src/hadr/cli/templates/replicated-vms.yaml --timeline 'site prod'").exits(0).stdout;
+    assert_says(&timeline, &[&format!("failback: down for {} min", storage + tiers)]);
 }
 
 #[test]

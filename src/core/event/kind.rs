@@ -60,6 +60,10 @@ pub enum EventKind {
     StartWaiting {
         needs: String,
     },
+    /// A guest is shut down, because its storage has gone to another site.
+    StorageMoved {
+        storage: String,
+    },
     Started,
     StartedOnHost {
         host: String,

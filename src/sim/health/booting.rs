@@ -14,6 +14,8 @@ pub(crate) enum Boot {
     Requested,
     Running,
     Stalled,
+    /// Its storage has gone to another site. It starts once that is back, and it has its other dependencies.
+    ShutDown,
 }
 
 impl Health {
@@ -25,7 +27,7 @@ impl Health {
 
     /// Whether an instance would start, but waits for its disks.
     pub(crate) fn is_stalled(&self, instance: Instance) -> bool {
-        self.boots.get(&instance) == Some(&Boot::Stalled)
+        matches!(self.boots.get(&instance), Some(Boot::Stalled | Boot::ShutDown))
     }
 
     pub(super) fn has_remote_disks(&self, instance: Instance, system: &System) -> bool {
@@ -39,10 +41,23 @@ impl Health {
         let Some(boot) = self.boots.get_mut(&instance) else { return };
         match std::mem::replace(boot, Boot::Running) {
             Boot::Running => return,
-            Boot::Stalled => at.log_event(|| EventKind::Started.of(system.instance_subject(instance))),
+            Boot::Stalled | Boot::ShutDown => at.log_event(|| EventKind::Started.of(system.instance_subject(instance))),
             Boot::Requested => {}
         }
         self.set_start_timer(instance, at, system);
+    }
+
+    /// Stops a running or starting guest, because its storage has gone to another site.
+    pub(crate) fn shut_down(&mut self, guest: Instance, at: &mut Moment, system: &System) {
+        if !(self.up(guest) || self.starts(guest)) || self.boots.get(&guest) == Some(&Boot::ShutDown) {
+            return;
+        }
+        self.set_is_up(guest, false, at, system);
+        self.instances[guest].is_starting = true;
+        self.start_due[guest] = f64::INFINITY;
+        self.boots.insert(guest, Boot::ShutDown);
+        let storage = system.service(system.bottom_storage(system.service_of(guest)));
+        at.log_event(|| EventKind::StorageMoved { storage: storage.name.clone() }.of(system.instance_subject(guest)));
     }
 
     /// Calls off the start of an instance until the service that it `needs` is back.

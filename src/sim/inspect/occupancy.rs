@@ -38,12 +38,12 @@ impl Occupancy {
 
     /// None if no host of the pool works. The hosts must have a capacity.
     pub fn of(pool: Service, trial: &Trial) -> Option<Self> {
-        let Trial { system, health, watch, .. } = trial;
+        let Trial { system, health, serve, watch, .. } = trial;
         let hosts = working_hosts(pool, trial);
         let mut placements: Vec<Placement> = hosts.iter().map(|&host| health.placement_of(host, system)).collect();
         placements.sort_unstable();
         placements.dedup();
-        let mut evicted = watch.hosts.evicted(system, health);
+        let mut evicted = watch.hosts.evicted(system, health, serve);
         evicted.retain(|&guest| health.is_provisioned(guest));
         evicted.sort_unstable();
 
@@ -133,8 +133,8 @@ fn allowed_placements(guest: Instance, placements: &[Placement], trial: &Trial) 
 
 /// Whether the rules of a guest allow it on the hosts of a placement.
 fn may_use(guest: Instance, hosts: Placement, trial: &Trial) -> bool {
-    let Trial { system, health, .. } = trial;
-    system.placement_on(guest, hosts).is_some_and(|placement| health.may_move(guest, placement, system))
+    let Trial { system, health, serve, .. } = trial;
+    system.placement_on(guest, hosts).is_some_and(|placement| serve.may_move(guest, placement, system, health))
 }
 
 /// Whether the rules of a guest allow it beside the present guests of a host.

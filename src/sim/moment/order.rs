@@ -116,6 +116,8 @@ pub enum Order {
     RunBoot(Instance),
     /// A starting instance has no disks, because this service is down.
     StallBoot(Instance, Service),
+    /// The storage of a guest has gone to another site.
+    ShutDown(Instance),
     /// Moves an instance to the next phase of planned maintenance.
     Maintenance(Instance, MaintenanceState),
     /// Returns a drained instance to service without maintaining it.

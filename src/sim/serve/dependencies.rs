@@ -37,10 +37,14 @@ impl Serve {
     /// `tolerate` time has passed.
     fn dependency_level(&mut self, placement: Placement, at: &mut Moment, system: &System, health: &Health) -> Level {
         let spec = system.placement(placement);
+        let is_abandoned = self.is_abandoned(placement);
         let mut allowed = Level::Full;
         for (index, need) in spec.needs.iter().enumerate() {
             let levels = self.options(need).map(|option| self.level_for_caller(option, placement, system, health));
-            let best = levels.max().unwrap_or(Level::Full);
+            let mut best = levels.max().unwrap_or(Level::Full);
+            if is_abandoned && need.options == system.storage_at(placement).as_slice() {
+                best = Level::Nothing;
+            }
             let since = &mut self.unavailable_since[placement][index];
             if best > Level::Nothing {
                 *since = f64::INFINITY;

@@ -4,6 +4,7 @@
 use super::Serve;
 use crate::health::{Boot, Health};
 use crate::moment::order::{Moment, Order};
+use crate::storage::Services;
 use crate::system::{Level, Placement, Service, Site, System};
 
 impl Serve {
@@ -22,11 +23,25 @@ impl Serve {
         system.with_storage(storage).find(|&layer| self.level[layer] == Level::Nothing)
     }
 
+    /// `unusable_storage` for a placement, whose storage may also have gone to another site.
+    pub(super) fn unusable_storage_at(
+        &self,
+        placement: Placement,
+        system: &System,
+        health: &Health,
+    ) -> Option<Service> {
+        let storage = system.storage_at(placement);
+        if self.is_abandoned(placement) {
+            return storage;
+        }
+        self.unusable_storage(storage, system.placement(placement).site, system, health)
+    }
+
     /// A service for lack of which the instances of a placement have no disks: their storage, or one without which their
     /// hosts do not work.
     pub(crate) fn missing_disks(&self, placement: Placement, system: &System, health: &Health) -> Option<Service> {
         let spec = system.placement(placement);
-        if let Some(storage) = self.unusable_storage(system.storage_at(placement), spec.site, system, health) {
+        if let Some(storage) = self.unusable_storage_at(placement, system, health) {
             return Some(storage);
         }
         let hosts = spec.hosts.filter(|&hosts| self.fine(hosts) == Level::Nothing)?;
@@ -47,8 +62,22 @@ impl Serve {
     #[inline]
     pub(super) fn steer_boots(&self, at: &mut Moment, system: &System, health: &Health) {
         for (instance, boot) in health.boots() {
-            match self.missing_disks(health.placement_of(instance, system), system, health) {
-                Some(needs) if boot != Boot::Stalled => at.orders.push(Order::StallBoot(instance, needs)),
+            let placement = health.placement_of(instance, system);
+            let missing = if boot == Boot::ShutDown {
+                // Tiers start one after the other, as in a recovery plan.
+                self.missing_dependency(placement, at.now, system, health)
+            } else if self.is_abandoned(placement) {
+                if system.service(system.service_of(instance)).group().is_none() {
+                    at.orders.push(Order::ShutDown(instance));
+                    continue;
+                }
+                // A member of a failover group becomes a standby, whose promotion waits for the disks.
+                None
+            } else {
+                self.missing_disks(placement, system, health)
+            };
+            match missing {
+                Some(needs) if !health.is_stalled(instance) => at.orders.push(Order::StallBoot(instance, needs)),
                 None if boot != Boot::Running => at.orders.push(Order::RunBoot(instance)),
                 _ => {}
             }

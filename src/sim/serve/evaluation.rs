@@ -39,6 +39,9 @@ impl Serve {
             if !self.standbys.is_empty() && (has_changes || self.has_unsettled_standby()) {
                 self.steer_standbys(at, system, health);
             }
+            if self.abandoned().next().is_some() {
+                self.stop_abandoned(health.changed().iter().copied(), at, system, health);
+            }
             // The instances of a standby that is no longer needed wait until the order to be idle takes effect.
             let has_canceled_start = at.orders.iter().any(|order| matches!(order, Order::MakeIdle(_)));
             if !has_canceled_start {
@@ -162,6 +165,7 @@ impl Serve {
             if may_spread {
                 self.corrupt_members(service, at, system, health);
             }
+            self.follow_storage(service, at, system, health);
         }
         // The annual estimate counts each loss when it occurs, and needs no total.
         if !spec.members.is_empty() && !at.has_random_failures {

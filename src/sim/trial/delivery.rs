@@ -170,6 +170,7 @@ impl Trial<'_> {
             Order::RunOn(guest, host) => health.run_on(guest, host, at, system),
             Order::RunBoot(instance) => health.run_boot(instance, at, system),
             Order::StallBoot(instance, needs) => health.stall_boot(instance, needs, at, system),
+            Order::ShutDown(guest) => health.shut_down(guest, at, system),
             Order::Maintenance(instance, state) => health.work(instance, state, at, system),
             Order::CancelDrain(instance) => health.cancel_drain(instance, at, system),
             Order::Change(group, change) => self.serve.apply(group, change, at, system, health),

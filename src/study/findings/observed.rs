@@ -9,6 +9,7 @@ use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_results::{ALWAYS, Disruption, Kind, Report, ReportBuilder};
+use hadr_scenario::model::Locality;
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::{Service, System};
 use hadr_sim::{LoggedEvent, NoEffect};
@@ -102,10 +103,14 @@ fn stretched_cluster(outcome: &Outcome, scenario: &Scenario, system: &System) ->
     if disruption.kind() != Kind::Site && !disruption.classes.contains(&Kind::Site) {
         return None;
     }
-    let service = |&guest| system.service(system.service_of(guest)).name.clone();
-    let mut services: Vec<String> = history.displaced.iter().map(service).collect();
+    let moved = history.displaced.iter().map(|&guest| system.service_of(guest));
+    let unexplained = moved.filter(|&service| !system.follows_storage(service));
+    let mut services: Vec<String> = unexplained.map(|service| system.service(service).name.clone()).collect();
     services.dedup();
-    services.retain(|name| scenario.services[name].is_stretched(scenario));
+    // A guest whose data cannot leave its site is in another one only for a restore.
+    let is_restored =
+        |name: &str| scenario.services[name].restore.is_some() && scenario.volume(name).area() != Locality::Anywhere;
+    services.retain(|name| scenario.services[name].is_stretched(scenario) && !is_restored(name));
 
     let (first, others) = services.split_first()?;
     let kind = WeaknessKind::StretchedCluster { when: disruption.name.clone(), others: others.to_vec() };

@@ -14,6 +14,7 @@ mod history;
 mod hosts;
 mod law;
 mod links;
+mod moving_storage;
 mod people;
 mod recovery_load;
 mod restores;

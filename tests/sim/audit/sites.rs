@@ -2,6 +2,8 @@
 //!
 //! No storage of a design spans two sites, so a server that changes its site arrives empty. The instances of a pool
 //! without failover are assumed to replicate. How much of the data a server has is the law of data.
+//!
+//! Guests on a storage that changes sites have their own small designs, in `moving_storage.rs`.
 
 use super::design::{Replication, SITES, Service};
 use super::history::History;

@@ -23,7 +23,7 @@ services:
     failover:
       decided_by: recovery plan
       promotion: 10 min           # to make the replicas writable, and register the VMs
-      failback_at: Sun 02:00
+      failback_at: Sun 02:00      # the VMs are shut down, and boot in prod
       replication: {batches: {every: 5 min, duration: 1 min}}   # if continuous: {asynchronous: {lag: 10 s}}
 
 people:
@@ -40,3 +40,4 @@ runbooks:
 
 objectives:
   site loss: {rto: 90 min, rpo: 15 min, after: [site, disaster]}
+  array loss: {rto: 90 min, after: leader storage}

@@ -201,8 +201,8 @@ fn too_few_instances(service: Service, from: Site, trial: &Trial) -> Option<Faul
         return Some(Fault::Unreachable(causes(running, from, trial)));
     }
     for instance in instances.clone().filter(|&instance| !health.up(instance)) {
-        let held = start_dependency(instance, trial).or_else(|| missing_disks(instance, trial));
-        if let Some(fault) = held.or_else(|| missing_host(instance, trial)) {
+        let held = start_dependency(instance, trial).or_else(|| no_room_beside_storage(instance, trial));
+        if let Some(fault) = held.or_else(|| missing_disks(instance, trial)).or_else(|| missing_host(instance, trial)) {
             return Some(fault);
         }
     }
@@ -308,11 +308,18 @@ fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
 pub fn stranded_guests(service: Service, trial: &Trial) -> usize {
     let fails_over = trial.system.service(service).group().is_some();
     let is_stranded = |&guest: &Instance| {
-        let Some(Fault::NoHost { shortage, .. }) = missing_host(guest, trial) else { return false };
+        let fault = missing_host(guest, trial).or_else(|| no_room_beside_storage(guest, trial));
+        let Some(Fault::NoHost { shortage, .. }) = fault else { return false };
         let is_barred = shortage == HostShortage::NotAllowed && !fails_over;
         trial.health.is_provisioned(guest) && (is_barred || matches!(shortage, HostShortage::Full { .. }))
     };
     trial.system.service(service).instances.clone().filter(is_stranded).count()
+}
+
+/// None unless a guest would follow its storage to another site, if the hosts there had room.
+fn no_room_beside_storage(guest: Instance, trial: &Trial) -> Option<Fault> {
+    let is_abandoned = trial.serve.is_abandoned(trial.health.placement_of(guest, trial.system));
+    if is_abandoned { full_hosts(guest, trial) } else { None }
 }
 
 /// None unless a guest that has lost its array could restart on other hosts, if they had room.
@@ -340,9 +347,9 @@ fn candidate_hosts(guest: Instance, own_pool: Service, system: &System) -> Vec<I
 
 /// Whether the placement rules of a guest allow it on a host, regardless of room.
 fn may_move(guest: Instance, host: Instance, trial: &Trial) -> bool {
-    let Trial { system, health, .. } = trial;
+    let Trial { system, health, serve, .. } = trial;
     let Some(placement) = system.placement_on(guest, health.placement_of(host, system)) else { return false };
-    health.may_move(guest, placement, system)
+    serve.may_move(guest, placement, system, health)
 }
 
 /// The first service that is down, of those that the scheduler or a running host needs.
@@ -385,10 +392,12 @@ fn lack_of_room(guest: Instance, allowed: &[Instance], hosts: &[Instance], trial
 /// The guests that are evicted from any of `hosts`, and may move to `target`. One that is bound to another place needs
 /// no room there.
 fn evicted_guests(hosts: &[Instance], target: Instance, trial: &Trial) -> Vec<Instance> {
-    let Trial { system, health, watch, .. } = trial;
+    let Trial { system, health, serve, watch, .. } = trial;
     let guests = hosts.iter().flat_map(|&host| health.guests_of(host)).copied();
     let evicted = guests.filter(|&guest| {
-        watch.hosts.eviction(guest, system, health).is_some() || health.awaits_new_host(guest, system)
+        watch.hosts.eviction(guest, system, health).is_some()
+            || health.awaits_new_host(guest, system)
+            || serve.is_abandoned(health.placement_of(guest, system))
     });
     evicted.filter(|&guest| may_move(guest, target, trial)).collect()
 }

@@ -83,6 +83,7 @@ impl System {
             debug_check!(place.spots.is_empty() && !place.keeps, "{} is in use", place.name);
         }
         debug_check!(system.has_distinct_keys(), "independent components have their own random streams");
+        system.moving_storage = data::moving_storage(system);
         system.probes = super::probes::Probes::new(scenario, system);
         system.tiers = tiers::Tiers::new(scenario, system);
         system.purposes = super::purposes::Purposes::new(&system.runbooks);

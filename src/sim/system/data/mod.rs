@@ -2,6 +2,7 @@
 
 mod clashes;
 mod compat;
+mod followers;
 mod logs;
 mod rounds;
 mod size;
@@ -12,6 +13,8 @@ use super::{Component, Group, Instance, Law, NeedSpec, Node, NodeId, Place, Plac
 use crate::engine::{Purpose, named_stream};
 pub(crate) use clashes::{Clash, free_start, mark_avoidable};
 pub use compat::*;
+pub(crate) use followers::MovingStorage;
+pub(super) use followers::moving_storage;
 use hadr_core::ordering::SharedSort;
 use hadr_scenario::model::Replication;
 use hadr_scenario::model::{self, Scenario};

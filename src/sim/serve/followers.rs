@@ -1,0 +1,168 @@
+//! A guest runs beside its storage. When that changes sites, the guests that can run in the new site lose their disks in
+//! all others, and so recover as after the loss of their own site.
+//!
+//! A site is *abandoned* for a guest until the storage returns to it. After a failback, the recovery site is so only
+//! until the guest has left it too, which restores normal operation.
+
+use super::Serve;
+use super::connectivity::Sites;
+use crate::health::Health;
+use crate::moment::order::{Moment, Order};
+use crate::system::data::MovingStorage;
+use crate::system::{Command, Group, Instance, Level, Placement, Service, Site, System};
+use hadr_core::sorted::{SortedMap, SortedSet};
+
+#[derive(Clone, Default)]
+pub(super) struct Moves {
+    /// By storage that is not at home: the sites that have its disks.
+    away: SortedMap<Service, SortedSet<Site>>,
+    abandoned: SortedSet<Placement>,
+}
+
+impl Serve {
+    /// Whether the storage of a placement has gone to another site, to which its guests have to follow.
+    #[inline]
+    pub(crate) fn is_abandoned(&self, placement: Placement) -> bool {
+        self.moves.abandoned.contains(&placement)
+    }
+
+    #[inline]
+    pub(crate) fn abandoned(&self) -> impl Iterator<Item = Placement> {
+        self.moves.abandoned.iter().copied()
+    }
+
+    /// Whether the storage of a placement works in another site. While it is down, nobody knows where it will return.
+    pub(crate) fn has_storage_elsewhere(&self, placement: Placement, system: &System, health: &Health) -> bool {
+        let works = |storage| self.level(storage, system.anywhere(), system, health) > Level::Nothing;
+        self.is_abandoned(placement) && system.storage_at(placement).is_some_and(works)
+    }
+
+    /// Whether both its rules and its storage let a guest move to a placement.
+    pub(crate) fn may_move(&self, guest: Instance, to: Placement, system: &System, health: &Health) -> bool {
+        !self.has_storage_elsewhere(to, system, health) && health.may_move(guest, to, system)
+    }
+
+    pub(crate) fn has_abandoned_primary(&self, group: Group, system: &System, health: &Health) -> bool {
+        self.placement_of_primary(group, system, health).is_some_and(|placement| self.is_abandoned(placement))
+    }
+
+    /// That of the last primary, or of its first instance.
+    pub(crate) fn placement_of_primary(&self, group: Group, system: &System, health: &Health) -> Option<Placement> {
+        let primary = system.instances_of_node(group, self.partition(group).last_primary()).next()?;
+        Some(health.placement_of(primary, system))
+    }
+
+    /// Call it when the primaries of a storage may have changed, and before its guests are evaluated.
+    pub(super) fn follow_storage(&mut self, storage: Service, at: &mut Moment, system: &System, health: &Health) {
+        let Some(moving) = system.moving_storage.get(&storage) else { return };
+        let before = self.moves.away.get(&storage).unwrap_or(&moving.home);
+        let sites = self.sites_with_disks(storage, moving, before, system, health);
+        if sites == *before {
+            return;
+        }
+        let is_whole = |group| self.partition(group).up().includes(self.partition(group).stores());
+        let is_failback = sites == moving.home && system.partitions_of(storage).all(is_whole);
+        for follower in &moving.followers {
+            let can_follow = !follower.sites.is_disjoint(&sites);
+            for placement in system.service(follower.service).placements() {
+                if can_follow && !sites.contains(&system.placement(placement).site) {
+                    self.moves.abandoned.insert(placement);
+                } else {
+                    self.moves.abandoned.remove(&placement);
+                }
+            }
+            self.stop_abandoned(system.service(follower.service).instances.clone(), at, system, health);
+            if is_failback && follower.returns_with_storage {
+                let groups = system.partitions_of(follower.service);
+                let stranded = groups.filter(|&group| self.has_abandoned_primary(group, system, health));
+                at.orders.extend(stranded.map(|group| Order::Command(Command::FailOver(group))));
+            }
+            self.touch(follower.service, system);
+            self.mark_changed(follower.service);
+        }
+        if sites == moving.home {
+            self.moves.away.remove(&storage);
+        } else {
+            self.moves.away.insert(storage, sites);
+        }
+    }
+
+    /// A replaced primary keeps its guests for as long as it runs without knowing of its successor.
+    fn sites_with_disks(
+        &self,
+        storage: Service,
+        moving: &MovingStorage,
+        before: &SortedSet<Site>,
+        system: &System,
+        health: &Health,
+    ) -> SortedSet<Site> {
+        let mut sites = SortedSet::new();
+        for group in system.partitions_of(storage) {
+            let partition = self.partition(group);
+            for node in partition.primaries().with(partition.last_primary()) {
+                let mut served = SortedSet::from([Sites::new(group, system, health).site(node)]);
+                if moving.is_stretched && partition.spec.members.contains(node) {
+                    served.clone_from(&moving.home);
+                }
+                sites.extend(
+                    served.into_iter().filter(|site| node == partition.last_primary() || before.contains(site)),
+                );
+            }
+        }
+        sites
+    }
+
+    /// Shuts down those of the instances that run without their disks. The members of a failover group only stop
+    /// serving, since a promotion is their start.
+    pub(super) fn stop_abandoned(
+        &self,
+        instances: impl Iterator<Item = Instance>,
+        at: &mut Moment,
+        system: &System,
+        health: &Health,
+    ) {
+        for instance in instances {
+            let service = system.service_of(instance);
+            if self.is_abandoned(health.placement_of(instance, system))
+                && health.up(instance)
+                && system.service(service).group().is_none()
+                && !self.is_idle_standby(service, system)
+            {
+                at.orders.push(Order::ShutDown(instance));
+            }
+        }
+    }
+
+    /// Ends the failbacks whose guests have left the recovery site. Returns whether there were any.
+    #[cold]
+    pub(crate) fn release_abandoned(&mut self, at: &mut Moment, system: &System, health: &Health) -> bool {
+        let released: Vec<Placement> = self.abandoned().filter(|&one| self.is_vacated(one, system, health)).collect();
+        for placement in &released {
+            self.moves.abandoned.remove(placement);
+            let service = system.placement(*placement).service;
+            if self.is_idle_standby(service, system) {
+                at.orders.extend(system.service(service).instances.clone().map(Order::MakeIdle));
+            }
+            self.touch(service, system);
+            self.mark_changed(service);
+        }
+        !released.is_empty()
+    }
+
+    /// Whether the storage of a placement is at home, and its guests use it no more than in normal operation.
+    fn is_vacated(&self, placement: Placement, system: &System, health: &Health) -> bool {
+        let service = system.placement(placement).service;
+        if self.moves.away.contains_key(&system.bottom_storage(service)) {
+            return false;
+        }
+        if system.standbys.position(service).is_some() {
+            return self.is_idle_standby(service, system);
+        }
+        if system.service(service).group().is_some() {
+            let mut groups = system.partitions_of(service);
+            return groups.all(|group| self.placement_of_primary(group, system, health) != Some(placement));
+        }
+        let is_here = |instance: &Instance| health.placement_of(*instance, system) == placement;
+        system.service(service).instances.clone().filter(is_here).count() <= system.placement(placement).instances.len()
+    }
+}
