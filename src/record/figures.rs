@@ -3,10 +3,11 @@
 use super::TrialRecord;
 use super::binomial::BinomialTest;
 use super::load::Transient;
-use hadr_core::event::Action;
+use hadr_core::event::{Action, Subject, completes};
 use hadr_core::sorted::SortedMap;
 use hadr_results::figure::spread::Spread;
 use hadr_results::{ALWAYS, Disruption, Drawn, Metric, Row};
+use hadr_scenario::without_place;
 use hadr_sim::system::{Runbook, RunbookSpec, Service, System, UserGroup, When};
 use hadr_sim::{WaitReason, Work};
 
@@ -54,9 +55,14 @@ impl Act {
                 None => "decides".into(),
             },
             Self::Does(step) => {
-                let orders = runbook.steps[step].commands.iter().map(|command| match command.action(system) {
+                let commands = &runbook.steps[step].commands;
+                let orders = commands.iter().map(|command| match command.action(system) {
                     // A row has the time at which its step ends, unlike the event of the order.
                     (Action::Restore, service) => format!("restores {service}"),
+                    // One record may serve the copies of a user group in hundreds of places.
+                    (Action::UpdateDns, users) if commands.len() > 1 => {
+                        Action::UpdateDns.phrase(&Subject::users(without_place(&users.name)))
+                    }
                     _ => command.describe(system),
                 });
                 // A step has one command for each partition, and these read alike.
@@ -66,7 +72,12 @@ impl Act {
                         distinct.push(order);
                     }
                 }
-                distinct.join(" and ")
+                match (&runbook.steps[step].title, distinct.join(" and ")) {
+                    (Some(title), orders) if orders.is_empty() => completes(title),
+                    (None, orders) if orders.is_empty() => format!("completes step {}", step + 1),
+                    (Some(title), orders) => format!("{orders} (\"{title}\")"),
+                    (None, orders) => orders,
+                }
             }
         }
     }

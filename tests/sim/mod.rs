@@ -37,6 +37,7 @@ mod runbooks;
 mod sequences;
 mod sign_in;
 mod stated_times;
+mod steps;
 mod stored_on;
 mod traffic;
 mod unreplicated;

@@ -111,7 +111,7 @@ fn a_step_that_starts_a_running_pool_leads_to_a_cold_standby() {
 #[test]
 fn a_step_that_repoints_nothing_is_a_condition() {
     let text = fixture("runbook-start").must_replace("start: app-dr,", "repoint: {from: app, to: app-dr},");
-    assert_says(&warnings(&text, &[]), &["nothing needs `app`", "decided_by"]);
+    assert_says(&warnings(&text, &[]), &["nothing needs `app`", "`redirect: staff`"]);
     assert_eq!(kinds(&text, &[]), ["ignored"]);
 }
 

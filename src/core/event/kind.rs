@@ -225,6 +225,12 @@ pub enum EventKind {
         by: String,
         action: Action,
     },
+    /// A step with a `title` has succeeded.
+    StepCompleted {
+        step: usize,
+        by: String,
+        title: String,
+    },
     StepWaiting {
         step: usize,
     },

@@ -11,6 +11,7 @@ mod text;
 pub use blocker::Blocker;
 pub use kind::{Action, BacklogState, EventKind, FailureKey, Fate, Futility, Route, StepFault};
 pub use subject::{Subject, SubjectKind};
+pub use text::completes;
 
 use serde::{Deserialize, Serialize};
 

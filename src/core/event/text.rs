@@ -123,6 +123,7 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         Responded { delay } => format!("{it} took {} to respond", Span(delay.round())),
         RunbookBegun { by } => format!("{by} begins {it}"),
         Ordered { by, action } => format!("{by} {}", action.phrase(it)),
+        StepCompleted { by, title, .. } => format!("{by} {}", completes(title)),
         StepWaiting { step } => format!("{it}: step {step} waits for the replica to catch up"),
         StepHeld { step, service } => {
             format!("step {step} of {it} waits for a standby of {service} that has its dependencies")
@@ -154,6 +155,11 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         ServiceRestored => format!("{it}: service restored"),
         FullServiceRestored => format!("{it}: full service restored"),
     }
+}
+
+/// What follows the name of the operator for a step with a title. Plain quotes survive a drill sheet in any encoding.
+pub fn completes(title: &str) -> String {
+    format!("completes \"{title}\"")
 }
 
 impl Action {

@@ -5,9 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The first word after the name of the operator. A step with none of them is matched by its whole text.
-const VERBS: [&str; 11] = [
-    "notices", "decides", "begins", "fails", "removes", "restores", "discards", "updates", "deploys", "starts",
+const VERBS: [&str; 12] = [
+    "notices",
+    "decides",
+    "begins",
+    "fails",
+    "removes",
+    "restores",
+    "discards",
+    "updates",
+    "deploys",
+    "starts",
     "repoints",
+    "completes",
 ];
 const DECIDES: &str = "decides";
 
@@ -46,6 +56,8 @@ impl Wording {
     }
 
     pub fn new(text: &str) -> Self {
+        // A step with orders is the same step under any title.
+        let text = text.split_once(" (\"").map_or(text, |(orders, _)| orders);
         // Until 0.4, a restore was named after its start.
         let text = folded(&reword_old_step(&folded(text))).replace(" starts restoring ", " restores ");
         let words: Vec<&str> = text.split(' ').collect();

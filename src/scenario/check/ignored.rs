@@ -9,7 +9,7 @@ use crate::grammar::path::without_places;
 use crate::model::{Ignored, Only, Owner, Readiness, Runbook, Scenario, Service, Standby, Via, without_place};
 use crate::query::find::{callers, find, grounds, host_pools, is_within, site, stand};
 use crate::query::listener::has_choice;
-use crate::query::standby;
+use crate::query::{redirects, standby};
 use hadr_core::phrase::quote;
 use hadr_core::value::{Law, Span};
 use std::collections::BTreeSet;
@@ -74,6 +74,7 @@ pub fn check(checker: &mut Checker<'_>) {
     fallbacks(checker);
     cold_groups(checker);
     slow_checks(checker);
+    untriggered_redirects(checker);
     for (name, runbook) in &checker.scenario.runbooks {
         steps(checker, name, runbook);
     }
@@ -138,7 +139,7 @@ fn slow_checks(checker: &mut Checker<'_>) {
     let scenario = checker.scenario;
     for (name, users) in scenario.users.iter().filter(|(_, users)| has_choice(users)) {
         let Via::Dns(dns) = &users.via else { continue };
-        if dns.decided_by.is_some()
+        if redirects::operator(scenario, name).is_some()
             || checker.notes.positions.contains_key(&format!("users.{name}.via.dns.health_check"))
         {
             continue;
@@ -166,14 +167,20 @@ fn steps(checker: &mut Checker<'_>, name: &str, runbook: &Runbook) {
     let person = &scenario.people[&*runbook.by];
     // The mean time from the failure until the end of a step.
     let mut elapsed = runbook.when.lasts.0 + person.notice.mean() + person.decide.mean() + person.act.mean();
+    // The same at the end of the latest failover, which users have waited for.
+    let mut failed_over = 0.0;
     for (number, step) in (1..).zip(&runbook.steps) {
         let path = format!("runbooks.{name}.steps.{number}");
         elapsed += step.duration.base.mean();
         // A failover in this step or after it has waited for all of that time already.
         let is_awaited = runbook.steps.iter().skip(number - 1).any(|later| !later.orders.fail_over.is_empty());
         let uncounted = if is_awaited { 0.0 } else { elapsed };
+        if !step.orders.fail_over.is_empty() {
+            failed_over = elapsed;
+        }
+        let since_failover = if is_awaited { 0.0 } else { elapsed - failed_over };
         for (item, instance) in (1..).zip(&step.orders.start) {
-            let started = instance.split(['@', '/']).next().unwrap_or_default();
+            let started = base(instance);
             let services = callers(scenario, &[crate::model::ServiceName(started.into())]);
             if services.is_empty() || services.iter().any(|service| can_await_order(service, scenario)) {
                 continue;
@@ -189,14 +196,64 @@ fn steps(checker: &mut Checker<'_>, name: &str, runbook: &Runbook) {
         {
             let from = without_place(from);
             let message = format!("the step has no effect: it changes only `needs`, and nothing needs {}", quote(from));
-            let help = "to move users by hand, give them a `fallback` and `via: {dns: {decided_by: on-call}}`";
+            let entering = scenario.users.iter().find(|(_, users)| without_place(&users.enter) == from);
+            let redirect = code(&format!("redirect: {}", entering.map_or("USERS", |(name, _)| without_place(name))));
+            let help = format!(
+                "to send users to their `fallback`, write {redirect}; for a step that only takes time, a `title`"
+            );
             checker.ignore(
                 &format!("{path}.repoint"),
                 Owner::Service(from.into()),
-                Some(uncounted),
+                Some(since_failover),
                 message,
-                help.into(),
+                help,
             );
+        }
+        for (item, users) in (1..).zip(scenario.redirected_by(name, number - 1)) {
+            // The copies of a user group share a statement, which is of use if it is for one of them.
+            let faults: Option<Vec<_>> =
+                redirects::named(scenario, users).map(|group| redirect_fault(group, scenario)).collect();
+            let Some(&[(fault, help), ..]) = faults.as_deref() else { continue };
+            let message = format!("the step has no effect: user group {} {fault}", quote(users));
+            // No recovery waits for a return.
+            let delay = if runbook.when.lost.is_empty() { 0.0 } else { since_failover };
+            let owner = Owner::Users(without_place(users).into());
+            checker.ignore(&format!("{path}.redirect.{item}"), owner, Some(delay), message, help.into());
+        }
+    }
+}
+
+/// Why no `redirect` can act on a user group, and what to do about it.
+fn redirect_fault(group: &str, scenario: &Scenario) -> Option<(&'static str, &'static str)> {
+    let users = &scenario.users[group];
+    if !has_choice(users) {
+        Some(("has no other entry point", "give it a `fallback`"))
+    } else if !matches!(users.via, Via::Dns(_)) {
+        Some(("moves by itself, without DNS", "write `via: dns`, with `ttl: 0 s` if all move at once"))
+    } else if redirects::operator(scenario, group).is_none() {
+        Some(("follows a health check, also back", "if it is moved by hand, add a `redirect` to a `lost` runbook too"))
+    } else {
+        None
+    }
+}
+
+/// Users whom only a step moves wait for the repair of an entry point that triggers no runbook with that step.
+fn untriggered_redirects(checker: &mut Checker<'_>) {
+    let scenario = checker.scenario;
+    for (name, users) in scenario.users.iter().filter(|(name, _)| redirects::decider(scenario, name).is_none()) {
+        let Some((sender, _)) = redirects::sender(scenario, name) else { continue };
+        let runbooks = redirects::runbooks(scenario, name);
+        let triggers: Vec<&str> = runbooks.flat_map(|(_, runbook)| callers(scenario, &runbook.when.lost)).collect();
+        let entries = users.split.keys().map(String::as_str).chain([&*users.enter]);
+        for entry in entries.filter_map(|entry| find(scenario, entry, users.place.as_deref()).ok()?.first().copied()) {
+            let service = &scenario.services[entry];
+            let never_fails = service.failures.as_ref().is_some_and(|failures| failures.is_empty());
+            let has_member = callers(scenario, &service.members).iter().any(|member| triggers.contains(member));
+            if !never_fails && !has_member && !triggers.contains(&entry) {
+                let message = format!("nothing redirects {} when only {} fails", quote(name), quote(entry));
+                let help = "add it to `lost`, or name who then changes the record in the users' `via.dns.decided_by`";
+                checker.warn(&format!("runbooks.{sender}.when.lost"), message, help);
+            }
         }
     }
 }
@@ -220,6 +277,16 @@ fn can_be_repointed(name: &str, scenario: &Scenario) -> bool {
     named.extend(scenario.features.values().flat_map(|feature| feature.needs.keys()).map(String::as_str));
     let steps = scenario.runbooks.values().flat_map(|runbook| &runbook.steps).map(|step| &step.orders);
     let events = scenario.incidents.values().flatten().map(|event| &event.orders);
-    named.extend(steps.chain(events).filter_map(|orders| orders.repoint.as_ref()?.to.as_deref()));
-    named.iter().any(|need| need.split(['@', '/']).next() == Some(name))
+    let repoints = steps.chain(events).filter_map(|orders| orders.repoint.as_ref());
+    let mut moves: Vec<(&str, &str)> = repoints.filter_map(|one| one.from.as_deref().zip(one.to.as_deref())).collect();
+    let is_among = |named: &[&str], name: &str| named.iter().any(|need| base(need) == base(name));
+    while let Some(position) = moves.iter().position(|(from, _)| is_among(&named, from)) {
+        named.push(moves.swap_remove(position).1);
+    }
+    is_among(&named, name)
+}
+
+/// The service in a name such as `web@lisbon/2`.
+fn base(name: &str) -> &str {
+    name.split(['@', '/']).next().unwrap_or_default()
 }

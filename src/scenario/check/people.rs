@@ -5,6 +5,7 @@ use super::{Checker, events};
 use crate::model::{Repoint, Scenario, ServiceName};
 use crate::query::find::{callers, every, home, there};
 use crate::query::promotion::is_promotable;
+use crate::query::redirects;
 use crate::query::stored_on::has_own_volumes;
 use crate::without_place;
 use hadr_core::phrase::quote;
@@ -75,6 +76,11 @@ pub fn check(checker: &mut Checker<'_>) {
             let path = format!("{path}.{number}");
             checker.check_retries(&path, step.retries, "lower `retries`");
             events::instances(checker, &format!("{path}.start"), &step.orders.start);
+            for (item, users) in (1..).zip(scenario.redirected_by(name, number - 1)) {
+                if redirects::named(scenario, users).next().is_none() {
+                    checker.unknown(&format!("{path}.redirect.{item}"), users, "user", scenario.users.keys());
+                }
+            }
             repoints.push((path, &step.orders.repoint));
         }
     }

@@ -69,7 +69,7 @@ impl StatedWait {
         let is_manual = |name: &str| scenario.services[name].failover.as_ref().is_some_and(|group| group.is_manual());
         match &self.copies[0] {
             (Waiter::Runbook(_), _) => {
-                "if users wait for this step, add its `duration` to that of the step that brings them back"
+                "if users wait for this step, put it before the one that brings them back, such as a `redirect` to their fallback"
             }
             (waiter @ Waiter::Service(name), path) if *path == waiter.path("failover.detect") && is_manual(name) => {
                 "a person decides this failover; if it is automatic, set `failover.automatic: anywhere`"

@@ -5,6 +5,7 @@
 
 use super::data;
 use super::merge::merge;
+use crate::grammar::hint;
 use crate::grammar::path::without_places;
 use crate::grammar::shape::{Field, NEVER, Object, Shape};
 use crate::model::without_place;
@@ -246,7 +247,8 @@ impl<'p> Completer<'p> {
         let is_stated = |word: &String| node.get(word).is_some_and(|value| value.kind != Kind::List(Vec::new()));
         if !object.any_of.is_empty() && broken_keys.is_empty() && !object.any_of.iter().any(is_stated) {
             let words = either(&object.any_of);
-            self.problems.error(place, format!("{} requires {words}", quote(name)), "");
+            let help = if object.name == "step" { hint::STEPS } else { "" };
+            self.problems.error(place, format!("{} requires {words}", quote(name)), help);
         }
         if let [first, ..] = missing[..] {
             let names = all(missing.iter().map(|field| &field.name));

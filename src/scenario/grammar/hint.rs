@@ -11,6 +11,8 @@ use hadr_core::value::{self, Moment, Share};
 pub const AFTER: &str = "did you mean `after`? It takes a kind of failure or a name, as in `after: site east`";
 pub const LATENCY: [&str; 4] = ["latency", "response_time", "p95", "p99"];
 pub const NO_LATENCY: &str = "remove it: response times are not modeled; an objective can limit `utilization` instead";
+pub const STEPS: &str =
+    "a step that only takes time needs a `title`; one that sends users to their `fallback` is `{redirect: USERS}`";
 pub const WITHOUT_DEPENDENCY: &str = "a caller that works without a dependency is degraded";
 
 /// Help for an alternative that is written without its value, as in `standby: warm`.

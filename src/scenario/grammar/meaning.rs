@@ -172,7 +172,8 @@ pub const TABLE: &[(&[&str], &[Trait])] = &[
        "write_majority", "writers"], &[]),
     // Without traits of their own: people and their work.
     (&["back", "by", "drain", "from", "full", "lost", "max_unavailable", "nothing_needs", "only_if", "priority",
-       "requires", "rollback", "rollout", "steps", "to", "undo", "unless", "up", "users_meanwhile", "when"], &[]),
+       "redirect", "requires", "rollback", "rollout", "steps", "to", "undo", "unless", "up", "users_meanwhile",
+       "when"], &[]),
     // Without traits of their own: all other entries.
     (&["above", "anti_affinity", "apart_from", "automatic_promotion", "backlog", "backup", "collapses", "deep",
        "destroys", "dns", "event", "fail_open", "hosts", "interval_from", "latency", "limit", "link", "load_balancer",

@@ -71,6 +71,11 @@ impl ScenarioExtension {
             service.restore.take_if(|restore| *restore == RestoreExtension::default());
             service.failover.take_if(|failover| *failover == FailoverExtension::default());
         }
+        for runbook in self.runbooks.values_mut() {
+            if runbook.steps.iter().all(|step| *step == StepExtension::default()) {
+                runbook.steps.clear();
+            }
+        }
         self.places.retain(|_, place| place.title.is_some());
         self.people.retain(|_, person| *person != PersonExtension::default());
         self.runbooks.retain(|_, runbook| *runbook != RunbookExtension::default());
@@ -217,6 +222,19 @@ pub(crate) struct RunbookExtension {
     /// The window for which the runbook waits once it is decided, as for a planned failback. Default: it begins at
     /// once.
     pub at: Option<WorkWindow>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<StepExtension>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct StepExtension {
+    /// What plans and timelines call the step. With a title and no command, a step only takes time. Default: its
+    /// commands.
+    pub title: Option<String>,
+    /// Changes the DNS record of these user groups, which then follow within their `ttl`. In a `lost` runbook, it sends
+    /// them from a failed entry point to their `fallback`, and no health check does. In a `back` runbook, it returns them.
+    #[serde(default)]
+    pub redirect: Vec<AnyName>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -2,7 +2,7 @@
 
 use super::accepted::Accepted;
 use super::contract::AvailabilityExtension;
-use super::extension::FailoverExtension;
+use super::extension::{FailoverExtension, StepExtension};
 use super::failures::OrNever;
 use super::names::PlaceName;
 use super::{
@@ -172,6 +172,20 @@ impl Scenario {
     /// The `at` of a runbook.
     pub fn runbook_window(&self, runbook: &str) -> Option<WorkWindow> {
         self.extension().runbooks.get(runbook)?.at
+    }
+
+    /// The `title` of the step with this index in a runbook.
+    pub fn step_title(&self, runbook: &str, step: usize) -> Option<&str> {
+        self.step_extension(runbook, step)?.title.as_deref()
+    }
+
+    /// The `redirect` of the step with this index in a runbook.
+    pub fn redirected_by(&self, runbook: &str, step: usize) -> &[AnyName] {
+        self.step_extension(runbook, step).map_or(&[], |step| &step.redirect)
+    }
+
+    fn step_extension(&self, runbook: &str, step: usize) -> Option<&StepExtension> {
+        self.extension().runbooks.get(runbook)?.steps.get(step)
     }
 
     /// The `failover.failback_at` of a service.

@@ -136,7 +136,7 @@ pub struct When {
 
 /// One step of a runbook.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("x-any-of" = ["fail_over", "fail_back", "remove_witness", "repoint", "maintain", "release", "start"]))]
+#[schemars(extend("x-any-of" = ["fail_over", "fail_back", "remove_witness", "repoint", "redirect", "maintain", "release", "start", "title"]))]
 pub struct Step {
     /// The commands that the step carries out.
     #[serde(flatten)]

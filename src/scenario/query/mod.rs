@@ -14,6 +14,7 @@ pub(crate) mod listener;
 mod load;
 pub mod placement;
 pub mod promotion;
+pub mod redirects;
 pub mod selector;
 pub mod standby;
 pub mod stored_on;

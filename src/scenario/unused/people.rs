@@ -1,7 +1,7 @@
 //! People, spare parts and repair settings that nothing calls for.
 
 use super::{REMOVE, Unused};
-use crate::model::{Diverged, Map, ON_CALL, Rates, Repair, Scenario, Via};
+use crate::model::{Diverged, Map, ON_CALL, Rates, Repair, Scenario, Step, Via};
 use crate::query::promotion::{decider, is_promotable, promoter};
 use hadr_core::phrase::quote;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,6 +22,7 @@ struct Resources<'s> {
 pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
     let resources = repairs(scenario, unused);
     let operators = operators(scenario);
+    steps(scenario, unused);
     for (name, person) in &scenario.people {
         let operates = operators.contains(name.as_str());
         let repairs = resources.people.contains(name.as_str());
@@ -60,6 +61,26 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         for (copy, _) in service.copies.iter().filter(|(_, copy)| is_promotable(copy) && *copy.promoted_by != *first) {
             let reason = format!("{}, who promotes the first copy, promotes all of them", quote(first));
             unused.add(&format!("services.{name}.copies.{copy}"), &["promoted_by"], &reason, "name the same person");
+        }
+    }
+}
+
+/// The keys of a step that concern the users of a service that it fails over or back.
+fn steps(scenario: &Scenario, unused: &mut Unused) {
+    for (name, runbook) in &scenario.runbooks {
+        for (number, Step { orders, .. }) in (1..).zip(&runbook.steps) {
+            if !orders.fail_over.is_empty() || !orders.fail_back.is_empty() {
+                continue;
+            }
+            let owner = format!("runbooks.{name}.steps.{number}");
+            let reason = "the step fails no service over or back";
+            unused.add(&format!("{owner}.duration"), &["per_1000_users"], reason, "add the time to `base`");
+            unused.add_misleading(
+                &owner,
+                "users_meanwhile",
+                format!("`users_meanwhile` degrades nobody: {reason}"),
+                REMOVE,
+            );
         }
     }
 }

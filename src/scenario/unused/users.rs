@@ -3,6 +3,7 @@
 use super::{REMOVE, Unused, people, services};
 use crate::model::{Failover, Objective, Planned, ReadFrom, Scenario, ServedAt, Since, StandbyServes, Users, Via};
 use crate::query::listener::has_choice;
+use crate::query::redirects;
 use hadr_core::phrase::quote;
 
 const NEVER_DEGRADED: &str = "service is never degraded";
@@ -32,6 +33,12 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
                     &["via.dns.decided_by", "via.dns.health_check"],
                     "the failover of their entry changes the record, and only `ttl` applies",
                     "remove it; the `failover` says how a failure is detected, and who decides",
+                ),
+                (
+                    redirects::sender(scenario, name).is_some(),
+                    &["via.dns.health_check"],
+                    "a `redirect` step changes the record",
+                    "remove it, or remove the step if the record changes by itself",
                 ),
                 (
                     !separates_reads && !weighs_write_rate && users.writes.0 < 1.0,

@@ -3,7 +3,7 @@
 
 use super::People;
 use super::steps::RunbookContext;
-use crate::system::{Group, Person, Purpose, Runbook, Service, StepSpec, System, When};
+use crate::system::{Person, Purpose, Runbook, Service, StepSpec, System, When};
 
 impl People {
     /// Whether it is an implied runbook whose job another one is about to do. Its trigger must hold.
@@ -13,16 +13,18 @@ impl People {
         let is_default = system.default_runbooks.contains(&context.runbook);
         match spec.when {
             When::Leaderless(group, _) if is_default => {
-                let mut others = self.about_to_fail_over(group, context);
+                let mut others = self.about_to(Purpose::FailOver(group), context);
                 others.any(|other| matches!(system.runbook(other).when, When::Lost(_)))
             }
             When::Bad(service) if is_default => self.is_failover_on_its_way(service, None, context),
             When::Bad(service) if spec.name.is_none() && Self::has_queue(spec.by, system) => {
                 self.is_failover_on_its_way(service, Some(spec.by), context)
             }
-            When::Leaderless(..) | When::Bad(_) | When::Lost(_) | When::Back(_) | When::Apart(_) | When::Misled(_) => {
-                false
+            When::Misled(user_group) => {
+                let mut others = self.about_to(Purpose::Redirect(user_group), context);
+                others.any(|other| matches!(system.runbook(other).when, When::Lost(_)))
             }
+            When::Leaderless(..) | When::Bad(_) | When::Lost(_) | When::Back(_) | When::Apart(_) => false,
         }
     }
 
@@ -37,14 +39,14 @@ impl People {
                 let candidates = stages.serve.replacements(group, system, stages.health);
                 candidates.intersects(context.partition(group).ready())
                     && self
-                        .about_to_fail_over(group, context)
+                        .about_to(Purpose::FailOver(group), context)
                         .any(|other| team.is_none_or(|team| system.runbook(other).by == team))
             })
     }
 
-    /// The runbooks that are triggered or running, and have yet to complete a step that fails a group over.
-    fn about_to_fail_over(&self, group: Group, context: &RunbookContext) -> impl Iterator<Item = Runbook> {
-        context.system.purposes.steps(Purpose::FailOver(group)).iter().filter_map(|&(runbook, step)| {
+    /// The runbooks that are triggered or running, and have yet to complete a step with this purpose.
+    fn about_to(&self, purpose: Purpose, context: &RunbookContext) -> impl Iterator<Item = Runbook> {
+        context.system.purposes.steps(purpose).iter().filter_map(|&(runbook, step)| {
             let (current, _) = self.step_and_phase(runbook, context.at.now)?;
             (current <= step).then_some(runbook)
         })

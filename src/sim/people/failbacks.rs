@@ -19,7 +19,7 @@ enum State {
     Settled,
 }
 
-/// A command of `back` runbooks that returns a partition or a dependency.
+/// A command of `back` runbooks that returns a partition, a dependency or a user group.
 #[derive(Clone, Copy)]
 struct Failback {
     command: Command,
@@ -161,19 +161,20 @@ fn has_command(runbook: Runbook, command: Command, system: &System) -> bool {
     system.runbook(runbook).failbacks().any(|failback| failback == command)
 }
 
-fn is_home(failback: Command, Stages { serve, .. }: &Stages) -> bool {
+fn is_home(failback: Command, Stages { serve, watch, .. }: &Stages) -> bool {
     match failback {
         Command::FailBack(group) => {
             let partition = serve.partition(group);
             partition.last_primary() == partition.layout.home() && !partition.is_switching()
         }
         Command::Repoint(_, home) => serve.target(home) == home,
+        Command::Redirect(users) => watch.entries.target(users, 0) == 0,
         _ => true,
     }
 }
 
-/// Whether the primary or the dependency is elsewhere, and its home could take it back.
-fn is_away(failback: Command, system: &System, Stages { serve, health, .. }: &Stages) -> bool {
+/// Whether the primary, the dependency or the user group is elsewhere, and its home could take it back.
+fn is_away(failback: Command, system: &System, Stages { serve, health, watch, .. }: &Stages) -> bool {
     match failback {
         Command::FailBack(group) => {
             let partition = serve.partition(group);
@@ -189,6 +190,7 @@ fn is_away(failback: Command, system: &System, Stages { serve, health, .. }: &St
                 && (from == home || from == target)
                 && serve.level(home, system.anywhere(), system, health) == Level::Full
         }
+        Command::Redirect(users) => watch.entries.can_return(users, system, health, serve),
         _ => false,
     }
 }

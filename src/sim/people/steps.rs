@@ -79,8 +79,13 @@ impl<'a> RunbookContext<'a> {
         Some(self.partition(group).failback_state(&self.sites(group)))
     }
 
+    /// Whether a command is a failback that has nothing to return. A `back` runbook never sends users away.
     fn is_failed_back(&self, command: Command) -> bool {
-        self.failback_state(command) == Some(FailbackState::Done)
+        let Stages { serve, health, watch, .. } = self.stages;
+        match (command, self.spec().when) {
+            (Command::Redirect(users), When::Back(_)) => !watch.entries.can_return(users, self.system, health, serve),
+            _ => self.failback_state(command) == Some(FailbackState::Done),
+        }
     }
 
     /// Whether a failback of a step has to wait for its member to catch up, or for a promotion to end.
@@ -226,6 +231,14 @@ impl<'a> RunbookContext<'a> {
             && let Some(subject) = self.system.runbook_subject(self.runbook)
         {
             self.at.push_event(kind().of(subject), no_effect);
+        }
+    }
+
+    /// Logs the end of a step that has a title.
+    pub fn log_completion(&mut self, index: usize) {
+        let by = &self.system.person(self.spec().by).name;
+        if let Some(title) = &self.spec().steps[index].title {
+            self.log(None, || EventKind::StepCompleted { step: index + 1, by: by.clone(), title: title.clone() });
         }
     }
 

@@ -356,6 +356,7 @@ impl People {
             StepOutcome::Succeeded => {
                 self.works[progress.work].done.push((step, now));
                 progress.acted = Some(now);
+                context.log_completion(step);
                 context.begin_step(step + 1, 0, false)
             }
         }

@@ -57,7 +57,8 @@ impl<'a> Triage<'a> {
 
     pub fn claim(self, runbook: Runbook) -> Claim {
         let spec = self.outages.system.runbook(runbook);
-        let moves_away = |command| matches!(command, Command::FailOver(_) | Command::Repoint(..));
+        let moves_away =
+            |command| matches!(command, Command::FailOver(_) | Command::Repoint(..) | Command::Redirect(_));
         let is_failover = matches!(spec.when, When::Lost(_) | When::Leaderless(..)) && commands(spec).any(moves_away);
         Claim { team: spec.by, urgency: self.of_runbook(runbook), is_failover }
     }
@@ -152,7 +153,10 @@ fn recovers(runbook: Runbook, service: Service, system: &System) -> bool {
         }
         Command::Restore(target) => target == service,
         Command::Repoint(from, to) => from == service && to != service,
-        Command::Redirect(_) => system.service(service).runbooks.contains(&runbook),
+        Command::Redirect(_) => {
+            !matches!(system.runbook(runbook).when, When::Back(_))
+                && system.service(service).runbooks.contains(&runbook)
+        }
         Command::FailBack(_) | Command::Maintain(_) | Command::Fail(_) | Command::Start(_) => false,
     })
 }

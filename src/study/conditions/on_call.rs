@@ -7,6 +7,7 @@ use hadr_record::dependencies::Dependencies;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::query::promotion::{is_promotable, omits_on_call};
+use hadr_scenario::query::redirects;
 use hadr_scenario::{Scenario, without_place};
 use hadr_sim::system::dependencies::TriggerSubject;
 use hadr_sim::system::{Runbook, System, When};
@@ -95,7 +96,10 @@ fn operator_key(runbook: Runbook, scenario: &Scenario, system: &System) -> Optio
     let entry = without_place(name);
     Some(match system.runbook(runbook).when {
         When::Lost(_) | When::Back(_) => format!("runbooks.{}.by", system.runbook_subject(runbook)?.name),
-        When::Misled(_) => format!("users.{entry}.via.dns.decided_by"),
+        When::Misled(_) => match (redirects::decider(scenario, name), redirects::sender(scenario, name)) {
+            (None, Some((sender, _))) => format!("runbooks.{sender}.by"),
+            _ => format!("users.{entry}.via.dns.decided_by"),
+        },
         When::Bad(_) => format!("services.{entry}.restore.decided_by"),
         When::Leaderless(_, true) => {
             let (copy, _) = scenario.copies(name).find(|(_, copy)| is_promotable(copy))?;

@@ -2,6 +2,7 @@
 
 use super::walk::Step;
 use super::{Interruption, Setting};
+use hadr_core::event::completes;
 use hadr_core::numerals::number;
 use hadr_core::phrase::some_of;
 use hadr_record::dependencies::{Node, nodes_of};
@@ -374,10 +375,13 @@ impl Setting<'_> {
             TaskWait::Act => (WaitKind::Step, format!("{it} acts on {work}"), key("act")),
             TaskWait::Step(index) => {
                 let mut text = format!("step {} of {work}", index + 1);
-                if let Task::Runbook(runbook) = task
-                    && let Some(command) = system.runbook(runbook).steps[index as usize].commands.first()
-                {
-                    text = format!("{it} {}", command.describe(system));
+                if let Task::Runbook(runbook) = task {
+                    let step = &system.runbook(runbook).steps[index as usize];
+                    if let Some(title) = &step.title {
+                        text = format!("{it} {}", completes(title));
+                    } else if let Some(command) = step.commands.first() {
+                        text = format!("{it} {}", command.describe(system));
+                    }
                 }
                 (WaitKind::Step, text, of_runbook(&format!("steps.{}.duration", index + 1)))
             }

@@ -230,12 +230,13 @@ impl Influence {
         self.add(trigger, if is_stated { Element::Everything } else { Element::Staff });
         // A change in the service to which a runbook fails back can also trigger that runbook.
         for command in runbook.failbacks() {
-            let service = match command {
-                Command::Repoint(_, home) => Some(home),
-                _ => command.group().map(|group| system.failover_group(group).service),
+            let home = match command {
+                Command::Repoint(_, home) => Some(Element::Service(home)),
+                Command::Redirect(users) => Some(Element::Users(users)),
+                _ => command.group().map(|group| Element::Service(system.failover_group(group).service)),
             };
-            if let Some(service) = service {
-                self.add(Element::Service(service), Element::Everything);
+            if let Some(home) = home {
+                self.add(home, Element::Everything);
             }
         }
     }

@@ -210,6 +210,18 @@ pub struct Users {
     /// Its demand outside `BUSY_HOURS`, as a percentage of that within. None if it is constant.
     pub base_percent: Option<u32>,
     pub backlog: Option<Backlog>,
+    #[serde(default)]
+    pub redirect: Option<Redirect>,
+}
+
+/// The runbook `redirect-NAME`: a step that only takes time, and then one that sends the users to their fallback.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Redirect {
+    pub fallback: &'static str,
+    pub by: &'static str,
+    /// The duration of the first step.
+    pub check: Uniform,
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]

@@ -68,7 +68,7 @@ fn maybe<T: Clone>(odds: usize, values: &[T], random: &mut Random) -> Option<T> 
     random.one_in(odds).then(|| random.pick(values))
 }
 
-fn time(means: &[f64], random: &mut Random) -> Uniform {
+pub fn time(means: &[f64], random: &mut Random) -> Uniform {
     let mean = random.pick(means);
     let spread = random.pick(&[0.0, 0.25]) * mean;
     Uniform(mean - spread, mean + spread)
@@ -143,6 +143,7 @@ fn add_store(design: &mut Design, number: usize, random: &mut Random) {
         writes_percent: Some(30),
         base_percent: None,
         backlog: maybe(6, &[None, Some(200_000.0)], random).map(|limit| Backlog { limit, drain: Some(250.0) }),
+        redirect: None,
     });
 }
 
@@ -245,6 +246,7 @@ fn add_worker(design: &mut Design, random: &mut Random) {
         writes_percent: None,
         base_percent: None,
         backlog: Some(Backlog { limit: maybe(2, &[200_000.0], random), drain: None }),
+        redirect: None,
     });
 }
 

@@ -17,6 +17,7 @@ mod links;
 mod moving_storage;
 mod people;
 mod recovery_load;
+mod redirects;
 mod restores;
 mod routes;
 mod saved;
@@ -58,6 +59,7 @@ fn laws() -> Vec<Box<dyn Law>> {
         Box::new(links::Links),
         Box::new(data::Data),
         Box::new(sites::Sites),
+        Box::new(redirects::Redirects),
         Box::<work::Work>::default(),
         Box::<servers::Servers>::default(),
     ]

@@ -71,9 +71,10 @@ fn orders(team: &Team, Evidence { design, script, trial, .. }: &Evidence) -> Vec
         }
         let name = runbook.name.clone().unwrap_or("an order".into());
         let moved = design.services.iter().find(|service| name.strip_prefix("move-") == Some(service.name));
+        let redirected = design.users.iter().find(|users| name.contains(&format!("redirect-{}", users.name)));
         let step = match moved.and_then(|service| service.failover.as_ref()).map(|failover| failover.decision) {
             Some(Decision::Runbook { duration, .. }) => script.least(duration),
-            _ => 0.0,
+            _ => redirected.and_then(|users| users.redirect).map_or(0.0, |redirect| script.least(redirect.check)),
         };
         tasks.push(Task { name, start: execution.decided, end, work: script.least(team.act) + step });
     }

@@ -78,6 +78,7 @@ fn queue(random: &mut Random) -> Design {
         writes_percent: Some(30),
         base_percent: None,
         backlog: Some(backlog),
+        redirect: None,
     };
     in_two_sites(services, users)
 }

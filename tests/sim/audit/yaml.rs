@@ -15,6 +15,12 @@ pub fn scenario(design: &Design, scripts: &[Script]) -> String {
             maintenance.push(format!("patch-{name}: {{of: {name}, duration: 40 min, drain: {drain} s}}"));
         }
     }
+    for Users { name, enter, redirect, .. } in &design.users {
+        if let Some(Redirect { by, check, .. }) = redirect {
+            let steps = format!("{{title: check, duration: {check}}}, {{redirect: {name}}}");
+            runbooks.push(format!("redirect-{name}: {{when: {{lost: {enter}}}, by: {by}, steps: [{steps}]}}"));
+        }
+    }
     let sites = SITES[..design.sites].join(", ");
     let arrays = design.has_arrays.then(|| format!("{ARRAY}: {{in_each: [{sites}]}}"));
     let sections = [
@@ -150,6 +156,7 @@ fn users(users: &Users) -> String {
     let Users { demand, enter, .. } = users;
     let size = if users.is_rate { format!("rate: {demand} jobs/s") } else { format!("count: {demand}") };
     let mut keys = vec![size, format!("enter: {enter}")];
+    keys.extend(users.redirect.map(|redirect| format!("fallback: {}", redirect.fallback)));
     keys.extend(users.writes_percent.map(|percent| format!("writes: {percent}%")));
     if let Some(base) = users.base_percent {
         let [from, to] = BUSY_HOURS;

@@ -50,9 +50,29 @@ fn a_grace_period_that_a_person_cuts_short_is_found() {
     assert_eq!(findings(&mended), []);
 }
 
+const REPOINT: &str = "repoint: {from: app@main, to: app@dr}";
+
+/// A runbook whose last step only takes time, while a health check moves the users.
+fn late_validation() -> String {
+    fixture("last-step").must_replace(REPOINT, "title: validate")
+}
+
+#[test]
+fn a_repoint_of_users_leads_to_a_redirect() {
+    let text = fixture("last-step");
+    let report = run_with(&text, &[]);
+    assert_ignored(&report, "runbooks.dr plan.steps.2.repoint", 19, 15.0 * MINUTE);
+    assert_says(&view::answer(&report, false), &["line 19", "`redirect: clinicians`"]);
+
+    // 30 + 20 + 15 min, 5 s of promotion, and the TTL of 5 min, since the last cohort has over 1% of the users.
+    let mended = run_with(&text.must_replace(REPOINT, "redirect: clinicians"), &[]);
+    assert_near!(mended.objectives[0].value, 65.0 * MINUTE + 5.0 + 300.0, Absolute(1.0));
+    assert_eq!((mended.objectives[0].verdict, findings(&mended)), (Held::Missed, vec![]));
+}
+
 #[test]
 fn a_step_after_the_users_are_back_is_found() {
-    let text = fixture("last-step");
+    let text = late_validation();
     let report = run_with(&text, &[]);
     assert_eq!(findings(&report), [("runbooks.dr plan.steps.2.duration", 19)]);
     assert_ignored(&report, "runbooks.dr plan.steps.2.duration", 19, 15.0 * MINUTE);
@@ -65,7 +85,7 @@ fn a_step_after_the_users_are_back_is_found() {
 
 #[test]
 fn a_pass_that_the_wait_cannot_reverse_has_only_the_warning() {
-    let report = run_with(&fixture("last-step").must_replace("rto: 1 h", "rto: 2 h"), &[]);
+    let report = run_with(&late_validation().must_replace("rto: 1 h", "rto: 2 h"), &[]);
     assert!(!field(&report, "kind").contains(&"ignored".into()));
     assert_says(&view::answer(&report, false), &["delays no recovery", "line 19"]);
 }

@@ -173,7 +173,7 @@ impl TimelineEntry {
             RestoreFailed { .. } | StepRetried { .. } | ToleranceEnded { .. } | HostsFull => EventClass::Failure,
             RunbookBegun { .. } | Ordered { .. } | RepairBegun { .. } | MaintenanceBegun => EventClass::Operator,
             RepairInterrupted { .. } | TransferPaused { .. } | TransferThrottled { .. } => EventClass::Operator,
-            TransferResumed => EventClass::Operator,
+            TransferResumed | StepCompleted { .. } => EventClass::Operator,
             Repaired | RolledBack | Back | Restarted | Replaced | ReplacedElsewhere { .. } => EventClass::Recovery,
             Started | StartedOnHost { .. } | Promoted { .. } | DataRestored { .. } => EventClass::Recovery,
             Collapsed => EventClass::Failure,

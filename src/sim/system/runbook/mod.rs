@@ -5,16 +5,21 @@
 
 mod compat;
 mod implicit;
+mod redirects;
 
-use super::graph::{Id, Table, UserGroupId};
-use super::{FailureMode, Group, Instance, Law, Level, Person, Runbook, SentBy, Service, System, UserGroup};
-use crate::engine::{Purpose, ROOT, named_stream, on_grid, stream};
+use super::graph::Table;
+use super::{FailureMode, Group, Instance, Law, Level, Person, Runbook, Service, System, UserGroup};
+use crate::engine::{Purpose, ROOT, named_stream, on_grid};
 pub use compat::*;
 use hadr_core::event::{Action, Subject, SubjectKind};
+use hadr_core::phrase::one_line;
 use hadr_core::seconds::WEEK;
 use hadr_core::value::{Hours, WorkWindow};
-use hadr_scenario::model::{self, Conditions, Orders, Response, Scenario, ServiceName, Step};
+use hadr_scenario::model::{self, AnyName, Conditions, Orders, Response, Scenario, ServiceName};
 use hadr_scenario::query::find::{callers, find, home, there};
+use hadr_scenario::query::redirects::named;
+pub use redirects::records;
+pub(crate) use redirects::{MovesByStep, add_redirects};
 
 /// An operator or a team.
 #[doc(alias = "operator")]
@@ -63,11 +68,11 @@ impl RunbookSpec {
         self.lasts + off_duty + person.notice.mean() + person.decide.mean() + steps
     }
 
-    /// The commands with which a `back` runbook returns a primary or a dependency.
+    /// The commands with which a `back` runbook returns a primary, a dependency or users.
     pub fn failbacks(&self) -> impl Iterator<Item = Command> {
         let steps = if matches!(self.when, When::Back(_)) { &self.steps[..] } else { &[] };
         let commands = steps.iter().flat_map(|step| &step.commands).copied();
-        commands.filter(|command| matches!(command, Command::FailBack(_) | Command::Repoint(..)))
+        commands.filter(|command| matches!(command, Command::FailBack(_) | Command::Repoint(..) | Command::Redirect(_)))
     }
 }
 
@@ -163,6 +168,8 @@ impl When {
 /// One step of a runbook.
 #[derive(Default)]
 pub struct StepSpec {
+    /// On one line.
+    pub title: Option<String>,
     pub commands: Vec<Command>,
     /// The fixed part of its duration.
     #[doc(alias = "duration")]
@@ -360,9 +367,24 @@ impl Resolver<'_> {
         conditions
     }
 
-    fn step(&self, step: &Step) -> StepSpec {
+    /// The DNS updates of a step, for the user groups on which it can act.
+    fn redirects(&self, names: &[AnyName]) -> Vec<Command> {
+        let named: Vec<&str> = names.iter().flat_map(|name| named(self.scenario, name)).collect();
+        let mut commands = Vec::new();
+        for (user_group, name) in (0..).zip(self.scenario.users.keys()) {
+            if named.contains(&name.as_str()) && self.system.moves_by_step.contains_key(&user_group) {
+                commands.push(Command::Redirect(user_group));
+            }
+        }
+        commands
+    }
+
+    fn step(&self, runbook: &str, index: usize) -> StepSpec {
+        let step = &self.scenario.runbooks[runbook].steps[index];
+        let redirected = self.scenario.redirected_by(runbook, index);
         StepSpec {
-            commands: self.commands(&step.orders),
+            title: self.scenario.step_title(runbook, index).map(one_line),
+            commands: [self.commands(&step.orders), self.redirects(redirected)].concat(),
             takes: Law::new(&step.duration.base),
             each_user: step.duration.per_1000_users.0 / 1000.0,
             requires: self.conditions(&step.requires),
@@ -385,6 +407,11 @@ pub fn commands(orders: &Orders, scenario: &Scenario, system: &System) -> Vec<Co
 pub fn write(scenario: &Scenario, system: &mut System) {
     let people = scenario.people.iter();
     system.people = people.map(|(name, person)| PersonSpec::new(name, person, scenario.response(name))).collect();
+    for (user_group, name) in (0..).zip(scenario.users.keys()) {
+        if let Some(moves) = MovesByStep::of(name, scenario) {
+            system.moves_by_step.insert(user_group, moves);
+        }
+    }
     let (mut runbooks, origins): (Vec<_>, Vec<_>) = stated_runbooks(scenario, system).into_iter().unzip();
     system.runbook_origins = origins;
     for (runbook, operator) in implicit::runbooks(scenario, system) {
@@ -457,7 +484,7 @@ fn stated_runbooks(scenario: &Scenario, system: &System) -> Vec<(RunbookSpec, Or
             let resolver = Resolver { scenario, system, caller };
             let id = resolver.service(&ServiceName(caller.to_owned()));
             let (Some(id), Some(by)) = (id, person(scenario, &runbook.by)) else { continue };
-            let steps = runbook.steps.iter().map(|step| resolver.step(step)).collect();
+            let steps = (0..runbook.steps.len()).map(|index| resolver.step(name, index)).collect();
             let purpose = if is_recovery { Purpose::RecoveryRunbook } else { Purpose::OutageRunbook };
             let key = named_stream(system.service(id).key, purpose, name);
             let place = caller.split_once('@').map(|(_, place)| place.to_owned());
@@ -477,29 +504,6 @@ fn stated_runbooks(scenario: &Scenario, system: &System) -> Vec<(RunbookSpec, Or
         }
     }
     runbooks
-}
-
-/// Adds a runbook for each user group whose DNS record is updated manually. `System::new` has already done so.
-#[doc(alias = "add_redirects")]
-pub fn records(system: &mut System) {
-    add_redirects(0..system.user_groups().len() as UserGroup, system);
-}
-
-/// Adds the runbooks for manual DNS updates. The traffic graph must be complete. A busy operator attends to the user
-/// groups in the given order.
-pub(super) fn add_redirects(user_groups: impl IntoIterator<Item = UserGroup>, system: &mut System) {
-    for user_group in user_groups {
-        let spec = system.user_group(user_group);
-        let SentBy::Person(by) = spec.sent_by else { continue };
-        let redirect = StepSpec::instant(vec![Command::Redirect(user_group)]);
-        let runbook =
-            RunbookSpec::implicit(When::Misled(user_group), by, redirect, stream(spec.key, Purpose::DnsUpdate));
-        let entries = &system.graph.entries[system.graph.groups[UserGroupId(user_group)].entries];
-        for pool in entries.iter().flat_map(|entry| system.graph.destinations(entry.edge)) {
-            system.services[pool.index()].runbooks.push(system.runbooks.len() as u32);
-        }
-        system.runbooks.push(runbook);
-    }
 }
 
 /// Adds to each dependency of a service the targets to which repoints can take it.

@@ -1,0 +1,44 @@
+//! The user groups whose DNS record the `redirect` step of a runbook changes.
+
+use super::listener::has_choice;
+use crate::model::{Runbook, Scenario, Via, without_place};
+
+/// The user groups that a name in a `redirect` stands for: `staff` is also each `staff@lisbon`.
+pub fn named<'s>(scenario: &'s Scenario, name: &str) -> impl Iterator<Item = &'s str> {
+    scenario.users.keys().map(String::as_str).filter(move |group| is_named(group, name))
+}
+
+fn is_named(group: &str, name: &str) -> bool {
+    name == group || name == without_place(group)
+}
+
+/// The runbooks with a step that names a user group, whether or not that can act.
+pub fn runbooks<'s>(scenario: &'s Scenario, group: &str) -> impl Iterator<Item = (&'s str, &'s Runbook)> {
+    scenario.extension().runbooks.iter().filter_map(move |(name, runbook)| {
+        let mut names = runbook.steps.iter().flat_map(|step| &step.redirect);
+        names.any(|name| is_named(group, name)).then_some((name.as_str(), scenario.runbooks.get(name)?))
+    })
+}
+
+/// The runbook that sends a user group to its fallback, in place of a health check. Of several, the first by name.
+pub fn sender<'s>(scenario: &'s Scenario, group: &str) -> Option<(&'s str, &'s Runbook)> {
+    let users = &scenario.users[group];
+    if !matches!(users.via, Via::Dns(_)) || !has_choice(users) {
+        return None;
+    }
+    runbooks(scenario, group).find(|(_, runbook)| !runbook.when.lost.is_empty())
+}
+
+/// The `via.dns.decided_by` of a user group.
+pub fn decider<'s>(scenario: &'s Scenario, group: &str) -> Option<&'s str> {
+    match &scenario.users[group].via {
+        Via::Dns(dns) => dns.decided_by.as_deref(),
+        Via::LoadBalancer(_) | Via::Client => None,
+    }
+}
+
+/// The person who changes the record of a user group outside any runbook. None if no step can act on it either, because
+/// it moves by itself or has nowhere to go.
+pub fn operator<'s>(scenario: &'s Scenario, group: &str) -> Option<&'s str> {
+    decider(scenario, group).or_else(|| sender(scenario, group).map(|(_, runbook)| &*runbook.by))
+}

@@ -1,0 +1,62 @@
+//! Manual DNS updates that no step of a stated runbook makes. Each user group with a manual record has an implicit
+//! runbook for them.
+
+use super::{Command, RunbookSpec, StepSpec, When};
+use crate::engine::{Purpose, stream};
+use crate::system::graph::{Id, UserGroupId};
+use crate::system::{SentBy, System, UserGroup};
+use hadr_scenario::model::Scenario;
+use hadr_scenario::query::redirects;
+
+/// Which moves of a user group are left to the steps of stated runbooks.
+#[derive(Clone, Copy)]
+pub(crate) struct MovesByStep {
+    /// Nobody else sends it to a fallback.
+    pub away: bool,
+    /// Nobody else takes it off a fallback that works.
+    pub back: bool,
+}
+
+impl MovesByStep {
+    /// None unless a step changes the record of the user group.
+    pub(crate) fn of(group: &str, scenario: &Scenario) -> Option<Self> {
+        redirects::runbooks(scenario, group).next()?;
+        redirects::operator(scenario, group)?;
+        Some(Self {
+            away: redirects::decider(scenario, group).is_none(),
+            back: redirects::runbooks(scenario, group).any(|(_, runbook)| !runbook.when.back.is_empty()),
+        })
+    }
+}
+
+/// Adds a runbook for each user group whose DNS record is updated manually. `System::new` has already done so.
+#[doc(alias = "add_redirects")]
+pub fn records(system: &mut System) {
+    add_redirects(0..system.user_groups().len() as UserGroup, system);
+}
+
+/// Adds the runbooks for manual DNS updates. The traffic graph must be complete. A busy operator attends to the user
+/// groups in the given order.
+pub(crate) fn add_redirects(user_groups: impl IntoIterator<Item = UserGroup>, system: &mut System) {
+    for user_group in user_groups {
+        let spec = system.user_group(user_group);
+        let SentBy::Person(by) = spec.sent_by else { continue };
+        let redirect = StepSpec::instant(vec![Command::Redirect(user_group)]);
+        let runbook =
+            RunbookSpec::implicit(When::Misled(user_group), by, redirect, stream(spec.key, Purpose::DnsUpdate));
+        system.runbooks.push(runbook);
+        subscribe_to_entries(user_group, system);
+    }
+}
+
+/// Lists the runbooks that redirect a user group after a failure with each of its entry points.
+fn subscribe_to_entries(user_group: UserGroup, system: &mut System) {
+    let entries = &system.graph.entries[system.graph.groups[UserGroupId(user_group)].entries];
+    for (runbook, spec) in (0..).zip(&system.runbooks).filter(|(_, spec)| !matches!(spec.when, When::Back(_))) {
+        if spec.steps.iter().any(|step| step.commands.contains(&Command::Redirect(user_group))) {
+            for pool in entries.iter().flat_map(|entry| system.graph.destinations(entry.edge)) {
+                system.services[pool.index()].runbooks.push(runbook);
+            }
+        }
+    }
+}
