@@ -29,7 +29,7 @@ fn init_writes_a_scenario_that_runs_and_never_overwrites() {
 fn every_template_is_short_and_misses_no_objective() {
     let folder = tempdir().unwrap();
     let list = hadr(&folder, "init --list", 0);
-    assert_eq!(list.lines().count(), 17);
+    assert_eq!(list.lines().count(), 18);
     for name in list.lines().filter_map(|line| line.split(' ').next()) {
         let text = hadr(&folder, &format!("init {name} -o -"), 0);
         let model = hadr::Model::parse(name, &text).unwrap();

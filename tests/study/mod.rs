@@ -31,6 +31,7 @@ mod restore_choice;
 mod sampling;
 mod service_rto;
 mod shortcuts;
+mod simplifications;
 mod since_decision;
 mod slowest_restore;
 mod standbys_and_conditions;

@@ -1,6 +1,6 @@
 //! The templates of `hadr init` for common designs, against arithmetic with mean times.
 
-use crate::support::{Tolerance, assert_near, assert_says, figure, hadr, read_text, run_with};
+use crate::support::{Tolerance, assert_near, assert_says, figure, hadr, read, read_text, run_with};
 use hadr::Model;
 use hadr::results::{Metric, Report};
 
@@ -11,8 +11,12 @@ const WINDOWS_DETECTION: f64 = 0.5 + 20.0;
 /// DNS routes to a started pool after three health checks, 30 s apart, of which the first is half an interval away.
 const DNS_CHECKS: f64 = 15.0 + 2.0 * 30.0;
 
-fn simulate(template: &str, settings: &[&str]) -> Report {
-    run_with(&hadr(&format!("init {template} -o -")).exits(0).stdout, settings)
+fn template(name: &str) -> String {
+    hadr(&format!("init {name} -o -")).exits(0).stdout
+}
+
+fn simulate(name: &str, settings: &[&str]) -> Report {
+    run_with(&template(name), settings)
 }
 
 #[track_caller]
@@ -117,11 +121,41 @@ fn replicated_vms_boot_tier_by_tier() {
 #[test]
 fn a_pilot_light_starts_its_servers_after_the_promotion() {
     let report = simulate("pilot-light", &[]);
-    assert_recovery(&report, "leader database/1", "customers", (60.0 + 120.0) / 2.0);
+    let reconnection = 60.0;
+    assert_recovery(&report, "leader database/1", "customers", (60.0 + 120.0) / 2.0 + reconnection);
     let (decision, promotion, start, ttl) = (5.0 + 10.0, 10.0, 10.0, 1.0);
+    // Servers that start after the promotion have no old address.
     assert_recovery(&report, "disaster east", "customers", (decision + promotion + start + ttl) * MINUTE + DNS_CHECKS);
     assert_loss(&report, "disaster east", "database", 30.0);
     assert_load(&report, "disaster east", "web@west", 1500.0 / 4.0);
+}
+
+#[test]
+fn writable_copies_wait_only_for_dns_and_lose_only_their_lag() {
+    let report = simulate("active-active", &[]);
+    let (dns_detection, ttl) = (15.0 + 2.0 * 30.0 + 4.0, 30.0);
+    for (region, other) in [("east", "west"), ("west", "east")] {
+        let when = format!("disaster {region}");
+        assert_recovery(&report, &when, &format!("{region} users"), dns_detection + ttl);
+        assert_loss(&report, &when, &format!("table@{region}"), 1.0);
+        assert_load(&report, &when, &format!("api@{other}"), 1000.0 / 4.0);
+    }
+}
+
+#[test]
+fn the_names_of_several_writers_lead_to_their_template() {
+    for name in ["active-active", "multi-master", "DynamoDB", "cosmos-db"] {
+        let text = format!("hadr: 1\nservices: {{table: {{instances: 2, failover: {{like: {name}}}}}}}");
+        let error = Model::parse("table.yaml", text).err().expect("no such profile");
+        assert_says(&error.to_string(), &["`hadr init active-active`"]);
+    }
+}
+
+/// Users who went straight to the other copy would skip the operator's order.
+#[test]
+fn copies_that_wait_for_an_operator_are_not_one_data_set() {
+    let warnings = read(&template("active-active"), &["services.table.failover.automatic=never"]).warnings;
+    assert_says(&warnings.render(false), &["users fall back from `table@east` to `table@west`"]);
 }
 
 #[test]
@@ -161,6 +195,7 @@ fn the_list_and_the_manual_have_every_template_and_the_names_of_the_products() {
         "Azure Site Recovery",
         "Zerto",
         "AWS",
+        "DynamoDB",
         "Kafka",
     ];
     assert_says(&list, &products);

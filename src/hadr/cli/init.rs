@@ -51,6 +51,8 @@ enum Template {
     ReplicatedVms,
     /// A pilot light in a second AWS region: RDS and a cold standby
     PilotLight,
+    /// Writable copies in two regions: DynamoDB global tables, Cosmos DB
+    ActiveActive,
     /// Immutable or air-gapped backups against ransomware
     Ransomware,
     /// Apache Kafka with KRaft in three zones
@@ -75,6 +77,7 @@ impl Template {
             Self::StretchedCluster => include_str!("templates/stretched-cluster.yaml"),
             Self::ReplicatedVms => include_str!("templates/replicated-vms.yaml"),
             Self::PilotLight => include_str!("templates/pilot-light.yaml"),
+            Self::ActiveActive => include_str!("templates/active-active.yaml"),
             Self::Ransomware => include_str!("templates/ransomware.yaml"),
             Self::Kafka => include_str!("templates/kafka.yaml"),
         }

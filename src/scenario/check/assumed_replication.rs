@@ -3,7 +3,7 @@
 use super::Checker;
 use super::names::Use;
 use super::stored_on::replicating_owners;
-use crate::model::{Locality, Scenario, Service, Writers};
+use crate::model::{Automatic, Locality, Scenario, Service, Writers};
 use crate::query::find::{find, home};
 use crate::query::stored_on::{chain, sites};
 use crate::without_place;
@@ -105,11 +105,27 @@ impl<'s> DataSets<'s> {
             if let Some(&owner) = self.owners.get(holder) {
                 found.insert(owner);
             } else if self.scenario.services[holder].declares_data() {
-                found.insert(holder);
+                found.insert(self.same_data(holder));
             } else if seen.insert(name) {
                 pending.extend(self.used.get(name).into_iter().flatten());
             }
         }
         found
+    }
+
+    /// Groups that replicate between the same members, and need no operator, are the writable copies of one data set.
+    /// The first of them stands for all.
+    fn same_data(&self, name: &'s str) -> &'s str {
+        let automatic_members = |name: &str| {
+            let service = &self.scenario.services[name];
+            let failover = service.failover.as_ref()?;
+            let is_automatic = failover.automatic == Automatic::Anywhere && !failover.is_manual();
+            let here = service.in_each.keys().next().map(String::as_str);
+            let members = service.members.iter().flat_map(|one| find(self.scenario, one, here).unwrap_or_default());
+            (is_automatic && service.replicates() && !service.members.is_empty()).then(|| BTreeSet::from_iter(members))
+        };
+        let Some(members) = automatic_members(name) else { return name };
+        let mut names = self.scenario.services.keys().map(String::as_str);
+        names.find(|other| automatic_members(other).as_ref() == Some(&members)).unwrap_or(name)
     }
 }

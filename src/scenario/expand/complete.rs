@@ -17,6 +17,9 @@ use hadr_core::value::Law;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, HashMap};
 
+/// Parts of the names that people try for a database with several writable copies, which is no profile.
+const SEVERAL_WRITERS: [&str; 5] = ["active-active", "multi-master", "multi-primary", "dynamo", "cosmos"];
+
 /// A value that the scenario does not state, or marks as guessed.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Assumption {
@@ -336,6 +339,9 @@ impl<'p> Completer<'p> {
                 let meant = meant_products(section, name);
                 let help = if section == "failover" && name == "manual" {
                     "name the person who decides, as in `failover: {decided_by: on-call}`".into()
+                } else if section == "failover" && SEVERAL_WRITERS.iter().any(|word| name.to_lowercase().contains(word))
+                {
+                    "for several writable copies, start from the template: `hadr init active-active`".into()
                 } else if meant.is_empty() {
                     format!("write {}", either(data::products(section)))
                 } else {

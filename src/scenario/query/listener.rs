@@ -4,7 +4,7 @@
 
 use super::cluster::ClusterShape;
 use super::find::find;
-use crate::model::{Only, Scenario, Users, Writers};
+use crate::model::{Only, Scenario, Service, Users, Via, Writers};
 
 /// Whether a user group can be sent to another entry point.
 pub(crate) fn has_choice(users: &Users) -> bool {
@@ -27,10 +27,15 @@ pub(crate) fn mark_users(scenario: &mut Scenario, is_stated: &dyn Fn(&str) -> bo
     }
 }
 
+/// The service that a user group enters first.
+pub(crate) fn entry<'s>(users: &Users, scenario: &'s Scenario) -> Option<&'s Service> {
+    let found = find(scenario, &users.enter, users.place.as_deref()).unwrap_or_default();
+    found.first().map(|name| &scenario.services[*name])
+}
+
 /// Whether the entry of a user group has one primary, which can move to another site.
 fn can_change_sites(users: &Users, scenario: &Scenario) -> bool {
-    let found = find(scenario, &users.enter, users.place.as_deref()).unwrap_or_default();
-    let Some(service) = found.first().map(|name| &scenario.services[*name]) else { return false };
+    let Some(service) = entry(users, scenario) else { return false };
     let Some(failover) = service.failover.as_ref().filter(|failover| failover.writers == Writers::One) else {
         return false;
     };
@@ -43,5 +48,22 @@ impl Scenario {
     #[doc(hidden)]
     pub fn caches_address(&self, users: &str) -> bool {
         self.extension().users.get(users).is_some_and(|users| users.caches_address)
+    }
+
+    /// Whether the TTL of a DNS record delays any move of a user group.
+    #[doc(hidden)]
+    pub fn waits_for_ttl(&self, name: &str) -> bool {
+        let users = &self.users[name];
+        matches!(users.via, Via::Dns(_)) && (has_choice(users) || self.caches_address(name))
+    }
+}
+
+impl Service {
+    /// Whether callers have one primary to find, which a stated health check then delays.
+    #[doc(hidden)]
+    pub fn has_one_primary(&self) -> bool {
+        self.failover.as_ref().is_some_and(|failover| {
+            failover.writers == Writers::One && failover.partitions.count.iter().all(|&count| count < 2)
+        })
     }
 }

@@ -1,8 +1,10 @@
 //! The keys of user groups, features and objectives that make a distinction which the design does not have.
 
 use super::{REMOVE, Unused, people, services};
-use crate::model::{Failover, Objective, Planned, ReadFrom, Scenario, ServedAt, Since, StandbyServes, Users, Via};
-use crate::query::listener::has_choice;
+use crate::model::{
+    Failover, Objective, Planned, ReadFrom, Scenario, ServedAt, Service, Since, StandbyServes, Users, Via,
+};
+use crate::query::listener::{entry, has_choice};
 use crate::query::redirects;
 use hadr_core::phrase::quote;
 
@@ -19,6 +21,12 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         let owner = format!("users.{name}");
         // A `write_rate` is divided among the groups by their writes, and follows no group without any.
         let weighs_write_rate = has_write_rate && (scenario.users.len() > 1 || users.writes.0 == 0.0);
+        let via_help = if entry(users, scenario).is_some_and(Service::has_one_primary) {
+            "if callers cache the address of the primary, give its service `health_check: {noticed_after: TTL}`; \
+             otherwise add `fallback` or `split`"
+        } else {
+            "add `fallback` or `split`; for a service in several sites, write `in_each`, `enter: web@main` and `fallback: web@dr`"
+        };
         unused.apply(
             &owner,
             &[
@@ -26,7 +34,7 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
                     !has_choice(users) && !scenario.caches_address(name),
                     &["via"],
                     &format!("user group {} has no other entry point to fail over to", quote(name)),
-                    "add `fallback` or `split`; for a service in several sites, write `in_each`, `enter: web@main` and `fallback: web@dr`",
+                    via_help,
                 ),
                 (
                     scenario.caches_address(name),

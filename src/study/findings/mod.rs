@@ -10,6 +10,7 @@ pub(super) mod links;
 mod lost_bases;
 pub(super) mod observed;
 pub(super) mod older_backups;
+mod simplifications;
 mod site_losses;
 pub(super) mod tiers;
 mod unreached;
@@ -27,5 +28,6 @@ pub(super) fn complete(report: &mut ReportBuilder, design: &Design) {
     guesses::add_findings(report, design);
     implied_links::add_finding(report, design);
     unreached::add_finding(report, design);
+    simplifications::add(&design.scenario, &mut report.assumed);
     report.rank_findings();
 }

@@ -27,6 +27,7 @@ services:
   database:
     in: east
     instances: 2
+    health_check: {noticed_after: 60 s}   # until the connection pools and DNS caches of web find a new primary
     failover:
       like: rds-multi-az
       promotion: {cross_site: 10 min}   # to promote the read replica

@@ -1,0 +1,39 @@
+//! The assumptions that the model itself makes, each with the key or recipe that changes it.
+//!
+//! They have no default value, so only the report lists them, and no fix or control can take one for a setting.
+
+use hadr_results::Assumption;
+use hadr_scenario::query::find::host_pools;
+use hadr_scenario::{Scenario, without_place};
+
+const RECONNECTION: &str =
+    "`health_check: {noticed_after: TIME}` on the service adds the time of their connection pools and DNS caches";
+const TTL: &str = "make clients that keep an address longer a separate user group, with a longer `ttl`";
+const LINK_LOAD: &str = "state as `bandwidth` what their traffic leaves";
+const HOST_SIZE: &str = "state the scarcest resource in `capacity_each` and `size_each`, and any other in a variant";
+
+/// Keeps `assumed` sorted by path.
+pub(super) fn add(scenario: &Scenario, assumed: &mut Vec<Assumption>) {
+    let mut list = |path: String, value: &str, source: &str| {
+        if let Err(position) = assumed.binary_search_by(|known| known.path.cmp(&path)) {
+            let (value, source) = (value.into(), source.into());
+            assumed.insert(position, Assumption { path, value, source, assumed: false, decides: false });
+        }
+    };
+    for (name, service) in &scenario.services {
+        if !service.health_check_is_stated && service.has_one_primary() {
+            list(format!("services.{}.failover", without_place(name)), "callers reconnect at once", RECONNECTION);
+        }
+        for pool in host_pools(scenario, service) {
+            if scenario.services[pool].capacity_of(0).is_some() {
+                list(format!("services.{}", without_place(pool)), "one kind of size", HOST_SIZE);
+            }
+        }
+    }
+    for name in scenario.users.keys().filter(|name| scenario.waits_for_ttl(name)) {
+        list(format!("users.{}.via.dns", without_place(name)), "all users obey the TTL", TTL);
+    }
+    for (name, _) in scenario.links.iter().filter(|(_, link)| link.bandwidth.is_some()) {
+        list(format!("links.{name}"), "users put no load on it", LINK_LOAD);
+    }
+}
