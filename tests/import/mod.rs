@@ -16,6 +16,7 @@ mod joining;
 mod kubernetes;
 mod layouts;
 mod lists;
+mod memory;
 mod old_results;
 mod old_scenarios;
 mod operators;

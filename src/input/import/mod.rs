@@ -414,6 +414,8 @@ fn finish(
     readers::apply(&mut topology);
     failback::add(&mut topology);
     links::add(&mut topology);
+    let is_valid = |topology: &Topology| hadr_scenario::read("", write::scenario(topology, title).as_bytes()).is_ok();
+    kubernetes::leave_out_unless_valid(&mut topology, is_valid);
     let unreached = graph::unreached(&topology);
     for name in &not_understood {
         topology.warn("not understood, and left out", name);

@@ -52,6 +52,8 @@ impl<'s, 'n, 'a> Pods<'s, 'n, 'a> {
         {
             topology[pod].set(key, if key == "placement" { placement.clone() } else { value }, origin);
         }
+        let size = topology[set].get("size_each").map(|_| "0 GiB");
+        topology[pod].set("size_each", size, Origin::Read("its StatefulSet takes the room"));
         topology[pod].uses = topology[set].uses.iter().copied().chain([set]).collect();
         topology[pod].cluster = topology[set].cluster;
         topology[pod].forwards_to = topology[set].forwards_to.clone();
