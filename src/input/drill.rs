@@ -66,8 +66,10 @@ impl DrillSheet {
         for file in choose(&document, sheets, columns).map_err(|problem| format!("`{name}` {problem}"))? {
             sheet.add(file, columns).map_err(|problem| format!("`{name}`, {problem}"))?;
         }
-        for (step, _) in sheet.steps.iter_mut().filter(|_| is_plan) {
-            if let Some((_, name)) = step.split_once(". ").filter(|(number, _)| number.parse::<u32>().is_ok()) {
+        for (step, _) in &mut sheet.steps {
+            if is_plan
+                && let Some((_, name)) = step.split_once(". ").filter(|(number, _)| number.parse::<u32>().is_ok())
+            {
                 *step = name.to_owned();
             }
         }

@@ -138,7 +138,9 @@ fn is_own_output(text: &str) -> bool {
     let text = &text.replace("\r\n", "\n");
     let mut lines = text.lines();
     let first = lines.next().unwrap_or_default();
-    if let Some((document, _)) = text.rsplit_once(CHECKSUM).filter(|_| first.starts_with('#')) {
+    if let Some((document, _)) = text.rsplit_once(CHECKSUM)
+        && first.starts_with('#')
+    {
         return with_checksum(document).trim_end() == text;
     } else if OWN_HEADERS.contains(&first) {
         return has_no_further_column(text);

@@ -41,7 +41,9 @@ pub(super) fn check(
                 }
             }
         }
-        if let Some(place) = first.filter(|_| matches!(incident.used_as, Use::Outage | Use::Empty)) {
+        if let Some(place) = first
+            && matches!(incident.used_as, Use::Outage | Use::Empty)
+        {
             doubted.entry(incident.target).or_insert(place);
         }
     }

@@ -31,7 +31,7 @@ pub(in crate::import) fn second_cluster<'n>(documents: &[(&'n str, Json)]) -> Op
             let region = topology_label(node, "region");
             export.nodes.insert(name.name);
             export.regions.extend(region);
-            identities[0].extend(region.filter(|_| managed_pool(node).is_some()));
+            identities[0].extend(managed_pool(node).and(region));
             for (values, label) in identities[1..].iter_mut().zip(CLUSTER_LABELS) {
                 values.extend(node.at("metadata.labels").get(label).text());
             }

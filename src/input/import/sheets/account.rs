@@ -1,11 +1,13 @@
 //! Says how each table was understood: which column was taken for what, and which was ignored.
 
 use super::columns::Choices;
-use super::relations::{Direction, direction, is_outside};
 use super::remarks::{is_none, is_unknown};
-use super::roles::{Heading, Role, factor, is_among};
+use super::roles::{Heading, Role, factor};
 use super::sheet::Sheet;
 use super::tiers;
+use super::vocabulary::cells::Direction;
+use super::vocabulary::headers::RECEIVERS;
+use super::vocabulary::names::NameWord;
 use crate::cells::headings::{duration_format, words};
 use crate::cells::units::{UNITS, size_unit};
 use crate::import::warnings::Warnings;
@@ -24,7 +26,8 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
             if let Some(role) = sheet.columns.role_of(column) {
                 let meanings = sheet.columns.roles_of(column).map(|role| meaning(sheet, role, column, warnings));
                 lines.push(format!("  {}: {}", quote(name), Vec::from_iter(meanings).join("; ")));
-                if let Some(heading) = Heading::read(name).filter(|_| !choices.has(role))
+                if let Some(heading) = Heading::read(name)
+                    && !choices.has(role)
                     && !heading.unknown.is_empty()
                 {
                     let subject = format!("{} in {}", quote(&heading.unknown.join(" ")), quote(name));
@@ -110,8 +113,8 @@ fn example(sheet: &Sheet, role: Role, column: usize) -> Option<String> {
     sheet.rows.iter().find_map(|row| {
         let other = cell(&row.cells, column);
         let mut pair = [sheet.text(row, Role::Name), other];
-        match direction(sheet.text(row, Role::Relation)) {
-            _ if is_none(other) || is_unknown(other) || is_outside(pair[0]) => return None,
+        match Direction::of(sheet.text(row, Role::Relation)) {
+            _ if is_none(other) || is_unknown(other) || NameWord::is_outside(pair[0]) => return None,
             Direction::Reversed => pair.reverse(),
             Direction::Stated | Direction::Unstated if role == Role::NeededBy => pair.reverse(),
             Direction::Stated | Direction::Unstated => {}
@@ -123,9 +126,9 @@ fn example(sheet: &Sheet, role: Role, column: usize) -> Option<String> {
 
 /// `From` and `To` may describe a flow of data, whose receiver needs its sender.
 fn warn_of_direction(sheet: &Sheet, choices: &Choices, warnings: &mut Warnings) {
-    let Some(column) = sheet.columns.first(Role::Needs).filter(|_| !sheet.is_list()) else { return };
-    let is_vague = is_among(&words(&sheet.header[column]).concat(), "to target destination child");
-    let is_stated = |row| direction(sheet.text(row, Role::Relation)) != Direction::Unstated;
+    let Some(column) = sheet.columns.first(Role::Needs) else { return };
+    let is_vague = !sheet.is_list() && RECEIVERS.has(&words(&sheet.header[column]).concat());
+    let is_stated = |row| Direction::of(sheet.text(row, Role::Relation)) != Direction::Unstated;
     if is_vague && !choices.has(Role::Callee) && !sheet.rows.iter().all(is_stated) {
         let help = choices.hints.exchange_columns;
         let message = format!("these headers do not say who needs whom; if it is the other way round, {help}");

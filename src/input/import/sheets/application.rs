@@ -123,7 +123,7 @@ impl Application {
 
     /// None if no restore or rebuild would copy it.
     pub fn size_to_copy(&self) -> Option<&String> {
-        self.data_size.as_ref().filter(|_| !self.is_work_measured && self.protection != Some(Protection::None))
+        if self.is_work_measured || self.protection == Some(Protection::None) { None } else { self.data_size.as_ref() }
     }
 
     pub fn backup_name(&self) -> &'static str {
@@ -142,6 +142,6 @@ impl Application {
         self.backup_interval = copies.backups.period().or(rare_logs);
         let base = self.backup_interval.unwrap_or(GUESSED_BACKUP_INTERVAL);
         self.has_logs = copies.logs.is_present() && logs.unwrap_or(GUESSED_LOG_INTERVAL).0 < base.0;
-        self.log_interval = logs.filter(|_| self.has_logs);
+        self.log_interval = if self.has_logs { logs } else { None };
     }
 }

@@ -285,7 +285,10 @@ impl<'r> RowReader<'r> {
         }
         // Under `Offsite copy`, `Weekly` says how old the backup is that survives the site.
         let offsite = longest(Phrase::read(self.text(Role::BackupSite)).periods);
-        if let Some(every) = offsite.filter(|_| copies.backups != Statement::Absent && !copies.replica.is_present()) {
+        if let Some(every) = offsite
+            && copies.backups != Statement::Absent
+            && !copies.replica.is_present()
+        {
             copies.backups.add(Statement::every(every));
             copies.logs.add(if copies.logs.is_present() { Statement::every(every) } else { Statement::Unstated });
         }
@@ -363,7 +366,7 @@ impl<'r> RowReader<'r> {
                 .any(|flag| flag.is_uncalculated())
         };
         let uncalculated = self.rows.iter().find(is_uncalculated).copied();
-        let of_tier = tier.filter(|_| uncalculated.is_none()).and_then(|tier| self.row_of_tier(role, tier));
+        let of_tier = if uncalculated.is_none() { self.row_of_tier(role, tier) } else { None };
         let (mut sheet, mut row) = of_tier.unwrap_or(self.source(role));
         let problem = if let Some(mut cell) = sheet.cell(row, role) {
             let Err(reason) = cell.target() else { return self.value_in((sheet, row), role, Cell::target).flatten() };
@@ -379,7 +382,8 @@ impl<'r> RowReader<'r> {
     }
 
     /// The row in a table of tiers, if the application leaves its target open. `n/a` says that it has none.
-    fn row_of_tier(&mut self, role: Role, tier: u32) -> Option<Source<'r>> {
+    fn row_of_tier(&mut self, role: Role, tier: Option<u32>) -> Option<Source<'r>> {
+        let tier = tier?;
         let (sheet, row) = self.source(role);
         let text = sheet.text(row, role);
         if sheet.cell(row, role).is_some() || !is_unknown(text) && text.contains(char::is_alphabetic) {

@@ -1,9 +1,10 @@
 //! Finds the role of each column, by its name or by `--column`.
 
 use super::mistakes::Mistakes;
-use super::roles::{Heading, ROLES, Role, target_pair};
+use super::roles::{Heading, ROLES, Role, has_topic, target_pair};
 use super::values::Cell;
-use crate::cells::headings::{self, position, without_remark, words};
+use super::vocabulary::headers::Topic;
+use crate::cells::headings::{self, position, without_remark};
 use crate::import::Options;
 use crate::import::hints::Hints;
 use crate::tabular::{Score, has_digit};
@@ -267,7 +268,7 @@ pub(super) fn guess_missing(header: &[String], row: &[String], choices: &Choices
         guesses.extend(name.map(|column| (Role::Name, column)));
     }
     if !found.roles().any(is_detail) {
-        let is_loss = |column: usize| words(&header[column]).iter().any(|word| word == "rpo" || word == "loss");
+        let is_loss = |column: usize| has_topic(&header[column], Topic::Loss);
         guesses
             .extend(free().find(is_time).map(|column| (if is_loss(column) { Role::Rpo } else { Role::Rto }, column)));
     }

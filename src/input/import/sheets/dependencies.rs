@@ -3,12 +3,13 @@
 use super::application::Application;
 use super::mistakes::Mistakes;
 use super::names::key;
-use super::relations::{Direction, direction, is_outside};
 use super::remarks::{is_none, is_unknown, without_note};
 use super::roles::Role;
 use super::sheet::{Row, Sheet};
 use super::unlisted::Unlisted;
 use super::values::Doubt;
+use super::vocabulary::cells::Direction;
+use super::vocabulary::names::NameWord;
 use crate::import::entry::{self, UnknownEntry};
 use crate::import::graph::{edges, path};
 use crate::import::topology::{Origin, ServiceId, Topology};
@@ -127,7 +128,8 @@ fn connect_call(call: &Call, topology: &mut Topology) -> Result<(), String> {
     for (callee, balancer) in entry::named(topology, name).map_err(describe)? {
         topology.call(callee, name.rsplit(['/', ' ']).next().unwrap_or(name));
         let is_direct = topology[callee].name == name || topology[callee].source == name;
-        for needed in balancer.filter(|_| !is_direct).into_iter().chain([callee]) {
+        let balancer = if is_direct { None } else { balancer };
+        for needed in balancer.into_iter().chain([callee]) {
             callers.keys().try_for_each(|caller| add_need(topology, *caller, needed))?;
         }
     }
@@ -170,8 +172,8 @@ fn calls<'r>(
 ) -> Vec<Call<'r>> {
     let own = sheet.text(row, Role::Name);
     let relation = sheet.text(row, Role::Relation);
-    let direction = direction(relation);
-    if !sheet.is_list() && is_outside(own) && !is_known(own) {
+    let direction = Direction::of(relation);
+    if !sheet.is_list() && NameWord::is_outside(own) && !is_known(own) {
         warnings.add("calls from outside are no dependencies, and were left out", own);
         return Vec::new();
     } else if direction == Direction::NoDependency {
@@ -233,16 +235,19 @@ pub(super) fn names<'r>(text: &'r str, is_known: &dyn Fn(&str) -> bool) -> Vec<&
     }
     let mut names = Vec::new();
     for value in values {
-        let value = ["- ", "• ", "* ", "and "]
-            .iter()
-            .find_map(|mark| value.strip_prefix(mark).filter(|_| !is_known(value)))
-            .unwrap_or(value);
+        let value = match ["- ", "• ", "* ", "and "].iter().find_map(|mark| value.strip_prefix(mark)) {
+            Some(item) if !is_known(value) => item,
+            _ => value,
+        };
         // These also occur inside names, so they separate only known ones.
         let split = |mark: &&str| value.split(*mark).map(str::trim).collect::<Vec<_>>();
         let is_whole_name = |part: &&str| is_known(part) || part.ends_with(')') && is_known(without_note(part));
         let joined =
             [" and ", "&", "+", "/"].iter().map(split).find(|parts| parts.len() > 1 && parts.iter().all(is_whole_name));
-        names.extend(joined.filter(|_| !is_known(value)).unwrap_or(vec![value]));
+        match joined {
+            Some(parts) if !is_known(value) => names.extend(parts),
+            _ => names.push(value),
+        }
     }
     names
 }

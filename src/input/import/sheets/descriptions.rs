@@ -6,7 +6,7 @@ use super::names::key;
 use super::phrases::{Phrase, has_capital_m};
 use super::protections::{Clarity, Copies, Statement, subject};
 use super::remarks::{has_mark, is_denial, note};
-use super::roles::{Role, is_among};
+use super::roles::Role;
 use super::sheet::{Row, Sheet};
 use super::vocabulary::headers::DESCRIPTIONS;
 use crate::cells::headings::words;
@@ -20,7 +20,7 @@ pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
     let mut describing = Vec::new();
     for (column, heading) in sheet.header.iter().enumerate() {
         let is_taken = sheet.columns.is_read(column) || choices.declines(&sheet.header, column);
-        if is_taken || !is_among(&words(heading).concat(), DESCRIPTIONS) {
+        if is_taken || !DESCRIPTIONS.has(&words(heading).concat()) {
             continue;
         }
         if sheet.rows.iter().any(|row| Copies::read(cell(&row.cells, column), subject(heading)).is_some()) {
@@ -30,7 +30,9 @@ pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
     let has_protections = sheet.columns.first(Role::Protection).is_some();
     let of_backups = describing.iter().position(|column| subject(&sheet.header[*column]) == Some(Method::Backups));
     let has_intervals = sheet.columns.first(Role::BackupInterval).is_some() || choices.has(Role::BackupInterval);
-    if let Some(position) = of_backups.filter(|_| has_protections || describing.len() > 1) {
+    if let Some(position) = of_backups
+        && (has_protections || describing.len() > 1)
+    {
         let column = describing.remove(position);
         if has_intervals {
             doubt_unread(sheet, column);
@@ -87,7 +89,7 @@ pub(super) fn clear_unclear(sheets: &mut [Sheet]) {
         for sheet in sheets.iter_mut() {
             let Some(column) = sheet.columns.first(role) else { continue };
             let is_described = sheet.has_descriptions
-                && (role == Role::Protection || is_among(&words(&sheet.header[column]).concat(), DESCRIPTIONS));
+                && (role == Role::Protection || DESCRIPTIONS.has(&words(&sheet.header[column]).concat()));
             for position in 0..sheet.rows.len() {
                 let row = &sheet.rows[position];
                 let text = sheet.text(row, role);

@@ -72,7 +72,7 @@ pub(super) fn apply(sheets: &mut [Sheet], choices: &Choices) {
         for (role, column) in sheet.columns.iter().filter(|(role, _)| role.has_meanings()) {
             for row in &mut sheet.rows {
                 let text = row.written(column);
-                let defined = || tiers.get(&folded(text)).filter(|_| role == Role::Tier).map(String::as_str);
+                let defined = || if role == Role::Tier { tiers.get(&folded(text)).map(String::as_str) } else { None };
                 if let Some(meaning) = choices.meaning(role, text).or_else(defined) {
                     row.set(column, meaning);
                 }

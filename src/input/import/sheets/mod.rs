@@ -12,7 +12,7 @@
 //! | `servers`, `descriptions` | add the sizes of servers, and keep what is clear of protections in free text |
 //! | `supplements`, `sites` | find the columns of sites and failover times, and tell what lies in an application's own site |
 //! | `appearance` | warns of cells that are hidden, struck through or not calculated |
-//! | `values`, `times`, `tiers`, `target_pairs`, `relations`, `remarks` | read one cell |
+//! | `values`, `times`, `tiers`, `target_pairs`, `remarks` | read one cell |
 //! | `phrases`, `clauses`, `protections` | read the description of a protection |
 //! | `doubts` | puts the verdicts in doubt that rest on a cell which is not understood whole |
 //! | `statuses` | does the same where a column that is not read denies or weakens a protection |
@@ -48,7 +48,6 @@ mod objectives;
 mod order;
 mod phrases;
 mod protections;
-mod relations;
 mod remarks;
 mod review;
 mod roles;

@@ -1,7 +1,6 @@
 //! Separates the times in a short text from its other words, so that a reader can account for all of it.
 
-use super::roles::is_among;
-use super::vocabulary::cells::{DAYS, FREQUENCIES, RANGE_MARKS};
+use super::vocabulary::cells::{DAYS, FREQUENCIES, RANGE_MARKS, TIME_WORDS, TimeWord};
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
 
@@ -22,7 +21,8 @@ impl Phrase {
         let mut rest = &tokens[..];
         while let [first, others @ ..] = rest {
             let word = first.to_lowercase();
-            let after_every = if is_among(&word, "every each") { amount(others).or(one_unit(others)) } else { None };
+            let is_every = TIME_WORDS.get(&word) == Some(TimeWord::Every);
+            let after_every = if is_every { amount(others).or(one_unit(others)) } else { None };
             if let Some((period, after)) = after_every {
                 phrase.periods.push(period);
                 rest = after;
@@ -59,9 +59,13 @@ impl Phrase {
         }
         let gap_after = |day: &usize| (1..=7).find(|gap| numbers.contains(&((day + gap) % 7)));
         let is_monthly = self.words.windows(2).any(|pair| pair[0] == "second" && DAYS.get(&pair[1]).is_some());
-        if let Some(gap) = numbers.iter().filter_map(gap_after).max().filter(|_| !is_monthly) {
+        if let Some(gap) = numbers.iter().filter_map(gap_after).max()
+            && !is_monthly
+        {
             self.periods.push(Span(gap as f64 * DAY));
-            self.words.retain(|word| DAYS.get(word).is_none() && !is_among(word, "every each on to"));
+            self.words.retain(|word| {
+                !DAYS.has(word) && !matches!(TIME_WORDS.get(word), Some(TimeWord::Every | TimeWord::Link))
+            });
         }
         self
     }
@@ -119,7 +123,8 @@ fn tokens(text: &str) -> Vec<String> {
 /// The number and the unit that the tokens begin with, and the tokens after them.
 fn amount(tokens: &[String]) -> Option<(Span, &[String])> {
     let [number, unit, after @ ..] = tokens else { return None };
-    let number: f64 = number.parse().ok().filter(|_| number.starts_with(|c: char| c.is_ascii_digit()))?;
+    let number: f64 =
+        if number.starts_with(|c: char| c.is_ascii_digit()) { number.parse().ok()? } else { return None };
     let unit = if unit.eq_ignore_ascii_case("hourly") { "h" } else { unit };
     Some((format!("{number} {unit}").parse().ok()?, after))
 }

@@ -2,7 +2,9 @@
 
 use super::clauses::{Clause, Method, clauses};
 use super::phrases::longest;
-use super::roles::is_among;
+use super::roles::has_topic;
+use super::vocabulary::cells::METHODS;
+use super::vocabulary::headers::Topic;
 use super::vocabulary::protections::Term;
 use crate::cells::headings::words;
 use hadr_core::value::Span;
@@ -191,22 +193,17 @@ fn statement(clauses: &[&Clause], may_be_local: bool, clarity: &mut Clarity) -> 
 
 /// The method that a column of protections is about, so that its cells need not repeat it.
 pub(super) fn subject(heading: &str) -> Option<Method> {
-    let words = words(heading);
-    let is_about = |list| words.iter().any(|word| is_among(word, list));
-    match (is_about("replication replicated"), is_about("backup backups")) {
+    let is_of_recovery = words(heading).iter().any(|word| matches!(Term::of(word), Term::Dr | Term::Recovery));
+    match (has_topic(heading, Topic::Replica), has_topic(heading, Topic::Backup)) {
         (true, false) => Some(Method::Replica),
-        (false, true) if !is_about("dr recovery") => Some(Method::Backups),
+        (false, true) if !is_of_recovery => Some(Method::Backups),
         _ => None,
     }
 }
 
 /// Whether a text only names a method, as `SAN mirror` or `Restore from backup` does.
 pub(super) fn is_name(text: &str) -> bool {
-    const NAMES: &str = "replication replicated replica mirror mirrored mirroring backup backups restore backuprestore \
-        restorebackup";
-    let mut words = words(text);
-    words.retain(|word| !is_among(word, "san storage async asynchronous offsite and from only"));
-    is_among(&words.concat(), NAMES)
+    METHODS.spells(&words(text))
 }
 
 pub(super) fn fails_over_automatically(text: &str) -> bool {

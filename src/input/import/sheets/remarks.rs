@@ -1,7 +1,6 @@
 //! Cells that state no value, and remarks beside a value.
 
-use super::roles::is_among;
-use super::vocabulary::cells::{BLANKS, Blank};
+use super::vocabulary::cells::{BLANKS, Blank, STATELESS};
 use crate::cells::headings::{without_remark, words};
 
 /// These question a value, or refer to a footnote.
@@ -34,16 +33,10 @@ pub(super) fn is_wholly_stateless(text: &str) -> bool {
 }
 
 fn says_stateless(text: &str) -> bool {
-    const NOTHING: &str = "0 0s 0m 0h zero none n a na s min minutes h hours service app application is";
     // A quick test, since every cell comes here.
     let may_say_so =
         text.as_bytes().windows(4).any(|part| [b"stat", b"data"].iter().any(|stem| part.eq_ignore_ascii_case(*stem)));
-    if !may_say_so {
-        return false;
-    }
-    let text = text.to_lowercase().replace("not applicable", "");
-    let key: String = words(&text).into_iter().filter(|word| !is_among(word, NOTHING)).collect();
-    is_among(&key, "stateless nostate nodata nodatastored nopersistentdata nopersistentstate statelessnodata")
+    may_say_so && STATELESS.spells(&words(&text.to_lowercase().replace("not applicable", "")))
 }
 
 /// Whether a cell says that its value is not known.

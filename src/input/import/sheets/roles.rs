@@ -1,6 +1,6 @@
 //! Reads one header: finds a usual name in it, and lets its other words change or deny that role.
 
-use super::vocabulary::headers::{FIGURES, HEADERS, QUALIFIERS, Qualifier};
+use super::vocabulary::headers::{FIGURES, HEADERS, QUALIFIERS, Qualifier, TOPICS, Topic};
 pub(super) use super::vocabulary::headers::{ROLES, Role};
 use crate::cells::headings::{without_remark, words};
 use crate::cells::units::{Unit, size_unit};
@@ -123,14 +123,15 @@ pub(super) fn factor(header: &str) -> f64 {
     stated.unwrap_or(1.0)
 }
 
-pub(super) fn is_among(word: &str, list: &str) -> bool {
-    list.split(' ').any(|known| known == word)
+pub(super) fn has_topic(header: &str, topic: Topic) -> bool {
+    words(header).iter().any(|word| TOPICS.get(word) == Some(topic))
 }
 
 /// The words without units.
 pub(super) fn significant_words(text: &str) -> Vec<String> {
     let mut words = words(&text.replace("iB", "ib"));
-    words.retain(|word| !is_among(word, "in of hh mm ss") && Unit::of(word).is_none() && size_unit(word).is_none());
+    words
+        .retain(|word| TOPICS.get(word) != Some(Topic::Noise) && Unit::of(word).is_none() && size_unit(word).is_none());
     words
 }
 

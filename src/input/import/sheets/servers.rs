@@ -1,22 +1,21 @@
 //! Adds up the sizes in a table that has a row for each server of an application.
 
 use super::names::key;
-use super::roles::{Role, is_among};
+use super::roles::Role;
 use super::sheet::Sheet;
+use super::vocabulary::headers::{TOPICS, Topic};
 use crate::cells::headings::{without_remark, words};
 use crate::cells::units::size_unit;
 use crate::import::warnings::Warnings;
 use crate::tabular::cell;
 use std::collections::{BTreeMap, HashMap};
 
-const SERVERS: &str = "server servers servername host hosts hostname vm vms vmname machine node instance computer fqdn";
-
 /// Gives each row of such an application the sums.
 pub(super) fn add_sizes(sheet: &mut Sheet, warnings: &mut Warnings) {
     let names_servers = |column: &usize| {
         let mut words = words(without_remark(&sheet.header[*column]));
-        words.pop_if(|last| is_among(last, "name id"));
-        !sheet.columns.is_read(*column) && words.last().is_some_and(|word| is_among(word, SERVERS))
+        words.pop_if(|last| TOPICS.get(last) == Some(Topic::Label));
+        !sheet.columns.is_read(*column) && words.last().and_then(|word| TOPICS.get(word)) == Some(Topic::Server)
     };
     let columns: Vec<usize> = (0..sheet.header.len()).filter(names_servers).collect();
     if columns.is_empty() {
@@ -50,8 +49,10 @@ fn sum(sheet: &Sheet, rows: &[(usize, String)], role: Role) -> Option<String> {
     for (position, server) in rows {
         let row = &sheet.rows[*position];
         // A merged cell is the size of all its rows together.
-        let is_counted = sheet.file.is_covered(row.at, column) && !units.is_empty();
-        let Some(mut cell) = sheet.cell(row, role).filter(|_| !is_counted) else { continue };
+        if sheet.file.is_covered(row.at, column) && !units.is_empty() {
+            continue;
+        }
+        let Some(mut cell) = sheet.cell(row, role) else { continue };
         let Some(size) = cell.size().ok()? else { continue };
         match by_server.insert(server, size.bytes) {
             None if !server.is_empty() => bytes += size.bytes,

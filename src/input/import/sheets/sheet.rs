@@ -7,6 +7,7 @@ use super::roles::{Role, target_pair};
 use super::target_pairs;
 use super::tier_tables::{self, TierTable};
 use super::values::Cell;
+use super::vocabulary::names::NameWord;
 use crate::cells::date_words::is_total_label;
 use crate::cells::headings::{position, words};
 use crate::import::warnings::Warnings;
@@ -17,7 +18,6 @@ use hadr_core::spelling::folded;
 use std::collections::BTreeSet;
 
 const MAX_ROWS: usize = 10_000;
-pub(super) const TOTALS: [&str; 7] = ["total", "totals", "subtotal", "grandtotal", "sum", "summe", "gesamt"];
 pub(super) const LEFT_OUT: &str = "totals and notes were left out";
 
 pub(in crate::import) struct Sheet<'t> {
@@ -254,8 +254,8 @@ impl<'t> Sheet<'t> {
             }
             Ok(true)
         })?;
-        let lines: BTreeSet<usize> =
-            sheet.rows.iter().filter(|_| file.is_sheet()).map(|row| file.line(row.at)).collect();
+        let rows = if file.is_sheet() { &sheet.rows[..] } else { &[] };
+        let lines: BTreeSet<usize> = rows.iter().map(|row| file.line(row.at)).collect();
         file.check_formulas(layout.header, &with_values, &|line| lines.contains(&line))?;
         if sheet.rows.is_empty() {
             let place = file.locate(layout.header);
@@ -307,12 +307,12 @@ impl<'t> Sheet<'t> {
 
     /// Whether a cell under `RTO / RPO` has only one value.
     pub(super) fn lacks_second_target(&self, row: &Row, role: Role) -> bool {
-        let column = self.columns.first(role).filter(|_| self.target_pair(role).is_some());
-        column.is_some_and(|column| target_pairs::halves(cell(&row.cells, column)).is_none())
+        let has_one = |column| target_pairs::halves(cell(&row.cells, column)).is_none();
+        self.target_pair(role).is_some() && self.columns.first(role).is_some_and(has_one)
     }
 
     fn target_pair(&self, role: Role) -> Option<[Role; 2]> {
-        target_pair(&self.header[self.columns.first(role).filter(|_| role.is_target())?])
+        if role.is_target() { target_pair(&self.header[self.columns.first(role)?]) } else { None }
     }
 
     /// None if there is no such column, or the cell states no value.
@@ -368,7 +368,8 @@ impl<'t> Sheet<'t> {
         // `tidy` knows a `Total tier 1` by its sums, but only if they are calculated.
         let mut flags = (0..self.header.len()).flat_map(|column| self.file.flags(row.at, column));
         let is_uncalculated_total = flags.any(|flag| flag.is_uncalculated()) && is_total_label(name);
-        let is_total = self.is_list() && (is_uncalculated_total || TOTALS.contains(&&*words(name).concat()));
+        let is_sum = matches!(NameWord::of(&words(name).concat()), NameWord::Total | NameWord::Sum);
+        let is_total = self.is_list() && (is_uncalculated_total || is_sum);
         // A section heading is in the first column, also if that holds the tiers.
         let is_heading = self.columns.first(Role::Tier) == Some(0) && filled().eq([0]);
         let is_note = row.cells.len() == 1 && name.starts_with(['#', '`']) || self.file.is_banner(row.at) || is_heading;

@@ -2,21 +2,8 @@
 
 use super::application::Application;
 use super::remarks::without_note;
-use super::roles::is_among;
+use super::vocabulary::names::NameWord::{self, Generic, Kind, Machine, Product};
 use crate::cells::headings::words;
-
-/// `Login` and `Login service` are one system, but `Orders` and `Orders database` may be two.
-const NEUTRAL: &str = "service services system server servers cluster app application";
-/// The words for a kind of system, and its products.
-const KINDS: [(&str, &str); 3] = [
-    (
-        "database db",
-        "postgres postgresql mysql mariadb oracle sql mssql mongo mongodb cassandra dynamodb aurora rds db2 sqlite \
-        cockroachdb clickhouse neo4j influxdb timescaledb",
-    ),
-    ("cache", "redis memcached valkey elasticache varnish"),
-    ("queue broker", "kafka rabbitmq activemq nats sqs"),
-];
 
 /// The words of each application's name: all, and those outside its remark.
 pub(super) struct ShortNames(Vec<[Vec<String>; 2]>);
@@ -29,27 +16,30 @@ impl ShortNames {
     /// A position among the applications.
     pub fn find(&self, name: &str) -> Option<usize> {
         let short = plain_words(name);
+        let is_neutral = |word: &String| matches!(NameWord::of(word), Generic | Machine);
         if let [word] = &short[..]
-            && let Some((kind, products)) = KINDS.iter().find(|(kind, _)| is_among(word, kind))
+            && let Kind(kind) = NameWord::of(word)
         {
             // `Database` is the only database, unless that is named for a purpose.
-            let is_of_kind = |word: &String| is_among(word, kind) || is_among(word, products);
+            let is_of_kind = |word: &String| [Kind(kind), Product(kind)].contains(&NameWord::of(word));
             let at = self.only(|name| name.iter().any(is_of_kind))?;
-            return self.0[at][1].iter().all(|word| is_of_kind(word) || is_among(word, NEUTRAL)).then_some(at);
-        } else if short.iter().all(|word| is_among(word, NEUTRAL)) {
+            return self.0[at][1].iter().all(|word| is_of_kind(word) || is_neutral(word)).then_some(at);
+        } else if short.iter().all(is_neutral) {
             return None;
         }
         let at = self.only(|name| short.iter().all(|word| name.contains(word)))?;
-        let kind = KINDS.iter().find(|(_, products)| short.iter().any(|word| is_among(word, products)));
-        let adds_nothing =
-            |word: &String| is_among(word, NEUTRAL) || kind.is_some_and(|(kind, _)| is_among(word, kind));
+        // `Orders` and `Orders database` may be two systems, unlike `Redis` and `Redis cache`.
+        let adds_nothing = |word: &String| match NameWord::of(word) {
+            Kind(kind) => short.iter().any(|word| NameWord::of(word) == Product(kind)),
+            _ => is_neutral(word),
+        };
         let rest = self.0[at][1].strip_prefix(&short[..])?;
         rest.iter().all(adds_nothing).then_some(at)
     }
 
     fn only(&self, fits: impl Fn(&[String]) -> bool) -> Option<usize> {
         let mut fitting = (0..self.0.len()).filter(|at| fits(&self.0[*at][0]));
-        fitting.next().filter(|_| fitting.next().is_none())
+        fitting.next().xor(fitting.next())
     }
 }
 

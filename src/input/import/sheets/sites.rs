@@ -70,7 +70,9 @@ impl Geography {
         let usual = geography.primaries.iter().min_by_key(|(name, count)| (Reverse(**count), name.len(), *name));
         geography.usual = usual.map(|(name, _)| name.clone()).unwrap_or_default();
         geography.lost = lost.map_or(geography.usual.clone(), name_in);
-        if let Some(lost) = lost.filter(|_| !geography.primaries.contains_key(&geography.lost)) {
+        if let Some(lost) = lost
+            && !geography.primaries.contains_key(&geography.lost)
+        {
             let known: BTreeSet<&str> =
                 own_rows(sheets).filter_map(|(sheet, row)| Some(sheet.cell(row, Role::Site)?.text)).collect_tree();
             return Err(format!("no row has the primary site {}: {}", quote(lost), instead(lost, known)));

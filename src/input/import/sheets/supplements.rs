@@ -3,7 +3,7 @@
 
 use super::columns::{Choices, is_time};
 use super::names::key;
-use super::roles::{Heading, ROLES, Role, is_among, significant_words};
+use super::roles::{Heading, ROLES, Role, significant_words};
 use super::sheet::Sheet;
 use super::vocabulary::headers::{FILLERS, PATTERNS, QUALIFIERS, Qualifier};
 use crate::import::warnings::Warnings;
@@ -41,6 +41,7 @@ fn fits(header: &str, lists: &[&str]) -> bool {
         return false;
     }
     let words = significant_words(&header.replace("ff-site", "ffsite"));
+    let is_among = |word: &str, list: &str| list.split(' ').any(|known| known == word);
     let is_filler = |word: &String| is_among(word, FILLERS) || QUALIFIERS.get(word).is_some_and(Qualifier::is_fact);
     lists.iter().all(|list| words.iter().any(|word| is_among(word, list)))
         && words.iter().all(|word| is_filler(word) || lists.iter().any(|list| is_among(word, list)))

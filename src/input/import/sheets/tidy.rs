@@ -3,9 +3,10 @@
 use super::columns::Choices;
 use super::mistakes::Mistakes;
 use super::names::key;
-use super::roles::{Role, is_among};
-use super::sheet::{LEFT_OUT, Row, Sheet, TOTALS};
+use super::roles::Role;
+use super::sheet::{LEFT_OUT, Row, Sheet};
 use super::values::Cell;
+use super::vocabulary::names::NameWord;
 use super::{appearance, descriptions, doubts, meanings, protections, servers, statuses, supplements, tiers, titles};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
@@ -120,15 +121,17 @@ fn is_free_text(role: Role, mut cells: Vec<Cell>) -> bool {
         }
 }
 
+fn name_words(sheet: &Sheet, row: &Row) -> Vec<NameWord> {
+    words(sheet.text(row, Role::Name)).iter().map(|word| NameWord::of(word)).collect()
+}
+
 /// The offsets of the rows that stand for all others, such as `Overall system`.
 fn summaries(sheet: &Sheet, all: &[Sheet]) -> HashSet<usize> {
-    const WHOLE: &str = "overall entire whole complete full all total wide";
-    const THINGS: &str = "the system systems platform service services application applications components stack \
-        site environment infrastructure estate recovery";
+    let is_whole = |word: &NameWord| matches!(word, NameWord::All | NameWord::Whole | NameWord::Total);
     let is_summary = |row: &&Row| {
-        let words = words(sheet.text(row, Role::Name));
-        words.iter().any(|word| is_among(word, WHOLE))
-            && words.iter().all(|word| is_among(word, WHOLE) || is_among(word, THINGS))
+        let words = name_words(sheet, row);
+        words.iter().any(is_whole)
+            && words.iter().all(|word| is_whole(word) || matches!(word, NameWord::Generic | NameWord::Estate))
             && !is_connected(sheet, row, all)
     };
     let rows: HashSet<usize> = sheet.rows.iter().filter(is_summary).map(|row| row.at).collect();
@@ -139,7 +142,8 @@ fn summaries(sheet: &Sheet, all: &[Sheet]) -> HashSet<usize> {
 /// all rows that have a tier or a target.
 fn totals(sheet: &Sheet, all: &[Sheet]) -> HashSet<usize> {
     let is_ranked = |row: &Row| [Role::Tier, Role::Rto, Role::Rpo].iter().any(|role| sheet.cell(row, *role).is_some());
-    let has_label = |row: &Row| words(sheet.text(row, Role::Name)).iter().any(|word| TOTALS.contains(&word.as_str()));
+    let has_label =
+        |row: &Row| name_words(sheet, row).iter().any(|word| matches!(word, NameWord::Total | NameWord::Sum));
     let mut totals = HashSet::new();
     if sheet.rows.iter().all(is_ranked) {
         return totals;
@@ -198,7 +202,9 @@ fn is_connected(sheet: &Sheet, row: &Row, all: &[Sheet]) -> bool {
     let name = sheet.text(row, Role::Name).to_lowercase();
     let mentions = |other: &Sheet| {
         let mut columns: Vec<usize> = other.columns.dependencies().map(|(_, column)| column).collect();
-        columns.extend(other.columns.first(Role::Name).filter(|_| !other.is_list()));
+        if !other.is_list() {
+            columns.extend(other.columns.first(Role::Name));
+        }
         let has_name = |row: &Row| columns.iter().any(|at| cell(&row.cells, *at).to_lowercase().contains(&name));
         other.rows.iter().any(has_name)
     };

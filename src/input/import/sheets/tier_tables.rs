@@ -4,14 +4,12 @@ use super::columns::{Choices, Columns};
 use super::remarks::without_note;
 use super::roles::Role;
 use super::tiers;
+use super::vocabulary::cells::{TIER_LABELS, TIER_STEMS};
 use crate::cells::headings::words;
 use crate::tabular::{File, cell, without_header};
 use csv::StringRecord;
 use std::collections::HashSet;
 use std::ops::Range;
-
-/// The header of a tier has one of these. Looking for them first keeps a long list cheap.
-const STEMS: [&str; 6] = ["tier", "priority", "critical", "importance", "phase", "wave"];
 
 pub(super) struct TierTable {
     /// The byte offset of its header.
@@ -51,8 +49,8 @@ pub(super) fn find(file: File, choices: &Choices) -> Vec<TierTable> {
     });
     // On a sheet `Tiers`, the names may be any words.
     let is_titled = has_stem(file.title()) && words(file.title()).len() <= 2 && tiers::in_title(file.title()).is_none();
-    for table in tables.iter_mut().filter(|_| is_titled) {
-        table.names.take_if(|column| table.header[*column].eq_ignore_ascii_case("name"));
+    for table in &mut tables {
+        table.names.take_if(|column| is_titled && table.header[*column].eq_ignore_ascii_case("name"));
     }
     tables.retain(TierTable::has_one_row_for_each_tier);
     tables
@@ -111,7 +109,8 @@ impl TierTable {
     }
 }
 
+/// Looking for these first keeps a long list cheap.
 fn has_stem(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
-    STEMS.iter().any(|stem| text.contains(stem))
+    TIER_LABELS.iter().chain(&TIER_STEMS).any(|stem| text.contains(stem))
 }

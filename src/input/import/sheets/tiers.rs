@@ -1,12 +1,10 @@
 //! Reads a tier: a number, a letter or a name. The lowest number is the most urgent.
 
 use super::remarks::without_note;
-use super::roles::is_among;
-use super::vocabulary::cells::{RANGE_MARKS, TIERS};
+use super::vocabulary::cells::{CLASS_LABELS, RANGE_MARKS, TIER_LABELS, TIERS};
+use super::vocabulary::headers::{QUALIFIERS, Qualifier};
 use crate::cells::headings::words;
 use crate::cells::numbers::Number;
-
-const LABELS: [&str; 7] = ["tier", "priority", "class", "level", "category", "phase", "wave"];
 
 /// `1`, `Tier 1`, `P1` or `1 - Critical`.
 pub(super) fn by_number(text: &str) -> Option<u32> {
@@ -20,7 +18,7 @@ pub(super) fn by_number(text: &str) -> Option<u32> {
     // `1a` and `1-2` would lose their order.
     let is_single = !unprefixed[digits.len()..].starts_with(char::is_alphabetic) && !rest.contains(char::is_numeric);
     let is_number = is_single && digits.contains(|c: char| c.is_ascii_digit());
-    Number::read(digits).filter(|_| is_number).and_then(whole)
+    if is_number { whole(Number::read(digits)?) } else { None }
 }
 
 /// `Gold`, `Mission critical`, `Tier B` or `B - High`, of which the first part counts.
@@ -39,8 +37,9 @@ pub(super) fn spellings(text: &str) -> Vec<String> {
     for part in text.split(':').map(|part| part.trim_matches([' ', ')'])) {
         spellings.extend(by_name(part).map(|_| key(part)));
         // The number in `Gold (4 h)` is a time.
-        let number = by_number(part).filter(|_| spellings.is_empty() || part.ends_with(char::is_numeric));
-        spellings.extend(number.map(|number| number.to_string()));
+        if spellings.is_empty() || part.ends_with(char::is_numeric) {
+            spellings.extend(by_number(part).map(|number| number.to_string()));
+        }
     }
     spellings
 }
@@ -55,27 +54,29 @@ pub(super) fn of_range(text: &str) -> Option<u32> {
 
 /// The one tier in a title such as `4.1 Urgent (Tier 0)` or `Critical systems`.
 pub(super) fn in_title(title: &str) -> Option<u32> {
-    const PLAIN: &str = "systems services applications apps workloads components assets functions processes";
     let title = title.to_lowercase();
-    let labeled = ["tier", "priority", "phase", "wave"].iter().flat_map(|label| title.split(label).skip(1));
+    let labeled = TIER_LABELS.iter().flat_map(|label| title.split(label).skip(1));
     let phrases = labeled.filter_map(|rest| rest.trim_start_matches([' ', '-']).split([':', '(', ')']).next());
     let mut numbered = phrases.filter(|rest| rest.starts_with(|c: char| c.is_ascii_digit()));
     if let Some(first) = numbered.next() {
         let first = [" - ", " – ", " — "].iter().fold(first, |text, mark| {
             text.split_once(mark).filter(|(_, rest)| !rest.starts_with(char::is_numeric)).map_or(text, |parts| parts.0)
         });
-        return by_number(first.trim()).filter(|_| numbered.next().is_none());
+        return if numbered.next().is_none() { by_number(first.trim()) } else { None };
     }
     let mut words = words(title.split([':', '(']).next()?);
-    words.retain(|word| !is_among(word, PLAIN) && !word.contains(char::is_numeric));
+    words.retain(|word| !QUALIFIERS.get(word).is_some_and(Qualifier::is_subject) && !word.contains(char::is_numeric));
     // A letter alone may number a section.
-    by_name(&words.join(" ")).filter(|_| words.concat().len() > 2)
+    if words.concat().len() > 2 { by_name(&words.join(" ")) } else { None }
 }
 
 /// What is the same in all spellings of a named tier.
 pub(super) fn key(text: &str) -> String {
     let first = [" - ", " – ", " — ", ":", "("].iter().fold(text, |text, mark| text.split(mark).next().unwrap_or(text));
-    words(first).into_iter().filter(|word| !LABELS.contains(&word.as_str())).collect()
+    words(first)
+        .into_iter()
+        .filter(|word| !TIER_LABELS.iter().chain(&CLASS_LABELS).any(|label| label == word))
+        .collect()
 }
 
 pub(super) fn whole(Number { value, .. }: Number) -> Option<u32> {

@@ -6,9 +6,12 @@
 
 use super::phrases::{Phrase, frequency, has_capital_m, longest};
 use super::remarks::{note, without_note};
-use super::roles::is_among;
+use super::roles::has_topic;
 use super::values::{AMBIGUOUS, Cell, Doubt, Reading};
-use super::vocabulary::cells::{AT_LEAST, AT_MOST, OR_LESS, RANGE_MARKS, TIMES, TimeInWords};
+use super::vocabulary::cells::{
+    ARTICLES, AT_LEAST, AT_MOST, OR_LESS, RANGE_MARKS, TIME_WORDS, TIMES, TimeInWords, TimeWord,
+};
+use super::vocabulary::headers::{QUALIFIERS, Qualifier, Topic};
 use super::vocabulary::protections::{Term, terms};
 use crate::cells::durations::Unreadable;
 use crate::cells::headings::{duration_format, words};
@@ -122,7 +125,8 @@ impl Cell<'_> {
             return Ok(Some(Span(DAY / 2.0)));
         } else if is_target && key == "none" {
             // No loss is a target that can be met, but no time to recover is more likely no target.
-            if !words(self.heading).iter().any(|word| is_among(word, "rpo point loss downtime")) {
+            let is_downtime = words(self.heading).iter().any(|word| QUALIFIERS.get(word) == Some(Qualifier::Downtime));
+            if !(is_downtime || has_topic(self.heading, Topic::Loss) || has_topic(self.heading, Topic::Point)) {
                 return Err("may mean no target or no time: write `n/a` or `0`");
             }
             (Some(Span(0.0)), Doubt::Strictest)
@@ -159,19 +163,22 @@ impl Cell<'_> {
 
     /// The `hour` of `every hour`, or the `a day` of `within a day`.
     fn one_unit(&self, text: &str) -> Option<Span> {
-        let unit = ["a ", "an ", "one ", "per "].iter().find_map(|word| text.strip_prefix(word)).unwrap_or(text);
-        is_among(unit, "minute hour day week").then(|| self.exact(&format!("1 {unit}")).ok())?
+        let unit = ARTICLES.iter().find_map(|word| text.strip_prefix(word)).unwrap_or(text);
+        (TIME_WORDS.get(unit) == Some(TimeWord::Unit)).then(|| self.exact(&format!("1 {unit}")).ok())?
     }
 
     /// The shortest time that `> 3 days`, `72+ h`, `2 business days`, `next day` or `minutes` can mean.
     fn least(&self, text: &str) -> Option<Span> {
         let text = AT_LEAST.iter().find_map(|word| text.strip_prefix(word)).unwrap_or(text);
         let mut words = Vec::new();
-        for word in text.split([' ', '+', '=']).filter(|word| !word.is_empty() && !is_among(word, "business working")) {
+        for word in text
+            .split([' ', '+', '='])
+            .filter(|word| !word.is_empty() && TIME_WORDS.get(word) != Some(TimeWord::Working))
+        {
             words.push(if word == "next" { "1" } else { word });
         }
         if let [unit] = words[..]
-            && is_among(unit, "seconds minutes hours days weeks")
+            && TIME_WORDS.get(unit) == Some(TimeWord::Units)
         {
             words.insert(0, "1");
         }

@@ -3,8 +3,9 @@
 use super::dependencies;
 use super::names::key;
 use super::remarks::without_note;
-use super::roles::{Role, is_among};
+use super::roles::Role;
 use super::sheet::{Row, Sheet};
+use super::vocabulary::names::NameWord;
 use crate::cells::headings::words;
 use crate::import::warnings::{Warnings, label};
 use crate::tabular::cell;
@@ -18,14 +19,13 @@ const MAX_UNKNOWN_NAMES: usize = 200;
 
 /// The line above the header, or else the name of the sheet. Those of one table among several are no title of the whole.
 pub(super) fn of_list(sheets: &[Sheet]) -> Option<String> {
-    const UNNAMED: &str = "sheet table tabelle feuil hoja blad foglio";
     let mut titles = BTreeSet::new();
     for sheet in sheets.iter().filter(|sheet| sheet.is_list()) {
         titles.insert(sheet.caption.as_deref().unwrap_or(sheet.file.title()));
     }
     let title = titles.pop_first()?;
     let letters: String = title.to_lowercase().matches(char::is_alphabetic).collect();
-    (titles.is_empty() && !letters.is_empty() && !is_among(&letters, UNNAMED)).then(|| label(title))
+    (titles.is_empty() && !letters.is_empty() && NameWord::of(&letters) != NameWord::Sheet).then(|| label(title))
 }
 
 /// In a list without targets, a row with only a name is as good as any other.

@@ -4,16 +4,14 @@ use super::application::Application;
 use super::applications::name_problem;
 use super::names::{key, service_name};
 use super::remarks::without_note;
-use super::roles::is_among;
 use super::short_names::ShortNames;
+use super::vocabulary::names::NameWord;
 use crate::cells::headings::words;
 use hadr_core::phrase::{nearest, quote};
 use std::collections::HashMap;
 
 /// Each is compared with every application.
 const MAX_NAMES: usize = 200;
-/// A name with one of these stands for applications of the list.
-const COLLECTIVES: &str = "all everything above previous others ditto same tier phase wave";
 
 /// The dependencies without a row.
 #[derive(Default)]
@@ -68,14 +66,14 @@ impl Unlisted {
         if self.words.is_empty() {
             self.words = applications.iter().map(|one| words(&one.name)).collect();
         }
-        let own = words(name);
+        let named = words(name);
         let resembles = |other: &[String]| {
             let covers = |whole: &[String], part: &[String]| {
                 let initials: String = whole.iter().filter_map(|word| word.chars().next()).collect();
                 !part.is_empty() && part.iter().all(|word| whole.contains(word))
                     || whole.len() > 1 && part == [initials]
             };
-            covers(&own, other) || covers(other, &own) || !own.is_empty() && own.concat() == other.concat()
+            covers(&named, other) || covers(other, &named) || !named.is_empty() && named.concat() == other.concat()
         };
         let by_words = || self.words.iter().position(|other| resembles(other)).map(|at| &*applications[at].name);
         nearest(name, applications.iter().map(|one| &*one.name)).or_else(by_words)
@@ -85,9 +83,9 @@ impl Unlisted {
         // The remark may be what names an application, as in `Cache (Redis)`.
         let near = self.near(name, applications).or_else(|| self.near(without_note(name), applications));
         // A number alone refers to a row, and `yes` to something unnamed.
-        let is_vague = words(name).iter().any(|word| is_among(word, COLLECTIVES))
+        let is_vague = words(name).iter().any(|word| matches!(NameWord::of(word), NameWord::All | NameWord::Reference))
             || !without_note(name).contains(char::is_alphabetic)
-            || is_among(&words(without_note(name)).concat(), "yes no x true false");
+            || NameWord::of(&words(without_note(name)).concat()) == NameWord::Answer;
         if near.is_some() || is_vague {
             return Err(Self::describe(name, near));
         }

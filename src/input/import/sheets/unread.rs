@@ -49,8 +49,9 @@ pub(super) fn check(sheets: &[Sheet], applications: &mut [Application], choices:
             let mut cells: Vec<(&str, &Row, usize)> = Vec::new();
             for row in &sheet.rows {
                 let text = cell(&row.cells, column);
-                let own = find(sheet.text(row, Role::Name)).filter(|_| !is_none(text) && !is_unknown(text));
-                cells.extend(own.map(|own| (text, row, own)));
+                if !is_none(text) && !is_unknown(text) {
+                    cells.extend(find(sheet.text(row, Role::Name)).map(|application| (text, row, application)));
+                }
             }
             let others = |text, own| {
                 let named = dependencies::names(text, &|name| find(name).is_some()).into_iter().filter_map(find);

@@ -4,8 +4,9 @@ use super::clauses::Method;
 use super::phrases::{Phrase, has_capital_m};
 use super::protections::{self, Clarity, Copies, Statement};
 use super::remarks::{note, without_note};
-use super::roles::{factor, is_among};
+use super::roles::{factor, has_topic};
 use super::tiers;
+use super::vocabulary::headers::Topic;
 use crate::cells::headings::words;
 use crate::cells::numbers::{Evidence, Mark, Number};
 use crate::cells::units::size_unit;
@@ -142,7 +143,7 @@ impl<'c> Cell<'c> {
     /// The frequency of log backups, or whether there are any.
     pub fn logs(&mut self) -> Reading<Copies> {
         // The `7 days` of a point-in-time recovery are how far back it reaches.
-        let may_be_retention = words(self.heading).iter().any(|word| is_among(word, "pitr point"));
+        let may_be_retention = has_topic(self.heading, Topic::Point);
         let described = if may_be_retention { self.description(Some(Method::Logs)) } else { None };
         described.map_or_else(|| self.interval_or_description(Method::Logs), Ok)
     }

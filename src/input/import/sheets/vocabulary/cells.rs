@@ -1,6 +1,7 @@
-//! Cells that are one word or phrase: no value, a time in words, or the name of a tier.
+//! Cells that are one word or phrase: no value, a time in words, a tier, a status or a relation.
 
 use super::Vocabulary;
+use crate::cells::headings::words;
 use hadr_core::seconds::{DAY, HOUR, WEEK};
 
 /// A cell without a value.
@@ -96,3 +97,113 @@ pub(in crate::import::sheets) const AT_MOST: &str = "<|≤|⩽|=|~|≈|up to |wi
 /// What follows such a time.
 pub(in crate::import::sheets) const OR_LESS: [&str; 4] = [" or less", " max", " maximum", " at most"];
 pub(in crate::import::sheets) const AT_LEAST: [&str; 5] = [">", "≥", "more than ", "over ", "at least "];
+pub(in crate::import::sheets) const ARTICLES: [&str; 4] = ["a ", "an ", "one ", "per "];
+
+/// The words that precede the number of a tier in a title.
+pub(in crate::import::sheets) const TIER_LABELS: [&str; 4] = ["tier", "priority", "phase", "wave"];
+/// In a cell, these may too.
+pub(in crate::import::sheets) const CLASS_LABELS: [&str; 3] = ["class", "level", "category"];
+/// The header of a tier has a label, or one of these.
+pub(in crate::import::sheets) const TIER_STEMS: [&str; 2] = ["critical", "importance"];
+
+#[derive(Clone, Copy, PartialEq)]
+pub(in crate::import::sheets) enum TimeWord {
+    Every,
+    Link,
+    Working,
+    Unit,
+    Units,
+}
+
+pub(in crate::import::sheets) static TIME_WORDS: Vocabulary<TimeWord> = Vocabulary::new(&[
+    (TimeWord::Every, "every, each"),
+    (TimeWord::Link, "on, to"),
+    (TimeWord::Working, "business, working"),
+    (TimeWord::Unit, "minute, hour, day, week"),
+    (TimeWord::Units, "seconds, minutes, hours, days, weeks"),
+]);
+
+/// A word in a cell that may be no more than one phrase.
+#[derive(Clone, Copy, PartialEq)]
+pub(in crate::import::sheets) enum Part {
+    /// The phrase, with its words joined.
+    Phrase,
+    Filler,
+}
+
+pub(in crate::import::sheets) static STATELESS: Vocabulary<Part> = Vocabulary::new(&[
+    (Part::Phrase, "stateless, nostate, nodata, nodatastored, nopersistentdata, nopersistentstate, statelessnodata"),
+    (Part::Filler, "0, 0s, 0m, 0h, zero, none, n, a, na, s, min, minutes, h, hours, service, app, application, is"),
+]);
+
+/// The bare names of protections.
+pub(in crate::import::sheets) static METHODS: Vocabulary<Part> = Vocabulary::new(&[
+    (
+        Part::Phrase,
+        "replication, replicated, replica, mirror, mirrored, mirroring, backup, backups, restore, backuprestore, \
+        restorebackup",
+    ),
+    (Part::Filler, "san, storage, async, asynchronous, offsite, and, from, only"),
+]);
+
+impl Vocabulary<Part> {
+    pub fn spells(&self, words: &[String]) -> bool {
+        let kept = words.iter().filter(|word| self.get(word) != Some(Part::Filler));
+        self.get(&String::from_iter(kept.map(String::as_str))) == Some(Part::Phrase)
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub(in crate::import::sheets) enum Status {
+    Good,
+    Weak,
+}
+
+pub(in crate::import::sheets) static STATUSES: Vocabulary<Status> = Vocabulary::new(&[
+    (
+        Status::Good,
+        "yes, y, true, ok, healthy, enabled, active, good, green, success, successful, succeeded, running, working, \
+        protected, configured, complete, completed, passed, normal, on, in, place, sync, synced, synchronized, ✓, ✔, ✅",
+    ),
+    (Status::Weak, "partial, partially, degraded, lagging, behind, error, errors, failure, missing, overdue, untested"),
+]);
+
+/// How a caller relates to its callee, as a CMDB exports it.
+#[derive(Clone, Copy, PartialEq)]
+pub(in crate::import::sheets) enum Direction {
+    /// The caller needs the callee.
+    Stated,
+    Reversed,
+    /// The cell is empty, or has a word such as `HTTP`.
+    Unstated,
+    /// One stands in for the other after a failure.
+    NoDependency,
+    /// The cell states a direction in unknown words.
+    Unknown,
+}
+
+/// With their words joined.
+static RELATIONS: Vocabulary<Direction> = Vocabulary::new(&[
+    (
+        Direction::Stated,
+        "dependson, dependency, needs, requires, uses, calls, consumes, runson, hostedon, poweredby, cooledby, \
+        providedby, virtualizedby, connectsto, receivesdatafrom, readsfrom",
+    ),
+    (
+        Direction::Reversed,
+        "usedby, neededby, requiredby, calledby, consumedby, runs, hosts, powers, cools, provides, supports, \
+        virtualizes, serves",
+    ),
+    (
+        Direction::NoDependency,
+        "drprovidedby, providesdrfor, backupdoneby, doesbackupfor, backedupby, backsup, replicatesto",
+    ),
+]);
+
+impl Direction {
+    /// ServiceNow writes both directions, that of the parent first: `Powers::Powered by`.
+    pub fn of(text: &str) -> Self {
+        let (first, other) = text.split_once("::").map_or((text, Self::Unstated), |(first, _)| (first, Self::Unknown));
+        RELATIONS.get(&words(first).concat()).unwrap_or(other)
+    }
+}

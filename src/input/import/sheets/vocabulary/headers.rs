@@ -129,10 +129,59 @@ pub(in crate::import::sheets) static FIGURES: Vocabulary<Role> = Vocabulary::new
 ]);
 
 /// Headers whose cells are usually sentences. Unlike those of a role, they do not make a table a list.
-pub(in crate::import::sheets) const DESCRIPTIONS: &str = "backup backups backupstrategy backupmethod backuptype \
-    backupsolution backupschedule backuppolicy backupcycle replication replicationmethod replicationstrategy \
-    replicationtype replicationmode replicated backupreplication drsolution backupdr strategy resiliencestrategy \
-    drapproach dr disasterrecovery";
+pub(in crate::import::sheets) static DESCRIPTIONS: Vocabulary<()> = Vocabulary::new(&[(
+    (),
+    "backup, backups, backupstrategy, backupmethod, backuptype, backupsolution, backupschedule, backuppolicy, \
+    backupcycle, replication, replicationmethod, replicationstrategy, replicationtype, replicationmode, replicated, \
+    backupreplication, drsolution, backupdr, strategy, resiliencestrategy, drapproach, dr, disasterrecovery",
+)]);
+
+/// What a word says about the cells below its header, whatever their role.
+#[derive(Clone, Copy, PartialEq)]
+pub(in crate::import::sheets) enum Topic {
+    Replica,
+    Backup,
+    Offsite,
+    Protection,
+    /// It asks whether or how often, so that any answer but a yes may weaken a protection.
+    Question,
+    /// Under it, a yes weakens a protection.
+    Fault,
+    /// People, dates or wishes.
+    Unrelated,
+    Loss,
+    Point,
+    Server,
+    Label,
+    /// A link, or a part of a format of times.
+    Noise,
+}
+
+pub(in crate::import::sheets) static TOPICS: Vocabulary<Topic> = Vocabulary::new(&[
+    (Topic::Replica, "replication, replicated, replica, replicas, mirror, mirrored, mirroring"),
+    (Topic::Backup, "backup, backups"),
+    (Topic::Offsite, "backed, offsite"),
+    (Topic::Protection, "dr, disaster, protection, protected"),
+    (
+        Topic::Question,
+        "status, state, health, enabled, configured, working, active, ok, place, up, is, has, current, copy, copies, \
+        recovery, job, data, method, strategy, frequency, interval, schedule, lag, delay",
+    ),
+    (Topic::Fault, "broken, failed, failing, failures, errors, issues, problems, gaps, excluded"),
+    (Topic::Unrelated, "owner, owners, contact, lead, manager, admin, team, by, date, planned, target, required"),
+    (Topic::Loss, "rpo, loss"),
+    (Topic::Point, "point, pitr"),
+    (
+        Topic::Server,
+        "server, servers, servername, host, hosts, hostname, vm, vms, vmname, machine, node, instance, computer, fqdn",
+    ),
+    (Topic::Label, "name, id"),
+    (Topic::Noise, "in, of, hh, mm, ss"),
+]);
+
+/// These headers of callees may instead name the receivers of data.
+pub(in crate::import::sheets) static RECEIVERS: Vocabulary<()> =
+    Vocabulary::new(&[((), "to, target, destination, child")]);
 
 const PLACES: &str = "site location datacenter datacentre center centre dc region";
 /// Headers whose words come in any order. One has a word of each list, and no others than `FILLERS` and facts.

@@ -4,6 +4,7 @@
 
 pub(super) mod cells;
 pub(super) mod headers;
+pub(super) mod names;
 pub(super) mod protections;
 pub(super) mod sites;
 
@@ -26,6 +27,10 @@ impl<T: Copy> Vocabulary<T> {
 
     pub fn get(&self, phrase: &str) -> Option<T> {
         self.ranked(phrase).map(|(meaning, _)| meaning)
+    }
+
+    pub fn has(&self, phrase: &str) -> bool {
+        self.ranked(phrase).is_some()
     }
 
     /// With the position of the phrase in the table.
