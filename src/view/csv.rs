@@ -1,7 +1,6 @@
 //! All rows and verdicts as CSV. The column order is stable: new columns are appended.
 
 use crate::annual::data_risk;
-use crate::objective::objectives;
 use hadr_core::debug_check;
 use hadr_core::phrase::one_line;
 use hadr_results::failure::repeated::SiteTotal;
@@ -121,7 +120,7 @@ fn row(objective: &Verdict) -> Row {
 
 /// The fields `limit` and `verdict`.
 fn judged(report: &Report, objective: &Verdict) -> [String; 2] {
-    let limit = objectives::limit(report, objective).map(|limit| limit.to_string());
+    let limit = report.stated_limit(objective).map(|limit| limit.to_string());
     [limit.unwrap_or_default(), objective.verdict.to_string()]
 }
 

@@ -167,8 +167,21 @@ fn an_unknown_tier_names_the_option_that_sets_it() {
 
 #[test]
 fn an_untested_target_of_zero_is_stated() {
-    let imported = losing("Hull", "Name,RPO,Site\na,0,York\nb,1 h,Hull").unwrap();
-    assert_says(&imported.scenario, &["its target is 0 s, but `York` under `Site`"]);
+    let results = Results::of(&losing("Hull", "Name,RPO,Site\na,0,York\nb,1 h,Hull\nc,soon,York").unwrap());
+    assert_eq!(results.get("a").rpo_texts(), ["0 s", "not tested"]);
+    assert_eq!(results.get("c").rpo_texts(), ["n/a", "not tested"]);
+}
+
+/// The copy that leaves the site is a day or a week old.
+#[test]
+fn several_schedules_are_a_question_only_if_they_decide() {
+    for (rpo, is_asked) in [("4 h", false), ("24 h", true), ("6 days", true), ("7 days", false), ("", false)] {
+        for header in ["Backup frequency", "Protection"] {
+            let imported = sheet(&format!("Name,RTO,RPO,{header}\na,9 h,{rpo},Daily backup + weekly backup"));
+            assert_eq!(warns(&imported, "read correctly?"), is_asked, "{header}, {rpo}");
+            assert_eq!(!doubts(&imported).is_empty(), is_asked, "{header}, {rpo}");
+        }
+    }
 }
 
 /// After 90 min, two people fail over ERP and CRM in 1 h, and then one restores Payroll in 3 h.

@@ -165,7 +165,7 @@ impl TargetResult {
         let is_blamed = |judged: Figure| judged.is_unbounded_lag() && judged.id.of.as_ref() == Some(&figure.service);
         Self {
             objective: objective.name.clone(),
-            limit: (objective.limit > 0.0 || why_untested.is_none()).then_some(objective.limit),
+            limit: report.stated_limit(objective),
             value: (figure.verdict != Held::Untested).then_some(figure.value),
             verdict: figure.verdict,
             is_conditional,

@@ -1,6 +1,7 @@
 //! What a scenario states and no trial measures, as far as views need it to speak in the words of its author.
 
 use crate::objective::condition::guess_reason;
+use crate::objective::note::Note;
 use crate::{Held, Metric, Report, Verdict};
 use hadr_core::phrase::one_line;
 use hadr_scenario::{Design, without_place};
@@ -30,6 +31,20 @@ impl Report {
     #[doc(hidden)]
     pub fn replicated_services(&self) -> &[String] {
         self.extension().declared.as_ref().map_or(&[], |declared| &declared.replicated)
+    }
+
+    /// None for the 0 that an import writes for a target that it cannot read. A true 0 is also among the `details`.
+    #[doc(hidden)]
+    pub fn stated_limit(&self, objective: &Verdict) -> Option<f64> {
+        let is_marked = self.notes(objective).iter().any(|note| matches!(note, Note::MarkedUntested { .. }));
+        let key = if objective.metric == Metric::DataLost { "stated_rpo" } else { "stated_rto" };
+        let is_stated = |declared: &Declared| {
+            let services = declared.untested.get(&objective.name).into_iter().flatten();
+            services.filter_map(|service| declared.details.get(service)).any(|details| details.contains_key(key))
+        };
+        let is_placeholder =
+            is_marked && objective.limit == 0.0 && !self.extension().declared.as_ref().is_some_and(is_stated);
+        (!is_placeholder).then_some(objective.limit)
     }
 }
 

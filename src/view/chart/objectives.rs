@@ -159,7 +159,7 @@ fn amounts(report: &Report, objective: &Verdict) -> [String; 2] {
     let id = objective.figure.as_ref();
     let plain = || objectives::value(objective);
     let [mut result, limit] = match id {
-        _ if objectives::limit(report, objective).is_none() => [String::new(), objectives::target(report, objective)],
+        _ if report.stated_limit(objective).is_none() => [String::new(), objectives::target(report, objective)],
         _ if objective.is_frequency() => [frequency::how_often(value, 2), report.target_of(objective)],
         Some(id) if metric == Metric::Breach => {
             [format!("{} of {}", plain(), id.measure.periods()), Share(limit).to_string()]

@@ -62,14 +62,9 @@ pub(crate) fn is_marked_untested(report: &Report, objective: &Verdict) -> bool {
     report.notes(objective).iter().any(|note| matches!(note, Note::MarkedUntested { .. }))
 }
 
-/// None if the stored limit may be the placeholder 0, as for a target that could not be read.
-pub(crate) fn limit(report: &Report, objective: &Verdict) -> Option<f64> {
-    (objective.limit > 0.0 || !is_marked_untested(report, objective)).then_some(objective.limit)
-}
-
 /// `15 min`, or `n/a`.
 pub(crate) fn target(report: &Report, objective: &Verdict) -> String {
-    if limit(report, objective).is_some() { report.target_of(objective) } else { "n/a".into() }
+    if report.stated_limit(objective).is_some() { report.target_of(objective) } else { "n/a".into() }
 }
 
 /// `recovery time 15.1 min, target 15 min`.

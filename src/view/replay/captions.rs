@@ -109,7 +109,7 @@ fn objective(judgment: &Judgment, report: &Report, backticks: Backticks) -> Obje
         when: verdict.when.clone(),
         reason: reason_lines::lines(report, verdict),
         caveats: caveats.map(|clause| backticks.to_quotes(&sentence(clause))).collect(),
-        asks: Some(objectives::limit(report, verdict).map_or("unknown".into(), |_| scope::asks(verdict))),
+        asks: Some(report.stated_limit(verdict).map_or("unknown".into(), |_| scope::asks(verdict))),
         remark: remark(report, verdict),
         keys: report.reason(&verdict.name).map(Reason::key_paths).unwrap_or_default(),
     }

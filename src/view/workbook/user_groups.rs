@@ -3,7 +3,6 @@
 use super::sheet::{Record, Sheet, Unit};
 use super::verdicts;
 use crate::format::table::Ink;
-use crate::objective::objectives;
 use hadr_core::ordering::CollectTree;
 use hadr_results::failure::label::with_site_title;
 use hadr_results::failure::topology::{Caller, DependencyKind};
@@ -154,7 +153,7 @@ fn add_target(row: &mut Record, report: &Report, name: &str, unit: Unit, target:
         None => ("not judged alone", Ink::Plain),
     });
     row.text(&format!("{name} objective"), target.map_or("", |target| &target.objective.name));
-    row.number(name, unit, target.and_then(|target| objectives::limit(report, target.objective)));
+    row.number(name, unit, target.and_then(|target| report.stated_limit(target.objective)));
     row.number(&format!("{name} result"), unit, result);
     row.inked(&format!("{name} verdict"), verdict.unwrap_or_default());
 }

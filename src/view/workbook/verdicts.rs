@@ -14,7 +14,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
     sheet.notes.extend(objectives::statistic(report).map(|statistic| format!("The {statistic}.")));
     for Judgment { objective, basis, caveats, own_conditions } in judgments {
         let unit = unit(objective);
-        let target = objectives::limit(report, objective);
+        let target = report.stated_limit(objective);
         let row = sheet.row();
         row.text("objective", &objective.name);
         row.inked("verdict", status(report, objective, objective.verdict));

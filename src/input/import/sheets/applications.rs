@@ -21,7 +21,7 @@ use crate::import::hints::Hints;
 use crate::import::warnings::{Warnings, label};
 use crate::tabular::cell;
 use hadr_core::phrase::quote;
-use hadr_core::value::Span;
+use hadr_core::value::{Share, Span};
 use std::collections::{BTreeMap, HashMap};
 
 /// Leaves room in the language's limit for the name of a user group.
@@ -186,9 +186,11 @@ impl<'r> RowReader<'r> {
         };
         for (role, limit) in [(Role::Rto, application.rto), (Role::Rpo, application.rpo)] {
             let Some(Span(seconds)) = limit else { continue };
-            // Views cannot tell an untested limit of 0 from the placeholder for one that cannot be read.
-            let reason = if seconds == 0.0 { format!("its target is 0 s, but {reason}") } else { reason.clone() };
-            application.untested_targets.push(UntestedTarget { role, limit, reason });
+            // An untested limit of 0 is otherwise the placeholder for one that cannot be read.
+            if seconds == 0.0 {
+                application.details.insert(format!("stated_{}", role.word()), Span(0.0).to_string());
+            }
+            application.untested_targets.push(UntestedTarget { role, limit, reason: reason.clone() });
         }
     }
 
@@ -224,6 +226,7 @@ impl<'r> RowReader<'r> {
             ..application
         };
         application.set_backups(&copies);
+        self.doubt_open_intervals(&application);
         if application.is_automatic {
             let (sheet, row) = self.source(Role::Protection);
             let problem = "is taken for running servers in both sites, which fail over by themselves";
@@ -251,6 +254,23 @@ impl<'r> RowReader<'r> {
         application
     }
 
+    /// Which of several backups leave the site is a question only if the RPO depends on it.
+    fn doubt_open_intervals(&mut self, application: &Application) {
+        let Some(Span(rpo)) = application.rpo else { return };
+        for role in [Role::Protection, Role::BackupInterval] {
+            let (sheet, row) = self.source(role);
+            let Some(mut cell) = sheet.cell(row, role) else { continue };
+            let copies = if role == Role::Protection { cell.protection() } else { cell.schedule() };
+            // Logs may leave the site with either.
+            if let Ok(Copies { open_intervals: Some([shortest, longest]), .. }) = copies
+                && rpo < longest.0
+                && (rpo >= shortest.0 || application.has_logs)
+            {
+                self.suspects.push(sheet.suspect_value(row, role, "may have backups that stay in the site"));
+            }
+        }
+    }
+
     /// The cells that reports show.
     fn records(&self) -> BTreeMap<String, String> {
         let roles = ROLES.iter().filter(|(role, ..)| role.is_record() || role.is_of_test());
@@ -263,7 +283,11 @@ impl<'r> RowReader<'r> {
         let mut cell = sheet.cell(row, role)?;
         let time =
             if matches!(role, Role::TestRecovery | Role::TestLoss) { cell.duration().ok().flatten() } else { None };
-        Some(time.map_or_else(|| label(cell.text), |time| time.to_string()))
+        match cell.text.parse() {
+            // A spreadsheet stores a percentage as a fraction.
+            Ok(share @ 0.0..=1.0) if role == Role::Availability => Some(Share(share).to_string()),
+            _ => Some(time.map_or_else(|| label(cell.text), |time| time.to_string())),
+        }
     }
 
     /// What the cells about its protection say together.

@@ -71,7 +71,9 @@ pub(super) fn confirms(sheet: &Sheet, row: &Row, text: &str, subject: Option<Met
     let before = outcome(&copies);
     let text = if is_denial(text) && note(text).is_empty() { "no" } else { text };
     let repeats = match Copies::read(text, subject) {
-        Some((own, Clarity::Whole)) => copies.add(own) && outcome(&copies) == before && !own.has_local_backups,
+        Some((stated @ Copies { open_intervals: None, has_local_backups: false, .. }, Clarity::Whole)) => {
+            copies.add(stated) && outcome(&copies) == before
+        }
         _ => text.is_empty() || words(text) == ["yes"],
     };
     repeats && !has_mark(text)

@@ -41,6 +41,8 @@ pub(super) struct Copies {
     pub is_automatic: bool,
     pub is_log_shipping: bool,
     pub has_local_backups: bool,
+    /// The shortest and the longest interval of its backups, if it is open which of them leave the site.
+    pub open_intervals: Option<[Span; 2]>,
 }
 
 /// How well a description was understood.
@@ -98,13 +100,13 @@ impl Copies {
         let of = |method| Vec::from_iter(clauses.iter().filter(|clause| clause.method == Some(method)));
         let [replicas, backups, logs] = [Method::Replica, Method::Backups, Method::Logs].map(of);
         let has_local_backups = !backups.is_empty() && backups.iter().all(|clause| clause.is_local());
-        let mut copies = Self {
-            replica: statement(&replicas, false, &mut clarity),
-            backups: statement(&backups, has_local_backups, &mut clarity),
-            logs: statement(&logs, has_local_backups, &mut clarity),
-            has_local_backups,
-            ..Self::default()
-        };
+        let (replica, open_lags) = statement(&replicas, false, &mut clarity);
+        let (backups, open_intervals) = statement(&backups, has_local_backups, &mut clarity);
+        let (logs, open_logs) = statement(&logs, has_local_backups, &mut clarity);
+        if open_lags.or(open_logs).is_some() {
+            clarity = clarity.max(Clarity::Partial);
+        }
+        let mut copies = Self { replica, backups, logs, has_local_backups, open_intervals, ..Self::default() };
         if clauses.iter().any(Clause::denies_all) {
             if copies.has_backups() {
                 clarity = clarity.max(Clarity::Partial);
@@ -164,31 +166,30 @@ impl Copies {
     }
 }
 
-/// What the clauses about one method say together. Local copies count only if `may_be_local`.
-fn statement(clauses: &[&Clause], may_be_local: bool, clarity: &mut Clarity) -> Statement {
+/// What the clauses about one method say together. Local copies count only if `may_be_local`. With the
+/// shortest and the longest time, if either may be the one that counts.
+fn statement(clauses: &[&Clause], may_be_local: bool, clarity: &mut Clarity) -> (Statement, Option<[Span; 2]>) {
     let counted = Vec::from_iter(clauses.iter().filter(|clause| may_be_local || !clause.is_local()));
     let is_void = |clause: &&Clause| clause.is_denied() || clause.is_out_of_service() || clause.only_keeps_logs();
     if clauses.is_empty() {
-        return Statement::Unstated;
+        return (Statement::Unstated, None);
     } else if clauses.iter().all(|clause| clause.is_denied()) {
-        return Statement::Absent;
+        return (Statement::Absent, None);
     } else if counted.is_empty() || clauses.iter().any(is_void) {
         *clarity = Clarity::Void;
-        return Statement::Absent;
+        return (Statement::Absent, None);
     }
     let mut timed = Vec::from_iter(counted.iter().filter_map(|clause| Some((clause.period()?, clause))));
     timed.sort_by(|one, other| one.0.0.total_cmp(&other.0.0));
     let (Some(&(shortest, first)), Some(&(longest, _))) = (timed.first(), timed.last()) else {
-        return Statement::Present(None);
+        return (Statement::Present(None), None);
     };
     // In `Daily incremental, tapes sent offsite weekly`, the increments are taken to stay in the site.
     let offsite = timed.iter().find(|(_, clause)| clause.is_offsite()).map(|(period, _)| *period);
     let period = if first.method == Some(Method::Backups) { offsite.unwrap_or(shortest) } else { longest };
     // Increments go where their full backup goes. Of other schedules, it is open which leave the site.
-    if shortest != longest && !(period == shortest && (first.is_incremental() || first.is_offsite())) {
-        *clarity = Clarity::Partial.max(*clarity);
-    }
-    Statement::every(period)
+    let is_open = shortest != longest && !(period == shortest && (first.is_incremental() || first.is_offsite()));
+    (Statement::every(period), is_open.then_some([shortest, longest]))
 }
 
 /// The method that a column of protections is about, so that its cells need not repeat it.
