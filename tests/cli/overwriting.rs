@@ -175,6 +175,23 @@ fn an_edited_report_and_a_foreign_diagram_are_kept() {
 #[cfg(feature = "charts")]
 #[test]
 #[ignore = "slow: run with --include-ignored"]
+fn only_a_foreign_picture_needs_force() {
+    let directory = temp_dir();
+    let result = crate::support::argument("tests/compat/v0.8/run.json");
+    let screenshot = b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x01\0\0\0\x01\x08\x06\0\0\0\x1f\x15\xc4\x89\0\0\0\x01sRGB";
+    for (file, foreign) in [("a.svg", &b"<svg width=\"9\"><circle r=\"4\"/></svg>"[..]), ("a.png", screenshot)] {
+        let line = format!("chart {result} -o {file}");
+        fs::write(directory.path().join(file), foreign).expect("writable");
+        assert_says(&hadr_in(directory.path(), &line).exits(1).stderr, &["`--force`"]);
+        assert_eq!(fs::read(directory.path().join(file)).expect("kept"), foreign);
+        hadr_in(directory.path(), &format!("{line} --force")).exits(0);
+        hadr_in(directory.path(), &line).exits(0);
+    }
+}
+
+#[cfg(feature = "charts")]
+#[test]
+#[ignore = "slow: run with --include-ignored"]
 fn every_output_can_be_written_again() {
     let directory = temp_dir();
     let report = |study: &str, outputs: &str| {

@@ -70,9 +70,22 @@ pub fn worth_keeping(file: &Path) -> Option<&'static str> {
         let is_unedited = fs::read(file).is_ok_and(|whole| is_unedited_workbook(&whole));
         (!is_unedited).then_some("was saved by another program")
     } else {
-        let is_foreign = may_hold_data(&suffix, &text) && !is_own_output(text.trim());
+        let is_foreign = match &*suffix {
+            "svg" | "png" => !is_own_picture(&bytes),
+            _ => may_hold_data(&suffix, &text) && !is_own_output(text.trim()),
+        };
         is_foreign.then_some("already exists, and is not an unedited output of hadr")
     }
+}
+
+/// Every release begins an SVG with its size and its background, and writes a PNG without transparency or metadata.
+fn is_own_picture(bytes: &[u8]) -> bool {
+    const RGB: [u8; 2] = [8, 2];
+    if bytes.starts_with(b"\x89PNG") {
+        return bytes.get(24..26) == Some(&RGB) && matches!(bytes.get(37..41), Some(b"IDAT" | b"iTXt"));
+    }
+    let second_line = bytes.split(|byte| *byte == b'\n').nth(1).unwrap_or_default();
+    bytes.starts_with(b"<svg width=") && second_line.starts_with(b"<rect x=\"0\" y=\"0\"")
 }
 
 /// Whether a text has the words of a drill's header, but cannot be read as one, so that it may be filled in.
@@ -113,7 +126,7 @@ fn may_hold_data(suffix: &str, text: &str) -> bool {
     let is_json = text.starts_with(['{', '[']) && text[1..].trim_start().starts_with(['"', '{', '[']);
     let has_markdown_table = text.lines().any(|line| line.contains("-|") || line.starts_with("| --"));
     let lines = Vec::from_iter(text.lines().filter(|line| !line.trim().is_empty()).take(100));
-    let is_picture = suffix == "png" || text.starts_with("‰PNG");
+    let is_picture = text.starts_with("‰PNG");
     !is_picture
         && (is_json || has_markdown_table || 2 * lines.iter().filter(|line| is_record(line)).count() > lines.len())
 }
