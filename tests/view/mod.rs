@@ -54,6 +54,7 @@ mod remarks;
 mod screens;
 #[cfg(feature = "charts")]
 mod slides;
+mod spelling;
 mod summary;
 #[cfg(feature = "charts")]
 mod svg;

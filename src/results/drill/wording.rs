@@ -60,6 +60,7 @@ impl Wording {
         let text = text.split_once(" (\"").map_or(text, |(orders, _)| orders);
         // Until 0.4, a restore was named after its start.
         let text = folded(&reword_old_step(&folded(text))).replace(" starts restoring ", " restores ");
+        let text = with_hyphens(&text);
         let words: Vec<&str> = text.split(' ').collect();
         let verb = (1..words.len()).find(|&index| VERBS.contains(&words[index])).unwrap_or(0);
         let action = current_action(&words[verb..].join(" "));
@@ -81,7 +82,7 @@ impl Wording {
             .task
             .split(" and ")
             .filter_map(|order| order.strip_prefix("restores ").or(order.strip_prefix("fails over ")));
-        objects.any(|object| object == folded(service))
+        objects.any(|object| object == with_hyphens(&folded(service)))
     }
 
     /// Whether the action names a part of its scenario.
@@ -92,6 +93,11 @@ impl Wording {
     pub fn reads_like(&self, other: &Self) -> bool {
         self.person == other.person && self.action == other.action
     }
+}
+
+/// A plan shows the service `AS-400` as `AS/400`, if that is its title.
+fn with_hyphens(text: &str) -> String {
+    text.replace(['/', '@'], "-")
 }
 
 fn current_action(action: &str) -> String {

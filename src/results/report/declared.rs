@@ -33,6 +33,13 @@ impl Report {
         self.extension().declared.as_ref().map_or(&[], |declared| &declared.replicated)
     }
 
+    /// The name and the `title` of each service that has one.
+    #[doc(hidden)]
+    pub fn service_titles(&self) -> impl Iterator<Item = (&str, &str)> {
+        let titles = self.extension().declared.iter().flat_map(|declared| &declared.titles);
+        titles.map(|(name, title)| (name.as_str(), title.as_str()))
+    }
+
     /// None for the 0 that an import writes for a target that it cannot read. A true 0 is also among the `details`.
     #[doc(hidden)]
     pub fn stated_limit(&self, objective: &Verdict) -> Option<f64> {

@@ -43,7 +43,7 @@ impl<'a> Chart<'a> {
 
     /// Whether `of` is this name.
     pub(super) fn is_of(&self, name: &str) -> bool {
-        self.of.is_some_and(|of| same_name(of, name))
+        self.of.is_some_and(|of| same_name(of, name) || same_name(&of.replace(['/', '@'], "-"), name))
     }
 
     /// Whether `of` is this pool, with or without its place.

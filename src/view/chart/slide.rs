@@ -7,6 +7,7 @@ use super::letters::{INK, Letters, SOFT};
 use super::palette::OCHER;
 use super::paper::{At, Paper};
 use crate::designs::scorecards::mark_meaning;
+use crate::format::spelling::Spelling;
 use crate::format::terms;
 use hadr_core::phrase::{one_line, plural};
 use hadr_results::comparison::series::Series;
@@ -79,6 +80,7 @@ pub(super) struct Slide {
     requirements: Vec<String>,
     is_any_conditional: bool,
     guesses: usize,
+    spelling: Spelling,
 }
 
 impl Slide {
@@ -92,6 +94,7 @@ impl Slide {
             subtitle: parts.join(" · "),
             requirements: requirements(report),
             guesses: questions(report).len(),
+            spelling: Spelling::of(report),
             ..Self::default()
         }
     }
@@ -145,7 +148,7 @@ impl Slide {
 
     /// All but the body, for a picture of this height.
     pub fn paper(&self, height: f64) -> Paper {
-        let mut paper = Paper::default();
+        let mut paper = Paper::new(self.spelling.clone());
         self.draw_header(&mut paper);
         self.draw_footer(height - f64::from(FOOTER), &mut paper);
         paper

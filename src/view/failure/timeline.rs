@@ -2,6 +2,7 @@
 
 use super::load;
 use super::which::which;
+use crate::format::spelling::Spelling;
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms::failure_with_time;
@@ -36,7 +37,7 @@ impl TextStyle {
             );
             text += &self.paragraph(Ink::Faint, &note, 2);
         }
-        Ok(text)
+        Ok(Spelling::of(report).apply(&text))
     }
 }
 

@@ -3,6 +3,7 @@
 
 use super::{objectives, remarks};
 use crate::failure::scope;
+use crate::format::spelling::Spelling;
 use crate::format::style::TextStyle;
 use crate::format::table::Ink;
 use crate::format::terms;
@@ -32,7 +33,7 @@ impl TextStyle {
         if explanation.report.interrupted {
             parts.push("note: the run was interrupted, so this is incomplete\n".into());
         }
-        parts.join("\n")
+        Spelling::of(&explanation.report).apply(&parts.join("\n"))
     }
 }
 

@@ -3,6 +3,7 @@
 use super::{Outline, Section, Topic};
 use crate::format::block::{Block, Detail, Setting, omitted_failures, omitted_parts, within};
 use crate::format::markup::Backticks;
+use crate::format::spelling::Spelling;
 use crate::format::table::Ink;
 use hadr_results::Report;
 
@@ -16,11 +17,12 @@ const PART_BYTES: [usize; 5] = [COMMENT_BYTES, 16_000, 8_000, 3_000, 0];
 /// and a large report is shortened to fit a pull-request comment.
 pub fn markdown(report: &Report) -> String {
     let backticks = Backticks::of(report);
+    let spelling = Spelling::of(report).escaped(|name| backticks.markdown(name));
     let mut text = String::new();
     for rows in TABLE_ROWS {
         let outline = Outline::new(report, Detail::Rows(rows));
         for part_bytes in PART_BYTES {
-            text = Markdown { part_bytes, backticks }.outline(&outline);
+            text = spelling.apply(&Markdown { part_bytes, backticks }.outline(&outline));
             if text.len() <= COMMENT_BYTES {
                 return text;
             }

@@ -3,6 +3,7 @@
 use super::{Outline, sensitivity_of};
 use crate::annual::sampling::warnings;
 use crate::format::block::{Block, Detail};
+use crate::format::spelling::Spelling;
 use crate::format::style::TextStyle;
 use crate::format::terminal::Terminal;
 use hadr_results::failure::label::{BASELINE, BEFORE};
@@ -19,7 +20,7 @@ impl TextStyle {
             terminal.section(section.heading);
             terminal.blocks(&section.blocks);
         }
-        format!("{}\n{}\n", terminal.finish(), outline.footer)
+        format!("{}\n{}\n", Spelling::of(report).apply(&terminal.finish()), outline.footer)
     }
 
     /// The screen of the study that a saved result comes from.
@@ -89,7 +90,7 @@ impl TextStyle {
 
     /// The title, the blocks, and the caveats of the annual estimate.
     fn screen(self, report: &Report, blocks: &[Block]) -> String {
-        self.write(self.title(report), blocks) + &warnings(report, self)
+        Spelling::of(report).apply(&(self.write(self.title(report), blocks) + &warnings(report, self)))
     }
 
     fn detail(self) -> Detail {

@@ -1,6 +1,7 @@
 //! The table of applications as JSON for the interactive page. `player/types.js` describes it.
 
 use crate::format::markup::Backticks;
+use crate::format::spelling::Spelling;
 use crate::format::terms;
 use crate::objective::estate::Estate;
 use crate::objective::summary::Summary;
@@ -17,6 +18,7 @@ pub fn explained_estate(report: &Report) -> Value {
         return Value::Null;
     };
     let backticks = Backticks::of(report);
+    let spelling = Spelling::of(report);
     let mut rows = Vec::new();
     for application in &applications {
         let mut row = row(application);
@@ -24,8 +26,9 @@ pub fn explained_estate(report: &Report) -> Value {
         row["stages"] = recovery(report, application).map(stages).unwrap_or_default().into();
         rows.push(row);
     }
-    for reason in questions.iter_mut().filter_map(|question| question.reason.as_mut()) {
-        *reason = backticks.to_quotes(reason);
+    for question in &mut questions {
+        question.text = spelling.apply(&question.text);
+        question.reason = question.reason.as_ref().map(|reason| backticks.to_quotes(reason));
     }
     json!({
         "verdict": headline.verdict,
@@ -33,7 +36,7 @@ pub fn explained_estate(report: &Report) -> Value {
         "detail": headline.detail,
         "applications": rows,
         "questions": questions,
-        "remarks": Vec::from_iter(remarks.iter().map(|text| backticks.to_quotes(text))),
+        "remarks": Vec::from_iter(remarks.iter().map(|text| backticks.to_quotes(&spelling.apply(text)))),
         "requirements": estate::requirements(report),
     })
 }
@@ -44,6 +47,7 @@ pub(super) fn row(application: &Application) -> Value {
     let mark = if *is_conditional { "*" } else { "" };
     json!({
         "name": name,
+        "label": application.label(),
         "tier": tier,
         "verdict": verdict,
         "word": verdict.map(|held| format!("{}{mark}", terms::verdict(held).0)),

@@ -4,6 +4,7 @@
 
 use super::estate;
 use crate::format::markup::Backticks;
+use crate::format::spelling::Spelling;
 use crate::format::terms;
 use crate::objective::conditions::Conditions;
 use crate::objective::summary::{Judgment, Summary};
@@ -43,10 +44,11 @@ pub fn explained_verdicts(report: &Report) -> (Value, Vec<String>) {
 /// Those that meet an objective come before those for the whole estate, which may only help.
 pub fn explained_fixes(Explanation { report, objectives, estate_fixes, .. }: &Explanation) -> Value {
     let backticks = Backticks::of(report);
+    let spelling = Spelling::of(report);
     let describe = |fix: &Fix, verified: String| {
         json!({
-            "proposal": backticks.to_quotes(&sentence(&explanation::proposal(fix))),
-            "summary": backticks.to_quotes(&fix.summary),
+            "proposal": backticks.to_quotes(&spelling.apply(&sentence(&explanation::proposal(fix)))),
+            "summary": backticks.to_quotes(&spelling.apply(&fix.summary)),
             "is_requirement": fix.is_requirement,
             "applications": fix.applications.iter().map(estate::row).collect::<Vec<_>>(),
             "verified": verified,

@@ -12,6 +12,7 @@ use crate::failure::timeline::{self, events, impact_sentence};
 use crate::failure::which::which;
 use crate::format::block::Detail;
 use crate::format::markup::Backticks;
+use crate::format::spelling::Spelling;
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
@@ -164,7 +165,11 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
             parts.extend([writer.marked(&heading, ["## ", ""]), body]);
         }
     }
-    Ok(parts.join("\n"))
+    let spelling = match writer {
+        Writer::Markdown(backticks) => Spelling::of(report).escaped(|name| backticks.markdown(name)),
+        Writer::Text(_) => Spelling::of(report),
+    };
+    Ok(spelling.apply(&parts.join("\n")))
 }
 
 /// The headline after the words `lead`, the applications, and what qualifies them.
@@ -304,7 +309,11 @@ fn compare_with_drill(report: &Report, failure: &Loss, matching: &Matching, writ
         }
         parts.extend([writer.paragraph("These rows match no step, or are ambiguous:"), writer.table(&table)]);
     }
-    Ok(parts.join("\n"))
+    let spelling = match writer {
+        Writer::Markdown(backticks) => Spelling::of(report).escaped(|name| backticks.markdown(name)),
+        Writer::Text(_) => Spelling::of(report),
+    };
+    Ok(spelling.apply(&parts.join("\n")))
 }
 
 pub(crate) struct DrilledStep<'a> {

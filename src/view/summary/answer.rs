@@ -5,6 +5,7 @@ use super::consequences::{self, Pools};
 use crate::annual::{data_risk, sampling, year};
 use crate::designs::{comparison, variants};
 use crate::format::block::REST;
+use crate::format::spelling::Spelling;
 use crate::format::style::TextStyle;
 use crate::format::table::Ink;
 use crate::format::terms;
@@ -57,7 +58,7 @@ impl TextStyle {
         let body = sections.join("\n");
         let footer = self.scope(report) + &hints;
         let gap = if body.lines().count() + footer.lines().count() < SCREEN_LINES { "\n" } else { "" };
-        body + gap + &footer
+        Spelling::of(report).apply(&(body + gap + &footer))
     }
 
     fn annual_figures(self, report: &Report, summary: &Summary) -> String {

@@ -1,9 +1,11 @@
 //! The workbook of a recovery plan. Its sheet of steps is filled in at a drill, and read back.
 
+use super::sheet::Value;
 use super::sheet::{Record, Sheet, Unit};
 use super::summary::{self, Line};
 use super::{applications, assumptions, failures, load, verdicts, xlsx};
 use crate::failure::timeline::impact_sentence;
+use crate::format::spelling::Spelling;
 use crate::format::table::Ink;
 use crate::objective::estate::Estate;
 use crate::objective::remarks::Selection;
@@ -69,7 +71,14 @@ pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[Measured]) ->
     sheets.push(failures::sheet(&failures));
     sheets.extend(load::sheets(report, &failures));
     sheets.push(assumptions::sheet(report));
-    xlsx::write(&summary::prepend(report, lines, sheets))
+    let mut sheets = summary::prepend(report, lines, sheets);
+    let spelling = Spelling::of(report);
+    for (_, value) in sheets.iter_mut().flat_map(|sheet| &mut sheet.records).flat_map(|record| &mut record.0) {
+        if let Value::Text(text, _) = value {
+            *text = spelling.apply(text);
+        }
+    }
+    xlsx::write(&sheets)
 }
 
 /// The first headers are those of a drill sheet in CSV.

@@ -37,7 +37,13 @@ impl Tile {
         let is_conditional = application.is_some_and(|application| application.is_conditional);
         let word = verdict.map_or("", |held| verdict_word(held, is_conditional));
         let figure = application.map(deciding_figure).unwrap_or_default();
-        Self { name: name.into(), verdict, word, figure, place: place(name, scene) }
+        Self {
+            name: application.map_or(name, Application::label).into(),
+            verdict,
+            word,
+            figure,
+            place: place(name, scene),
+        }
     }
 
     /// With as many lines as its height allows.

@@ -151,9 +151,9 @@ export class ApplicationPane {
   }
 
   /** @param {Application} application */
-  details({ name, sentences, stages, when }) {
+  details({ name, label, sentences, stages, when }) {
     const close = button("plain", () => this.select(""), "✕");
-    const head = element("div", "actions", element("h4", "", name), labeled(close, `Close ${name}`));
+    const head = element("div", "actions", element("h4", "", label), labeled(close, `Close ${label}`));
     const bar = element("div", "stages");
     const figures = element("div", "figured", ...sentences.map((text) => element("p", "", text)), bar);
     for (const { activity, seconds, text } of stages) {
@@ -172,7 +172,7 @@ export class ApplicationPane {
     const diagram = button("plain", () => this.host.showChart("diagram", name), "Show what it needs");
     const replay = when ? button("plain", () => this.host.watch(when), "Watch the recovery") : "";
     section.append(element("div", "actions", diagram, replay));
-    return labeled(section, name);
+    return labeled(section, label);
   }
 
   /** @param {Estate["requirements"]} requirements */

@@ -74,8 +74,8 @@ export class Gallery {
     if (this.hasEstate) return;
     this.hasEstate = true;
     const chosen = this.application.value;
-    const names = applications.map(({ name }) => name).sort((a, b) => a.localeCompare(b));
-    const options = names.map((name) => new Option(name, name, false, name === chosen));
+    const sorted = applications.toSorted((a, b) => a.label.localeCompare(b.label));
+    const options = sorted.map(({ name, label }) => new Option(label, name, false, name === chosen));
     this.application.replaceChildren(new Option("all applications", ""), ...options);
     this.subject.hidden = false;
   }

@@ -59,7 +59,7 @@ export class Proposals {
   section(applications, selected) {
     if (failingNames(applications).length === 0) return "";
     const search = this.searches.get(selected?.name ?? "");
-    const head = element("div", "actions", element("h4", "", `Fixes for ${selected?.name ?? "the whole plan"}`));
+    const head = element("div", "actions", element("h4", "", `Fixes for ${selected?.label ?? "the whole plan"}`));
     if (!search || search.problem) head.append(button("action primary", () => this.search(selected), "Find fixes"));
     let note = search?.problem ?? "";
     if (search?.isRunning) note = "Trying changes, and verifying each…";

@@ -57,11 +57,11 @@ export function applicationTable(state) {
  * @param {Application} application
  * @param {TableState} state
  */
-function applicationRow({ name, tier, verdict, word, rto, rpo, wait }, { preview, selected, cell, select }) {
+function applicationRow({ name, label, tier, verdict, word, rto, rpo, wait }, { preview, selected, cell, select }) {
   const fixed = preview?.find((other) => other.name === name);
   /** @type {(field: Field, text?: string) => HTMLElement} */
   const input = (field, text = "") => element("td", `input of-${field}`, cell?.(name, field) ?? text);
-  const opener = labeled(element("button", "", name), name);
+  const opener = labeled(element("button", "", label), label);
   const row = element(
     "tr",
     "",

@@ -211,6 +211,7 @@
 /**
  * @typedef {object} Application
  * @property {string} name
+ * @property {string} label What people call it.
  * @property {number | null} tier
  * @property {Verdict | null} verdict
  * @property {string | null} word With `*` if it has conditions.

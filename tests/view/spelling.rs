@@ -1,0 +1,39 @@
+//! Views show `SAP S/4HANA`, and keep `SAP S-4HANA` wherever a reader may type it.
+
+use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
+use std::fs;
+
+const LIST: &str =
+    "Name,RTO,Recovery,Needs\nSAP S/4HANA,2 h,4 h,R&D/QA\nR&D/QA,9 h,1 h\na,20 h,1 h\nb,20 h,1 h\nc,20 h,1 h";
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn every_view_spells_a_name_as_the_list_does() {
+    let folder = temp_dir();
+    let hadr = |line: &str| hadr_in(folder.path(), line);
+    fs::write(folder.path().join("a.csv"), LIST).unwrap();
+    hadr("import a.csv -o a.yaml").exits(0);
+    hadr("run a.yaml -P study.year.trials=2 -o a.json");
+    let mut views = vec!["report a.json -o a.txt", "report a.json -o a.md", "plan a.yaml -o plan.md"];
+    if cfg!(feature = "charts") {
+        views.extend(["chart a.json objectives -o a.svg", "chart a.json causes -o a.svg", "show a.json -o a.svg"]);
+    }
+    for line in views {
+        hadr(line).exits(0);
+        let text = read_text(folder.path().join(line.rsplit(' ').next().unwrap()));
+        assert!(text.contains("SAP S/4HANA") || text.contains("D/QA"), "{line}");
+        assert_omits(
+            &text,
+            &["services.SAP S/4HANA", "S-4HANA users", "restores SAP S-4HANA", "of SAP S-4HANA", "D-QA users"],
+        );
+    }
+    assert_says(&read_text(folder.path().join("a.json")), &["\"SAP S-4HANA\""]);
+    assert_says(&hadr("explain a.yaml").stdout, &["RTO of SAP S/4HANA", "services.R&D-QA.", "FILE \"SAP S-4HANA\""]);
+
+    fs::write(folder.path().join("drill.csv"), "what,measured\nteam restores SAP S/4HANA,17 h").unwrap();
+    let compared = hadr("plan a.yaml --measured drill.csv").stdout;
+    assert!(
+        compared.lines().any(|line| line.contains("restores SAP S/4HANA") && line.contains("17:00:00")),
+        "{compared}"
+    );
+}
