@@ -41,7 +41,7 @@ fn row(design: &Design, name: &str) -> BTreeMap<Field, Value> {
     let duration = |span: Span| json!({"value": span.to_string(), "text": hours(span.0)});
     let mut row = BTreeMap::new();
     row.insert(Field::Tier, plain(service.tier.map(|tier| tier.to_string()).unwrap_or_default()));
-    row.insert(Field::Protection, protection::cell(service));
+    row.insert(Field::Protection, protection::cell(&design.scenario, name));
     row.extend(needs(service).map(|names| (Field::Needs, plain(names.join(SEPARATOR)))));
     for (field, kind) in [(Field::Rto, "rto"), (Field::Rpo, "rpo")] {
         if targets::is_editable(design, name, kind) {

@@ -2,13 +2,17 @@
 
 use crate::guesses;
 use crate::revision::{BY_HAND, Revision, setting};
+use hadr_core::seconds::HOUR;
 use hadr_core::value::{Law, Span};
+use hadr_scenario::Scenario;
 use hadr_scenario::model::Service;
 use hadr_scenario::syntax::draft::scalar;
 use serde_json::{Value, json};
 
 const REPLICATION: &str = "Replication";
 const BACKUP: &str = "Backup";
+const NONE: &str = "None";
+const GUESSED_WORK: Span = Span(4.0 * HOUR);
 const GUESSED_LAG: &str = "1 h";
 const GUESSED_INTERVAL: &str = "24 h";
 
@@ -19,9 +23,11 @@ struct Recovery<'a> {
     site: &'a str,
 }
 
-pub(crate) fn cell(service: &Service) -> Value {
+pub(crate) fn cell(scenario: &Scenario, application: &str) -> Value {
+    let service = &scenario.services[application];
     let options = [REPLICATION, BACKUP].map(|name| json!({"value": name, "text": name}));
-    json!({"value": name(service), "text": name(service), "options": options, "is_fixed": recovery(service).is_none()})
+    let is_fixed = recovery(service).or_else(|| first_recovery(scenario, application)).is_none();
+    json!({"value": name(service), "text": name(service), "options": options, "is_fixed": is_fixed})
 }
 
 fn name(service: &Service) -> &'static str {
@@ -32,7 +38,7 @@ fn name(service: &Service) -> &'static str {
         Some(_) => "Standby",
         None if !service.copies.is_empty() => "Copy",
         None if !service.backups.is_empty() => BACKUP,
-        None => "None",
+        None => NONE,
     }
 }
 
@@ -47,13 +53,31 @@ fn recovery(service: &Service) -> Option<Recovery<'_>> {
     Some(Recovery { team, work: *work, site })
 }
 
+/// For a guest without protection: the people and the second site of another in its site, if possible of its own team.
+fn first_recovery<'a>(scenario: &'a Scenario, application: &str) -> Option<Recovery<'a>> {
+    let service = &scenario.services[application];
+    if name(service) != NONE || service.runs_on.is_none() {
+        return None;
+    }
+    let team = |application: &str| scenario.service_details(application).and_then(|details| details.get("team"));
+    let neighbors = scenario.services.iter().filter(|(_, other)| other.places.first() == service.places.first());
+    let recoveries = neighbors.filter_map(|(other, spec)| Some((team(other) != team(application), recovery(spec)?)));
+    let (_, recovery) = recoveries.min_by_key(|(is_of_other_team, _)| *is_of_other_team)?;
+    Some(Recovery { work: GUESSED_WORK, ..recovery })
+}
+
 /// The work keeps its length. Nobody has tested the new method, so its values are guesses.
 pub(crate) fn set(mut revision: Revision, application: &str, method: &str) -> Result<Revision, String> {
-    let service = revision.design.scenario.services[application].clone();
-    let Recovery { team, work, site } = recovery(&service).ok_or(BY_HAND)?;
+    let scenario = revision.design.scenario.clone();
+    let service = &scenario.services[application];
+    let Recovery { team, work, site } =
+        recovery(service).or_else(|| first_recovery(&scenario, application)).ok_or(BY_HAND)?;
     let path = |key: &str| format!("services.{application}.{key}");
     let team = scalar(team);
     let mut values = vec![("stored_on", "local".to_owned())];
+    if let [only] = &service.places[..] {
+        values.push(("in", format!("[{}, {}]", scalar(only), scalar(site))));
+    }
     let mut guessed = Vec::new();
     if method == REPLICATION {
         let replica = format!("failback: immediate, replication: {{asynchronous: {{lag: {GUESSED_LAG}}}}}");

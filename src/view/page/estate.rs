@@ -23,7 +23,8 @@ pub fn explained_estate(report: &Report) -> Value {
     for application in &applications {
         let mut row = row(application);
         row["sentences"] = sentences(application).iter().map(|text| backticks.to_quotes(text)).collect();
-        row["stages"] = recovery(report, application).map(stages).unwrap_or_default().into();
+        row["stages"] =
+            recovery(report, application).map(|recovery| stages(report, recovery)).unwrap_or_default().into();
         rows.push(row);
     }
     for question in &mut questions {
@@ -98,7 +99,7 @@ fn recovery<'a>(report: &'a Report, application: &Application) -> Option<&'a Ser
 }
 
 /// The total of each activity, in the order in which they begin.
-fn stages(recovery: &ServiceRecovery) -> Vec<Value> {
+fn stages(report: &Report, recovery: &ServiceRecovery) -> Vec<Value> {
     let mut totals: Vec<(Activity, f64)> = Vec::new();
     for &(start, end, activity) in &recovery.stages {
         match totals.iter_mut().find(|(known, _)| *known == activity) {
@@ -106,6 +107,13 @@ fn stages(recovery: &ServiceRecovery) -> Vec<Value> {
             None => totals.push((activity, end - start)),
         }
     }
-    let stage = |(activity, seconds)| json!({"activity": activity, "seconds": seconds, "text": hours(seconds)});
+    // The longest wait may instead be for a team or a link.
+    let mut services = report.topology.iter().flat_map(|topology| &topology.services);
+    let dependency = services.find(|service| Some(&service.name) == recovery.waited_for.as_ref());
+    let stage = |(activity, seconds)| {
+        let subject = if activity == Activity::Dependency { dependency } else { None };
+        let subject = subject.map(|service| Spelling::of(report).apply(&service.name));
+        json!({"activity": activity, "seconds": seconds, "text": hours(seconds), "subject": subject})
+    };
     totals.into_iter().map(stage).collect()
 }

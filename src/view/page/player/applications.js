@@ -156,13 +156,12 @@ export class ApplicationPane {
     const head = element("div", "actions", element("h4", "", label), labeled(close, `Close ${label}`));
     const bar = element("div", "stages");
     const figures = element("div", "figured", ...sentences.map((text) => element("p", "", text)), bar);
-    for (const { activity, seconds, text } of stages) {
+    for (const { activity, seconds, text, subject } of stages) {
       const part = element("span", activity);
       part.style.flexGrow = String(seconds);
       bar.append(part);
-      figures.append(
-        element("p", `stage-key ${activity}`, ACTIVITY_LABELS[activity] ?? activity, element("b", "", text)),
-      );
+      const key = `${ACTIVITY_LABELS[activity] ?? activity}${subject ? `, mostly ${subject}` : ""}`;
+      figures.append(element("p", `stage-key ${activity}`, key, element("b", "", text)));
     }
     const section = element("section", "panel", head, figures);
     for (const field of /** @type {const} */ (["lag", "interval", "needs"])) {
@@ -194,11 +193,7 @@ export class ApplicationPane {
   /** @param {string[]} remarks */
   notes(remarks) {
     if (remarks.length === 0 && !this.warnings) return "";
-    const summary = element(
-      "summary",
-      "",
-      this.warnings ? "Warnings and other conditions" : "Other conditions and notes",
-    );
+    const summary = element("summary", "", `Other conditions and notes${this.warnings ? ", with warnings" : ""}`);
     const texts = remarks.map((text) => element("p", "caveat", text));
     return element("section", "panel", element("details", "", summary, ...texts, element("pre", "", this.warnings)));
   }

@@ -220,7 +220,7 @@
  * @property {string} wait
  * @property {string | null} when
  * @property {string[]} sentences
- * @property {{activity: string, seconds: number, text: string}[]} stages
+ * @property {{activity: string, seconds: number, text: string, subject: string | null}[]} stages
  */
 
 /**
