@@ -59,7 +59,7 @@ fn every_picture_of_25_imported_applications_has_letters_of_10_points() {
         assert_says(&svg.texts()[0].content, &[" users)", "on guessed values"]);
         assert_says(&svg.words(), &["SLA 99.9%"]);
     }
-    assert_says(&load.words(), &["from 8,210 users to 0 users, then 8,210 users"]);
+    assert_omits(&load.words(), &["8,210 users"]);
 
     let mut all = vec![map, recovery, causes, exceedance, load];
     let others = [chart.changes(&report, &[]), chart.objectives(), chart.losses(), chart.timeline(None)];

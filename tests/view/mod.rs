@@ -39,6 +39,8 @@ mod headline;
 #[cfg(feature = "charts")]
 mod hidden_misses;
 #[cfg(feature = "charts")]
+mod list_charts;
+#[cfg(feature = "charts")]
 mod load_chart;
 #[cfg(feature = "charts")]
 mod losses_chart;

@@ -193,7 +193,11 @@ fn the_charts_of_each_shipped_scenario_draw_their_titles() {
             let words = slide.texts().into_iter().filter(|text| {
                 ["PASS", "FAIL", "UNTESTED", "INCONCLUSIVE"].contains(&text.content.trim_end_matches('*'))
             });
-            assert_eq!(words.count(), report.objectives.len());
+            // An estate has a row for each application, and counts the passes that do not fit.
+            let is_estate = hadr_results::estate::is_estate(report);
+            let rows = |objective| if is_estate { report.service_figures(objective).len().max(1) } else { 1 };
+            let hidden = report.objectives.iter().map(rows).sum::<usize>() - words.count();
+            assert!(hidden == 0 || is_estate && slide.words().contains(&format!("not shown: {hidden} more objective")));
         }
         // Durations are lengths on the axis of time.
         Svg::new(chart(report).timeline(None));

@@ -20,6 +20,8 @@ pub enum Kind {
     Load,
     /// When each service with an RTO is back after a failure, and what it waited for
     Recovery,
+    /// The verdicts of applications by tier, the largest gaps with owner and last test, and what they rest on
+    Summary,
     /// Before and after: the recovery of each service in two designs, against its RTO
     Changes,
     /// Downtime per year against the target
@@ -72,6 +74,7 @@ impl Kind {
             Self::Timeline => chart.timeline(when),
             Self::Load => chart.load(when),
             Self::Recovery => chart.recovery(when),
+            Self::Summary => chart.summary(),
             Self::Changes => Err("this chart needs an earlier design: name it with `--before`, or change a scenario with `-P` or `--variant`".into()),
             Self::Designs => chart.designs(),
             Self::Availability => chart.availability(full),

@@ -10,7 +10,9 @@ mod main_wait;
 mod questions;
 mod topics;
 
-pub use crate::report::subjects::{LEAST_APPLICATIONS, guests, is_estate, named_services, objective_label};
+pub use crate::report::subjects::{
+    LEAST_APPLICATIONS, entered_by, figure_label, guests, is_estate, is_list, named_services, objective_label,
+};
 pub use application::{Application, TargetResult, applications, applications_of};
 pub use headline::Headline;
 pub use main_wait::MainWait;

@@ -3,6 +3,7 @@
 use super::declared::Declared;
 use crate::failure::topology::{Caller, DependencyKind, Topology};
 use crate::{Held, Metric, Report, Verdict};
+use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::some_of;
 use hadr_scenario::without_place;
 use std::collections::BTreeSet;
@@ -44,10 +45,51 @@ pub fn objective_label(report: &Report, objective: &Verdict) -> String {
     let figures = report.service_figures(objective);
     let passes = |service: &String| figures.iter().any(|one| one.service == *service && one.verdict == Held::Met);
     let (passing, others): (Vec<String>, Vec<String>) = services.into_iter().partition(passes);
+    // An import also limits how long an application that survives may wait, and leaves its own RTO untested.
+    if let [figure] = figures
+        && objective.metric == Metric::TimeToRecover
+        && let Some(declared) = &report.extension().declared
+        && report
+            .objectives
+            .iter()
+            .filter(|other| other.metric == objective.metric)
+            .any(|other| declared.untested.get(&other.name).is_some_and(|services| services.contains(&figure.service)))
+    {
+        return format!("RTO for what {} needs", figure.service);
+    }
     // A verdict beside the label must not seem to be that of a service which passes.
     let shown = if others.is_empty() { passing } else { others };
-    let kind = if objective.metric == Metric::DataLost { "RPO" } else { "RTO" };
-    format!("{kind} of {}", some_of(shown, NAMED))
+    format!("{} of {}", kind(objective), some_of(shown, NAMED))
+}
+
+/// [`objective_label`] for a place beside the figure of the objective, which is that of its worst service.
+pub fn figure_label(report: &Report, objective: &Verdict) -> String {
+    let figures = report.service_figures(objective);
+    let worst = Vec::from_iter(figures.iter().filter(|one| one.value >= objective.value).map(|one| &one.service));
+    if worst.is_empty() || worst.len() == figures.len() || !is_estate(report) {
+        return objective_label(report, objective);
+    }
+    format!("{} of {} (worst of {})", kind(objective), some_of(worst, NAMED), figures.len())
+}
+
+fn kind(objective: &Verdict) -> &'static str {
+    if objective.metric == Metric::DataLost { "RPO" } else { "RTO" }
+}
+
+/// Whether it is an estate whose applications have their own user groups. The same people use many of them, so no view
+/// may add these up.
+pub fn is_list(report: &Report) -> bool {
+    let entries = report.topology.iter().flat_map(|topology| &topology.dependencies);
+    let entered = entries.filter(|one| one.kind == DependencyKind::Entry).filter_map(|entry| entry.to.first());
+    entered.map(|service| without_place(service)).collect_tree::<BTreeSet<_>>().len() >= LEAST_APPLICATIONS
+        && is_estate(report)
+}
+
+/// The service that a user group enters.
+pub fn entered_by<'a>(report: &'a Report, users: &str) -> Option<&'a str> {
+    let caller = Caller::Users(users.into());
+    let mut dependencies = report.topology.as_ref()?.dependencies.iter();
+    dependencies.find(|one| one.kind == DependencyKind::Entry && one.from == caller)?.to.first().map(String::as_str)
 }
 
 /// The services that run on hosts.

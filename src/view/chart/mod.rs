@@ -35,6 +35,7 @@ mod shortcuts;
 mod slide;
 mod stress;
 mod subject;
+mod summary;
 mod sweep;
 pub(super) mod topology;
 mod tornado;

@@ -15,7 +15,7 @@ use crate::replay::remark;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
 use hadr_core::value::Share;
-use hadr_results::estate::{is_estate, objective_label};
+use hadr_results::estate::{applications_of, is_estate, objective_label};
 use hadr_results::failure::overload::height;
 use hadr_results::failure::overload::{PoolOverload, overloads};
 use hadr_results::figure::amount::{availability, percent, time, times_beside};
@@ -82,9 +82,13 @@ impl Chart<'_> {
             if self.of.is_some() {
                 entry.remarks = all_remarks(report, judgment);
             }
-            entries.push(entry);
+            entries.extend(entry.by_application(report, judgment.objective));
         }
-        let passes = entries.split_off(shown.partition_point(|judgment| judgment.objective.verdict != Held::Met));
+        // An objective can have applications that pass and others that do not.
+        entries.shared_sort_by_key(|(verdict, _)| verdict.rank());
+        let unmet = entries.partition_point(|(verdict, _)| *verdict != Held::Met);
+        let mut entries = Vec::from_iter(entries.into_iter().map(|(_, entry)| entry));
+        let passes = entries.split_off(unmet);
         for overload in summary.notes.iter().filter_map(|note| note.overload.as_ref()) {
             entries.push(Entry::overload(report, overload));
         }
@@ -123,6 +127,35 @@ impl Entry {
             used: (objective.verdict != Held::Untested).then_some(used(objective)),
             remarks,
         }
+    }
+
+    /// In an estate, a row for each application of an objective, with its verdict. The worst keeps the remarks.
+    fn by_application(mut self, report: &Report, objective: &Verdict) -> Vec<(Held, Self)> {
+        let mut figures = report.service_figures(objective).to_vec();
+        if figures.len() < 2 || !is_estate(report) {
+            return vec![(objective.verdict, self)];
+        }
+        figures.shared_sort_by(|a, b| b.value.total_cmp(&a.value));
+        let applications = applications_of(report, &[objective]);
+        let kind = if objective.metric == Metric::DataLost { "RPO" } else { "RTO" };
+        let mut entries = Vec::new();
+        for figure in figures {
+            let application = applications.iter().find(|one| one.name == figure.service);
+            let mut judged = objective.clone();
+            (judged.value, judged.verdict) = (figure.value, figure.verdict);
+            let [result, limit] = amounts(report, &judged);
+            let entry = Self {
+                word: verdict_word(figure.verdict, application.is_some_and(|one| one.is_conditional)),
+                color: palette::of_verdict(Some(figure.verdict)),
+                name: one_line(&format!("{kind} of {}", figure.service)),
+                result,
+                limit,
+                used: (figure.verdict != Held::Untested).then_some(used(&judged)),
+                remarks: std::mem::take(&mut self.remarks),
+            };
+            entries.push((figure.verdict, entry));
+        }
+        entries
     }
 
     fn overload(report: &Report, overload: &PoolOverload) -> Self {

@@ -19,7 +19,7 @@ use hadr_results::failure::schedule::{Activity, Schedule, ServiceRecovery};
 use hadr_results::figure::amount::{hours, hours_beside};
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::{objective_entry, without_place};
-use plotters::style::RGBColor;
+use plotters::style::{RGBColor, WHITE};
 
 /// What the color of a bar stands for.
 const PARTS: [(Activity, RGBColor, &str); 6] = [
@@ -75,7 +75,7 @@ impl Chart<'_> {
                 slide.legend.push((color, name.into()));
             }
         }
-        if entries.iter().any(|entry| entry.back_after() == Some(f64::INFINITY)) {
+        if entries.iter().any(Entry::never_recovers) {
             slide.legend.push((VIOLET, "no recovery".into()));
         }
         slide.legend.push((INK, "RTO".into()));
@@ -84,12 +84,15 @@ impl Chart<'_> {
             slide.notes.push("Verdicts are on random trials of all covered failures".into());
         }
         let mut lines = lines(&entries);
-        let hidden = keep_first(&mut lines, MOST, |_, line| precedence(line.verdict()));
+        let hidden = keep_first(&mut lines, MOST, |_, line| line.entries[0].precedence());
         slide.omit_judged(
             "application",
             hidden.iter().flat_map(|line| &line.entries).map(|entry| entry.application.verdict),
         );
         let end = axis_end(&entries);
+        if entries.iter().filter_map(Entry::back_after).any(|time| time.is_finite() && time > end) {
+            slide.notes.push("broken bars continue".into());
+        }
         slide.render(self.format, |area| {
             let mut plot = table(&lines, is_whole_estate).plot(area, Scale::seconds("Time since the failure", end))?;
             positions(&lines).try_for_each(|(y, line)| line.draw(&mut plot, y, end))
@@ -170,6 +173,15 @@ impl Entry<'_> {
         self.recovery.map(|recovery| recovery.to)
     }
 
+    fn never_recovers(&self) -> bool {
+        self.back_after() == Some(f64::INFINITY)
+    }
+
+    /// The order in which entries get rows of their own.
+    fn precedence(&self) -> (bool, usize) {
+        (!self.never_recovers(), precedence(self.application.verdict))
+    }
+
     /// The seconds that its RTO counts.
     fn counted(&self) -> Option<f64> {
         self.objective.and(self.recovery).map(|recovery| recovery.to - recovery.from)
@@ -218,11 +230,13 @@ fn tally(entries: &[Entry]) -> String {
 fn last_recovery(entries: &[Entry]) -> String {
     let times: Vec<f64> = entries.iter().filter_map(Entry::back_after).collect();
     let Some(last) = times.iter().copied().reduce(f64::max) else { return String::new() };
-    match times.iter().filter(|time| time.is_infinite()).count() {
+    let lost = entries.iter().filter(|entry| entry.never_recovers()).map(|entry| cut(entry.application.label(), 30));
+    let lost = Vec::from_iter(lost);
+    match lost.len() {
         0 if entries.len() == 1 => format!("; it is back after {}", hours(last)),
         0 if entries.len() == times.len() => format!("; all are back after {}", hours(last)),
-        0 => format!("; the last tested one is back after {}", hours(last)),
-        lost => format!("; {lost} without recovery"),
+        0 => format!("; the last simulated one is back after {}", hours(last)),
+        _ => format!("; no recovery of {}", some_of(&lost, 3)),
     }
 }
 
@@ -233,8 +247,13 @@ fn lines<'a>(entries: &[Entry<'a>]) -> Vec<Line<'a>> {
     let mut grouped = Vec::new();
     if entries.len() > MOST {
         let unmet = entries.iter().filter(|entry| !matches!(entry.application.verdict, None | Some(Held::Met))).count();
-        let room = MOST.saturating_sub(together(entries.iter().copied(), are_alike).len());
-        grouped = keep_first(&mut single, unmet.min(room), |_, entry| precedence(entry.application.verdict));
+        for rows in (0..=unmet.min(MOST)).rev() {
+            single = entries.to_vec();
+            grouped = keep_first(&mut single, rows, |_, entry| entry.precedence());
+            if rows + together(grouped.iter().copied(), are_alike).len() <= MOST {
+                break;
+            }
+        }
     }
     let mut lines = Vec::new();
     for entries in single.iter().map(|entry| vec![*entry]).chain(together(grouped, are_alike)) {
@@ -247,9 +266,20 @@ fn lines<'a>(entries: &[Entry<'a>]) -> Vec<Line<'a>> {
     lines
 }
 
-/// An RTO far beyond the last recovery would squeeze all bars, and is left to the table.
+/// An RTO far beyond the last recovery would squeeze all bars, and is left to the table. So is the end of a recovery far
+/// beyond those of the first tiers.
 fn axis_end(entries: &[Entry]) -> f64 {
-    let last = entries.iter().filter_map(Entry::back_after).filter(|to| to.is_finite()).fold(0.0, f64::max);
+    /// A shortened axis is so many times as long as the first tiers need.
+    const SPAN: f64 = 4.5;
+    let recovered =
+        || entries.iter().filter_map(|entry| Some((entry, entry.back_after().filter(|to| to.is_finite())?)));
+    let last = recovered().map(|(_, to)| to).fold(0.0, f64::max);
+    let first_tier = recovered().filter_map(|(entry, _)| entry.application.tier).min().map(|tier| tier.max(1));
+    let urgent = recovered().filter(|(entry, _)| entry.application.tier.is_some_and(|tier| Some(tier) <= first_tier));
+    let urgent_end = urgent.map(|(entry, to)| to.max(entry.deadline().unwrap_or(0.0))).fold(0.0, f64::max);
+    if urgent_end > 0.0 && last > 1.5 * SPAN * urgent_end {
+        return SPAN * urgent_end;
+    }
     let deadlines = entries.iter().filter_map(Entry::deadline).filter(|at| last == 0.0 || *at <= 1.5 * last);
     1.04 * deadlines.fold(last, f64::max)
 }
@@ -280,6 +310,7 @@ fn table(lines: &[Line], is_whole_estate: bool) -> Rows {
     let has_reason = lines.iter().any(|line| line.hidden_reason().is_some());
     let remark = |line: &Line| match line.hidden_reason() {
         Some(text) => Cell { text, bold: false, ..verdict(line) },
+        None if line.entries.len() > 1 => String::new().into(),
         None if is_whole_estate => line.last().main_wait().unwrap_or_default().to_owned().into(),
         None => line.last().recovery.and_then(|recovery| recovery.waited_for.clone()).unwrap_or_default().into(),
     };
@@ -292,7 +323,7 @@ fn table(lines: &[Line], is_whole_estate: bool) -> Rows {
     Rows::new(lines.iter().map(|line| line.name.clone()))
         .highlight((0..lines.len()).filter(|&row| lines[row].verdict() == Some(Held::Missed)))
         .column(heading, lines.iter().map(remark))
-        .column("Back after", lines.iter().map(|line| back_after(line.last())))
+        .column("Back after", lines.iter().map(|line| format!("{}{}", line.bound(), back_after(line.last()))))
         .column("The RTO\ncounts", lines.iter().map(counted))
         .column("RTO", lines.iter().map(rto))
         .column("", lines.iter().map(verdict))
@@ -302,6 +333,12 @@ impl Line<'_> {
     /// All its entries have the same.
     fn verdict(&self) -> Option<Held> {
         self.entries[0].application.verdict
+    }
+
+    /// What precedes the time of the last entry, if others are back before it.
+    fn bound(&self) -> &'static str {
+        let is_earlier = |entry: &Entry| entry.back_after() != self.last().back_after();
+        if self.entries.iter().any(is_earlier) { "up to " } else { "" }
     }
 
     /// The entry that is back last.
@@ -344,6 +381,11 @@ impl Line<'_> {
             }
             if let Some(recovery) = entry.recovery.filter(|recovery| recovery.to.is_infinite()) {
                 plot.bar(corners(recovery.from, end), VIOLET)?;
+            }
+            if entry.back_after().is_some_and(|to| to.is_finite() && to > end) {
+                for gap in [0.96, 0.98] {
+                    plot.bar(corners(gap * end, (gap + 0.008) * end), WHITE)?;
+                }
             }
             if let Some(at) = entry.deadline().filter(|at| *at <= end) {
                 plot.bar(corners(at - end / 500.0, at + end / 500.0), INK)?;

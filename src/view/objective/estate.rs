@@ -6,10 +6,9 @@ use super::{objectives, reason_lines};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{one_line, some_of};
-use hadr_results::estate::{Application, Headline, Question, applications_of, named_services, questions};
+use hadr_results::estate::{Application, Headline, Question, applications_of, entered_by, named_services, questions};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
-use hadr_results::failure::topology::{Caller, DependencyKind};
 use hadr_results::objective::note::{self, Note};
 use hadr_results::{Condition, Held, Metric, Report, Verdict};
 use std::collections::BTreeSet;
@@ -156,8 +155,6 @@ fn with_site_titles(report: &Report, note: &Note) -> Note {
 
 /// The recovery time of the application that a user group enters, in seconds.
 fn recovery_of_entry(report: &Report, users: &str, applications: &[Application]) -> Option<f64> {
-    let caller = Caller::Users(users.into());
-    let mut dependencies = report.topology.as_ref()?.dependencies.iter();
-    let entry = dependencies.find(|one| one.kind == DependencyKind::Entry && one.from == caller)?.to.first()?;
-    applications.iter().find(|one| one.name == *entry)?.rto.as_ref()?.value
+    let entry = entered_by(report, users)?;
+    applications.iter().find(|one| one.name == entry)?.rto.as_ref()?.value
 }

@@ -5,6 +5,7 @@ use crate::format::block::Picture;
 use crate::outline::sensitivity_of;
 use crate::topology::scene::Scene;
 use hadr_results::Report;
+use hadr_results::estate::is_list;
 use maud::{Markup, PreEscaped, html};
 use std::collections::BTreeSet;
 
@@ -24,6 +25,8 @@ fn render(report: &Report, picture: &Picture) -> (&'static str, Result<Vec<u8>, 
         Picture::Cost => ("Cost", chart.cost()),
         Picture::Designs => ("Designs", chart.sweep()),
         Picture::Exceedance => ("Distribution of annual downtime", chart.exceedance()),
+        // They would repeat the recovery of its applications.
+        Picture::Load(_) | Picture::Timeline(_) if is_list(report) => ("", Err(String::new())),
         Picture::Load(when) => ("Load", chart.load(Some(when))),
         Picture::RecoveryTimes if is_estate(report) => {
             ("Recovery time by service", chart.recovery(None).or_else(|_| chart.losses()))
@@ -55,8 +58,11 @@ pub(super) fn of_study(report: &Report) -> Option<Markup> {
     Some(figure("chart", label, &svg.ok()?))
 }
 
-/// When each service of an estate is back. None for any other design.
+/// The summary of an estate, or when each of a few services is back. None for any other design.
 pub(super) fn of_estate(report: &Report) -> Option<Markup> {
+    if hadr_results::estate::is_estate(report) {
+        return Some(figure("chart", "Summary", &Chart::new(report, Format::Svg).summary().ok()?));
+    }
     let (label, svg) = is_estate(report).then(|| render(report, &Picture::RecoveryTimes))?;
     Some(figure("chart", label, &svg.ok()?))
 }

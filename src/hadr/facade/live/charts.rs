@@ -3,7 +3,7 @@
 use super::query::Query;
 use hadr_core::phrase::{instead, quote};
 use hadr_results::Report;
-use hadr_results::estate::is_estate;
+use hadr_results::estate::{is_estate, is_list};
 use hadr_view::chart::{self, Chart, Format};
 use serde_json::{Value, json};
 
@@ -16,6 +16,7 @@ const KINDS: &[(&str, &str, Draw)] = &[
     ("capacity", "Capacity", |chart, _| chart.capacity()),
     ("tornado", "Sensitivity", |chart, _| chart.tornado()),
     ("changes", "Before and after", changes),
+    ("summary", "Summary", summary),
     ("objectives", "Objectives", |chart, _| chart.objectives()),
     ("designs", "Designs", |chart, _| chart.designs()),
     ("cost", "Cost", |chart, _| chart.cost()),
@@ -33,7 +34,9 @@ const KINDS: &[(&str, &str, Draw)] = &[
 ];
 
 /// They need only the failures that objectives cover, and come first for an estate.
-const OF_APPLICATIONS: [&str; 3] = ["changes", "recovery", "diagram"];
+const OF_APPLICATIONS: [&str; 4] = ["changes", "summary", "recovery", "diagram"];
+/// They add up users, or rest on failure rates, which a list does not have.
+const NOT_OF_LISTS: [&str; 7] = ["failure", "timeline", "load", "losses", "causes", "exceedance", "full-diagram"];
 
 pub(super) struct Gallery {
     pub report: Report,
@@ -49,7 +52,8 @@ impl Gallery {
         let (mut kinds, others): (Vec<_>, Vec<_>) =
             KINDS.iter().copied().partition(|(kind, ..)| is_estate && OF_APPLICATIONS.contains(kind));
         if !self.query.is_of_applications {
-            kinds.extend(others);
+            let is_list = is_list(&self.report);
+            kinds.extend(others.into_iter().filter(|(kind, ..)| !(is_list && NOT_OF_LISTS.contains(kind))));
         }
         let mut charts = Vec::new();
         for (kind, label, draw) in kinds {
@@ -78,6 +82,10 @@ impl Gallery {
 fn changes<'a>(chart: Chart<'a>, gallery: &'a Gallery) -> Result<Vec<u8>, String> {
     let before = gallery.before.as_ref().ok_or("this chart needs a list of applications that has been changed")?;
     chart.changes(before, &gallery.query.changes)
+}
+
+fn summary(chart: Chart, gallery: &Gallery) -> Result<Vec<u8>, String> {
+    if is_estate(&gallery.report) { chart.summary() } else { Err("this chart needs a list of applications".into()) }
 }
 
 fn diagram<'a>(chart: Chart<'a>, gallery: &'a Gallery) -> Result<Vec<u8>, String> {

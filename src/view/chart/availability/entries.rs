@@ -38,6 +38,8 @@ pub(super) struct Entry {
     /// The strictest objective that covers it.
     pub objective: Option<Verdict>,
     pub is_conditional: bool,
+    /// The share of downtime that a list states as a target, which is not judged.
+    pub stated: Option<f64>,
     /// The largest first, each with its share. A result has at most the name of the first for a variant.
     pub causes: Vec<(String, Option<f64>)>,
 }
@@ -55,6 +57,7 @@ impl Entry {
             name,
             role: Role::Own,
             design: 0,
+            stated: None,
             elapsed: (!figure.id.is_weighted || !rows.is_empty() && !elapsed.id.is_weighted).then_some(elapsed),
             is_conditional: objective.is_some_and(|objective| report.is_conditional(objective)),
             causes: causes(report, rows, &figure, objective),
@@ -73,12 +76,18 @@ impl Entry {
             name,
             role: Role::Variant,
             design: 0,
+            stated: None,
             elapsed: (!figure.id.is_weighted).then(|| figure.clone()),
             is_conditional: objective.is_some_and(|objective| card.standing.conditional.contains(&objective.name)),
             causes: Vec::from_iter(cause.map(|cause| (cause.clone(), None))),
             objective: objective.cloned(),
             figure,
         }
+    }
+
+    /// The share of downtime that its target allows.
+    pub fn limit(&self) -> Option<f64> {
+        self.objective.as_ref().map(|objective| objective.limit).or(self.stated)
     }
 
     /// The names of its user group, feature and objective.

@@ -1,5 +1,6 @@
 //! The availability of a design and of its variants, against their targets.
 
+mod applications;
 mod entries;
 mod picture;
 
@@ -35,6 +36,9 @@ impl Chart<'_> {
     }
 
     fn all_groups(&self) -> Result<Vec<u8>, String> {
+        if let Some(picture) = self.of_applications() {
+            return picture;
+        }
         let mut entries = entries::of_groups(self.report);
         if self.of.is_some() && !entries.is_empty() {
             let error = self.unknown(entries.iter().flat_map(Entry::names));
@@ -93,11 +97,13 @@ impl Chart<'_> {
         picture::render(self, slide, &entries)
     }
 
+    fn has_assumed_rates(&self) -> bool {
+        self.report.assumed.iter().any(|one| one.path.ends_with(".mtbf") || one.path.ends_with(".sla"))
+    }
+
     fn availability_slide(&self, title: String, about: &str, subject: &Entry) -> Slide {
         // The intervals cover only sampling error, and a slide is read without the list of assumptions.
-        let has_assumed_rate =
-            self.report.assumed.iter().any(|one| one.path.ends_with(".mtbf") || one.path.ends_with(".sla"));
-        let rates = if has_assumed_rate { " at partly assumed failure rates" } else { "" };
+        let rates = if self.has_assumed_rates() { " at partly assumed failure rates" } else { "" };
         self.annual_slide(title, &format!("{about}{rates}, with 95% confidence intervals"), &subject.figure)
     }
 

@@ -42,7 +42,7 @@ pub(super) fn render(chart: &Chart, mut slide: Slide, entries: &[Entry]) -> Resu
         } else {
             table = table.column("Main cause", entries.iter().map(|entry| cell(entry, main_cause(entry))));
         }
-        let target = |entry: &Entry| entry.objective.as_ref().map(|objective| Share(1.0 - objective.limit).to_string());
+        let target = |entry: &Entry| entry.limit().map(|limit| Share(1.0 - limit).to_string());
         let table = table
             .column("Target", entries.iter().map(|entry| cell(entry, target(entry).unwrap_or_default())))
             .column("", entries.iter().map(verdict));
@@ -81,7 +81,7 @@ fn main_cause(entry: &Entry) -> String {
 
 /// More nines are further right.
 fn scale(entries: &[Entry]) -> Scale {
-    let limits = entries.iter().flat_map(|entry| &entry.objective).map(|objective| objective.limit);
+    let limits = entries.iter().filter_map(Entry::limit);
     let values: Vec<f64> = entries.iter().flat_map(|entry| entry.figure.extent()).chain(limits).collect();
     // Shares of the demand, or of different hours, have no common axis of time.
     let mut ids = entries.iter().map(|entry| &entry.figure.id);
@@ -96,7 +96,7 @@ fn draw_marks(plot: &mut Plot, entries: &[Entry]) -> Drawn {
     /// In rows: half the height of a target.
     const HALF: f64 = 0.42;
     let lowest = plot.chart.x_range().start;
-    let targets = || positions(entries).filter_map(|(y, entry)| Some((y, entry.objective.as_ref()?.limit)));
+    let targets = || positions(entries).filter_map(|(y, entry)| Some((y, entry.limit()?)));
     for (y, limit) in targets() {
         plot.bar([(lowest, y - HALF), (limit, y + HALF)], SHADE)?;
     }

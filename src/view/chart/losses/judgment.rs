@@ -6,14 +6,14 @@ use crate::failure::scope::{after, clock};
 use crate::format::terms;
 use crate::objective::reason_lines::judged_percentile;
 use hadr_core::phrase::cut;
-use hadr_results::estate::objective_label;
+use hadr_results::estate::figure_label;
 use hadr_results::{Kind, Metric, Report};
 
 /// `FAIL “back”: recovery time 70 min (95th percentile), target 1 h`, with the name of the `failure` if it is not clear.
 pub(super) fn sentence(report: &Report, judged: &Judged, failure: Option<&str>) -> String {
     let objective = judged.objective;
     let word = verdict_word(judged.verdict, report.is_conditional(objective));
-    let name = cut(&objective_label(report, objective), 60);
+    let name = cut(&figure_label(report, objective), 60);
     let failure = failure.map(|failure| format!(" ({failure})")).unwrap_or_default();
     let is_failback = objective.metric == Metric::TimeToRecover && after(objective) == Some(Kind::Failback);
     let measure = if is_failback { "failback".into() } else { terms::metric(objective.metric) };

@@ -17,7 +17,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::cut_middle;
 use hadr_core::spelling::same_name;
 use hadr_results::effect::FailureSummary;
-use hadr_results::estate::objective_label;
+use hadr_results::estate::figure_label;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::figure::amount::{lasting, time};
 use hadr_results::{Kind, Metric, Report, Verdict};
@@ -107,7 +107,7 @@ fn longest_unjudged(summaries: &[FailureSummary], objectives: &[&Verdict]) -> Op
 fn table(report: &Report, entries: &[Entry], names_objectives: bool) -> Rows {
     let name = |(failure, judged): &Entry| {
         if names_objectives {
-            format!("{failure}: “{}”", objective_label(report, judged.objective))
+            format!("{failure}: “{}”", figure_label(report, judged.objective))
         } else {
             failure.clone()
         }

@@ -1,7 +1,7 @@
 //! An estate on one slide: a band for each tier, and a tile for each application.
 
 use super::style::{Span, panel};
-use super::tile::{LINE, Tile};
+use super::tile::{LINE, Tile, lines_in};
 use crate::chart::canvas::SLIDE;
 use crate::chart::estate::tier_name;
 use crate::chart::letters::Letters;
@@ -15,22 +15,16 @@ use hadr_results::estate::{Application, Headline, applications};
 /// In pixels: the name of a tier, the gap between bands, and the lowest, a roomy and the highest row of tiles.
 const LABEL: f64 = 68.0;
 const GAP: f64 = 6.0;
-const LOWEST: f64 = LINE + 5.0;
+const LOWEST: f64 = LINE + 4.0;
 const ROOMY: f64 = 3.0 * LINE + 12.0;
 const HIGHEST: f64 = 96.0;
 /// Tiles in a row. With more, most names would be cut.
 const COLUMNS: usize = 5;
 
 impl Chart<'_> {
-    pub(super) fn map(&self, scene: &Scene) -> Result<Vec<u8>, String> {
+    pub(in crate::chart) fn map(&self, scene: &Scene) -> Result<Vec<u8>, String> {
         let all = applications(self.report);
         let headline = Headline::of(self.report, &all);
-        let about = match scene.when {
-            Some(_) => format!("{}; verdicts are on all covered failures", scene.caption()),
-            None => "Applications by tier, with recovery time against the RTO".into(),
-        };
-        let mut slide = self.slide(headline.text, &about);
-        slide.explain_conditions(all.iter().any(|application| application.is_conditional));
 
         // The worst verdicts come first, and so are left out last.
         let mut shown: Vec<&Application> = Vec::new();
@@ -42,12 +36,21 @@ impl Chart<'_> {
                 break;
             }
         }
-        slide.omit_judged("application", all[shown.len()..].iter().map(|application| application.verdict));
         let columns = if row_height(&shown, COLUMNS - 1) >= ROOMY { COLUMNS - 1 } else { COLUMNS };
         let height = row_height(&shown, columns).min(HIGHEST);
         let width = (BODY.width() - LABEL) / columns as f64;
         let inset = if height >= ROOMY { 4.0 } else { 1.0 };
 
+        let about = match scene.when {
+            Some(_) => format!("{}; verdicts are on all covered failures", scene.caption()),
+            None if lines_in(height - 2.0 * inset) > 1 => {
+                "Applications by tier, with recovery time against the RTO".into()
+            }
+            None => "Applications by tier, with their verdicts".into(),
+        };
+        let mut slide = self.slide(headline.text, &about);
+        slide.explain_conditions(all.iter().any(|application| application.is_conditional));
+        slide.omit_judged("application", all[shown.len()..].iter().map(|application| application.verdict));
         let mut paper = slide.paper(SLIDE.1.into());
         let (left, mut top) = (f64::from(BODY.left), f64::from(BODY.top));
         for tier in shown.chunk_by(|a, b| a.tier == b.tier) {

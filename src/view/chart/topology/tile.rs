@@ -61,7 +61,7 @@ impl Tile {
             (self.place.clone(), Letters { color: NOTE.color, ..PLAIN }),
         ];
         lines.retain(|(text, _)| !text.is_empty());
-        let room = (((y.length() - 4.0) / LINE) as usize).max(1);
+        let room = lines_in(y.length());
         let joined = format!("{} · {}", self.figure, self.place);
         if room == 2 && lines.len() == 3 && PLAIN.width(&joined) <= x.length() {
             lines[1].0 = joined;
@@ -83,6 +83,11 @@ impl Tile {
             }
         }
     }
+}
+
+/// The lines of text in a tile that is so many pixels high.
+pub(super) fn lines_in(height: f64) -> usize {
+    (((height - 4.0) / LINE) as usize).max(1)
 }
 
 fn tint(RGBColor(red, green, blue): RGBColor) -> RGBColor {

@@ -2,7 +2,7 @@
 
 use crate::failure::scope::selects;
 use hadr_core::ordering::CollectTree;
-use hadr_results::estate::objective_label;
+use hadr_results::estate::figure_label;
 use hadr_results::failure::overload::FULL;
 use hadr_results::figure::amount::beside;
 use hadr_results::{ALWAYS, Condition, Disruption, Held, Loss, Metric, Report, Row, Statistic, Verdict};
@@ -24,7 +24,7 @@ pub(crate) struct Judged<'a> {
 impl Judged<'_> {
     /// That of the objective.
     pub fn label(&self) -> String {
-        objective_label(self.report, self.objective)
+        figure_label(self.report, self.objective)
     }
 
     pub(super) fn with_destruction(self, is_of_destruction: bool) -> Self {

@@ -1,0 +1,106 @@
+//! The charts of a list give each application its own figures, and add up no users.
+
+use super::svg::Svg;
+use crate::support::{assert_omits, assert_says, model, study_mean_times};
+use hadr::view::chart::{Chart, Format};
+use hadr::{Report, Study};
+
+/// Each has its own team, so it is back 98 min after the disaster, plus its work and that of what it needs.
+const LIST: &str =
+    "Name,Tier,RTO,RPO,Recovery,Protection,Needs,Users,Team,Owner,Last test,Test result,Availability target
+ward,1,2 h,,1 h,backup,,700,a,Ann,2026-05-16,Fail,0.9999
+lab,1,2 h,,2 h,backup,db,700,b,Bo,,,99.9%
+db,1,4 h,1 h,1 h,backup,,700,c,Cy,2026-01-10,Pass,
+doors,2,8 h,,,none,,700,d,Di,,,
+print,2,8 h,,3 h,backup,,700,e,Ed,,,
+archive,3,30 days,,200 h,backup,,700,f,Flo,,,";
+
+fn scenario() -> String {
+    hadr::import::import(&[("a.csv", LIST.as_bytes())]).unwrap().scenario
+}
+
+fn report() -> Report {
+    study_mean_times(&model(&scenario()))
+}
+
+fn chart(report: &Report) -> Chart<'_> {
+    Chart::new(report, Format::Svg)
+}
+
+#[test]
+fn the_summary_has_the_counts_the_gaps_and_their_basis() {
+    let report = report();
+    let svg = Svg::new(chart(&report).summary());
+    svg.text("If prod is destroyed, 3 of 6 applications are late and 1 loses too much data");
+    assert_says(&svg.row("doors"), &["tier 1 | 2 | 1 | doors | 2 | RTO 8 h | never", "Di"]);
+    assert_says(&svg.row("lab"), &["tier 2 | 1 | 1 | lab | 1 | RTO 2 h | 4 h 38 min", "Bo"]);
+    assert_says(&svg.row("ward"), &["tier 3 | 1 | ward | 1 | RTO 2 h | 2 h 38 min", "Fail, 2026-05-16 | Ann"]);
+    assert_says(&svg.row("db"), &["db | 1 | RPO 1 h | loses 24 h", "Pass, 2026-01-10 | Cy"]);
+    assert_says(
+        &svg.words(),
+        &[
+            "Guesses to confirm",
+            "Fail (ward); Pass (db); none stated (4)",
+            "For 1 late application, a dependency has the longer RTO",
+            "db (4 h)",
+        ],
+    );
+    assert!(svg.smallest_points() >= 10.0);
+    assert_says(&hadr::view::page(&report), &["aria-label=\"Summary\""]);
+}
+
+#[test]
+fn applications_with_equal_targets_keep_their_own_figures() {
+    let report = report();
+    let objectives = Svg::new(chart(&report).objectives());
+    for (name, parts) in [
+        ("ward", ["FAIL", "2.6 h"]),
+        ("lab", ["FAIL", "4.6 h"]),
+        ("doors", ["FAIL", "never"]),
+        ("print", ["PASS", "4.6 h"]),
+    ] {
+        assert_says(&objectives.row(&format!("RTO of {name}")), &parts);
+    }
+    let losses = Svg::new(chart(&report).losses()).words();
+    assert_says(&losses, &["RTO of lab (worst of 2)", "RTO of doors (worst of 2)"]);
+    assert_omits(&losses, &["ward", "print"]);
+}
+
+#[test]
+fn the_wait_of_a_survivor_is_not_called_its_rto() {
+    let list = "Name,RTO,Site,Needs\na,9 h,York\nb,9 h,York\nc,20 h,York\nd,20 h,York\nshop,30 h,Hull,a";
+    let report = study_mean_times(&model(&hadr::import::import(&[("a.csv", list.as_bytes())]).unwrap().scenario));
+    let svg = Svg::new(chart(&report).objectives());
+    assert_says(&svg.row("RTO of shop"), &["UNTESTED"]);
+    assert_says(&svg.row("RTO for what shop needs"), &["PASS"]);
+}
+
+#[test]
+fn no_chart_adds_up_users() {
+    let report = report();
+    for failure in &report.losses {
+        let (chart, when) = (chart(&report), Some(&*failure.name));
+        for picture in [chart.failure(when), chart.timeline(when), chart.load(when)] {
+            assert_omits(&Svg::new(picture).words(), &["4,200", "3,500", "2,800", "2,100", "1,400"]);
+        }
+    }
+}
+
+/// Tier 1 is back after 4.6 h, and the archive after 8 days.
+#[test]
+fn the_first_tier_is_readable_and_the_lost_application_is_named() {
+    let svg = Svg::new(chart(&report()).recovery(None));
+    assert_says(&svg.words(), &["no recovery of doors", "Time since the failure (h)", "broken bars continue"]);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn availability_marks_a_stated_target_without_a_verdict() {
+    let report = Study::new(&model(&(scenario() + "\nstudy: {year: {trials: 4}}"))).run().unwrap();
+    let svg = Svg::new(chart(&report).availability(false));
+    assert_says(&svg.texts()[0].content, &["6 applications at guessed failure rates", "not judged"]);
+    assert!(svg.row("ward").ends_with("| 99.99%") && svg.row("lab").ends_with("| 99.9%"), "{}", svg.words());
+    assert_omits(&svg.words(), &["PASS", "FAIL", " users"]);
+    Svg::new(chart(&report).of("tier 3").availability(false))
+        .text("Availability of 1 application at guessed failure rates");
+}
