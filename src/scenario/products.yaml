@@ -10,11 +10,15 @@
 #           `when` may also name `replication: synchronous`, or `asynchronous`, which includes batches.
 #           Rules that can match together must not set the same key.
 # proportional  keys that keep their ratio to another setting if a file changes that
+# cluster_manager  set if the product only runs another service. A failover then takes a stated `start`, unless the
+#               file states `standby`, and a service with `stateful: false` does not get the profile's `replication`.
+# server_votes  set if the cluster runs beside the service, so that a member whose process is dead keeps its vote
 # documented    what the vendor says where it contradicts the default of a copy or a backup; `check` then warns.
 #               `own_voters` is what `managed` stands for, if users have to run that themselves.
 # limits    where the product can do worse than its model; a shape can have them too. A PASS shows one if a failure
-#           that it covers has the `situation` (see expand/limits.rs), and the most `data_loss` or further `delay`
-#           would exceed its limit. With `keys`, it is a condition until the service states one, as `advice` says.
+#           that it covers has the `situation` (see expand/limits.rs), and the most `data_loss`, further `delay` or
+#           further `load` would exceed its limit. With `keys`, it is a condition until the service states one, as
+#           `advice` says. A scheduler can have limits too.
 failover:
   active-passive: # Times and replication are the defaults of the language.
     version: a generic pair
@@ -155,6 +159,7 @@ failover:
         source: "SQL Server, asynchronous database mirroring: the only form of role switching is forced service"
   always-on:
     version: SQL Server 2019 on Windows Server 2019
+    server_votes: true
     covers: {members: 2..5, witnesses: 0..1} # At most five replicas can be synchronous.
     detect: {heartbeat: {interval: 1 s, timeout: 20 s}}
     dynamic_quorum: true
@@ -180,6 +185,7 @@ failover:
       9 nodes: {when: {members: 9..}, max_failovers: {count: 8}}
   exchange-dag:
     version: Exchange Server 2019 on Windows Server 2019
+    server_votes: true
     covers: {members: 2..16, witnesses: 0..1}
     detect: {heartbeat: {interval: 1 s, timeout: 20 s}}
     dynamic_quorum: true
@@ -294,12 +300,30 @@ failover:
     replication: {synchronous: {wait_for: majority}}
     source: "tuning: heartbeat 100 ms, election timeout 1 s"
   consul:
+    # Heartbeats do not restart a follower's timer, so it gives up after 5 to 15 s, and the first election usually
+    # fails. By these rules, three servers have a leader after a mean of 15 s, which is 6 s after the modeled election.
     version: Consul 1
+    measured: true
     covers: {members: 2..7, witnesses: 0}
     detect: {election: {interval: 500 ms, timeout: 5 s, sticky: true}}
+    promotion: 6 s
     step_down: 2.5 s
+    membership: shrinking
     replication: {synchronous: {wait_for: majority}}
-    source: "hashicorp/raft defaults times raft_multiplier 5"
+    source: "hashicorp/raft defaults times raft_multiplier 5; raft.go: runFollower; autopilot: cleanup_dead_servers"
+    limits:
+      - situation: several_members_down
+        delay: unbounded
+        says: "Consul's autopilot removes a dead server only after up to 32 s, and until then it counts toward the quorum"
+        source: "measured (docs/validation.md)"
+      - situation: member_shut_down
+        delay: 16 s
+        says: "a Consul leader that is stopped by SIGTERM does not hand over, and the election takes up to 22 s"
+        source: "Consul, leave_on_terminate; measured (docs/validation.md)"
+      - situation: member_isolated
+        delay: 18 s
+        says: "before Consul had pre-vote, a returning leader forced further elections for up to 18 s"
+        source: "measured with Consul 1.7 (docs/validation.md); pull request 21758"
   mongodb:
     version: MongoDB 8
     measured: true
@@ -345,16 +369,23 @@ failover:
         advice: "`1 s` with an append-only file, or else `1 h`; for a cache, state `stateful: false`"
         source: "redis.conf: save, appendonly"
   group-replication:
+    # A member is suspected after 5 s. Its expel timeout of 5 s is checked only every 15 s, and the new view takes 1 s.
     version: MySQL 8.0.21 to 8.4
+    measured: true
     covers: {members: 2..9, witnesses: 0}
-    detect: {lease: {ttl: 10 s, renew: 1 s}}
+    detect: {lease: {ttl: 22 s, renew: 1 s}}
+    step_down: 0 s # Without a majority, the group blocks at once, and no restarted member can join it.
     membership: shrinking
     bootstrap: manual
     replication: {synchronous: {wait_for: majority}}
     promotion: 0 s
-    source: "Group Replication failure detection: suspected after 5 s, expelled 5 s later; restarting a group"
+    source: "Group Replication failure detection: expel timeout 5 s, SUSPICION_PROCESSING_THREAD_PERIOD 15 s, as measured; restarting a group"
     assumed: [promotion]
     limits:
+      - situation: node_lost
+        delay: 4 s
+        says: "Group Replication stalls for up to 4 s in all while it expels a secondary"
+        source: "measured (docs/validation.md)"
       - situation: member_isolated
         delay: unbounded
         says: "a member that Group Replication has expelled tries to rejoin only three times, and then needs an operator"
@@ -629,14 +660,17 @@ failover:
     source: "keepalived.conf: failover after three advertisements and a skew below 1 s; preemption"
   pacemaker:
     version: Pacemaker 2.1 with Corosync 3.1
+    measured: true
+    cluster_manager: true
+    server_votes: true
     covers: {members: 2..16, witnesses: 0..1}
     detect: {noticed_after: 6.6 s}
-    fencing: {duration: 5 s, delay: 10 s}
-    restart_first: 20 s
+    fencing: {duration: 5 s}
+    restart_first: 10 s # A dead process is found by the next monitor operation, and moved at once if it cannot start.
     replication: synchronous
     promotion: 5 s
-    source: "corosync.conf(5): token 3 s plus 0.65 s per node after the second, consensus 1.2 tokens; start timeout 20 s"
-    assumed: [fencing, promotion]
+    source: "corosync.conf(5): token 3 s plus 0.65 s per node after the second, consensus 1.2 tokens; start-failure-is-fatal"
+    assumed: [fencing, promotion, restart_first]
     limits:
       - situation: fencing_across_sites
         delay: unbounded
@@ -644,7 +678,22 @@ failover:
         keys: [failover.automatic]
         advice: "`within_site`, or `anywhere` if fencing works without that site, as with SBD and a third site"
         source: "ClusterLabs, configure multiple fencing devices"
+      - situation: fencing_across_zones
+        delay: unbounded
+        says: "Pacemaker recovers nothing until fencing succeeds, and a fence device may be lost with its zone"
+        keys: [failover.fencing.duration]
+        advice: "the time of a method that works without that zone, such as SBD or a cloud's API"
+        source: "Pacemaker Explained, fence devices"
+      - situation: process_killed
+        delay: 10 s
+        says: "Pacemaker restarts a dead process only after its next monitor operation, typically within 10 s"
+        source: "measured with an interval of 10 s (docs/validation.md)"
     shapes:
+      fence race:
+        when: {members: 2}
+        fencing: {delay: 10 s}
+        source: "Pacemaker Explained, pcmk_delay_base: a delay keeps two nodes from fencing each other"
+        assumed: [fencing]
       two_node:
         when: {members: 2, witnesses: 0}
         quorum: 1
@@ -703,6 +752,18 @@ failover:
         data_loss: 35 s
         says: "Kafka does not flush each write"
         source: "Kafka, log.flush.interval.messages; Linux, dirty_expire_centisecs plus dirty_writeback_centisecs"
+      - situation: failover
+        delay: 30 s
+        says: "a Kafka producer whose broker fails silently finds the new leader only when its request times out, after 30 s"
+        keys: [failover.promotion.duration]
+        advice: "your `request.timeout.ms`"
+        source: "Kafka, producer configuration: request.timeout.ms; NetworkClient.handleTimedOutRequests"
+      - situation: failover
+        load: 34%
+        says: "Kafka spreads second replicas unevenly, so one broker can get a third more leaders than is simulated"
+        keys: [failover.partitions.balance]
+        advice: "`never` once you have checked that your assignment spreads them evenly"
+        source: "Kafka 3.9, StripedReplicaPlacer: 4 of 12 leaders on one of four brokers in half of all topics"
     shapes:
       acks=1:
         when: {replication: asynchronous}
@@ -720,15 +781,28 @@ reschedule:
     source: "node-monitor-grace-period 50 s, tolerations of unreachable nodes 300 s; the kubelet runs the probes; a StatefulSet pod stays until its node is deleted"
     assumed: [start, moves_stateful]
   vmware-ha:
-    noticed_after: 15 s
+    noticed_after: 18 s
     evict_after: 0 s
     start: 3 min
     runs_probes: false
     moves_stateful: true
     plain: [runs_probes, moves_stateful]
-    version: VMware vSphere 4
-    source: "failure detection and host network isolation: 15 s without heartbeats"
+    version: VMware vSphere 5 to 8
+    source: "Epping, How long does it take before a host is declared failed?: 18 s with heartbeat datastores"
     assumed: [start]
+    limits:
+      - situation: host_lost
+        delay: 32 s
+        says: "if the primary host of vSphere HA fails, restarts begin only after 50 s"
+        keys: [reschedule.noticed_after]
+        advice: "`50 s`"
+        source: "Epping, How long does it take before a host is declared failed?"
+      - situation: host_cut_off
+        delay: 320 s
+        says: "if a running host loses all paths to its storage, vSphere HA by default restarts its guests after 320 s at best"
+        keys: [reschedule.evict_after]
+        advice: "`0 s` with vSAN, or if the array reports a permanent device loss; or else `320 s`"
+        source: "vSphere Availability, VM Component Protection: APD timeout 140 s, and a delay of 180 s"
 health_check:
   none: false
   kubernetes:

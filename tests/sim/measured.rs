@@ -2,10 +2,13 @@
 //!
 //! Each scenario in `tests/fixtures/lab` has its runs in the CSV file of the same name. `blind-predictions.csv` was
 //! written before the blind runs, and is never renewed. Nor is `profiles-predictions.csv`; each case in the `profiles`
-//! files is an incident of the scenario that its first word names.
+//! files is an incident of the scenario that its first word names. In `clusters`, each case has a scenario of its
+//! own, and `predicted.csv` has the blind predictions of hadr 0.9.
 
 use crate::support::{Tolerance, assert_near, figure, read, read_text, run_mean_times};
 use hadr::results::{Metric, Report};
+use hadr_results::objective::note::Note;
+use serde_json::Value;
 use std::collections::BTreeMap;
 
 const LAB: &str = "tests/fixtures/lab";
@@ -127,6 +130,86 @@ fn half_of_the_blind_predictions_for_the_profiles_missed() {
         misses += usize::from(columns.any(|key| is_miss(number(&predicted[0], key), median(&measured[&name], key))));
     }
     assert_eq!((misses, measured.len()), (5, 10));
+}
+
+/// The misses of the present profiles in the blind test of `clusters`, with whether the product took longer.
+const CLUSTER_MISSES: [(&str, bool); 10] = [
+    ("consul-kill-restarts", false),
+    ("consul-partition", true),
+    ("consul-stop", true),
+    ("gr-secondary-host", true),
+    ("nginx-all", true),
+    ("nginx-host-impatient", true),
+    ("nginx-tuned", true),
+    ("pcmk2-kill", false),
+    ("pcmk2-kill-restarts", true),
+    ("pcmk2-stop", false),
+];
+
+#[test]
+fn the_clusters_match_their_measurements_except_for_the_published_misses() {
+    let cases = grouped("clusters/measured", &["case"]);
+    assert_eq!(cases.len(), 22);
+    let manual = read_text("docs/validation.md");
+    let mut misses = Vec::new();
+    for (case, runs) in &cases {
+        let report = simulate(&format!("clusters/{case}"), "", &[]);
+        // The requests of nginx were counted for the failed servers.
+        let share = if case.starts_with("nginx") && case != "nginx-all" { 1.0 / 3.0 } else { 1.0 };
+        let predicted = outage(&report, number(&runs[0], "observed_s")) / share;
+        let measured = median(runs, "outage_s");
+        println!("{case}: {predicted} s for {measured} s");
+        let mut cell = format!("{predicted:.0}");
+        if is_miss(predicted, measured) {
+            misses.push((case.as_str(), measured > predicted));
+            cell = format!("**{cell}**");
+        }
+        let row = manual.lines().find(|row| row.contains(&format!("`{case}`"))).expect("a row for each case");
+        assert!(row.ends_with(&format!("| {cell} |")), "{row}: {cell}");
+    }
+    assert_eq!(misses, CLUSTER_MISSES);
+}
+
+/// nginx has no profile.
+#[test]
+fn a_pass_that_a_measured_cluster_contradicts_names_a_limit_of_its_profile() {
+    let cases = grouped("clusters/measured", &["case"]);
+    for (case, _) in CLUSTER_MISSES.iter().filter(|(case, is_optimistic)| *is_optimistic && !case.starts_with("nginx"))
+    {
+        let limit = median(&cases[*case], "outage_s") - 1.0;
+        let objective = format!("objectives.back={{rto: {limit} s, after: test}}");
+        let report = simulate(&format!("clusters/{case}"), "", &[&objective]);
+        let notes = report.notes(&report.objectives[0]);
+        assert!(notes.iter().any(|note| matches!(note, Note::ProfileLimit { .. })), "{case}: {notes:?}");
+    }
+}
+
+#[test]
+fn seven_of_the_blind_predictions_for_the_clusters_held() {
+    let measured = grouped("clusters/measured", &["case"]);
+    let mut held = 0;
+    for (case, predicted) in grouped("clusters/predicted", &["case"]) {
+        let outage = median(&measured[&case], "outage_s");
+        let [typical, low, high] = ["outage_s", "p5_s", "p95_s"].map(|column| number(&predicted[0], column));
+        // That test took its 20% of the prediction.
+        held += usize::from(!is_miss(outage, typical) || (low..=high).contains(&outage));
+    }
+    assert_eq!(held, 7);
+}
+
+/// The mean seconds for which a user is down in the incident `test`, until `end`.
+fn outage(report: &Report, end: f64) -> f64 {
+    let result: Value = serde_json::from_str(&hadr_results::to_json(report)).expect("valid JSON");
+    let courses = result["courses"].as_array().into_iter().flatten().filter(|course| course["when"] == "test");
+    let mut seconds = 0.0;
+    for users in courses.flat_map(|course| course["users"].as_array().into_iter().flatten()) {
+        let points: Vec<Vec<f64>> = serde_json::from_value(users["points"].clone()).expect("times and users");
+        for pair in points.windows(2) {
+            let down = f64::midpoint(pair[0][1], pair[1][1]) / users["all"].as_f64().expect("a number");
+            seconds += down * (pair[1][0].min(end) - pair[0][0]).max(0.0);
+        }
+    }
+    seconds
 }
 
 fn is_miss(predicted: f64, measured: f64) -> bool {

@@ -151,11 +151,21 @@ impl Design {
 
     /// The name of the failover profile of a service, and where the product can do worse than this cluster's model.
     #[doc(hidden)]
-    pub fn profile_limits(&self, name: &str) -> Option<(&str, Vec<&'static ProfileLimit>)> {
-        let product = self.products.get(&format!("services.{name}.failover"))?;
-        let service = self.scenario.services.get(name)?;
-        let shape = ClusterShape::of(&self.scenario, service, service.failover.as_ref()?);
-        Some((product, data::profile(product)?.limits_for(shape)))
+    pub fn profile_limits(&self, name: &str) -> Vec<(&str, &'static ProfileLimit)> {
+        let product = |key: &str| self.products.get(&format!("services.{name}.{key}")).map(String::as_str);
+        let mut all = Vec::new();
+        if let Some(product) = product("failover")
+            && let Some(profile) = data::profile(product)
+            && let Some(service) = self.scenario.services.get(name)
+            && let Some(failover) = &service.failover
+        {
+            let limits = profile.limits_for(ClusterShape::of(&self.scenario, service, failover));
+            all.extend(limits.into_iter().map(|limit| (product, limit)));
+        }
+        if let Some(product) = product("reschedule") {
+            all.extend(data::scheduler_limits(product).iter().map(|limit| (product, limit)));
+        }
+        all
     }
 
     /// What the product of a service takes never to fail, although its users have to run it in one of their sites.
@@ -271,7 +281,8 @@ impl<'t> Draft<'t> {
         problems.has_repeated_places = !counts.0.is_empty();
         profile::apply(&mut tree);
         let order = order.extended(&tree, counts.0);
-        let notes = complete(&mut tree, shape::file(), problems);
+        let mut notes = complete(&mut tree, shape::file(), problems);
+        profile::drop_needless_replication(&mut tree, &mut notes);
         load_units::align(&mut tree);
         // Deserialization fails only if a required value is missing, which `complete` has reported.
         let scenario = |tree: &Node| {
@@ -281,6 +292,7 @@ impl<'t> Draft<'t> {
                 service.replacement_is_implied = service.replaced_after.is_some()
                     && !notes.positions.contains_key(&format!("services.{name}.replaced_after"));
                 service.health_check_is_stated = notes.positions.contains_key(&format!("services.{name}.health_check"));
+                service.server_votes = profile::of_service(name, &notes).is_some_and(|profile| profile.server_votes);
                 service.omits_overload = service.capacity_each.as_ref().is_some_and(|each| each.unit.ends_with("/s"))
                     && !notes.positions.contains_key(&format!("services.{name}.overload"));
                 // With a size, the duration is only the fixed part of a restore.
@@ -299,7 +311,7 @@ impl<'t> Draft<'t> {
             }
             promotion::mark_stated(&mut scenario, &|path| notes.positions.contains_key(path));
             listener::mark_users(&mut scenario, &|path| notes.positions.contains_key(path));
-            standby::mark_groups(&mut scenario, &|name| is_shared_disk(name, tree, &notes));
+            standby::mark_groups(&mut scenario, &|name| starts_at_failover(name, tree, &notes));
             scenario.mark_caches(&|service, key| {
                 let path = format!("services.{service}.{key}");
                 notes.positions.contains_key(&path)
@@ -374,15 +386,16 @@ impl<'t> Draft<'t> {
     }
 }
 
-/// Whether the file itself gives a group `shared_storage`, and leaves open how its standbys wait.
-fn is_shared_disk(service: &str, design: &Node<'_>, notes: &Notes) -> bool {
+/// Whether the file gives a group a cluster manager or its own `shared_storage`, and leaves open how its standbys wait.
+fn starts_at_failover(service: &str, design: &Node<'_>, notes: &Notes) -> bool {
     let path = format!("services.{service}.failover");
     let states = |key: &str| notes.positions.contains_key(&format!("{path}.{key}"));
     let is_shared = design
         .descend(&["services", service, "failover", "shared_storage"])
         .is_some_and(|value| value.read().unwrap_or(false));
     let is_managed = notes.products.get(&path).is_some_and(|product| data::has_shared_storage(product));
-    is_shared && states("shared_storage") && !states("standby") && !is_managed
+    let is_shared_disk = is_shared && states("shared_storage") && !is_managed;
+    (is_shared_disk || profile::has_cluster_manager(service, notes)) && !states("standby")
 }
 
 /// Whether a value is in the copy of `assume.health_check` that a service has. It is listed once, under `assume`.

@@ -77,6 +77,10 @@ pub(crate) struct Profile {
     /// Keys that the product derives from another setting, each with the path of that setting.
     pub proportional: Vec<(String, String)>,
     pub documented: Documented,
+    /// Whether it only runs another service: it starts that at a failover, and has no data of its own.
+    pub is_cluster_manager: bool,
+    /// Whether a member whose process is dead keeps its vote.
+    pub server_votes: bool,
     limits: Vec<ProfileLimit>,
 }
 
@@ -103,6 +107,10 @@ pub(crate) struct ShapeRule {
 
 pub(crate) fn profile(name: &str) -> Option<&'static Profile> {
     find("failover", name)?.parsed().profile.as_ref()
+}
+
+pub(crate) fn scheduler_limits(name: &str) -> &'static [ProfileLimit] {
+    find("reschedule", name).map_or(&[], |product| &product.parsed().limits)
 }
 
 /// Whether a product shares its storage without being told to. It then has no shared disk for a node to take over.
@@ -139,7 +147,10 @@ impl Profile {
             own_voters: take_text(&mut texts, "own_voters"),
         };
         let limits = ProfileLimit::take_all(product);
-        Self { version, covers: take_condition(product, "covers"), shapes, proportional, documented, limits }
+        let is_cluster_manager = product.take("cluster_manager").is_some();
+        let server_votes = product.take("server_votes").is_some();
+        let covers = take_condition(product, "covers");
+        Self { version, covers, shapes, proportional, documented, is_cluster_manager, server_votes, limits }
     }
 
     pub fn limits_for(&self, shape: ClusterShape) -> Vec<&ProfileLimit> {
@@ -176,6 +187,8 @@ struct Data {
     settings: Node<'static>,
     /// Only for a product of the section `failover`.
     profile: Option<Profile>,
+    /// Those of a product without a `profile`.
+    limits: Vec<ProfileLimit>,
     /// By the offset of a value in its file.
     sources: BTreeMap<u32, Source>,
     is_measured: bool,
@@ -191,7 +204,7 @@ static DEFAULTS: LazyLock<Data> = LazyLock::new(|| {
         normalize(entry.name.split(' ').next().unwrap_or_default(), &mut entry.value, problems);
     }
     assert!(problems.errors() == 0, "the defaults are written in the language: {}", problems.json());
-    Data { settings, profile: None, sources, is_measured: false }
+    Data { settings, profile: None, limits: Vec::new(), sources, is_measured: false }
 });
 
 /// An entry of `products.yaml`.
@@ -249,10 +262,11 @@ impl Product {
             let mut sources = BTreeMap::new();
             take_sources(&mut settings, &mut sources);
             let profile = (self.section == "failover").then(|| Profile::take_from(&mut settings, problems));
+            let limits = ProfileLimit::take_all(&mut settings);
             settings.take("version");
             normalize(self.section, &mut settings, problems);
             assert!(problems.errors() == 0, "the products are written in the language: {}", problems.json());
-            Data { settings, profile, sources, is_measured }
+            Data { settings, profile, limits, sources, is_measured }
         })
     }
 }

@@ -1,7 +1,7 @@
 //! The limits of a product profile: the situations in which the product can do worse than its model.
 
 use crate::syntax::tree::Node;
-use hadr_core::value::Span;
+use hadr_core::value::{Share, Span};
 use serde::Deserialize;
 use serde::de::value::{Error, StrDeserializer};
 
@@ -18,7 +18,7 @@ pub struct ProfileLimit {
     pub advice: Option<String>,
 }
 
-/// What happens to a failover group at some time in a trial.
+/// What happens to a failover group or a pool of hosts at some time in a trial.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Situation {
@@ -29,6 +29,8 @@ pub enum Situation {
     AllMembersFail,
     /// All members are down for maintenance.
     AllMembersShutDown,
+    /// A member is down for maintenance.
+    MemberShutDown,
     /// A member stops, and is the next to take writes.
     RestartFromDisk,
     /// The primary's process dies on a running server.
@@ -50,15 +52,23 @@ pub enum Situation {
     AutomaticFailoverAcrossSites,
     /// Without an operator, a member is fenced whose site is down or cut off.
     FencingAcrossSites,
+    /// Without an operator, a member is fenced whose zone is down, but not its site.
+    FencingAcrossZones,
+    /// A host with guests fails.
+    HostLost,
+    /// A running host loses its guests while the network is split.
+    HostCutOff,
 }
 
-/// In seconds; infinite if no bound is known.
+/// Times are in seconds, and infinite if no bound is known.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Harm {
     /// The most writes that the product loses.
     DataLoss(f64),
     /// The most that it adds to a recovery.
     Delay(f64),
+    /// The largest share that it adds to the load of an instance.
+    Load(f64),
 }
 
 impl ProfileLimit {
@@ -75,10 +85,11 @@ impl ProfileLimit {
             "unbounded" => Some(f64::INFINITY),
             _ => Some(limit.get(key)?.read::<Span>().ok()?.0),
         };
+        let load = limit.get("load").and_then(|share| share.read().ok()).map(|Share(share)| Harm::Load(share));
         let keys = limit.get("keys").into_iter().flat_map(Node::children);
         Some(Self {
             situation: Situation::deserialize(StrDeserializer::<Error>::new(text("situation")?)).ok()?,
-            harm: seconds("data_loss").map(Harm::DataLoss).or(seconds("delay").map(Harm::Delay))?,
+            harm: seconds("data_loss").map(Harm::DataLoss).or(seconds("delay").map(Harm::Delay)).or(load)?,
             says: text("says")?.into(),
             source: text("source")?.into(),
             keys: keys.filter_map(Node::text).map(String::from).collect(),

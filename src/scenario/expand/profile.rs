@@ -1,6 +1,6 @@
 //! Applies the settings of a product profile that depend on the shape of the cluster, or on another setting.
 
-use super::complete::complete_quietly;
+use super::complete::{Notes, complete_quietly};
 use super::data::{self, Profile};
 use super::deserialize;
 use super::merge::merge;
@@ -33,6 +33,31 @@ pub(crate) fn apply(design: &mut Node<'_>) {
             scale_proportional(&mut failover.value, completed);
         }
     }
+}
+
+/// Call after `complete`. The replication in the profile of a cluster manager stands for that of the service's data.
+pub(crate) fn drop_needless_replication(design: &mut Node<'_>, notes: &mut Notes) {
+    for service in design.get_mut("services").into_iter().flat_map(|services| services.value.entries_mut()) {
+        let path = format!("services.{}.failover.replication", service.name);
+        let is_stateless = service.value.get("stateful").is_some_and(|value| value.read().is_ok_and(|is: bool| !is));
+        if is_stateless
+            && has_cluster_manager(&service.name, notes)
+            && !notes.positions.contains_key(&path)
+            && let Some(failover) = service.value.get_mut("failover")
+        {
+            failover.value.take("replication");
+            notes.defaults.retain(|(default, _)| !default.starts_with(&path));
+        }
+    }
+}
+
+pub(crate) fn has_cluster_manager(service: &str, notes: &Notes) -> bool {
+    of_service(service, notes).is_some_and(|profile| profile.is_cluster_manager)
+}
+
+/// For a completed design, which no longer has its `like`.
+pub(crate) fn of_service(service: &str, notes: &Notes) -> Option<&'static Profile> {
+    data::profile(notes.products.get(&format!("services.{service}.failover"))?)
 }
 
 /// Other short forms replace all that a profile says about their key. `partitions: 200` changes only the count.

@@ -33,7 +33,8 @@ pub struct Failover {
     pub partitions: Partitions,
     /// What a standby serves while there is no primary.
     pub standby_serves: StandbyServes,
-    /// Whether standbys are hot, warm or cold. Without it, a group that states `shared_storage` counts its `start`.
+    /// Whether standbys are hot, warm or cold. Without it, `pacemaker` and a group that states `shared_storage` count
+    /// their `start`.
     pub standby: Standby,
     /// Whether the first member becomes primary again after it recovers.
     pub failback: Failback,

@@ -175,11 +175,16 @@ pub struct Service {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[doc(hidden)]
     pub standby: Option<Readiness>,
-    /// Whether it is a shared-disk cluster, whose other nodes run, but have to start the service at a failover.
+    /// Whether its other nodes run, as with a shared disk or a cluster manager, but have to start the service at a failover.
     #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(skip)]
     #[doc(hidden)]
     pub starts_at_failover: bool,
+    /// Whether its product lets a member whose process is dead keep its vote.
+    #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
+    #[doc(hidden)]
+    pub server_votes: bool,
     /// Whether its product keeps the data in memory, and the file does not say that this data matters.
     #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(skip)]

@@ -127,12 +127,12 @@ pub fn has_start_step(scenario: &Scenario, name: &str) -> bool {
     started.any(|instance| instance.split(['@', '/']).next() == Some(without_place(name)))
 }
 
-/// Lets the standbys of a group take their `start` time at a failover, if a member is switched off, or if the group is a
-/// shared-disk cluster. `is_shared_disk` takes the name of a service, and says whether the file itself declares one.
-pub(crate) fn mark_groups(scenario: &mut Scenario, is_shared_disk: &dyn Fn(&str) -> bool) {
+/// Lets the standbys of a group take their `start` time at a failover, if a member is switched off, or if the service runs
+/// on one node at a time, as with a shared disk or a cluster manager. `runs_on_one_node` takes the name of a service.
+pub(crate) fn mark_groups(scenario: &mut Scenario, runs_on_one_node: &dyn Fn(&str) -> bool) {
     let mut cold = Vec::new();
     let mut hot = Vec::new();
-    let mut shared_disk = Vec::new();
+    let mut started = Vec::new();
     for (name, service) in scenario.services.iter().filter(|(_, service)| service.failover.is_some()) {
         let members = members_of_group(scenario, service);
         let has_start = service.start.is_some() || members.iter().any(|name| scenario.services[*name].start.is_some());
@@ -142,12 +142,12 @@ pub(crate) fn mark_groups(scenario: &mut Scenario, is_shared_disk: &dyn Fn(&str)
             if service.failover.as_ref().is_some_and(|failover| failover.standby != Standby::Cold) {
                 hot.extend(members.iter().map(|&member| member.to_owned()));
             }
-        } else if has_start && is_shared_disk(name) {
-            shared_disk.push(name.clone());
+        } else if has_start && runs_on_one_node(name) {
+            started.push(name.clone());
         }
     }
     for (name, service) in &mut scenario.services {
-        service.starts_at_failover = shared_disk.contains(name);
+        service.starts_at_failover = started.contains(name);
         if hot.contains(name) {
             service.standby.get_or_insert(Readiness::Hot);
         }

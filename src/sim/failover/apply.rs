@@ -241,7 +241,7 @@ impl Cluster {
 
     fn recount(&mut self, primary: NodeId, at: &mut Moment) {
         let before = self.quorum;
-        self.quorum.recount(primary, self.nodes.reach(primary), &self.spec);
+        self.quorum.recount(primary, self.nodes.electorate(primary, &self.spec), &self.spec);
         if self.quorum != before {
             let votes = self.quorum.counted().len();
             at.log_event(|| EventKind::QuorumReconfigured { votes }.of(Subject::service(&self.spec.name)));

@@ -68,7 +68,7 @@ impl States {
         let unfenced = (alive & spec.members) - self.fenced;
         let may_rejoin = |node: NodeId| !unfenced.is_empty() && facts.links[node.index()].includes(unfenced);
         let fenced = self.fenced - (self.fenced & alive).filter(may_rejoin);
-        let with_agent = if spec.rules.restart_first > 0.0 { facts.refusing } else { NodeSet::EMPTY };
+        let with_agent = if spec.rules.has_agents() { facts.refusing } else { NodeSet::EMPTY };
         let restarting = ((self.up | self.restarting) & with_agent) - alive;
         let shut_down = ((self.up & facts.shut_down) | self.shut_down) - alive - restarting;
         Self { up: (spec.all & alive) - fenced, restarting, shut_down, fenced, blank: self.blank }
@@ -210,6 +210,12 @@ impl Nodes {
     #[inline]
     pub fn links(&self, node: NodeId) -> NodeSet {
         self.links[node.index()]
+    }
+
+    /// The nodes whose votes a node can get, if they have any.
+    #[inline]
+    pub fn electorate(&self, node: NodeId, spec: &ClusterSpec) -> NodeSet {
+        self.links(node) & if spec.rules.server_votes { self.up | spec.members } else { self.up }
     }
 
     /// Moves each node to the state that the facts imply. Returns whether anything changed.

@@ -199,7 +199,7 @@ impl Quorum {
         if spec.rules.start_with == 0 && spec.rules.bootstrap == Bootstrap::Quorum {
             return;
         }
-        let has_quorum = (nodes.up() & spec.members).iter().any(|node| self.is_met(nodes.reach(node), spec));
+        let has_quorum = (nodes.up() & spec.members).iter().any(|node| self.is_met(nodes.electorate(node, spec), spec));
         if has_quorum {
             self.restarted = NodeSet::EMPTY;
             if self.is_stopped() {

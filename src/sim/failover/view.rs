@@ -347,10 +347,15 @@ impl<'a> PartitionView<'a> {
         self.quorum.configured() - self.quorum.counted()
     }
 
+    #[inline]
+    fn electorate(self, node: NodeId) -> NodeSet {
+        self.nodes.electorate(node, self.spec)
+    }
+
     /// The votes that a node can get.
     #[inline]
     pub fn votes(self, node: NodeId) -> NodeSet {
-        if self.separated.contains(node) { NodeSet::EMPTY } else { self.reach(node) & self.quorum.counted() }
+        if self.separated.contains(node) { NodeSet::EMPTY } else { self.electorate(node) & self.quorum.counted() }
     }
 
     #[inline]
@@ -367,7 +372,7 @@ impl<'a> PartitionView<'a> {
     /// Whether a member has enough of the votes that count now.
     #[inline]
     pub(super) fn has_present_quorum(self, node: NodeId) -> bool {
-        !self.separated.contains(node) && self.quorum.is_met(self.reach(node), self.spec)
+        !self.separated.contains(node) && self.quorum.is_met(self.electorate(node), self.spec)
     }
 
     /// Whether a primary has a quorum of nodes that cannot have heard that it was forced elsewhere.
@@ -378,7 +383,7 @@ impl<'a> PartitionView<'a> {
 
     /// The votes that would count if a primary reconfigured the quorum.
     pub fn recounted(self, primary: NodeId) -> NodeSet {
-        self.quorum.recounted(primary, self.reach(primary), self.spec)
+        self.quorum.recounted(primary, self.electorate(primary), self.spec)
     }
 
     /// Whether a primary may go on, and change the in-sync set: it has quorum, or needs none.

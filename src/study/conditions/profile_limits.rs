@@ -18,8 +18,8 @@ use hadr_sim::system::Service;
 
 pub(super) struct ProfileLimits<'a> {
     evidence: &'a Evidence<'a>,
-    /// The product and its limits, for each service that has any.
-    profiles: SortedMap<Service, (&'a str, Vec<&'static ProfileLimit>)>,
+    /// The limits with their products, for each service that has any.
+    profiles: SortedMap<Service, Vec<(&'a str, &'static ProfileLimit)>>,
     /// By the position of a case. Its trial is repeated only when a limit could decide a verdict.
     situations: SortedMap<usize, SortedSet<(Service, Situation)>>,
 }
@@ -28,10 +28,9 @@ impl<'a> ProfileLimits<'a> {
     pub fn new(evidence: &'a Evidence<'a>) -> Self {
         let mut profiles = SortedMap::new();
         for (service, spec) in (0..).zip(&evidence.system().services) {
-            if let Some((product, limits)) = evidence.design.profile_limits(&spec.name)
-                && !limits.is_empty()
-            {
-                profiles.insert(service, (product, limits));
+            let limits = evidence.design.profile_limits(&spec.name);
+            if !limits.is_empty() {
+                profiles.insert(service, limits);
             }
         }
         Self { evidence, profiles, situations: SortedMap::new() }
@@ -51,9 +50,9 @@ impl<'a> ProfileLimits<'a> {
         // The places of one entry share their limits.
         let mut shown = SortedSet::new();
         for service in goal.dependencies(system).services() {
-            let Some((product, limits)) = self.profiles.get(&service).cloned() else { continue };
+            let Some(limits) = self.profiles.get(&service).cloned() else { continue };
             let spec = system.service(service);
-            for limit in limits {
+            for (product, limit) in limits {
                 if shown.contains(&(&spec.base, &limit.says)) {
                     continue;
                 }
@@ -117,7 +116,7 @@ impl<'a> ProfileLimits<'a> {
         for (position, (case, record)) in self.evidence.failures().enumerate() {
             let is_covered = counts_for(goal, case, record) || (goal.is_annual() && case.disruption.is_maintenance());
             if is_covered
-                && self.could_miss(limit.harm, goal, verdict, case, record)
+                && self.could_miss(limit.harm, service, goal, verdict, case, record)
                 && self.situations_in(position, case).contains(&(service, limit.situation))
             {
                 return Some(case);
@@ -126,7 +125,15 @@ impl<'a> ProfileLimits<'a> {
         None
     }
 
-    fn could_miss(&self, harm: Harm, goal: &Goal, verdict: &Verdict, case: &Case, record: &TrialRecord) -> bool {
+    fn could_miss(
+        &self,
+        harm: Harm,
+        service: Service,
+        goal: &Goal,
+        verdict: &Verdict,
+        case: &Case,
+        record: &TrialRecord,
+    ) -> bool {
         match harm {
             Harm::DataLoss(seconds) => goal.limits_data_loss() && seconds > goal.limit(),
             Harm::Delay(seconds) if goal.limits_recovery() => {
@@ -135,6 +142,11 @@ impl<'a> ProfileLimits<'a> {
                 value + seconds > goal.limit()
             }
             Harm::Delay(seconds) => goal.limits_downtime() && seconds.is_infinite(),
+            Harm::Load(share) => {
+                let system = self.evidence.system();
+                let utilization = record.peaks[service as usize] / system.service(service).capacity;
+                goal.utilization_of(service, system).is_some() && utilization * (1.0 + share) > goal.limit()
+            }
         }
     }
 

@@ -1,13 +1,15 @@
-//! Observes which situations a trial brings about in the failover groups that have a product profile.
+//! Observes which situations a trial brings about in the failover groups and host pools that have a product profile.
 
 use hadr_core::sorted::SortedSet;
 use hadr_scenario::model::Automatic;
 use hadr_scenario::{Scenario, Situation};
-use hadr_sim::system::{Group, NodeId, NodeSet, Service, Site, System, Who};
+use hadr_sim::system::{Group, Instance, NodeId, NodeSet, Service, Site, System, Who};
 use hadr_sim::{Observer, Trial};
 
 pub(super) struct Situations {
     partitions: Vec<Watched>,
+    /// Each host with its pool, and whether it has had guests.
+    hosts: Vec<(Service, Instance, bool)>,
     pub seen: SortedSet<(Service, Situation)>,
 }
 
@@ -15,6 +17,7 @@ pub(super) struct Situations {
 struct Watched {
     service: Service,
     group: Group,
+    is_automatic: bool,
     fails_over_anywhere: bool,
     has_readers: bool,
     has_lost_witness: bool,
@@ -26,18 +29,23 @@ impl Situations {
     pub fn new(services: impl Iterator<Item = Service>, scenario: &Scenario, system: &System) -> Self {
         let has_readers = scenario.users.values().any(|users| users.writes.0 < 1.0);
         let mut partitions = Vec::new();
+        let mut hosts = Vec::new();
         for service in services {
+            if system.hosts.contains_key(&service) {
+                hosts.extend(system.service(service).instances.clone().map(|host| (service, host, false)));
+            }
             let Some(failover) = &scenario.services[&system.service(service).name].failover else { continue };
             partitions.extend(system.partitions_of(service).map(|group| Watched {
                 service,
                 group,
+                is_automatic: !failover.is_manual(),
                 fails_over_anywhere: failover.automatic == Automatic::Anywhere && !failover.is_manual(),
                 has_readers,
                 has_lost_witness: false,
                 restarted: NodeSet::EMPTY,
             }));
         }
-        Self { partitions, seen: SortedSet::new() }
+        Self { partitions, hosts, seen: SortedSet::new() }
     }
 }
 
@@ -52,11 +60,21 @@ impl Observer for Situations {
                 }
             }
         }
+        let health = &trial.health;
+        for (pool, host, has_had_guests) in &mut self.hosts {
+            let has_guests = !health.guests_of(*host).is_empty();
+            *has_had_guests |= has_guests;
+            if has_guests && !health.up(*host) {
+                self.seen.insert((*pool, Situation::HostLost));
+            } else if *has_had_guests && !has_guests && health.up(*host) && health.has_network_split() {
+                self.seen.insert((*pool, Situation::HostCutOff));
+            }
+        }
     }
 }
 
 impl Watched {
-    fn of_members(&mut self, trial: &Trial) -> [(Situation, bool); 10] {
+    fn of_members(&mut self, trial: &Trial) -> [(Situation, bool); 11] {
         let view = trial.serve.partition(self.group);
         let members = view.spec.members;
         let nodes = view.spec.all - view.spec.copies;
@@ -75,6 +93,7 @@ impl Watched {
             (Situation::SeveralMembersDown, failed.len() > 1 && down != members),
             (Situation::AllMembersFail, down == members && !failed.is_empty()),
             (Situation::AllMembersShutDown, view.shut_down().includes(members)),
+            (Situation::MemberShutDown, view.shut_down().intersects(members)),
             (Situation::RestartFromDisk, restarts_from_disk),
             (Situation::ProcessKilled, (view.refusing() & failed).contains(view.last_primary())),
             (Situation::WitnessThenMember, self.has_lost_witness && !failed.is_empty()),
@@ -84,7 +103,7 @@ impl Watched {
         ]
     }
 
-    fn of_places(&self, trial: &Trial) -> [(Situation, bool); 5] {
+    fn of_places(&self, trial: &Trial) -> [(Situation, bool); 6] {
         let Trial { system, health, .. } = trial;
         let view = trial.serve.partition(self.group);
         let site = |node: NodeId| -> Site { view.spec.rules.nodes[usize::from(node.0)].home };
@@ -104,6 +123,7 @@ impl Watched {
             (Situation::FailoverAcrossSites, has_changed_sites),
             (Situation::AutomaticFailoverAcrossSites, has_changed_sites && self.fails_over_anywhere),
             (Situation::FencingAcrossSites, self.fails_over_anywhere && fenced.iter().any(is_cut_off)),
+            (Situation::FencingAcrossZones, self.is_automatic && fenced.iter().any(has_lost_zone)),
         ]
     }
 }

@@ -1,6 +1,7 @@
 //! Failover rules that need generated scenarios or random trials. The others have tables in `tests/fixtures/answers`.
 
 use super::{incidents, longest};
+use crate::support::{Tolerance, assert_near};
 use hadr::sim::engine::Chance;
 
 fn scenario(services: &str, incident: &str) -> String {
@@ -68,4 +69,71 @@ study: {{year: {{trials: 1, horizon: 100 days}}}}"
             assert!(availability > 0.63, "{product}, {size}: {availability}");
         }
     }
+}
+
+fn outage(services: &str, incident: &str) -> f64 {
+    longest(&incidents(&scenario(services, incident), Chance::Expected)["it"])
+}
+
+#[test]
+fn pacemaker_starts_its_service_unless_the_standby_runs() {
+    let (failover, start) = (6.6 + 10.0 + 5.0 + 5.0, 30.0);
+    for (keys, seconds) in [
+        ("start: 30 s, failover: pacemaker", failover + start),
+        ("start: 30 s, failover: {like: pacemaker, standby: hot}", failover),
+        ("start: 30 s, standby: hot, failover: pacemaker", failover),
+        ("failover: pacemaker", failover),
+    ] {
+        let found = outage(&format!("db: {{instances: 2, {keys}}}"), "{crash: db/1, for: 1 h}");
+        assert_near!(found, seconds, Tolerance::Absolute(0.01), "{keys}");
+    }
+}
+
+#[test]
+fn pacemaker_waits_for_a_lost_standby_only_if_it_replicates() {
+    let fencing = 6.6 + 5.0;
+    for (keys, seconds) in [
+        ("failover: pacemaker", fencing),
+        ("stateful: false, failover: pacemaker", 0.0),
+        ("stateful: false, failover: {like: pacemaker, replication: synchronous}", fencing),
+        // This product replicates by itself.
+        ("stateful: false, failover: sql-mirroring", 10.0),
+    ] {
+        let found = outage(&format!("db: {{instances: 2, {keys}}}"), "{crash: db/2, for: 1 h}");
+        assert_near!(found, seconds, Tolerance::Absolute(0.01), "{keys}");
+    }
+}
+
+/// The primary steps down at its next heartbeat, and `on-call` then takes 15 min.
+#[test]
+fn a_restarted_member_restores_no_quorum_of_group_replication() {
+    for seconds in [2, 9, 20, 60] {
+        let incident = format!("[{{at: 60 s, crash: db/3, for: 1 h}}, {{at: 90 s, crash: db/2, for: {seconds} s}}]");
+        let found = outage("db: {instances: 3, failover: group-replication}", &incident);
+        assert_near!(found, 900.5, Tolerance::Absolute(0.01), "back after {seconds} s");
+    }
+}
+
+/// Two nodes without a witness have quorum only while both vote.
+#[test]
+fn a_windows_cluster_node_keeps_its_vote_when_only_its_service_stops() {
+    let promotion = 5.0;
+    for product in ["always-on", "exchange-dag"] {
+        let services = format!("db: {{instances: 2, failover: {product}}}");
+        assert_eq!(outage(&services, "{kill: db/1, for: 1 h}"), promotion, "{product}");
+        assert_eq!(outage(&services, "{kill: db/2, for: 1 h}"), 0.0, "{product}");
+        assert!(outage(&services, "{crash: db/1, for: 1 h}") >= 3600.0, "{product}");
+    }
+    // The process of etcd is its voter.
+    assert!(
+        outage("db: {instances: 2, failover: {like: etcd, restart_first: 5 s}}", "{kill: db/1, for: 1 h}") >= 3600.0
+    );
+}
+
+/// It steps down 8.53 s after the second failure. The standby takes its own start time, and a heartbeat 0.5 s.
+#[test]
+fn pacemaker_starts_its_service_again_when_quorum_returns() {
+    let incident = "[{at: 60 s, crash: db/3, for: 1 h}, {at: 90 s, crash: db/2, for: 100 s}]";
+    let found = outage("db: {instances: 3, start: 30 s, stateful: false, failover: pacemaker}", incident);
+    assert_near!(found, 100.0 - 8.53 + 30.0 + 0.5 + 30.0, Tolerance::Absolute(0.01));
 }

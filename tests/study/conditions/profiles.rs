@@ -98,6 +98,52 @@ fn a_lost_site_cannot_be_fenced() {
 }
 
 #[test]
+fn a_lost_zone_may_take_its_fence_device_with_it() {
+    let text =
+        ZONES.replace("redis-sentinel", "pacemaker").replace("rpo: 5 s, after: incident", "rto: 5 min, after: zone");
+    assert_eq!(limits(&text, &[]), ["failover.fencing.duration"]);
+    assert_eq!(limits(&text, &["services.db.failover.automatic=within_site"]), ["failover.fencing.duration"]);
+    assert_eq!(limits(&text, &["services.db.failover.fencing=30 s"]), [""; 0]);
+    assert_eq!(limits(&text, &["objectives.o.after=instance"]), [""; 0]);
+}
+
+/// Six brokers lead two partitions each. After the loss of a zone, each leads three at best, and one may lead four.
+#[test]
+fn kafka_states_the_wait_of_producers_and_the_spread_of_leaders() {
+    let text = "
+hadr: 1
+places: {main: {zones: 3}}
+services: {db: {instances: 6, capacity_each: 100 users, overload: refuse, failover: kafka}}
+users: {staff: {count: 300, enter: db}}
+";
+    assert_eq!(limits(text, &["objectives.o={rto: 30 s}"]), ["failover.promotion.duration"]);
+    assert_eq!(limits(text, &["objectives.o={rto: 40 s}"]), [""; 0]);
+    assert_eq!(limits(text, &["objectives.o={utilization: 80%}"]), ["failover.partitions.balance"]);
+    assert_eq!(limits(text, &["objectives.o={utilization: 80%}", "users.staff.count=230"]), [""; 0]);
+}
+
+/// A guest is back after 18 s and its start of 1 min.
+#[test]
+fn vsphere_states_the_loss_of_its_primary_host_and_of_all_paths() {
+    let text = "
+hadr: 1
+places: [a, b, c]
+links: {ab: {between: [a, b]}, ac: {between: [a, c], transit: false}, bc: {between: [b, c], transit: false}}
+services:
+  vm: {runs_on: db, instances: 2, min_available: 2, stored_on: disks, start: 1 min, placement: {within: anywhere}}
+  db: {in: [a, b], reschedule: {like: vmware-ha, needs: disks}}
+  disks: {in: [a, b], failover: {like: active-passive, replication: synchronous, witness: c}}
+users: {staff: {count: 100, enter: vm}}
+objectives: {o: {rto: 100 s, after: service db}}
+";
+    assert_eq!(limits(text, &[]), ["reschedule.noticed_after"]);
+    assert_eq!(limits(text, &["objectives.o.rto=111 s"]), [""; 0]);
+    assert_eq!(limits(text, &["services.db.reschedule.noticed_after=30 s"]), [""; 0]);
+    assert_eq!(limits(text, &["objectives.o={rto: 5 min, after: link}"]), ["reschedule.evict_after"]);
+    assert_eq!(limits(text, &["objectives.o={rto: 7 min, after: link}"]), [""; 0]);
+}
+
+#[test]
 fn galera_needs_an_operator_after_a_clean_stop() {
     let text = "
 hadr: 1
@@ -160,6 +206,7 @@ objectives: {o: {after: incident}}
         ("galera", "a, b, c", "cut: a to b", "rto=3 s", "relays"),
         ("galera", "a, b, c", "crash: db/3", "rto=7 s", "rejoins"),
         ("group-replication", "a, b, c", isolation, "rto=5 min", "three times"),
+        ("consul", "a, b, c", "crash: [db/2, db/3]", "rto=4 h", "autopilot"),
         ("mongodb", "a, b, c", "crash: db/1", "rto=15 s", "failover.promotion"),
         ("orchestrator", "a, b, c", "crash: db/1", "rto=5 min", "failover.automatic"),
         ("aurora-global", "a, b", "outage: a", "rto=20 min", "cross_site"),

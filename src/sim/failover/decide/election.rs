@@ -88,7 +88,14 @@ impl Decider<'_> {
     /// Whether enough of the voters that a candidate reaches confirm the failure.
     fn is_agreed(&self, node: NodeId) -> bool {
         let view = self.view();
-        let confirms = |voter: NodeId| self.detectors[voter].confirms_failure();
+        // The server of a dead process has no detector. It agrees unless it reaches a primary.
+        let confirms = |voter: NodeId| {
+            if view.up().contains(voter) {
+                self.detectors[voter].confirms_failure()
+            } else {
+                !view.reach(voter).intersects(view.primaries())
+            }
+        };
         let votes = view.votes(node);
         let confirming = view.votes(node).filter(confirms);
         let are_enough = match view.spec.rules.agree {

@@ -247,9 +247,16 @@ impl Decider<'_> {
             return;
         }
         if self.highest_term(view.reach(node)) <= view.member(node).term {
-            let heartbeat = self.next_heartbeat_of(node);
+            // Where standbys are off, it has stopped its service too.
+            let start = if view.spec.rules.standby_is_cold {
+                self.environment.start_time(node, self.scheduler.at)
+            } else {
+                0.0
+            };
+            let wait = if start > 0.0 { ClusterWait::ColdStart } else { ClusterWait::Heartbeat };
+            let due = self.next_heartbeat_of(node) + start;
             if let Role::Suspended { resume, .. } = &mut self.cluster.partitions[self.id].members[node].role {
-                resume.start((), heartbeat, ClusterWait::Heartbeat, &mut self.scheduler);
+                resume.start((), due, wait, &mut self.scheduler);
             }
         } else if !self.expects_primary(node) {
             // Others have stood for a later term in vain, so it has to stand as well.
