@@ -11,7 +11,7 @@ users:
   application:
     rate: 200 writes/s
     enter: sql
-    via: {dns: {ttl: 5 min}}      # HostRecordTTL of the listener; remove with MultiSubnetFailover=True
+    via: {dns: {ttl: 20 min}}     # HostRecordTTL of the listener, often lowered; remove with MultiSubnetFailover=True
 
 services:
   sql:
@@ -20,7 +20,10 @@ services:
     failover:
       like: always-on
       witness: file-share
-      failback_at: Sun 02:00      # when sql/1 takes over again
+      max_failovers: {count: 2}   # in 6 h: one less than the nodes of the cluster, with the copies
+      forced_by: dba              # if no automatic failover is possible
+      diverged: manual            # after a forced failover, a DBA must resume the former primary
+      failback_at: Sun 02:00      # when a DBA moves the group back to sql/1; it never does so itself
     copies:                       # the asynchronous replicas, which need a forced failover
       remote: {in: dr, lag: 5 s, promoted_by: dba}
   file-share: {in: main}
@@ -30,4 +33,4 @@ people:
 
 objectives:
   server failure: {rto: 1 min, rpo: 0 s, after: instance}
-  site loss: {rto: 1 h, rpo: 1 min, after: [site, disaster]}
+  site loss: {rto: 90 min, rpo: 1 min, after: [site, disaster]}

@@ -14,7 +14,7 @@ users:
 services:
   broker:
     instances: 6                  # two in each zone, as with broker.rack
-    capacity_each: 10000 messages/s   # as the leader of its partitions
+    capacity_each: 10000 messages/s   # as a leader; few partitions rarely spread evenly after a failure
     overload: refuse              # messages beyond the capacity fail
     failover:
       like: kafka                 # with acks=all; for acks=1, `replication: asynchronous`
@@ -24,5 +24,5 @@ services:
   controller: {instances: 3}      # the KRaft quorum, one in each zone
 
 objectives:
-  failover: {rto: 30 s, rpo: 0 s} # after any single server or zone failure
+  failover: {rto: 30 s, rpo: 0 s} # until the leaders have moved; producers can wait request.timeout.ms longer
   headroom: {utilization: 80%}    # also while a zone is down

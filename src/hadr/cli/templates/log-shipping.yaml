@@ -22,7 +22,8 @@ services:
     failover:
       decided_by: dba
       promotion: 20 min           # to restore the remaining logs, and recover the database
-      failback_at: Sun 02:00      # a planned switchover, which takes as long
+      diverged: manual            # the former primary stays out until the DBA makes it a secondary
+      failback_at: Sun 02:00      # the DBA's planned switchover, which takes as long
       replication:
         batches:
           every: 15 min           # the interval of the backup job

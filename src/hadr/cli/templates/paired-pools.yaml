@@ -20,11 +20,12 @@ services:
   front-end:
     in_each: [lisbon, porto]
     instances: 4
-    min_available: 2              # the quorum of a pool of three or four; 3 of five or six
+    failover: {like: lync-front-end-pool, witness: sql}   # pool quorum, and routing groups with three replicas
+    stateful: false               # like that of sql, its data counts under registrar
     capacity_each: 6660 users
     overload: serve               # above that, users are still served; or `refuse`, `crash`
     needs: {sql: {tolerate: 30 min, then: limited}}   # degraded after 30 min without SQL
-  sql: {in_each: [lisbon, porto], instances: 2, failover: {like: sql-mirroring, witness: witness}}
+  sql: {in_each: [lisbon, porto], instances: 2, failover: {like: sql-mirroring, witness: witness}, stateful: false}
   witness: {in_each: [lisbon, porto]}
 
 people:

@@ -1,13 +1,11 @@
 hadr: 1
 title: SAP HANA system replication with a DR site
-question: How long does S/4HANA wait for a Pacemaker takeover (HSR), and how long for the third tier?
+question: How long does S/4HANA wait for a Pacemaker takeover (HSR), and how long for the DR site?
 sources:
-  - "SAP, Describing SAP HANA System Replication: a near and a remote secondary can be chained; a takeover takes 2 to 5 min"
+  - "SAP, Describing SAP HANA System Replication: with multitarget replication, the primary feeds both secondaries; a takeover takes 2 to 5 min"
   - "Assumed: the replication lag, and the other times"
 
-places:
-  main: {zones: 3}                # main-a, main-b, main-c
-  dr: {}
+places: {main: {zones: 3}, dr: {}}   # the zones are main-a, main-b and main-c
 
 users:
   staff: {count: 2000, enter: app, fallback: app-dr, via: {dns: {ttl: 5 min}}}
@@ -21,12 +19,14 @@ services:
   hana:
     in: [main-a, main-b]          # the primary and the synchronous secondary
     failover:
-      like: pacemaker
+      like: pacemaker             # with AUTOMATED_REGISTER=true; by default, an administrator registers the former primary
       witness: quorum
-      replication: synchronous
+      replication: {synchronous: {drop_after: 30 s}}   # logshipping_timeout
       promotion: 3 min            # the takeover; longer if the tables are not preloaded
-      failback_at: Sun 02:00
-    copies: {tier-3: {in: dr, lag: 1 min, promoted_by: basis}}   # asynchronous, with a manual takeover
+      forced_by: basis            # if no automatic takeover is possible
+      diverged: manual            # after a takeover by the DR site, an administrator registers the former primary
+      failback_at: Sun 02:00      # a planned takeover by an administrator
+    copies: {remote: {in: dr, lag: 1 min, promoted_by: basis}}   # in a chain, it would fall behind while hana/2 is down
   quorum: {in: main-c}
   app-dr:                         # the application servers and central services of the DR site
     in: dr

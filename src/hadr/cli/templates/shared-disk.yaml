@@ -12,7 +12,7 @@ services:
   sql:
     instances: 2
     start: 90 s                   # to start the service and recover its databases, at each failover
-    needs: san
+    stored_on: san                # the only copy of the data
     failover:
       like: always-on             # Windows Server failover clustering (WSFC); on Linux, `pacemaker`
       shared_storage: true        # one copy of the data, so a failover loses none

@@ -22,7 +22,10 @@ services:
     needs: orders
   orders:
     in: [west-a, west-b]          # the primary and its standby
-    failover: {like: patroni, failback: immediate}   # orders/1 takes over again when it is back
+    failover:
+      like: patroni
+      diverged: manual            # without use_pg_rewind, an operator must rebuild a former primary
+      failback_at: Sun 02:00      # an operator's switchover to orders/1; Patroni never fails back itself
     copies: {remote: {in: east, lag: 5 s}}   # an asynchronous replica, promoted manually
 
 people:
