@@ -237,6 +237,18 @@ fn guests_that_may_have_to_start_in_order_are_named() {
     let report = run_with(&text, &settings);
     assert_near!(report.objectives[0].value, 55.0 * MINUTE, Absolute(10.0));
     assert_says(&summary(&report), &["The start of erp is assumed to overlap", "add their time to its `start`"]);
+
+    // In order, they take 10 + 5 min instead of 10.
+    let with_limit = |limit: &'static str| [&settings[..], &[limit]].concat();
+    assert_eq!(kinds(&text, &with_limit("objectives.back.rto.at_most=61 min")), [""; 0]);
+    let report = run_with(&text, &with_limit("objectives.back.rto.at_most=57 min"));
+    let [condition] = &conditions(&report)[..] else { panic!("{}", summary(&report)) };
+    assert_eq!(condition["kind"], "overlapping_starts");
+    assert_near!(condition["otherwise"]["value"].as_f64().unwrap(), 60.0 * MINUTE, Absolute(10.0));
+    let accepted =
+        [&with_limit("objectives.back.rto.at_most=57 min")[..], &["objectives.back.rto.accepts=overlapping_starts"]]
+            .concat();
+    assert_eq!(kinds(&text, &accepted), [""; 0]);
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         ReplacedElsewhere { place } => format!("{it} is replaced in {place}"),
         MovedBack { place } => format!("{it} moves back to {place}"),
         StartWaiting { needs } => format!("{it} cannot start without {needs}"),
-        StorageMoved { storage } => format!("{it} stays off while {storage} is in another site"),
+        StorageMoved { storage } => format!("{it} stops, since {storage} has moved to another site"),
         Started => format!("{it} starts"),
         StartedOnHost { host } => format!("{it} starts on {host}"),
         HostsFull => format!("{it} has no host: every running host is full"),

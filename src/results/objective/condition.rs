@@ -95,6 +95,8 @@ pub enum ConditionKind {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         cause: Option<String>,
     },
+    /// The subjects are guests that start at the same time as a dependency.
+    OverlappingStarts,
     /// The subject is a pool of hosts that the objective does not judge.
     HostUtilization,
     /// The primaries of the subjects can run on the same host of the pool `hosts`.
@@ -129,6 +131,7 @@ impl ConditionKind {
             Self::DependencyData => Some(Accepted::DependencyData),
             Self::CommonCause => Some(Accepted::CommonCause),
             Self::UntestedBackups { .. } => Some(Accepted::UntestedBackups),
+            Self::OverlappingStarts => Some(Accepted::OverlappingStarts),
             _ => None,
         }
     }
@@ -248,6 +251,10 @@ impl VerdictCondition {
                 let cause = cause.as_ref().map(|cause| format!(", because {cause}")).unwrap_or_default();
                 format!("users are down{cause}; if they were served, {subjects} {result}; see `{key}`")
             }
+            ConditionKind::OverlappingStarts => format!(
+                "the start of {subjects} is assumed to overlap that of its dependencies; if it must follow theirs, \
+                 {result}; include their time in its `start` if so, and add `accepts: overlapping_starts`"
+            ),
             ConditionKind::HostUtilization => {
                 format!(
                     "hosts are not judged, and {subjects} {result}; add a utilization objective with `of: {subjects}`"

@@ -392,6 +392,7 @@ impl Note {
             (Self::FeaturesBelow { .. }, ConditionKind::Features) => true,
             (Self::AgesPartlySearched { .. }, ConditionKind::BackupAges { .. }) => true,
             (Self::UsersStayDown { .. }, ConditionKind::UnservedLoad { .. }) => true,
+            (Self::StartTogether { .. }, ConditionKind::OverlappingStarts) => true,
             (Self::DisksComeBack(destruction), ConditionKind::UntestedBackups { .. }) => {
                 condition.subjects.contains(&destruction.subject)
             }

@@ -20,4 +20,6 @@ pub enum Accepted {
     UntestedBackups,
     /// A managed service without `in` survives the failure of every site.
     ManagedService,
+    /// A guest starts at the same time as its dependencies, or its `start` includes theirs.
+    OverlappingStarts,
 }

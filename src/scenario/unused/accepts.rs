@@ -4,10 +4,14 @@ use super::{REMOVE, Unused};
 use crate::model::{Accepted, Objective, Scenario};
 
 pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
-    use Accepted::{CommonCause, DependencyData, Features, ManagedService, UndetectedCorruption, UntestedBackups};
+    use Accepted::{
+        CommonCause, DependencyData, Features, ManagedService, OverlappingStarts, UndetectedCorruption, UntestedBackups,
+    };
     for (name, objective) in &scenario.objectives {
         let (kind, possible): (&str, &[Accepted]) = match objective {
-            Objective::Rto(_) => ("rto", &[Features, UndetectedCorruption, CommonCause, ManagedService]),
+            Objective::Rto(_) => {
+                ("rto", &[Features, UndetectedCorruption, CommonCause, ManagedService, OverlappingStarts])
+            }
             Objective::Rpo(_) => ("rpo", &[DependencyData, CommonCause, UntestedBackups]),
             Objective::Availability(_) => ("availability", &[Features, ManagedService]),
             Objective::Utilization(_) => continue,

@@ -3,13 +3,11 @@
 use super::evidence::{Evidence, fails_all_members};
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
-use hadr_core::event::EventKind;
 use hadr_core::sorted::SortedSet;
 use hadr_results::failure::overload::FULL;
 use hadr_results::objective::note::Note;
 use hadr_scenario::model::Writers;
 use hadr_scenario::{Scenario, without_place};
-use hadr_sim::system::Service;
 use hadr_sim::system::graph::{PoolId, PoolKind};
 
 pub(super) fn note(goal: &Goal, evidence: &Evidence) -> Option<Note> {
@@ -69,35 +67,6 @@ pub(super) fn only_primary(goal: &Goal, evidence: &Evidence, seen: &mut SortedSe
         }
     }
     None
-}
-
-/// The guests with a `start` that restart in the same failure as a dependency with one. A recovery plan would start them
-/// one after the other. `seen` has the services that earlier objectives have named.
-pub(super) fn parallel_starts(goal: &Goal, evidence: &Evidence, seen: &mut SortedSet<String>) -> Option<Note> {
-    let system = evidence.system();
-    if !goal.limits_recovery() || system.hosts.is_empty() {
-        return None;
-    }
-    let mut timed: Vec<Service> = goal.dependencies(system).services().collect();
-    timed.retain(|&service| evidence.study.scenario.services[&system.service(service).name].start.is_some());
-    let mut services = Vec::new();
-    for (_, record) in evidence.covered_by(goal).into_iter().filter(|_| timed.len() > 1) {
-        let starts = record.log.iter().filter(|logged| matches!(logged.event.kind, EventKind::StartedOnHost { .. }));
-        let started: SortedSet<&String> = starts.map(|logged| &logged.event.subject.name).collect();
-        let has_started = |instance| started.contains(&&system.instance_subject(instance).name);
-        // While one instance runs on, its callers have nothing to wait for.
-        let mut restarted = timed.clone();
-        restarted.retain(|&service| system.service(service).instances.clone().all(has_started));
-        for spec in restarted.iter().map(|&service| system.service(service)) {
-            let mut needs = spec.placements().flat_map(|placement| &system.placement(placement).needs);
-            if needs.any(|need| need.options.iter().any(|one| restarted.contains(one)))
-                && seen.insert(spec.base.clone())
-            {
-                services.push(spec.base.clone());
-            }
-        }
-    }
-    (!services.is_empty()).then_some(Note::StartTogether { services })
 }
 
 /// The entries of users, and the idle pools, whose servers take on more load after a covered failure.

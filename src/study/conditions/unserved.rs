@@ -110,7 +110,10 @@ pub(super) fn guests(goal: &Goal, evidence: &Evidence, seen: &mut SortedSet<Stri
         let mut guests = Vec::new();
         for (service, spec) in (0..).zip(&system.services) {
             let stranded = stranded_guests(service, &state);
-            if stranded > 0 {
+            // The reason of a missed RTO names a service that is down although it has some of its instances.
+            let states_its_need =
+                stranded < spec.instances.len() && spec.instances.len() - stranded < spec.min_available as usize;
+            if stranded > 0 && !states_its_need {
                 guests.push((spec.name.clone(), stranded, spec.instances.len()));
             }
         }

@@ -21,7 +21,7 @@ pub(super) fn ratio(hosts: &HostPeak, limit: f64, scenario: &Scenario, system: &
     }
     if let Some(guest) = too_large {
         let guest = system.name_of(Component::Instance(guest));
-        let text = format!("no single host has room for {guest}, so the one with the most room would need this much");
+        let text = format!("no single host has room for {guest}, and this one has the most");
         factors.push(Factor::new(FactorKind::Capacity, text, None));
     } else if count < working {
         let text = format!("these guests may use only {count} of the {}", plural(working as usize, "working host"));
