@@ -58,6 +58,7 @@ fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler
         goals: &[],
         checkpoint: None,
         memo: None,
+        known: None,
         reference: None,
         is_answered: None,
         seed: 1,
