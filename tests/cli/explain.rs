@@ -182,14 +182,19 @@ const LIST: &str = "tests/fixtures/import/lists/failed-test.csv";
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn a_list_gets_the_fixes_of_its_whole_plan_unless_one_application_is_named() {
-    let whole = hadr(&format!("explain {LIST}")).exits(0).stdout;
+    let failed_test = hadr(&format!("explain {LIST} Maternity")).exits(0).stdout;
+    assert_says(&failed_test, &["only a new test can reverse that"]);
+    assert_omits(&failed_test, &["verified: 0 of 5"]);
+
+    let list = format!("{LIST} -P services.Maternity.last_test.recovery_time=7h");
+    let whole = hadr(&format!("explain {list}")).exits(0).stdout;
     assert_says(&whole, &["name it: hadr explain FILE Maternity"]);
     assert_omits(&whole, &["help:"]);
 
-    let one = hadr(&format!("explain {LIST} maternity")).exits(0).stdout;
+    let one = hadr(&format!("explain {list} maternity")).exits(0).stdout;
     assert_says(&one, &["RTO of Maternity", "help:"]);
     assert_omits(&one, &["Payroll:", "name it:"]);
-    let json: Value = serde_json::from_str(&hadr(&format!("explain {LIST} --format json")).stdout).unwrap();
+    let json: Value = serde_json::from_str(&hadr(&format!("explain {list} --format json")).stdout).unwrap();
     assert_eq!(json["objectives"][0]["searched"], true);
 }
 

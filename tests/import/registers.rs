@@ -15,6 +15,41 @@ fn a_failed_test_contradicts_the_stated_time() {
 }
 
 #[test]
+fn a_failed_test_stays_a_miss_until_a_new_one() {
+    let imported = case("failed-test");
+    let maternity = |settings: &str| {
+        let report = crate::support::run_with(&imported.scenario, &[settings]);
+        let saved: serde_json::Value = serde_json::from_str(&hadr::view::json(&report)).unwrap();
+        let all = saved["applications"].as_array().unwrap();
+        (all.iter().find(|one| one["name"] == "Maternity").unwrap().clone(), hadr::view::answer(&report, false))
+    };
+    // With 2 h of work after the 98 min of waits, the simulated recovery is well within the 8 h.
+    let (entry, summary) = maternity("services.Maternity.restore.duration=2 h");
+    assert_eq!((&entry["verdict"], &entry["is_conditional"]), (&"missed".into(), &false.into()));
+    assert_eq!(entry["rto"]["evidence"], 11.0 * 3600.0);
+    assert!((entry["rto"]["value"].as_f64().unwrap() / 3600.0 - 3.6).abs() < 0.1, "{entry}");
+    assert_eq!(entry["details"]["test_recovery_time"], "11 h");
+    assert_says(&summary, &["In the test of 2026-10-12, Maternity took 11 h; only a new test can reverse that"]);
+
+    // A new test within the target does not make a pass by itself.
+    let (entry, _) = maternity("services.Maternity.last_test.recovery_time=7 h");
+    assert_eq!((&entry["verdict"], &entry["rto"]["evidence"]), (&"missed".into(), &serde_json::Value::Null));
+}
+
+#[test]
+fn a_test_bears_only_on_objectives_that_cover_the_loss_of_a_site() {
+    let text = "hadr: 1
+places: [east, west]
+services: {db: {in: [east, west], failover: {decided_by: on-call}, last_test: {recovery_time: 3 h}}}
+users: {staff: {count: 1, enter: db}}
+objectives: {local: {rto: 2 h, of: db, after: instance}, site: {rto: 2 h, of: db, after: site}}";
+    let report = crate::support::run_with(text, &[]);
+    assert_eq!(Vec::from_iter(report.objectives.iter().map(|objective| objective.verdict)), [Met, Missed]);
+    let warnings = crate::support::read(text, &["objectives.site.rto.after=link"]).warnings.render(false);
+    assert_says(&warnings, &["`recovery_time` has no effect"]);
+}
+
+#[test]
 fn measured_times_replace_guesses() {
     let results = Results::of(&case("measured-columns"));
     assert_eq!([results.recovery("Orders"), results.loss("Payroll")], [(Missed, 15.6), (Missed, 168.0)]);

@@ -4,6 +4,7 @@ use super::main_wait::MainWait;
 use super::topics::may_affect;
 use crate::failure::schedule::ServiceFigure;
 use crate::figure::amount::{hours, hours_beside};
+use crate::objective::evidence::is_same_service;
 use crate::objective::note::Note;
 use crate::report::declared::Declared;
 use crate::report::subjects::implied_applications;
@@ -51,6 +52,9 @@ pub struct TargetResult {
     pub is_unbounded_lag: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why_untested: Option<String>,
+    /// What the last real test has measured, if that is above the limit. It decides the verdict.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub evidence: Option<f64>,
 }
 
 /// The worst verdicts come first, then the lowest tiers, then the earliest recoveries. Empty unless an RTO or an RPO
@@ -156,7 +160,17 @@ impl TargetResult {
             Note::MarkedUntested { reason } => Some(reason.clone()),
             _ => None,
         });
-        let is_conditional = if shares_conditions(objective, figure) {
+        let mut has_evidence = false;
+        let mut evidence = None;
+        for note in report.notes(objective) {
+            if let Note::MissedInTest { subject, measured, .. } = note {
+                has_evidence = true;
+                evidence = evidence.or(is_same_service(&figure.service, subject).then_some(*measured));
+            }
+        }
+        let is_conditional = if evidence.is_some() {
+            false
+        } else if !has_evidence && shares_conditions(objective, figure) {
             report.is_conditional(objective)
         } else {
             matches!(figure.verdict, Held::Met | Held::Missed)
@@ -171,6 +185,7 @@ impl TargetResult {
             is_conditional,
             is_unbounded_lag: objective.judged(&[]).is_some_and(is_blamed),
             why_untested,
+            evidence,
         }
     }
 

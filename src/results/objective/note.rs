@@ -217,6 +217,13 @@ pub enum Note {
         services: Vec<String>,
         of: usize,
     },
+    /// The last real test of a service has measured so many seconds, which is above the limit.
+    MissedInTest {
+        subject: String,
+        measured: f64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        date: Option<String>,
+    },
     UncertainInputs,
     PairSearchCutShort,
     PairsPartlySampled {
@@ -558,6 +565,11 @@ impl Note {
             Self::SaturatedLink(saturation) => saturation.to_string(),
             Self::MissedBy { services, of } => {
                 format!("missed by {} of {of}: {}", services.len(), some_of(services, NAMED_SERVICES))
+            }
+            Self::MissedInTest { subject, measured, date } => {
+                let test = date.as_ref().map_or("its last test".into(), |date| format!("the test of {date}"));
+                let verb = if verdict.metric == Metric::DataLost { "lost" } else { "took" };
+                format!("in {test}, {subject} {verb} {}; only a new test can reverse that", time(*measured))
             }
             Self::UncertainInputs => "the verdict depends on uncertain inputs".into(),
             Self::PairSearchCutShort => PAIR_SEARCH_CUT_SHORT.into(),

@@ -84,6 +84,9 @@ impl Declared {
             declared.tiers.extend(service.tier.map(|tier| (name.clone(), tier)));
             declared.titles.extend(scenario.service_title(name).map(|title| (name.clone(), one_line(title))));
             declared.details.extend(scenario.service_details(name).map(|details| (name.clone(), details.clone())));
+            for (key, value) in scenario.test_details(name) {
+                declared.details.entry(name.clone()).or_default().insert(key.into(), value);
+            }
             if service.failover.as_ref().is_some_and(|failover| failover.replication.is_some()) {
                 declared.replicated.push(name.clone());
             }

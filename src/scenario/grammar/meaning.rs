@@ -150,6 +150,7 @@ pub const TABLE: &[(&[&str], &[Trait])] = &[
     (&["keep"], &[Timer, Premise]),
     (&["afr", "tolerate", "turnaround"], &[Premise]),
     (&["replaced_after"], &[Vendor]),
+    (&["last_test", "date", "recovery_time", "data_loss"], &[Premise]),
     // Without traits of their own: the file and the study.
     (&["after", "assume", "bad_releases", "between", "demand", "details", "exponential", "features", "guessed", "hadr",
        "horizon", "incidents", "links", "lognormal", "maintenance", "max_pair_trials", "mean", "median", "objectives",

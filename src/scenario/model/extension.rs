@@ -107,6 +107,10 @@ pub(crate) struct ServiceExtension {
     /// Facts that reports show, and that change no figure, such as its `owner` or `test_result`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub details: super::Map<String>,
+    /// What its last real recovery test has measured. A figure above an RTO or an RPO that names the service, and that
+    /// covers the loss of a site, misses that objective. One within it changes nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_test: Option<LastTest>,
     pub backups: super::Map<BackupExtension>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failover: Option<FailoverExtension>,
@@ -116,6 +120,17 @@ pub(crate) struct ServiceExtension {
     pub needs: super::Map<NeedExtension>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restore: Option<RestoreExtension>,
+}
+
+/// A real test of the recovery of a service in another site.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct LastTest {
+    /// When it took place, in any words. Default: none.
+    pub date: Option<String>,
+    /// The measured recovery time. Default: none.
+    pub recovery_time: Option<Span>,
+    /// The measured data loss. Default: none.
+    pub data_loss: Option<Span>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -10,6 +10,7 @@ pub(crate) mod growth;
 pub mod guest_size;
 pub mod hosts;
 pub mod implied_site;
+mod last_test;
 pub(crate) mod listener;
 mod load;
 pub mod placement;

@@ -10,6 +10,7 @@ mod defaults;
 mod delays;
 pub(crate) mod effect;
 mod failover;
+mod last_test;
 mod people;
 mod services;
 mod standby;
@@ -50,6 +51,7 @@ impl Unused {
         let mut unused = Self::default();
         defaults::find(scenario, &mut unused);
         accepts::find(scenario, &mut unused);
+        last_test::find(scenario, &mut unused);
         people::find(scenario, &mut unused);
         standby::find(scenario, &mut unused);
         services::find(scenario, &mut unused);

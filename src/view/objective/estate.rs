@@ -98,13 +98,18 @@ fn remarks(
     statements.into_iter().chain(all.into_iter().map(sentence)).collect()
 }
 
-/// The sentences that name their own subjects: why an objective is missed for good, and which guests have no host.
+fn is_statement(note: &Note) -> bool {
+    matches!(note, Note::GuestsWithoutHost { .. } | Note::MissedInTest { .. })
+}
+
+/// The sentences that name their own subjects: why an objective is missed for good, which real test has missed it, and
+/// which guests have no host.
 fn statements_of(report: &Report, objective: &Verdict) -> Vec<String> {
     let mut sentences = Vec::new();
     if objective.verdict == Held::Missed && objective.value.is_infinite() && report.reason(&objective.name).is_some() {
         sentences.push(reason_lines::for_slide(report, objective));
     }
-    for note in report.notes(objective).iter().filter(|note| matches!(note, Note::GuestsWithoutHost { .. })) {
+    for note in report.notes(objective).iter().filter(|note| is_statement(note)) {
         sentences.push(terms::sentence(&note::clause(&with_site_titles(report, note), objective)));
     }
     sentences
@@ -116,7 +121,8 @@ fn clauses(report: &Report, objective: &Verdict, applications: &[Application], s
     for note in report.notes(objective) {
         let Some(note) = &remarks::selected(report, note, selection) else { continue };
         let is_shown = match note {
-            Note::MissedBy { .. } | Note::MarkedUntested { .. } | Note::GuestsWithoutHost { .. } => true,
+            Note::MissedBy { .. } | Note::MarkedUntested { .. } => true,
+            _ if is_statement(note) => true,
             Note::UsersDownLonger { subject, duration, .. } => {
                 recovery_of_entry(report, subject, applications).is_some_and(|seconds| seconds * FULL >= *duration)
             }

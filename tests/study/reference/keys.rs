@@ -15,11 +15,12 @@ const SECTIONS: [&str; 6] =
 
 const COPIED: &str = "is copied to a key that is generated, before anything is simulated";
 /// Keys as `OBJECT.KEY`, in which either part may be `*`, and why no generated design has them.
-const EXCLUDED: [(&[&str], &str); 11] = [
+const EXCLUDED: [(&[&str], &str); 12] = [
     (
         &["scenario.title", "scenario.question", "scenario.sources", "place.title", "service.title", "service.details"],
         "text for the reader",
     ),
+    (&["service.last_test", "last_test.*"], "replaces a verdict after the simulation, which the judge checks"),
     (&["*.guessed", "guess.*"], "lists a value among the assumptions, and does not change it"),
     (
         &["*.cost", "users.downtime_cost", "service.data_loss_cost", "data_loss_cost.*"],

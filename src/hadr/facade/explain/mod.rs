@@ -135,7 +135,10 @@ pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
         });
     }
     for position in 0..explanation.objectives.len() {
-        let is_missed = explanation.objectives[position].verdict.verdict == Held::Missed;
+        let verdict = &explanation.objectives[position].verdict;
+        // No change of the design reverses a real test, whose note asks for a new one.
+        let has_failed_test = scenario.measurements(&verdict.name).iter().any(|test| test.seconds > verdict.limit);
+        let is_missed = verdict.verdict == Held::Missed && !has_failed_test;
         if is_missed && !inquiry.skips_single_objectives && !simulator.is_stopped() {
             (simulator.on_event)(Event::Explanation(&explanation));
             let name = explanation.objectives[position].verdict.name.clone();

@@ -18,6 +18,9 @@ pub(super) struct Application {
     pub title: Option<String>,
     /// What reports only show, by the word of its role.
     pub details: BTreeMap<String, String>,
+    /// What its last test has measured of the targets that it has.
+    pub tested_recovery: Option<Span>,
+    pub tested_loss: Option<Span>,
     /// The people who recover it, if the list names them.
     pub team: Option<String>,
     pub tier: Option<u32>,

@@ -19,6 +19,8 @@ impl Test<'_> {
     /// Returns the role of each cell that puts a verdict in doubt, and what completes a sentence about it.
     pub fn apply(&self, one: &mut Application) -> Vec<(Role, &'static str)> {
         let mut doubts = Vec::new();
+        one.tested_recovery = one.rto.and(self.recovery_time);
+        one.tested_loss = one.rpo.and(self.data_loss);
         if !self.result.is_empty() && TEST_RESULTS.get(&self.result.to_lowercase()).is_none() {
             doubts.push((Role::TestResult, "is no passed test"));
         }

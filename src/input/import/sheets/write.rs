@@ -11,7 +11,7 @@ use hadr_core::seconds::DAY;
 use hadr_core::value::Span;
 use hadr_scenario::syntax::draft::Draft;
 use serde_json::{Value, json};
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 const SITES: [&str; 2] = ["prod", "dr"];
 /// Holds the backups whose restore crosses a link.
@@ -182,6 +182,23 @@ fn sites(has_recovery_site: bool) -> &'static [&'static str] {
     if has_recovery_site { &SITES } else { &SITES[..1] }
 }
 
+/// The `details` and the `last_test` of an application. A measured figure is only a detail unless it has a target.
+fn records(application: &Application) -> (BTreeMap<String, String>, Value) {
+    let mut details = application.details.clone();
+    let mut test = serde_json::Map::new();
+    for (key, measured) in [("recovery_time", application.tested_recovery), ("data_loss", application.tested_loss)] {
+        if let Some(measured) = measured {
+            details.remove(&format!("test_{key}"));
+            test.insert(key.into(), json!(measured.to_string()));
+        }
+    }
+    if test.is_empty() {
+        return (details, Value::Null);
+    }
+    test.extend(details.remove("test_date").map(|date| ("date".into(), json!(date))));
+    (details, test.into())
+}
+
 /// Each application states its own cells, so that an edit changes no other. Only providers share a guess through `like`.
 fn services(draft: &mut Draft, applications: &[Application], order: &Order, platform: &Platform) {
     // Without a team, nothing waits, and a tier would have no effect.
@@ -191,7 +208,8 @@ fn services(draft: &mut Draft, applications: &[Application], order: &Order, plat
         let listed = application.needs.iter().map(|need| &applications[*need].name);
         let needs: Vec<&String> = listed.chain(&application.unlisted_needs).collect();
         let tier = if has_team { application.tier } else { None };
-        let (title, details) = (&application.title, (!application.details.is_empty()).then_some(&application.details));
+        let (details, last_test) = records(application);
+        let (title, details) = (&application.title, (!details.is_empty()).then_some(details));
         if application.is_hosted() {
             let mut entry = json!({"title": title, "details": details, "tier": tier, "needs": needs});
             // One must not inherit the tier, the title or the details of the first.
@@ -210,6 +228,7 @@ fn services(draft: &mut Draft, applications: &[Application], order: &Order, plat
         let mut settings = vec![
             ("title", json!(title)),
             ("details", json!(details)),
+            ("last_test", last_test),
             ("tier", json!(tier)),
             ("size_each", json!(memory)),
             ("needs", json!(needs)),

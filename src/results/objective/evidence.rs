@@ -1,0 +1,38 @@
+//! A real test outranks a prediction: a measured figure above its target misses the objective, whatever is simulated.
+
+use super::note::Note;
+use crate::{Held, ReportBuilder};
+use hadr_scenario::Scenario;
+
+/// Call this once the conditions are settled. The `value` of each verdict stays the simulated one.
+pub fn apply(report: &mut ReportBuilder, scenario: &Scenario) {
+    for number in 0..report.objectives.len() {
+        let verdict = report.objectives[number].clone();
+        let mut misses = scenario.measurements(&verdict.name);
+        misses.retain(|measured| measured.seconds > verdict.limit);
+        if misses.is_empty() || verdict.verdict == Held::Untested {
+            continue;
+        }
+
+        let mut figures = report.service_figures(&verdict).to_vec();
+        let mut notes = Vec::new();
+        for miss in misses {
+            for figure in figures.iter_mut().filter(|figure| is_same_service(&figure.service, miss.service)) {
+                figure.verdict = Held::Missed;
+            }
+            let date = miss.date.map(String::from);
+            notes.push(Note::MissedInTest { subject: miss.service.into(), measured: miss.seconds, date });
+        }
+        notes.extend_from_slice(report.notes(&verdict));
+        report.objectives[number].verdict = Held::Missed;
+        report.set_service_figures(number, figures);
+        report.set_notes(number, notes);
+        // No guess can reverse this miss, and the conditions of a pass no longer apply.
+        report.set_conditions(number, Vec::new());
+    }
+}
+
+/// An objective that names one `in_each` has a single figure for all its services.
+pub(crate) fn is_same_service(of_figure: &str, tested: &str) -> bool {
+    of_figure == tested || of_figure == hadr_scenario::without_place(tested)
+}

@@ -1,0 +1,25 @@
+//! The measured figures that no objective is compared with.
+
+use super::Unused;
+use crate::model::{Objective, Scenario};
+
+pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
+    for (service, extension) in &scenario.extension().services {
+        let Some(test) = &extension.last_test else { continue };
+        let is_compared = |is_of_kind: fn(&Objective) -> bool| {
+            let names = scenario.objectives.iter().filter(|(_, objective)| is_of_kind(objective)).map(|(name, _)| name);
+            names.flat_map(|name| scenario.measurements(name)).any(|measured| measured.service == service)
+        };
+        let mut warn = |key: &str, kind: &str| {
+            let message = format!("`{key}` has no effect: no {kind} on the loss of a site names this service");
+            let help = "add one, with `of` and `after: disaster`, or remove it";
+            unused.add_misleading(&format!("services.{service}.last_test"), key, message, help);
+        };
+        if test.recovery_time.is_some() && !is_compared(|objective| matches!(objective, Objective::Rto(_))) {
+            warn("recovery_time", "RTO");
+        }
+        if test.data_loss.is_some() && !is_compared(|objective| matches!(objective, Objective::Rpo(_))) {
+            warn("data_loss", "RPO");
+        }
+    }
+}
