@@ -272,6 +272,12 @@ failover:
         keys: [failover.replication.batches.duration, failover.replication.asynchronous.lag]
         advice: "the measured time of a batch of the Backup Service"
         source: "Lync Server 2013, recovery time for pool failover and pool failback"
+      - situation: untimed_failover
+        delay: 30 min
+        says: "Microsoft's target for the work of a Lync pool failover is 30 min, for 40,000 users"
+        keys: [failover.promotion.duration]
+        advice: "the time that it took in your last drill"
+        source: "Lync Server 2013, recovery time for pool failover and pool failback"
   lync-front-end-pool:
     # The back end's first server breaks ties in pools of two, four or six servers; the mirror never inherits that vote.
     version: Lync Server 2013

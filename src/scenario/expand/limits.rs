@@ -45,7 +45,9 @@ pub enum Situation {
     MemberIsolated,
     /// Another node becomes primary.
     Failover,
-    /// The same, and some users only read.
+    /// The same, and the file gives the operator's work no time.
+    UntimedFailover,
+    /// Another node becomes primary, and some users only read.
     FailoverWithReaders,
     FailoverAcrossSites,
     /// The same without an operator.

@@ -3,7 +3,7 @@
 use hadr_core::sorted::SortedSet;
 use hadr_scenario::model::Automatic;
 use hadr_scenario::{Scenario, Situation};
-use hadr_sim::system::{Group, Instance, NodeId, NodeSet, Service, Site, System, Who};
+use hadr_sim::system::{Command, Group, Instance, NodeId, NodeSet, Service, Site, StepSpec, System, Who};
 use hadr_sim::{Observer, Trial};
 
 pub(super) struct Situations {
@@ -20,6 +20,8 @@ struct Watched {
     is_automatic: bool,
     fails_over_anywhere: bool,
     has_readers: bool,
+    /// Whether an operator's work on its failover takes any time.
+    has_timed_work: bool,
     has_lost_witness: bool,
     /// The members that have failed since there last was a writer.
     restarted: NodeSet,
@@ -41,12 +43,20 @@ impl Situations {
                 is_automatic: !failover.is_manual(),
                 fails_over_anywhere: failover.automatic == Automatic::Anywhere && !failover.is_manual(),
                 has_readers,
+                has_timed_work: has_timed_work(group, system),
                 has_lost_witness: false,
                 restarted: NodeSet::EMPTY,
             }));
         }
         Self { partitions, hosts, seen: SortedSet::new() }
     }
+}
+
+fn has_timed_work(group: Group, system: &System) -> bool {
+    let fails_over = |step: &StepSpec| step.commands.contains(&Command::FailOver(group));
+    let takes_time = |step: &StepSpec| step.takes.mean() > 0.0 || step.each_user > 0.0;
+    let mut runbooks = system.runbooks.iter().filter(|runbook| runbook.steps.iter().any(fails_over));
+    runbooks.any(|runbook| system.person(runbook.by).act.mean() > 0.0 || runbook.steps.iter().any(takes_time))
 }
 
 impl Observer for Situations {
@@ -74,7 +84,7 @@ impl Observer for Situations {
 }
 
 impl Watched {
-    fn of_members(&mut self, trial: &Trial) -> [(Situation, bool); 11] {
+    fn of_members(&mut self, trial: &Trial) -> [(Situation, bool); 12] {
         let view = trial.serve.partition(self.group);
         let members = view.spec.members;
         let nodes = view.spec.all - view.spec.copies;
@@ -99,6 +109,7 @@ impl Watched {
             (Situation::WitnessThenMember, self.has_lost_witness && !failed.is_empty()),
             (Situation::MemberIsolated, members.iter().any(is_isolated)),
             (Situation::Failover, has_failed_over),
+            (Situation::UntimedFailover, has_failed_over && !self.has_timed_work),
             (Situation::FailoverWithReaders, has_failed_over && self.has_readers),
         ]
     }

@@ -179,6 +179,17 @@ fn lync_promises_no_less_than_its_vendor() {
     assert_eq!(limits(&text, &["services.db.failover.replication.batches.duration=1 min"]), [""; 0]);
 }
 
+#[test]
+fn a_lync_pool_failover_without_a_stated_time_is_a_condition() {
+    let text = SITES.replace("pacemaker", "lync-pool-pairing");
+    let within = |more: &[&str]| {
+        limits(&text, &[&["objectives.o.rto.at_most=30 min", "objectives.o.rto.level=full"], more].concat())
+    };
+    assert_eq!(within(&[]), ["failover.promotion.duration"]);
+    assert_eq!(within(&["people.on-call.act=10 min"]), [""; 0]);
+    assert_eq!(within(&["services.db.failover.promotion=10 min"]), [""; 0]);
+}
+
 /// Aurora fails over in 30 s, and may take 30 s more.
 #[test]
 fn a_delay_is_shown_only_if_it_could_exceed_the_objective() {
