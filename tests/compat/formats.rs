@@ -120,8 +120,10 @@ fn a_saved_drill_is_compared_with_the_plan() {
 
 #[test]
 fn each_time_in_a_drill_of_0_7_is_shown_with_its_step() {
+    // The sheet has the time in which 0.7 let vSphere HA detect a failure.
+    let estate = "plan estate.yaml -P services.hosts.reschedule.noticed_after=15s";
     for (line, name, steps) in
-        [("plan estate.yaml", "drill.csv", 8), ("plan passive.yaml --when ransomware", "drill-restore.csv", 3)]
+        [(estate, "drill.csv", 8), ("plan passive.yaml --when ransomware", "drill-restore.csv", 3)]
     {
         let plan = stdout(V0_7.hadr(line).args(["--measured", name]), 0);
         let sheet = csv::Reader::from_path(V0_7.path(name)).expect("the fixture exists");

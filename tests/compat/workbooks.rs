@@ -66,7 +66,9 @@ fn each_time_in_a_drill_is_shown_with_its_step() {
     let clock = |seconds: u32| format!("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
     for release in RELEASES {
         for (name, line, minutes) in DRILLS {
-            let plan = stdout(release.hadr(line).args(["--measured", name]), 0);
+            // The sheets have the time in which their release let vSphere HA detect a failure.
+            let detection = if name == "drill.xlsx" { " -P services.hosts.reschedule.noticed_after=15s" } else { "" };
+            let plan = stdout(release.hadr(&format!("{line}{detection}")).args(["--measured", name]), 0);
             for (expected, measured) in saved_drill(release, name).expected.iter().zip(minutes) {
                 // The expected times are sums of fixed durations.
                 let cells =

@@ -51,7 +51,7 @@ enum Template {
     ReplicatedVms,
     /// A pilot light in a second AWS region: RDS and a cold standby
     PilotLight,
-    /// Writable copies in two regions: DynamoDB global tables, Cosmos DB
+    /// Several writable copies: DynamoDB global tables, Cosmos DB
     ActiveActive,
     /// Immutable or air-gapped backups against ransomware
     Ransomware,

@@ -105,8 +105,11 @@ impl fmt::Display for Entry {
 impl Run {
     /// Whether a warning says that one of the keys of a path has no effect.
     pub fn warns_of(&self, path: &str) -> bool {
-        let starts = |key| [format!("`{key}` has no effect: "), format!("`{key}` never happens: ")];
-        let mut starts = path.split('.').flat_map(starts);
+        let starts =
+            |key| ["has no effect", "never happens", "degrades nobody"].map(|verb| format!("`{key}` {verb}: "));
+        // A warning names one key of the path, or its last few.
+        let ends = path.match_indices('.').map(|(dot, _)| &path[dot + 1..]);
+        let mut starts = path.split('.').chain(ends).flat_map(starts);
         starts.any(|start| self.warnings.iter().any(|warning| warning.starts_with(&start)))
     }
 }
