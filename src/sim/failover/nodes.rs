@@ -18,6 +18,8 @@ pub struct Facts {
     pub unable_to_start: NodeSet,
     /// Nodes whose process is dead on a running server, which resets connections.
     pub refusing: NodeSet,
+    /// Those of them whose server stays in the cluster.
+    pub with_agent: NodeSet,
     /// Nodes that are down for maintenance.
     pub shut_down: NodeSet,
     /// By node: the running or refusing nodes that it reaches directly, including itself. Empty for other nodes.
@@ -68,8 +70,7 @@ impl States {
         let unfenced = (alive & spec.members) - self.fenced;
         let may_rejoin = |node: NodeId| !unfenced.is_empty() && facts.links[node.index()].includes(unfenced);
         let fenced = self.fenced - (self.fenced & alive).filter(may_rejoin);
-        let with_agent = if spec.rules.has_agents() { facts.refusing } else { NodeSet::EMPTY };
-        let restarting = ((self.up | self.restarting) & with_agent) - alive;
+        let restarting = ((self.up | self.restarting) & facts.with_agent) - alive;
         let shut_down = ((self.up & facts.shut_down) | self.shut_down) - alive - restarting;
         Self { up: (spec.all & alive) - fenced, restarting, shut_down, fenced, blank: self.blank }
     }
