@@ -59,6 +59,7 @@ impl<'a> ProfileLimits<'a> {
                 if let Some(when) = self.uncounted_loss(limit, &spec.name, goal) {
                     notes.push(note(limit, product, spec.name.clone(), when.into()));
                 } else if !self.is_settled(limit, &spec.name)
+                    && !self.is_of_guessed_product(limit, &spec.name)
                     && let Some(case) = self.deciding_case(limit, service, goal, verdict)
                 {
                     let when = case.disruption.label();
@@ -103,6 +104,14 @@ impl<'a> ProfileLimits<'a> {
             let path = design.service_path(service, key);
             design.states(&format!("services.{service}.{key}")) && design.guessed().all(|guess| guess.path != path)
         })
+    }
+
+    /// Whether the scheduler to which a limit belongs is itself a guess. That has a condition of its own.
+    fn is_of_guessed_product(&self, limit: &ProfileLimit, service: &str) -> bool {
+        let design = self.evidence.design;
+        let scheduler = design.service_path(service, "reschedule");
+        limit.keys.iter().any(|key| key.starts_with("reschedule."))
+            && design.guessed().any(|guess| guess.path == scheduler)
     }
 
     /// The first covered failure in which the limit applies, and could make the objective miss.

@@ -338,14 +338,17 @@ fn an_older_result_says_that_its_conditions_were_not_checked() {
 
 #[test]
 #[ignore = "slow: run with --include-ignored"]
-fn the_templates_have_no_conditions() {
+fn a_template_has_no_conditions_but_the_limits_of_its_product() {
     for path in files("src/hadr/cli/templates", "yaml") {
         let options = "--variant baseline --trials 1 --format json";
         let saved = hadr(&format!("run {} {options}", path.display())).exits_with_any(&[0, 4]).stdout;
         let report = hadr_results::from_json(&saved).unwrap();
-        for objective in &report.objectives {
-            assert_eq!(report.conditions(objective), Some(&[][..]), "{}", path.display());
-        }
+        let conditions = report.objectives.iter().flat_map(|objective| report.conditions(objective).unwrap());
+        let mut kinds = Vec::from_iter(conditions.map(|one| serde_json::to_value(one).unwrap()["kind"].clone()));
+        kinds.dedup();
+        let has_limits =
+            ["kafka", "sap-hana", "stretched-cluster"].iter().any(|name| path.ends_with(format!("{name}.yaml")));
+        assert_eq!(kinds, if has_limits { &["profile_limit"][..] } else { &[] }, "{}", path.display());
     }
 }
 
