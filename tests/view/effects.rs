@@ -113,7 +113,7 @@ fn is_named(title: &str, failure: &Value) -> bool {
         "site" | "zone" | "link" => vec![kind.into(), format!("{kind} {of}"), of.into()],
         "incident" => vec![format!("“{name}”")],
         "disaster" => vec![name.into()],
-        _ => vec![of.into()],
+        _ => vec![of.into(), service.into()],
     };
     let listed = title.trim_start_matches("! ").trim_end_matches('*').split(" (").next().unwrap();
     listed.split(", ").any(|part| names.iter().any(|name| name == part))

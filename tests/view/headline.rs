@@ -37,7 +37,7 @@ fn every_view_has_the_headline_the_caveats_and_the_notes() {
     let report = run(POOL);
     let saved: Report = serde_json::from_str(&view::json(&report)).unwrap();
     for text in [&report, &saved].into_iter().flat_map(views) {
-        assert_says(&text, &["PASS", "1 of 1 objective met", "an outage of the only site, which lasts 14 h"]);
+        assert_says(&text, &["PASS", "1 of 1 objective met", "an outage of the only site, dc, which lasts 9 h"]);
         assert_says(
             &text,
             &["app at 140% after instance app/1 fails; over capacity for 2 h", "no user reaches unused"],
