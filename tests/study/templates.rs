@@ -185,7 +185,7 @@ fn writable_copies_wait_only_for_dns_and_lose_only_their_lag() {
 fn the_names_of_several_writers_lead_to_their_template() {
     for name in ["active-active", "multi-master", "DynamoDB", "cosmos-db"] {
         let text = format!("hadr: 1\nservices: {{table: {{instances: 2, failover: {{like: {name}}}}}}}");
-        let error = Model::parse("table.yaml", text).err().expect("no such profile");
+        let error = Model::parse("table.yaml", text).expect_err("no such profile");
         assert_says(&error.to_string(), &["`hadr init active-active`"]);
     }
 }
@@ -222,8 +222,8 @@ const FIRST_EDITS: [Edit; 36] = {
     use Held::{Met, Missed};
     [
         ("web", "services.web.instances=9", "headroom", 6000.0 / (6.0 * 2000.0), Met),
-        ("web", "users.customers.count=8000", "headroom", 8000.0 / (4.0 * 2000.0), Missed),
-        ("pool", "services.web.instances=4", "headroom", 6000.0 / (3.0 * 2000.0), Missed),
+        ("web", "users.customers.count=8000", "headroom", 1.0, Missed), // 8,000 users on 4 × 2,000
+        ("pool", "services.web.instances=4", "headroom", 1.0, Missed), // 6,000 users on 3 × 2,000
         // Three checks, and then four servers admit all but 1% of the users.
         ("pool", "services.web.health_check.interval=30 s", "recovery", 15.0 + 60.0 + 2.0 + (1200.0 - 60.0) / 80.0, Missed),
         ("database", "services.sql.failover.replication=asynchronous", "no data loss", 1.0, Missed),
