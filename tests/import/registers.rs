@@ -45,6 +45,10 @@ users: {staff: {count: 1, enter: db}}
 objectives: {local: {rto: 2 h, of: db, after: instance}, site: {rto: 2 h, of: db, after: site}}";
     let report = crate::support::run_with(text, &[]);
     assert_eq!(Vec::from_iter(report.objectives.iter().map(|objective| objective.verdict)), [Met, Missed]);
+    let after = |site: &str| {
+        crate::support::run_with(text, &[&format!("objectives.site.rto.after=site {site}")]).objectives[1].verdict
+    };
+    assert_eq!([after("east"), after("west")], [Missed, Met]);
     let warnings = crate::support::read(text, &["objectives.site.rto.after=link"]).warnings.render(false);
     assert_says(&warnings, &["`recovery_time` has no effect"]);
 }

@@ -217,3 +217,20 @@ incidents:
         }
     }
 }
+
+#[test]
+fn a_guest_stays_if_no_user_reaches_its_sibling_beside_the_storage() {
+    let text = "
+        hadr: 1
+        places: [prod, dr]
+        users: {staff: {count: 800, enter: app}}
+        services:
+          san: {in: [prod, dr], failover: {decided_by: on-call, promotion: 30 min, replication: asynchronous}}
+          esx: {in_each: [prod, dr], instances: 2, reschedule: vmware-ha}
+          directory: {runs_on: esx, in_each: [prod, dr], instances: 1, stored_on: san}
+          app: {in: prod, instances: 2, needs: directory}
+        objectives: {back: {rto: 1 h, after: san/1}}";
+    // 5 min to notice, 10 to decide, and 30 to promote.
+    let minutes = crate::support::run_with(text, &[]).objectives[0].value / 60.0;
+    assert!((45.0..46.0).contains(&minutes), "{minutes}");
+}

@@ -116,6 +116,20 @@ fn each_failure_that_fills_the_hosts_is_marked() {
 }
 
 #[test]
+fn a_standby_needs_room_only_once_it_is_started() {
+    let text = "
+        hadr: 1
+        places: [prod, dr]
+        users: {staff: {count: 800, enter: web, fallback: standby}}
+        services:
+          esx: {in_each: [prod, dr], instances: 3, reschedule: vmware-ha, capacity_each: 4 VMs}
+          web: {runs_on: esx, in: prod, instances: 6}
+          standby: {runs_on: esx, in: dr, instances: 10, standby: cold, start: 5 min}
+        objectives: {headroom: {utilization: 90%, of: esx}}";
+    assert_verdict(&run_with(text, &[]), Held::Met, 10.0 / 12.0);
+}
+
+#[test]
 fn hosts_without_a_scheduler_pass_only_with_a_note_on_their_guests() {
     let report = run_with(&fixture("host-headroom").must_replace(", reschedule: vmware-ha", ""), &[]);
     assert_verdict(&report, Held::Met, 360.0 / 512.0);

@@ -108,7 +108,7 @@ pub(crate) struct ServiceExtension {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub details: super::Map<String>,
     /// What its last real recovery test has measured. A figure above an RTO or an RPO that names the service, and that
-    /// covers the loss of a site, misses that objective. One within it changes nothing.
+    /// covers the loss of its site, misses that objective. One within it changes nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_test: Option<LastTest>,
     pub backups: super::Map<BackupExtension>,

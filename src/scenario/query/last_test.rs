@@ -1,6 +1,7 @@
 //! The figures of a service's last recovery test, and the objectives that they bear on.
 
 use super::find;
+use super::selector::Target;
 use crate::model::{Kind, Objective, Scenario, without_place};
 
 /// What a real test has measured of the figure that an objective limits.
@@ -12,8 +13,8 @@ pub struct Measurement<'s> {
 }
 
 impl Scenario {
-    /// Those of the services that an RTO or an RPO names. A test stands for the loss of a site, so they are empty unless
-    /// the objective covers that.
+    /// Those of the services that an RTO or an RPO names. A test stands for the loss of the service's site, and counts
+    /// only if the objective covers that.
     #[doc(hidden)]
     pub fn measurements(&self, objective: &str) -> Vec<Measurement<'_>> {
         let mut all = Vec::new();
@@ -28,7 +29,7 @@ impl Scenario {
             let is_named = subjects.contains(&service.as_str()) || subjects.contains(&without_place(service));
             if let Some(measured) = measured
                 && is_named
-                && self.covers_loss_of_site(objective)
+                && self.covers_loss_of_site(objective, service)
             {
                 all.push(Measurement { service, seconds: measured.0, date: test.date.as_deref() });
             }
@@ -49,11 +50,16 @@ impl Scenario {
         values.into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
     }
 
-    fn covers_loss_of_site(&self, objective: &str) -> bool {
+    fn covers_loss_of_site(&self, objective: &str, service: &str) -> bool {
         let after = self.after_of(objective);
         if after.is_empty() {
             return find::sites_in_use(self).len() > 1;
         }
-        after.iter().any(|selector| selector.asks_for(Kind::Site) || selector.asks_for(Kind::Disaster))
+        let home = find::home(self, service);
+        let is_elsewhere = |target: &Target| matches!(target, Target::Site(site) if home.is_some_and(|home| !find::is_within(self, home, Some(site))));
+        after.iter().any(|selector| {
+            let is_of_other_sites = !selector.targets().is_empty() && selector.targets().iter().all(is_elsewhere);
+            (selector.asks_for(Kind::Site) || selector.asks_for(Kind::Disaster)) && !is_of_other_sites
+        })
     }
 }

@@ -11,7 +11,7 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
             names.flat_map(|name| scenario.measurements(name)).any(|measured| measured.service == service)
         };
         let mut warn = |key: &str, kind: &str| {
-            let message = format!("`{key}` has no effect: no {kind} on the loss of a site names this service");
+            let message = format!("`{key}` has no effect: no {kind} on the loss of its site names this service");
             let help = "add one, with `of` and `after: disaster`, or remove it";
             unused.add_misleading(&format!("services.{service}.last_test"), key, message, help);
         };

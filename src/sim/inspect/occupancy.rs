@@ -2,7 +2,7 @@
 //!
 //! Guests may be confined to a host, a zone or a site. Each such range of hosts is compared with the guests that cannot
 //! leave it, and the fullest counts. A guest of a failed host counts once it has a new host, or has found no room. One
-//! that stays down for another reason needs no room.
+//! that stays down for another reason, or is switched off, needs no room.
 
 use crate::system::{Instance, Level, Placement, Service};
 use crate::trial::Trial;
@@ -44,13 +44,15 @@ impl Occupancy {
         placements.sort_unstable();
         placements.dedup();
         let mut evicted = watch.hosts.evicted(system, health, serve);
-        evicted.retain(|&guest| health.is_provisioned(guest));
+        let is_off = |service| serve.is_idle_standby(service, system) || serve.is_switched_off(service, system);
+        let needs_room = |guest| health.is_provisioned(guest) && !is_off(system.service_of(guest));
+        evicted.retain(|&guest| needs_room(guest));
         evicted.sort_unstable();
 
         let mut sizes: SortedMap<Range, usize> = SortedMap::new();
         for &host in &hosts {
             for &guest in health.guests_of(host) {
-                if health.is_provisioned(guest) && evicted.binary_search(&guest).is_err() {
+                if needs_room(guest) && evicted.binary_search(&guest).is_err() {
                     let range = range_of_resident(guest, host, &placements, trial);
                     *sizes.entry(range).or_default() += system.slots_taken(&[guest], host);
                 }

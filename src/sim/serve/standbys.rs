@@ -100,7 +100,7 @@ impl Serve {
     }
 
     /// Whether the instances of a service have to stay down, although they could start.
-    pub(super) fn is_switched_off(&self, service: Service, system: &System) -> bool {
+    pub(crate) fn is_switched_off(&self, service: Service, system: &System) -> bool {
         matches!(self.standby_state(service, system), Some(State::Off { .. }))
     }
 

@@ -1,5 +1,6 @@
 //! The guests that have to run in the site of their storage, because it is a replica there and not a stretched volume.
 
+use crate::system::graph::PoolId;
 use crate::system::{Command, Group, Placement, Replication, RunbookSpec, Service, Site, System, When};
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_scenario::model::{Locality, ReschedulePolicy, without_place};
@@ -71,8 +72,13 @@ fn alternatives(system: &System) -> Vec<Vec<Service>> {
         by_name.entry(without_place(&spec.name)).or_default().push(service);
         sets.push(spec.members.clone());
     }
-    sets.extend(by_name.values().cloned());
     let graph = &system.graph;
+    // One that no user can reach stands in for none that they use.
+    let is_reached = |service: &Service| !graph.pools[PoolId(*service)].flows.is_empty();
+    for siblings in by_name.values() {
+        let reached: Vec<Service> = siblings.iter().copied().filter(is_reached).collect();
+        sets.push(if reached.is_empty() { siblings.clone() } else { reached });
+    }
     for routes in graph.groups.ids().flat_map(|group| graph.entry_routes(group)) {
         sets.push(routes.iter().map(|route| graph.flows[route.to].pool.0).collect());
     }
