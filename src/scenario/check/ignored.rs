@@ -237,7 +237,7 @@ fn redirect_fault(group: &str, scenario: &Scenario) -> Option<(&'static str, &'s
     }
 }
 
-/// Users whom only a step moves wait for the repair of an entry point that triggers no runbook with that step.
+/// If only a step redirects users and no runbook with that step is triggered, they wait for the repair.
 fn untriggered_redirects(checker: &mut Checker<'_>) {
     let scenario = checker.scenario;
     for (name, users) in scenario.users.iter().filter(|(name, _)| redirects::decider(scenario, name).is_none()) {

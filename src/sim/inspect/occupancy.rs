@@ -1,7 +1,7 @@
 //! How full the hosts of a pool are: the size of their guests over the capacity of the working hosts that these may use.
 //!
 //! Guests may be confined to a host, a zone or a site. Each such range of hosts is compared with the guests that cannot
-//! leave it, and the fullest counts. A guest of a failed host counts once it has a new host, or has found no room. One
+//! leave it, and the highest counts. A guest of a failed host counts once it has a new host, or has found no room. One
 //! that stays down for another reason, or is switched off, needs no room.
 
 use crate::system::{Instance, Level, Placement, Service};
@@ -69,7 +69,7 @@ impl Occupancy {
 
         let whole = Range::Placements(placements);
         let ranges = std::iter::once(&whole).chain(sizes.keys());
-        let in_total = fullest(ranges.filter_map(|range| Self::within(range, &sizes, &hosts, trial)))?;
+        let in_total = most_utilized(ranges.filter_map(|range| Self::within(range, &sizes, &hosts, trial)))?;
         if in_total.wanted > in_total.capacity {
             return Some(in_total);
         }
@@ -80,7 +80,7 @@ impl Occupancy {
             too_large: Some(guest),
             ..in_total
         });
-        fullest(overfilled).or(Some(in_total))
+        most_utilized(overfilled).or(Some(in_total))
     }
 
     /// The guests that cannot leave a range, on its hosts. `sizes` has the total size of the guests with each range.
@@ -104,7 +104,7 @@ impl Occupancy {
 }
 
 /// The first of equals.
-fn fullest(all: impl Iterator<Item = Occupancy>) -> Option<Occupancy> {
+fn most_utilized(all: impl Iterator<Item = Occupancy>) -> Option<Occupancy> {
     all.reduce(|fullest, next| if next.utilization() > fullest.utilization() { next } else { fullest })
 }
 

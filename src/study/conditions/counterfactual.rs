@@ -50,7 +50,8 @@ pub(super) fn of_design(
     let goals = Goal::all(scenario, &system);
     let work = |context: &Context| {
         let baseline = control::baseline(context);
-        let study = FailureStudy { context, cases: &[], scenario, unlimited: None, baseline: baseline.as_ref() };
+        let study =
+            FailureStudy { context, cases: &[], scenario, unlimited: None, baseline: baseline.as_ref(), known: None };
         judge(&study, evidence, failures, objectives)
     };
     evidence.study.context.aside(|context| Some(context.with_part(&system, &goals, work))).unwrap_or_default()

@@ -30,7 +30,8 @@ impl<'a> Evidence<'a> {
     /// Runs further trials in the same design. None if one of them goes wrong, which does not end the study.
     pub(super) fn aside<T>(&self, work: impl FnOnce(&FailureStudy) -> T) -> Option<T> {
         let Context { system, goals, .. } = *self.study.context;
-        let in_context = |context: &Context| work(&FailureStudy { context, unlimited: None, ..*self.study });
+        let in_context =
+            |context: &Context| work(&FailureStudy { context, unlimited: None, known: None, ..*self.study });
         self.study.context.aside(|context| Some(context.with_part(system, goals, in_context)))
     }
 

@@ -250,7 +250,10 @@ impl<'e, 'a> Trials<'e, 'a> {
         for case in cases {
             self.left = self.left.checked_sub(1)?;
             let run = |context: &Context| {
-                Observed::of(case, &FailureStudy { context, cases: &[], scenario, unlimited: None, baseline: None })
+                Observed::of(
+                    case,
+                    &FailureStudy { context, cases: &[], scenario, unlimited: None, baseline: None, known: None },
+                )
             };
             let changed = study.context.aside(|context| Some(context.with_part(system, goals, run)));
             let name = &case.disruption.name;

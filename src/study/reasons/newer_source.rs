@@ -26,7 +26,7 @@ pub(super) fn worst_loss(
     let source = &system.service(older.service).data.as_ref()?.sources[number];
     let oldest = backup_ages::with_phase(deciding.case, SchedulePhase::Oldest, String::new());
     let simulate = |context: &Context| {
-        let changed = FailureStudy { context, unlimited: None, baseline: None, ..*study };
+        let changed = FailureStudy { context, unlimited: None, baseline: None, known: None, ..*study };
         let trial = &mut Trial::new(context.system);
         let lost = |record: &TrialRecord| record.data[subject as usize].1;
         let at_own_time = lost(&changed.mean_times(trial, &oldest));

@@ -58,7 +58,6 @@ fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler
         goals: &[],
         checkpoint: None,
         memo: None,
-        known: None,
         reference: None,
         is_answered: None,
         seed: 1,

@@ -39,7 +39,6 @@ fn survey(scenario: &Scenario, shortcuts: &Shortcuts) -> Survey {
         goals: &[],
         checkpoint: None,
         memo: None,
-        known: None,
         reference: None,
         is_answered: None,
         seed: 1,

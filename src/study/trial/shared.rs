@@ -1,0 +1,73 @@
+//! Trials that several objectives need. Each is simulated once for a design.
+
+use super::failure_study::{Detail, FailureStudy};
+use super::known::{KEPT_TRIALS, OfCase, Values};
+use crate::failures::case::Case;
+use hadr_record::TrialRecord;
+use hadr_sim::Trial;
+use hadr_sim::engine::{Chance, TICK};
+use hadr_sim::system::Instance;
+use std::sync::{Arc, OnceLock, PoisonError};
+
+impl FailureStudy<'_> {
+    fn known(&self, case: &Case) -> Arc<OfCase> {
+        self.known.map_or_else(Arc::default, |known| known.of(case, self.context))
+    }
+
+    /// `mean_times`, for a caller that does not read the final state.
+    pub fn mean_record(&self, case: &Case) -> Arc<TrialRecord> {
+        self.once(&self.known(case).mean_times, || self.mean_times(&mut Trial::new(self.context.system), case))
+    }
+
+    /// By instance: whether it is up just after the last failure.
+    pub fn survivors(&self, case: &Case) -> Arc<Vec<bool>> {
+        let system = self.context.system;
+        self.once(&self.known(case).survivors, || {
+            let state = case.state_before(case.last_failure() + TICK, system);
+            (0..system.instances.len() as Instance).map(|instance| state.health.up(instance)).collect()
+        })
+    }
+
+    /// A trial that has gone wrong is not kept, so that each task which needs it reports it.
+    fn once<T>(&self, kept: &OnceLock<Arc<T>>, simulate: impl FnOnce() -> T) -> Arc<T> {
+        if let Some(known) = kept.get() {
+            return Arc::clone(known);
+        }
+        let value = Arc::new(simulate());
+        if self.context.is_without_problems() {
+            kept.get_or_init(|| Arc::clone(&value));
+        }
+        value
+    }
+
+    /// The random trial with this number, from 1.
+    pub fn values(&self, trial: &mut Trial, case: &Case, number: u32, mean_times: &TrialRecord) -> Arc<Values> {
+        let known = self.known(case).random.lock().unwrap_or_else(PoisonError::into_inner).get(&number).cloned();
+        known.unwrap_or_else(|| {
+            let chance = Chance::trial(self.context.seed, number);
+            self.keep_values(case, number, &self.simulate(trial, case, chance, Detail::Verdicts(mean_times)))
+        })
+    }
+
+    /// Keeps a trial of a verdict, so that the figures of the services of a list need not repeat it.
+    pub fn keep_for_lists(&self, case: &Case, number: u32, record: &TrialRecord) {
+        let goals = self.context.goals;
+        if number <= KEPT_TRIALS && goals.iter().any(|goal| goal.has_list() && goal.may_cover(&case.disruption)) {
+            self.keep_values(case, number, record);
+        }
+    }
+
+    fn keep_values(&self, case: &Case, number: u32, record: &TrialRecord) -> Arc<Values> {
+        let mut values = Values { objectives: Vec::new(), lists: Vec::new() };
+        for (objective, goal) in self.context.goals.iter().enumerate() {
+            let has_values = goal.has_list() && (goal.limits_recovery() || goal.limits_data_loss());
+            values.objectives.push(self.objective_value(objective, case, record));
+            values.lists.push(if has_values { goal.measure_each(record, self.context.system) } else { Vec::new() });
+        }
+        let values = Arc::new(values);
+        if number <= KEPT_TRIALS && self.context.is_without_problems() {
+            self.known(case).random.lock().unwrap_or_else(PoisonError::into_inner).insert(number, Arc::clone(&values));
+        }
+        values
+    }
+}
