@@ -5,7 +5,6 @@
 pub(crate) mod bottleneck;
 pub mod condition;
 pub mod contract;
-pub mod evidence;
 pub mod exceeded;
 pub mod note;
 pub mod reason;

@@ -7,6 +7,7 @@ pub(crate) mod builder;
 pub(crate) mod declared;
 mod details;
 pub(crate) mod earlier;
+pub mod evidence;
 pub(crate) mod extension;
 pub(crate) mod inventory;
 pub(crate) mod lookup;

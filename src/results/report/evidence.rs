@@ -1,6 +1,6 @@
 //! A real test outranks a prediction: a measured figure above its target misses the objective, whatever is simulated.
 
-use super::note::Note;
+use crate::objective::note::Note;
 use crate::{Held, ReportBuilder};
 use hadr_scenario::Scenario;
 
