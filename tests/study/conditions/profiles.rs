@@ -109,6 +109,7 @@ fn a_lost_zone_may_take_its_fence_device_with_it() {
 
 /// Six brokers lead two partitions each. After the loss of a zone, each leads three at best, and one may lead four.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn kafka_states_the_wait_of_producers_and_the_spread_of_leaders() {
     let text = "
 hadr: 1
