@@ -105,7 +105,7 @@ impl Occupancy {
 
 /// The first of equals.
 fn most_utilized(all: impl Iterator<Item = Occupancy>) -> Option<Occupancy> {
-    all.reduce(|fullest, next| if next.utilization() > fullest.utilization() { next } else { fullest })
+    all.reduce(|highest, next| if next.utilization() > highest.utilization() { next } else { highest })
 }
 
 fn working_hosts(pool: Service, trial: &Trial) -> Vec<Instance> {
