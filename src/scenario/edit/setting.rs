@@ -36,6 +36,9 @@ impl Source {
             || effect::source_of(&keys[keys.len() - steps.len()..], &file).is_some();
         if setting.value == "null" && !is_inherited {
             let (name, owner) = keys.split_last()?;
+            if !source.names(owner).iter().any(|stated| stated == name) {
+                return Some(source);
+            }
             return source.without_comment(&keys).without_name(owner, name);
         }
         source.with(&keys, &setting.value)
