@@ -4,7 +4,7 @@ use crate::revision::{BY_HAND, GUESSED, Revision, setting};
 use hadr_results::objective::condition::{guess_reason, required_value};
 use hadr_scenario::edit::Source;
 use hadr_scenario::syntax::draft::scalar;
-use hadr_scenario::{Assumption, Design, RECOVERY_ORDER};
+use hadr_scenario::{Assumption, Design, RECOVERY_ORDER, RESERVE_PEOPLE};
 use hadr_view::format::terms;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,6 +41,7 @@ fn options(design: &Design, path: &str) -> Vec<Value> {
     let sites = scenario.places.keys().map(|place| (&**place, scenario.place_title(place).unwrap_or(place)));
     let pairs: Vec<(&str, &str)> = match path.rsplit('.').next() {
         _ if path == RECOVERY_ORDER => vec![("rto", "shortest RTO first"), ("listed", "as listed")],
+        _ if path == RESERVE_PEOPLE => vec![("false", "no"), ("true", "yes")],
         Some("failback") => vec![("immediate", "at once"), ("never", "never")],
         Some("witness") => [("managed", "outside these sites")].into_iter().chain(sites).collect(),
         Some("in") => sites.collect(),

@@ -31,6 +31,7 @@ mod quiet_start;
 mod recovery_load;
 mod recovery_order;
 mod repairs;
+mod reserved_people;
 mod restores;
 mod routing;
 mod runbooks;

@@ -1,7 +1,7 @@
 //! The remedies that help many applications at once: their order, people, bandwidth and backup intervals.
 
 use super::counts::larger_stock;
-use super::operations::shortest_rto_first;
+use super::operations::other_orders;
 use super::remedy::{Edit, Remedy, distinct, key};
 use super::requirements::{CAPACITY_FACTORS, USUAL_BACKUP_INTERVAL, USUAL_LOG_INTERVAL, required, shorter};
 use hadr_core::phrase::some_of;
@@ -16,7 +16,7 @@ const NAMED: usize = 3;
 
 /// What can shorten recoveries, the cheapest first. The remedies of a group are tried together.
 pub(crate) fn for_recovery(design: &Design) -> Vec<Vec<Remedy>> {
-    let mut groups = vec![vec![shortest_rto_first()]];
+    let mut groups = Vec::from_iter(other_orders(&design.scenario).into_iter().map(|remedy| vec![remedy]));
     for (name, team) in &design.scenario.people {
         groups.extend(team.count.map(|count| vec![larger_stock("people", name, count)]));
     }

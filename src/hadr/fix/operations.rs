@@ -8,7 +8,7 @@ use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::model::Objective;
 use hadr_scenario::query::find;
 use hadr_scenario::syntax::draft::scalar;
-use hadr_scenario::{RECOVERY_ORDER, without_place};
+use hadr_scenario::{RECOVERY_ORDER, RESERVE_PEOPLE, Scenario, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The usual times in which somebody on call comes in, the longest first.
@@ -70,11 +70,18 @@ pub(super) fn fallbacks(clues: &Clues) -> Vec<Remedy> {
 
 pub(super) fn recovery_order(clues: &Clues) -> Vec<Remedy> {
     let is_queued = clues.waits.iter().any(|wait| wait.kind == WaitKind::BusyTeam);
-    Vec::from_iter(is_queued.then(shortest_rto_first))
+    if is_queued { other_orders(clues.scenario) } else { Vec::new() }
 }
 
-pub(super) fn shortest_rto_first() -> Remedy {
-    Remedy::new([Edit::new("in each tier, take the shortest RTO first".into()).set(RECOVERY_ORDER.into(), "rto")])
+/// The ways to give people to the urgent work first.
+pub(super) fn other_orders(scenario: &Scenario) -> Vec<Remedy> {
+    let mut edits =
+        vec![Edit::new("in each tier, take the shortest RTO first".into()).set(RECOVERY_ORDER.into(), "rto")];
+    if !scenario.reserves_people() && scenario.services.values().any(|service| service.tier.is_some()) {
+        let edit = Edit::new("keep people free for the more urgent tiers".into()).set(RESERVE_PEOPLE.into(), "true");
+        edits.push(edit.caveat("less urgent services can then recover later".into()));
+    }
+    edits.into_iter().map(|edit| Remedy::new([edit])).collect()
 }
 
 /// Tiers decide who gets people, links and room on hosts. The first tier goes to the service that misses most, or else

@@ -4,7 +4,13 @@ use crate::objective::condition::short_form;
 use crate::report::declared::Guess;
 use crate::{Metric, Verdict};
 use hadr_scenario::meaning::{Effect, Trait};
-use hadr_scenario::{KeyPath, RECOVERY_ORDER, without_place};
+use hadr_scenario::{KeyPath, RECOVERY_ORDER, RESERVE_PEOPLE, without_place};
+
+/// The keys that belong to no entry, each with its question.
+const ON_ORDER: [(&str, &str); 2] = [
+    (RECOVERY_ORDER, "In which order is each tier recovered?"),
+    (RESERVE_PEOPLE, "Are people kept free for the more urgent tiers?"),
+];
 
 pub(super) struct Topic<'a> {
     pub effect: Effect,
@@ -16,8 +22,7 @@ pub(super) struct Topic<'a> {
 impl<'a> Topic<'a> {
     /// None for a key without words of its own.
     pub fn of(guess: &'a Guess) -> Option<Self> {
-        if guess.path == RECOVERY_ORDER {
-            let question = "In which order is each tier recovered?";
+        if let Some(&(_, question)) = ON_ORDER.iter().find(|(path, _)| *path == guess.path) {
             return Some(Self { effect: Effect::Order, question, subjects: Vec::new() });
         }
         let paths = if guess.takers.is_empty() { std::slice::from_ref(&guess.path) } else { &guess.takers };
@@ -65,6 +70,8 @@ pub(super) fn answer(guess: &Guess) -> String {
     match guess.value.as_str() {
         "rto" if guess.path == RECOVERY_ORDER => "shortest RTO first".into(),
         "listed" if guess.path == RECOVERY_ORDER => "as listed".into(),
+        "true" => "yes".into(),
+        "false" => "no".into(),
         "managed" if guess.path.ends_with(".witness") => "outside these sites".into(),
         "immediate" => "at once".into(),
         value => short_form(value),

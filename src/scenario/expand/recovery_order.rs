@@ -1,4 +1,5 @@
-//! Applies `assume.recovery_order`, by reordering the services as if the file declared them so.
+//! Applies `assume.reserve_people` and `assume.recovery_order`. The latter reorders the services as if the file
+//! declared them so.
 
 use crate::model::shared::RecoveryOrder;
 use crate::model::{Objective, Scenario, without_place};
@@ -8,10 +9,15 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{instead, quote};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The path of the key.
+/// The path of the order within a tier.
 pub const RECOVERY_ORDER: &str = "assume.recovery_order";
+/// The path of the option that lets less urgent work wait.
+pub const RESERVE_PEOPLE: &str = "assume.reserve_people";
 
 pub(crate) fn apply(scenario: &mut Scenario, design: &Node<'_>) {
+    if design.at(RESERVE_PEOPLE).is_some_and(|option| matches!(option.read(), Ok(true))) {
+        scenario.order.reserve_people();
+    }
     let first = match design.at(RECOVERY_ORDER).and_then(|order| order.read().ok()) {
         Some(RecoveryOrder::Rto) => by_rto(scenario),
         Some(RecoveryOrder::First(names)) => names,

@@ -180,8 +180,8 @@ pub const TABLE: &[(&[&str], &[Trait])] = &[
        "destroys", "dns", "event", "fail_open", "hosts", "interval_from", "latency", "limit", "link", "load_balancer",
        "log_only", "manual_promotion", "max", "moves_stateful", "on_host", "only", "overload", "overprovisioning",
        "periods", "pieces_needed", "promoted_by", "rate", "rebuild_throughput", "recovery_order", "reported_after",
-       "reschedule", "runs_probes", "scale_in_after", "server", "site", "size", "spill_over", "start_empty", "target",
-       "throughput", "tier", "total", "transit", "warm_up", "works_in_limited_mode", "writes", "zone"], &[]),
+       "reschedule", "reserve_people", "runs_probes", "scale_in_after", "server", "site", "size", "spill_over",
+       "start_empty", "target", "throughput", "tier", "total", "transit", "warm_up", "works_in_limited_mode", "writes", "zone"], &[]),
 ];
 
 /// The traits of the last of some keys, which lead from the top of a file to it. Those of a narrower row come first.

@@ -58,6 +58,10 @@ pub(crate) struct ScenarioExtension {
     #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(skip)]
     pub has_managed_outside: bool,
+    /// `assume.reserve_people`.
+    #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
+    pub reserves_people: bool,
 }
 
 impl ScenarioExtension {
@@ -363,6 +367,10 @@ impl FileOrder {
         self.names.put_services_first(names);
     }
 
+    pub(crate) fn reserve_people(&mut self) {
+        self.extension.reserves_people = true;
+    }
+
     pub(crate) fn cover_only_site(&mut self) {
         self.extension.covers_only_site = true;
     }
@@ -387,6 +395,13 @@ impl FileOrder {
     /// Takes the newer keys of another scenario's objectives in place of its own.
     pub(super) fn adopt_objectives(&mut self, other: &Self) {
         self.extension.objectives.clone_from(&other.extension.objectives);
+    }
+
+    /// Leaves an objective only the name in its released type.
+    pub(super) fn clear_subjects(&mut self, objective: &str) {
+        if let Some(extension) = self.extension.objectives.get_mut(objective) {
+            extension.services.clear();
+        }
     }
 
     /// Gives an objective the lists under `after` and `then` of another.

@@ -31,6 +31,12 @@ impl Scenario {
         self.extension().services.get(service).map(|service| &service.details).filter(|details| !details.is_empty())
     }
 
+    /// `assume.reserve_people`.
+    #[doc(hidden)]
+    pub fn reserves_people(&self) -> bool {
+        self.extension().reserves_people
+    }
+
     /// The `untested` of the RTO or RPO with this name: why it is not judged.
     pub fn why_untested(&self, objective: &str) -> Option<&str> {
         let extension = self.extension().objectives.get(objective)?;

@@ -199,6 +199,17 @@ impl Scenario {
         self.order.retain_newer_kinds(is_kept);
     }
 
+    /// Lets an RTO or an RPO judge only one of its services.
+    #[doc(hidden)]
+    pub fn narrow_objective(&mut self, objective: &str, service: &str) {
+        if let Some(Objective::Rto(Rto { of, .. }) | Objective::Rpo(Rpo { of, .. })) =
+            self.objectives.get_mut(objective)
+        {
+            *of = Some(AnyName(service.into()));
+            self.order.clear_subjects(objective);
+        }
+    }
+
     /// Replaces all objectives by those of another scenario.
     #[doc(hidden)]
     pub fn adopt_objectives(&mut self, other: &Self) {

@@ -13,6 +13,9 @@ pub(crate) struct AssumeExtension {
     /// The order in which people fail over and restore the services of a tier. It takes the place of their order in
     /// the file. Default: `listed`.
     recovery_order: Option<RecoveryOrder>,
+    /// Whether a team keeps a person free for each more urgent failover or restore that cannot begin yet, so that less
+    /// urgent work never delays it. Work that can never begin keeps nobody. Default: `false`.
+    reserve_people: Option<bool>,
     /// Defaults for the `data` of services.
     data: Option<AssumedData>,
     /// Defaults for the `backups` of services.

@@ -84,6 +84,11 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         let message = "`recovery_order` has no effect: nothing waits for people, a link or room on a host";
         unused.add_misleading("assume", "recovery_order", message.into(), "remove it, or give a team a `count`");
     }
+    let has_team = scenario.people.values().any(|team| team.count.is_some());
+    if !has_team || scenario.services.values().all(|service| service.tier.is_none()) {
+        let help = "remove it, or give the services a `tier` and a team a `count`";
+        unused.add("assume", &["reserve_people"], "no tiers compete for people", help);
+    }
     if !inherits_check {
         unused.add("assume", &["health_check"], "every service that needs one has its own", REMOVE);
     }

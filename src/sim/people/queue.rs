@@ -5,6 +5,7 @@
 //! one ready first.
 
 use super::readiness;
+use super::reservations::Reservations;
 use super::steps::RunbookContext;
 use super::triage::{Claim, Triage};
 use super::{People, State};
@@ -27,6 +28,7 @@ impl People {
         traffic: &Traffic,
     ) -> Option<Runbook> {
         let triage = Triage::new(&self.runbook_states, at.now, system, stages, traffic);
+        let mut reservations = Reservations::new(&self.runbook_states, triage, at, system, stages);
         let mut refused: Vec<Claim> = Vec::new();
         for &(urgency, runbook) in &self.queue {
             let claim = triage.claim(runbook);
@@ -36,7 +38,7 @@ impl People {
             if refused.iter().any(is_as_strong) {
                 continue;
             }
-            if self.can_spare_person(claim, triage, at, system) {
+            if self.can_spare_person(claim, triage, &mut reservations, at, system) {
                 self.queue.remove(&(urgency, runbook));
                 return Some(runbook);
             }
@@ -46,8 +48,15 @@ impl People {
     }
 
     /// Whether a team has a person for a runbook. More urgent repairs get the free ones first, and one is kept for each
-    /// more urgent runbook that is being decided.
-    fn can_spare_person(&self, claim: Claim, triage: Triage, at: &Moment, system: &System) -> bool {
+    /// more urgent runbook that is being decided or, with `assume.reserve_people`, is still to come.
+    fn can_spare_person(
+        &self,
+        claim: Claim,
+        triage: Triage,
+        reservations: &mut Reservations,
+        at: &Moment,
+        system: &System,
+    ) -> bool {
         let team = claim.team;
         let mut available = (system.person(team).count - self.busy[team]) as usize;
         if available > 0 {
@@ -59,6 +68,9 @@ impl People {
         }
         available += self.repairs.interruptible(claim, triage, at.now, system).count();
 
+        if system.reserves_people() && reservations.take_all(claim, available) {
+            return false;
+        }
         let is_more_urgent = |&other: &Runbook| triage.of_runbook(other) < claim.urgency;
         self.being_decided(team, at.now, system).filter(is_more_urgent).take(available).count() < available
     }

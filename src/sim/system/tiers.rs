@@ -23,6 +23,8 @@ pub(crate) struct Tiers {
     /// The lowest of the services that trigger it, or that it gives orders to.
     runbooks: Table<Runbook, Tier>,
     transfer_ranks: Table<Service, u32>,
+    /// `assume.reserve_people`.
+    pub reserves_people: bool,
 }
 
 impl Tiers {
@@ -32,7 +34,8 @@ impl Tiers {
         }
         let services = service_tiers(scenario, system);
         let runbooks = runbook_tiers(&services, system);
-        Self { services, runbooks, transfer_ranks: transfer_ranks(scenario, system) }
+        let transfer_ranks = transfer_ranks(scenario, system);
+        Self { services, runbooks, transfer_ranks, reserves_people: scenario.reserves_people() }
     }
 
     pub fn are_stated(&self) -> bool {

@@ -40,6 +40,12 @@ pub(crate) struct Turn {
 }
 
 impl System {
+    /// `assume.reserve_people`, where there are tiers.
+    #[doc(hidden)]
+    pub fn reserves_people(&self) -> bool {
+        self.tiers.reserves_people
+    }
+
     pub(crate) fn urgency(&self, restores: Restores, service: Service) -> Urgency {
         Urgency::new(restores, self.tiers.of_service(service))
     }

@@ -370,7 +370,8 @@ impl Setting<'_> {
             TaskWait::Decision => (Decision, format!("{it} decides"), key("decide")),
             TaskWait::Window => (Window, format!("{work} waits for its window"), of_runbook("at")),
             TaskWait::BusyTeam => {
-                (BusyTeam, format!("{work} waits for {it}: {0} of {0} busy", team.count), key("count"))
+                let state = if system.reserves_people() { "busy or reserved" } else { "busy" };
+                (BusyTeam, format!("{work} waits for {it}: {0} of {0} {state}", team.count), key("count"))
             }
             TaskWait::Act => (WaitKind::Step, format!("{it} acts on {work}"), key("act")),
             TaskWait::Step(index) => {

@@ -185,9 +185,13 @@ impl<'a> Walk<'a> {
     /// If a step waits for a busy team, its parts become the team's tasks in a period, and it begins with the first.
     fn explain_busy_team(self, step: &mut Step, period: Range<f64>) {
         let Label::Task(_, team, TaskWait::BusyTeam) = step.label else { return };
-        step.parts = self.earlier_tasks(team, period);
-        if let Some(first_task) = step.parts.first() {
+        let tasks = self.earlier_tasks(team, period);
+        // A person who was kept free has had no task for a part of the wait.
+        if let Some(first_task) = tasks.first()
+            && !(self.system.reserves_people() && first_task.from > step.from)
+        {
             step.from = first_task.from;
+            step.parts = tasks;
         }
     }
 

@@ -6,7 +6,7 @@ use hadr_results::objective::condition::{ConditionKind, VerdictCondition, guess_
 use hadr_results::objective::reason::{Arithmetic, ObstacleKind, Reason, ScenarioKey, Wait, WaitKind};
 use hadr_results::{Held, Verdict};
 use hadr_scenario::meaning::Aspect;
-use hadr_scenario::{Assumption, Design, KeyPath, RECOVERY_ORDER, without_place};
+use hadr_scenario::{Assumption, Design, KeyPath, RECOVERY_ORDER, RESERVE_PEOPLE, without_place};
 
 /// By the path that states the value. Entries that inherit it with `like` or from `assume` share it.
 pub(crate) struct Guesses<'d>(SortedMap<String, Guess<'d>>);
@@ -28,7 +28,8 @@ struct Part<'r> {
 
 impl Part<'_> {
     fn is_set_by(&self, path: &str) -> bool {
-        self.keys.iter().any(|key| overlap(&key.path, path)) || (self.is_queued && path == RECOVERY_ORDER)
+        let orders_queue = self.is_queued && [RECOVERY_ORDER, RESERVE_PEOPLE].contains(&path);
+        orders_queue || self.keys.iter().any(|key| overlap(&key.path, path))
     }
 }
 
@@ -95,7 +96,12 @@ impl<'d> Guesses<'d> {
         }
         found.shared_sort_by(|a, b| b.0.partial_cmp(&a.0).expect("a figure is a number"));
 
-        let stated = parts.iter().filter(|part| found.iter().all(|(_, path, guess)| !guess.sets(path, part)));
+        let is_guessed = |part: &Part| found.iter().any(|(_, path, guess)| guess.sets(path, part));
+        // Up to a wait for people, a path follows the work of others. A guess can change who is ahead in that queue.
+        let last_queued =
+            parts.iter().rposition(|part| part.is_queued).filter(|&last| parts[..=last].iter().any(is_guessed));
+        let unavoidable = &parts[last_queued.map_or(0, |last| last + 1)..];
+        let stated = unavoidable.iter().filter(|part| !is_guessed(part));
         let is_missed_anyway = are_all_parts && stated.map(|part| part.value).sum::<f64>() > verdict.limit;
         let is_decisive = verdict.verdict == Held::Met || !is_missed_anyway;
         let mut conditions = Vec::new();

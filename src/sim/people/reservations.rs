@@ -1,0 +1,152 @@
+//! With `assume.reserve_people`, a team keeps a person for each more urgent service that still needs its work.
+//!
+//! Less urgent work then begins only while that leaves enough people for all of these at once, so it delays none. A
+//! service gets a reservation only while its recovery is under way: one that has no data, no site or no such dependency
+//! would hold the others back for good.
+
+use super::triage::{Claim, Triage};
+use super::{RunbookState, State};
+use crate::moment::order::Moment;
+use crate::serve::Outages;
+use crate::storage::DataStage;
+use crate::system::dependencies::TriggerSubject;
+use crate::system::graph::Table;
+use crate::system::{Person, Placement, Runbook, Service, Site, System, When};
+use crate::traffic::Stages;
+use hadr_core::sorted::{SortedMap, SortedSet};
+
+/// Valid while nothing changes.
+pub(super) struct Reservations<'a> {
+    runbook_states: &'a Table<Runbook, RunbookState>,
+    triage: Triage<'a>,
+    at: &'a Moment,
+    outages: Outages<'a>,
+    /// The answers of `is_returning` so far.
+    returning: SortedMap<Service, bool>,
+}
+
+impl<'a> Reservations<'a> {
+    pub fn new(
+        runbook_states: &'a Table<Runbook, RunbookState>,
+        triage: Triage<'a>,
+        at: &'a Moment,
+        system: &'a System,
+        stages: &Stages<'a>,
+    ) -> Self {
+        let outages = Outages { serve: stages.serve, system, health: stages.health, now: at.now };
+        Self { runbook_states, triage, at, outages, returning: SortedMap::new() }
+    }
+
+    /// Whether the work that goes before a claim needs all the `available` people.
+    pub fn take_all(&mut self, claim: Claim, available: usize) -> bool {
+        let system = self.outages.system;
+        // A service may have both a failover and a restore, of which it needs one.
+        let mut waiting = SortedSet::new();
+        for (runbook, spec) in (0..).zip(&system.runbooks) {
+            if waiting.len() >= available {
+                break;
+            }
+            let TriggerSubject::Service(service) = spec.when.subject(system) else { continue };
+            if spec.by == claim.team
+                && self.is_expected(runbook)
+                && self.triage.of_runbook(runbook) < claim.urgency
+                && !self.has_person(service, claim.team)
+                && self.is_returning(service)
+            {
+                waiting.insert(service);
+            }
+        }
+        waiting.len() >= available
+    }
+
+    /// Whether a runbook is triggered, or will be once its service has a server.
+    fn is_expected(&self, runbook: Runbook) -> bool {
+        let Outages { serve, system, .. } = self.outages;
+        let progress = &self.runbook_states[runbook];
+        match system.runbook(runbook).when {
+            _ if system.runbook_window(runbook).is_some() => false,
+            _ if progress.state != State::Idle => true,
+            When::Leaderless(..) => progress.armed && progress.down_since.is_some(),
+            When::Bad(service) => matches!(serve.data_stage(service), DataStage::Found { .. }),
+            When::Lost(_) | When::Back(_) | When::Apart(_) | When::Misled(_) => false,
+        }
+    }
+
+    fn has_person(&self, service: Service, team: Person) -> bool {
+        let system = self.outages.system;
+        let is_working = |&runbook: &Runbook| {
+            system.runbook(runbook).by == team && self.runbook_states[runbook].state.occupies_operator()
+        };
+        system.service(service).runbooks.iter().any(is_working)
+    }
+
+    /// Whether a runbook of the service is triggered, and waits for nothing but time and people.
+    fn can_proceed(&self, service: Service, is_meant: impl Fn(Runbook) -> bool) -> bool {
+        self.outages.system.service(service).runbooks.iter().any(|&runbook| {
+            let RunbookState { state, is_held, .. } = self.runbook_states[runbook];
+            let is_waiting = matches!(state, State::AwaitingSwitchover { .. } | State::AwaitingReplica { .. });
+            state != State::Idle && !is_held && !is_waiting && is_meant(runbook)
+        })
+    }
+
+    /// Whether a service works, or is expected to without a repair.
+    fn is_returning(&mut self, service: Service) -> bool {
+        if let Some(&is_returning) = self.returning.get(&service) {
+            return is_returning;
+        }
+        // A service on a cycle cannot rely on itself.
+        self.returning.insert(service, false);
+        let Outages { serve, system, health, .. } = self.outages;
+        let spec = system.service(service);
+        // The steps of a stated runbook can supply or replace anything.
+        let is_returning = self.outages.works(service, system.anywhere())
+            || self.can_proceed(service, |runbook| system.runbook(runbook).name.is_some())
+            || !serve.has_lost_all_data(service, self.at, system, health)
+                && (spec.placements().any(|placement| self.is_returning_in(placement))
+                    || self.is_returning_through_members(service));
+        self.returning.insert(service, is_returning);
+        is_returning
+    }
+
+    fn is_returning_in(&mut self, placement: Placement) -> bool {
+        let Outages { serve, system, health, .. } = self.outages;
+        let spec = system.placement(placement);
+        if !health.is_placement_up(placement, system) {
+            return false;
+        }
+        let mut awaits_dependency = false;
+        let needs = spec.needs.iter().filter(|need| !need.limits).chain(&spec.to_start);
+        let hosts = spec.hosts.map(|hosts| vec![system.placement(hosts).service]);
+        for options in needs.map(|need| Vec::from_iter(serve.options(need))).chain(hosts) {
+            if !self.any_works(&options, spec.site) {
+                awaits_dependency = true;
+                if !options.into_iter().any(|option| self.is_returning(option)) {
+                    return false;
+                }
+            }
+        }
+        awaits_dependency || self.is_being_recovered(spec.service)
+    }
+
+    fn is_returning_through_members(&mut self, service: Service) -> bool {
+        let system = self.outages.system;
+        let members = &system.service(service).members;
+        if self.any_works(members, system.anywhere()) {
+            self.is_being_recovered(service)
+        } else {
+            members.iter().any(|&member| self.is_returning(member))
+        }
+    }
+
+    fn any_works(&self, services: &[Service], from: Site) -> bool {
+        services.iter().any(|&service| self.outages.works(service, from))
+    }
+
+    /// For a service that lacks no dependency: whether people, a promotion or the start of a server bring it back.
+    fn is_being_recovered(&self, service: Service) -> bool {
+        let Outages { serve, system, health, .. } = self.outages;
+        self.can_proceed(service, |_| true)
+            || system.partitions_of(service).any(|group| !serve.partition(group).promoting().is_empty())
+            || system.service(service).instances.clone().any(|instance| health.is_start_running(instance))
+    }
+}
