@@ -81,7 +81,7 @@ fn every_document_has_the_applications_before_any_guess_and_names_no_objective()
         assert_says(&text, &[HEADLINE, "7 days", "How many people work in “team”?"]);
         assert_omits(&text, &["group 1", "group 2", "dependencies of Mail"]);
         assert!(text.find("Files").unwrap() < text.find("guess").unwrap(), "{text}");
-        assert_says(line(&text, "Mail"), &["UNTESTED"]);
+        assert_says(line(&text, "Mail"), &["NOT JUDGED"]);
     }
 }
 

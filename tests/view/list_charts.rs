@@ -71,7 +71,7 @@ fn the_wait_of_a_survivor_is_not_called_its_rto() {
     let list = "Name,RTO,Site,Needs\na,9 h,York\nb,9 h,York\nc,20 h,York\nd,20 h,York\nshop,30 h,Hull,a";
     let report = study_mean_times(&model(&hadr::import::import(&[("a.csv", list.as_bytes())]).unwrap().scenario));
     let svg = Svg::new(chart(&report).objectives());
-    assert_says(&svg.row("RTO of shop"), &["UNTESTED"]);
+    assert_says(&svg.row("RTO of shop"), &["NOT JUDGED"]);
     assert_says(&svg.row("RTO for what shop needs"), &["PASS"]);
 }
 
@@ -84,6 +84,14 @@ fn no_chart_adds_up_users() {
             assert_omits(&Svg::new(picture).words(), &["4,200", "3,500", "2,800", "2,100", "1,400"]);
         }
     }
+}
+
+#[test]
+fn no_report_adds_up_users() {
+    let report = report();
+    let page = hadr::view::page(&report);
+    assert_omits(&page, &["users moved"]);
+    assert_says(&page, &[r#""groups_overlap":true"#, r#""mixed_loads":{"db":[]"#]);
 }
 
 /// Tier 1 is back after 4.6 h, and the archive after 8 days.
@@ -103,4 +111,22 @@ fn availability_marks_a_stated_target_without_a_verdict() {
     assert_omits(&svg.words(), &["PASS", "FAIL", " users"]);
     Svg::new(chart(&report).of("tier 3").availability(false))
         .text("Availability of 1 application at guessed failure rates");
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn availability_has_a_row_for_each_of_many_applications() {
+    let rows = String::from_iter((1..=36).map(|number| format!("app{number:02},9 h,SaaS\n")));
+    let list = format!("Name,RTO,Site,Users\nerp,9 h,York\ndb,9 h,York,0\n{rows}");
+    let text = hadr::import::import(&[("a.csv", list.as_bytes())]).unwrap().scenario + "study: {year: {trials: 2}}";
+    let picture = chart(&Study::new(&model(&text)).trials(0).run().unwrap()).availability(false).unwrap();
+    let svg = String::from_utf8(picture).unwrap();
+    for number in 1..=36 {
+        assert_says(&svg, &[&format!("app{number:02}")]);
+    }
+    assert_says(&svg, &["no estimate for 1 application without users"]);
+    assert_omits(&svg, &["not shown", "0 0 1280 720"]);
+    let texts = Svg(svg).texts();
+    let height_of = |part: &str| texts.iter().find(|text| text.content.contains(part)).unwrap().y;
+    assert!(height_of("(log scale)") + 14.0 < height_of("not modeled"));
 }

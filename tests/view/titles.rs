@@ -191,7 +191,7 @@ fn the_charts_of_each_shipped_scenario_draw_their_titles() {
         if !report.objectives.is_empty() {
             let slide = Svg::new(chart(report).objectives());
             let words = slide.texts().into_iter().filter(|text| {
-                ["PASS", "FAIL", "UNTESTED", "INCONCLUSIVE"].contains(&text.content.trim_end_matches('*'))
+                ["PASS", "FAIL", "UNTESTED", "NOT JUDGED", "INCONCLUSIVE"].contains(&text.content.trim_end_matches('*'))
             });
             // An estate has a row for each application, and counts the passes that do not fit.
             let is_estate = hadr_results::estate::is_estate(report);

@@ -4,6 +4,7 @@ use super::groups::{GroupImpact, peak_down};
 use crate::failure::stages::stages;
 use crate::failure::topology::{Caller, DependencyKind};
 use crate::figure::amount::{count, lasting, time};
+use crate::report::subjects::is_list;
 use crate::{Curve, Report};
 use hadr_core::numerals::with_unit;
 use hadr_core::ordering::SharedSort;
@@ -107,8 +108,8 @@ pub fn text(cohorts: &[Cohort], state: &str) -> Option<String> {
     Some(text)
 }
 
-/// Whether each user group has an application of its own, on shared hosts. One person then belongs to several groups,
-/// so their sum is no number of people.
+/// Whether each user group has an application of its own, in a list or on shared hosts. One person then belongs to
+/// several groups, so their sum is no number of people.
 pub(super) fn is_estate(report: &Report) -> bool {
     let Some(topology) = &report.topology else { return false };
     let mut guests = BTreeSet::new();
@@ -121,5 +122,5 @@ pub(super) fn is_estate(report: &Report) -> bool {
         }
     }
     let are_people = topology.users.iter().all(|group| group.unit == "users");
-    are_people && entries.len() == topology.users.len() && entries.is_subset(&guests)
+    are_people && (is_list(report) || entries.len() == topology.users.len() && entries.is_subset(&guests))
 }

@@ -10,9 +10,14 @@ use crate::report::evidence::is_same_service;
 use crate::report::subjects::implied_applications;
 use crate::{Figure, Held, Metric, Report, Verdict};
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::phrase::one_line;
 use hadr_scenario::without_place;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The details by which people know an application, and its evidence.
+pub const BYLINE: [&str; 3] = ["id", "owner", "last_test"];
+pub const TEST_DETAILS: [&str; 4] = ["test_result", "test_recovery_time", "test_data_loss", "test_date"];
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Application {
@@ -116,6 +121,25 @@ impl Application {
         self.title.as_ref().unwrap_or(&self.name)
     }
 
+    /// One of its `details`, or an empty text. Those of a test together are `last_test`: `Fail, 11 h, 2026-10-12`.
+    pub fn detail(&self, key: &str) -> String {
+        let stated = |key: &str| self.details.get(key).cloned();
+        if key != "last_test" {
+            return stated(key).unwrap_or_default();
+        }
+        let [result, time, loss, date] = TEST_DETAILS.map(stated);
+        let parts = [stated(key), result, time, loss.map(|loss| format!("lost {loss}")), date];
+        Vec::from_iter(parts.into_iter().flatten()).join(", ")
+    }
+
+    /// Its ID, its owner and its last test in a line, as far as it has them.
+    pub fn byline(&self) -> String {
+        let [id, owner, test] = BYLINE.map(|key| self.detail(key));
+        let mut parts = vec![id, owner, if test.is_empty() { test } else { format!("last test: {test}") }];
+        parts.retain(|part| !part.is_empty());
+        one_line(&parts.join(" · "))
+    }
+
     pub fn is_late(&self) -> bool {
         self.rto.as_ref().is_some_and(|rto| rto.verdict == Held::Missed)
     }
@@ -170,7 +194,7 @@ impl TargetResult {
         }
         let is_conditional = if evidence.is_some() {
             false
-        } else if !has_evidence && shares_conditions(objective, figure) {
+        } else if !has_evidence && report.conditions(objective).is_some() && shares_conditions(objective, figure) {
             report.is_conditional(objective)
         } else {
             matches!(figure.verdict, Held::Met | Held::Missed)
@@ -180,7 +204,7 @@ impl TargetResult {
         Self {
             objective: objective.name.clone(),
             limit: report.stated_limit(objective),
-            value: (figure.verdict != Held::Untested).then_some(figure.value),
+            value: (figure.verdict != Held::Untested && why_untested.is_none()).then_some(figure.value),
             verdict: figure.verdict,
             is_conditional,
             is_unbounded_lag: objective.judged(&[]).is_some_and(is_blamed),
@@ -201,7 +225,7 @@ impl TargetResult {
 
     fn texts(&self, without_end: &str) -> [String; 2] {
         let result = match self.value {
-            None => "not tested".into(),
+            None => "not judged".into(),
             Some(f64::INFINITY) => without_end.into(),
             Some(value) => hours_beside(value, self.limit.unwrap_or(f64::INFINITY)),
         };

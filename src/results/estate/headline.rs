@@ -29,22 +29,30 @@ impl Headline {
         Self::among(report, &Vec::from_iter(&report.objectives), applications)
     }
 
+    /// In the words of the JSON, whose verdicts are `untested`.
+    pub(crate) fn for_json(report: &Report, applications: &[Application]) -> Self {
+        Self::new(report, &Vec::from_iter(&report.objectives), applications, "untested")
+    }
+
     /// For the applications of some of the objectives.
     pub fn among(report: &Report, objectives: &[&Verdict], applications: &[Application]) -> Self {
+        Self::new(report, objectives, applications, "not judged")
+    }
+
+    fn new(report: &Report, objectives: &[&Verdict], applications: &[Application], unjudged: &str) -> Self {
         let (others, targets): (Vec<&Verdict>, Vec<&Verdict>) =
             objectives.iter().partition(|objective| named_services(report, objective).is_empty());
         let count_others = |held| others.iter().filter(|objective| objective.verdict == held).count();
         let late = applications.iter().filter(|one| one.is_late()).count();
         let losing_data = applications.iter().filter(|one| one.loses_too_much()).count();
 
-        let [mut text, detail] = tally(applications, late, losing_data);
+        let [mut text, detail] = tally(applications, late, losing_data, unjudged);
         if let Some(failure) = only_failure(&targets) {
             let occasion = occasion(report, failure);
             let (initial, rest) = occasion.split_at(1);
             text = format!("{}{rest}, {text}", initial.to_uppercase());
         }
-        for (held, word) in [(Held::Missed, "missed"), (Held::Undecided, "inconclusive"), (Held::Untested, "untested")]
-        {
+        for (held, word) in [(Held::Missed, "missed"), (Held::Undecided, "inconclusive"), (Held::Untested, unjudged)] {
             let count = count_others(held);
             if count > 0 {
                 text += &format!("; {} {} {word}", plural(count, "other objective"), agree(count, ["is", "are"]));
@@ -64,7 +72,7 @@ impl Headline {
 
 /// The counts of the headline, and the sentence with the others. Without a miss, the headline has all of them, so that
 /// no view shows the passes without what limits them.
-fn tally(applications: &[Application], late: usize, losing_data: usize) -> [String; 2] {
+fn tally(applications: &[Application], late: usize, losing_data: usize, unjudged: &str) -> [String; 2] {
     const LATE: [&str; 2] = ["is late", "are late"];
     const LOSING: [&str; 2] = ["loses too much data", "lose too much data"];
     const PASSING: [&str; 2] = ["meets its targets", "meet their targets"];
@@ -80,13 +88,13 @@ fn tally(applications: &[Application], late: usize, losing_data: usize) -> [Stri
         count => format!(", {count} of them with conditions"),
     };
     let mut rest = Vec::new();
-    for (verdict, forms) in [
-        (Some(Held::Undecided), ["is inconclusive", "are inconclusive"]),
-        (Some(Held::Untested), ["is untested", "are untested"]),
-        (None, ["has no target", "have no target"]),
+    for (verdict, verbs, state) in [
+        (Some(Held::Undecided), ["is", "are"], "inconclusive"),
+        (Some(Held::Untested), ["is", "are"], unjudged),
+        (None, ["has", "have"], "no target"),
     ] {
         if let count @ 1.. = with(verdict).count() {
-            rest.push(clause(count, forms));
+            rest.push(format!("{} {state}", clause(count, verbs)));
         }
     }
     let misses = match (late, losing_data) {

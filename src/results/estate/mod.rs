@@ -13,7 +13,7 @@ mod topics;
 pub use crate::report::subjects::{
     LEAST_APPLICATIONS, entered_by, figure_label, guests, is_estate, is_list, named_services, objective_label,
 };
-pub use application::{Application, TargetResult, applications, applications_of};
+pub use application::{Application, BYLINE, TEST_DETAILS, TargetResult, applications, applications_of};
 pub use headline::Headline;
 pub use main_wait::MainWait;
 pub use questions::{Question, questions, requirements};

@@ -5,12 +5,13 @@ use super::topics::{Topic, answer, limited_objective, may_affect};
 use crate::failure::label::site;
 use crate::figure::parameter::parameter;
 use crate::objective::condition::requirement;
-use crate::objective::reason::{Arithmetic, ScenarioKey};
+use crate::objective::reason::{Arithmetic, ScenarioKey, WaitKind};
 use crate::report::declared::{Declared, Guess};
 use crate::report::subjects::named_services;
 use crate::{Held, Report, Verdict};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_scenario::RESERVE_PEOPLE;
 use hadr_scenario::meaning::Effect;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -136,9 +137,14 @@ impl<'a> Group<'a> {
         group
     }
 
-    /// Two teams, or an application and its storage, have separate answers even if their guesses are equal.
+    fn is_on_teams(&self) -> bool {
+        self.guesses[0].path.starts_with("people.")
+    }
+
+    /// An application and its storage have separate answers even if their guesses are equal.
     fn asks_the_same(&self, other: &Self) -> bool {
-        let are_peers = self.is_on_applications && other.is_on_applications;
+        let are_peers =
+            self.is_on_applications && other.is_on_applications || self.is_on_teams() && other.is_on_teams();
         let has_same_key = self.guesses.iter().any(|guess| guess.key == other.guesses[0].key);
         self.wording == other.wording && self.value == other.value && (are_peers || has_same_key)
     }
@@ -170,8 +176,13 @@ impl<'a> Group<'a> {
 
     fn question(self, report: &Report) -> Question {
         let first = self.guesses[0];
+        let is_on_teams = self.is_on_teams() && self.subjects.len() > 1;
+        // Quotation marks are for a single name.
+        let wording = if is_on_teams { &self.wording.replace(['“', '”'], "") } else { self.wording };
         let subjects = Vec::from_iter(self.subjects);
-        let named = if subjects.len() <= NAMED {
+        let named = if is_on_teams {
+            format!("each of {} teams", subjects.len())
+        } else if subjects.len() <= NAMED {
             subjects.join(" and ")
         } else if first.takers.first().unwrap_or(&first.path).starts_with("users.") {
             format!("each of {} groups", subjects.len())
@@ -194,7 +205,7 @@ impl<'a> Group<'a> {
         let mut named_reasons = Vec::from_iter(ordered.take(most).map(|reason| reason.to_string()));
         named_reasons.extend((reasons.len() > most).then(|| format!("and {} more", reasons.len() - most)));
         Question {
-            text: one_line(&self.wording.replace("{}", &named)),
+            text: one_line(&wording.replace("{}", &named)),
             value: self.value.unwrap_or_default().into(),
             answer: one_line(&answer),
             keys: Vec::from_iter(keys),
@@ -212,7 +223,8 @@ fn share_of_limit(report: &Report, objective: &Verdict, keys: &BTreeSet<&str>) -
     let total: f64 = match report.reason(&objective.name).map(|reason| &reason.arithmetic) {
         Some(Arithmetic::Recovery(path)) => {
             let waits = path.waits.iter().chain(path.waits.iter().flat_map(|wait| &wait.parts));
-            waits.filter(|wait| is_set(&wait.key)).map(|wait| wait.duration).sum()
+            let is_avoidable = |kind| kind == WaitKind::BusyTeam && keys.contains(RESERVE_PEOPLE);
+            waits.filter(|wait| is_set(&wait.key) || is_avoidable(wait.kind)).map(|wait| wait.duration).sum()
         }
         Some(Arithmetic::DataLoss(sum)) => {
             sum.terms.iter().filter(|term| is_set(&term.key)).map(|term| term.value).sum()

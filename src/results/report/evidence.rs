@@ -1,5 +1,6 @@
 //! A real test outranks a prediction: a measured figure above its target misses the objective, whatever is simulated.
 
+use crate::failure::schedule::ServiceFigure;
 use crate::objective::note::Note;
 use crate::{Held, ReportBuilder};
 use hadr_scenario::Scenario;
@@ -10,11 +11,17 @@ pub fn apply(report: &mut ReportBuilder, scenario: &Scenario) {
         let verdict = report.objectives[number].clone();
         let mut misses = scenario.measurements(&verdict.name);
         misses.retain(|measured| measured.seconds > verdict.limit);
-        if misses.is_empty() || verdict.verdict == Held::Untested {
+        // The recovery of a provider is not simulated, but can be tested.
+        let is_marked = scenario.why_untested(&verdict.name).is_some();
+        if misses.is_empty() || verdict.verdict == Held::Untested && !is_marked {
             continue;
         }
 
         let mut figures = report.service_figures(&verdict).to_vec();
+        if is_marked {
+            let unjudged = |name: &str| ServiceFigure { service: name.into(), value: 0.0, verdict: Held::Untested };
+            figures.extend(scenario.subjects_of(&verdict.name).into_iter().map(unjudged));
+        }
         let mut notes = Vec::new();
         for miss in misses {
             for figure in figures.iter_mut().filter(|figure| is_same_service(&figure.service, miss.service)) {

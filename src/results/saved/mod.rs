@@ -141,7 +141,7 @@ impl<'a> Saved<'a> {
             objectives: report.objectives.iter().map(|verdict| SavedVerdict::new(verdict, report)).collect(),
             // The report of unlisted failures within a replay has no version.
             effects: if report.hadr.is_empty() || predates(report, 10) { Vec::new() } else { Effect::all(report) },
-            headline: (derives && estate::is_estate(report)).then(|| Headline::of(report, &applications)),
+            headline: (derives && estate::is_estate(report)).then(|| Headline::for_json(report, &applications)),
             applications,
             questions: if derives { estate::questions(report) } else { Vec::new() },
             declared: report.extension().declared.as_ref().map(Borrowed),

@@ -26,7 +26,8 @@ pub struct Explanation {
     /// The run that gave the verdicts. It has an annual estimate only if an objective needs one.
     #[serde(skip)]
     pub report: Report,
-    /// The run that gave `figures`, each as an objective of its name.
+    /// With `when`: the run that gave `figures`, each as an objective of its name. Otherwise any run in which
+    /// `objectives` judge only the service that was asked for.
     #[serde(skip)]
     #[doc(hidden)]
     pub measured: Report,

@@ -14,7 +14,8 @@ use std::convert::Infallible;
 /// A 16:9 slide, in pixels.
 pub(super) const SLIDE: (u32, u32) = (1280, 720);
 
-pub(super) struct Canvas<'a>(pub &'a mut Paper);
+/// With its height in pixels.
+pub(super) struct Canvas<'a>(pub &'a mut Paper, pub u32);
 
 type Drawn<T = ()> = Result<T, DrawingErrorKind<Infallible>>;
 
@@ -62,7 +63,7 @@ impl DrawingBackend for Canvas<'_> {
     type ErrorType = Infallible;
 
     fn get_size(&self) -> (u32, u32) {
-        SLIDE
+        (SLIDE.0, self.1)
     }
 
     fn ensure_prepared(&mut self) -> Drawn {

@@ -75,7 +75,7 @@ fn title(reports: [&Report; 2], all: [&[Application]; 2]) -> String {
     let counts = [
         ("losing too much data", [before.losing_data, after.losing_data]),
         ("inconclusive", with(Held::Undecided)),
-        ("untested", with(Held::Untested)),
+        ("not judged", with(Held::Untested)),
         ("other missed objectives", [before.other_missed, after.other_missed]),
     ];
     for (name, counts) in counts.into_iter().filter(|(_, counts)| *counts != [0, 0]) {
@@ -121,9 +121,9 @@ fn scale(pairs: &[Pair]) -> Scale {
 fn table(pairs: &[Pair]) -> Rows {
     let recovery = |one: Option<&Application>| one.map_or("not listed".into(), |one| one.rto_texts()[1].clone());
     let verdict = |one: Option<&Application>| {
-        Cell::verdict(one.and_then(|one| one.verdict), one.is_some_and(|one| one.is_conditional))
+        Cell::application_verdict(one.and_then(|one| one.verdict), one.is_some_and(|one| one.is_conditional))
     };
-    Rows::new(pairs.iter().map(|pair| pair.name.to_owned()))
+    Rows::new(pairs.iter().map(|pair| pair.after.or(pair.before).map_or(pair.name, Application::label).to_owned()))
         .highlight((0..pairs.len()).filter(|&row| pairs[row].verdicts()[0] != pairs[row].verdicts()[1]))
         .column("Recovery\nbefore", pairs.iter().map(|pair| recovery(pair.before)))
         .column("Recovery\nafter", pairs.iter().map(|pair| recovery(pair.after)))

@@ -11,7 +11,7 @@ pub(super) fn deciding_figure(application: &Application) -> String {
     };
     match (target.value, target.limit) {
         (_, None) => format!("{kind} unknown"),
-        (None, _) => format!("{kind} {limit} not tested"),
+        (None, _) => format!("{kind} {limit} not judged"),
         _ => format!("{verb}{result}, {kind} {limit}"),
     }
 }

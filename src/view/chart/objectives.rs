@@ -119,12 +119,15 @@ impl Entry {
             remarks.extend(how_often::of_objectives(report, &[objective]));
         }
         Self {
-            word: verdict_word(objective.verdict, report.is_conditional(objective)),
+            word: match objective.verdict {
+                Held::Untested if is_estate(report) => terms::application_verdict(Held::Untested).0,
+                held => verdict_word(held, report.is_conditional(objective)),
+            },
             color: palette::of_verdict(Some(objective.verdict)),
             name: one_line(&objective_label(report, objective)),
             result,
             limit,
-            used: (objective.verdict != Held::Untested).then_some(used(objective)),
+            used: objectives::has_figure(report, objective).then_some(used(objective)),
             remarks,
         }
     }
@@ -205,7 +208,7 @@ fn amounts(report: &Report, objective: &Verdict) -> [String; 2] {
         _ if matches!(metric, Metric::Utilization | Metric::Breach) => [plain(), Share(limit).to_string()],
         _ => [plain(), times_beside(limit, value)],
     };
-    if objective.verdict == Held::Untested {
+    if !objectives::has_figure(report, objective) {
         result.clear();
     } else if objective.is_annual() && value == 0.0 {
         result = "none seen".into();

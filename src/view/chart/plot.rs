@@ -48,7 +48,7 @@ impl<'a, 'p> Plot<'a, 'p> {
             .margin_top(frame.top)
             .margin_left(BODY.left)
             .margin_right(SLIDE.0 as i32 - frame.right)
-            .margin_bottom(SLIDE.1 as i32 - frame.bottom - below)
+            .margin_bottom(area.dim_in_pixel().1 as i32 - frame.bottom - below)
             .y_label_area_size(frame.left - BODY.left)
             .x_label_area_size(below)
             .build_cartesian_2d(x, y)?;

@@ -302,11 +302,12 @@ fn table(lines: &[Line], is_whole_estate: bool) -> Rows {
     };
     let back_after = |entry: &Entry| match (entry.back_after(), &entry.application.rto) {
         (Some(seconds), _) => entry.time_text(seconds),
-        (None, Some(rto)) => if rto.value.is_some() { "stays up" } else { "not tested" }.into(),
+        (None, Some(rto)) => if rto.value.is_some() { "stays up" } else { "not judged" }.into(),
         (None, None) => String::new(),
     };
-    let verdict =
-        |line: &Line| Cell::verdict(line.verdict(), line.entries.iter().any(|entry| entry.application.is_conditional));
+    let verdict = |line: &Line| {
+        Cell::application_verdict(line.verdict(), line.entries.iter().any(|entry| entry.application.is_conditional))
+    };
     let has_reason = lines.iter().any(|line| line.hidden_reason().is_some());
     let remark = |line: &Line| match line.hidden_reason() {
         Some(text) => Cell { text, bold: false, ..verdict(line) },

@@ -1,6 +1,6 @@
 //! The layout of charts with one row per item: names, a plot, and columns of figures.
 
-use super::conditions::verdict_word;
+use super::conditions::{application_word, verdict_word};
 use super::letters::{INK, Letters};
 use super::palette::{self, SHADE};
 use super::plot::{LINE, Plot, axis_height};
@@ -34,6 +34,11 @@ impl Cell {
     pub fn verdict(verdict: Option<Held>, is_conditional: bool) -> Self {
         let text = verdict.map_or("", |held| verdict_word(held, is_conditional)).into();
         Self { text, color: palette::of_verdict(verdict), bold: true }
+    }
+
+    /// `verdict` for applications.
+    pub fn application_verdict(verdict: Option<Held>, is_conditional: bool) -> Self {
+        Self { text: application_word(verdict, is_conditional).into(), ..Self::verdict(verdict, is_conditional) }
     }
 }
 

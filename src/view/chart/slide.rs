@@ -141,9 +141,20 @@ impl Slide {
     }
 
     pub fn render(&self, format: Format, body: impl FnOnce(&Area) -> Drawn) -> Result<Vec<u8>, String> {
-        let mut paper = self.paper(SLIDE.1.into());
-        body(&Canvas(&mut paper).into_drawing_area()).map_err(|error| error.to_string())?;
-        paper.picture((SLIDE.0.into(), SLIDE.1.into()), format)
+        self.render_taller(0, format, body)
+    }
+
+    /// For rows that must all be shown. The picture is higher than a slide by `extra` pixels.
+    pub fn render_taller(
+        &self,
+        extra: u32,
+        format: Format,
+        body: impl FnOnce(&Area) -> Drawn,
+    ) -> Result<Vec<u8>, String> {
+        let height = SLIDE.1 + extra;
+        let mut paper = self.paper(height.into());
+        body(&Canvas(&mut paper, height).into_drawing_area()).map_err(|error| error.to_string())?;
+        paper.picture((SLIDE.0.into(), height.into()), format)
     }
 
     /// All but the body, for a picture of this height.

@@ -79,7 +79,7 @@ fn outcome(application: &Application) -> (usize, RGBColor, &'static str) {
         Some(Held::Missed) if application.is_late() => (1, color, "late"),
         Some(Held::Missed) => (2, AMBER, "only loses too much data"),
         Some(Held::Undecided) => (3, OCHER, "inconclusive"),
-        Some(Held::Untested) => (4, SLATE, "not simulated"),
+        Some(Held::Untested) => (4, SLATE, "not judged"),
         None => (5, PHASES[0], "no target"),
     }
 }
@@ -162,12 +162,7 @@ fn draw_gaps(all: &[Application], paper: &mut Paper) {
         ("Application", 205.0, TEXT, cells(|gap| gap.application.label().into())),
         ("Tier", 40.0, TEXT, cells(|gap| gap.application.tier.map(|tier| tier.to_string()).unwrap_or_default())),
         ("Target", 110.0, TEXT, cells(|gap| gap.texts[0].clone())),
-        (
-            "Simulated",
-            140.0,
-            missed,
-            cells(|gap| gap.texts[1].clone() + if gap.target.is_conditional { "*" } else { "" }),
-        ),
+        ("Simulated", 140.0, missed, cells(simulated)),
         ("Last test", 160.0, TEXT, cells(last_test)),
         ("Owner", 155.0, TEXT, cells(|gap| gap.application.details.get("owner").cloned().unwrap_or_default())),
     ];
@@ -184,6 +179,14 @@ fn draw_gaps(all: &[Application], paper: &mut Paper) {
     }
     for y in (0..gaps.len()).map(|number| row(number) - ROW / 2.0) {
         paper.line(vec![(TABLE, y), (x, y)], 1.0, GRID);
+    }
+}
+
+/// Without a figure, only the last test has missed the target.
+fn simulated(Gap { target, texts: [_, result], .. }: &Gap) -> String {
+    match target.value {
+        None => "–".into(),
+        Some(_) => format!("{result}{}", if target.is_conditional { "*" } else { "" }),
     }
 }
 

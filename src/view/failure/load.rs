@@ -5,6 +5,7 @@ use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
+use hadr_results::estate::is_list;
 use hadr_results::failure::overload::{FULL, PoolOverload};
 use hadr_results::failure::redistribution::HostUtilization;
 use hadr_results::figure::amount::{count, percent, time};
@@ -22,7 +23,7 @@ const NEARLY_FULL: f64 = 0.8;
 const SERVERS_UP: usize = 1;
 
 pub(crate) fn find<'a>(report: &'a Report, when: &str) -> Option<&'a Redistribution> {
-    report.redistribution.iter().find(|load| load.when == when && !load.pools.is_empty())
+    report.redistribution.iter().find(|load| load.when == when && !load.pools.is_empty() && is_meaningful(report, load))
 }
 
 /// Whether it says more than that servers were down, and came back to the load that they had.
@@ -32,6 +33,11 @@ pub(crate) fn is_telling(load: &Redistribution) -> bool {
     };
     let pools = loaded(load);
     !pools.is_empty() && (!load.moves.is_empty() || pools.iter().any(|pool| is_loaded(&pool.stages)))
+}
+
+/// In a list without capacities, loads are only sums of users, many of whom count for several applications.
+pub(crate) fn is_meaningful(report: &Report, load: &Redistribution) -> bool {
+    !is_list(report) || load.pools.iter().any(|pool| pool.stages.before.utilization.is_some())
 }
 
 /// The pools above their capacity, the highest first, and then the others in their saved order.

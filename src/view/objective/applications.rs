@@ -5,7 +5,7 @@ use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{one_line, some_of};
-use hadr_results::estate::{Application, TargetResult};
+use hadr_results::estate::{Application, BYLINE, TEST_DETAILS, TargetResult};
 use hadr_results::failure::label::site;
 use hadr_results::{Held, Report};
 use std::collections::BTreeSet;
@@ -46,15 +46,22 @@ pub(crate) fn details(applications: &[Application], rows: usize) -> Option<Table
     let headers = Vec::from_iter(keys.iter().map(|key| key.replace('_', " ")));
     let mut table = Table::text(&Vec::from_iter(["DETAILS"].into_iter().chain(headers.iter().map(String::as_str))));
     for application in split(applications, rows).0.iter().filter(|one| !one.details.is_empty()) {
-        let texts = keys.iter().map(|key| application.details.get(*key).map_or("", String::as_str));
-        table.row([application.label()].into_iter().chain(texts).map(Cell::from).collect());
+        let texts = keys.iter().map(|key| application.detail(key));
+        table.row([application.label().to_owned()].into_iter().chain(texts).map(Cell::from).collect());
     }
-    table.note("The scenario states these. No availability target among them is judged.");
+    if keys.contains(&"availability_target") {
+        table.note("No availability target among these is judged.");
+    }
     (!keys.is_empty()).then_some(table)
 }
 
-pub(crate) fn detail_keys(applications: &[Application]) -> BTreeSet<&str> {
-    applications.iter().flat_map(|one| one.details.keys()).map(String::as_str).collect_tree()
+/// Those of [`Application::detail`] that any has. The ID, the owner and the last test come first.
+pub(crate) fn detail_keys(applications: &[Application]) -> Vec<&str> {
+    let mut keys = Vec::from(BYLINE);
+    keys.retain(|key| applications.iter().any(|one| !one.detail(key).is_empty()));
+    let all: BTreeSet<&str> = applications.iter().flat_map(|one| one.details.keys()).map(String::as_str).collect_tree();
+    keys.extend(all.into_iter().filter(|key| !BYLINE.contains(key) && !TEST_DETAILS.contains(key)));
+    keys
 }
 
 /// The first `rows`, but at least all that need attention; and the others.
@@ -77,7 +84,7 @@ pub(crate) fn omitted(others: &[Application]) -> String {
 
 /// `PASS*`. Empty without a target.
 pub(crate) fn status(application: &Application) -> (String, Ink) {
-    let (word, ink) = application.verdict.map(terms::verdict).unwrap_or_default();
+    let (word, ink) = application.verdict.map(terms::application_verdict).unwrap_or_default();
     (format!("{word}{}", if application.is_conditional { "*" } else { "" }), ink)
 }
 

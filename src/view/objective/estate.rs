@@ -51,7 +51,7 @@ impl Estate {
         let mut sentences = Vec::new();
         for application in &self.applications {
             let reasons = application.targets().filter_map(|target| target.why_untested.as_ref());
-            sentences.extend(reasons.map(|reason| one_line(&format!("{} is not tested: {reason}.", application.name))));
+            sentences.extend(reasons.map(|reason| one_line(&format!("{} is not judged: {reason}.", application.name))));
         }
         sentences.dedup();
         sentences

@@ -24,8 +24,10 @@ impl TextStyle {
             let heading = format!("Only {}", terms::occasion(&explanation.report, when));
             parts.push(self.paragraph(Ink::Heading, &heading, 2));
         }
+        let is_of_one_service = explanation.when.is_none() && !explanation.measured.objectives.is_empty();
+        let judged = if is_of_one_service { &explanation.measured } else { &explanation.report };
         for objective in &explanation.objectives {
-            parts.push(self.explained(&explanation.report, &objective.verdict));
+            parts.push(self.explained(judged, &objective.verdict));
         }
         parts.extend(fixes(explanation, self));
         parts.extend(explanation.figures.iter().map(|figure| figure_block(&explanation.measured, figure, self)));

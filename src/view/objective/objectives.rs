@@ -62,6 +62,11 @@ pub(crate) fn is_marked_untested(report: &Report, objective: &Verdict) -> bool {
     report.notes(objective).iter().any(|note| matches!(note, Note::MarkedUntested { .. }))
 }
 
+/// A real test can miss an objective that is not simulated.
+pub(crate) fn has_figure(report: &Report, objective: &Verdict) -> bool {
+    objective.verdict != Held::Untested && !is_marked_untested(report, objective)
+}
+
 /// `15 min`, or `n/a`.
 pub(crate) fn target(report: &Report, objective: &Verdict) -> String {
     if report.stated_limit(objective).is_some() { report.target_of(objective) } else { "n/a".into() }
@@ -88,7 +93,7 @@ pub(crate) fn result(report: &Report, objective: &Verdict) -> String {
         .filter(|(_, high)| objective.metric == Metric::Unavailability && objective.value == 0.0 && *high > 0.0);
     let figure = match (objective.stated_figure(), subject, bound) {
         (Some(figure), ..) => figure.into(),
-        _ if objective.verdict == Held::Untested => return format!("{metric} target {target}"),
+        _ if !has_figure(report, objective) => return format!("{metric} target {target}"),
         (_, Some(pool), _) if objective.metric == Metric::Utilization => format!("{pool} at {value}"),
         (.., Some((_, high))) => format!("no outage observed: over {}", availability(high)),
         _ if objective.value.is_finite() => format!("{metric} {value}{}", scope::clock(objective)),

@@ -1,6 +1,6 @@
 //! The arithmetic behind a verdict, in full.
 
-use super::objectives::{result, worst_case};
+use super::objectives::{has_figure, result, worst_case};
 use super::reason_lines::{annual_amount, budget, chained, percentile, ratio, task_name};
 use super::remarks;
 use crate::format::block::{Block, Detail};
@@ -54,7 +54,7 @@ impl TextStyle {
             None if report.interrupted => {
                 (String::new(), "The run was interrupted before its reason was found.".into())
             }
-            None => (String::new(), absence(verdict).into()),
+            None => (String::new(), absence(report, verdict).into()),
         };
         let paragraphs = [Some(remark), missing_failback(report, verdict)];
         let lines = paragraphs.iter().flatten().flat_map(|text| wrap(text, self.width - 2, 0));
@@ -119,9 +119,9 @@ fn misses_of_other_designs(report: &Report) -> Vec<String> {
     items
 }
 
-pub(crate) fn absence(verdict: &Verdict) -> &'static str {
-    if verdict.verdict == Held::Untested {
-        "Nothing was measured, so there is nothing to explain."
+pub(crate) fn absence(report: &Report, verdict: &Verdict) -> &'static str {
+    if !has_figure(report, verdict) {
+        "Nothing was simulated, so there is nothing to explain."
     } else if verdict.value > 0.0 {
         "This result has no reason for it. Results of an interrupted run, or from before hadr 0.6, have none."
     } else if verdict.is_annual() {

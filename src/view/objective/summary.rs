@@ -38,6 +38,8 @@ pub(crate) struct Headline {
     pub verdict: Option<Held>,
     /// `1 of 3 objectives missed, 1 untested`.
     pub tally: String,
+    /// Names a verdict.
+    pub word: fn(Held) -> (&'static str, Ink),
 }
 
 /// An objective, with what limits its verdict.
@@ -84,6 +86,16 @@ impl<'a> Summary<'a> {
         }
     }
 
+    /// Each application of an estate can have the same doubt, so several are counted. `hint` says where they are.
+    pub fn brief_downtime_doubts(&self, hint: &str) -> Vec<String> {
+        match self.downtime_doubts.len() {
+            count @ 2.. if self.estate.is_some() => {
+                vec![format!("{count} causes of downtime rest on assumed values: {hint}")]
+            }
+            _ => self.downtime_doubts.clone(),
+        }
+    }
+
     /// The objectives that have a row of their own: in an estate, those that name no application.
     pub fn listed(&self, report: &Report) -> Vec<Judgment<'a>> {
         let is_listed = |one: &&Judgment| self.estate.is_none() || named_services(report, one.objective).is_empty();
@@ -102,13 +114,13 @@ impl<'a> Summary<'a> {
 
 impl Headline {
     pub fn of_estate(estate: &Estate) -> Self {
-        Self { verdict: estate.headline.verdict, tally: estate.headline.text.clone() }
+        Self { verdict: estate.headline.verdict, tally: estate.headline.text.clone(), word: terms::application_verdict }
     }
 
     fn of(report: &Report) -> Self {
         let verdict = Held::worst(report.objectives.iter().map(|objective| objective.verdict));
         let (counted, outcome) = match verdict {
-            None => return Self { verdict, tally: "No objectives are defined".into() },
+            None => return Self { verdict, tally: "No objectives are defined".into(), word: terms::verdict },
             Some(Held::Missed) => (Held::Missed, "missed"),
             Some(_) => (Held::Met, "met"),
         };
@@ -126,13 +138,13 @@ impl Headline {
         for open in [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0) {
             tally += &format!(", {} {}", count(open), terms::verdict(open).0.to_lowercase());
         }
-        Self { verdict, tally }
+        Self { verdict, tally, word: terms::verdict }
     }
 
     /// `FAIL: 1 of 3 objectives missed, 1 untested`.
     pub fn text(&self) -> String {
         match self.verdict {
-            Some(held) => format!("{}: {}", terms::verdict(held).0, self.tally),
+            Some(held) => format!("{}: {}", (self.word)(held).0, self.tally),
             None => self.tally.clone(),
         }
     }

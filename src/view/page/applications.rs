@@ -58,6 +58,7 @@ fn table(applications: &[Application]) -> Markup {
 fn row(application: &Application) -> Markup {
     let (word, ink) = status(application);
     let Application { rto, rpo, .. } = application;
+    let byline = application.byline();
     let figures = |target: &Option<TargetResult>, [limit, result]: [String; 2]| {
         html! { td.figure.(figure_ink(target.as_ref()).class()) { (result) } td.figure { (limit) } }
     };
@@ -73,6 +74,7 @@ fn row(application: &Application) -> Markup {
             (figures(rpo, application.rpo_texts()))
             td.extra { (one_line(main_wait(application))) }
         }
+        @if !byline.is_empty() { tr.byline { td {} td colspan="8" { small.faint { (byline) } } } }
     }
 }
 
@@ -84,7 +86,7 @@ fn share_of_limit(target: &TargetResult) -> Option<f64> {
 fn questions(all: &[Question], backticks: Backticks) -> Markup {
     let list = |is_folded: bool| {
         html! {
-            ol.rows.impacts {
+            ol.rows {
                 @for question in all.iter().filter(|question| question.is_folded == is_folded) {
                     li {
                         span.subject { (question.text) " " b { (question.answer) } }

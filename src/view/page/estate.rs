@@ -49,9 +49,10 @@ pub(super) fn row(application: &Application) -> Value {
     json!({
         "name": name,
         "label": application.label(),
+        "byline": application.byline(),
         "tier": tier,
         "verdict": verdict,
-        "word": verdict.map(|held| format!("{}{mark}", terms::verdict(held).0)),
+        "word": verdict.map(|held| format!("{}{mark}", terms::application_verdict(held).0)),
         "rto": rto.as_ref().map(|rto| measure(rto, application.rto_texts())),
         "rpo": rpo.as_ref().map(|rpo| measure(rpo, application.rpo_texts())),
         "wait": main_wait.as_ref().map_or("", |wait| &wait.text),
@@ -68,6 +69,7 @@ fn measure(target: &TargetResult, [limit, result]: [String; 2]) -> Value {
         "limit": limit,
         "result": result,
         "seconds": target.value.map(|value| value.min(f64::MAX)),
+        "has_failed_test": target.evidence.is_some(),
         "share": target.value.zip(target.limit).map(share),
     })
 }
@@ -84,9 +86,15 @@ fn sentences(application: &Application) -> Vec<String> {
             _ => format!("It is back after {result}; its RTO is {rto}."),
         });
     }
-    if application.loses_too_much() {
+    if application.rpo.as_ref().is_some_and(|rpo| rpo.verdict == Held::Missed && rpo.value > rpo.limit) {
         let [rpo, result] = application.rpo_texts();
         all.push(format!("Its data loss ({result}) exceeds its RPO of {rpo}."));
+    }
+    for (target, verb) in [(&application.rto, "took"), (&application.rpo, "lost")] {
+        if let Some(TargetResult { evidence: Some(measured), limit: Some(limit), .. }) = *target {
+            let [measured, limit] = [measured, limit].map(hours);
+            all.push(format!("Its last test {verb} {measured}, against {limit}; only a new test can reverse that."));
+        }
     }
     all.extend(application.targets().filter_map(|target| target.why_untested.as_deref()).map(sentence));
     all.dedup();

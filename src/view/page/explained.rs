@@ -85,7 +85,7 @@ impl Writer<'_> {
         let caveats = judgment.basis.iter().chain(&judgment.caveats[judgment.own_conditions..]);
         let reason = report.reason(&verdict.name);
         let mut remarks =
-            vec![reason.map_or(reason::absence(verdict).into(), |reason| reason::source(verdict, reason))];
+            vec![reason.map_or(reason::absence(report, verdict).into(), |reason| reason::source(verdict, reason))];
         remarks.extend(reason::missing_failback(report, verdict));
         json!({
             "name": verdict.name,

@@ -27,7 +27,8 @@ pub(super) fn of_failure(
     let occasion = verdicts::capitalized(&terms::occasion(report, when));
     let mut effects = consequences::sentences(report, summary);
     let interruption = effects.remove(0);
-    let redistribution = report.redistribution.iter().find(|load| load.when == when);
+    let redistribution =
+        report.redistribution.iter().find(|load| load.when == when && load::is_meaningful(report, load));
     if let Some(redistribution) = redistribution {
         effects.extend(moves(report, redistribution).into_iter().map(|clause| clause + "."));
     }

@@ -30,7 +30,7 @@ const SHORT_LIST: usize = 5;
 /// `blocks` writes the statements that this screen shares with the other formats.
 pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl Fn(&[Block]) -> Markup) -> Markup {
     let summary = Summary::of(report);
-    let status = summary.headline.verdict.map(terms::verdict);
+    let status = summary.headline.verdict.map(summary.headline.word);
     let headline = conclusion::of_stress(report).unwrap_or_else(|| summary.headline.tally.clone());
     let context = [report.question.clone(), swept_values(report), sites(report), title::inventory(report)];
     let context: Vec<String> = context.into_iter().flatten().collect();
@@ -159,7 +159,9 @@ fn downtime(report: &Report, summary: &Summary, backticks: Backticks) -> Markup 
     let most = conclusion::downtime(report);
     let scope = summary::scope(report);
     let mut doubts = sampling::doubts(report);
-    doubts.extend(summary.downtime_doubts.iter().map(|doubt| format!("{doubt}.")));
+    doubts.extend(
+        summary.brief_downtime_doubts("see “Risks and key assumptions”").iter().map(|doubt| format!("{doubt}.")),
+    );
     html! {
         @if most.is_some() || scope.is_some() || !doubts.is_empty() {
             div.panel #downtime {

@@ -141,7 +141,7 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
         (_, Some(matching)) => compare_with_drill(report, summary.failure, matching, writer)?,
     };
     let rows = || report.rows.iter().filter(|row| row.when == name);
-    let load = load::find(report, name).filter(|redistribution| load::is_telling(redistribution));
+    let load = load::find(report, name).filter(|load| load::is_telling(load));
     let table = |table: Table| writer.table(&table);
     let simulated = |heading: &str| if drill.is_empty() { heading.into() } else { format!("{heading} (simulated)") };
     let sections = [
@@ -181,6 +181,7 @@ fn estate_parts(report: &Report, objectives: &[&Verdict], lead: &str, writer: Wr
         writer.table(&applications::table(&estate.applications, usize::MAX, writer.detail())),
         estate_notes(report, objectives, &estate).iter().map(|note| writer.item(note)).collect(),
     ];
+    parts.extend(applications::details(&estate.applications, usize::MAX).map(|table| writer.table(&table)));
     parts.extend(questions::asked(&estate.questions, "see hadr run --assumed").map(|table| writer.table(&table)));
     parts.retain(|part| !part.is_empty());
     parts

@@ -7,6 +7,7 @@ use crate::format::terms;
 use crate::topology::cards;
 use hadr_core::ordering::SharedSort;
 use hadr_results::Report;
+use hadr_results::estate::is_list;
 use hadr_results::failure::failure_name::{FailureName, at_time};
 use hadr_results::failure::label::site;
 use hadr_results::failure::replay::caption::{Captions, FailureCaption};
@@ -108,6 +109,7 @@ impl Writer {
             "simulated": captions.simulated,
             "equal_sites": captions.equal_sites,
             "mixed_loads": captions.mixed_loads,
+            "groups_overlap": is_list(report) && recording.structure.users.iter().all(|group| group.unit == "users"),
             "trial": trial,
             "site_titles": Vec::from_iter(recording.structure.sites.iter().map(|one| site(report, &one.name))),
             "structure": recording.structure,

@@ -1,6 +1,7 @@
 //! The units in the load of a service. One that states none counts each user group in the unit of that group.
 
 use hadr_results::Report;
+use hadr_results::estate::is_list;
 use hadr_results::failure::replay::Recording;
 use hadr_results::failure::replay::caption::CallerUnit;
 use hadr_results::failure::topology::Caller;
@@ -15,7 +16,7 @@ pub(super) fn mixed_loads(report: &Report, recording: &Recording) -> BTreeMap<St
     for pool in report.redistribution.iter().flat_map(|load| &load.pools).filter(|pool| pool.has_mixed_units) {
         mixed.insert(pool.pool.clone(), Vec::new());
     }
-    if mixed.is_empty() {
+    if mixed.is_empty() && !is_list(report) {
         return mixed;
     }
     let callers = callers(recording);
@@ -23,6 +24,13 @@ pub(super) fn mixed_loads(report: &Report, recording: &Recording) -> BTreeMap<St
         for &caller in callers.get(service.as_str()).into_iter().flatten() {
             let unit = only_unit(caller, &callers, recording);
             units.extend(unit.map(|unit| CallerUnit { from: caller.clone(), unit: unit.into() }));
+        }
+    }
+    if is_list(report) {
+        // One person uses several applications, so what they send to a common dependency is no number of people.
+        let is_shared = |callers: &BTreeSet<&Caller>| callers.iter().any(|from| matches!(from, Caller::Service(_)));
+        for (service, _) in callers.iter().filter(|(_, callers)| is_shared(callers)) {
+            mixed.entry(service.to_string()).or_default();
         }
     }
     mixed

@@ -65,13 +65,7 @@ impl TextStyle {
         let mut text = year::summary(report).map(|table| self.table(&table)).unwrap_or_default();
         text.extend(summary.downtime_basis.iter().map(|basis| self.message(&format!("  {basis}"))));
         text.extend(data_risk::sentence(report).map(|sentence| self.paragraph(Ink::Plain, &(sentence + "."), 2)));
-        match summary.downtime_doubts.len() {
-            // Each application of an estate can have the same doubt.
-            count @ 2.. if summary.estate.is_some() => {
-                text += &self.warning(&format!("{count} causes of downtime rest on assumed values: see --full"));
-            }
-            _ => text.extend(summary.downtime_doubts.iter().map(|doubt| self.warning(doubt))),
-        }
+        text.extend(summary.brief_downtime_doubts("see --full").iter().map(|doubt| self.warning(doubt)));
         let caveats = sampling::statements(report);
         // More trials are worth a line only if they may decide a verdict.
         if report.objectives.iter().any(|objective| objective.is_annual() && objective.verdict == Held::Undecided) {

@@ -3,10 +3,11 @@
 use super::sheet::{Record, Sheet, Unit};
 use super::user_groups::UserGroup;
 use super::verdicts::qualified;
+use crate::format::terms;
 use crate::objective::applications::{conditions, detail_keys, figure_ink, main_wait};
 use hadr_core::ordering::CollectTree;
 use hadr_results::Report;
-use hadr_results::estate::{Application, Question, requirements};
+use hadr_results::estate::{Application, BYLINE, Question, requirements};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn sheet(report: &Report, applications: &[Application], groups: &[UserGroup]) -> Sheet {
@@ -34,17 +35,17 @@ pub(super) fn sheet(report: &Report, applications: &[Application], groups: &[Use
         let row = sheet.row();
         row.text("application", application.label());
         add_words(row, application);
+        for key in keys.iter().filter(|key| BYLINE.contains(key)) {
+            row.text(&key.replace('_', " "), &application.detail(key));
+        }
         add_minutes(row, application);
         add_users(row, report, users.get(&*application.name).map_or(&[], Vec::as_slice));
         for (header, target) in [("RTO objective", &application.rto), ("RPO objective", &application.rpo)] {
             row.text(header, target.as_ref().map_or("", |target| &target.objective));
         }
         row.text("conditions", &conditions(application, &requirements));
-        for key in &keys {
-            row.text(
-                &format!("stated {}", key.replace('_', " ")),
-                application.details.get(*key).map_or("", String::as_str),
-            );
+        for key in keys.iter().filter(|key| !BYLINE.contains(key)) {
+            row.text(&format!("stated {}", key.replace('_', " ")), &application.detail(key));
         }
     }
     sheet
@@ -73,7 +74,8 @@ fn application<'a>(service: &'a str, named: &BTreeSet<&str>) -> &'a str {
 
 /// The columns of the other views, in hours and days.
 fn add_words(row: &mut Record, application: &Application) {
-    let status = application.verdict.map(|held| qualified(held, application.is_conditional));
+    let status =
+        application.verdict.map(|held| qualified(terms::application_verdict, held, application.is_conditional));
     row.inked("verdict", status.unwrap_or_default());
     row.number("tier", Unit::Count, application.tier.map(f64::from));
     let [rto, recovery_time] = application.rto_texts();
@@ -92,7 +94,7 @@ fn add_minutes(row: &mut Record, Application { rto, rpo, .. }: &Application) {
     {
         row.number(name, unit, target.and_then(|target| target.limit));
         row.number(result, unit, target.and_then(|target| target.value));
-        let status = target.map(|target| qualified(target.verdict, target.is_conditional));
+        let status = target.map(|target| qualified(terms::application_verdict, target.verdict, target.is_conditional));
         row.inked(&format!("{name} verdict"), status.unwrap_or_default());
     }
 }

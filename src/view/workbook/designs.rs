@@ -106,7 +106,9 @@ fn table(designs: &[Design], columns: &[(String, &Series)]) -> Sheet {
             }
         }
         let has_conditions = !scorecard.standing.conditional.is_empty();
-        let status = scorecard.verdict().map(|verdict| qualified(verdict, verdict == Held::Met && has_conditions));
+        let status = scorecard
+            .verdict()
+            .map(|verdict| qualified(terms::verdict, verdict, verdict == Held::Met && has_conditions));
         row.inked("verdict", status.unwrap_or_default());
         row.text("due to", &obstacles(scorecard).join(", "));
         row.number("servers", Unit::Count, scorecard.inventory.as_ref().map(|inventory| f64::from(inventory.servers)));

@@ -5,7 +5,7 @@ use crate::format::table::Ink;
 use crate::format::terms;
 use crate::objective::objectives;
 use crate::objective::summary::Judgment;
-use hadr_results::estate::named_services;
+use hadr_results::estate::{is_estate, named_services};
 use hadr_results::objective::condition::clauses;
 use hadr_results::{Held, Report, Verdict};
 
@@ -19,7 +19,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
         row.text("objective", &objective.name);
         row.inked("verdict", status(report, objective, objective.verdict));
         row.number("target", unit, target);
-        row.number("result", unit, (objective.verdict != Held::Untested).then_some(objective.value));
+        row.number("result", unit, objectives::has_figure(report, objective).then_some(objective.value));
         row.text("in words", &target.map(|_| objectives::result(report, objective)).unwrap_or_default());
         row.text("worst case", &objectives::worst_case(report, objective).unwrap_or_default());
         row.range("95% CI", unit, objective.interval);
@@ -35,11 +35,16 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
 
 /// The verdict on an objective or on one of its subjects. Conditions are known only for the former.
 pub(super) fn status(report: &Report, objective: &Verdict, verdict: Held) -> (&'static str, Ink) {
-    qualified(verdict, verdict == objective.verdict && report.is_conditional(objective))
+    let word = if is_estate(report) { terms::application_verdict } else { terms::verdict };
+    qualified(word, verdict, verdict == objective.verdict && report.is_conditional(objective))
 }
 
-pub(super) fn qualified(verdict: Held, is_conditional: bool) -> (&'static str, Ink) {
-    let (word, ink) = terms::verdict(verdict);
+pub(super) fn qualified(
+    word: fn(Held) -> (&'static str, Ink),
+    verdict: Held,
+    is_conditional: bool,
+) -> (&'static str, Ink) {
+    let (word, ink) = word(verdict);
     match verdict {
         Held::Met if is_conditional => ("PASS with conditions", ink),
         Held::Missed if is_conditional => ("FAIL on guessed values", ink),

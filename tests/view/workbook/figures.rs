@@ -186,7 +186,7 @@ fn the_workbook_of_an_estate_begins_with_its_applications() {
     let first = book.rows("Summary").into_iter().find(|row| ["application", "note"].contains(&row.text("topic")));
     assert_says(first.unwrap().text("summary"), &["CRM: recovery 3 h (RTO 2 h)"]);
     let mail = book.row("Applications", "application", "Mail");
-    assert_eq!(["verdict", "RTO verdict", "RPO"].map(|header| mail.text(header)), ["UNTESTED", "UNTESTED", "1 h"]);
+    assert_eq!(["verdict", "RTO verdict", "RPO"].map(|header| mail.text(header)), ["NOT JUDGED", "NOT JUDGED", "1 h"]);
     assert_eq!(mail.text("recovery time (min)"), "");
     book.row("Applications", "application", "Files").assert_numbers(&[("RTO (min)", 10_080.0), ("tier", 4.0)]);
 }

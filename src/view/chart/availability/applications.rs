@@ -4,10 +4,14 @@ use super::entries::of_groups;
 use super::picture;
 use crate::chart::estate::tier_name;
 use crate::chart::request::Chart;
-use crate::chart::rows::{MOST, keep_first};
+use crate::chart::rows::keep_first;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::plural;
 use hadr_results::estate::{Application, applications, entered_by, is_list};
+use std::collections::BTreeSet;
+
+/// Bounds the size of the picture.
+const MOST_ROWS: usize = 300;
 
 impl Chart<'_> {
     /// None unless this is a list without an objective on availability, and `of` is at most one of its tiers.
@@ -18,6 +22,7 @@ impl Chart<'_> {
         }
         let all = applications(report);
         let mut rows = Vec::new();
+        let mut estimated = BTreeSet::new();
         for mut entry in of_groups(report) {
             if entry.objective.is_some() {
                 return None;
@@ -28,6 +33,7 @@ impl Chart<'_> {
                 if entry.figure.id.measure.feature.is_none() {
                     entry.name = application.label().into();
                 }
+                estimated.insert(&*application.name);
                 entry.stated = allowed_downtime(application);
             }
             let tier = application.and_then(|one| one.tier);
@@ -44,7 +50,12 @@ impl Chart<'_> {
         let caveat = if has_targets { "; the targets are marked, but not judged" } else { "" };
         let title = format!("Availability of {}{rates}{caveat}", plural(rows.len(), "application"));
         let mut slide = self.slide(title, "By tier, per user, with 95% confidence intervals");
-        slide.omit(keep_first(&mut rows, MOST, |position, _| position).len());
+        let is_chosen = |one: &&Application| self.of.is_none() || self.is_of(&tier_name(one.tier));
+        let unestimated = all.iter().filter(is_chosen).filter(|one| !estimated.contains(&*one.name)).count();
+        if unestimated > 0 {
+            slide.notes.push(format!("no estimate for {} without users", plural(unestimated, "application")));
+        }
+        slide.omit(keep_first(&mut rows, MOST_ROWS, |position, _| position).len());
         Some(picture::render(self, slide, &Vec::from_iter(rows.into_iter().map(|(_, entry)| entry))))
     }
 }

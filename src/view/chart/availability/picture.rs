@@ -5,7 +5,7 @@ use crate::chart::letters::{INK, SOFT};
 use crate::chart::palette::{self, SHADE, SKY};
 use crate::chart::plot::Plot;
 use crate::chart::request::Chart;
-use crate::chart::rows::{Cell, RANKED, Rows, positions};
+use crate::chart::rows::{Cell, MOST, RANKED, Rows, positions};
 use crate::chart::scale::Scale;
 use crate::chart::slide::{Area, BODY, Drawn, Frame, Slide};
 use crate::format::terms;
@@ -20,6 +20,8 @@ const CAUSES: usize = 5;
 /// In pixels: the headings and the axis of the rows, and one row above the causes.
 const MARGINS: i32 = 125;
 const ROW: i32 = 44;
+/// In pixels: each row beyond those that fit a slide.
+const DENSE_ROW: u32 = 17;
 
 pub(super) fn render(chart: &Chart, mut slide: Slide, entries: &[Entry]) -> Result<Vec<u8>, String> {
     slide.explain_conditions(entries.iter().any(|entry| entry.is_conditional));
@@ -32,8 +34,9 @@ pub(super) fn render(chart: &Chart, mut slide: Slide, entries: &[Entry]) -> Resu
         [only] if entries.len() <= ROWS_WITH_CAUSES && !only.causes.is_empty() => Some(only),
         _ => None,
     };
-    slide.render(chart.format, |area| {
-        let mut frame = BODY;
+    let extra = DENSE_ROW * entries.len().saturating_sub(MOST) as u32;
+    slide.render_taller(extra, chart.format, |area| {
+        let mut frame = Frame { bottom: BODY.bottom + extra as i32, ..BODY };
         let mut table = table(entries);
         if let Some(entry) = explained {
             frame.bottom = BODY.top + MARGINS + ROW * entries.len().max(2) as i32;

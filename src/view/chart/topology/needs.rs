@@ -5,7 +5,7 @@ use super::routing::{Board, Routes};
 use super::style::Span;
 use super::tile::{LINE, Tile};
 use crate::chart::canvas::SLIDE;
-use crate::chart::conditions::verdict_word;
+use crate::chart::conditions::application_word;
 use crate::chart::estate::deciding_figure;
 use crate::chart::request::Chart;
 use crate::chart::slide::BODY;
@@ -44,9 +44,13 @@ impl Chart<'_> {
         let root = tile_of(services_named(scene.topology, name)?[0]);
         let mut title = format!("{} needs {}", cut(&root, 60), plural(tiles.len() - 1, "other service"));
         if let Some(application) = application(&root)
-            && let Some(held) = application.verdict
+            && application.verdict.is_some()
         {
-            title += &format!("; {}: {}", verdict_word(held, application.is_conditional), deciding_figure(application));
+            title += &format!(
+                "; {}: {}",
+                application_word(application.verdict, application.is_conditional),
+                deciding_figure(application)
+            );
         }
         let about = scene.when.map_or("Recovery time against the RTO".into(), |_| scene.caption());
         let mut slide = self.slide(title, &about);

@@ -1,7 +1,7 @@
 //! An application as one box: its verdict, the figure that decides it, and how it is protected.
 
 use super::style::{Span, outlined};
-use crate::chart::conditions::verdict_word;
+use crate::chart::conditions::application_word;
 use crate::chart::estate::deciding_figure;
 use crate::chart::letters::Letters;
 use crate::chart::palette;
@@ -34,8 +34,7 @@ pub(super) struct Tile {
 impl Tile {
     pub fn new(name: &str, application: Option<&Application>, scene: &Scene) -> Self {
         let verdict = application.and_then(|application| application.verdict);
-        let is_conditional = application.is_some_and(|application| application.is_conditional);
-        let word = verdict.map_or("", |held| verdict_word(held, is_conditional));
+        let word = application_word(verdict, application.is_some_and(|application| application.is_conditional));
         let figure = application.map(deciding_figure).unwrap_or_default();
         Self {
             name: application.map_or(name, Application::label).into(),

@@ -6,6 +6,7 @@
 export const BEFORE = -1;
 
 /** @typedef {{service: string, position: number, name: string}} InstanceAddress */
+/** @typedef {[track: TrackId, factor: number]} Term */
 
 export class Playback {
   /**
@@ -97,6 +98,34 @@ export class Playback {
     const degraded = this.value(users.degraded, time);
     const down = this.value(users.down, time);
     return { served, degraded, down, active: served + degraded + down };
+  }
+
+  /**
+   * The tracks that add up to the users of a total in one state, each with its factor. Groups that overlap count as
+   * one each.
+   * @param {Users} total
+   * @param {keyof Users} state
+   * @returns {Term[]}
+   */
+  terms(total, state) {
+    if (!this.design.groups_overlap) return [[total[state], 1]];
+    return [...this.users.values()].map((group) => [group[state], 1 / (this.shares(group, BEFORE).active || Infinity)]);
+  }
+
+  /**
+   * @param {Term[]} terms
+   * @param {number} time
+   */
+  sum(terms, time) {
+    return terms.reduce((sum, [id, factor]) => sum + factor * this.value(id, time), 0);
+  }
+
+  /**
+   * What the terms of a total count.
+   * @param {string} unit
+   */
+  countedUnit(unit) {
+    return this.design.groups_overlap ? "user groups" : unit;
   }
 
   /**

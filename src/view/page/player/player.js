@@ -252,11 +252,13 @@ function controlIcon(outline) {
  */
 function statusText(playback, time) {
   const texts = [...playback.totals].map(([unit, { users }]) => {
-    const { served, degraded, down } = playback.shares(users, time);
+    const amount = (/** @type {keyof typeof users} */ state) => playback.sum(playback.terms(users, state), time);
+    const [served, degraded, down] = [amount("served"), amount("degraded"), amount("down")];
+    const counted = playback.countedUnit(unit);
     const backlogs = playback.backlogs.filter((backlog) => `${backlog.unit}/s` === unit);
     const waiting = backlogs.map((backlog) => playback.waiting(backlog, time)).filter(Boolean);
     const verb = waiting.length > 0 ? "accepted" : "served";
-    const parts = [`${playback.count(served)}${unit === "users" ? "" : ` ${unit}`} ${verb}`];
+    const parts = [`${playback.count(served)}${counted === "users" ? "" : ` ${counted}`} ${verb}`];
     if (degraded > 0) parts.push(`${playback.count(degraded)} degraded`);
     if (down > 0) parts.push(`${playback.count(down)} down`);
     return parts.join(" · ");

@@ -5,7 +5,7 @@ import { element, labeled, setAttribute, shape } from "./dom.js";
 import { firstInterruption, stepAt } from "./playback.js";
 
 /** @import {EventClass, Total, TrackId} from "./types.js" */
-/** @import {Playback} from "./playback.js" */
+/** @import {Playback, Term} from "./playback.js" */
 
 /** In pixels. */
 const GUTTER = 96;
@@ -163,12 +163,15 @@ export class Timeline {
    */
   users(playback, unit, { users }, top, height) {
     const layers = /** @type {const} */ (["served", "degraded", "down"]);
-    const all = this.line(playback, [users.served, users.degraded, users.down]);
+    const terms = (/** @type {number} */ count) =>
+      layers.slice(0, count).flatMap((state) => playback.terms(users, state));
+    const all = this.line(playback, terms(layers.length));
     const most = all.reduce((peak, [, value]) => Math.max(peak, value), 0);
-    this.title(unit === "users" ? "Users" : unit, top + height / 2 + 3);
+    const counted = playback.countedUnit(unit);
+    this.title(counted.replace(/^user/, "User"), top + height / 2 + 3);
     this.text(playback.count(most), GUTTER - 5, top + 9, "end");
     for (const layer of layers.toReversed()) {
-      const stacked = layers.slice(0, layers.indexOf(layer) + 1).map((name) => users[name]);
+      const stacked = terms(layers.indexOf(layer) + 1);
       const outline = areaPath(this.line(playback, stacked), top + height, height / (most || 1));
       this.chart.append(shape("path", { d: outline, class: `area ${layer}` }));
     }
@@ -194,7 +197,7 @@ export class Timeline {
     const hidden = ranked.splice(FEATURES).flatMap(([, { names }]) => names);
     let y = top;
     for (const [rank, [id, { names, active }]] of ranked.entries()) {
-      const line = this.line(playback, [id]).map(([x, users]) =>
+      const line = this.line(playback, [[id, 1]]).map(([x, users]) =>
         point(x, users > 0 ? Math.max(users / active, 0.4) : 0),
       );
       const more = rank === FEATURES - 1 && hidden.length > 0 ? ` · not drawn: no ${hidden.join(", ")}` : "";
@@ -253,7 +256,7 @@ export class Timeline {
     this.title("Utilization", top + 5);
     this.text("100%", GUTTER - 5, Math.max(full + 4, top + 21), "end");
     for (const [rank, { id }] of [...pools.entries()].reverse()) {
-      const line = this.line(playback, [id]);
+      const line = this.line(playback, [[id, 1]]);
       this.chart.append(shape("path", { d: linePath(line, bottom, scale), class: `pool rank-${rank}` }));
     }
     this.chart.append(shape("line", { x1: GUTTER, x2: GUTTER + this.span(), y1: full, y2: full, class: "limit" }));
@@ -372,13 +375,14 @@ export class Timeline {
   /**
    * The sum of some tracks from edge to edge, as [x, value].
    * @param {Playback} playback
-   * @param {TrackId[]} ids
+   * @param {Term[]} terms
    */
-  line(playback, ids) {
+  line(playback, terms) {
     const end = this.axis?.end ?? 0;
-    const times = new Set([...(this.axis?.times ?? []), ...ids.flatMap((id) => playback.times(id))]);
-    const before = (/** @type {number} */ at) => ids.reduce((sum, id) => sum + playback.valueBefore(id, at), 0);
-    const after = (/** @type {number} */ at) => ids.reduce((sum, id) => sum + playback.value(id, at), 0);
+    const times = new Set([...(this.axis?.times ?? []), ...terms.flatMap(([id]) => playback.times(id))]);
+    const before = (/** @type {number} */ at) =>
+      terms.reduce((sum, [id, factor]) => sum + factor * playback.valueBefore(id, at), 0);
+    const after = (/** @type {number} */ at) => playback.sum(terms, at);
     const points = [point(GUTTER, before(0))];
     for (const at of [...times].filter((time) => time <= end).sort((a, b) => a - b)) {
       points.push(point(this.x(at), before(at)), point(this.x(at), after(at)));

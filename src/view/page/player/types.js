@@ -25,6 +25,7 @@
  * @property {number} simulated
  * @property {string[][]} equal_sites
  * @property {Record<string, {from: Caller, unit: string}[]>} mixed_loads By service with several units: its callers.
+ * @property {boolean} groups_overlap Whether a person can be in several user groups, so that groups are counted.
  * @property {string} trial
  * @property {Structure} structure
  * @property {Record<string, string[]>} instances
@@ -165,7 +166,8 @@
  * @property {(fix: Fix) => void} applyFix
  * @property {() => void} keepTrial Writes the values that are being tried into the scenario.
  * @property {(change: Change) => Promise<string>} change Shows and returns why it is refused, if it is.
- * @property {() => string[]} descriptions The changes so far.
+ * @property {() => Promise<string[]>} prepareComparison Sets the start of "before and after"; returns the changes.
+ * @property {(() => void) | undefined} correctImport Returns to the choices of the import, if there was one.
  * @property {Inputs | undefined} inputs Those of the last valid text.
  */
 
@@ -194,6 +196,7 @@
  * @property {string} [from] The old value in words.
  * @property {string} [to]
  * @property {Worded[]} [options]
+ * @property {boolean} [replaces_guess] Of a cell: whether it is an answer, and no change to the plan.
  * @property {string} [refusal] Why it no longer applies.
  */
 
@@ -212,6 +215,7 @@
  * @typedef {object} Application
  * @property {string} name
  * @property {string} label What people call it.
+ * @property {string} byline Its ID, its owner and its last test.
  * @property {number | null} tier
  * @property {Verdict | null} verdict
  * @property {string | null} word With `*` if it has conditions.
@@ -230,13 +234,14 @@
  * @property {string} limit
  * @property {string} result
  * @property {number | null} seconds
+ * @property {boolean} has_failed_test
  * @property {number | null} share The result as a multiple of the limit.
  */
 
 /**
  * @typedef {object} Question
  * @property {string} text
- * @property {string} value Empty for a doubt about how a list was read, which can only be confirmed.
+ * @property {string} value Empty for a doubt about how a list was read.
  * @property {string} answer The value in words.
  * @property {string[]} keys
  * @property {string | null} reason
@@ -277,7 +282,7 @@
  * @property {boolean} is_estate Known before any study.
  * @property {Estate | null} estate
  * @property {string[] | null} [estate_doubts] Those of the study that gave the table.
- * @property {boolean} [is_preliminary] Whether the table has only mean times.
+ * @property {boolean} [is_preliminary] Whether the table has only mean times, and no conditions or questions.
  * @property {boolean} is_listed
  * @property {boolean} is_judged
  * @property {string[]} doubts
