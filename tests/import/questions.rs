@@ -168,8 +168,8 @@ fn an_unknown_tier_names_the_option_that_sets_it() {
 #[test]
 fn an_untested_target_of_zero_is_stated() {
     let results = Results::of(&losing("Hull", "Name,RPO,Site\na,0,York\nb,1 h,Hull\nc,soon,York").unwrap());
-    assert_eq!(results.get("a").rpo_texts(), ["0 s", "not tested"]);
-    assert_eq!(results.get("c").rpo_texts(), ["n/a", "not tested"]);
+    assert_eq!(results.get("a").rpo_texts(), ["0 s", "not judged"]);
+    assert_eq!(results.get("c").rpo_texts(), ["n/a", "not judged"]);
 }
 
 /// The copy that leaves the site is a day or a week old.

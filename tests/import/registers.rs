@@ -10,7 +10,7 @@ fn a_failed_test_contradicts_the_stated_time() {
     let results = Results::of(&imported);
     assert_eq!(results.recovery("Maternity"), (Missed, 12.6));
     assert_eq!(results.0.iter().filter(|one| one.verdict == Some(Met)).count(), 4);
-    assert_says(&doubts(&imported).concat(), &["`Fail` under `Test Result`", "`11` under `Actual RTO (hrs)`"]);
+    assert_says(&doubts(&imported).concat(), &["`Fail` under `Test Result`", "`Actual RTO (hrs)` is taken for only"]);
     assert_omits(&doubts(&imported).concat(), &["`Pass`", "`Not tested`"]);
 }
 
@@ -70,7 +70,7 @@ fn measured_times_replace_guesses() {
 fn a_measured_time_is_no_guess_but_a_condition_of_those_that_wait() {
     let imported = sheet("Name,RTO,Lag,RTA,Needs\ndb,,1 s,2 h,\nshop,9 h,1 s,,db");
     assert_omits(&imported.scenario, &["services.db"]);
-    assert_says(&doubts(&imported).concat(), &["`2 h` under `RTA`", "its waits are added"]);
+    assert_says(&doubts(&imported).concat(), &["`RTA` is taken for only the work"]);
 }
 
 #[test]

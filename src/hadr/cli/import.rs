@@ -30,13 +30,14 @@ pub struct Import {
     #[arg(long = "entry", value_name = "NAME")]
     entries: Vec<String>,
     /// Name the column of a role in a table: name, id, tier, rto, rpo, recovery, memory, data-size, users, protection, lag,
-    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, owner, team, test-date, test-result,
-    /// test-recovery-time, test-data-loss, availability-target, needs, needed-by, caller, callee,
-    /// relation or ignore
+    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, owner, team, team-size, test-date,
+    /// test-result, test-recovery-time, test-data-loss, availability-target, needs, needed-by, caller, callee, relation
+    /// or ignore
     #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
     columns: Vec<(String, String)>,
     /// Say what a value of tier, protection, backup-interval, log-interval, site, dr-site or backup-site means, as in
-    /// 'dr-site:Out of scope=none'. Without a meaning, this confirms the printed one
+    /// 'dr-site:Out of scope=none'. Without a meaning, this confirms the printed one. For test-recovery-time, the
+    /// value is the header, and means 'only the work' or 'from the disaster'
     #[arg(long = "value", value_name = "ROLE:VALUE[=MEANING]", value_parser = value)]
     values: Vec<(String, String, String)>,
     /// The primary site that the disaster destroys; by default, that of most applications

@@ -8,6 +8,7 @@ pub(super) struct Hints {
     /// It continues a sentence. `{}` is the value.
     pub set_tier: &'static str,
     pub confirm_site: &'static str,
+    pub choose_clock: &'static str,
     pub lose_site: &'static str,
     pub choose_column: &'static str,
     pub choose_position: &'static str,
@@ -28,6 +29,7 @@ pub(super) const COMMAND: Hints = Hints {
     set_value: "Confirm one with `--value ROLE:VALUE`, or correct it with `--value ROLE:VALUE=MEANING`",
     set_tier: ", or set it with `--value \"tier:{}=1\"`",
     confirm_site: "Answer with `--value dr-site:NAME`, or `--value dr-site:NAME=none`",
+    choose_clock: "Answer with `--value \"test-recovery-time:HEADER=only the work\"`, or `=from the disaster`",
     lose_site: "`--lose SITE` loses another",
     choose_column: "choose one with `--column ROLE=NAME`, or rename one",
     choose_position: "choose one by its position, as in `--column \"ROLE=#4\"`, or rename one",
@@ -49,6 +51,7 @@ pub(super) const PAGE: Hints = Hints {
     set_value: "Confirm or correct each under “What each value means”",
     set_tier: "",
     confirm_site: "Answer under “What each value means”",
+    choose_clock: "Answer under “What each value means”",
     lose_site: "choose another “Site that is lost”",
     choose_column: "set all but one to “not read”",
     choose_position: "set all but one to “not read”",

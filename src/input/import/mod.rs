@@ -311,7 +311,7 @@ fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Impo
     if let Some(name) = kubernetes::second_cluster(&parsed) {
         return Err(Error::Format { name: name.into(), help: TWO_CLUSTERS }.into());
     }
-    tables.retain(|table| !table.is_of_tiers());
+    tables.retain(|table| !table.is_lookup());
     sheets::check_appearance(&mut tables, &mut topology.warnings);
     let notes = sheets::describe(&tables, &choices, &mut topology.warnings);
     let (plans, manifests): (Vec<&Json>, Vec<&Json>) =

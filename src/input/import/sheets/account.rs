@@ -1,6 +1,7 @@
 //! Says how each table was understood: which column was taken for what, and which was ignored.
 
 use super::columns::Choices;
+use super::evidence;
 use super::remarks::{is_none, is_unknown};
 use super::roles::{Heading, Role, factor};
 use super::sheet::Sheet;
@@ -29,11 +30,12 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
                 if let Some(heading) = Heading::read(name)
                     && !choices.has(role)
                     && !heading.unknown.is_empty()
+                    && (role != Role::TestRecovery || evidence::clock(name, choices).is_none())
                 {
                     let subject = format!("{} in {}", quote(&heading.unknown.join(" ")), quote(name));
                     warnings.add("these words of headers are not known, and may change what a column means", &subject);
                 }
-            } else if !sheet.is_of_tiers() && sheet.rows.iter().any(|row| !cell(&row.cells, column).is_empty()) {
+            } else if !sheet.is_lookup() && sheet.rows.iter().any(|row| !cell(&row.cells, column).is_empty()) {
                 let name = if name.is_empty() { &format!("column {}", column + 1) } else { name };
                 if !choices.columns(Role::Ignored, &sheet.header).contains(&column) {
                     warnings.add(format!("these columns were not read; {}", choices.hints.give_role), name);
@@ -50,8 +52,12 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
 }
 
 fn title(sheet: &Sheet) -> String {
-    let other_kind = if sheet.is_of_tiers() { "tiers" } else { "dependencies" };
-    let kind = if sheet.is_list() { "applications" } else { other_kind };
+    let kind = match sheet.columns.first(Role::Team) {
+        _ if sheet.is_list() => "applications",
+        _ if !sheet.is_lookup() => "dependencies",
+        Some(_) => "teams",
+        None => "tiers",
+    };
     let is_table = sheet.file.part.is_some() && !sheet.file.is_sheet();
     let title = if is_table { format!(" ({})", quote(sheet.file.title())) } else { String::new() };
     let start = if sheet.has_header { "below" } else { "from" };

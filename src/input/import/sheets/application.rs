@@ -32,6 +32,10 @@ pub(super) struct Application {
     pub recovery: Option<Span>,
     /// Whether the work of its restore was measured, and so includes the copy of its data.
     pub is_work_measured: bool,
+    /// A measured time from the disaster to its recovery, from which its work has yet to be derived.
+    pub elapsed_in_test: Option<Span>,
+    /// Whether its work is derived from such a time, and so a guess.
+    pub is_work_derived: bool,
     /// The work to restore it, if it can also fail over.
     pub restore: Option<Span>,
     pub memory: Option<String>,
@@ -84,6 +88,11 @@ impl Application {
     /// Whether the team fails it over or restores it.
     pub fn needs_people(&self) -> bool {
         self.is_guest() || self.has_backups()
+    }
+
+    /// The name of the people who do that.
+    pub fn team(&self) -> &str {
+        self.team.as_deref().unwrap_or("team")
     }
 
     pub fn has_failover(&self) -> bool {

@@ -3,7 +3,7 @@
 use super::application::{Application, UntestedTarget};
 use super::clauses::Method;
 use super::columns::Choices;
-use super::evidence::Test;
+use super::evidence::{self, Test};
 use super::joining::{Source, rows_by_application};
 use super::mistakes::Mistakes;
 use super::names::{key, service_name};
@@ -14,10 +14,10 @@ use super::roles::{ROLES, Role, is_measured};
 use super::sheet::{Sheet, Suspect};
 use super::sites::{self, Geography};
 use super::supplements::DOUBTFUL;
+use super::teams;
 use super::tier_targets;
 use super::values::{Cell, Doubt, Reading};
 use crate::cells::headings::words;
-use crate::import::hints::Hints;
 use crate::import::warnings::{Warnings, label};
 use crate::tabular::cell;
 use hadr_core::phrase::quote;
@@ -51,7 +51,7 @@ pub(super) fn read(
             RowReader {
                 sheets,
                 rows: &rows,
-                hints: choices.hints,
+                choices,
                 mistakes,
                 warnings,
                 untested_targets: Vec::new(),
@@ -114,12 +114,6 @@ pub(super) fn share_doubts(applications: &mut [Application]) {
     }
 }
 
-/// It cannot be that of the manager, or of the built-in `on-call`.
-fn team_name(text: &str) -> String {
-    let name = service_name(text);
-    if name.to_lowercase().ends_with("team") { name } else { format!("{name} team") }
-}
-
 /// Why a text cannot name a service.
 pub(super) fn name_problem(name: &str) -> Option<String> {
     let service = service_name(name);
@@ -137,7 +131,7 @@ pub(super) fn name_problem(name: &str) -> Option<String> {
 struct RowReader<'r> {
     sheets: &'r [Sheet<'r>],
     rows: &'r [Source<'r>],
-    hints: &'r Hints,
+    choices: &'r Choices<'r>,
     mistakes: &'r mut Mistakes,
     warnings: &'r mut Warnings,
     untested_targets: Vec<UntestedTarget>,
@@ -151,7 +145,7 @@ impl<'r> RowReader<'r> {
             name: service_name(self.text(Role::Name)),
             title: Some(self.text(Role::Name)).filter(|name| name.contains(['@', '/'])).map(String::from),
             details: self.records(),
-            team: self.record(Role::Team).map(|team| team_name(&team)),
+            team: self.record(Role::Team).map(|team| teams::name(&team)),
             tier,
             order: self.value(Role::Order, Cell::tier),
             rto: self.target(Role::Rto, tier),
@@ -172,6 +166,7 @@ impl<'r> RowReader<'r> {
         } else {
             application = self.with_recovery(application, geography);
         }
+        self.add_last_test(&mut application);
         application.suspects.append(&mut self.suspects);
         application
     }
@@ -243,15 +238,22 @@ impl<'r> RowReader<'r> {
         let (sheet, row) = self.source(Role::Recovery);
         let is_stated_as_measured = sheet.cell(row, Role::Recovery).is_some_and(|cell| is_measured(cell.heading));
         application.is_work_measured = is_stated_as_measured && application.restore_work().is_some();
+        application
+    }
+
+    fn add_last_test(&mut self, application: &mut Application) {
+        let (sheet, _) = self.source(Role::TestRecovery);
+        let header = sheet.columns.first(Role::TestRecovery).map_or("", |column| &sheet.header[column]);
         let test = Test {
             result: &self.record(Role::TestResult).unwrap_or_default(),
             recovery_time: self.value(Role::TestRecovery, Cell::duration).flatten(),
+            header,
+            clock: evidence::clock(header, self.choices),
             data_loss: self.value(Role::TestLoss, Cell::duration).flatten(),
         };
-        for (role, problem) in test.apply(&mut application) {
+        for (role, problem) in test.apply(application) {
             self.doubt(role, problem);
         }
-        application
     }
 
     /// Which of several backups leave the site is a question only if the RPO depends on it.
@@ -273,7 +275,8 @@ impl<'r> RowReader<'r> {
 
     /// The cells that reports show.
     fn records(&self) -> BTreeMap<String, String> {
-        let roles = ROLES.iter().filter(|(role, ..)| role.is_record() || role.is_of_test());
+        let roles =
+            ROLES.iter().filter(|(role, ..)| (role.is_record() || role.is_of_test()) && *role != Role::TeamSize);
         roles.filter_map(|(role, word, _)| Some((word.replace('-', "_"), self.record(*role)?))).collect()
     }
 
@@ -464,8 +467,11 @@ impl<'r> RowReader<'r> {
         let subject = || format!("{} under {}", quote(cell.text), quote(cell.heading));
         if let Err(reason) = value {
             self.mistakes.suggest_column(role, "");
-            let help =
-                if role == Role::Tier { self.hints.set_tier.replace("{}", &label(cell.text)) } else { String::new() };
+            let help = if role == Role::Tier {
+                self.choices.hints.set_tier.replace("{}", &label(cell.text))
+            } else {
+                String::new()
+            };
             sheet.report(self.mistakes, (row, sheet.columns.first(role)), || format!("{} {reason}{help}", subject()));
         }
         // `doubts` has warned of the others, and `meanings` says how each value is read.

@@ -3,7 +3,7 @@
 use super::mistakes::Mistakes;
 use super::roles::{Heading, ROLES, Role, has_topic, target_pair};
 use super::values::Cell;
-use super::vocabulary::headers::Topic;
+use super::vocabulary::headers::{TEAM_SIZES, Topic};
 use crate::cells::headings::{self, position, without_remark};
 use crate::import::Options;
 use crate::import::hints::Hints;
@@ -34,7 +34,11 @@ impl<'o> Choices<'o> {
             choices.names.push((role("--column", word, |_| true)?, name));
         }
         for (word, text, meaning) in &options.values {
-            choices.values.push((role("--value", word, Role::has_meanings)?, text, meaning));
+            choices.values.push((
+                role("--value", word, |role| role.has_meanings() || role == Role::TestRecovery)?,
+                text,
+                meaning,
+            ));
         }
         Ok(choices)
     }
@@ -178,10 +182,24 @@ impl Columns {
         Some(found)
     }
 
-    /// Those of a table of tiers, which has no names.
-    pub fn of_tiers(mut roles: Vec<(Role, usize)>) -> Self {
-        roles.retain(|(role, _)| *role == Role::Tier || role.is_target());
+    /// Those of a table of tiers or of teams, which has no names.
+    pub fn of_lookup(roles: Vec<(Role, usize)>) -> Self {
         Self { roles, is_list: false }
+    }
+
+    /// Those of a table with a row for each team. None if the header is that of another table.
+    pub fn of_teams(header: &[String], choices: &Choices) -> Option<Self> {
+        let find = |role: Role, fits: &dyn Fn(&str) -> bool| {
+            let chosen = choices.columns(role, header).first().copied();
+            chosen.or_else(|| header.iter().position(|name| fits(name)))
+        };
+        let has_role = |name: &str, role| Heading::read(name).is_some_and(|heading| heading.role == role);
+        let team = find(Role::Team, &|name| has_role(name, Role::Team))?;
+        // Only beside a team do such words as `People` mean its size.
+        let is_size = |name: &str| has_role(name, Role::TeamSize) || TEAM_SIZES.has(&headings::words(name).concat());
+        let size = find(Role::TeamSize, &is_size)?;
+        let is_other = Self::find(header, choices, true).is_some();
+        (!is_other).then(|| Self::of_lookup(vec![(Role::Team, team), (Role::TeamSize, size)]))
     }
 
     pub fn add(&mut self, role: Role, column: usize) {

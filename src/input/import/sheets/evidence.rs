@@ -1,17 +1,48 @@
-//! Lets the last test of an application count: a measured time replaces a guess, and one above its target any better time.
+//! Lets the last test of an application count: a measured time replaces a guess, and any better time.
 //!
 //! A measured recovery may include waits that are simulated too, and one measured loss is no worst case, so each is a doubt.
 
 use super::application::Application;
+use super::columns::Choices;
 use super::protections::Protection;
 use super::roles::Role;
+use super::sheet::Suspect;
 use super::vocabulary::cells::TEST_RESULTS;
+use hadr_core::phrase::quote;
+use hadr_core::seconds::MINUTE;
+use hadr_core::spelling::folded;
 use hadr_core::value::Span;
+use std::collections::HashMap;
+
+/// The meanings of a column of measured recovery times. The first holds until the user chooses.
+pub(super) const CLOCKS: [&str; 2] = ["only the work", "from the disaster"];
+/// What `write` guesses for the decision and the storage, before any guest is recovered.
+const GUESSED_LEAD: Span = Span(90.0 * MINUTE);
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Clock {
+    Work,
+    SinceDisaster,
+}
+
+/// What the measured recovery times under a header count. None unless the user or the header itself says so.
+pub(super) fn clock(header: &str, choices: &Choices) -> Option<Clock> {
+    let meaning = choices.meaning(Role::TestRecovery, header);
+    let words = meaning.unwrap_or(header).to_lowercase();
+    if words.contains(CLOCKS[1]) {
+        Some(Clock::SinceDisaster)
+    } else {
+        (meaning.is_some() || words.contains(CLOCKS[0])).then_some(Clock::Work)
+    }
+}
 
 /// The cells of the last test.
 pub(super) struct Test<'c> {
     pub result: &'c str,
     pub recovery_time: Option<Span>,
+    /// That of `recovery_time`.
+    pub header: &'c str,
+    pub clock: Option<Clock>,
     pub data_loss: Option<Span>,
 }
 
@@ -21,13 +52,17 @@ impl Test<'_> {
         let mut doubts = Vec::new();
         one.tested_recovery = one.rto.and(self.recovery_time);
         one.tested_loss = one.rpo.and(self.data_loss);
+        if one.is_hosted() {
+            return doubts;
+        }
         if !self.result.is_empty() && TEST_RESULTS.get(&self.result.to_lowercase()).is_none() {
             doubts.push((Role::TestResult, "is no passed test"));
         }
-        if let Some(time) = self.recovery_time.filter(|time| counts(*time, one.recovery, one.rto)) {
-            one.recovery = Some(time);
-            one.is_work_measured |= !one.has_failover();
-            doubts.push((Role::TestRecovery, "is taken for the work of the recovery, and its waits are added"));
+        if self.clock == Some(Clock::SinceDisaster) {
+            one.elapsed_in_test = self.recovery_time;
+        } else if let Some(time) = self.recovery_time.filter(|time| replaces_work(*time, one)) {
+            set_work(one, time);
+            one.suspects.extend(self.clock.is_none().then(|| self.doubt_on_clock()));
         }
         if let Some(loss) = self.data_loss
             && set_loss(one, loss)
@@ -36,21 +71,67 @@ impl Test<'_> {
         }
         doubts
     }
+
+    /// All rows share it, and one meaning settles it.
+    fn doubt_on_clock(&self) -> Suspect {
+        let doubt = format!("{} is taken for only the work, and not the time from the disaster", quote(self.header));
+        Suspect { role: Role::TestRecovery, doubt, value: Some((Role::TestRecovery, folded(self.header))) }
+    }
 }
 
-fn counts(measured: Span, stated: Option<Span>, target: Option<Span>) -> bool {
-    stated.is_none_or(|stated| stated.0 < measured.0 && target.is_some_and(|target| target.0 < measured.0))
+/// Derives the work of each application from a time since the disaster: it begins once the storage and its measured
+/// dependencies are back. Any other wait in the test counts as work.
+pub(super) fn remove_waits(applications: &mut [Application]) {
+    let elapsed = Vec::from_iter(applications.iter().map(|one| one.elapsed_in_test));
+    for one in applications {
+        let Some(end) = one.elapsed_in_test.filter(|time| replaces_work(*time, one)) else { continue };
+        let lead = if one.is_guest() { GUESSED_LEAD } else { Span(0.0) };
+        let waits = one.needs.iter().filter_map(|need| elapsed[*need]).chain([lead]);
+        // A wait that outlasts the whole time is not of this test.
+        let start = waits.map(|wait| wait.0).filter(|wait| *wait <= end.0).fold(0.0, f64::max);
+        one.is_work_derived = one.recovery.is_none_or(|stated| stated.0 < end.0 - start);
+        set_work(one, Span(end.0 - start));
+    }
+}
+
+/// A time that is too long for the work also delays the other applications of its team.
+pub(super) fn share_doubts_in_teams(applications: &mut [Application]) {
+    let is_on_clock = |suspect: &&Suspect| suspect.role == Role::TestRecovery && suspect.value.is_some();
+    let mut by_team = HashMap::new();
+    for one in applications.iter().filter(|one| one.needs_people()) {
+        by_team.extend(one.suspects.iter().find(is_on_clock).map(|doubt| (one.team().to_owned(), doubt.clone())));
+    }
+    for one in applications.iter_mut().filter(|one| one.needs_people()) {
+        if let Some(doubt) = by_team.get(one.team()).filter(|doubt| !one.suspects.contains(doubt)) {
+            one.suspects.push(doubt.clone());
+        }
+    }
+}
+
+/// A restore that copies data takes a guessed time, even if its work is stated.
+fn replaces_work(measured: Span, one: &Application) -> bool {
+    counts(measured, one.recovery) || !one.has_failover() && one.copies_data()
+}
+
+/// One test does not shorten a stated time.
+fn set_work(one: &mut Application, time: Span) {
+    one.recovery = Some(Span(one.recovery.map_or(time.0, |stated| stated.0.max(time.0))));
+    one.is_work_measured |= !one.has_failover();
+}
+
+fn counts(measured: Span, stated: Option<Span>) -> bool {
+    stated.is_none_or(|stated| stated.0 < measured.0)
 }
 
 /// Returns whether the loss counts.
 fn set_loss(one: &mut Application, loss: Span) -> bool {
     if one.protection == Some(Protection::Replication) {
         let lag = if one.is_synchronous { Some(Span(0.0)) } else { one.lag };
-        if counts(loss, lag, one.rpo) {
+        if counts(loss, lag) {
             (one.lag, one.is_synchronous) = (Some(loss), false);
             return true;
         }
-    } else if one.has_backups() && loss.0 > 0.0 && counts(loss, one.log_interval.or(one.backup_interval), one.rpo) {
+    } else if one.has_backups() && loss.0 > 0.0 && counts(loss, one.log_interval.or(one.backup_interval)) {
         (one.backup_interval, one.has_logs, one.log_interval) = (Some(loss), false, None);
         return true;
     }

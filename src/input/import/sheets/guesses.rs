@@ -5,8 +5,9 @@
 use super::application::{Application, GUESSED_BACKUP_INTERVAL};
 use super::order::Stated;
 use super::protections::Protection;
-use hadr_scenario::RECOVERY_ORDER;
+use super::teams;
 use hadr_scenario::syntax::draft::Draft;
+use hadr_scenario::{RECOVERY_ORDER, RESERVE_PEOPLE};
 use serde_json::{Value, json};
 
 pub(super) const GUESSED_LAG: &str = "1 h";
@@ -35,6 +36,9 @@ pub(super) fn shared(applications: &[Application], open: &Open) -> Vec<SharedGue
         Stated::Nothing => add(RECOVERY_ORDER, json!("rto"), "the order within a tier"),
         Stated::Part => add(RECOVERY_ORDER, json!("listed"), "the whole order within a tier"),
         Stated::All => {}
+    }
+    if teams::share_tiers(applications) {
+        add(RESERVE_PEOPLE, json!(false), "whether less urgent work waits");
     }
     if any(|one| one.size_to_copy().is_some()) {
         add("assume.data.throughput", json!(open.bandwidth.unwrap_or("1 Gbit/s")), "the speed of a restore");

@@ -4,6 +4,7 @@
 
 use super::application::Application;
 use super::columns::Choices;
+use super::evidence::{self, Clock};
 use super::names::key;
 use super::protections::{Copies, Statement};
 use super::remarks::{is_denial, is_none, is_stateless, is_unknown};
@@ -53,6 +54,7 @@ pub(super) fn usual(role: Role) -> &'static [&'static str] {
         Role::Site => &["provider"],
         Role::RecoverySite => &["none"],
         Role::BackupSite => &["on-site", "off-site"],
+        Role::TestRecovery => &evidence::CLOCKS,
         _ => &[],
     }
 }
@@ -60,7 +62,7 @@ pub(super) fn usual(role: Role) -> &'static [&'static str] {
 /// Replaces the values that the user has set, and the names that a table of tiers defines.
 pub(super) fn apply(sheets: &mut [Sheet], choices: &Choices) {
     let mut tiers = HashMap::new();
-    for sheet in sheets.iter().filter(|sheet| sheet.is_of_tiers()) {
+    for sheet in sheets.iter().filter(|sheet| sheet.is_lookup()) {
         let beside = sheet.columns.first(Role::Tier).map(|column| column + 1);
         for (row, column) in sheet.rows.iter().zip(beside.filter(|at| !sheet.columns.is_read(*at)).into_iter().cycle())
         {
@@ -93,6 +95,7 @@ pub(super) fn check(values: &[Value], choices: &Choices, warnings: &mut Warnings
             Role::Protection => cell.protection().is_ok(),
             Role::BackupInterval => cell.schedule().is_ok(),
             Role::LogInterval => cell.logs().is_ok(),
+            Role::TestRecovery => false,
             _ => is_listed(meaning, &Role::is_site),
         };
         let is_whole = is_read && cell.doubts.iter().all(|doubt| doubt.problem().is_none());
@@ -144,6 +147,18 @@ pub(super) fn values(
                 value.meanings.insert(meaning(sheet, row, role, application));
             }
         }
+        // All measured times of a column have one meaning, so its header stands for them.
+        let role = Role::TestRecovery;
+        let Some(text) = sheet.columns.first(role).map(|column| sheet.header[column].clone()) else { continue };
+        let identity = (role, folded(&text));
+        let count = sheet.rows.iter().filter(|row| sheet.cell(row, role).is_some()).count();
+        let meanings =
+            BTreeSet::from([evidence::CLOCKS[evidence::clock(&text, choices).unwrap_or(Clock::Work) as usize].into()]);
+        let is_question = doubted.contains(&identity);
+        values
+            .entry(identity)
+            .or_insert(Value { role, text, count: 0, meanings, is_question, can_be_lost: false })
+            .count += count;
     }
     values.into_values().collect()
 }
@@ -161,6 +176,9 @@ pub(super) fn describe(values: &[Value], hints: &Hints, warnings: &mut Warnings)
     for value in values.iter().filter(|value| value.is_question) {
         if value.role == Role::RecoverySite && value.meaning() == "a DR site" {
             warnings.add(format!("is each of these a DR site? {}", hints.confirm_site), &value.quoted());
+        } else if value.role == Role::TestRecovery {
+            let question = "do these measured times count only the work, or from the disaster?";
+            warnings.add(format!("{question} {}", hints.choose_clock), &value.quoted());
         } else {
             let subject = format!("{} ({}: {})", value.quoted(), value.role.word(), value.meaning());
             warnings.add(format!("are these values read correctly? {}", hints.set_value), &subject);

@@ -8,6 +8,7 @@
 //! | `roles`, `columns` | read one header, and find the role of each column |
 //! | `sheet` | reads the rows of a table |
 //! | `tier_tables`, `tier_targets` | find the tables of tiers, and the row that gives an application its target |
+//! | `teams` | names the teams, and finds their sizes |
 //! | `tidy`, `titles` | leave out totals, columns of free text, section headings and footnotes |
 //! | `servers`, `descriptions` | add the sizes of servers, and keep what is clear of protections in free text |
 //! | `supplements`, `sites` | find the columns of sites and failover times, and tell what lies in an application's own site |
@@ -60,6 +61,7 @@ mod statuses;
 mod supplements;
 mod survey;
 mod target_pairs;
+mod teams;
 mod tidy;
 mod tier_tables;
 mod tier_targets;
@@ -102,18 +104,21 @@ pub(super) fn import(
         return Err(format!("the input has no applications: {help}").into());
     }
     dependencies::connect_applications(sheets, &mut applications, &mut mistakes, &mut warnings);
+    evidence::remove_waits(&mut applications);
     let values = meanings::values(sheets, &applications, &geography, choices);
     meanings::check(&values, choices, &mut warnings)?;
     mistakes.count_losses(sheets);
     mistakes.into_result()?;
     notes.extend(meanings::describe(&values, choices.hints, &mut warnings));
     unread::check(sheets, &mut applications, choices, &mut warnings);
+    evidence::share_doubts_in_teams(&mut applications);
     applications::share_doubts(&mut applications);
     review::add_warnings(&applications, bandwidth, choices.hints, &mut warnings);
     let order = order::Order::of(&applications, &mut warnings);
+    let team_sizes = teams::sizes(sheets, &applications, &mut warnings);
     let titles = write::Titles { list: titles::of_list(sheets), sites: geography.titles(sheets) };
     Ok(Imported {
-        scenario: write::scenario(&applications, &order, &titles, bandwidth, choices.options, &warnings),
+        scenario: write::scenario(&applications, &order, &team_sizes, &titles, bandwidth, choices.options, &warnings),
         warnings: warnings.lines(),
         notes,
         imported: applications.len(),

@@ -40,6 +40,11 @@ fn doubted_values(applications: &[Application]) -> Doubted<'_> {
     for one in applications {
         let interval = format!("backups.{}.every", one.backup_name());
         let log_interval = format!("backups.{}.logs_every", one.backup_name());
+        if one.is_work_derived && (one.has_failover() || one.has_backups()) {
+            let key = if one.has_failover() { "failover.promotion.duration" } else { "restore.duration" };
+            let reason = "it is the time of its last test, less the guessed and the measured waits";
+            doubted.entry(format!("services.{}.{key}", one.name)).or_default().insert((true, reason));
+        }
         for suspect in &one.suspects {
             let key = match suspect.role {
                 Role::Recovery if one.restore.is_some() => "restore.duration",

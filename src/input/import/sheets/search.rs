@@ -42,16 +42,16 @@ impl Search<'_> {
             return Err(format!("{} is an archive or a PDF: import the table itself", quote(file.name)).into());
         }
         if header.is_none() && !self.is_only_input && !may_be_manifest {
-            let tiers = Sheet::of_tiers(file, self.choices, &[]);
-            if !tiers.is_empty() {
-                return Ok(tiers);
+            let lookups = Sheet::lookups(file, self.choices, &[]);
+            if !lookups.is_empty() {
+                return Ok(lookups);
             }
         }
         let header = if may_be_manifest { header } else { header.or_else(|| self.infer(file, warnings)) };
         match header {
             Some(header) => {
                 let mut sheets = vec![Sheet::read(header, self.choices, warnings)?];
-                sheets.extend(Sheet::of_tiers(file, self.choices, &sheets));
+                sheets.extend(Sheet::lookups(file, self.choices, &sheets));
                 Ok(sheets)
             }
             None if is_named_so && file.text.trim_start().starts_with('<') => {
@@ -80,7 +80,7 @@ impl Search<'_> {
         for part in &named {
             let header = Header::find(*part, self.choices, self.is_only_input && named.len() == 1);
             let is_beside_list = named.len() > 1 || !self.is_only_input;
-            if header.is_none() && is_beside_list && !Sheet::of_tiers(*part, self.choices, &[]).is_empty() {
+            if header.is_none() && is_beside_list && !Sheet::lookups(*part, self.choices, &[]).is_empty() {
                 continue;
             }
             let header = header.or_else(|| self.infer(*part, warnings));
@@ -90,7 +90,7 @@ impl Search<'_> {
             sheets = self.read_fitting(document, warnings)?;
         }
         for part in if named.is_empty() { document.fitting(&|_| true) } else { named } {
-            sheets.extend(Sheet::of_tiers(part, self.choices, &sheets));
+            sheets.extend(Sheet::lookups(part, self.choices, &sheets));
         }
         for part in document.parts() {
             if !sheets.iter().any(|sheet| sheet.file.title() == part.title()) {
@@ -111,9 +111,9 @@ impl Search<'_> {
         if rivals.is_empty() && self.is_only_input {
             (rivals, calls) = find(true);
         }
-        let has_tiers = |part: &File| !Sheet::of_tiers(*part, self.choices, &[]).is_empty();
-        // Beside other inputs, the tables of dependencies or of tiers may be all that is wanted.
-        if parts.is_empty() && !self.is_only_input && document.fitting(&|_| true).iter().any(has_tiers) {
+        let has_lookups = |part: &File| !Sheet::lookups(*part, self.choices, &[]).is_empty();
+        // Beside other inputs, the tables of dependencies, tiers or teams may be all that is wanted.
+        if parts.is_empty() && !self.is_only_input && document.fitting(&|_| true).iter().any(has_lookups) {
             return Ok(Vec::new());
         }
         if rivals.is_empty() && (calls.is_empty() || self.is_only_input) {

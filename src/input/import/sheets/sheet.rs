@@ -18,6 +18,8 @@ use hadr_core::spelling::folded;
 use std::collections::BTreeSet;
 
 const MAX_ROWS: usize = 10_000;
+/// The most that the header of a table of teams usually has.
+const FEW_CELLS: usize = 4;
 pub(super) const LEFT_OUT: &str = "totals and notes were left out";
 
 pub(in crate::import) struct Sheet<'t> {
@@ -236,7 +238,14 @@ impl<'t> Sheet<'t> {
             };
             // A sheet may begin with an empty column, and then any row begins like the header.
             let is_suspect = is_below_like_header && !(file.is_sheet() && cells.iter().any(is_number));
-            if (at < layout.header && !is_upper_half || is_suspect) && is_header() {
+            // Reading each row of a long list as a header would take long.
+            let is_of_teams = || {
+                at > layout.header
+                    && !texts().any(has_digit)
+                    && texts().filter(|text| !text.is_empty()).count() <= FEW_CELLS
+                    && Columns::of_teams(&Vec::from_iter(texts().map(String::from)), choices).is_some()
+            };
+            if (at < layout.header && !is_upper_half || is_suspect) && is_header() || is_of_teams() {
                 return Err(format!(
                     "{}: this is the header of another table: save each as a file of its own",
                     file.locate(at)
@@ -264,9 +273,10 @@ impl<'t> Sheet<'t> {
         Ok(sheet)
     }
 
-    /// The tables of tiers in a file, other than one that has been read as a list.
-    pub(super) fn of_tiers(file: File<'t>, choices: &Choices, read: &[Self]) -> Vec<Self> {
-        let mut sheets = Vec::new();
+    /// The tables of tiers and of teams in a file, other than one that has been read as a list.
+    pub(super) fn lookups(file: File<'t>, choices: &Choices, read: &[Self]) -> Vec<Self> {
+        let is_read = read.iter().any(|other| other.file.title() == file.title());
+        let mut sheets = Vec::from_iter(if is_read { None } else { Self::of_teams(file, choices) });
         for TierTable { at, mut header, span, columns, rows, separator, .. } in tier_tables::find(file, choices) {
             let is_same = |other: &Self| other.file.title() == file.title() && other.at == at;
             if read.iter().any(|other| is_same(other) && other.columns.is_read(span.start)) {
@@ -274,28 +284,37 @@ impl<'t> Sheet<'t> {
             }
             header.truncate(span.end);
             let rows = rows.into_iter().map(|(at, cells)| Row::new(cells, at)).collect();
-            let (tier, has_header, has_descriptions) = (None, true, false);
-            sheets.push(Self {
-                file,
-                header,
-                at,
-                columns,
-                rows,
-                tier,
-                caption: None,
-                has_header,
-                has_descriptions,
-                separator,
-            });
+            sheets.push(Self::lookup(file, header, at, columns, rows, separator));
         }
         sheets
+    }
+
+    /// None unless a size has a digit, since `Members` may also hold names.
+    fn of_teams(file: File<'t>, choices: &Choices) -> Option<Self> {
+        let Candidate { layout, names, .. } =
+            find_header(file, &|names| Some(Columns::of_teams(names, choices)?.score()))?;
+        let columns = Columns::of_teams(&names, choices)?;
+        let mut rows = Vec::new();
+        let mut add = |cells: &StringRecord, at| {
+            rows.push(Row::new(cells.clone(), at));
+            Ok(true)
+        };
+        layout.rows(file, layout.body, &mut add).ok()?;
+        let sheet = Self::lookup(file, names, layout.header, columns, rows, layout.separator);
+        sheet.rows.iter().any(|row| has_digit(sheet.text(row, Role::TeamSize))).then_some(sheet)
+    }
+
+    fn lookup(file: File<'t>, header: Vec<String>, at: usize, columns: Columns, rows: Vec<Row>, separator: u8) -> Self {
+        let (tier, caption) = (None, None);
+        Self { file, header, at, columns, rows, tier, caption, has_header: true, has_descriptions: false, separator }
     }
 
     pub fn is_list(&self) -> bool {
         self.columns.is_list
     }
 
-    pub fn is_of_tiers(&self) -> bool {
+    /// Whether it is a table of tiers or of teams.
+    pub fn is_lookup(&self) -> bool {
         self.columns.first(Role::Name).is_none()
     }
 

@@ -90,7 +90,8 @@ impl TierTable {
             if has(&inside, Role::Tier) == Some(start) && inside.iter().any(|own| own.0.is_target()) && !is_part_of_list
             {
                 let names = has(&inside, Role::Name);
-                let columns = Columns::of_tiers(inside);
+                let is_read = |(role, _): &(Role, usize)| *role == Role::Tier || role.is_target();
+                let columns = Columns::of_lookup(inside.into_iter().filter(is_read).collect());
                 return Some(Self { at, header, span, columns, rows: Vec::new(), separator, names });
             }
         }

@@ -9,7 +9,7 @@ use crate::tabular::cell;
 /// The row with the strictest target for a tier, and whether nothing else can be meant. `text` is how the list writes
 /// the tier.
 pub(super) fn find<'s>(sheets: &'s [Sheet<'s>], (tier, text): (u32, &str), role: Role) -> Option<(Source<'s>, bool)> {
-    let tables = sheets.iter().filter(|sheet| sheet.is_of_tiers() && sheet.columns.first(role).is_some());
+    let tables = sheets.iter().filter(|sheet| sheet.is_lookup() && sheet.columns.first(role).is_some());
     let rows = Vec::from_iter(tables.flat_map(|sheet| sheet.rows.iter().map(move |row| (sheet, row))));
     let own = if text.is_empty() { vec![tier.to_string()] } else { tiers::spellings(text) };
     let is_spelled_alike = |(sheet, row): &Source| {

@@ -7,9 +7,10 @@ use super::descriptions::confirms;
 use super::names::key;
 use super::protections::subject;
 use super::remarks::{is_denial, is_none, is_unknown};
-use super::roles::Role;
+use super::roles::{Role, has_topic};
 use super::sheet::{Row, Sheet, Suspect};
 use super::values::Cell;
+use super::vocabulary::headers::Topic;
 use super::vocabulary::protections::{Term, terms};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
@@ -62,7 +63,9 @@ pub(super) fn check(sheets: &[Sheet], applications: &mut [Application], choices:
                 let mut cell = Cell { text, heading, is_comma_separated: false, doubts: Vec::new() };
                 // The unit of `Cost per hour` is not that of its cells.
                 let is_rate = heading.contains(['$', '€', '£']) || heading.to_lowercase().contains(" per ");
-                !is_rate && cell.duration().is_ok_and(|time| time.is_some_and(|time| time.0 > 0.0))
+                !is_rate
+                    && !has_topic(heading, Topic::Tolerance)
+                    && cell.duration().is_ok_and(|time| time.is_some_and(|time| time.0 > 0.0))
             };
             let is_usual = |count: usize| count > 0 && 2 * count >= cells.len();
             let mut ask = |question: &str, application: &mut Application, row, role, problem| {

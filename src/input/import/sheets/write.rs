@@ -5,6 +5,7 @@ use super::guesses::{self, GUESSED_LAG, Open};
 use super::objectives;
 use super::order::Order;
 use super::protections::Protection;
+use super::teams;
 use crate::import::warnings::Warnings;
 use crate::import::{Options, kept};
 use hadr_core::seconds::DAY;
@@ -32,6 +33,7 @@ pub(super) struct Titles {
 pub(super) fn scenario(
     applications: &[Application],
     order: &Order,
+    team_sizes: &teams::Sizes,
     titles: &Titles,
     bandwidth: Option<&str>,
     options: &Options,
@@ -84,7 +86,7 @@ pub(super) fn scenario(
             draft.inline(1, &names.unused("restores"), &link, "");
         }
     }
-    people(&mut draft, applications);
+    people(&mut draft, applications, team_sizes);
     draft.section("services");
     if applications.iter().any(Application::is_guest) {
         platform.write(&mut draft, applications);
@@ -108,7 +110,7 @@ impl Names {
     }
 }
 
-fn people(draft: &mut Draft, applications: &[Application]) {
+fn people(draft: &mut Draft, applications: &[Application], sizes: &teams::Sizes) {
     if !applications.iter().any(Application::needs_people) {
         return;
     }
@@ -118,15 +120,15 @@ fn people(draft: &mut Draft, applications: &[Application]) {
         draft.inline(1, "manager", &manager, "declares the disaster");
     }
     // A guest restarts on another host before the team would fail it over.
-    let team = json!({"count": 2, "notice": "5 min", "decide": "0 s", "guessed": ["count", "notice", "decide"]});
-    let teams: BTreeSet<&str> = applications.iter().filter(|one| one.needs_people()).map(team_of).collect();
+    let guessed = json!({"count": 2, "notice": "5 min", "decide": "0 s", "guessed": ["count", "notice", "decide"]});
+    let teams: BTreeSet<&str> = applications.iter().filter(|one| one.needs_people()).map(Application::team).collect();
     for name in teams {
+        let mut team = guessed.clone();
+        if let Some(size) = sizes.get(name) {
+            (team["count"], team["guessed"]) = (json!(size), json!(["notice", "decide"]));
+        }
         draft.inline(1, name, &team, "one application each at a time");
     }
-}
-
-fn team_of(application: &Application) -> &str {
-    application.team.as_deref().unwrap_or("team")
 }
 
 /// The names of the services on which all applications run, and the guessed site of their backups.
@@ -211,9 +213,11 @@ fn services(draft: &mut Draft, applications: &[Application], order: &Order, plat
         let (details, last_test) = records(application);
         let (title, details) = (&application.title, (!details.is_empty()).then_some(details));
         if application.is_hosted() {
-            let mut entry = json!({"title": title, "details": details, "tier": tier, "needs": needs});
+            let mut entry =
+                json!({"title": title, "details": details, "last_test": last_test, "tier": tier, "needs": needs});
             // One must not inherit the tier, the title or the details of the first.
-            let is_plain = title.is_none() && details.is_none() && application.other_site.is_none();
+            let is_plain =
+                title.is_none() && details.is_none() && last_test.is_null() && application.other_site.is_none();
             if let Some((first, _)) = first_hosted.filter(|(_, has_tier)| is_plain && *has_tier == tier.is_some()) {
                 entry["like"] = json!(first);
             } else {
@@ -264,7 +268,7 @@ fn failover_settings(application: &Application, platform: &Platform, guessed: &m
     let mut failover = json!({"promotion": text(application.recovery)});
     let mut settings = Settings::new();
     if !application.is_automatic {
-        failover["decided_by"] = json!(team_of(application));
+        failover["decided_by"] = json!(application.team());
         settings.push(("placement", json!({"within": "site"})));
     }
     if !application.sites.has_recovery_site {
@@ -302,7 +306,7 @@ fn backup_settings(application: &Application, platform: &Platform, guessed: &mut
     let [every, logs_every, keep] = [application.backup_interval, logs_every, keep].map(text);
     vec![
         ("backups", json!({name: {"every": every, "logs_every": logs_every, "keep": keep, "in": place}})),
-        ("restore", json!({"decided_by": team_of(application), "duration": text(application.restore_work())})),
+        ("restore", json!({"decided_by": application.team(), "duration": text(application.restore_work())})),
     ]
 }
 

@@ -25,6 +25,7 @@ pub(in crate::import::sheets) enum Role {
     BackupSite,
     Owner,
     Team,
+    TeamSize,
     TestDate,
     TestResult,
     /// The recovery time in the last test.
@@ -63,6 +64,7 @@ pub(in crate::import::sheets) const ROLES: &[(Role, &str, &str)] = &[
     (Role::BackupSite, "backup-site", "Backup location"),
     (Role::Owner, "owner", "Owner"),
     (Role::Team, "team", "Recovery team"),
+    (Role::TeamSize, "team-size", "People in the team"),
     (Role::TestDate, "test-date", "Date of the last test"),
     (Role::TestResult, "test-result", "Result of the last test"),
     (Role::TestRecovery, "test-recovery-time", "Measured recovery time"),
@@ -98,7 +100,8 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
     ),
     (Role::Id, "id, appid, applicationid, systemid, serviceid, assetid, ciid, cinumber, ref, reference"),
     (Role::Owner, "businessowner, owner, ownedby"),
-    (Role::Team, "recoveryteam, supportteam, supportgroup, assignmentgroup, team"),
+    (Role::Team, "recoveryteam, supportteam, supportgroup, assignmentgroup, team, teamname, teams"),
+    (Role::TeamSize, "teamsize"),
     (Role::TestDate, "lastdrtest, lastrecoverytest, lasttest, lasttested, lasttestdate, testdate"),
     (Role::TestResult, "drtestresult, lasttestresult, testresult, testoutcome"),
     (Role::TestRecovery, "rta, actualrecovery, measuredrecovery, achievedrecovery"),
@@ -128,6 +131,14 @@ pub(in crate::import::sheets) static FIGURES: Vocabulary<Role> = Vocabulary::new
     (Role::Rpo, "dataloss, recoverypoint"),
 ]);
 
+/// In a table of teams: further headers of their sizes, with their words joined.
+pub(in crate::import::sheets) static TEAM_SIZES: Vocabulary<()> = Vocabulary::new(&[(
+    (),
+    "people, persons, staff, size, count, headcount, members, engineers, fte, ftes, peopleoncall, staffoncall, \
+    peopleavailable, staffavailable, availablepeople, availablestaff, numberofpeople, numberofstaff, noofpeople, \
+    noofstaff, personen",
+)]);
+
 /// Headers whose cells are usually sentences. Unlike those of a role, they do not make a table a list.
 pub(in crate::import::sheets) static DESCRIPTIONS: Vocabulary<()> = Vocabulary::new(&[(
     (),
@@ -149,6 +160,8 @@ pub(in crate::import::sheets) enum Topic {
     Fault,
     /// People, dates or wishes.
     Unrelated,
+    /// The downtime that the business can bear, which is no time of a recovery.
+    Tolerance,
     Loss,
     Point,
     Server,
@@ -169,6 +182,7 @@ pub(in crate::import::sheets) static TOPICS: Vocabulary<Topic> = Vocabulary::new
     ),
     (Topic::Fault, "broken, failed, failing, failures, errors, issues, problems, gaps, excluded"),
     (Topic::Unrelated, "owner, owners, contact, lead, manager, admin, team, by, date, planned, target, required"),
+    (Topic::Tolerance, "mtd, mtpd, mao"),
     (Topic::Loss, "rpo, loss"),
     (Topic::Point, "point, pitr"),
     (
@@ -307,7 +321,7 @@ impl Role {
 
     /// Whether its cells are taken as they are, so that none can be misread.
     pub fn is_record(self) -> bool {
-        matches!(self, Self::Id | Self::Owner | Self::Team | Self::TestDate | Self::Availability)
+        matches!(self, Self::Id | Self::Owner | Self::Team | Self::TeamSize | Self::TestDate | Self::Availability)
     }
 
     pub fn is_of_test(self) -> bool {

@@ -39,7 +39,7 @@ static WORDS: Vocabulary<NameWord> = Vocabulary::new(&[
     (Reference, "everything, above, previous, others, ditto, same, tier, phase, wave"),
     (Answer, "yes, no, x, true, false"),
     (Outside, "user, users, internet, external, unknown"),
-    (Sheet, "sheet, table, tabelle, feuil, hoja, blad, foglio"),
+    (Sheet, "sheet, page, table, tabelle, feuil, hoja, blad, foglio"),
     (Kind("database"), "database, db"),
     (
         Product("database"),
