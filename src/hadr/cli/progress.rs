@@ -39,6 +39,8 @@ struct State {
     /// None once the rest of the work cannot be foreseen.
     forecast: Option<Forecast>,
     has_shown_failures: bool,
+    /// A line for each candidate fix.
+    candidates: String,
 }
 
 impl Bar {
@@ -52,6 +54,7 @@ impl Bar {
             pass: 1,
             forecast: Some(Forecast::new(lanes)),
             has_shown_failures: false,
+            candidates: String::new(),
         }));
         // The line is made for each frame, so the time left also counts down in a phase that reports nothing.
         let drawn = Arc::clone(&state);
@@ -107,6 +110,16 @@ impl Bar {
         if is_first && !self.bar.is_hidden() {
             let title = lock(&self.state).title.clone();
             self.show(&verdicts(report, title.as_deref()).unwrap_or_else(|| error_style(false).failures(report)));
+        }
+    }
+
+    /// Adds a fix that has yet to be verified to those above the bar.
+    pub fn show_candidate(&self, summary: &str, late: usize) {
+        let line = format!("preliminary, not verified yet: {}; {late} would miss a target\n", one_line(summary));
+        lock(&self.state).candidates += &line;
+        let candidates = lock(&self.state).candidates.clone();
+        if !self.bar.is_hidden() {
+            self.show(&candidates);
         }
     }
 

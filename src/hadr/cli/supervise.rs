@@ -25,6 +25,7 @@ pub fn supervise_with<T>(study: Study, print: &(dyn Fn(&Explanation) + Sync), wo
         Event::Failures(report) => bar.show_failures(report),
         Event::Explanation(so_far) => bar.suspend(|| print(so_far)),
         Event::FixSearch { objective, tried } => bar.start_probe(objective, tried),
+        Event::FixCandidate { summary, late, .. } => bar.show_candidate(summary, late),
         _ => bar.suspend(|| announce(event)),
     };
     interrupt::simulating(|stop| work(&study.cancel_on(stop).on_event(on_event)))

@@ -46,6 +46,14 @@ pub enum Event<'a> {
         /// How many simulations this search has finished.
         tried: usize,
     },
+    /// A change to a whole estate that helps with mean times. It is preliminary: its full run may withdraw it.
+    #[non_exhaustive]
+    FixCandidate {
+        /// What it changes, for people.
+        summary: &'a str,
+        /// How many applications then seem to miss a target.
+        late: usize,
+    },
     /// Warnings about a design of a sweep.
     Warnings(&'a Problems),
     /// A design of a sensitivity study is invalid.

@@ -37,6 +37,7 @@ pub struct Study<'a> {
     weighs_failback: bool,
     skips_percentiles: bool,
     is_covered_only: bool,
+    is_figures_only: bool,
 }
 
 /// The result of the shards so far.
@@ -64,6 +65,7 @@ impl<'a> Study<'a> {
             weighs_failback: true,
             skips_percentiles: false,
             is_covered_only: false,
+            is_figures_only: false,
         }
     }
 
@@ -139,6 +141,12 @@ impl<'a> Study<'a> {
     #[cfg(feature = "charts")]
     pub(super) fn only_covered_failures(self) -> Self {
         Self { is_covered_only: self.model.design().scenario.place_counts().is_empty(), ..self }
+    }
+
+    /// Finds only the verdicts and the figure of each service, without reasons or conditions.
+    #[cfg(feature = "charts")]
+    pub(super) fn only_figures(self) -> Self {
+        Self { is_figures_only: true, ..self }
     }
 
     /// The smallest difference that marks a design as better or worse. The default is 60 seconds.
@@ -445,10 +453,11 @@ impl<'a> Study<'a> {
             Analysis::Optimize(_) => Extent::UntilMissed,
             _ => Extent::Whole,
         };
-        let verdicts_only = runner.request.extent == Extent::UntilDecided;
+        let verdicts_only = self.is_figures_only || runner.request.extent == Extent::UntilDecided;
+        runner.request.needs_service_figures = self.is_figures_only;
         runner.request.weighs_failback =
             self.weighs_failback && !verdicts_only && !matches!(analysis, Analysis::Sensitivity);
-        runner.request.needs_single_points = !matches!(analysis, Analysis::Optimize(_));
+        runner.request.needs_single_points = !self.is_figures_only && !matches!(analysis, Analysis::Optimize(_));
         runner.request.needs_replay = !verdicts_only && replay::covers_all(analysis, designs);
         let seed = Some(self.common_seed(designs));
         // One thread holds one block at a time, which bounds the memory of a merge.

@@ -68,6 +68,8 @@ struct Search<'a> {
     times: Times,
     /// By the digest of a design: its late applications; none if a trial went wrong.
     probes: BTreeMap<String, Option<Names>>,
+    /// By the settings of a plan: that digest. Reading a long list again takes as long as its trial.
+    digests: BTreeMap<Vec<String>, String>,
 }
 
 impl<'a> Search<'a> {
@@ -88,8 +90,16 @@ impl<'a> Search<'a> {
             missed.iter().flat_map(|verdict| report.service_figures(verdict)).any(|figure| figure.service == one.name)
         };
         let others = late.clone().filter(|one| !is_asked(one)).map(|one| one.name.clone()).collect();
-        let mut search =
-            Self { model, simulator, objective, cases, others, times: Times::Mean, probes: BTreeMap::new() };
+        let mut search = Self {
+            model,
+            simulator,
+            objective,
+            cases,
+            others,
+            times: Times::Mean,
+            probes: BTreeMap::new(),
+            digests: BTreeMap::new(),
+        };
         let with_mean_times = search.late(&Plan::default())?;
         if !late.all(|one| with_mean_times.contains(&one.name)) {
             search.times = Times::Random;
@@ -117,8 +127,13 @@ impl<'a> Search<'a> {
         if self.simulator.is_stopped() {
             return None;
         }
+        let settings = Vec::from_iter(plan.settings_for(self.model.design()).iter().map(ToString::to_string));
+        if let Some(late) = self.digests.get(&settings).and_then(|digest| self.probes.get(digest)) {
+            return late.clone();
+        }
         let model = built(self.model, plan)?;
         let digest = scenario_digest(&model.design().scenario);
+        self.digests.insert(settings, digest.clone());
         if !self.probes.contains_key(&digest) {
             (self.simulator.on_event)(Event::FixSearch { objective: self.objective, tried: self.probes.len() });
             self.probes.insert(digest.clone(), self.probe(&model));

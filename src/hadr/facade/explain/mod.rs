@@ -19,7 +19,7 @@ use hadr_results::estate::{is_estate, named_services};
 use hadr_results::studies::explanation::{ExplainedObjectiveFields, Explanation, ExplanationFields};
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::model::Objective;
-use hadr_scenario::objective_entry;
+use hadr_scenario::{Design, objective_entry};
 use hadr_sim::system::System;
 use hadr_study::goal::Goal;
 
@@ -33,6 +33,7 @@ pub struct Inquiry {
     when: Option<String>,
     skips_fixes: bool,
     skips_single_objectives: bool,
+    is_preliminary: bool,
 }
 
 impl Inquiry {
@@ -56,6 +57,12 @@ impl Inquiry {
     #[doc(hidden)]
     pub fn only_estate_fixes(self) -> Self {
         Self { skips_single_objectives: true, ..self }
+    }
+
+    /// Only the candidates for those fixes, with mean times. No full run confirms them, or gives reasons.
+    #[cfg(feature = "charts")]
+    pub(super) fn only_estate_candidates(self) -> Self {
+        Self { is_preliminary: true, ..self.only_estate_fixes() }
     }
 
     /// The reasons that a result holds, without simulating.
@@ -119,15 +126,27 @@ pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
         return Ok(ExplanationFields { file, ..failure::explain(model, typed, &named, simulator)?.into() }.build());
     }
 
+    let run = if inquiry.is_preliminary { Simulator::preliminary_run } else { Simulator::run_for_reasons };
     let mut explanation =
-        ExplanationFields { file, ..inquiry.answer_from(simulator.run_for_reasons(model.design()))?.into() }.build();
+        ExplanationFields { file, ..inquiry.answer_from(run(simulator, model.design()))?.into() }.build();
+    // An objective with a list has the reason of its worst service, which need not be the one that is asked for.
+    if let Some(typed) = inquiry.objective.as_deref().map(folded)
+        && named.iter().all(|name| folded(objective_entry(name)) != typed && folded(name) != typed)
+        && named.iter().any(|name| services(name).len() > 1)
+        && let Some(service) = services(&named[0]).into_iter().find(|service| folded(service) == typed)
+    {
+        explanation.measured = simulator.run_for_reasons(&narrowed(model.design(), &named, &service));
+        explanation.objectives = reasons(explanation.measured.clone(), &|one| named.contains(&one.name)).objectives;
+    }
     if inquiry.skips_fixes {
         return Ok(explanation);
     }
     let mut fixer = Fixer::new(model, explanation.report.clone(), simulator);
     let mut missed: Vec<Verdict> = explanation.objectives.iter().map(|one| one.verdict.clone()).collect();
     missed.retain(|verdict| verdict.verdict == Held::Missed);
-    if is_estate(&explanation.report) && !missed.is_empty() && !simulator.is_stopped() {
+    if inquiry.is_preliminary {
+        explanation.estate_fixes = fixer.candidates_for_estate(&Vec::from_iter(&missed));
+    } else if is_estate(&explanation.report) && !missed.is_empty() && !simulator.is_stopped() {
         (simulator.on_event)(Event::Explanation(&explanation));
         fixer.find_for_estate(&Vec::from_iter(&missed), &mut |fix| {
             explanation.estate_fixes.push(fix);
@@ -151,6 +170,17 @@ pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
     }
     explanation.report.interrupted |= simulator.is_stopped();
     Ok(explanation)
+}
+
+/// The design in which some objectives judge only one service.
+fn narrowed(design: &Design, objectives: &[String], service: &str) -> Design {
+    let mut design = design.clone();
+    for scenario in design.guesses.iter_mut().chain([&mut design.scenario]) {
+        for objective in objectives {
+            scenario.narrow_objective(objective, service);
+        }
+    }
+    design
 }
 
 fn reasons(report: Report, is_wanted: &dyn Fn(&Verdict) -> bool) -> Explanation {

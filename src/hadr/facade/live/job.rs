@@ -31,7 +31,7 @@ pub(super) enum Extent {
     Failure(String),
     /// All failures, with mean times.
     Failures,
-    /// `Applications` with mean times, which is shown as preliminary.
+    /// The figures of `Applications` with mean times, without reasons or conditions.
     Preliminary,
     /// Only what the table of applications needs.
     Applications,
@@ -43,6 +43,8 @@ pub(super) enum Extent {
     Fixes(String),
     /// The search for changes to a whole estate.
     EstateFixes,
+    /// Its candidates, before full runs confirm them.
+    EstateCandidates,
 }
 
 impl Job {
@@ -86,7 +88,7 @@ impl Job {
     /// What it does, for people.
     pub(super) fn title(&self) -> String {
         one_line(&match (&self.extent, self.model.designs()) {
-            (Extent::Fixes(_) | Extent::EstateFixes, _) => "Finding a fix".into(),
+            (Extent::Fixes(_) | Extent::EstateFixes | Extent::EstateCandidates, _) => "Finding a fix".into(),
             (_, [design]) if design.name.is_empty() => "Simulating".into(),
             (_, [design]) => format!("Simulating {}", design.name),
             _ => "Comparing the designs".into(),
@@ -120,13 +122,14 @@ impl Job {
             Extent::Failures => Outcome::of_failures(&with_mean_times().run()?),
             Extent::EarlyVerdicts => Outcome::of_early_verdicts(&study().without_annual_estimate().run()?),
             Extent::Verdicts => Outcome { text_digest: self.text_digest(), ..Outcome::of_study(&study().run()?) },
-            Extent::Preliminary => Outcome::of_table(&with_mean_times().only_covered_failures().run()?),
+            Extent::Preliminary => Outcome::of_table(&with_mean_times().only_covered_failures().only_figures().run()?),
             Extent::Applications => {
                 let study = study().without_annual_estimate().without_percentiles().only_covered_failures();
                 Outcome::of_applications(&study.run()?)
             }
             Extent::Fixes(objective) => search(Inquiry::default().objective(&**objective))?,
             Extent::EstateFixes => search(Inquiry::default().only_estate_fixes())?,
+            Extent::EstateCandidates => search(Inquiry::default().only_estate_candidates())?,
         })
     }
 }

@@ -20,8 +20,10 @@ pub(super) struct Query {
     pub kind: String,
     /// `designs=all`: whether a chart compares the designs of the file.
     pub compares_designs: bool,
-    /// `scope=applications`: only the charts that need no whole study, or only the fixes for the whole estate.
+    /// `scope=applications`: only the table and the charts that need no whole study, or the fixes for the whole estate.
     pub is_of_applications: bool,
+    /// `scope=candidates`: those fixes, before they are confirmed.
+    pub is_of_candidates: bool,
     /// The one whose diagram is drawn.
     pub application: String,
     /// For the chart of before and after: the changes in words, one in each line.
@@ -40,7 +42,8 @@ impl Query {
                 "designs" if value == "all" => query.compares_designs = true,
                 "designs" => return Err("`designs` can only be `all`".into()),
                 "scope" if value == "applications" => query.is_of_applications = true,
-                "scope" => return Err("`scope` can only be `applications`".into()),
+                "scope" if value == "candidates" => query.is_of_candidates = true,
+                "scope" => return Err("`scope` can only be `applications` or `candidates`".into()),
                 "application" => query.application = value.into(),
                 "changes" => query.changes = value.lines().map(String::from).collect(),
                 "set" => {

@@ -58,7 +58,12 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     let applications = verdicts.with_extent(Extent::Applications);
     let preliminary = verdicts.with_extent(Extent::Preliminary);
     let early_verdicts = verdicts.with_extent(Extent::EarlyVerdicts);
-    let jobs = if model.is_estate() {
+    // The headline counts annual objectives too, and the tabs of several designs have their verdicts.
+    let needs_year =
+        model.design().scenario.has_annual_objectives() || workspace.scenario()?.model().designs().len() > 1;
+    let jobs = if model.is_estate() && query.is_of_applications && !needs_year {
+        vec![&preliminary, &applications]
+    } else if model.is_estate() {
         vec![&preliminary, &applications, &failures, &verdicts]
     } else {
         vec![&failures, &early_verdicts, &verdicts]
@@ -147,7 +152,13 @@ fn controls(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
 }
 
 fn fixes(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
-    let extent = if query.is_of_applications { Extent::EstateFixes } else { Extent::Fixes(query.objective) };
+    let extent = if query.is_of_candidates {
+        Extent::EstateCandidates
+    } else if query.is_of_applications {
+        Extent::EstateFixes
+    } else {
+        Extent::Fixes(query.objective)
+    };
     let job = Job::for_text(select(workspace, &query.choice)?.model(), extent);
     Ok(Reply::after(workspace.request(job)?, |outcome| Ok(Answer::json(or_null(&outcome.explanation)))))
 }
