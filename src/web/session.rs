@@ -43,7 +43,7 @@ impl Session {
         Ok(Self { name, workspace })
     }
 
-    /// Takes the scenario before its changes. If that has errors, the first valid version stands for it.
+    /// Takes the scenario with its answers, but before its changes. If that has errors, the first valid version stands for it.
     #[wasm_bindgen(js_name = compareWith)]
     pub fn compare_with(&mut self, text: &str) {
         if let Ok(scenario) = Live::open(&self.name, text.as_bytes(), &[]) {

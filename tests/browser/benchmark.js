@@ -10,7 +10,7 @@ import { address, download, HADR, press, withPage } from "./support.js";
 
 const SHOP = /```yaml\r?\n(.*?)```/s.exec(readFileSync("README.md", "utf8"))?.[1] ?? "";
 const FLAGSHIP = "scenarios/lync-paired-datacenters.yaml";
-const ESTATE = "tests/fixtures/import/estate/applications.xlsx";
+const LISTS = "tests/fixtures/import/lists";
 /** The users that the shop's servers hold after the failure of a zone. */
 const SURVIVING_CAPACITY = 4000;
 const EDITS = 5;
@@ -43,28 +43,23 @@ async function editToFigure(page) {
   return median(times);
 }
 
-/** @param {Page} page */
-async function timeTable(page) {
-  await page.locator("input[type=file]").setInputFiles(ESTATE);
+/**
+ * @param {Page} page
+ * @param {string} name That of a workbook.
+ */
+async function timeList(page, name) {
+  page.setDefaultTimeout(600000);
+  const appears = (/** @type {string} */ selector) =>
+    secondsOf(() => page.waitForFunction((wanted) => document.querySelector(wanted), selector, { polling: 20 }));
+  await page.locator("input[type=file]").setInputFiles(`${LISTS}/${name}`);
   await press(page, "Simulate");
-  const cell = page.getByRole("textbox", { name: "Backup interval of Payroll" });
-  await press(page, "Payroll");
-  const times = [];
-  const confirmed = [];
-  for (let hours = 5; hours < 5 + EDITS; hours++) {
-    await cell.fill(`${hours} h`);
-    const change = async () => {
-      await cell.press("Enter");
-      const isShown = (/** @type {string} */ text) => document.querySelector(".estate")?.textContent.includes(text);
-      await page.waitForFunction(isShown, `data loss (${hours} h)`, { polling: 20 });
-    };
-    const first = await secondsOf(change);
-    const isConfirmed = () => document.querySelector(".estate")?.ariaBusy === "false";
-    times.push(first);
-    confirmed.push(first + (await secondsOf(() => page.waitForFunction(isConfirmed, null, { polling: 20 }))));
-  }
-  console.log(`from an edit to the table of 25 applications: ${median(times).toFixed(2)} s`);
-  console.log(`and to its verdicts from random trials: ${median(confirmed).toFixed(2)} s`);
+  const first = await appears(".estate .rows");
+  const sampled = first + (await appears('.estate[aria-busy="false"]'));
+  await press(page, "Find fixes");
+  const candidates = await appears(".fix");
+  const verified = candidates + (await appears(".fix .verified"));
+  const times = Object.entries({ "first table": first, "sampled table": sampled, candidates, verified });
+  console.log(`${name}: ${times.map(([what, seconds]) => `${what} ${seconds.toFixed(2)} s`).join(", ")}`);
 }
 
 /** @param {number[]} times */
@@ -96,6 +91,8 @@ test("benchmark", async () => {
     };
     await withPage(address("hadr"), timeEdits, { bypassCSP: true });
   }
-  await withPage(address("hadr"), timeTable, { bypassCSP: true });
+  for (const name of ["hospital.xlsx", "manufacturer.xlsx"]) {
+    await withPage(address("hadr"), (page) => timeList(page, name), { bypassCSP: true });
+  }
   await withPage(address("hadr"), timeFlagship);
 });

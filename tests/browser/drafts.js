@@ -18,7 +18,7 @@ const LIST = DRAFTS.find(({ name }) => name === "list-scenario.yaml") ?? assert.
 /** What 0.9 showed: the verdict, the recovery time and the lost data. All are sums of fixed durations. */
 const APPLICATIONS = {
   orders: ["FAIL", "5 h", "5 min"],
-  mail: ["UNTESTED", "not tested", "not tested"],
+  mail: ["NOT JUDGED", "not judged", "not judged"],
   directory: ["PASS", "2 h", "5 min"],
   stock: ["PASS", "3 h", "10 min"],
   payroll: ["PASS", "4 h", "4 h"],

@@ -3,12 +3,13 @@
 import assert from "node:assert/strict";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { download, press, SCRATCH, savedBy, shows } from "./support.js";
-import { assertFits, drop, editor, hadr, open, pageTest, retype, scenarioText } from "./web-support.js";
+import { assertFits, drop, editor, hadr, inFreshProfile, open, pageTest, retype, scenarioText } from "./web-support.js";
 
 /** @import {Page} from "playwright-core" */
 
 const GUIDE = readFileSync("docs/planners.md", "utf8");
 const WORKBOOK = readFileSync(/\(\.\.\/(.*\.xlsx)\)/.exec(GUIDE)?.[1] ?? "");
+const HOSPITAL = readFileSync("tests/fixtures/import/lists/hospital.xlsx");
 const KEY_OR_LINE = /\b(services|people|assume|objectives|users|links)\.\w|\bline \d|tier \d+ group|\b(prod|dr)\b|`/;
 const LIST = `Application,Tier,RTO,RPO,Depends on,Primary site,DR site,DR method,Replication lag,Backup frequency,Recovery time
 Directory,0,3 h,1 h,,York,Hull,Replication,5 min,Daily,30 min
@@ -43,7 +44,7 @@ function row(page, name) {
  */
 async function figures(page) {
   await estate(page).waitFor();
-  const texts = await estate(page).locator(".word, .application, .measured").allTextContents();
+  const texts = await estate(page).locator(".word, .application button, .measured").allTextContents();
   return texts.join("|").replaceAll("*", "");
 }
 
@@ -54,7 +55,7 @@ async function figures(page) {
 async function importList(page, text) {
   await open(page, "list.csv", text);
   await press(page, /^(Simulate|Start a new plan)$/);
-  await estate(page).waitFor();
+  await press(estate(page), "Skip");
 }
 
 /**
@@ -91,9 +92,15 @@ const STEPS = [
     await drop(page, "applications.xlsx", WORKBOOK);
     await press(page, simulate);
   },
+  async (page, skip) => {
+    await shows(estate(page), "the guesses that decide most");
+    assert.equal(await page.locator(".question").count(), 4);
+    assert.doesNotMatch(await estate(page).innerText(), /are late/);
+    await press(page, skip);
+  },
   async (page, headline) => {
     await shows(estate(page), headline);
-    await shows(row(page, "Email and Teams"), "UNTESTED");
+    await shows(row(page, "Email and Teams"), "NOT JUDGED");
     assert.equal(await estate(page).locator("tbody tr").count(), 25);
     assert.ok((await page.locator(".question").count()) <= 8);
   },
@@ -128,7 +135,9 @@ const STEPS = [
     await press(page, `${changes} (3)`);
     assert.doesNotMatch(await page.locator("#app").innerText(), KEY_OR_LINE);
     await press(page, chart);
-    assert.match(await chartText(page), /Back up Payroll every 4 h/);
+    // The answer has put the web shop on time on both sides.
+    assert.match(await chartText(page), /late: 1 → 0.*Back up Payroll every 4 h/);
+    assert.doesNotMatch(await chartText(page), /manager/);
     assert.doesNotMatch(await chartText(page), KEY_OR_LINE);
   },
   async (page, copy, save) => {
@@ -140,6 +149,10 @@ const STEPS = [
     assert.match(picture, /-changes\.png$/);
     assert.equal(readFileSync(picture).toString("latin1", 1, 4), "PNG");
     if (process.env.HADR_RENEW) copyFileSync(picture, "docs/images/planner-changes.png");
+  },
+  async (page, save) => {
+    const saved = readFileSync(await savedBy(page, () => press(page, save)), "utf8");
+    assert.ok(saved.startsWith(await scenarioText(page)));
   },
   async (page, update) => {
     const before = await scenarioText(page);
@@ -190,8 +203,11 @@ pageTest("edited cells give the table of the corrected list", async (page) => {
     .replace("Directory,York,Hull,Replication,30 min", "Records,York,Hull,Replication,10 min");
   await importList(page, corrected);
   assert.equal(edited, await figures(page));
-  // The whole study replaces the quick one.
-  await page.locator('.verdicts[aria-busy="false"]').waitFor({ state: "attached" });
+  // The whole study replaces the quick one, once a view needs it.
+  assert.ok(await page.locator(".view-bar progress").isHidden());
+  await press(page, "Verdicts");
+  await page.locator('.verdicts[aria-busy="false"]').waitFor();
+  await press(page, "Applications");
   assert.equal(edited, await figures(page));
 });
 
@@ -306,4 +322,104 @@ pageTest("a saved result opens on its table", async (page) => {
   await press(page, "Open…");
   await importList(page, LIST);
   assert.equal(await figures(page), saved);
+});
+
+/**
+ * Keeps the texts that an element has from now on, however briefly.
+ * @param {Page} page
+ * @param {string} selector
+ */
+async function watch(page, selector) {
+  const seen = await page.evaluateHandle((wanted) => {
+    /** @type {Set<string>} */
+    const texts = new Set();
+    const note = () => texts.add(document.querySelector(wanted)?.textContent ?? "");
+    new MutationObserver(note).observe(document.body, { subtree: true, childList: true });
+    return texts;
+  }, selector);
+  return () => seen.evaluate((texts) => [...texts]);
+}
+
+pageTest("a preliminary table or fix says so, and shows no final verdict", async (page) => {
+  await importList(page, LIST);
+  const tables = await watch(page, ".estate.preliminary");
+  await enter(page, "RTO of Records", "5 h");
+  await shows(row(page, "Records"), "FAIL*");
+  const preliminary = (await tables()).filter(Boolean);
+  assert.ok(preliminary.length > 0);
+  for (const text of preliminary) {
+    assert.match(text, /^Preliminary: .*PASS\?/);
+    assert.doesNotMatch(text, /(PASS|FAIL)[^?]/);
+  }
+
+  const fixes = await watch(page, ".find");
+  await press(page, "Find fixes");
+  await page.locator(".fix .verified").first().waitFor();
+  assert.match((await fixes()).join("\n"), /Preliminary, not verified yet/);
+  assert.doesNotMatch(await page.locator(".find").innerText(), /Preliminary/);
+});
+
+pageTest("a hospital's plan goes to a slide, and to a colleague who updates it", async (page) => {
+  await open(page, "hospital.xlsx", HOSPITAL);
+  await page.getByLabel("Meaning of Tape backup").selectOption("Yes, that is right");
+  await shows(page.locator(".account"), /`Tape backup` \(1\): backup\n/);
+  await press(page, "Simulate");
+  await shows(estate(page), "the guesses that decide most");
+  await enter(page, "How far behind is the replica of storage", "5 min");
+  await press(page, "Skip");
+  await shows(row(page, "Maternity System"), /APP-0\d\d · .* · last test: Fail, 11 h.*failed its test/);
+  await enter(page, "Protection of Building Management", "Backup");
+  await enter(page, "RTO of Oncology System", "24 h");
+  await shows(row(page, "Oncology System"), "PASS");
+  await assertFits(page);
+  await press(page, "Charts");
+  await press(page.locator(".thumbnails"), "Summary");
+  assert.match(await chartText(page), /of 40 applications are late.*Largest gaps.*Owner/);
+  await press(page, "Replay");
+  await shows(page.locator("#replay"), /\d+ user groups served/);
+  await press(page, "Applications");
+  const [table, text] = [await figures(page), await scenarioText(page)];
+  const saved = await savedBy(page, () => press(page, "Save"));
+  assert.match(hadr("check", saved), /valid/);
+
+  await inFreshProfile(async (other) => {
+    await open(other, "plan.yaml", readFileSync(saved, "utf8").replaceAll("\n", "\r\n"));
+    assert.equal(await figures(other), table);
+    assert.equal(await scenarioText(other), text);
+    await press(other, "Changes (3)");
+    await press(other, "Revert: RTO of Oncology System");
+    await press(other, "Changes (2)");
+    await drop(other, "hospital.xlsx", HOSPITAL);
+    await shows(other.locator(".account"), /`Tape backup` \(1\): backup\n/);
+    await press(other, "Update the plan");
+    await shows(other.locator(".message"), "Kept 2 of your 2");
+    await shows(row(other, "Oncology System"), "FAIL");
+    assert.doesNotMatch(await row(other, "Building Management").innerText(), /never/);
+  });
+});
+
+pageTest("a saved plan keeps what was typed into it, and opens if its comment is damaged", async (page) => {
+  await importList(page, LIST);
+  await enter(page, "Work of Payroll", "5 h");
+  const saved = readFileSync(await savedBy(page, () => press(page, "Save")), "utf8");
+  await drop(page, "typed.yaml", Buffer.from(saved.replace("mtbf: 10 years", "mtbf: 20 years")));
+  await press(page, "Changes (2)");
+  await press(page, "Revert: Work of Payroll");
+  await press(page, "Changes (1)");
+  assert.match(await scenarioText(page), /mtbf: 20 years.*duration: 3 h/s);
+
+  const cut = saved.slice(0, -20);
+  await drop(page, "cut.yaml", Buffer.from(cut));
+  await shows(page.locator(".message"), "is damaged");
+  assert.equal(await scenarioText(page), cut);
+});
+
+pageTest("a doubt about the list leads back to its import", async (page) => {
+  await importList(page, LIST.replace("Recovery time", "Actual RTO"));
+  await press(estate(page), "Correct…");
+  await page.getByLabel("Meaning of Actual RTO").selectOption("from the disaster");
+  await shows(page.locator(".account"), /\(\d\): from the disaster/);
+  await press(page, "Simulate");
+  await estate(page).waitFor();
+  assert.match(await scenarioText(page), /test-recovery-time, Actual RTO, from the disaster/);
 });

@@ -16,11 +16,16 @@ const STEP_MILLISECONDS = 120000;
  * @param {(page: Page) => Promise<void>} check
  */
 export function pageTest(title, check) {
+  test(title, () => inFreshProfile(check));
+}
+
+/** @param {(page: Page) => Promise<void>} check */
+export function inFreshProfile(check) {
   const patiently = (/** @type {Page} */ page) => {
     page.setDefaultTimeout(STEP_MILLISECONDS);
     return check(page);
   };
-  test(title, () => withPage(address("hadr"), patiently, { viewport: { width: 1366, height: 768 }, offline: true }));
+  return withPage(address("hadr"), patiently, { viewport: { width: 1366, height: 768 }, offline: true });
 }
 
 /** @param {string[]} words */

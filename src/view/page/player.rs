@@ -32,6 +32,7 @@ const SERVED_MODULES: &[&str] = &[
     include_str!("player/fields.js"),
     include_str!("player/rows.js"),
     include_str!("player/proposals.js"),
+    include_str!("player/questions.js"),
     include_str!("player/applications.js"),
     include_str!("player/gallery.js"),
     include_str!("player/frame.js"),

@@ -2,6 +2,7 @@
 
 import { button, element, labeled, setText } from "../../view/page/player/dom.js";
 import { redraw, valueField } from "../../view/page/player/fields.js";
+import { answers } from "./changes.js";
 
 /** @import {Change} from "../../view/page/player/types.js" */
 
@@ -29,8 +30,10 @@ export class ChangePane {
     const head = element("div", "actions", element("h3", "overall", "Your answers and changes"));
     if (this.importAgain) head.append(button("action", this.importAgain, "Import a corrected list…"));
     let list = element("div", "blank", "Nothing has been changed yet.");
-    if (changes.length > 0) {
+    if (changes.length > refused + answers(changes).length) {
       head.append(button("action primary of-estate", () => this.host.showComparison(), "Chart of before and after"));
+    }
+    if (changes.length > 0) {
       const table = element("table");
       table.insertRow().append(...["Change", "Before", "After", ""].map((text) => element("th", "", text)));
       for (const change of changes) table.insertRow().append(...this.cells(change));

@@ -42,6 +42,23 @@ export async function replay(engine, name, origin, changes) {
 }
 
 /**
+ * The answers among some changes. They correct the starting point, whereas the others change the plan.
+ * @param {Change[]} changes
+ */
+export function answers(changes) {
+  const found = [];
+  // The guesses that come with a new protection are part of that change.
+  const reprotected = new Set();
+  for (const change of changes) {
+    const { edit } = change;
+    if (edit.kind === "cell" && edit.field === "protection") reprotected.add(edit.application);
+    const isOfCell = edit.kind === "cell" && change.replaces_guess && !reprotected.has(edit.application);
+    if (!change.refusal && (edit.kind === "answer" || isOfCell)) found.push(change);
+  }
+  return found;
+}
+
+/**
  * All typing between two other changes is one change.
  * @param {Revision} revision
  * @param {string} after

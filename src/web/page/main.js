@@ -3,6 +3,7 @@
 import { button, element } from "../../view/page/player/dom.js";
 import { reasonOf } from "../../view/page/player/requests.js";
 import { allDrafts, findDraft, keepDraft, newDraft } from "./drafts.js";
+import { draftOfFile } from "./handover.js";
 import { ImportScreen } from "./importing.js";
 import { problemBox, screen } from "./screen.js";
 import { startScreen } from "./start.js";
@@ -23,6 +24,8 @@ class App {
     this.catalog = embedded("catalog");
     /** @type {Screen | undefined} */
     this.screen = undefined;
+    /** @type {{origin: string, files: Input[]} | undefined} The last import, whose files no draft keeps. */
+    this.imported = undefined;
     // This captures, since the editor would insert a dropped file into its text.
     for (const type of /** @type {const} */ (["dragover", "drop"]))
       addEventListener(type, (event) => this.drag(event), true);
@@ -71,7 +74,7 @@ class App {
       if (this.screen !== waiting) return;
       if (!first) return this.goHome();
       const found = inputs.length === 1 ? await thread.call("recognize", first) : undefined;
-      if (found?.kind === "scenario") this.openDraft(newDraft(first.name, found.text));
+      if (found?.kind === "scenario") this.openScenario(await draftOfFile(thread, first.name, found.text));
       else if (found?.kind === "result") this.openResult(first, found.note ?? "");
       else this.openImport(inputs, `${first.name.replace(/\.\w+$/, "")}-scenario.yaml`, open);
     } catch (error) {
@@ -88,6 +91,22 @@ class App {
     this.show(workbench);
     workbench.showEditor(showsEditor);
     return workbench;
+  }
+
+  /** @param {{draft: Draft, problem: string}} opened */
+  openScenario({ draft, problem }) {
+    this.openDraft(draft).viewer.host.frame.say(problem);
+  }
+
+  /**
+   * Returns to the choices of an import. False if its files are no longer at hand.
+   * @param {Draft} draft
+   */
+  reopenImport(draft) {
+    const { imported } = this;
+    if (!imported || imported.origin !== draft.origin) return false;
+    this.openImport(imported.files, draft.name, draft);
+    return true;
   }
 
   /**
@@ -110,8 +129,10 @@ class App {
     const imports = allDrafts().filter(({ choices }) => choices);
     const likely = open?.choices ? open : imports.find((other) => other.name === name && other.changes?.length);
     const draft = likely ?? imports.find(({ changes }) => changes?.length);
-    const accept = (/** @type {Plan} */ { origin, choices, text, changes }) =>
-      this.openDraft(keepDraft({ ...newDraft(name, origin), choices }, text, changes)).announceUpdate();
+    const accept = (/** @type {Plan} */ { origin, choices, text, changes }) => {
+      this.imported = { origin, files };
+      this.openDraft(keepDraft({ ...newDraft(name, origin), choices }, text, changes)).announceImport();
+    };
     const earlier = draft && { draft, isLikely: draft === likely };
     this.show(new ImportScreen(files, { accept, cancel: () => this.goHome() }, earlier));
   }

@@ -4,16 +4,16 @@ import { reasonOf } from "../../view/page/player/requests.js";
 import { Thread } from "./thread.js";
 
 /** @import {Progress, Transport, WorkspaceStatus} from "../../view/page/player/types.js" */
-/** @import {Content, Job, State} from "./types.js" */
+/** @import {Job, State} from "./types.js" */
 /** @typedef {{thread: Thread, key?: string, progress: Progress | null}} Lane */
 
 export class WorkerTransport {
   /**
    * @param {string} name
-   * @param {Content} content
+   * @param {Uint8Array | undefined} result A saved one, in place of a scenario.
    * @param {() => void} onCrash The workspace is gone, and only a new transport has another.
    */
-  constructor(name, content, onCrash) {
+  constructor(name, result, onCrash) {
     this.onCrash = onCrash;
     /** @type {{onStatus: (status: WorkspaceStatus) => void, onLost: (reason: string) => void} | undefined} */
     this.listener = undefined;
@@ -27,7 +27,7 @@ export class WorkerTransport {
       if (state) this.follow(state);
       if (crash) this.lose(crash);
     });
-    this.workspace.call("open", name, content).catch((error) => this.lose(reasonOf(error)));
+    this.workspace.call("open", name, result).catch((error) => this.lose(reasonOf(error)));
   }
 
   /** @type {Transport["listen"]} */
@@ -48,6 +48,11 @@ export class WorkerTransport {
    */
   async edit(text) {
     return this.ended ? undefined : this.workspace.call("edit", text).catch(() => undefined);
+  }
+
+  /** @param {string} text The scenario before its changes. */
+  async compareWith(text) {
+    if (!this.ended) await this.workspace.call("compareWith", text).catch(() => undefined);
   }
 
   close(reason = "The file was closed.") {

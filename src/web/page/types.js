@@ -12,7 +12,6 @@
 /** @typedef {{line: number | null, reason: string | null, heirs: Key[], is_default: boolean}} GuessUse */
 /** @typedef {Key & GuessUse & Inputs["guesses"][number]} Guess */
 /** @typedef {{problems: Problem[], inputs?: {title: string | null, cells: Inputs["cells"], guesses: Guess[]}}} Checked */
-/** @typedef {{result?: Uint8Array, origin?: string}} Content A saved result, or a scenario before its changes. */
 
 /** @typedef {{key: string, input: string}} Job */
 /** @typedef {{status: Omit<WorkspaceStatus, "progress">, jobs: (Job | null)[]}} State */

@@ -6,20 +6,19 @@ import { linkLogo } from "./screen.js";
 import { WorkerTransport } from "./transport.js";
 
 /** @import {Editing} from "../../view/page/player/types.js" */
-/** @import {Content} from "./types.js" */
 
 export class Viewer {
   /**
    * @param {string} name
-   * @param {Content & {editing?: Editing, goHome: () => void, restart: () => void}} options
+   * @param {{result?: Uint8Array, editing?: Editing, goHome: () => void, restart: () => void}} options
    */
-  constructor(name, { result, origin, editing, goHome, restart }) {
+  constructor(name, { result, editing, goHome, restart }) {
     this.node = element("div");
     this.node.id = "replay";
     /** @type {() => void} */
     const onCrash = () =>
       this.host.frame.say("The engine has stopped. Nothing is lost.", button("plain", restart, "Restart"));
-    this.transport = new WorkerTransport(name, { result, origin }, onCrash);
+    this.transport = new WorkerTransport(name, result, onCrash);
     this.host = new LiveHost(this.node, this.transport, editing);
     this.host.frame.commands.prepend(button("save", goHome, "Open…"));
     linkLogo(this.node, goHome);

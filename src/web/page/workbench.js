@@ -3,10 +3,11 @@
 import { button, element, labeled, setText } from "../../view/page/player/dom.js";
 import { reasonOf } from "../../view/page/player/requests.js";
 import { ChangePane } from "./change-list.js";
-import { applyChange, describe, patched, replay, withTyping } from "./changes.js";
+import { answers, applyChange, describe, patched, replay, withTyping } from "./changes.js";
 import { isRefused, keepDraft } from "./drafts.js";
 import { Editor } from "./editor.js";
 import { GuessPane, guessCount } from "./guesses.js";
+import { withRecord } from "./handover.js";
 import { filePicker } from "./screen.js";
 import { Thread } from "./thread.js";
 import { Viewer } from "./viewer.js";
@@ -23,7 +24,7 @@ const OUTDATED = "The scenario has errors, or has changed meanwhile.";
 export class Workbench {
   /**
    * @param {Draft} draft
-   * @param {{goHome: () => void, openFiles: (files: File[]) => void}} app
+   * @param {{goHome: () => void, openFiles: (files: File[]) => void, reopenImport: (draft: Draft) => boolean}} app
    */
   constructor(draft, app) {
     this.draft = draft;
@@ -43,6 +44,10 @@ export class Workbench {
     this.inputs = undefined;
     const picker = filePicker((files) => app.openFiles(files));
     this.changeList = new ChangePane(this, draft.choices && (() => picker.click()));
+    const correctImport = () => {
+      if (!app.reopenImport(this.draft)) picker.click();
+    };
+    this.correctImport = draft.choices && correctImport;
     /** The last valid version, which the views describe. */
     this.described = this.editor.version;
 
@@ -67,11 +72,11 @@ export class Workbench {
   mount() {
     const goHome = () => this.app.goHome();
     const restart = () => this.restart();
-    const viewer = new Viewer(this.draft.name, { origin: this.origin, editing: this, goHome, restart });
+    const viewer = new Viewer(this.draft.name, { editing: this, goHome, restart });
     const { frame, verdicts } = viewer.host;
     frame.addView("Changes", this.changeList.node).append(this.changeList.count);
     frame.addView("Guesses", this.guesses.node).append(" ", this.guessBadge);
-    frame.addDownload("Scenario", this.draft.name, () => this.save());
+    frame.addDownload("Scenario", this.draft.name, () => this.download(() => this.editor.text));
     const undo = button("save", () => this.undo(), "Undo");
     const redo = button("save", () => this.editor.redo(), "Redo");
     frame.commands.prepend(undo, redo, this.toggle);
@@ -173,10 +178,14 @@ export class Workbench {
     this.editor.showLine(line, this.described);
   }
 
-  /** Those that alter a value, in words, for the chart of before and after. */
-  descriptions() {
+  /** The answers belong to both sides of "before and after". Returns the other changes that alter a value, in words. */
+  async prepareComparison() {
+    const { changes } = this.revision;
+    const before = await replay(this.tools, this.draft.name, this.origin, answers(changes));
+    await this.viewer.transport.compareWith(before.text);
+    const shared = before.changes.filter(({ refusal }) => !refusal).map(({ edit }) => edit);
     const alters = (/** @type {Change} */ { edit }) => edit.kind !== "answer" || edit.value !== edit.guess;
-    return this.revision.changes.filter((change) => !change.refusal && alters(change)).map(describe);
+    return changes.filter((one) => !one.refusal && !shared.includes(one.edit) && alters(one)).map(describe);
   }
 
   showComparison() {
@@ -269,10 +278,11 @@ export class Workbench {
     frame.say("Choose the earlier change to revert.");
   }
 
-  /** After a corrected list was imported. */
-  announceUpdate() {
+  /** A new plan begins with its questions, and an updated one says what it has kept. */
+  announceImport() {
     const { changes } = this.revision;
-    const { frame } = this.viewer.host;
+    const { frame, applications } = this.viewer.host;
+    applications.questions.isOpening = changes.length === 0;
     const kept = changes.filter(({ refusal }) => !refusal).length;
     const review = button("plain", () => frame.showView("Changes").focus(), "Review");
     if (changes.length > 0) frame.say(`Kept ${kept} of your ${changes.length} answers and changes.`, review);
@@ -291,11 +301,23 @@ export class Workbench {
     event.preventDefault();
   }
 
+  /** An import or a list of applications keeps its changes, so that it can be handed over. JSON has no comments. */
   save() {
+    this.download(() => {
+      const { text, changes } = this.revision;
+      const { choices } = this.draft;
+      const isPlan = choices || (!this.viewer.host.estateTab.hidden && changes.length > 0);
+      const isJson = /\.json$/i.test(this.draft.name) || text.trimStart().startsWith("{");
+      return isPlan && !isJson ? withRecord(text, { origin: this.origin, changes, choices }) : text;
+    });
+  }
+
+  /** @param {() => string} content */
+  download(content) {
     const { frame, tried, trying } = this.viewer.host;
-    frame.saveAs(this.draft.name, new Blob([this.editor.text], { type: "application/octet-stream" }));
+    frame.saveAs(this.draft.name, new Blob([content()], { type: "application/octet-stream" }));
     const keepAndSave = async () => {
-      if (!(await this.keepTrial())) this.save();
+      if (!(await this.keepTrial())) this.download(content);
     };
     if (trying.values.size > 0) {
       const omitted = trying.descriptions().join("; ");

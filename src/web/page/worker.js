@@ -3,7 +3,7 @@
 import * as engine from "hadr-engine";
 
 /** @import {Edit} from "../../view/page/player/types.js" */
-/** @import {Checked, Choices, Content, Imported, Input, Recognized, Schema} from "./types.js" */
+/** @import {Checked, Choices, Imported, Input, Recognized, Schema} from "./types.js" */
 /** @typedef {typeof CALLS} Calls */
 
 const PROGRESS_MILLISECONDS = 100;
@@ -31,11 +31,12 @@ const CALLS = {
     return JSON.parse(inputs.run(JSON.stringify(choices)));
   },
 
-  /** @type {(name: string, content: Content) => void} */
-  open: (name, { result, origin }) => {
+  /** @type {(name: string, result?: Uint8Array) => void} */
+  open: (name, result) => {
     session = new engine.Session(name, result);
-    if (origin) session.compareWith(origin);
   },
+  /** @type {engine.Session["compareWith"]} */
+  compareWith: (text) => session.compareWith(text),
   /** @type {(text: string) => Checked} */
   edit: (text) => JSON.parse(session.edit(text)),
   /** @type {engine.Session["finish"]} */

@@ -3,12 +3,13 @@
 import { button, element, labeled } from "./dom.js";
 import { redraw, valueField } from "./fields.js";
 import { Proposals } from "./proposals.js";
+import { Questions } from "./questions.js";
 import { applicationTable } from "./rows.js";
 
 /** @import {Requests} from "./requests.js" */
-/** @import {About, Application, Change, Editing, Estate, Field, Fix, Inputs, Question} from "./types.js" */
+/** @import {About, Application, Change, Editing, Estate, Field, Fix, Inputs} from "./types.js" */
 
-const PRELIMINARY = "Preliminary, with mean times. Random trials are confirming the verdicts…";
+const PRELIMINARY = "This is with mean times. Random trials are confirming the verdicts, and finding their conditions…";
 /** @type {Record<Field, string>} */
 const FIELD_LABELS = {
   tier: "Tier",
@@ -42,7 +43,8 @@ export class ApplicationPane {
     this.editing = editing;
     const apply = editing && ((/** @type {Fix} */ fix) => editing.applyFix(fix));
     this.proposals = new Proposals(requests, () => this.draw(), apply);
-    this.headline = element("div", "tally figured");
+    this.questions = new Questions(this, editing);
+    this.headline = element("div", "tally");
     this.headline.ariaLive = "polite";
     this.sheet = element("div", "panel sheet", element("p", "blank", "Simulating the recovery…"));
     this.legend = element("p", "dim");
@@ -55,7 +57,7 @@ export class ApplicationPane {
     this.warnings = "";
     this.selected = "";
     this.order = "Verdict";
-    this.showsAllQuestions = false;
+    this.isPreliminary = false;
     this.expire();
   }
 
@@ -75,14 +77,21 @@ export class ApplicationPane {
     const earlier = JSON.stringify([this.node.ariaBusy, this.estate, this.doubts]);
     this.node.ariaBusy = String(is_preliminary);
     this.node.classList.toggle("preliminary", is_preliminary);
-    this.estate = estate;
+    this.isPreliminary = is_preliminary;
+    this.estate = is_preliminary ? { ...estate, remarks: [] } : estate;
+    if (!is_preliminary) this.questions.offer(estate.questions);
     this.doubts = estate_doubts ?? doubts;
     this.warnings = warnings;
     // The whole study mostly repeats the table, and drawing it again would close an open list.
-    if (earlier === JSON.stringify(["false", estate, this.doubts])) return;
-    const title = element("h3", `overall ${estate.verdict ?? ""}`, estate.headline);
-    this.headline.replaceChildren(title, element("p", "dim", is_preliminary ? PRELIMINARY : estate.detail));
-    this.draw();
+    if (earlier !== JSON.stringify(["false", estate, this.doubts])) this.draw();
+  }
+
+  /** @param {Estate} estate */
+  tally({ verdict, headline, detail }) {
+    const parts = this.isPreliminary
+      ? [element("h3", "overall", `Preliminary: ${headline}`), element("p", "dim", PRELIMINARY)]
+      : [element("h3", `overall ${verdict ?? ""}`, headline), element("p", "dim", detail)];
+    return element("div", "figured", ...parts);
   }
 
   /**
@@ -96,11 +105,13 @@ export class ApplicationPane {
 
   draw() {
     if (!this.estate) return;
-    const { applications, questions, requirements, remarks } = this.estate;
+    const { applications, requirements, remarks } = this.estate;
+    redraw(this.headline, this.questions.openingPanel() ?? this.tally(this.estate));
     const { previewed } = this.proposals;
     const table = applicationTable({
       applications,
       preview: previewed?.applications,
+      isPreliminary: this.isPreliminary,
       selected: this.selected,
       order: this.order,
       cell: this.inputs && ((name, field) => this.cell(name, field)),
@@ -113,7 +124,8 @@ export class ApplicationPane {
     redraw(this.sheet, table);
     const keys = ["Select a row for its reason."];
     if (this.inputs) keys.push("Blue cells can be edited; yellow ones are guessed or not tested.");
-    if (applications.some(({ word }) => word?.endsWith("*"))) keys.push("* With conditions, such as a guess.");
+    if (this.isPreliminary) keys.push("The verdicts are preliminary.");
+    else if (applications.some(({ word }) => word?.endsWith("*"))) keys.push("* With conditions, such as a guess.");
     this.legend.replaceChildren(previewed ? `○ Preview: ${previewed.summary}` : keys.join(" "));
     const selected = applications.find(({ name }) => name === this.selected);
     redraw(
@@ -121,7 +133,7 @@ export class ApplicationPane {
       selected ? this.details(selected) : "",
       this.requirements(requirements),
       this.proposals.section(applications, selected?.verdict === "missed" ? selected : undefined),
-      this.questions(questions),
+      this.questions.panel(this.node.ariaBusy === "false"),
       this.notes(remarks),
       ...this.doubts.map((text) => element("p", "caveat", text)),
     );
@@ -145,8 +157,9 @@ export class ApplicationPane {
     if (!editing || !entry) return undefined;
     if (entry.is_fixed) return element("span", "dim", entry.text);
     const label = `${FIELD_LABELS[field]} of ${application}`;
-    return valueField(label, entry, (value, text) =>
-      editing.change({ label, from: entry.text, to: text, edit: { kind: "cell", application, field, value } }),
+    const change = { label, from: entry.text, replaces_guess: entry.status === "guessed" };
+    return valueField(label, entry, (value, to) =>
+      editing.change({ ...change, to, edit: { kind: "cell", application, field, value } }),
     ).field;
   }
 
@@ -196,48 +209,5 @@ export class ApplicationPane {
     const summary = element("summary", "", `Other conditions and notes${this.warnings ? ", with warnings" : ""}`);
     const texts = remarks.map((text) => element("p", "caveat", text));
     return element("section", "panel", element("details", "", summary, ...texts, element("pre", "", this.warnings)));
-  }
-
-  /** @param {Question[]} questions */
-  questions(questions) {
-    const guessed = this.inputs?.guesses.map(({ path }) => path);
-    // An answered question leaves before the next result arrives.
-    const isCurrent = this.node.ariaBusy === "false";
-    const open = questions.filter(({ keys }) => isCurrent || !guessed || keys.some((key) => guessed.includes(key)));
-    if (open.length === 0) return "";
-    const shown = open.filter(({ is_folded }) => this.showsAllQuestions || !is_folded);
-    const section = element("section", "panel", element("h4", "", "Questions"));
-    section.append(element("p", "dim", "The answers below are guesses."), ...shown.map((one) => this.question(one)));
-    const folded = open.filter(({ is_folded }) => is_folded);
-    if (folded.length > 0) {
-      const toggle = () => {
-        this.showsAllQuestions = !this.showsAllQuestions;
-        this.draw();
-      };
-      const decisive = folded.filter(({ can_change_verdict }) => can_change_verdict).length;
-      const more = `${folded.length} more, of which ${decisive || "none"} can change a verdict`;
-      section.append(button("plain", toggle, this.showsAllQuestions ? "Show fewer" : more));
-    }
-    return labeled(section, "Questions");
-  }
-
-  /** @param {Question} question */
-  question({ text: label, value: guess, answer, keys: paths, reason }) {
-    const { editing, inputs } = this;
-    const doubt = element("details", "", element("summary", "", label), element("p", "dim", reason ?? ""));
-    const row = element("div", "question", guess ? element("span", "", label) : doubt);
-    row.title = reason ?? "";
-    if (!editing || !inputs) {
-      row.append(element("b", "", answer));
-      return row;
-    }
-    const options = inputs.guesses.find(({ path }) => path === paths[0])?.options;
-    const { field, send } = valueField(label, { value: guess, text: answer, options, status: "guessed" }, (value, to) =>
-      editing.change({ label, from: answer, to, options, edit: { kind: "answer", paths, guess, value } }),
-    );
-    const confirm = labeled(button("action", send, "✓"), `Confirm: ${label}`);
-    confirm.title = "Confirm";
-    row.append(guess ? field : "", confirm);
-    return row;
   }
 }

@@ -12,12 +12,13 @@ export class Frame {
   /**
    * @param {HTMLElement} root
    * @param {Player} player
-   * @param {{stop: () => void, resume: () => void, resetTrial: () => void}} host
+   * @param {{stop: () => void, resume: () => void, resetTrial: () => void, noteView: () => void}} host
    * @param {() => void} [keepTrial]
    */
   constructor(root, player, host, keepTrial) {
     this.root = root;
     this.player = player;
+    this.host = host;
     this.file = "";
     this.isStopped = false;
     /** @type {Map<string, {tab: HTMLElement, pane?: HTMLElement, onShow?: () => void}>} */
@@ -82,6 +83,7 @@ export class Frame {
       part.toggleAttribute("inert", shown.pane !== undefined);
     }
     this.player.pause();
+    this.host.noteView();
     shown.onShow?.();
     return shown.tab;
   }

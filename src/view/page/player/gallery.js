@@ -11,13 +11,15 @@ export class Gallery {
    * @param {object} host
    * @param {(suffix: string, content: Blob | string) => void} host.save
    * @param {(text: string) => void} host.say
-   * @param {() => string[]} host.changes In words, for the chart of before and after.
+   * @param {() => Promise<string[]>} host.prepareComparison Returns the changes for the chart of before and after.
    */
-  constructor(requests, { save, say, changes }) {
+  constructor(requests, { save, say, prepareComparison }) {
     this.requests = requests;
     this.save = save;
     this.say = say;
-    this.changes = changes;
+    this.prepareComparison = prepareComparison;
+    /** @type {string[]} */
+    this.changes = [];
     this.application = element("select");
     this.application.addEventListener("change", () => {
       this.kind = "diagram";
@@ -123,6 +125,9 @@ export class Gallery {
     this.isRequested = true;
     if (!this.chart) this.picture.replaceChildren(element("p", "blank", "Drawing the charts…"));
     const turn = this.requests.nextTurn("charts");
+    const changes = this.hasEstate ? await this.prepareComparison() : [];
+    if (!this.requests.isCurrent("charts", turn)) return;
+    this.changes = changes;
     /** @type {Chart[] | string} */
     const answer = await this.requests.compute("charts", this.parameters());
     if (!this.requests.isCurrent("charts", turn)) return;
@@ -183,7 +188,7 @@ export class Gallery {
   /** @returns {Record<string, string>} */
   parameters() {
     const application = this.hasEstate ? this.application.value : "";
-    const common = { application, changes: this.changes().join("\n") };
+    const common = { application, changes: this.changes.join("\n") };
     if (!this.isJudged) return { ...common, scope: "applications" };
     const when = this.failure.value;
     return this.compares.checked ? { ...common, when, designs: "all" } : { ...common, when };

@@ -18,6 +18,8 @@ import { VerdictPane } from "./verdicts.js";
 /** @import {StudyAnswer, Target, Transport, WorkspaceStatus} from "./types.js" */
 
 const HAS_ERRORS = "Correct the errors in the scenario first.";
+/** They need only the table of applications. */
+const TABLE_VIEWS = ["Applications", "Changes"];
 /** The route, the suffix of the file, and the label. */
 const DOWNLOADS = /** @type {const} */ ([
   ["report", ".html", "Report"],
@@ -46,7 +48,10 @@ export class LiveHost {
     this.gallery = new Gallery(this.requests, {
       save: (suffix, content) => this.frame.save(suffix, this.status?.problem ? HAS_ERRORS : content),
       say: (text) => this.frame.say(text),
-      changes: () => [...(editing?.descriptions() ?? []), this.variant, ...this.trying.descriptions()].filter(Boolean),
+      prepareComparison: async () => {
+        const changes = (await editing?.prepareComparison()) ?? [];
+        return [...changes, this.variant, ...this.trying.descriptions()].filter(Boolean);
+      },
     });
     this.estateTab = this.frame.addView("Applications", this.applications.node);
     this.estateTab.hidden = true;
@@ -99,6 +104,8 @@ export class LiveHost {
     this.lost = "";
     /** Whether the editor has a text that the workspace has not checked yet. */
     this.isEdited = false;
+    /** Whether a view of the current estate has needed more than its table. */
+    this.needsWholeStudy = false;
 
     transport.listen(
       (status) => this.receive(status),
@@ -173,11 +180,23 @@ export class LiveHost {
     player.diagram.stage.querySelector(/** @type {"button"} */ ('[tabindex="0"]'))?.focus({ preventScroll: true });
   }
 
+  showsMoreThanTable() {
+    return !this.estateTab.hidden && !TABLE_VIEWS.includes(this.frame.root.dataset.view ?? "");
+  }
+
+  /** The other failures and the annual estimate of an estate wait until a view needs them. */
+  noteView() {
+    if (this.needsWholeStudy || !this.showsMoreThanTable()) return;
+    this.needsWholeStudy = true;
+    this.loadStudy();
+  }
+
   /** After a change of the file, the design or a tried value. */
   async refresh() {
     const { player } = this;
     const turn = this.requests.nextTurn("refresh");
     this.requests.nextTurn("study");
+    this.needsWholeStudy = this.showsMoreThanTable();
     this.applications.expire();
     this.verdicts.expire();
     this.headline.expire();
@@ -229,7 +248,7 @@ export class LiveHost {
   async loadStudy() {
     const { player } = this;
     /** @type {StudyAnswer | string | undefined} */
-    const answer = await this.requests.ask("study");
+    const answer = await this.requests.ask("study", this.needsWholeStudy ? {} : { scope: "applications" });
     if (answer === undefined) return;
     if (typeof answer === "string" && this.variant && this.trying.values.size === 0) return this.selectDesign(0);
     this.refusal = typeof answer === "string" ? answer : "";

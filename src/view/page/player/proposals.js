@@ -4,6 +4,7 @@ import { button, element, labeled } from "./dom.js";
 
 /** @import {Requests} from "./requests.js" */
 /** @import {Application, Fix} from "./types.js" */
+/** @typedef {{fixes: Fix[], isRunning: boolean, isPreliminary: boolean, problem: string}} Search */
 
 export class Proposals {
   /**
@@ -15,7 +16,7 @@ export class Proposals {
     this.requests = requests;
     this.onChange = onChange;
     this.apply = apply;
-    /** @type {Map<string, {fixes: Fix[], isRunning: boolean, problem: string}>} By application; empty for all. */
+    /** @type {Map<string, Search>} By application; empty for all. */
     this.searches = new Map();
     /** @type {Fix | undefined} */
     this.previewed = undefined;
@@ -29,25 +30,26 @@ export class Proposals {
   /** @param {Application} [application] */
   async search(application) {
     const name = application?.name ?? "";
-    const search = { fixes: /** @type {Fix[]} */ ([]), isRunning: true, problem: "" };
+    /** @type {Search} */
+    const search = { fixes: [], isRunning: true, isPreliminary: false, problem: "" };
     this.searches.set(name, search);
     this.onChange();
-    const missed = [application?.rto, application?.rpo].flatMap((one) => (one?.verdict === "missed" ? one : []));
-    /** @type {Record<string, string>[]} */
-    const queries = application ? missed.map(({ objective }) => ({ objective })) : [{ scope: "applications" }];
-    for (const query of queries) {
+    for (const query of queries(application)) {
       /** @type {Fix[] | string} */
       const answer = await this.requests.compute("fixes", query);
       if (this.searches.get(name) !== search) return;
+      // A confirmation can withdraw a candidate.
+      if (search.isPreliminary) search.fixes = [];
+      search.isPreliminary = query.scope === "candidates";
+      this.previewed = undefined;
       if (typeof answer === "string") {
         search.problem = answer;
         break;
       }
       search.fixes.push(...answer.filter((fix) => !search.fixes.some(({ summary }) => summary === fix.summary)));
+      search.fixes.sort(byMerit);
+      this.onChange();
     }
-    // A change that can simply be made goes before a time that has yet to be achieved.
-    const rank = (/** @type {Fix} */ fix) => failingNames(fix.applications).length;
-    search.fixes.sort((a, b) => Number(a.is_requirement) - Number(b.is_requirement) || rank(a) - rank(b));
     search.isRunning = false;
     this.onChange();
   }
@@ -66,15 +68,18 @@ export class Proposals {
     else if (search?.fixes.length === 0 && selected) note ||= "No fix was found. Try other values in its row.";
     else if (search?.fixes.length === 0)
       note ||= "No change to the whole plan helps. Select an application for its fixes.";
-    const cards = search?.fixes.map((fix) => this.card(fix, applications)) ?? [];
+    if (selected?.rto?.has_failed_test || selected?.rpo?.has_failed_test)
+      note += " Whatever you change, it needs a new test: enter that in the list, and update the plan.";
+    const cards = search?.fixes.map((fix) => this.card(fix, applications, search.isPreliminary)) ?? [];
     return labeled(element("section", "panel find", head, note && element("p", "dim", note), ...cards), "Fixes");
   }
 
   /**
    * @param {Fix} fix
    * @param {Application[]} applications
+   * @param {boolean} isPreliminary
    */
-  card(fix, applications) {
+  card(fix, applications, isPreliminary) {
     const { apply } = this;
     const remaining = failingNames(fix.applications);
     const toggle = () => {
@@ -88,10 +93,13 @@ export class Proposals {
       const accept = button("action primary", () => apply(fix), "Apply");
       actions.append(labeled(accept, `Apply: ${fix.summary}`));
     }
-    const tally = `Applications that miss a target: ${failingNames(applications).length} → ${remaining.length}`;
+    const failing = failingNames(applications).length;
+    let tally = `Applications that miss a target: ${failing} → ${remaining.length}`;
+    if (failing === remaining.length) tally = `Missed targets: ${misses(applications)} → ${misses(fix.applications)}`;
     const card = element("div", "fix", element("b", "", fix.summary));
     if (fix.is_requirement) card.append(element("p", "caveat", "Requirement, not tested"));
-    card.append(element("p", "verified", tally));
+    if (isPreliminary) card.append(element("p", "caveat", "Preliminary, not verified yet"));
+    card.append(element("p", isPreliminary ? "dim" : "verified", tally));
     if (remaining.length > 0) card.append(element("p", "dim remaining", `Remaining: ${remaining.join(", ")}`));
     const checks = [`Cost: ${fix.cost}`, ...fix.caveats.map((text) => `Check: ${text}`)];
     const details = element("details", "dim", element("summary", "", "Cost and assumptions"));
@@ -102,6 +110,32 @@ export class Proposals {
 }
 
 /** @param {Application[]} applications */
+function misses(applications) {
+  return applications.flatMap(({ rto, rpo }) => [rto, rpo]).filter((one) => one?.verdict === "missed").length;
+}
+
+/** @param {Application[]} applications */
 function failingNames(applications) {
   return applications.filter(({ verdict }) => verdict === "missed").map(({ name }) => name);
+}
+
+/**
+ * For an application, one for each target that it misses. For the whole plan, the candidates and then their confirmation.
+ * @param {Application} [application]
+ * @returns {Record<string, string>[]}
+ */
+function queries(application) {
+  if (!application) return [{ scope: "candidates" }, { scope: "applications" }];
+  const missed = [application.rto, application.rpo].flatMap((one) => (one?.verdict === "missed" ? one : []));
+  return missed.map(({ objective }) => ({ objective }));
+}
+
+/**
+ * A change that can simply be made goes before a time that has yet to be achieved.
+ * @param {Fix} a
+ * @param {Fix} b
+ */
+function byMerit(a, b) {
+  const late = failingNames(a.applications).length - failingNames(b.applications).length;
+  return Number(a.is_requirement) - Number(b.is_requirement) || late;
 }

@@ -8,6 +8,7 @@ import { button, element, labeled } from "./dom.js";
  * @typedef {object} TableState
  * @property {Application[]} applications
  * @property {Application[]} [preview] The same after a fix.
+ * @property {boolean} isPreliminary
  * @property {string} selected
  * @property {string} order The heading of the column by which the rows are sorted.
  * @property {((application: string, field: Field) => HTMLElement | undefined) | undefined} cell None without an editor.
@@ -57,7 +58,10 @@ export function applicationTable(state) {
  * @param {Application} application
  * @param {TableState} state
  */
-function applicationRow({ name, label, tier, verdict, word, rto, rpo, wait }, { preview, selected, cell, select }) {
+function applicationRow({ name, label, byline, tier, verdict, word, rto, rpo, wait }, state) {
+  const { preview, isPreliminary, selected, cell, select } = state;
+  // The conditions of a verdict are not known yet.
+  const status = isPreliminary && verdict !== "untested" ? word?.replace(/\*?$/, "?") : word;
   const fixed = preview?.find((other) => other.name === name);
   /** @type {(field: Field, text?: string) => HTMLElement} */
   const input = (field, text = "") => element("td", `input of-${field}`, cell?.(name, field) ?? text);
@@ -65,8 +69,8 @@ function applicationRow({ name, label, tier, verdict, word, rto, rpo, wait }, { 
   const row = element(
     "tr",
     "",
-    element("td", verdict ?? "dim", word ? element("span", "word", word) : "no target"),
-    element("td", "application", opener),
+    element("td", verdict ?? "dim", status ? element("span", "word", status) : "no target"),
+    element("td", "application", opener, byline && element("small", "dim byline", byline)),
     input("tier", String(tier ?? "")),
     ...(cell ? [input("protection"), input("work")] : []),
     input("rto", rto?.limit),
@@ -89,6 +93,7 @@ function applicationRow({ name, label, tier, verdict, word, rto, rpo, wait }, { 
  */
 function figureCell(measure, fixed) {
   const cell = element("td", "measured", element("span", measure?.verdict, measure?.result ?? ""));
+  if (measure?.has_failed_test) cell.append(element("small", "missed", "failed its test"));
   if (fixed && fixed.result !== measure?.result) cell.append(element("small", fixed.verdict, `○ ${fixed.result}`));
   return cell;
 }
