@@ -184,7 +184,17 @@ fn pages() -> Vec<PathBuf> {
     let manual = ["docs", "docs/methods", "docs/reference", "benches", "scenarios", "tests", "src", "src/hadr", ".ci"]
         .into_iter()
         .flat_map(|directory| files(directory, ".md"));
-    manual.chain(["README.md".into(), "CONTRIBUTING.md".into()]).collect()
+    let with_readme = [
+        "src/results/failure/replay",
+        "src/sim/storage",
+        "src/study/annual",
+        "tests/fit",
+        "tests/fixtures/answers",
+        "tests/fixtures/lab",
+        "tests/fixtures/measured",
+    ];
+    let readmes = with_readme.map(|directory| Path::new(directory).join("README.md"));
+    manual.chain(readmes).chain(["README.md".into(), "CONTRIBUTING.md".into()]).collect()
 }
 
 fn file_name(path: &Path) -> String {
