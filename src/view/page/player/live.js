@@ -123,8 +123,13 @@ export class LiveHost {
     this.lost = "";
     this.showStatus();
     if (status.version === 0) return;
-    if (status.version !== earlier?.version) this.refresh().then(() => this.loadControls());
-    else if (status.finished !== earlier.finished) this.loadStudy();
+    if (status.version !== earlier?.version) {
+      // The replay of the new text can arrive before its line numbers.
+      this.updateCards(() => this.pools.lines.clear());
+      this.refresh().then(() => this.loadControls());
+    } else if (status.finished !== earlier.finished) {
+      this.loadStudy();
+    }
   }
 
   /** @param {number} index */
