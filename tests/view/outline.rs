@@ -2,6 +2,7 @@
 
 use super::company;
 use crate::support::{MustReplace, assert_omits, assert_says, hadr_in, read_text, temp_dir};
+use hadr::results::Metric;
 use hadr::view;
 use std::fs;
 
@@ -262,4 +263,24 @@ fn a_large_report_keeps_its_sections_in_a_pull_request_comment() {
     let parts = read_markdown(&markdown).parts;
     assert_eq!(sections(&parts), ["Availability", "Failures", "Sources and assumptions", "Appendix"]);
     assert_eq!(markdown.matches("<details>").count(), markdown.matches("</details>").count());
+}
+
+#[test]
+fn failures_share_a_panel_only_if_their_recovery_times_are_within_a_fifth() {
+    let report = company(100);
+    let recovery_time = |when: &String| {
+        let rows = report.rows.iter().filter(|row| row.when == *when && row.metric == Metric::TimeToRecover);
+        rows.map(|row| row.value).fold(0.0, f64::max)
+    };
+    let page = view::page(&report);
+    let mut largest_panel = 0;
+    for input in page.split("name=\"failure\" id=").skip(1) {
+        let (_, value) = input.split_once("value=\"").unwrap();
+        let (value, _) = value.split_once('"').unwrap();
+        let failures: Vec<String> = serde_json::from_str(&value.replace("&quot;", "\"")).unwrap();
+        let shortest = failures.iter().map(recovery_time).fold(f64::INFINITY, f64::min);
+        assert!(failures.iter().all(|when| recovery_time(when) <= 1.2 * shortest), "{failures:?}");
+        largest_panel = largest_panel.max(failures.len());
+    }
+    assert!(largest_panel > 1);
 }

@@ -1,35 +1,10 @@
-//! Groups failures to save rows. A row always has the name and the figures of one real failure.
+//! Groups and names items that are alike.
 
-use hadr_core::phrase::{cut_middle, length};
-use hadr_results::Kind;
-use hadr_results::effect::FailureSummary;
 use hadr_results::figure::amount::count;
 use std::collections::BTreeMap;
 
 /// Fewer places of one service are named one by one.
 pub const MANY_PLACES: usize = 3;
-
-/// A failure, followed by those that are no worse in any figure.
-#[derive(Clone, Debug)]
-pub struct Alike<'a>(pub Vec<FailureSummary<'a>>);
-
-/// Merges similar failures with a growing tolerance, until they fit `rows` or no more can be merged. Keeps their order.
-pub fn fold<'a>(summaries: &[FailureSummary<'a>], rows: usize) -> Vec<Alike<'a>> {
-    let mut groups: Vec<Vec<&FailureSummary>> = summaries.iter().map(|summary| vec![summary]).collect();
-    for factor in [1.01, 2.0, 10.0, f64::INFINITY] {
-        if groups.len() > rows {
-            groups = together(summaries, |first, summary| {
-                first.covers(summary, factor) && !is_named(first) && !is_named(summary)
-            });
-        }
-    }
-    groups.into_iter().map(|group| Alike(group.into_iter().cloned().collect())).collect()
-}
-
-/// A reader looks for an incident or a maintenance by the name that the scenario gives it.
-fn is_named(summary: &FailureSummary) -> bool {
-    summary.failure.kind == Kind::Incident && !summary.failure.is_sequence()
-}
 
 /// Adds each item to the first group whose first item it is like. The order stays.
 pub fn together<T>(items: impl IntoIterator<Item = T>, alike: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
@@ -64,19 +39,6 @@ pub fn fold_places(names: impl IntoIterator<Item = impl AsRef<str>>) -> Vec<Stri
         }
     }
     folded
-}
-
-impl Alike<'_> {
-    /// The failures that it stands for.
-    pub fn count(&self) -> u32 {
-        self.0.iter().map(|summary| summary.count).sum()
-    }
-
-    /// The group's name in at most `width` columns: `zone east-a and 2 like it`.
-    pub fn name(&self, width: usize) -> String {
-        let others = and_like_it("", self.count());
-        cut_middle(&self.0[0].label, width.saturating_sub(length(&others))) + &others
-    }
 }
 
 /// `web/1 and 3 like it`, for a name that stands for `all`.

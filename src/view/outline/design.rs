@@ -1,7 +1,7 @@
 //! The sections on the simulated design, which every study has.
 
 use crate::annual::{outages, sampling, year};
-use crate::failure::alike::{Alike, fold};
+use crate::failure::alike::{and_like_it, together};
 use crate::failure::timeline::{events, impact_sentence};
 use crate::failure::{backlog, deciding, disaster, effects, load};
 use crate::format::block::{Block, Detail, Panel, Picture, REST, omitted_parts};
@@ -10,11 +10,14 @@ use crate::objective::{findings, objectives};
 use crate::replay::captions;
 use crate::summary::assumed;
 use crate::topology::{self, scene::Scene};
+use hadr_core::phrase::{cut_middle, length};
 use hadr_results::Report;
-use hadr_results::effect::FailureSummary;
+use hadr_results::effect::{Class, FailureSummary};
+use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::replay::caption::Captions;
+use std::collections::BTreeMap;
 
-/// With more failures, similar ones share a row and a panel, except in the full text.
+/// With more failures, those that users cannot tell apart share a panel, except in the full text.
 const FAILURES: usize = 40;
 /// The most columns for the label of a panel.
 const LABEL: usize = 60;
@@ -53,7 +56,7 @@ pub(super) fn failures(report: &Report, summaries: &[FailureSummary], detail: De
 }
 
 /// A panel for each of `groups`, out of `total` failures. None without failures.
-pub(super) fn choice(report: &Report, groups: &[Alike], total: usize, detail: Detail) -> Option<Block> {
+pub(super) fn choice(report: &Report, groups: &[Vec<FailureSummary>], total: usize, detail: Detail) -> Option<Block> {
     let panels = groups.iter().map(|group| panel(report, group, detail)).collect();
     (total > 0).then_some(Block::Choice { panels, total })
 }
@@ -62,18 +65,38 @@ fn rows(detail: Detail) -> usize {
     if detail == Detail::FULL { usize::MAX } else { detail.rows(FAILURES).min(FAILURES) }
 }
 
-/// The failures of each panel. The one that decides comes first, as in the replay.
-pub(super) fn panels<'a>(report: &Report, summaries: &[FailureSummary<'a>], detail: Detail) -> Vec<Alike<'a>> {
+/// The failures of each panel, the worst first. The panel of the one that decides comes first, as in the replay.
+pub(super) fn panels<'a>(
+    report: &Report,
+    summaries: &[FailureSummary<'a>],
+    detail: Detail,
+) -> Vec<Vec<FailureSummary<'a>>> {
     let captions = report.replay().map(|replay| captions(report, &replay.recording));
     let deciding = captions.as_ref().and_then(Captions::deciding_failure);
     let decides = |summary: &FailureSummary| deciding == Some(&summary.failure.name);
-    let mut groups = fold(&stored(report, summaries), rows(detail));
-    if let Some(position) = groups.iter().position(|group| decides(&group.0[0])) {
+    let stored = stored(report, summaries);
+    let mut groups = if stored.len() > rows(detail) {
+        noticed_alike(stored)
+    } else {
+        stored.into_iter().map(|summary| vec![summary]).collect()
+    };
+    if let Some(position) = groups.iter().position(|group| decides(&group[0])) {
         groups[..=position].rotate_right(1);
     } else if let Some(summary) = summaries.iter().find(|summary| decides(summary)) {
-        groups.insert(0, Alike(vec![summary.clone()]));
+        groups.insert(0, vec![summary.clone()]);
     }
     groups
+}
+
+/// Groups failures by what users notice, as "If this fails" does. Unlike its rows, they can differ in who takes over.
+fn noticed_alike(summaries: Vec<FailureSummary>) -> Vec<Vec<FailureSummary>> {
+    let impacts = summaries.into_iter().map(|summary| (summary.impact(), summary));
+    let groups = together(impacts, |(first_impact, first), (impact, summary)| {
+        Class::of(first) == Class::of(summary)
+            && first.is_severe == summary.is_severe
+            && first_impact.accounts_for(impact)
+    });
+    groups.into_iter().map(|group| group.into_iter().map(|(_, summary)| summary).collect()).collect()
 }
 
 /// A large system does not store the state of every failure. The worst one always gets a panel.
@@ -91,8 +114,8 @@ fn stored<'a>(report: &Report, summaries: &[FailureSummary<'a>]) -> Vec<FailureS
     stored
 }
 
-fn panel(report: &Report, group: &Alike, detail: Detail) -> Panel {
-    let summary = &group.0[0];
+fn panel(report: &Report, group: &[FailureSummary], detail: Detail) -> Panel {
+    let summary = &group[0];
     let when = &summary.failure.name;
     let load = load::find(report, when).map(|redistribution| detail.shorten(load::table(report, redistribution)));
     let mut blocks = vec![Block::Heading(impact_sentence(report, summary))];
@@ -100,8 +123,18 @@ fn panel(report: &Report, group: &Alike, detail: Detail) -> Panel {
     blocks.extend(load.map(|table| Block::chart(Picture::Load(when.clone()), [table])));
     blocks.extend(events(report, when, true).map(|table| Block::Table(detail.shorten(table))));
     blocks.push(Block::Chart(Picture::Topology(Some(when.clone())), Vec::new()));
-    let failures = group.0.iter().map(|member| member.failure.name.clone()).collect();
-    Panel { label: group.name(LABEL), failures, is_severe: summary.is_severe, blocks }
+    let failures = group.iter().map(|member| member.failure.name.clone()).collect();
+    Panel { label: label(group), failures, is_severe: summary.is_severe, blocks }
+}
+
+/// `zone east-a and 2 like it`. The starts of one failure count once.
+fn label(group: &[FailureSummary]) -> String {
+    let mut counts = BTreeMap::new();
+    for summary in group {
+        counts.insert(FailureName(&summary.failure.name).usual(), summary.count);
+    }
+    let others = and_like_it("", counts.values().sum());
+    cut_middle(&group[0].label, LABEL.saturating_sub(length(&others))) + &others
 }
 
 pub(super) fn topology(report: &Report, detail: Detail) -> Vec<Block> {

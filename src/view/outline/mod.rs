@@ -105,7 +105,7 @@ impl Outline {
             for section in outline.sections.iter_mut().filter(has_long_tables) {
                 appendix::take_long_tables(&mut section.blocks, &mut long_tables);
             }
-            let shown = panels.iter().map(|group| &*group.0[0].failure.name).collect_tree();
+            let shown = panels.iter().map(|group| &*group[0].failure.name).collect_tree();
             appendix.splice(..0, appendix::folded("Long tables", long_tables));
             appendix.extend(appendix::of_failures(report, &shown, detail));
         }
