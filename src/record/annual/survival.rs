@@ -3,6 +3,7 @@
 //! A year exceeds a threshold at one moment, and takes the weight of that moment. The weighted number of such
 //! crossings per year is an unbiased estimate of the probability of exceeding the threshold.
 
+use hadr_core::seconds::YEAR;
 use hadr_core::sorted::SortedMap;
 use hadr_results::figure::spread::proportion_interval;
 
@@ -115,7 +116,9 @@ impl Survival {
                 upper.get_or_insert(bin.center() * (1.0 + Bin::HALF_WIDTH));
             }
         }
-        (estimate.unwrap_or(0.0), lower.zip(upper))
+        // The last bin reaches beyond a year, which no downtime does.
+        let within_year = |seconds: f64| seconds.min(YEAR);
+        (within_year(estimate.unwrap_or(0.0)), lower.zip(upper.map(within_year)))
     }
 }
 
@@ -145,5 +148,19 @@ mod tests {
         ] {
             assert!((found / exact - 1.0).abs() < 1.0 / 64.0, "{found} for {exact}");
         }
+    }
+
+    #[test]
+    fn no_quantile_exceeds_a_year() {
+        let mut survival = Survival::default();
+        for _ in 0..1000 {
+            let mut crossings = Crossings::default();
+            crossings.add(0.0, YEAR, 1.0);
+            survival.add(crossings, 1.0);
+        }
+        let (median, interval) = survival.quantile(0.5);
+        let (low, high) = interval.unwrap();
+        assert!(0.98 * YEAR < low && low <= median && median <= high, "{low} {median} {high}");
+        assert_eq!(high, YEAR);
     }
 }
