@@ -61,6 +61,16 @@ fn a_restore_brings_the_data_to_the_standby() {
     assert_eq!(figure(&report, "it", "db", Metric::DataLost), 10.0 * HOUR);
 }
 
+/// The first site is rebuilt after 8 h: during the promotion, at the end of the restore, or long before it.
+#[test]
+fn a_rebuilt_site_does_not_interrupt_the_promotion_after_a_restore() {
+    let text = PAIR.must_replace("outage: prod", "destroy: prod");
+    for minutes in [475.0, 480.0, 960.0] {
+        let report = run(&text, &[&format!("services.db.restore.duration={minutes} min")]);
+        assert_back_after(&report, (minutes + 10.0) * MINUTE);
+    }
+}
+
 #[test]
 fn restored_data_does_not_return_to_the_rebuilt_site() {
     let text =
