@@ -1,6 +1,6 @@
 //! A standby in another site has only the data that replication or a restore brings. Where hadr assumes it, it warns.
 
-use crate::support::{MustReplace, Tolerance, assert_near, assert_says, figure, read, run_mean_times};
+use crate::support::{MustReplace, Tolerance, assert_near, assert_omits, assert_says, figure, read, run_mean_times};
 use hadr::Report;
 use hadr::results::Metric;
 
@@ -69,6 +69,17 @@ fn a_rebuilt_site_does_not_interrupt_the_promotion_after_a_restore() {
         let report = run(&text, &[&format!("services.db.restore.duration={minutes} min")]);
         assert_back_after(&report, (minutes + 10.0) * MINUTE);
     }
+}
+
+#[test]
+fn a_rebuilt_site_calls_for_no_restore_while_a_replica_is_promoted() {
+    let text = PAIR.must_replace("outage: prod, for: 8 h", "destroy: prod, for: 5 min");
+    let report = run(&text, &["services.db.failover.replication=asynchronous"]);
+    assert_back_after(&report, 10.0 * MINUTE);
+    let timeline = report.timelines.iter().find(|timeline| timeline.when == "it").expect("a timeline");
+    let events = format!("{timeline:?}");
+    assert_says(&events, &["db/2 is primary"]);
+    assert_omits(&events, &["restoring", "restored from"]);
 }
 
 #[test]

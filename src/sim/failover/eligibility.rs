@@ -196,8 +196,8 @@ impl PartitionView<'_> {
     /// failover and no operator would force one.
     fn may_be_restored(self, node: NodeId, environment: &dyn Environment) -> Result<(), Blocker> {
         require((self.holders() | self.spec.promotable).contains(node), Blocker::NotPromotable)?;
-        // Without replication, a restore elsewhere would take the data away from the node that is about to serve it.
-        require(!self.spec.rules.keeps_data_in_one_site || self.promoting().is_empty(), Blocker::Intact)?;
+        // A node is about to serve the data. Without replication, a restore elsewhere would even take it away.
+        require(!self.promoting().intersects(self.started()), Blocker::Intact)?;
         if !self.has_data(node) {
             return Ok(());
         }
