@@ -16,6 +16,7 @@ mod fix_limits;
 mod fixes;
 mod hosts;
 mod latent_failures;
+mod listed_services;
 mod log_backups;
 mod named_failures;
 mod never_fails;
