@@ -1,9 +1,10 @@
 //! Full text, Markdown and HTML have the same headings, tables and words, for every command.
 
 use super::company;
-use crate::support::{MustReplace, assert_omits, assert_says, hadr_in, read_text, temp_dir};
+use crate::support::{MustReplace, assert_omits, assert_says, hadr_in, model, read_text, temp_dir};
 use hadr::results::Metric;
-use hadr::view;
+use hadr::{Report, Study, view};
+use std::collections::BTreeSet;
 use std::fs;
 
 const SHOP: &str = "
@@ -265,6 +266,39 @@ fn a_large_report_keeps_its_sections_in_a_pull_request_comment() {
     assert_eq!(markdown.matches("<details>").count(), markdown.matches("</details>").count());
 }
 
+/// The names of the failures in each panel of the page.
+fn panels(report: &Report) -> Vec<Vec<String>> {
+    let mut all = Vec::new();
+    for input in view::page(report).split("name=\"failure\" id=").skip(1) {
+        let (_, value) = input.split_once("value=\"").unwrap();
+        let (value, _) = value.split_once('"').unwrap();
+        all.push(serde_json::from_str(&value.replace("&quot;", "\"")).unwrap());
+    }
+    all
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_pass_shares_no_panel_with_a_miss() {
+    let mut text = "hadr: 1\nobjectives: {back: {rto: 6 min, after: instance}}\nservices:\n".to_owned();
+    let mut users = "users:\n".to_owned();
+    for number in 0..22 {
+        let (name, minutes) = if number % 2 == 0 { ("quick", 5) } else { ("slow", 6) };
+        text += &format!("  {name}{number}: {{instances: 2, failover: {{like: patroni, promotion: {minutes} min}}}}\n");
+        users += &format!("  u{number}: {{count: 100, enter: {name}{number}}}\n");
+    }
+    let report = Study::new(&model(&(text + &users))).without_annual_estimate().run().expect("a report");
+    let mut panels = panels(&report);
+    let shown: Vec<String> = panels.concat();
+    assert_eq!(shown.len(), BTreeSet::from_iter(&shown).len(), "{shown:?}");
+    panels.retain(|failures| failures[0].starts_with("leader"));
+    assert_eq!(panels.concat().len(), 22, "{panels:?}");
+    assert!(panels.len() <= 3, "{panels:?}");
+    for failures in panels {
+        assert!(failures.iter().all(|name| name.contains("slow") == failures[0].contains("slow")), "{failures:?}");
+    }
+}
+
 #[test]
 fn failures_share_a_panel_only_if_their_recovery_times_are_within_a_fifth() {
     let report = company(100);
@@ -272,12 +306,8 @@ fn failures_share_a_panel_only_if_their_recovery_times_are_within_a_fifth() {
         let rows = report.rows.iter().filter(|row| row.when == *when && row.metric == Metric::TimeToRecover);
         rows.map(|row| row.value).fold(0.0, f64::max)
     };
-    let page = view::page(&report);
     let mut largest_panel = 0;
-    for input in page.split("name=\"failure\" id=").skip(1) {
-        let (_, value) = input.split_once("value=\"").unwrap();
-        let (value, _) = value.split_once('"').unwrap();
-        let failures: Vec<String> = serde_json::from_str(&value.replace("&quot;", "\"")).unwrap();
+    for failures in panels(&report) {
         let shortest = failures.iter().map(recovery_time).fold(f64::INFINITY, f64::min);
         assert!(failures.iter().all(|when| recovery_time(when) <= 1.2 * shortest), "{failures:?}");
         largest_panel = largest_panel.max(failures.len());

@@ -11,10 +11,10 @@ use crate::replay::captions;
 use crate::summary::assumed;
 use crate::topology::{self, scene::Scene};
 use hadr_core::phrase::{cut_middle, length};
-use hadr_results::Report;
 use hadr_results::effect::{Class, FailureSummary};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::replay::caption::Captions;
+use hadr_results::{Held, Report};
 use std::collections::BTreeMap;
 
 /// With more failures, those that users cannot tell apart share a panel, except in the full text.
@@ -76,27 +76,37 @@ pub(super) fn panels<'a>(
     let decides = |summary: &FailureSummary| deciding == Some(&summary.failure.name);
     let stored = stored(report, summaries);
     let mut groups = if stored.len() > rows(detail) {
-        noticed_alike(stored)
+        noticed_alike(report, stored)
     } else {
         stored.into_iter().map(|summary| vec![summary]).collect()
     };
     if let Some(position) = groups.iter().position(|group| decides(&group[0])) {
         groups[..=position].rotate_right(1);
     } else if let Some(summary) = summaries.iter().find(|summary| decides(summary)) {
+        for group in &mut groups {
+            group.retain(|member| !decides(member));
+        }
         groups.insert(0, vec![summary.clone()]);
     }
     groups
 }
 
-/// Groups failures by what users notice, as "If this fails" does. Unlike its rows, they can differ in who takes over.
-fn noticed_alike(summaries: Vec<FailureSummary>) -> Vec<Vec<FailureSummary>> {
-    let impacts = summaries.into_iter().map(|summary| (summary.impact(), summary));
-    let groups = together(impacts, |(first_impact, first), (impact, summary)| {
+/// Groups failures by what users notice, as "If this fails" does, and by the objectives that they do not meet. Unlike
+/// the failures of a row, they can differ in who takes over.
+fn noticed_alike<'a>(report: &Report, summaries: Vec<FailureSummary<'a>>) -> Vec<Vec<FailureSummary<'a>>> {
+    let judgments = effects::judged::by_failure(report);
+    let unmet = |summary: &FailureSummary| {
+        let judged = judgments.get(&*summary.failure.name).into_iter().flatten();
+        Vec::from_iter(judged.filter(|one| one.verdict != Held::Met).map(|one| (&one.objective.name, one.verdict)))
+    };
+    let described = summaries.into_iter().map(|summary| (summary.impact(), unmet(&summary), summary));
+    let groups = together(described, |(first_impact, first_unmet, first), (impact, unmet, summary)| {
         Class::of(first) == Class::of(summary)
             && first.is_severe == summary.is_severe
+            && first_unmet == unmet
             && first_impact.accounts_for(impact)
     });
-    groups.into_iter().map(|group| group.into_iter().map(|(_, summary)| summary).collect()).collect()
+    groups.into_iter().map(|group| group.into_iter().map(|(_, _, summary)| summary).collect()).collect()
 }
 
 /// A large system does not store the state of every failure. The worst one always gets a panel.
