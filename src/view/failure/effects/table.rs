@@ -9,13 +9,13 @@ use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::phrase::{plural, some_of};
 use hadr_core::value::Moment;
-use hadr_results::Report;
 use hadr_results::effect::{Failback, FailureSummary, summarize_failures};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label::usual_start;
 use hadr_results::figure::amount::{reads_longer, time};
 use hadr_results::figure::frequency::how_often_briefly;
 use hadr_results::objective::note::{Note, only_site_outage};
+use hadr_results::{Kind, Loss, Report};
 
 /// Further failures without impact are only counted.
 const NAMED: usize = 5;
@@ -95,13 +95,11 @@ pub(crate) fn method(report: &Report) -> String {
         return format!("Times are those of random trial {trial}");
     }
     let mut starts = report.losses.iter().filter_map(|failure| usual_start(report, &failure.name));
-    match starts.next() {
-        None => "Times are means".into(),
-        Some(first) if starts.all(|start| start == first) => {
-            format!("Times are means, for a failure at {} unless stated", Moment(first).time_of_week())
-        }
-        Some(_) => "Times are means, for a failure at peak demand unless stated".into(),
-    }
+    let Some(first) = starts.next() else { return "Times are means".into() };
+    let start = if starts.all(|start| start == first) { Moment(first).time_of_week() } else { "peak demand".into() };
+    let is_incident = |failure: &Loss| failure.kind == Kind::Incident && !failure.is_sequence();
+    let exception = if report.losses.iter().any(is_incident) { " or scripted" } else { "" };
+    format!("Times are means, for a failure at {start} unless stated{exception}")
 }
 
 /// A row for each of `summaries`, with any failback, the longest outage of any trial, and what prevents a recovery.
