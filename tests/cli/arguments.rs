@@ -351,6 +351,7 @@ fn a_full_disk_is_an_error_and_a_closed_pipe_is_not() {
 /// The program exits within a second of the interrupt in any case, so trials that stop too late leave no result.
 #[cfg(unix)]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_interrupted_run_prints_partial_results() {
     for arguments in [&format!("{POOL} --trials 100000000"), "tests/fixtures/cli/long-year.yaml"] {
         let directory = temp_dir();

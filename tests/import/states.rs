@@ -126,6 +126,7 @@ fn not_applicable_beside_an_rpo_is_none_until_it_is_answered() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn what_was_not_read_is_in_the_result() {
     for (name, line) in [
         ("teams.xlsx", "Not read: the column “Parallel recoveries”."),

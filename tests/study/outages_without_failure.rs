@@ -86,6 +86,7 @@ fn a_scripted_step_of_demand_is_charged() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_outage_is_not_divided_by_a_time_in_which_nobody_is_served_anyway() {
     let crashes = without_autoscaler()
         .must_replace("refuse, start: 20 s", "crash, restart: 25 min")

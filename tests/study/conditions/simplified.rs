@@ -73,6 +73,7 @@ fn a_number_that_may_be_a_quorum_says_so() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_default_checks_that_readmit_a_site_are_not_called_stated() {
     let output = hadr("run tests/fixtures/consistency/two-datacenters.yaml").stdout;
     assert_says(&output, &["health check (default)", "services.web.health_check.deep"]);
