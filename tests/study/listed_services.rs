@@ -1,6 +1,6 @@
-//! Each service that an objective names is judged at its own worst start, whatever happens to the others.
+//! Each service that an objective names is judged at its own worst start of a single failure.
 
-use crate::support::{Tolerance, assert_near, model};
+use crate::support::{MustReplace, Tolerance, assert_near, model};
 use hadr::Study;
 use hadr::results::Held;
 
@@ -36,4 +36,19 @@ fn a_service_without_a_backup_hides_no_miss_of_the_others() {
             assert_eq!(figure.verdict, Held::Missed, "{name}: {}", figure.service);
         }
     }
+}
+
+/// The verdict on the recovery of `erp`.
+fn verdict_of_erp(text: &str) -> Held {
+    let report = Study::new(&model(text)).without_annual_estimate().run().expect("a report");
+    let objective = report.objectives.iter().find(|objective| objective.name == "back").expect("an objective");
+    report.service_figures(objective).iter().find(|figure| figure.service == "erp").expect("a figure").verdict
+}
+
+/// From Friday 17:00, the mean is 67 h, and a quarter of all restores end after 68 h.
+#[test]
+fn a_service_has_random_trials_at_its_worst_start() {
+    let text = ESTATE.must_replace("duration: 2 h", "duration: {uniform: [1 h, 5 h]}");
+    assert_eq!(verdict_of_erp(&text.must_replace("rto: 65 h", "rto: 68 h")), Held::Missed);
+    assert_eq!(verdict_of_erp(&text.must_replace("rto: 65 h", "rto: 70 h")), Held::Met);
 }

@@ -17,7 +17,7 @@ use hadr_results::failure::replay::caption::Captions;
 use hadr_results::{Held, Report};
 use std::collections::BTreeMap;
 
-/// With more failures, those that users cannot tell apart share a panel, except in the full text.
+/// With more failures, those with similar outages share a panel, except in the full text.
 const FAILURES: usize = 40;
 /// The most columns for the label of a panel.
 const LABEL: usize = 60;

@@ -1,0 +1,48 @@
+//! The worst starts of the services in the list of an RTO or an RPO.
+//!
+//! The value of such an objective is that of its worst service, which hides how the others depend on the start. Their
+//! values are read from the trials with mean times that the search runs anyway.
+
+use super::start_value::{Start, StartValue, worst_start};
+use crate::failures::case::Case;
+use crate::search::refine::exceeds;
+use crate::trial::failure_study::FailureStudy;
+use hadr_record::TrialRecord;
+use hadr_sim::Deviation;
+use std::collections::BTreeMap;
+
+#[derive(Default)]
+pub(super) struct ServiceValues {
+    /// By objective, and by the position of a service in its list.
+    values: BTreeMap<(usize, usize), Vec<StartValue>>,
+}
+
+impl ServiceValues {
+    /// Takes only the trials of a single failure or an incident with mean times.
+    pub fn add(&mut self, case: &Case, record: &TrialRecord, study: &FailureStudy) {
+        if case.deviation != Deviation::default() || case.disruption.is_sequence() {
+            return;
+        }
+        let start = Start { at: case.at, phase: case.phase };
+        for (objective, goal) in study.context.goals.iter().enumerate() {
+            let has_services = goal.has_list() && (goal.limits_recovery() || goal.limits_data_loss());
+            if !has_services || study.objective_value(objective, case, record).is_none() {
+                continue;
+            }
+            for (service, value) in goal.measure_each(record, study.context.system).into_iter().enumerate() {
+                self.values.entry((objective, service)).or_default().push(StartValue { start, value });
+            }
+        }
+    }
+
+    /// Adds the worst start of each service, unless one of the `chosen` starts is as bad for it.
+    pub fn choose(&self, chosen: &mut Vec<Start>) {
+        for values in self.values.values() {
+            let judged = values.iter().filter(|tried| chosen.contains(&tried.start));
+            let reached = judged.map(|tried| tried.value).fold(0.0, f64::max);
+            if let Some(worst) = worst_start(values).filter(|worst| exceeds(worst.value, reached)) {
+                chosen.push(worst.start);
+            }
+        }
+    }
+}
