@@ -5,3 +5,4 @@ mod data;
 mod reasons;
 mod replay;
 mod spread;
+mod stages;

@@ -6,6 +6,7 @@ use crate::support::{assert_omits, assert_says, read, run_failures, run_mean_tim
 use hadr::results::Report;
 use hadr::study::Asked;
 use hadr::view::{self, chart, chart::Format};
+use serde_json::json;
 
 /// Users move to the west after 1 min. `web` and `api` go from 0 to 50 % there, and `db` to 125 %.
 const TIERS: &str = "
@@ -44,6 +45,24 @@ fn overloaded_pools_come_first_and_equal_curves_are_one() {
         let (_, table) = text.split_once("  servers up  ").expect(&text);
         assert!(super::line(table, "@").starts_with("  db@west"), "{text}");
     }
+}
+
+/// There are colors for seven phases and the rest, so those of 1, 2 and 3 s share the last.
+#[test]
+fn the_shortest_of_many_phases_share_an_entry() {
+    let mut phases = Vec::new();
+    let mut from = 0.0;
+    for (seconds, name) in (1..).map(f64::from).zip("a b c d e f g h i j".split(' ')) {
+        phases.push(json!({"reason": name, "from": from, "to": from + seconds}));
+        from += seconds;
+    }
+    let study = report(&[]);
+    let mut load = study.redistribution.iter().find(|load| load.when == "site east").expect("a failure").clone();
+    load.phases = serde_json::from_value(phases.into()).expect("phases");
+    // A new report has no critical path, which would take the place of these phases.
+    let Report { losses, rows, courses, .. } = study;
+    let report = Report { losses, rows, courses, redistribution: vec![load], ..Report::default() };
+    assert_says(&timeline(&report).words(), &["other 6 s d 4 s e 5 s f 6 s g 7 s h 8 s i 9 s j 10 s"]);
 }
 
 #[test]

@@ -47,6 +47,16 @@ fn a_bar_is_to_scale_up_to_its_limit_and_longer_for_a_larger_miss() {
 }
 
 #[test]
+fn a_bar_grows_with_its_result_and_reaches_the_middle_at_the_limit() {
+    let mut report = mean_times(ERP);
+    for (share_of_limit, length) in [(0.0, 0.0), (0.5, 25.0), (1.0, 50.0), (2.0, 75.0), (f64::INFINITY, 100.0)] {
+        let rpo = report.objectives.iter_mut().find(|objective| objective.name == "writes").expect("an RPO");
+        rpo.value = share_of_limit * rpo.limit;
+        assert_eq!(bar(&report, "writes"), length);
+    }
+}
+
+#[test]
 fn a_caveat_stays_beside_its_verdict() {
     let markup = markup(&mean_times(&ERP.must_replace("rpo: 10 s", "rpo: 10 s, after: instance")));
     let row = markup.split("<li ").find(|row| row.contains("<b>writes</b>")).expect("a row");

@@ -38,13 +38,3 @@ pub(super) fn gauge(before: Option<f64>, share: Option<f64>) -> Markup {
 fn length(share: f64) -> f64 {
     if share <= 1.0 { share / 2.0 } else { 1.0 - 0.5 / share }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_bar_grows_with_its_result_and_reaches_the_middle_at_the_limit() {
-        assert_eq!([0.0, 0.5, 1.0, 2.0, f64::INFINITY].map(length), [0.0, 0.25, 0.5, 0.75, 1.0]);
-    }
-}

@@ -66,7 +66,7 @@ fn every_test_file_is_a_module() {
 /// Cargo builds no test program for a crate with `test = false`, so a unit test in it would silently never run.
 #[test]
 fn a_crate_without_a_test_program_has_no_unit_test() {
-    for member in ["results", "scenario"] {
+    for member in ["results", "scenario", "view"] {
         assert!(read_text(format!("src/{member}/Cargo.toml")).contains("\ntest = false"), "{member}");
         for file in rust_files(&format!("src/{member}")) {
             assert!(!read_text(&file).contains("#[test]"), "move the tests of {} to `tests/`", file.display());

@@ -100,20 +100,3 @@ impl<'a> Legend<'a> {
 fn total<'p, 'n: 'p>(phases: impl IntoIterator<Item = &'p Phase<'n>>) -> f64 {
     phases.into_iter().map(|phase| phase.to - phase.from).sum()
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_shortest_of_many_phases_share_an_entry() {
-        let mut phases = Vec::new();
-        let mut from = 0.0;
-        for (seconds, name) in (1..).map(f64::from).zip("a b c d e f g h i j".split(' ')) {
-            phases.push(Phase { name, from, to: from + seconds });
-            from += seconds;
-        }
-        let texts: Vec<String> = Legend::new(phases, 1000).entries().into_iter().map(|(text, _)| text).collect();
-        assert_eq!(texts, ["other 6 s", "d 4 s", "e 5 s", "f 6 s", "g 7 s", "h 8 s", "i 9 s", "j 10 s"]);
-    }
-}
