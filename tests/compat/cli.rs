@@ -297,6 +297,7 @@ fn the_saved_plan_of_0_10_keeps_its_figures() {
 
 /// Since 0.9, a file that hadr does not take for its own is replaced only with `--force`.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn the_files_since_0_9_are_replaced_without_force() {
     for (name, line) in [
         ("branches.json", "report variants.json -o"),

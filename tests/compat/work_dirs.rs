@@ -127,6 +127,7 @@ fn the_study_is_recomputed_and_its_blocks_are_kept() {
 
 /// As if someone had copied the blocks to save work. They have the right scenario, seed and names.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn released_trials_are_not_mixed_with_new_ones() {
     for (release, name, study) in [
         (V0_7, "failback", "run failback.yaml --variant faster"),

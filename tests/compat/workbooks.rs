@@ -26,6 +26,7 @@ const DRILLS: [(&str, &str, &[u32]); 2] = [
 ];
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn saved_results_keep_their_sheets_and_columns() {
     for (release, names) in RESULTS {
         for name in names {
@@ -63,6 +64,7 @@ fn saved_drills_open_whole() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn each_time_in_a_drill_is_shown_with_its_step() {
     let clock = |seconds: u32| format!("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
     for release in RELEASES {

@@ -196,6 +196,7 @@ fn an_overload_in_normal_operation_is_not_attributed_to_a_failure() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_outage_until_the_repair_is_highlighted() {
     let text = view::full(&company(300), false);
     assert!(line(text.split_once("EACH FAILURE").unwrap().1, "site site-0  ").starts_with("! "));

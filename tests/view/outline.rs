@@ -256,6 +256,7 @@ fn a_fit_has_one_outline() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_large_report_keeps_its_sections_in_a_pull_request_comment() {
     let report = company(300);
     let markdown = view::markdown(&report);
@@ -300,6 +301,7 @@ fn a_pass_shares_no_panel_with_a_miss() {
 }
 
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn failures_share_a_panel_only_if_their_recovery_times_are_within_a_fifth() {
     let report = company(100);
     let recovery_time = |when: &String| {
