@@ -1,6 +1,6 @@
 //! What the author of a table sees is read, or its cell is named. `formatted.py` shows what the workbooks hold.
 
-use super::support::{assert_entry, assert_warns, body, model, path, sheet, study, try_import, values, warns};
+use super::support::{assert_entry, assert_warns, body, doubts, model, path, sheet, study, try_import, values, warns};
 use crate::support::archive::{entry, with_entry};
 use crate::support::{MustReplace, assert_omits, assert_says};
 use hadr::import::{Imported, Options, import, import_with};
@@ -102,6 +102,47 @@ fn the_entries_of_a_workbook_may_have_backslashes() {
         target.raw_copy_file_rename(entry, name).unwrap();
     }
     assert_eq!(read(target.finish().unwrap().get_ref(), "Corrected").unwrap(), read(&book, "Corrected").unwrap());
+}
+
+#[test]
+fn a_filter_accounts_for_hidden_rows_only_if_it_selects_some() {
+    const TABLE: &str = "xl/tables/table1.xml";
+    const SHEET: &str = "xl/worksheets/sheet1.xml";
+    const CRITERION: &str = r#"<filters><filter val="0"/><filter val="1"/><filter val="2"/></filters>"#;
+    let varied = |book: &[u8], name, old: &str, new: &str| {
+        with_entry(book, name, entry(book, name).must_replace(old, new).as_bytes())
+    };
+    let has_hidden_rows = |book: &[u8]| warns(&read(book, "1").unwrap(), "rows are hidden, but");
+    let book = bytes("filtered-table.xlsx");
+    assert_eq!(doubts(&read(&book, "1").unwrap()), [""; 0]);
+    for target in ["../tables/table1.xml", "/xl/tables/table1.xml", "./../../xl/tables/table1.xml"] {
+        let moved = varied(&book, "xl/worksheets/_rels/sheet1.xml.rels", "../tables/table1.xml", target);
+        assert!(!has_hidden_rows(&moved), "{target}");
+    }
+    for criterion in [r#"<filters blank="1"/>"#, r#"<top10 val="3"/>"#] {
+        assert!(!has_hidden_rows(&varied(&book, TABLE, CRITERION, criterion)), "{criterion}");
+    }
+
+    let with_button = varied(&book, TABLE, &format!(">{CRITERION}"), r#" hiddenButton="1">"#);
+    assert!(has_hidden_rows(&with_button));
+    let filter = format!(r#"<autoFilter ref="A1:H6"><filterColumn colId="1">{CRITERION}</filterColumn></autoFilter>"#);
+    let view = format!("</sheetData><customSheetViews><customSheetView>{filter}</customSheetView></customSheetViews>");
+    assert!(has_hidden_rows(&varied(&with_button, SHEET, "</sheetData>", &view)));
+    assert!(!has_hidden_rows(&varied(&with_button, SHEET, "</sheetData>", &format!("</sheetData>{filter}"))));
+}
+
+#[test]
+fn a_comment_or_a_stamp_above_the_header_is_no_title() {
+    for line in ["# Exported: 2016-12-17", "# from the CMDB", "Exported: 17.12.2016 10:30"] {
+        assert_says(&sheet(&format!("{line}\n{PLAIN}")).scenario, &["title: Recovery of applications", line]);
+        assert_says(&sheet(&format!("{line}\nDR plan: 2027\n{PLAIN}")).scenario, &["title: \"DR plan: 2027\""]);
+    }
+}
+
+#[test]
+fn an_empty_column_of_names_is_named() {
+    let error = try_import(&["Application,Title,RTO\n,erp,4 h\n,crm,8 h"], &[]).unwrap_err();
+    assert_says(&error, &["no row has a name under `Application`", "--column name=NAME"]);
 }
 
 #[test]

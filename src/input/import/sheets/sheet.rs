@@ -13,7 +13,9 @@ use super::vocabulary::names::NameWord;
 use crate::cells::date_words::is_total_label;
 use crate::cells::headings::{position, words};
 use crate::import::warnings::Warnings;
-use crate::tabular::{CHECKSUM_COLUMN, Candidate, File, Score, cell, find_header, has_digit, without_header};
+use crate::tabular::{
+    CHECKSUM_COLUMN, Candidate, File, Score, cell, count_numbers, find_header, has_digit, without_header,
+};
 use csv::StringRecord;
 use hadr_core::phrase::{instead, quote};
 use hadr_core::spelling::folded;
@@ -211,6 +213,7 @@ impl<'t> Sheet<'t> {
         let table = Self::new(file, names, layout.header, columns, Vec::new(), layout.separator);
         let mut sheet = Self { has_header: layout.has_header(), questions, ..table };
         let mut has_ended = false;
+        let mut has_rows = false;
         // A total may count the names in their column.
         let mut lines_of_totals = BTreeSet::new();
         layout.rows(file, 0, &mut |cells, at| {
@@ -253,14 +256,15 @@ impl<'t> Sheet<'t> {
                 sheet.leave_unread(cells);
             } else if at < layout.header {
                 let filled: BTreeSet<&str> = texts().filter(|text| !text.is_empty()).collect();
-                if sheet.caption.is_none() && filled.len() == 1 {
-                    sheet.caption = filled.first().map(|text| text.trim_start_matches(['#', ' ']).into());
+                if sheet.caption.is_none() && filled.len() == 1 && filled.iter().all(|text| is_title(text)) {
+                    sheet.caption = filled.first().map(|text| (*text).into());
                 } else if !is_upper_half || is_header() {
                     sheet.leave_unread(cells);
                 }
                 warnings.add("lines above the header were left out", &file.locate(at));
             } else {
                 let row = Row::new(cells.clone(), at);
+                has_rows |= sheet.columns.iter().any(|(_, column)| !cell(cells, column).is_empty());
                 if file.is_sheet() && sheet.is_list() && sheet.is_total(&row) {
                     lines_of_totals.insert(file.line(at));
                 }
@@ -275,7 +279,13 @@ impl<'t> Sheet<'t> {
         file.check_formulas(layout.header, &with_values, &|line| lines.contains(&line))?;
         if sheet.rows.is_empty() {
             let place = file.locate(layout.header);
-            return Err(format!("{place}: no row follows this header: check that the export is complete").into());
+            let problem = match name.filter(|_| has_rows) {
+                Some(column) => {
+                    format!("no row has a name under {}: {}", quote(&sheet.header[column]), choices.hints.fill_names)
+                }
+                None => "no row follows this header: check that the export is complete".into(),
+            };
+            return Err(format!("{place}: {problem}").into());
         }
         Ok(sheet)
     }
@@ -457,6 +467,13 @@ pub(super) fn row_text(cells: &StringRecord) -> Option<String> {
     let mut texts = Vec::from_iter(cells.iter().map(str::trim).filter(|text| !text.is_empty()));
     texts.dedup();
     (!texts.is_empty()).then(|| texts.join(" | "))
+}
+
+/// A comment is no title, and nor is a stamp such as `Exported: 2016-12-17`.
+fn is_title(text: &str) -> bool {
+    let is_stamp =
+        text.split_once(':').is_some_and(|(_, value)| is_number(value.trim_start()) && count_numbers(value) > 1);
+    !text.starts_with('#') && !is_stamp
 }
 
 fn is_number(text: &str) -> bool {

@@ -61,12 +61,14 @@ impl Package {
         let mut text = RichText::default();
         let mut is_shared = false;
         let mut shared = None;
+        // A custom view keeps a filter that is not applied.
+        let mut is_in_view = false;
         let path = self.sheets.get(sheet).ok_or(Problem::Damaged)?;
         // A range that is formatted as a table keeps its filter in a part of its own.
         let links = relationships(archive, path).unwrap_or_default();
         for table in links.iter().filter(|link| link.kind.ends_with("/table")) {
             _ = walk(archive, &table.path, &mut |node| {
-                formatting.is_filtered |= matches!(node, Node::Open("filterColumn", _));
+                formatting.is_filtered |= is_criterion(&node);
                 Ok(())
             });
         }
@@ -82,7 +84,9 @@ impl Package {
                         formatting.hidden_rows.add(at.0, at.0);
                     }
                 }
-                Node::Open("filterColumn", _) => formatting.is_filtered = true,
+                Node::Open("customSheetViews", _) => is_in_view = true,
+                Node::Close("customSheetViews") => is_in_view = false,
+                node if is_criterion(&node) => formatting.is_filtered |= !is_in_view,
                 Node::Close("row") => at.0 = at.0.saturating_add(1),
                 Node::Open("c", tag) => {
                     at = attribute(tag, "r").and_then(|name| position(&name)).unwrap_or(at);
@@ -145,12 +149,36 @@ fn relationships(archive: &mut Archive, path: &str) -> Result<Vec<Relationship>,
     walk(archive, &format!("{folder}_rels/{}.rels", &path[folder.len()..]), &mut |node| {
         if let Node::Open("Relationship", tag) = node {
             let [id, kind, target] = ["Id", "Type", "Target"].map(|name| attribute(tag, name).unwrap_or_default());
-            let path = target.strip_prefix('/').map_or_else(|| format!("{folder}{target}"), String::from);
-            all.push(Relationship { id, kind, path });
+            all.push(Relationship { id, kind, path: resolve(folder, &target) });
         }
         Ok(())
     })?;
     Ok(all)
+}
+
+/// The entry that the target of a relationship names, which is relative to a folder unless it begins with a slash.
+fn resolve(folder: &str, target: &str) -> String {
+    let start = if target.starts_with('/') { "" } else { folder };
+    let mut segments = Vec::new();
+    for segment in start.split('/').chain(target.split('/')) {
+        match segment {
+            "" | "." => {}
+            ".." => _ = segments.pop(),
+            name => segments.push(name),
+        }
+    }
+    segments.join("/")
+}
+
+/// Whether a part of a filter selects rows. A `filterColumn` without one only hides its button.
+fn is_criterion(node: &Node) -> bool {
+    const CRITERIA: [&str; 7] =
+        ["filter", "dateGroupItem", "customFilter", "dynamicFilter", "top10", "colorFilter", "iconFilter"];
+    match node {
+        Node::Open("filters", tag) => is_set(tag, "blank"),
+        Node::Open(name, _) => CRITERIA.contains(name),
+        _ => false,
+    }
 }
 
 /// With its last slash.
