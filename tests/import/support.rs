@@ -157,7 +157,7 @@ pub fn doubts(imported: &Imported) -> Vec<String> {
     let model = model(imported);
     assert_omits(&model.warnings().to_string(), &["marked as guessed"]);
     let names = |services: &[ServiceName]| Vec::from_iter(services.iter().map(|service| &*service.0)).join(", ");
-    model.design().scenario.doubts.iter().map(|(doubt, services)| format!("{}: {doubt}", names(services))).collect()
+    model.design().scenario.doubts.iter().map(|(text, doubt)| format!("{}: {text}", names(&doubt.of))).collect()
 }
 
 /// The open questions, each after the applications whose passes it holds back.

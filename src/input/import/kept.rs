@@ -10,11 +10,12 @@ use serde_json::json;
 const KEY: &str = "x-import";
 
 pub(super) fn write(draft: &mut Draft, options: &Options) {
-    let Options { sheets, columns, values, bandwidth, lost_site, .. } = options;
+    let Options { sheets, columns, values, bandwidth, lost_site, ignored, .. } = options;
     let choices = json!({
         "sheets": (!sheets.is_empty()).then_some(sheets),
         "columns": (!columns.is_empty()).then_some(columns),
         "values": (!values.is_empty()).then_some(values),
+        "ignored": (!ignored.is_empty()).then_some(ignored),
         "bandwidth": bandwidth,
         "lose": lost_site,
     });
@@ -51,6 +52,7 @@ pub fn add_kept_choices(options: &mut Options, name: &str, scenario: &[u8]) -> R
         Vec::from_iter(kept.get("values").items().iter().map(|one| (part(one, 0), part(one, 1), part(one, 2))));
     values.retain(|(role, value, _)| options.values.iter().all(|new| (&new.0, &new.1) != (role, value)));
     options.values.splice(..0, values);
+    options.ignored.extend(kept.get("ignored").items().iter().map(text));
     for (option, key) in [(&mut options.bandwidth, "bandwidth"), (&mut options.lost_site, "lose")] {
         *option = option.take().or(kept.get(key).scalar().map(String::from));
     }

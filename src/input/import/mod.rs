@@ -60,6 +60,8 @@ pub struct Options {
     pub values: Vec<(String, String, String)>,
     /// The primary site of a list of applications that the disaster destroys. By default, that of most rows.
     pub lost_site: Option<String>,
+    /// The names of unread columns and sheets that change no verdict. Any other is a question.
+    pub ignored: Vec<String>,
     /// The other arguments of the command line, such as `-o` and its file. A suggested command repeats them.
     pub other_arguments: Vec<String>,
     /// So many of the first `columns` are stored choices. If such a column is gone, that is no error.

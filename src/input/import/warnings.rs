@@ -12,8 +12,14 @@ pub(super) struct Warnings {
     positions: HashMap<Cow<'static, str>, usize>,
     /// The messages that a page has as questions.
     questions: BTreeSet<Cow<'static, str>>,
-    /// The titles of the sheets and tables that were not read.
-    pub unread_sheets: Vec<String>,
+    pub unread_sheets: Vec<UnreadSheet>,
+}
+
+/// A sheet of a workbook, or a table of a page.
+pub(super) struct UnreadSheet {
+    pub title: String,
+    /// A sample.
+    pub cells: Vec<String>,
 }
 
 impl Warnings {

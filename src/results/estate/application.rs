@@ -145,6 +145,11 @@ impl Application {
         is_stated || self.targets().any(|target| target.evidence.is_some())
     }
 
+    /// Whether it meets its targets only with a guess or a questioned cell.
+    pub fn is_unproven(&self) -> bool {
+        self.state == State::Amber && self.verdict == Some(Held::Met)
+    }
+
     pub fn is_late(&self) -> bool {
         self.rto.as_ref().is_some_and(|rto| rto.verdict == Held::Missed)
     }

@@ -5,7 +5,7 @@ use crate::objective::note::Note;
 use crate::{Held, Metric, Report, Verdict};
 use hadr_core::phrase::one_line;
 use hadr_core::spelling::folded;
-use hadr_scenario::model::LastTest;
+use hadr_scenario::model::{Doubted, LastTest};
 use hadr_scenario::{Design, Scenario, without_place};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,6 +38,12 @@ pub struct Declared {
     /// By the text of each doubt about a list: its services.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub doubts: BTreeMap<String, Vec<String>>,
+    /// By the text of a doubt: what it may change, so that a miss of it is not certain.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub doubted: BTreeMap<String, Vec<Doubted>>,
+    /// By the text of a doubt: the argument of `--value` that confirms it.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub doubted_values: BTreeMap<String, String>,
     /// What an import has not read, by its kind.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub unread: BTreeMap<String, Vec<String>>,
@@ -89,8 +95,12 @@ impl Declared {
         let scenario = &design.scenario;
         let mut declared =
             Self { unread: scenario.unread.clone(), longer_names: longer_names(scenario), ..Self::default() };
-        for (doubt, services) in &scenario.doubts {
-            declared.doubts.insert(doubt.clone(), services.iter().map(|service| service.0.clone()).collect());
+        for (text, doubt) in &scenario.doubts {
+            declared.doubts.insert(text.clone(), doubt.of.iter().map(|service| service.0.clone()).collect());
+            if !doubt.about.is_empty() {
+                declared.doubted.insert(text.clone(), doubt.about.clone());
+            }
+            declared.doubted_values.extend(doubt.value.clone().map(|value| (text.clone(), value)));
         }
         for (name, place) in &scenario.places {
             declared.site_titles.extend(place.title.as_ref().map(|title| (name.clone(), one_line(title))));

@@ -2,7 +2,7 @@
 
 use crate::objective::condition::{ConditionKind, DOUBTS, VerdictCondition};
 use crate::{Held, Metric, Report};
-use hadr_scenario::model::Objective;
+use hadr_scenario::model::{Doubt, Objective};
 use hadr_scenario::{Scenario, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,8 +19,8 @@ pub(super) fn add_conditions(report: &mut Report, scenario: &Scenario) {
         }
     }
     let mut reaches = Vec::new();
-    for (doubt, services) in &scenario.doubts {
-        let own = Vec::from_iter(services.iter().map(|service| without_place(&service.0)));
+    for (doubt, Doubt { of, .. }) in &scenario.doubts {
+        let own = Vec::from_iter(of.iter().map(|service| without_place(&service.0)));
         reaches.push((doubt, with_callers(own.clone(), &callers), own));
     }
     for number in 0..report.objectives.len() {

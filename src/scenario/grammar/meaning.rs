@@ -163,7 +163,7 @@ pub const TABLE: &[(&[&str], &[Trait])] = &[
        "horizon", "incidents", "links", "lognormal", "maintenance", "max_pair_trials", "mean", "median", "objectives",
        "p95", "people", "places", "precision", "question", "runbooks", "sampling", "seed", "services", "shape",
        "source", "sources", "spares", "study", "title", "trials", "triangular", "uniform", "users", "was", "weibull",
-       "what_if", "year", "doubts", "unmodeled", "unread"], &[]),
+       "what_if", "year", "doubts", "about", "value", "unmodeled", "unread"], &[]),
     // Without traits of their own: objectives and incidents.
     (&["accepts", "at", "at_least", "at_most", "availability", "below", "beyond", "confidence", "corrupt", "crash",
        "credits", "cut", "delay", "destroy", "during", "fail_back", "fail_over", "for", "hours", "judged", "kill",

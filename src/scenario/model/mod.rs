@@ -11,6 +11,7 @@ mod accepted;
 mod backlog;
 mod data_loss;
 mod detection;
+mod doubt;
 mod failover;
 mod failures;
 mod ignored;
@@ -35,6 +36,7 @@ pub use accepted::Accepted;
 pub use backlog::Backlog;
 pub use data_loss::{Corruption, DataLossCost, LossLimit, Lost, TotalLoss, WriteLoss};
 pub use detection::*;
+pub use doubt::{Doubt, Doubted};
 pub use failover::*;
 pub use failures::*;
 use hadr_core::value::{Law, WorkWindow};
@@ -99,12 +101,11 @@ pub struct Scenario {
     pub objectives: Map<Objective>,
     /// Simulation settings.
     pub study: Study,
-    /// Doubts about how a list of applications was read, each with the services that it concerns. Each is a condition of
-    /// their RTOs and RPOs, and of the RTOs of all that need them, until you remove it. One without services concerns
-    /// all, and is named below the headline.
+    /// The open questions on the cells of a list of applications, each under its text. Remove one once it is checked.
     #[serde(default)]
-    pub doubts: Map<Vec<ServiceName>>,
-    /// What an import has not read, by its kind, such as `columns`. Every view names it below its headline.
+    pub doubts: Map<Doubt>,
+    /// What an import has not read, by its kind. Its `columns` and `sheets` are one question on every application, until
+    /// you remove them.
     #[serde(default)]
     pub unread: Map<Vec<String>>,
     /// The `count` of each place that has one. `places` has its numbered sites instead.

@@ -36,7 +36,7 @@ const EXCLUDED: [(&[&str], &str); 17] = [
     (&["assumed_data.*", "assumed_backup.*", "assumed_restore.*", "assumed_failover.*", "assumed_users.*"], COPIED),
     (&["failover.takes"], "is divided among keys that are generated, before anything is simulated"),
     (&["*.accepts"], "changes no verdict; `study::conditions` generates it"),
-    (&["scenario.doubts", "scenario.unread"], "what an import says about its list, which changes no figure"),
+    (&["scenario.doubts", "doubt.*", "scenario.unread"], "what an import says about its list, which changes no figure"),
     (&["objective.commit_delay", "commit_delay.*"], "follows from the links, and covers no failure"),
     (&["service.unmodeled"], "raises an open question, and changes no figure"),
     (&["*.untested"], "leaves nothing to judge"),

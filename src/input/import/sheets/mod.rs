@@ -114,7 +114,7 @@ pub(super) fn import(
     review::add_warnings(&applications, bandwidth, choices.hints, &mut warnings);
     let order = order::Order::of(&applications, &mut warnings);
     let team_sizes = teams::sizes(sheets, &applications, &mut warnings);
-    let unread = unread::parts(sheets, choices, &warnings);
+    let unread = unread::Unread::of(sheets, choices, &warnings).entry(sheets, choices, &warnings);
     let titles = write::Titles { unread, list: titles::of_list(sheets), sites: geography.titles(sheets) };
     Ok(Imported {
         scenario: write::scenario(&applications, &order, &team_sizes, &titles, bandwidth, choices.options, &warnings),

@@ -7,6 +7,7 @@ use super::names::key;
 use super::roles::{Heading, Role};
 use super::sheet::{Header, Sheet};
 use super::suspects::Suspect;
+use super::unread;
 use crate::import::warnings::Warnings;
 use crate::tabular::{Document, File, Score, cell, find_header, has_suffix, titles};
 use hadr_core::phrase::{quote, some_of};
@@ -97,7 +98,7 @@ impl Search<'_> {
         for part in document.parts() {
             if !sheets.iter().any(|sheet| sheet.file.title() == part.title()) {
                 warnings.add(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
-                warnings.unread_sheets.push(part.title().into());
+                warnings.unread_sheets.push(unread::sheet(part));
             }
         }
         Ok(sheets)

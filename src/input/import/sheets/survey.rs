@@ -6,6 +6,7 @@ use super::search::{Search, forget_gone_columns};
 use super::sheet::Sheet;
 use super::sites::Geography;
 use super::tidy::tidy;
+use super::unread::Unread;
 use super::{applications, dependencies, meanings};
 use crate::import::Options;
 use crate::import::hints::PAGE;
@@ -48,7 +49,8 @@ pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
     let roles =
         ROLES.iter().map(|(role, word, label)| json!({"word": word, "label": label, "repeats": role.is_dependency() || *role == Role::Ignored, "meanings": meanings::usual(*role)}));
     let (values, names) = values(&lists, &choices);
-    json!({"tables": tables, "roles": Vec::from_iter(roles), "values": values, "names": names})
+    let unread = Unread::of(&lists, &choices, warnings);
+    json!({"tables": tables, "roles": Vec::from_iter(roles), "values": values, "names": names, "unread": unread})
 }
 
 /// Whether a file is a workbook, or a text with a list of applications.

@@ -1,34 +1,145 @@
-//! Lists what was not read, and asks about the unread columns that hold names or times. Their cells decide, so their
-//! language does not matter.
+//! Lists what was not read. The columns and sheets are one question, whatever they seem to hold, since `Ja` and `Nee`
+//! resemble nothing.
 
 use super::application::Application;
-use super::columns::Choices;
+use super::columns::{Choices, option_name};
 use super::dependencies;
 use super::names::key;
 use super::remarks::{is_none, is_unknown};
-use super::roles::{Role, has_topic};
+use super::roles::{Heading, Role, has_topic};
 use super::sheet::{Row, Sheet, row_text};
 use super::values::Cell;
 use super::vocabulary::headers::Topic;
-use crate::import::warnings::{Warnings, label};
-use crate::tabular::{cell, without_header};
-use hadr_core::phrase::quote;
+use crate::import::warnings::{UnreadSheet, Warnings, label};
+use crate::tabular::{File, cell, without_header};
+use hadr_core::phrase::{cut, one_line, quote};
+use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 
-/// Of each kind. The warnings count any others.
+/// Of each kind, in a scenario.
 const MOST_LISTED: usize = 200;
+const SAMPLES: usize = 3;
+/// The most columns of a sample.
+const SAMPLE_WIDTH: usize = 24;
+/// The roles that can change a verdict, the most important first.
+const DECISIVE: [Role; 11] = [
+    Role::Rto,
+    Role::Rpo,
+    Role::Recovery,
+    Role::Protection,
+    Role::Needs,
+    Role::Site,
+    Role::RecoverySite,
+    Role::BackupInterval,
+    Role::Lag,
+    Role::Tier,
+    Role::Team,
+];
 
-/// The `unread` of the scenario. Null if all was read.
-pub(super) fn parts(sheets: &[Sheet], choices: &Choices, warnings: &Warnings) -> Value {
-    let (mut columns, mut rows) = (Vec::new(), Vec::new());
+/// The `Unread` of `player/types.js`.
+#[derive(Serialize)]
+pub(super) struct Unread {
+    /// Those for which the user has made no choice.
+    pub parts: Vec<Part>,
+    /// The words of the decisive roles that no column has.
+    lacking: Vec<&'static str>,
+}
+
+#[derive(Serialize)]
+pub(super) struct Part {
+    kind: Kind,
+    pub name: String,
+    /// What `--column` calls it. None for a sheet, and for a column without a header.
+    option: Option<String>,
+    /// They may be confidential, so no scenario has them.
+    cells: Vec<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Kind {
+    Column,
+    Sheet,
+}
+
+impl Unread {
+    pub fn of(sheets: &[Sheet], choices: &Choices, warnings: &Warnings) -> Self {
+        let mut parts = Vec::new();
+        for sheet in sheets {
+            for column in sheet.unread_columns().filter(|column| !is_declined(&sheet.header, *column, choices)) {
+                parts.push(Part {
+                    kind: Kind::Column,
+                    name: label(&sheet.column_name(column)),
+                    option: (!sheet.header[column].is_empty()).then(|| option_name(&sheet.header, column)),
+                    cells: samples(sheet.rows.iter().map(|row| cell(&row.cells, column))),
+                });
+            }
+        }
+        // Whoever names the sheets has declined the others.
+        if choices.options.sheets.is_empty() {
+            for UnreadSheet { title, cells } in &warnings.unread_sheets {
+                parts.push(Part { kind: Kind::Sheet, name: label(title), option: None, cells: cells.clone() });
+            }
+        }
+        let mut seen = HashSet::new();
+        parts.retain(|part| {
+            !choices.options.ignored.contains(&part.name) && seen.insert((part.kind, part.name.clone()))
+        });
+        let is_read = |role: Role| sheets.iter().any(|sheet| sheet.columns.first(role).is_some());
+        Self { parts, lacking: DECISIVE.into_iter().filter(|role| !is_read(*role)).map(Role::word).collect() }
+    }
+
+    /// The `unread` of the scenario. Null if all was read.
+    pub fn entry(&self, sheets: &[Sheet], choices: &Choices, warnings: &Warnings) -> Value {
+        let names = |kind| listed(self.parts.iter().filter(|part| part.kind == kind).map(|part| &part.name));
+        let declined = warnings.unread_sheets.iter().filter(|_| !choices.options.sheets.is_empty());
+        let declined = listed(declined.map(|sheet| &sheet.title));
+        match [names(Kind::Column), names(Kind::Sheet), declined, listed(unread_rows(sheets).iter())] {
+            [None, None, None, None] => Value::Null,
+            [columns, sheets, declined, rows] => {
+                json!({"columns": columns, "sheets": sheets, "other sheets": declined, "rows": rows})
+            }
+        }
+    }
+}
+
+/// Whether the user has ignored a column, or has left the role of its header without one.
+fn is_declined(header: &[String], column: usize, choices: &Choices) -> bool {
+    choices.ignores(header, column)
+        || Heading::read(&header[column]).is_some_and(|heading| choices.names.contains(&(heading.role, "")))
+}
+
+/// Its cells are those of the widest of its first rows, which is usually its header.
+pub(super) fn sheet(file: File) -> UnreadSheet {
+    const ROWS: usize = 10;
+    let mut rows = Vec::new();
+    // The rows before a malformed one are a sample too.
+    _ = without_header(file).layout.rows(file, 0, &mut |cells, _| {
+        rows.push(samples(cells.iter()));
+        Ok(rows.len() < ROWS)
+    });
+    UnreadSheet { title: file.title().into(), cells: rows.into_iter().rev().max_by_key(Vec::len).unwrap_or_default() }
+}
+
+/// The first texts that differ.
+fn samples<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
+    let mut seen = HashSet::new();
+    let shown = texts.map(|text| cut(&label(&one_line(text.trim())), SAMPLE_WIDTH));
+    shown.filter(|text| !text.is_empty() && seen.insert(text.clone())).take(SAMPLES).collect()
+}
+
+/// None without any.
+fn listed<'t>(texts: impl Iterator<Item = &'t String>) -> Option<Vec<String>> {
+    let mut seen = HashSet::new();
+    let distinct =
+        Vec::from_iter(texts.map(|text| label(text)).filter(|text| seen.insert(text.clone())).take(MOST_LISTED));
+    (!distinct.is_empty()).then_some(distinct)
+}
+
+fn unread_rows(sheets: &[Sheet]) -> Vec<String> {
+    let mut rows = Vec::new();
     for sheet in sheets {
-        columns.extend(
-            sheet
-                .unread_columns()
-                .filter(|column| !choices.ignores(&sheet.header, *column))
-                .map(|column| sheet.column_name(column)),
-        );
         rows.extend_from_slice(&sheet.unread_rows);
         // A list accounts for all rows of its file.
         let in_file = Vec::from_iter(sheets.iter().filter(|other| std::ptr::eq(other.file.text, sheet.file.text)));
@@ -36,17 +147,7 @@ pub(super) fn parts(sheets: &[Sheet], choices: &Choices, warnings: &Warnings) ->
             rows.extend(rows_beside(&in_file));
         }
     }
-    let listed = |texts: &[String]| {
-        let mut seen = HashSet::new();
-        let distinct = Vec::from_iter(
-            texts.iter().map(|text| label(text)).filter(|text| seen.insert(text.clone())).take(MOST_LISTED),
-        );
-        (!distinct.is_empty()).then_some(distinct)
-    };
-    match [&warnings.unread_sheets, &columns, &rows].map(|texts| listed(texts)) {
-        [None, None, None] => Value::Null,
-        [sheets, columns, rows] => json!({"sheets": sheets, "columns": columns, "rows": rows}),
-    }
+    rows
 }
 
 /// The rows of a file that its tables of tiers or teams do not use, other than a title in the first.

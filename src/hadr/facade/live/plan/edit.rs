@@ -8,6 +8,7 @@ use super::typing::retyped;
 use hadr_core::value::Span;
 use hadr_results::estate::{DOUBTS, MANAGER};
 use hadr_scenario::edit::Source;
+use hadr_scenario::model::Doubt;
 use hadr_scenario::{Design, KeyPath, Setting, without_place};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -155,8 +156,8 @@ fn doubts_at(design: &Design, path: &str) -> Vec<String> {
     let name = keys.name.filter(|_| keys.section() == "objectives");
     let subjects = name.and_then(|name| Some(design.scenario.objectives.get(name)?.subjects())).unwrap_or_default();
     let mut doubts = Vec::new();
-    for (doubt, services) in &design.scenario.doubts {
-        let concerns = |subject: &&str| services.is_empty() || services.iter().any(|service| service.0 == *subject);
+    for (doubt, Doubt { of, .. }) in &design.scenario.doubts {
+        let concerns = |subject: &&str| of.is_empty() || of.iter().any(|service| service.0 == *subject);
         if path.strip_prefix(DOUBTS) == Some(doubt) || subjects.iter().any(concerns) {
             doubts.push(doubt.clone());
         }
