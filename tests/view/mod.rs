@@ -53,6 +53,8 @@ mod one_answer;
 mod opening;
 #[cfg(feature = "charts")]
 mod outline;
+#[cfg(feature = "charts")]
+mod overrides;
 mod plan;
 mod readings;
 mod remarks;

@@ -46,6 +46,17 @@ pub enum Analysis {
     },
 }
 
+impl Analysis {
+    /// The values that override the file in all its designs.
+    pub(super) fn common_settings(&self, model: &Model) -> Vec<Setting> {
+        let mut settings = model.settings().to_vec();
+        if let Self::Sweep(parameters) | Self::Optimize(parameters) = self {
+            settings.extend(fixed_settings(parameters));
+        }
+        settings
+    }
+}
+
 /// One design of a study.
 pub(super) struct Entry {
     pub title: String,
@@ -284,9 +295,11 @@ impl Designs {
 
 /// The scenario with the parameters that have only one value.
 fn baseline_of_grid(model: &Model, parameters: &[Parameter]) -> Design {
-    let fixed = parameters.iter().filter(|parameter| parameter.values.len() == 1);
-    let settings: Vec<Setting> = fixed.flat_map(Parameter::settings).collect();
-    model.derive(&model.design().name, &settings).unwrap_or_else(|_| model.design().clone())
+    model.derive(&model.design().name, &fixed_settings(parameters)).unwrap_or_else(|_| model.design().clone())
+}
+
+fn fixed_settings(parameters: &[Parameter]) -> Vec<Setting> {
+    parameters.iter().filter(|parameter| parameter.values.len() == 1).flat_map(Parameter::settings).collect()
 }
 
 fn without_effect(parameter: &Parameter) -> Error {

@@ -35,6 +35,7 @@ pub(super) fn run(
     let asked = Asked { trials: asked.trials.or(Some(TRIALS)), ..asked };
     let derive = |settings: &[Setting]| read(settings).map(|(design, _)| design).map_err(|all| first_error(&all));
     let mut report = hadr_study::capacity::run(&today, &derive, years, &runner, &asked);
+    report.settings = model.settings().to_vec();
     if let Some(result) = report.capacity.as_mut().filter(|result| !result.settings.is_empty()) {
         let proposed: Vec<Setting> = result.settings.drain(..).map(|(path, value)| Setting { path, value }).collect();
         for warning in read(&proposed)?.1.beyond(&known) {

@@ -33,7 +33,7 @@ pub(super) fn simulate_from(start: usize, session: &mut Session, asked: &[Asked]
 
 /// Simulates the designs from `start` on.
 fn side_by_side(session: &Session, common: &Common, start: usize, asked: &[Asked], consume: Consumer) {
-    let Session { entries, baseline, kept_failures, part, stop, on_event, .. } = *session;
+    let Session { entries, baseline, settings, kept_failures, part, stop, on_event, .. } = *session;
     let all_threads = thread_count(session.asked.threads);
     let lanes = all_threads.min(entries.len() - start);
     // Each design has serial phases, so it takes twice its share to keep all cores busy.
@@ -57,6 +57,7 @@ fn side_by_side(session: &Session, common: &Common, start: usize, asked: &[Asked
         let mut design_session = Session {
             entries,
             baseline,
+            settings,
             asked: asked.clone(),
             runner,
             store: None,

@@ -214,7 +214,8 @@ impl Model {
     }
 
     /// What has been changed since its file was read.
-    pub(super) fn settings(&self) -> &[Setting] {
+    #[doc(hidden)]
+    pub fn settings(&self) -> &[Setting] {
         &self.source.settings
     }
 

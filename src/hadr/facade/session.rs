@@ -8,6 +8,7 @@ use hadr_core::checkpoint::{Checkpoint, Role, Shard, Store};
 use hadr_results::Report;
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::report::standing::Standing;
+use hadr_scenario::Setting;
 use hadr_study::standing::unjudged_overload;
 use hadr_study::{Asked, Runner};
 use serde::{Deserialize, Serialize};
@@ -41,6 +42,8 @@ pub(super) enum Part {
 pub(super) struct Session<'a> {
     pub entries: &'a [Entry],
     pub baseline: Option<&'a Baseline>,
+    /// The values that override the file in all designs.
+    pub settings: &'a [Setting],
     pub asked: Asked,
     pub runner: Runner<'a>,
     pub store: Option<&'a Store>,
@@ -99,6 +102,7 @@ impl<'a> Session<'a> {
         self.runner.kept_failures = self.kept_failures.get(design);
         self.runner.changes_limit = entry.settings.iter().any(|setting| setting.is_limit(&entry.design.scenario));
         let mut report = self.runner.run(&entry.design, asked);
+        report.settings = self.settings.to_vec();
         self.runner.on_preview = None;
         if !asked.verdicts_only {
             let simulator = Simulator {

@@ -4,12 +4,11 @@
 
 use super::session::Session;
 use hadr_results::Report;
-use hadr_scenario::Setting;
 use hadr_scenario::model::Coverage;
 use hadr_study::Asked;
 
 /// The report has only the objectives that cover double failures, and random trials only if there are any.
-pub(super) fn run(session: &mut Session, settings: &[Setting]) -> Option<Report> {
+pub(super) fn run(session: &mut Session) -> Option<Report> {
     let objectives = &session.entries[0].design.scenario.objectives;
     let is_kept = |name: &str| objectives.get(name).is_some_and(|objective| objective.coverage() != Coverage::Single);
     let trials = if objectives.keys().any(|name| is_kept(name)) { session.asked.trials.unwrap_or(1) } else { 0 };
@@ -21,7 +20,8 @@ pub(super) fn run(session: &mut Session, settings: &[Setting]) -> Option<Report>
         load.rto.retain(|mark| is_kept(&mark.objective));
     }
     if let Some(stress) = &mut report.stress {
-        stress.settings = settings.iter().map(|setting| (setting.path.clone(), setting.value.clone())).collect();
+        stress.settings =
+            session.settings.iter().map(|setting| (setting.path.clone(), setting.value.clone())).collect();
     }
     Some(report)
 }

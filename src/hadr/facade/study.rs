@@ -480,6 +480,7 @@ impl<'a> Study<'a> {
         let session = &mut Session {
             entries: &designs.entries,
             baseline: designs.baseline.as_ref(),
+            settings: &analysis.common_settings(self.model),
             asked,
             runner,
             store,
@@ -490,7 +491,7 @@ impl<'a> Study<'a> {
         };
         match (analysis, part) {
             (Analysis::Optimize(_), _) => optimize::run(session, &designs.invalid),
-            (Analysis::Stress, _) => stress::run(session, self.model.settings()),
+            (Analysis::Stress, _) => stress::run(session),
             (_, Part::Shard(shard)) => {
                 compare::run_shard(session, analysis, shard);
                 None

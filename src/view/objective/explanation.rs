@@ -21,7 +21,8 @@ const HANG: usize = 6;
 
 impl TextStyle {
     pub fn explanation(self, explanation: &Explanation) -> String {
-        let mut parts = Vec::new();
+        let overrides = terms::overrides(&explanation.report);
+        let mut parts = Vec::from_iter(overrides.map(|text| self.paragraph(Ink::Doubtful, &text, 2)));
         if let Some(when) = &explanation.when {
             let heading = format!("Only {}", terms::occasion(&explanation.report, when));
             parts.push(self.paragraph(Ink::Heading, &heading, 2));
@@ -99,11 +100,12 @@ fn fixes(explanation: &Explanation, style: TextStyle) -> Vec<String> {
 
 /// The same as JSON, with the text under `text`.
 pub fn explanation_json(explained: &Explanation) -> String {
-    let Report { hadr, title, variant, seed, interrupted, .. } = &explained.report;
+    let Report { hadr, title, variant, settings, seed, interrupted, .. } = &explained.report;
     let mut json = serde_json::to_value(explained).expect("an explanation is made of text and numbers");
     json["hadr"] = hadr.clone().into();
     json["title"] = title.clone().into();
     json["variant"] = variant.clone().into();
+    json["settings"] = serde_json::json!(settings);
     json["seed"] = (*seed).into();
     json["interrupted"] = (*interrupted).into();
     json["text"] = TextStyle::new(false).explanation(explained).into();

@@ -38,6 +38,7 @@ struct Markdown {
 impl Markdown {
     fn outline(&self, outline: &Outline) -> String {
         let mut text = format!("## {}\n", self.backticks.paragraph(&outline.title));
+        text.extend(outline.overrides.iter().map(|sentence| self.paragraph(sentence)));
         text += &self.blocks(&outline.opening);
         text += &self.blocks(&outline.summary);
         let has_study = outline.sections.iter().any(|section| section.topic == Topic::Study);

@@ -35,6 +35,8 @@ const VARIANTS: &str = "For the failures and the downtime of a variant, use `had
 
 pub(super) struct Outline {
     pub title: String,
+    /// The sentence on the values that are not in the file.
+    pub overrides: Option<String>,
     /// The conclusions and the verdicts. The HTML report lays these out as its first screen.
     pub opening: Vec<Block>,
     /// The top risks and the key assumptions. With the opening, they fill one printed page.
@@ -75,6 +77,7 @@ impl Outline {
         let summary = Summary::of(report);
         let mut outline = Self {
             title: title::heading(report),
+            overrides: terms::overrides(report),
             opening: summary::opening(report, &summary, detail),
             summary: summary::blocks(report, &summary.failures),
             sections: Vec::new(),

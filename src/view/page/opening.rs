@@ -42,6 +42,7 @@ pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl F
     html! {
         (blocks(&summary::capacity_result(report)))
         h2.conclusion { @if let Some(status) = status { (badge(status)) " " } span { (backticks.html(headline.trim_end_matches('.'))) } }
+        @if let Some(line) = terms::overrides(report) { p.doubtful #overrides { (line) } }
         @if let Some(line) = unread(report) { p.doubtful { (line) } }
         @if let Some(estate) = &summary.estate { p { (estate.detail()) } }
         @if !context.is_empty() { p.faint { (backticks.html(&context.join(" · "))) } }

@@ -126,6 +126,7 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
     let sites = applications::sites(report).map(|sites| sites + ". ").unwrap_or_default();
     let preface = format!("{title}{sites}Times count from the failure (h:mm:ss), until the end of each step.");
     parts.push(writer.paragraph(&preface));
+    parts.extend(terms::overrides(report).map(|text| writer.paragraph(&text)));
     parts.extend(reliability_warnings(report).map(|(_, text)| writer.paragraph(&text)));
     parts.extend(warning.map(|text| writer.paragraph(&format!("Warning: {text}."))));
     let impact = impact_sentence(report, &summary);

@@ -3,6 +3,7 @@
 use crate::failure::alike::fold_places;
 use crate::format::style::TextStyle;
 use crate::format::table::Ink;
+use crate::format::terms;
 use crate::objective::commit_delay;
 use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_results::Report;
@@ -20,9 +21,10 @@ impl TextStyle {
         text
     }
 
-    /// The beginning of all terminal output.
+    /// The beginning of all terminal output: the heading, and the values that are not in the file.
     pub(crate) fn title_line(self, report: &Report) -> String {
-        self.paragraph(Ink::Heading, &heading(report), 2)
+        let overrides = terms::overrides(report).map(|text| self.paragraph(Ink::Doubtful, &text, 2));
+        self.paragraph(Ink::Heading, &heading(report), 2) + &overrides.unwrap_or_default()
     }
 }
 

@@ -74,6 +74,7 @@ pub(super) fn of_estate(estate: &Estate) -> Vec<Line> {
 pub(super) fn prepend(report: &Report, lines: Vec<Line>, mut sheets: Vec<Sheet>) -> Vec<Sheet> {
     sheets.retain(|sheet| !sheet.records.is_empty());
     let mut all = vec![("scenario", title::heading(report), Ink::Heading)];
+    all.extend(terms::overrides(report).map(|text| ("", text, Ink::Doubtful)));
     all.extend(lines);
     all.extend(report.sources.iter().map(|source| ("source", source.clone(), Ink::Plain)));
     all.push(("made by", format!("hadr {}, random seed {}", report.hadr, report.seed), Ink::Plain));
