@@ -11,10 +11,10 @@ pub fn revise(plan: &str, step: &str) -> Result<String, String> {
     Ok(json!(parse::<Plan>(plan)?.after(parse(step)?)?).to_string())
 }
 
-/// The plan with its changes made again.
+/// The plan with its changes made again. They were made for the origin `earlier`.
 #[wasm_bindgen]
-pub fn replay(plan: &str) -> Result<String, String> {
-    Ok(json!(parse::<Plan>(plan)?.replayed()).to_string())
+pub fn replay(plan: &str, earlier: &str) -> Result<String, String> {
+    Ok(json!(parse::<Plan>(plan)?.converted(earlier)?.replayed()).to_string())
 }
 
 /// The scenario with its answers, and the positions of its other changes.

@@ -155,7 +155,7 @@ test("the answers outlast a saved list, a list that cannot be read, and the serv
     writeFileSync(file, "Thing,Keeper\nOrders,Ann\n");
     await shows(page.locator(".import-bar"), "This cannot be imported yet");
     writeFileSync(file, LIST.replace(/Rota.*/, "Diary,24 h,24 h,Daily,1 h").replace("Daily,3 h", "Daily,5 h"));
-    await shows(page.locator(".message"), "Kept 1 of your 2");
+    await shows(page.locator(".message"), "1 of 6 cells not applied");
     await shows(row(page, "Orders"), /FAIL.*5 h/);
     await savedBy(page, () => press(page, "Save"));
     await unsaved.waitFor({ state: "hidden" });
@@ -177,7 +177,7 @@ test("the answers outlast a saved list, a list that cannot be read, and the serv
   await inServer("list.csv", LIST, async (page) => {
     await estate(page).waitFor();
     await drop(page, "list-plan.yaml", Buffer.from(saved));
-    await shows(page.locator(".message"), "Applied 3 of the 3");
+    await shows(page.locator(".message"), "Applied all answers and changes (3)");
     assert.equal(await page.getByRole("textbox", { name: "RTO of Rota" }).inputValue(), "20 h");
     await drop(page, "list.csv", Buffer.from(LIST));
     await shows(page.locator(".message"), "list.csv is no saved plan");

@@ -130,7 +130,7 @@ const STEPS = [
     await press(page, `${changes} (2)`);
     const [picker] = await Promise.all([page.waitForEvent("filechooser"), press(page, apply)]);
     await picker.setFiles(SAVED_PLAN);
-    await shows(page.locator(".message"), "Applied 3 of the 3");
+    await shows(page.locator(".message"), "Applied all answers and changes (3)");
     assert.equal(await scenarioText(page), before);
   },
 ];
@@ -270,7 +270,7 @@ pageTest("each change is reverted alone after a reload, and follows a corrected 
   const [picker] = await Promise.all([page.waitForEvent("filechooser"), press(page, "Import a corrected list…")]);
   await picker.setFiles({ name: "second.csv", mimeType: "text/csv", buffer: Buffer.from(corrected) });
   await press(page, "Update the plan");
-  await shows(page.locator(".message"), "Kept 2 of your 3");
+  await shows(page.locator(".message"), "1 of 3 cells not applied");
   await shows(row(page, "Records"), "PASS");
   assert.match(await scenarioText(page), /team: {count: 4.*mtbf: 20 years/s);
   await press(page, "Changes (3, 1 not applied)");
@@ -374,7 +374,7 @@ pageTest("a hospital's plan goes to a slide, and to a colleague who updates it",
     await drop(other, "hospital.xlsx", HOSPITAL);
     await shows(other.locator(".account"), /`Tape backup` \(1\): backup\n/);
     await press(other, "Update the plan");
-    await shows(other.locator(".message"), "Kept 2 of your 2");
+    await shows(other.locator(".message"), "Kept all answers and changes (2)");
     await shows(row(other, "Oncology System"), /FAIL|AT RISK/);
     assert.doesNotMatch(await row(other, "Building Management").innerText(), /never/);
   });

@@ -23,6 +23,8 @@ mod old_scenarios;
 mod operators;
 mod order;
 mod pending;
+#[cfg(feature = "charts")]
+mod plans;
 mod protections;
 mod questions;
 mod quorums;

@@ -32,8 +32,8 @@ pub(super) fn people(clues: &Clues) -> Vec<Remedy> {
 /// `section` is `people` or `spares`.
 pub(super) fn larger_stock(section: &str, name: &str, old: u32) -> Remedy {
     Remedy::new(larger(old as usize).map(|new| {
-        Edit::new(format!("give {name} {new} {section} instead of {old}"))
-            .set(format!("{section}.{}.count", key(name)), new)
+        let edit = Edit::new(format!("give {name} {new} {section} instead of {old}"));
+        Edit { can_backfire: section == "people", ..edit }.set(format!("{section}.{}.count", key(name)), new)
     }))
 }
 

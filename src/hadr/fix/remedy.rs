@@ -29,6 +29,8 @@ pub(crate) struct Edit {
     pub words: Option<String>,
     /// Whether the requirement only has to be configured.
     pub is_configured: bool,
+    /// Whether a stronger edit can do worse, as one more person can begin a long task too early.
+    pub can_backfire: bool,
     pub settings: Vec<Setting>,
     pub caveats: Vec<String>,
 }
@@ -119,9 +121,10 @@ impl Plan {
             // The remedy suffices with `high` of its edits, and is taken not to with fewer than `low`.
             let mut low = usize::from(self.remedies.len() == 1);
             let mut high = self.remedies[position].edits.len();
+            let tries_each = self.remedies[position].edits.iter().any(|edit| edit.can_backfire);
             while low < high {
                 // Most fixes are near the mild end.
-                let middle = low + (high - low) / 3;
+                let middle = if tries_each { low } else { low + (high - low) / 3 };
                 if suffices(&self.weakened(position, middle)) {
                     high = middle;
                 } else {

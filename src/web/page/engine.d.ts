@@ -7,7 +7,7 @@ declare module "hadr-engine" {
   export function caption(name: string, text: string): string;
   export function schema(): string;
   export function revise(plan: string, step: string): string;
-  export function replay(plan: string): string;
+  export function replay(plan: string, earlier: string): string;
   export function comparison(plan: string): string;
   export function run(input: string): string;
 

@@ -134,7 +134,7 @@ class App {
       /** @type {(choices: Choices, isUpdate: boolean, origin: string) => Promise<void>} */
       accept: async (choices, isUpdate, origin) => {
         const changes = (isUpdate && draft?.changes) || [];
-        const plan = await thread.call("replay", { name, origin, changes, text: origin, choices });
+        const plan = await thread.call("replay", { name, origin, changes, text: origin, choices }, draft?.origin ?? "");
         this.imported = { origin, files };
         this.openDraft(draftOfPlan(plan)).announceImport();
       },

@@ -22,8 +22,8 @@ const CALLS = {
   schema: () => JSON.parse(engine.schema()),
   /** @type {(plan: Plan, step: Step) => Plan} */
   revise: (plan, step) => JSON.parse(engine.revise(JSON.stringify(plan), JSON.stringify(step))),
-  /** @type {(plan: Plan) => Plan} */
-  replay: (plan) => JSON.parse(engine.replay(JSON.stringify(plan))),
+  /** @type {(plan: Plan, earlier: string) => Plan} */
+  replay: (plan, earlier) => JSON.parse(engine.replay(JSON.stringify(plan), earlier)),
   /** @type {(plan: Plan) => [answered: string, positions: number[]]} */
   comparison: (plan) => JSON.parse(engine.comparison(JSON.stringify(plan))),
   run: engine.run,

@@ -2,12 +2,21 @@
 
 import { button, element, labeled } from "./dom.js";
 import { redraw, valueField } from "./fields.js";
-import { Proposals } from "./proposals.js";
+import { describeDelays, Proposals } from "./proposals.js";
 import { Questions } from "./questions.js";
 import { applicationTable } from "./rows.js";
 
 /** @import {Requests} from "./requests.js" */
 /** @import {About, Application, Change, Editing, Estate, Field, Fix, Inputs} from "./types.js" */
+
+/**
+ * The last edit of the work of an application.
+ * @typedef {object} WorkEdit
+ * @property {string} application
+ * @property {number} seconds The work that it replaced.
+ * @property {Application[]} before
+ * @property {string} text The scenario that it gave.
+ */
 
 const PRELIMINARY = "This is with mean times. Random trials are confirming the verdicts, and finding their conditions…";
 const AMBER =
@@ -57,6 +66,8 @@ export class ApplicationPane {
     /** @type {string[]} */
     this.doubts = [];
     this.warnings = "";
+    /** @type {WorkEdit | undefined} */
+    this.workEdit = undefined;
     this.selected = "";
     this.order = "Verdict";
     this.isPreliminary = false;
@@ -111,8 +122,10 @@ export class ApplicationPane {
     const { applications, headings, requirements, remarks, unread } = this.estate;
     const opening = this.questions.openingPanel();
     // The table has verdicts from the start, and they rest on what was read.
-    const caveat = opening && unread ? element("p", "caveat", unread) : "";
-    redraw(this.headline, opening ?? this.tally(this.estate), caveat);
+    const caveats = [opening && unread, this.delays(applications)].map((text) =>
+      text ? element("p", "caveat", text) : "",
+    );
+    redraw(this.headline, opening ?? this.tally(this.estate), ...caveats);
     const { previewed } = this.proposals;
     const table = applicationTable({
       applications,
@@ -146,6 +159,17 @@ export class ApplicationPane {
     );
   }
 
+  /**
+   * Who is later since the last edit, if that has shortened some work.
+   * @param {Application[]} applications
+   */
+  delays(applications) {
+    const { workEdit } = this;
+    if (!workEdit || workEdit.text !== this.editing?.text || this.node.ariaBusy === "true") return "";
+    const seconds = this.inputs?.cells[workEdit.application]?.work?.seconds ?? Infinity;
+    return seconds < workEdit.seconds ? describeDelays(workEdit.before, applications) : "";
+  }
+
   /** @param {string} name */
   select(name) {
     this.selected = name;
@@ -166,9 +190,14 @@ export class ApplicationPane {
     const title = this.estate?.applications.find(({ name }) => name === application)?.label ?? application;
     const label = `${FIELD_LABELS[field]} of ${title}`;
     const change = { label, from: entry.text, replaces_guess: entry.status === "guessed" };
-    return valueField(label, entry, (value, to) =>
-      editing.change({ ...change, to, edit: { kind: "cell", application, field, value } }),
-    ).field;
+    return valueField(label, entry, async (value, to) => {
+      const before = this.node.ariaBusy === "false" ? this.estate?.applications : undefined;
+      const refusal = await editing.change({ ...change, to, edit: { kind: "cell", application, field, value } });
+      if (before && field === "work" && !refusal) {
+        this.workEdit = { application, seconds: entry.seconds ?? 0, before, text: editing.text };
+      }
+      return refusal;
+    }).field;
   }
 
   /** @param {Application} application */

@@ -24,9 +24,9 @@ export class ChangePane {
 
   /** @param {Change[]} changes */
   show(changes) {
-    const refused = changes.filter(({ refusal }) => refusal).length;
-    const counts = refused > 0 ? `${changes.length}, ${refused} not applied` : changes.length;
-    setText(this.count, changes.length > 0 ? ` (${counts})` : "");
+    const { refused, conflicts } = countCells(changes);
+    const counts = [changes.length, refused && `${refused} not applied`, conflicts && `${conflicts} in conflict`];
+    setText(this.count, changes.length > 0 ? ` (${counts.filter(Boolean).join(", ")})` : "");
     const head = element("div", "actions", element("h3", "overall", "Your answers and changes"));
     const { otherFile } = this;
     if (otherFile) head.append(button("action", () => filePicker(otherFile.open).click(), otherFile.label));
@@ -54,9 +54,16 @@ export class ChangePane {
 
   /** @param {Change} change */
   cells(change) {
-    const { label, from = "", to = "", options, edit, refusal } = change;
+    const { label, from = "", to = "", options, edit, refusal, omissions = [] } = change;
     const subject = element("td", "", label);
     if (refusal) subject.append(element("p", "caveat", `Not applied: ${refusal}`));
+    if (omissions.length > 0) {
+      const cells = omissions.map(({ cell, reason }) => element("p", "", `${cell}: ${reason}`));
+      subject.append(
+        element("div", "caveat", `${omissions.length} of ${cellCount(change)} cells not applied`, ...cells),
+      );
+    }
+    if (change.conflict) subject.append(conflictQuestion(change, this.host));
     const after = element("td", "", to);
     // A cell is corrected in the table, but an answered question is no longer asked.
     if (edit.kind === "answer" && edit.guess && to && !refusal) {
@@ -79,9 +86,60 @@ export function describeChange({ label, from, to }) {
 }
 
 /**
- * An answer only corrects the starting point.
+ * What has become of the changes of a plan on another version of its list.
+ * @param {string} verb
+ * @param {Change[]} changes
+ */
+export function describeOutcome(verb, changes) {
+  const { all, refused, conflicts } = countCells(changes);
+  if (refused + conflicts === 0) return `${verb} all answers and changes (${changes.length}).`;
+  const clauses = [];
+  if (refused > 0) clauses.push(`${refused} of ${all} ${all === 1 ? "cell" : "cells"} not applied`);
+  if (conflicts > 0)
+    clauses.push(`${conflicts} ${conflicts === 1 ? "edit conflicts" : "edits conflict"} with the list`);
+  return `${verb} the answers and changes, but ${clauses.join(", and ")}.`;
+}
+
+/**
+ * Asks which value holds, for an edit of one that the list has changed since.
+ * @param {Change} change
+ * @param {{replaceChange: (old: Change, replacement?: Change) => Promise<string>}} host
+ */
+export function conflictQuestion(change, host) {
+  const { label, to, replaced, conflict } = change;
+  const text = `${label}: the list has changed from ${replaced || "none"} to ${conflict?.listed} since your edit.`;
+  const keep = () => host.replaceChange(change, { ...change, replaced: undefined });
+  const answers = [
+    labeled(button("action", keep, `Keep ${to || "my edit"}`), `Keep my edit: ${label}`),
+    labeled(
+      button("action", () => host.replaceChange(change), "Use the list"),
+      `Use the list: ${label}`,
+    ),
+  ];
+  return element("div", "question conflict", element("span", "", text), ...answers);
+}
+
+/** @param {Change[]} changes */
+function countCells(changes) {
+  const counts = { all: 0, refused: 0, conflicts: 0 };
+  for (const change of changes) {
+    counts.all += cellCount(change);
+    counts.refused += change.refusal ? cellCount(change) : (change.omissions?.length ?? 0);
+    if (change.conflict) counts.conflicts += 1;
+  }
+  return counts;
+}
+
+/** @param {Change} change */
+function cellCount({ edit }) {
+  return edit.kind === "answer" ? edit.paths.length : 1;
+}
+
+/**
+ * An answer only corrects the starting point, and a title changes no figure.
  * @param {Change} change
  */
 function altersPlan({ edit, replaces_guess, refusal }) {
-  return !refusal && edit.kind !== "answer" && !replaces_guess;
+  const isTitle = edit.kind === "trial" && edit.settings.every((setting) => setting.startsWith("title="));
+  return !refusal && !isTitle && edit.kind !== "answer" && !replaces_guess;
 }

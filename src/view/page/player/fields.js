@@ -57,6 +57,21 @@ export function valueField(label, { value, text, options, status }, submit) {
 }
 
 /**
+ * Ignores the second click of a double click, which can land on the button that has taken the place of the first.
+ * @param {string} classes
+ * @param {() => void} action
+ * @param {string} text
+ */
+export function singleButton(classes, action, text) {
+  const node = element("button", classes, text);
+  node.type = "button";
+  node.addEventListener("click", ({ detail }) => {
+    if (detail < 2) action();
+  });
+  return node;
+}
+
+/**
  * Replaces the content of a view. Results arrive at any time, so the focus and any unfinished typing stay.
  * @param {HTMLElement} container
  * @param {(Node | string)[]} children

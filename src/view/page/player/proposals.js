@@ -1,6 +1,7 @@
 // The fixes for an estate or for one of its applications, in words, each with a preview.
 
 import { button, element, labeled } from "./dom.js";
+import { singleButton } from "./fields.js";
 
 /** @import {Requests} from "./requests.js" */
 /** @import {Application, Fix} from "./types.js" */
@@ -92,7 +93,7 @@ export class Proposals {
     preview.ariaPressed = String(this.previewed === fix);
     const actions = element("div", "actions", preview);
     if (apply && fix.settings.length > 0) {
-      const accept = button("action primary", () => apply(fix), "Apply");
+      const accept = singleButton("action primary", () => apply(fix), "Apply");
       actions.append(labeled(accept, `Apply: ${fix.summary}`));
     }
     const failing = failingNames(applications).length;
@@ -103,12 +104,30 @@ export class Proposals {
     if (isPreliminary) card.append(element("p", "caveat", "Preliminary, not verified yet"));
     card.append(element("p", isPreliminary ? "dim" : "verified", tally));
     if (remaining.length > 0) card.append(element("p", "dim", `Remaining: ${someOf(remaining)}`));
+    const delays = describeDelays(applications, fix.applications);
+    if (delays) card.append(element("p", "caveat", delays));
     const checks = [`Cost: ${fix.cost}`, ...fix.caveats.map((text) => `Check: ${text}`)];
     const details = element("details", "dim", element("summary", "", "Cost and assumptions"));
     details.append(...checks.map((text) => element("p", "", text)));
     card.append(details, actions);
     return card;
   }
+}
+
+/**
+ * Names the applications that a change makes later, as a shorter task can by freeing someone for a long one.
+ * @param {Application[]} before
+ * @param {Application[]} after
+ */
+export function describeDelays(before, after) {
+  const delays = [];
+  for (const { name, label, rto } of after) {
+    const old = before.find((one) => one.name === name)?.rto;
+    if (!rto || !old || rto.result === old.result) continue;
+    if ((rto.seconds ?? 0) > (old.seconds ?? Infinity))
+      delays.push(`${label} (${rto.result} instead of ${old.result})`);
+  }
+  return delays.length > 0 ? `The work is done in another order, which delays ${someOf(delays)}.` : "";
 }
 
 /** @param {Application[]} applications */

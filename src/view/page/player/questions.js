@@ -1,7 +1,8 @@
 // The guesses of an estate as questions: a few before its first headline, and the others beside its table.
 
+import { conflictQuestion } from "./change-list.js";
 import { button, element, labeled } from "./dom.js";
-import { valueField } from "./fields.js";
+import { singleButton, valueField } from "./fields.js";
 
 /** @import {Editing, Inputs, Question} from "./types.js" */
 
@@ -65,10 +66,14 @@ export class Questions {
 
   /** @param {boolean} isCurrent Whether the result is that of the present text. */
   panel(isCurrent) {
-    const open = isCurrent ? this.all : this.unanswered(this.all);
-    if (this.isOpening || open.length === 0) return "";
+    const { editing } = this;
+    const conflicts = editing && this.host.inputs ? editing.conflicts : [];
+    const isConflict = (/** @type {string} */ key) => conflicts.some(({ conflict }) => conflict?.path === key);
+    const open = (isCurrent ? this.all : this.unanswered(this.all)).filter(({ keys }) => !keys.some(isConflict));
+    if (this.isOpening || open.length + conflicts.length === 0) return "";
     const shown = open.filter(({ is_folded }) => this.showsAll || !is_folded);
     const section = element("section", "panel", element("h4", "", "Questions"));
+    if (editing) section.append(...conflicts.map((change) => conflictQuestion(change, editing)));
     section.append(element("p", "dim", "The answers below are guesses."), ...shown.map((one) => this.row(one)));
     const folded = open.filter(({ is_folded }) => is_folded);
     if (folded.length > 0) {
@@ -97,7 +102,7 @@ export class Questions {
     const { field, send } = valueField(label, { value: guess, text: answer, options, status: "guessed" }, (value, to) =>
       editing.change({ label, from: answer, to, options, edit: { kind: "answer", paths, guess, value, is_sum } }),
     );
-    const confirm = labeled(button("action", send, "✓"), `Confirm: ${label}`);
+    const confirm = labeled(singleButton("action", send, "✓"), `Confirm: ${label}`);
     confirm.title = "Confirm";
     if (guess) row.append(field);
     else if (editing.correctImport) row.append(button("action", editing.correctImport, "Correct…"));

@@ -16,7 +16,7 @@ export function withRecord({ text, origin, changes, choices }) {
 /**
  * Undefined if the file has no such comment, or a damaged one.
  * @param {string} content
- * @returns {Pick<Plan, "changes" | "choices"> | undefined}
+ * @returns {Pick<Plan, "origin" | "changes" | "choices"> | undefined}
  */
 export function recordIn(content) {
   const comment = content.split(/\r?\n/).findLast((line) => line.startsWith(RECORD_MARK)) ?? "";

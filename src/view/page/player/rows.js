@@ -36,6 +36,8 @@ export function applicationTable(state) {
   const head = table.createTHead().insertRow();
   for (const text of ["Verdict", "Application", "Tier", ...inputs, rto, back, "Against RTO", rpo, lost, wait]) {
     const cell = element("th", "", text in sortKeys ? button("", () => state.sort(text), text) : text);
+    if (text === "Against RTO") cell.className = "against";
+    if (text === wait) cell.className = "wait";
     if (text === state.order) cell.ariaSort = "ascending";
     head.append(cell);
   }

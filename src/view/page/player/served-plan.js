@@ -1,5 +1,6 @@
 // Follows the plan that `hadr serve` holds. The page has a whole copy, so it can save that after the server has stopped.
 
+import { describeOutcome } from "./change-list.js";
 import { element, setText } from "./dom.js";
 import { ImportScreen } from "./importing.js";
 import { recordIn } from "./record.js";
@@ -7,8 +8,9 @@ import { onDroppedFiles, onShortcut } from "./screen.js";
 import { callServer, SERVER } from "./server.js";
 import { Workbench } from "./workbench.js";
 
-/** @import {Change, Choices, Inputs, ServedPlan, Step} from "./types.js" */
-/** @typedef {{step: Step} | {import: {choices: Choices, changes?: Change[]}} | "undo" | "redo" | "saved"} Action */
+/** @import {Change, Choices, Inputs, Plan, ServedPlan, Step} from "./types.js" */
+/** @typedef {{choices: Choices, changes?: Change[], made_for?: string}} Import */
+/** @typedef {{step: Step} | {import: Import} | "undo" | "redo" | "saved"} Action */
 
 export class ServerKeeper {
   /**
@@ -161,13 +163,30 @@ export class ServerKeeper {
       throw new Error(`${file.name} is no saved plan of a list. To open it, run hadr serve with its name.`);
     }
     const changes = record.changes.filter(({ edit }) => edit.kind !== "text");
-    await this.post({ import: { choices: record.choices, changes } });
+    const question = `Discard your answers, changes and import choices, and apply those of ${file.name}?`;
+    if (this.wouldLose(record) && !confirm(question)) return;
+    await this.post({ import: { choices: record.choices, changes, made_for: record.origin } });
     this.closeImport();
-    const kept = this.plan.changes.filter(({ refusal }) => !refusal).length;
-    const { frame, applications } = this.bench.host;
+    const { applications } = this.bench.host;
     applications.questions.begin(false);
     applications.draw();
-    frame.say(`Applied ${kept} of the ${changes.length} answers and changes in ${file.name}, and no edit of its text.`);
+    const typing = changes.length < record.changes.length ? " The edits of its text are left out." : "";
+    this.bench.sayOutcome(`${file.name}: ${describeOutcome("Applied", this.plan.changes)}${typing}`);
+  }
+
+  /**
+   * Whether the plan has a change or a choice that a saved one lacks.
+   * @param {Pick<Plan, "changes" | "choices">} record
+   */
+  wouldLose(record) {
+    const parts = (/** @type {typeof record} */ { changes, choices }) => {
+      const chosen = Object.values(choices ?? {})
+        .flat()
+        .filter(Boolean);
+      return [...changes.map(({ edit }) => edit), ...chosen].map((part) => JSON.stringify(part));
+    };
+    const kept = new Set(parts(record));
+    return parts(this.plan).some((part) => !kept.has(part));
   }
 }
 

@@ -167,6 +167,9 @@
  * @property {(fix: Fix) => void} applyFix
  * @property {() => void} keepTrial Writes the values that are being tried into the scenario.
  * @property {(change: Change) => Promise<string>} change Shows and returns why it is refused, if it is.
+ * @property {(old: Change, replacement?: Change) => Promise<string>} replaceChange Without one, it reverts the change.
+ * @property {Change[]} conflicts
+ * @property {string} text That of the plan.
  * @property {() => Promise<string[]>} prepareComparison Sets the start of "before and after"; returns the changes.
  * @property {(() => void) | undefined} correctImport Returns to the choices of the import, if there was one.
  * @property {Inputs | undefined} inputs Those of the last valid text.
@@ -174,7 +177,7 @@
 
 /** @typedef {"tier" | "protection" | "work" | "rto" | "rpo" | "lag" | "interval" | "needs"} Field */
 /** @typedef {{value: string, text: string}} Worded A value as a scenario states it, and in words. */
-/** @typedef {Worded & {options?: Worded[], status?: "guessed" | "required" | null, is_fixed?: boolean}} Entry */
+/** @typedef {Worded & {options?: Worded[], status?: "guessed" | "required" | null, is_fixed?: boolean, seconds?: number}} Entry */
 
 /**
  * @typedef {object} Inputs
@@ -202,7 +205,9 @@
  * @property {string} [from] The old value in words.
  * @property {string} [to]
  * @property {Worded[]} [options]
- * @property {string} [found_for] Of a fix: the values that it replaces.
+ * @property {string} [replaced] Of a fix: the values that it was found for. Of an edit: what the list had then.
+ * @property {{listed: string, path?: string}} [conflict] What the list has since, and the doubt that says so.
+ * @property {{cell: string, reason: string}[]} [omissions] The cells that an answer no longer reaches, if not all.
  * @property {boolean} [replaces_guess] Of a cell: whether it is an answer, and no change to the plan.
  * @property {string} [refusal] Why it no longer applies.
  */

@@ -1,6 +1,6 @@
 // The views of a plan that can be changed. Its keeper is the server of `hadr serve`, or the browser in `hadr.html`.
 
-import { ChangePane, describeChange } from "./change-list.js";
+import { ChangePane, describeChange, describeOutcome } from "./change-list.js";
 import { button, element, setText } from "./dom.js";
 import { GuessPane, guessCount } from "./guesses.js";
 import { LiveHost } from "./live.js";
@@ -23,6 +23,8 @@ export class Workbench {
     this.correctImport = keeper.correctImport;
     /** Each change waits for the one before it. */
     this.queue = Promise.resolve("");
+    /** @type {WeakSet<Fix | Change>} Those whose step is waiting or done, so that a second press does nothing. */
+    this.pressed = new WeakSet();
     /** @type {Inputs | undefined} */
     this.inputs = undefined;
     /** The last valid text, which the views describe. */
@@ -72,6 +74,15 @@ export class Workbench {
     this.changeList.show(this.keeper.plan.changes);
   }
 
+  get text() {
+    return this.keeper.plan.text;
+  }
+
+  /** The edits of values that the list has changed since. */
+  get conflicts() {
+    return this.keeper.plan.changes.filter(({ conflict }) => conflict);
+  }
+
   /** The answers belong to both sides of "before and after". Returns the other changes that alter a value, in words. */
   async prepareComparison() {
     const { changes } = this.keeper.plan;
@@ -85,15 +96,18 @@ export class Workbench {
 
   /** @param {Change} change */
   change(change) {
-    return this.revise(describeChange(change), { change });
+    return this.revise(describeChange(change), () => ({ change }));
   }
 
   /** @param {Fix} fix */
-  async applyFix({ summary, settings, diff }) {
+  async applyFix(fix) {
+    const { summary, settings, diff } = fix;
     const { host, described } = this;
     /** @type {Change} */
     const change = { label: summary, edit: { kind: "fix", variant: host.variant, settings } };
-    const refusal = await this.revise(`Applied: ${summary}`, { change }, { text: described, diff });
+    const refusal = await this.once(fix, () =>
+      this.revise(`Applied: ${summary}`, () => ({ change }), { text: described, diff }),
+    );
     if (!refusal) host.frame.message.querySelector("button")?.focus();
   }
 
@@ -113,20 +127,40 @@ export class Workbench {
    * @param {Change} [change]
    */
   replaceChange(old, change) {
-    const { text, changes } = this.keeper.plan;
     const message = change ? describeChange(change) : `Reverted: ${describeChange(old)}`;
-    return this.revise(message, { change, replaces: changes.indexOf(old) }, { text, diff: [] });
+    const step = () => {
+      // The steps before it may have moved the change, or removed it.
+      const replaces = positionOf(old, this.keeper.plan.changes);
+      return replaces < 0 ? undefined : { change, replaces };
+    };
+    return this.once(old, () => this.revise(message, step));
+  }
+
+  /**
+   * Takes a step for the first press of a button, and again only if that was refused.
+   * @param {Fix | Change} subject
+   * @param {() => Promise<string>} take
+   */
+  async once(subject, take) {
+    if (this.pressed.has(subject)) return "";
+    this.pressed.add(subject);
+    const refusal = await take();
+    // "Undo" can bring a change back, and a fix is found anew for each text.
+    if (refusal || "edit" in subject) this.pressed.delete(subject);
+    return refusal;
   }
 
   /**
    * One step of the history.
    * @param {string} message
-   * @param {Step} step
+   * @param {() => Step | undefined} findStep It is called when the earlier steps are done.
    * @param {{text: string, diff: Hunk[]}} [base] The only text that the step fits, and its edit if that is known.
    */
-  revise(message, step, base) {
+  revise(message, findStep, base) {
     return this.enqueue(async () => {
       const { text, changes } = this.keeper.plan;
+      const step = findStep();
+      if (!step) return;
       if (base && base.text !== text) throw new Error(OUTDATED);
       await this.keeper.take(step, base?.diff ?? []);
       const { plan } = this.keeper;
@@ -146,9 +180,7 @@ export class Workbench {
    * @param {Change | undefined} replaced
    */
   takeBack(made, replaced) {
-    const isMade = (/** @type {Change} */ { edit }) => JSON.stringify(edit) === JSON.stringify(made?.edit);
-    const current = this.keeper.plan.changes.findLast(isMade);
-    if (current) this.replaceChange(current, replaced);
+    if (made && positionOf(made, this.keeper.plan.changes) >= 0) this.replaceChange(made, replaced);
     else if (replaced && !made) this.change(replaced);
     else this.host.frame.say("That change is no longer in the plan.");
   }
@@ -186,11 +218,15 @@ export class Workbench {
   /** A new plan begins with its questions, and an updated one says what it has kept. */
   announceImport() {
     const { changes } = this.keeper.plan;
-    const { frame, applications } = this.host;
-    applications.questions.begin(changes.length === 0);
-    const kept = changes.filter(({ refusal }) => !refusal).length;
+    this.host.applications.questions.begin(changes.length === 0);
+    if (changes.length > 0) this.sayOutcome(describeOutcome("Kept", changes));
+  }
+
+  /** @param {string} text What has become of the changes. */
+  sayOutcome(text) {
+    const { frame } = this.host;
     const review = button("plain", () => frame.showView("Changes").focus(), "Review");
-    if (changes.length > 0) frame.say(`Kept ${kept} of your ${changes.length} answers and changes.`, review);
+    frame.say(text, review);
   }
 
   /** @param {KeyboardEvent} event A key with Ctrl that no editor has taken. */
@@ -211,6 +247,8 @@ export class Workbench {
    * @param {boolean} isWhole Whether an import or a list of applications keeps its changes, to be handed over.
    */
   async download(isWhole) {
+    // A shortcut does not take the focus from the field in which someone is typing.
+    if (document.activeElement?.matches("input.value")) document.activeElement.dispatchEvent(new Event("change"));
     await this.queue;
     const { plan } = this.keeper;
     const { frame, tried, trying, estateTab } = this.host;
@@ -238,4 +276,14 @@ export class Workbench {
       frame.say("Saved without the values that you are trying on another design.");
     }
   }
+}
+
+/**
+ * Each version of a plan has its own objects, so a change of an earlier one is found by its edit. -1 if it is gone.
+ * @param {Change} change
+ * @param {Change[]} changes
+ */
+function positionOf(change, changes) {
+  if (changes.includes(change)) return changes.indexOf(change);
+  return changes.findLastIndex(({ edit }) => JSON.stringify(edit) === JSON.stringify(change.edit));
 }

@@ -1,7 +1,7 @@
 //! The plan that `hadr serve` holds in memory, for a list of applications or a saved plan.
 //!
-//! No request names a file or has the text of a scenario. One that changes the plan states the version that it is meant
-//! for, so a tab never undoes what another has done.
+//! No request names a file, or has a text that becomes part of the scenario. One that changes the plan states the
+//! version that it is meant for, so a tab never undoes what another has done.
 
 use super::super::reply::Answer;
 use super::super::scenario::Live;
@@ -67,6 +67,8 @@ enum Action {
     Import {
         choices: Choices,
         changes: Option<Vec<Change>>,
+        /// The scenario for which those changes were made. It only tells what they mean.
+        made_for: Option<String>,
     },
     Undo,
     Redo,
@@ -115,7 +117,7 @@ impl Bench {
         self.future.clear();
         if self.list.is_some() {
             self.list = Some(content.into());
-            match self.imported(self.plan.choices.clone().unwrap_or_default(), &self.plan.changes) {
+            match self.imported(self.plan.choices.clone().unwrap_or_default(), &self.plan.changes, None) {
                 Ok(plan) => self.show(plan),
                 Err(refusal) => {
                     self.refusal = Some(refusal);
@@ -224,9 +226,9 @@ impl Bench {
                 let plan = self.plan.after(step)?;
                 self.advance(plan);
             }
-            Action::Import { choices, changes } => {
+            Action::Import { choices, changes, made_for } => {
                 check_without_text(changes.as_deref().unwrap_or_default())?;
-                let plan = self.imported(choices, changes.as_ref().unwrap_or(&self.plan.changes))?;
+                let plan = self.imported(choices, changes.as_ref().unwrap_or(&self.plan.changes), made_for)?;
                 self.advance(plan);
             }
             Action::Undo => {
@@ -255,9 +257,14 @@ impl Bench {
         Ok([(&self.file, list)])
     }
 
-    fn imported(&self, choices: Choices, changes: &[Change]) -> Result<Plan, String> {
+    fn imported(&self, choices: Choices, changes: &[Change], made_for: Option<String>) -> Result<Plan, String> {
         let imported = choices.import(&self.files()?).map_err(|refused| refused.error.to_string())?;
-        Ok(Plan::new(&self.plan.name, imported.scenario, Some(choices)).with_changes(changes))
+        let mut plan = Plan::new(&self.plan.name, imported.scenario, Some(choices));
+        plan.changes = changes.into();
+        if let Some(earlier) = made_for {
+            plan = plan.converted(&earlier)?;
+        }
+        Ok(plan.replayed())
     }
 
     /// The plan of a list that is refused now is of an earlier version of the file, so no step leads back to it.

@@ -2,19 +2,15 @@
 
 use super::guesses::{self, guess_at};
 use super::revision::{BY_HAND, Revision, setting};
-use super::{protection, targets};
+use super::{needs, protection, targets};
 use hadr_core::phrase::quote;
 use hadr_core::value::{Law, Span};
 use hadr_results::figure::amount::hours;
 use hadr_scenario::Design;
-use hadr_scenario::model::{Failover, Replication, Service};
-use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::model::{Failover, Replication};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-
-/// Names may have commas.
-const SEPARATOR: &str = "; ";
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -38,11 +34,11 @@ pub(super) fn all(design: &Design) -> Value {
 fn row(design: &Design, name: &str) -> BTreeMap<Field, Value> {
     let service = &design.scenario.services[name];
     let plain = |text: String| json!({"value": text, "text": text});
-    let duration = |span: Span| json!({"value": span.to_string(), "text": hours(span.0)});
+    let duration = |span: Span| json!({"value": span.to_string(), "text": hours(span.0), "seconds": span.0});
     let mut row = BTreeMap::new();
     row.insert(Field::Tier, plain(service.tier.map(|tier| tier.to_string()).unwrap_or_default()));
     row.insert(Field::Protection, protection::cell(&design.scenario, name));
-    row.extend(needs(service).map(|names| (Field::Needs, plain(names.join(SEPARATOR)))));
+    row.extend(needs::cell(design, name).map(|cell| (Field::Needs, cell)));
     for (field, kind) in [(Field::Rto, "rto"), (Field::Rpo, "rpo")] {
         if targets::is_editable(design, name, kind) {
             row.insert(field, targets::limit(design, name, kind).map_or(plain(String::new()), duration));
@@ -59,17 +55,24 @@ fn row(design: &Design, name: &str) -> BTreeMap<Field, Value> {
     row
 }
 
-/// None if a dependency has options, which a list of names would lose.
-fn needs(service: &Service) -> Option<Vec<&str>> {
-    let mut names = Vec::new();
-    for (name, need) in service.needs.iter().filter(|(name, _)| service.stored_on() != Some(name)) {
-        let has_options = need.only.is_some() || need.then.is_some() || need.load.is_some() || need.tolerate.0 > 0.0;
-        if has_options || name.contains(';') {
-            return None;
-        }
-        names.push(name.as_str());
-    }
-    Some(names)
+/// As a scenario states it.
+pub(super) fn value(design: &Design, name: &str, field: Field) -> Option<String> {
+    Some(cell(design, name, field)?["value"].as_str()?.into())
+}
+
+/// Its value, unless that is a guess.
+pub(super) fn stated(design: &Design, name: &str, field: Field) -> Option<String> {
+    value(design, name, field).filter(|_| cell(design, name, field).is_some_and(|cell| cell["status"].is_null()))
+}
+
+/// Its value in words.
+pub(super) fn text(design: &Design, name: &str, field: Field) -> Option<String> {
+    Some(cell(design, name, field)?["text"].as_str()?.into())
+}
+
+fn cell(design: &Design, name: &str, field: Field) -> Option<Value> {
+    design.scenario.services.get(name)?;
+    row(design, name).remove(&field)
 }
 
 /// The path and the value of a time. None if the service lacks it, or if it is a distribution.
@@ -109,35 +112,29 @@ pub(super) fn measured_at(design: &Design, path: &str) -> Option<(String, Span)>
     None
 }
 
-/// Changes this application alone. Also returns the old value in words.
-pub(super) fn set(
-    revision: Revision,
-    name: &str,
-    field: Field,
-    value: &str,
-) -> Result<(Revision, Option<String>), String> {
+/// Changes this application alone.
+pub(super) fn set(revision: Revision, name: &str, field: Field, new: &str) -> Result<Revision, String> {
     if !revision.design.scenario.services.contains_key(name) {
         return Err(absent(name));
     }
-    let old = row(&revision.design, name).remove(&field).ok_or("the application no longer has this value")?;
-    let at = |key: &str, value: &str| vec![setting(&format!("services.{name}.{key}"), value)];
-    let changed = match field {
-        Field::Work | Field::Lag | Field::Interval => set_time(revision, name, field, parse_time(value)?)?,
-        _ if old["value"] == value => revision,
+    let old = value(&revision.design, name, field).ok_or("the application no longer has this value")?;
+    match field {
+        Field::Work | Field::Lag | Field::Interval => set_time(revision, name, field, parse_time(new)?),
+        _ if old == new => Ok(revision),
         Field::Tier => {
-            let tier: u32 = value.parse().map_err(|_| "a tier is a whole number, such as 1")?;
-            revision.with_confined(at("tier", &tier.to_string()))?
+            let tier: u32 = new.parse().map_err(|_| "a tier is a whole number, such as 1")?;
+            revision.with_confined(vec![setting(&format!("services.{name}.tier"), &tier.to_string())])
         }
-        Field::Needs => {
-            let names = value.split(SEPARATOR.trim()).map(str::trim).filter(|name| !name.is_empty());
-            let list = format!("[{}]", names.map(scalar).collect::<Vec<_>>().join(", "));
-            revision.with_confined(at("needs", &list))?
+        Field::Needs => needs::set(revision, name, new),
+        Field::Protection => protection::set(revision, name, new),
+        Field::Rto | Field::Rpo => {
+            let kind = if field == Field::Rto { "rto" } else { "rpo" };
+            if new.is_empty() {
+                return targets::clear(revision, name, kind);
+            }
+            targets::set(revision, name, kind, parse_time(new)?)
         }
-        Field::Protection => protection::set(revision, name, value)?,
-        Field::Rto => targets::set(revision, name, "rto", parse_time(value)?)?,
-        Field::Rpo => targets::set(revision, name, "rpo", parse_time(value)?)?,
-    };
-    Ok((changed, old["text"].as_str().map(String::from)))
+    }
 }
 
 pub(super) fn absent(name: &str) -> String {

@@ -91,21 +91,26 @@ pub(super) fn settle(mut revision: Revision, path: &str, value: &str, with_heirs
     Ok(with_marks(source, path, &wanted).ok_or(BY_HAND)?)
 }
 
-/// Settles several guesses with their heirs. Each has its own mark. The text is checked once, not for each of them.
+/// Settles several guesses with their heirs, or cells that take a default. The text is checked once, not for each.
 pub(super) fn settle_all(revision: Revision, answers: &[Setting]) -> Result<Revision, String> {
     let before = &revision.design;
     let mut wanted = BTreeSet::new();
-    let mut settings = Vec::new();
+    let mut settled = Vec::new();
+    let mut settings = answers.to_vec();
     for guess in before.guessed() {
         let stated_at = before.locate(&guess.path).path;
-        match answers.iter().find(|answer| answer.path == guess.path) {
-            Some(answer) if answer.value != guess.value || stated_at != guess.path => settings.push(answer.clone()),
-            None if answers.iter().all(|answer| answer.path != stated_at) => _ = wanted.insert(guess.path.clone()),
-            _ => {}
+        if answers.iter().all(|answer| answer.path != guess.path && answer.path != stated_at) {
+            wanted.insert(guess.path.clone());
+            continue;
         }
+        // A confirmed value that stayed inherited would change with its parent.
+        if stated_at == guess.path {
+            settings.retain(|one| *one != setting(&guess.path, &guess.value));
+        }
+        settled.push(guess.path.clone());
     }
     let mut source = revision.with_settings("", &settings)?.source;
-    for Setting { path, .. } in answers {
+    for path in &settled {
         let in_entry = Entry::of(&source, path).and_then(|entry| {
             let list = [entry.section, &entry.name, GUESSED];
             source.with_aliases_written_out(&list).without_name(&list, &path[entry.prefix().len()..])
@@ -116,13 +121,13 @@ pub(super) fn settle_all(revision: Revision, answers: &[Setting]) -> Result<Revi
 }
 
 /// The entry of a section in which a path lies. Its name may have dots.
-struct Entry<'p> {
+pub(super) struct Entry<'p> {
     section: &'p str,
     name: String,
 }
 
 impl<'p> Entry<'p> {
-    fn of(source: &Source, path: &'p str) -> Option<Self> {
+    pub fn of(source: &Source, path: &'p str) -> Option<Self> {
         let (section, _) = path.split_once('.')?;
         let entries = source.names(&[section]).into_iter().map(|name| Self { section, name });
         entries.filter(|entry| path.starts_with(&entry.prefix())).max_by_key(|entry| entry.name.len())

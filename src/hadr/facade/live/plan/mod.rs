@@ -1,19 +1,24 @@
 //! A plan: a scenario, and the answers and changes that a user has made to it.
 //!
-//! `edit` writes one change into the text, `importing` reads a list, and `record` a saved plan. `bench` holds a plan for
-//! `hadr serve`, whereas `hadr.html` keeps it in the browser.
+//! `edit` writes one change into the text, `importing` reads a list, and `record` a saved plan, which `conversion` takes
+//! to another import. `bench` holds a plan for `hadr serve`, whereas `hadr.html` keeps it in the browser.
 //!
 //! Invariants:
 //!
 //! - A change is stated by its meaning, so it can be applied again to a corrected import.
+//! - In an imported plan, an answer names the cells for which it was given, and an edit records what the list had.
 //! - Each step of a change gives a new `revision` of the text, which is checked.
 //! - A change that no longer applies stays in the plan, with the reason.
 
+mod answer;
 mod bench;
 mod cells;
+mod conflict;
+mod conversion;
 mod edit;
 mod guesses;
 mod importing;
+mod needs;
 mod protection;
 mod questions;
 mod record;
@@ -24,9 +29,12 @@ mod typing;
 pub use bench::Bench;
 pub use importing::Choices;
 
+use answer::Omission;
 use cells::Field;
-use edit::Edit;
+use conflict::Conflict;
+use edit::{Edit, Edited};
 use hadr_scenario::Design;
+use revision::Revision;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
@@ -55,18 +63,48 @@ struct Change {
     /// The old value in words.
     #[serde(skip_serializing_if = "Option::is_none")]
     from: Option<String>,
-    /// Of a fix: the values that it was found for, which its label may name. Earlier releases did not record them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    found_for: Option<String>,
+    /// Of a fix: the values that it was found for. Of a cell or a trial: what the list had when the change was made.
+    #[serde(alias = "found_for", skip_serializing_if = "Option::is_none")]
+    replaced: Option<String>,
     /// Of a cell: whether it is an answer, and no change to the plan.
     #[serde(default)]
     replaces_guess: bool,
     /// Why it no longer applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     refusal: Option<String>,
+    /// Why it applies to no list, although its edit might.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    obsolete: Option<String>,
+    /// Of an answer that applies to some of its cells: the others.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    omissions: Vec<Omission>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    conflict: Option<Conflict>,
     /// What only the page reads.
     #[serde(flatten)]
     wording: Map<String, Value>,
+}
+
+impl Change {
+    fn new(label: &str, edit: Edit) -> Self {
+        Self {
+            label: label.into(),
+            edit,
+            from: None,
+            replaced: None,
+            replaces_guess: false,
+            refusal: None,
+            obsolete: None,
+            omissions: Vec::new(),
+            conflict: None,
+            wording: Map::new(),
+        }
+    }
+
+    /// Without what came of it on an earlier text.
+    fn unmade(self) -> Self {
+        Self { refusal: None, omissions: Vec::new(), conflict: None, ..self }
+    }
 }
 
 /// Adds a change, puts it in the place of another, or without one reverts the other.
@@ -83,8 +121,15 @@ impl Plan {
     /// The plan after a step, or why that is refused.
     pub fn after(&self, Step { change, replaces }: Step) -> Result<Self, String> {
         let Some(position) = replaces else {
+            let mut change = change.ok_or("the step has no change")?;
+            if let Edit::Answer(answer) = &mut change.edit
+                && self.choices.is_some()
+                && let Some(design) = self.design()
+            {
+                answer.name_cells(&design);
+            }
             let mut plan = self.clone();
-            plan.apply(change.ok_or("the step has no change")?)?;
+            plan.apply(change, self.listed().as_ref())?;
             return Ok(plan);
         };
         if position >= self.changes.len() {
@@ -92,7 +137,7 @@ impl Plan {
         }
         let is_replaced = change.is_some();
         let mut wanted = self.changes.clone();
-        wanted.splice(position..=position, change.map(|change| Change { refusal: None, ..change }));
+        wanted.splice(position..=position, change.map(Change::unmade));
         let plan = self.with_changes(&wanted);
         for (at, (made, earlier)) in plan.changes.iter().zip(&wanted).enumerate() {
             let (Some(refusal), None) = (&made.refusal, &earlier.refusal) else { continue };
@@ -142,7 +187,7 @@ impl Plan {
                     change.replaces_guess && !reprotected.contains(application)
                 }
                 Edit::Answer(_) => true,
-                _ => false,
+                other => other.only_sets_title(),
             };
             if is_answer && change.refusal.is_none() {
                 positions.push(at);
@@ -158,25 +203,49 @@ impl Plan {
     /// The same origin with these changes instead.
     fn with_changes(&self, changes: &[Change]) -> Self {
         let mut plan = Self::new(&self.name, self.origin.clone(), self.choices.clone());
+        let listed = if changes.is_empty() { None } else { self.listed() };
         for change in changes {
-            if let Err(refusal) = plan.apply(change.clone()) {
-                plan.changes.push(Change { refusal: Some(refusal), ..change.clone() });
+            if let Err(refusal) = plan.apply(change.clone(), listed.as_ref()) {
+                plan.changes.push(Change { refusal: Some(refusal), ..change.clone().unmade() });
             }
         }
         plan
     }
 
+    /// None if its text has errors.
+    fn design(&self) -> Option<Design> {
+        Some(Revision::of(&self.name, &self.text).ok()?.design)
+    }
+
+    /// The design of its origin, if that was imported.
+    fn listed(&self) -> Option<Design> {
+        self.choices.as_ref()?;
+        Some(Revision::of(&self.name, &self.origin).ok()?.design)
+    }
+
     /// A refused change alters nothing.
-    fn apply(&mut self, change: Change) -> Result<(), String> {
-        let (text, from) = change.edit.apply(&self.name, &self.text)?;
-        let found_for = change.edit.fixed_values(&self.name, &self.text);
-        if let (Some(old), Some(new)) = (&change.found_for, &found_for)
-            && old != new
-        {
-            return Err(format!("the value that it replaces has changed from {old} to {new}: find a fix again"));
+    fn apply(&mut self, change: Change, listed: Option<&Design>) -> Result<(), String> {
+        if let Some(reason) = change.obsolete {
+            return Err(reason);
+        }
+        let mut change = change.unmade();
+        let (settled, before) = self.settled_by(&change.edit)?;
+        let Edited { mut text, from, omissions } = change.edit.apply(&self.name, &before)?;
+        if matches!(change.edit, Edit::Fix { .. }) {
+            let new = change.edit.values_in(&self.name, &before);
+            let old = change.replaced.get_or_insert_with(|| new.clone());
+            if *old != new {
+                return Err(format!("the value that it replaces has changed from {old} to {new}: find a fix again"));
+            }
+        }
+        if let Some(listed) = listed {
+            text = self.check_against_list(&mut change, text, listed)?;
+        }
+        for position in settled {
+            self.changes[position].conflict = None;
         }
         self.text = text;
-        self.changes.push(Change { from: from.or(change.from), found_for, refusal: None, ..change });
+        self.changes.push(Change { from: from.or(change.from), omissions, ..change });
         Ok(())
     }
 }

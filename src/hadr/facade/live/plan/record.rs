@@ -3,7 +3,6 @@
 use super::edit::Edit;
 use super::{Change, Choices, Plan};
 use serde::Deserialize;
-use serde_json::Map;
 
 const MARK: &str = "# For hadr.html, the answers, changes and import choices of this plan: ";
 const DAMAGED: &str = "The list of changes at the end of the file is damaged, so only the scenario was opened.";
@@ -44,17 +43,7 @@ impl Plan {
             self.changes.pop();
         }
         if before != after {
-            let label = "Edited the scenario text".into();
-            let edit = Edit::Text { before, after };
-            self.changes.push(Change {
-                label,
-                edit,
-                from: None,
-                found_for: None,
-                replaces_guess: false,
-                refusal: None,
-                wording: Map::new(),
-            });
+            self.changes.push(Change::new("Edited the scenario text", Edit::Text { before, after }));
         }
         self
     }

@@ -11,7 +11,9 @@ use hadr_scenario::{Design, Problems, Setting, Severity};
 
 pub(super) const BY_HAND: &str = "this cannot be changed here: edit the text of the scenario";
 pub(super) const GUESSED: &str = "guessed";
+const DOUBTS: &str = "doubts";
 
+#[derive(Clone)]
 pub(super) struct Revision {
     pub source: Source,
     pub design: Design,
@@ -21,6 +23,14 @@ impl Revision {
     pub fn new(source: Source) -> Result<Self, String> {
         let design = source.read().map_err(|problems| first_error(&problems))?.designs.swap_remove(0);
         Ok(Self { source, design })
+    }
+
+    /// `name` is that of the file.
+    pub fn of(name: &str, text: &str) -> Result<Self, String> {
+        if hadr_scenario::is_json(name, text) {
+            return Err(BY_HAND.into());
+        }
+        Self::new(Source::new(name, text)).map_err(|_| "correct the errors in the scenario first".into())
     }
 
     /// The text whose variant, or baseline, is the design that `-P` with these settings gives.
@@ -77,6 +87,25 @@ impl Revision {
         let as_setting = || self.source.with_setting("", &setting(&format!("{GUESSED}.\"{path}\""), mark));
         Self::new(marked.or_else(as_setting).ok_or(BY_HAND)?)
     }
+
+    pub fn with_doubt(self, doubt: &str, application: &str) -> Result<Self, String> {
+        Self::new(self.source.with(&[DOUBTS, doubt], &format!("[{}]", scalar(application))).ok_or(BY_HAND)?)
+    }
+
+    pub fn without_doubt(self, doubt: &str) -> Result<Self, String> {
+        if !self.design.scenario.doubts.contains_key(doubt) {
+            return Ok(self);
+        }
+        Self::new(without_entry(&self.source, DOUBTS, doubt).ok_or(BY_HAND)?)
+    }
+}
+
+/// The last entry takes its section with it.
+pub(super) fn without_entry(source: &Source, section: &str, name: &str) -> Option<Source> {
+    if source.names(&[section]) == [name] {
+        return source.without_name(&[], section);
+    }
+    source.without_name(&[section], name)
 }
 
 pub(super) fn setting(path: &str, value: &str) -> Setting {

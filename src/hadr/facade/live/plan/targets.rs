@@ -1,6 +1,6 @@
 //! Changes the RTO or the RPO of one application, which may share its objective with others. `kind` is `rto` or `rpo`.
 
-use super::revision::{BY_HAND, Revision};
+use super::revision::{BY_HAND, Revision, without_entry};
 use hadr_core::value::Span;
 use hadr_scenario::edit::Source;
 use hadr_scenario::model::{Kind, Objective, Rpo, Rto, Utilization};
@@ -88,10 +88,48 @@ pub(super) fn set(revision: Revision, application: &str, kind: &str, span: Span)
             changed = changed.with_mark(&path, &reason)?;
         }
     }
-    // Through `like` or an alias, the edit could have reached another application.
+    confined(changed, &design, application)
+}
+
+/// Leaves an application without this target.
+pub(super) fn clear(revision: Revision, application: &str, kind: &str) -> Result<Revision, String> {
+    let Revision { mut source, design } = revision;
+    for (name, _) in objectives(&design, application, kind) {
+        let shared = if source.names(&[SECTION]).contains(&name) { &name } else { objective_entry(&name) };
+        let mut entry = shared.to_owned();
+        if design.scenario.objectives[&name].subjects().len() > 1 {
+            entry = unused_name(&source, format!("{shared} - {application}"));
+            source = separate(&source, shared, &entry, application, kind).ok_or(BY_HAND)?;
+        }
+        let has_other = source.names(&[SECTION, &entry]).iter().any(|key| key == other_kind(kind));
+        let rest = if has_other {
+            source.without_name(&[SECTION, &entry], kind)
+        } else {
+            without_entry(&source, SECTION, &entry)
+        };
+        source = rest.ok_or(BY_HAND)?;
+    }
+    let changed = Revision::new(source)?;
+    // An entry may also have objectives of other kinds.
+    let others = |design: &Design| {
+        let all = design.scenario.objectives.values();
+        all.filter(|one| !matches!(one, Objective::Rto(_) | Objective::Rpo(_))).count()
+    };
+    if others(&changed.design) != others(&design) {
+        return Err(BY_HAND.into());
+    }
+    confined(changed, &design, application)
+}
+
+fn other_kind(kind: &str) -> &'static str {
+    if kind == "rto" { "rpo" } else { "rto" }
+}
+
+/// Through `like` or an alias, an edit could have reached another application.
+fn confined(changed: Revision, before: &Design, application: &str) -> Result<Revision, String> {
     let limits = |design, name| ["rto", "rpo"].map(|kind| limit(design, name, kind).map(|limit| limit.0));
-    let mut others = design.scenario.services.keys().filter(|name| *name != application);
-    if others.any(|name| limits(&design, name) != limits(&changed.design, name)) {
+    let mut others = before.scenario.services.keys().filter(|name| *name != application);
+    if others.any(|name| limits(before, name) != limits(&changed.design, name)) {
         return Err(BY_HAND.into());
     }
     Ok(changed)
@@ -107,8 +145,7 @@ fn separate(source: &Source, shared: &str, copy: &str, application: &str, kind: 
     let mut copied = source.with(&[SECTION, copy], &source.value(&[SECTION, shared])?)?;
     if to.contains(&kind) {
         // The other target has its own list, in which the application stays.
-        let other = if kind == "rto" { "rpo" } else { "rto" };
-        copied = copied.without_name(&[SECTION, copy], other).unwrap_or(copied);
+        copied = copied.without_name(&[SECTION, copy], other_kind(kind)).unwrap_or(copied);
     }
     from.push("of");
     to.push("of");

@@ -1,0 +1,82 @@
+//! An edit of a value that the list has changed since. The edit still wins, but is a question.
+
+use super::cells;
+use super::edit::{Edit, NO_VALUE, lost_entry};
+use super::revision::Revision;
+use super::{Change, Plan};
+use hadr_results::estate::DOUBTS;
+use hadr_scenario::Design;
+use serde::{Deserialize, Serialize};
+
+/// Leaves room in the language's limit for a name.
+const LONGEST_DOUBT: usize = 220;
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Conflict {
+    /// What the list has now.
+    listed: String,
+    /// Of a cell: the path of the doubt that keeps its row from passing in any output.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    path: Option<String>,
+}
+
+impl Plan {
+    /// Records what the list has where a change has just been made, or compares it with that record.
+    ///
+    /// `text` is the result of the change, and `origin` the design of the list. Returns it with the open question.
+    pub(super) fn check_against_list(
+        &self,
+        change: &mut Change,
+        text: String,
+        origin: &Design,
+    ) -> Result<String, String> {
+        match &change.edit {
+            Edit::Cell { application, field, .. } => {
+                let listed = cells::stated(origin, application, *field);
+                let replaced = change.replaced.get_or_insert_with(|| listed.clone().unwrap_or_default());
+                // A list that no longer states the value contradicts nothing.
+                let Some(listed) = listed.filter(|listed| listed != replaced) else { return Ok(text) };
+                let revision = Revision::of(&self.name, &text)?;
+                let edited = cells::value(&revision.design, application, *field).unwrap_or_default();
+                if edited == listed {
+                    return Ok(text);
+                }
+                let [in_plan, in_list] =
+                    [&edited, &listed].map(|value| if value.is_empty() { NO_VALUE } else { value });
+                let doubt = format!("{} is {in_plan} in the plan, but the list now has {in_list}", change.label);
+                let doubt = String::from_iter(doubt.chars().take(LONGEST_DOUBT));
+                change.conflict = Some(Conflict { listed: in_list.into(), path: Some(format!("{DOUBTS}{doubt}")) });
+                Ok(revision.with_doubt(&doubt, application)?.source.into_text())
+            }
+            Edit::Trial { settings, .. } => {
+                let listed = change.edit.values_in(&self.name, &self.origin);
+                if *change.replaced.get_or_insert_with(|| listed.clone()) == listed {
+                    return Ok(text);
+                }
+                if let Some(reason) = lost_entry(origin, settings) {
+                    return Err(reason);
+                }
+                if change.edit.values_in(&self.name, &text) != listed {
+                    change.conflict = Some(Conflict { listed, path: None });
+                }
+                Ok(text)
+            }
+            _ => Ok(text),
+        }
+    }
+
+    /// An edit of a cell answers the questions about its earlier edits. Returns their positions, and the text without them.
+    pub(super) fn settled_by(&self, edit: &Edit) -> Result<(Vec<usize>, String), String> {
+        let mut positions = Vec::new();
+        let mut text = self.text.clone();
+        for (position, earlier) in self.changes.iter().enumerate() {
+            let Some(Conflict { path: Some(path), .. }) = &earlier.conflict else { continue };
+            if earlier.edit.cell() == edit.cell() {
+                let doubt = path.strip_prefix(DOUBTS).unwrap_or(path);
+                text = Revision::of(&self.name, &text)?.without_doubt(doubt)?.source.into_text();
+                positions.push(position);
+            }
+        }
+        Ok((positions, text))
+    }
+}

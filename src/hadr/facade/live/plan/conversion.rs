@@ -1,0 +1,176 @@
+//! Restates the changes of a plan so that they mean the same on another import.
+//!
+//! A plan of 0.10 or 0.11 names shared defaults, the sites `prod` and `dr`, and a manager and a storage that a list no
+//! longer gets. Only its own origin tells what these stood for. The changes of a later plan stay as they are.
+
+use super::answer::{Answer, MANAGER};
+use super::edit::Edit;
+use super::guesses::guess_at;
+use super::revision::{Revision, setting};
+use super::{Change, Plan};
+use hadr_core::value::Span;
+use hadr_scenario::{Design, KeyPath, Scenario, Setting};
+use serde_json::{Value, json};
+
+const DAMAGED: &str = "the plan is damaged: the scenario that its changes were made to has errors";
+const NO_CELL: &str = "it was given for no row of the list";
+const DELAY: &str = "How long does it take until the work begins?";
+const LAG: &str = "failover.replication.asynchronous.lag";
+
+impl Plan {
+    /// Its changes are those of a plan whose origin was `earlier`. They have yet to be replayed.
+    pub fn converted(&self, earlier: &str) -> Result<Self, String> {
+        // Without a valid origin, no change applies in any form.
+        let (Ok(new), false) = (Revision::of(&self.name, &self.origin), self.changes.is_empty()) else {
+            return Ok(self.clone());
+        };
+        let origin = Revision::of(&self.name, earlier).map_err(|_| DAMAGED)?.design;
+        let sites = Sites { old: &origin.scenario, new: &new.design.scenario };
+        let parts = delay_parts(&origin.scenario);
+        let mut replay = Self::new(&self.name, earlier.into(), self.choices.clone());
+        let mut changes = Vec::new();
+        let mut delay_position = None;
+        for change in &self.changes {
+            let before = replay.design();
+            let is_applied = replay.apply(change.clone(), Some(&origin)).is_ok();
+            let mut change = replay.changes.last().filter(|_| is_applied).unwrap_or(change).clone();
+            if let Edit::Answer(answer) = &mut change.edit {
+                if is_applied && answer.paths.iter().any(|path| parts.iter().any(|part| path.starts_with(part))) {
+                    delay_position.get_or_insert(changes.len());
+                    continue;
+                }
+                let design = before.as_ref().unwrap_or(&origin);
+                name_rows(answer, design);
+                let has_no_taker = |path: &String| design.takers(path).is_empty() && is_shared(path, &new.design);
+                if answer.paths.iter().any(has_no_taker) {
+                    change.obsolete = Some(NO_CELL.into());
+                }
+            }
+            sites.rename(&mut change);
+            changes.push(change);
+        }
+        if let Some(position) = delay_position {
+            changes.insert(position, delay(&replay.design().ok_or(DAMAGED)?, &new.design));
+        }
+        Ok(Self { changes, ..self.clone() })
+    }
+}
+
+fn is_shared(path: &str, design: &Design) -> bool {
+    let mut answer = Answer { paths: vec![path.into()], ..Answer::default() };
+    answer.name_cells(design);
+    answer.paths != [path]
+}
+
+/// The service that the manager fails over before any work begins.
+fn storage(scenario: &Scenario) -> Option<&str> {
+    let mut failovers = scenario.services.iter().filter_map(|(name, service)| Some((name, service.failover.as_ref()?)));
+    failovers.find(|(_, failover)| failover.decided_by.as_deref() == Some(MANAGER)).map(|(name, _)| name.as_str())
+}
+
+/// Replaces shared defaults and the lag of the storage with the cells of the rows that took them.
+fn name_rows(answer: &mut Answer, design: &Design) {
+    answer.name_cells(design);
+    let Some(storage) = storage(&design.scenario) else { return };
+    let shared_lag = format!("services.{storage}.{LAG}");
+    let services = design.scenario.services.iter();
+    let rows = services.filter(|(_, service)| service.stored_on().is_some_and(|name| name == storage));
+    let lags = Vec::from_iter(rows.map(|(name, _)| format!("services.{name}.{LAG}")));
+    if answer.paths.contains(&shared_lag) && !lags.is_empty() {
+        answer.paths.retain(|path| *path != shared_lag);
+        answer.paths.extend(lags);
+    }
+}
+
+/// The paths of the times before the work. Empty without a manager, since only the teams have such times then.
+fn delay_parts(scenario: &Scenario) -> Vec<String> {
+    let Some(storage) = storage(scenario) else { return Vec::new() };
+    let mut parts = vec![format!("services.{storage}.failover.promotion")];
+    for name in scenario.people.keys() {
+        parts.extend([format!("people.{name}.notice"), format!("people.{name}.decide")]);
+    }
+    parts
+}
+
+/// The one change that gives each team the delay of `answered`. It stays a guess if a part of it still is one.
+fn delay(answered: &Design, new: &Design) -> Change {
+    let scenario = &answered.scenario;
+    let storage = storage(scenario);
+    let failover = storage.and_then(|name| scenario.services[name].failover.as_ref());
+    let mut seconds = 0.0_f64;
+    let mut paths = Vec::new();
+    for (name, person) in &scenario.people {
+        let mut own = person.notice.mean() + person.decide.mean();
+        if name == MANAGER {
+            own += failover.map_or(0.0, |failover| failover.promotion.duration.mean());
+        } else if person.count.is_some() {
+            paths.push(format!("people.{name}.notice"));
+        }
+        // The teams react while the manager decides.
+        seconds = seconds.max(own);
+    }
+    let value = Span(seconds).to_string();
+    let guess = paths.iter().find_map(|path| guess_at(new, path)).map_or(&value, |guess| &guess.value).clone();
+    let is_of_manager =
+        |path: &String| KeyPath::new(path).name.is_some_and(|name| name == MANAGER || Some(name) == storage);
+    let is_open = delay_parts(scenario).iter().any(|path| is_of_manager(path) && guess_at(answered, path).is_some());
+    let edit = if is_open {
+        let settings = paths.iter().map(|path| setting(path, &value).to_string()).collect();
+        Edit::Trial { variant: String::new(), settings }
+    } else {
+        Edit::Answer(Answer { paths, guess: guess.clone(), value: value.clone(), ..Answer::default() })
+    };
+    let mut change = Change { from: Some(guess), ..Change::new(DELAY, edit) };
+    change.wording.insert("to".into(), value.into());
+    change
+}
+
+/// A site is the same in both scenarios if people know it by the same name.
+struct Sites<'a> {
+    old: &'a Scenario,
+    new: &'a Scenario,
+}
+
+impl Sites<'_> {
+    fn rename(&self, change: &mut Change) {
+        match &mut change.edit {
+            Edit::Answer(answer) => {
+                let Some(title) = self.title(&answer.value) else { return };
+                // 0.11 moved such an answer to the other site when another one was lost.
+                if let Some(Value::String(chosen)) = change.wording.get("to")
+                    && chosen != title
+                    && *chosen != answer.value
+                {
+                    change.obsolete = Some(format!("it names {chosen}, but the plan has applied it as {title}"));
+                    return;
+                }
+                answer.guess = self.renamed(&answer.guess);
+                answer.value = self.renamed(&answer.value);
+                let options = self.new.site_titles().map(|(name, title)| json!({"value": name, "text": title}));
+                change.wording.insert("options".into(), options.collect());
+            }
+            Edit::Fix { settings, .. } | Edit::Trial { settings, .. } => {
+                for text in settings {
+                    if let Ok(Setting { path, value }) = text.parse()
+                        && self.title(&value).is_some()
+                    {
+                        *text = setting(&path, &self.renamed(&value)).to_string();
+                    }
+                }
+                change.replaced = change.replaced.as_ref().map(|value| self.renamed(value));
+            }
+            _ => {}
+        }
+    }
+
+    /// None unless the value is a site whose name differs from its title.
+    fn title(&self, value: &str) -> Option<&str> {
+        self.old.places.get(value)?.title.as_deref()
+    }
+
+    /// Any other value stays.
+    fn renamed(&self, value: &str) -> String {
+        let Some(title) = self.title(value) else { return value.into() };
+        self.new.site_titles().find(|(_, other)| *other == title).map_or(title, |(name, _)| name).into()
+    }
+}

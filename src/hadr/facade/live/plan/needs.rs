@@ -1,0 +1,78 @@
+//! The dependencies of an application as a list of the names that the table shows.
+
+use super::revision::{BY_HAND, Revision, setting};
+use hadr_core::ordering::SharedSort;
+use hadr_core::spelling::folded;
+use hadr_scenario::Design;
+use hadr_scenario::model::Service;
+use hadr_scenario::syntax::draft::scalar;
+use serde_json::{Value, json};
+
+/// Names may have commas.
+const SEPARATOR: &str = "; ";
+
+pub(super) fn cell(design: &Design, application: &str) -> Option<Value> {
+    let names = needs(&design.scenario.services[application])?;
+    let labels = Vec::from_iter(names.iter().map(|name| label(design, name)));
+    Some(json!({"value": names.join(SEPARATOR), "text": labels.join(SEPARATOR)}))
+}
+
+pub(super) fn set(revision: Revision, application: &str, text: &str) -> Result<Revision, String> {
+    let names = named_services(&revision.design, text);
+    let list = format!("[{}]", Vec::from_iter(names.iter().map(|name| scalar(name))).join(", "));
+    let path = ["services", application, "needs"];
+    let source = revision.source.with_aliases_written_out(&path).with(&path, &list).ok_or(BY_HAND)?;
+    let replaced = Revision::new(source)?;
+    let is_as_wanted = |(name, before): (&String, &Service)| {
+        let after = replaced.design.scenario.services.get(name).and_then(needs);
+        if name == application { after.is_none_or(|after| after.len() == names.len()) } else { after == needs(before) }
+    };
+    if revision.design.scenario.services.iter().all(is_as_wanted) {
+        return Ok(replaced);
+    }
+    // It is `like` another, or the reverse. A setting spares the others, but can only add dependencies.
+    revision.with_confined(vec![setting(&path.join("."), &list)])
+}
+
+/// What the table calls a service.
+fn label<'d>(design: &'d Design, name: &'d str) -> &'d str {
+    design.scenario.services.get(name).and_then(|service| service.title.as_deref()).unwrap_or(name)
+}
+
+/// The services in a text, by their names or labels in any case. A comma separates two unless it is part of one. What
+/// names no service stays, for the checks of the scenario.
+fn named_services(design: &Design, text: &str) -> Vec<String> {
+    let find = |words: &str| {
+        let mut names = design.scenario.services.keys();
+        let is_meant = |name: &&String| [name.as_str(), label(design, name)].map(folded).contains(&folded(words));
+        names.clone().find(|name| *name == words).or_else(|| names.find(is_meant))
+    };
+    let mut names = Vec::new();
+    for group in text.split(SEPARATOR.trim()) {
+        let mut parts = Vec::from_iter(group.split(','));
+        while !parts.is_empty() {
+            let first = |count: usize| parts[..count].join(",").trim().to_owned();
+            let known = (1..=parts.len()).rev().find_map(|count| Some((count, find(&first(count))?.clone())));
+            let (count, name) = known.unwrap_or_else(|| (1, first(1)));
+            parts.drain(..count);
+            if !name.is_empty() && !names.contains(&name) {
+                names.push(name);
+            }
+        }
+    }
+    names.shared_sort_by(String::cmp);
+    names
+}
+
+/// None if a dependency has options, which a list of names would lose.
+fn needs(service: &Service) -> Option<Vec<&str>> {
+    let mut names = Vec::new();
+    for (name, need) in service.needs.iter().filter(|(name, _)| service.stored_on() != Some(name)) {
+        let has_options = need.only.is_some() || need.then.is_some() || need.load.is_some() || need.tolerate.0 > 0.0;
+        if has_options || name.contains(';') {
+            return None;
+        }
+        names.push(name.as_str());
+    }
+    Some(names)
+}

@@ -1,0 +1,217 @@
+//! The answers and changes of a plan, as its list changes. `browser/hosts.js` repeats the main cases in the page.
+
+use crate::support::{MustReplace, assert_omits, assert_says, read_text};
+use hadr::live::{Bench, Plan};
+use hadr::{Inquiry, Model, Study};
+use serde_json::{Value, json};
+
+const FIVE: &str = include_str!("../fixtures/import/plans/five.csv");
+const TEAM_PLAN: &str = include_str!("../fixtures/import/plans/team-plan.yaml");
+const SHARED_WORK: &str = "assume.restore.duration";
+
+/// What `hadr serve` holds for a list.
+struct Served(Bench);
+
+impl Served {
+    fn new(list: &str) -> Self {
+        Self::of_file("list.csv", list.as_bytes())
+    }
+
+    fn of_file(name: &str, content: &[u8]) -> Self {
+        let mut bench = Bench::new(name, content, true, &[]).expect("a list has a plan");
+        bench.follow(Ok(content));
+        Self(bench)
+    }
+
+    fn save(&mut self, list: &str) {
+        self.0.follow(Ok(list.as_bytes()));
+        assert_eq!(self.0.problem(), None);
+    }
+
+    fn view(&self) -> Value {
+        serde_json::from_slice(&self.0.view().body).unwrap()
+    }
+
+    fn try_to(&mut self, action: &Value) -> Result<(), String> {
+        let request = json!({"version": self.view()["version"], "action": action});
+        let answer = self.0.change(request.to_string().as_bytes());
+        if answer.status == 200 { Ok(()) } else { Err(String::from_utf8(answer.body).unwrap()) }
+    }
+
+    fn make(&mut self, label: &str, edit: &Value) -> Result<(), String> {
+        self.try_to(&json!({"step": {"change": {"label": label, "edit": edit}}}))
+    }
+
+    fn enter(&mut self, application: &str, field: &str, value: &str) {
+        let edit = json!({"kind": "cell", "application": application, "field": field, "value": value});
+        self.make(&format!("{field} of {application}"), &edit).unwrap();
+    }
+
+    fn answer(&mut self, paths: &[&str], guess: &str, value: &str) {
+        self.make("Answer", &json!({"kind": "answer", "paths": paths, "guess": guess, "value": value})).unwrap();
+    }
+
+    /// Its value, and a question mark for a guess.
+    fn cell(&self, application: &str, field: &str) -> String {
+        let cell = &self.view()["inputs"]["cells"][application][field];
+        format!("{}{}", cell["text"].as_str().expect("a cell"), if cell["status"] == "guessed" { "?" } else { "" })
+    }
+
+    fn change(&self, position: usize) -> Value {
+        self.view()["plan"]["changes"][position].take()
+    }
+
+    fn text(&self) -> String {
+        self.view()["plan"]["text"].as_str().expect("a text").into()
+    }
+
+    fn model(&self) -> Model {
+        Model::parse("plan.yaml", self.text()).unwrap()
+    }
+}
+
+/// Lab joins the others in Leeds.
+fn one_site() -> String {
+    FIVE.must_replace("York,Leeds", "Leeds,York")
+}
+
+#[test]
+fn an_answer_reaches_only_the_rows_for_which_it_was_given() {
+    let list = one_site().must_replace("daily,3 h", "daily,");
+    let mut served = Served::new(&list);
+    served.answer(&[SHARED_WORK], "4 h", "30 min");
+    assert_eq!(
+        served.change(0)["edit"]["paths"],
+        json!(["services.ERP.restore.duration", "services.Lab.restore.duration"])
+    );
+    assert_omits(&served.view()["inputs"]["guesses"].to_string(), &["restore.duration"]);
+
+    served.save(&format!("{list}Wiki,2,8 h,24 h,backup,,daily,,,Infra,1,Leeds,York,\n"));
+    assert_eq!(["ERP", "Lab", "Wiki"].map(|name| served.cell(name, "work")), ["30 min", "30 min", "4 h?"]);
+
+    served.save(&one_site());
+    assert_eq!(["ERP", "Lab"].map(|name| served.cell(name, "work")), ["3 h", "30 min"]);
+    assert_says(&served.change(0)["omissions"].to_string(), &["ERP", "no longer leaves this open"]);
+}
+
+#[test]
+fn each_cell_of_an_answer_applies_or_is_refused_alone() {
+    let list = one_site().must_replace("Team size", "Floor");
+    let mut served = Served::new(&list);
+    served.answer(&["people.Apps team.count", "people.Infra team.count"], "2", "1");
+    served.save(&list.must_replace("Apps", "Web"));
+    let people = served.model().design().scenario.people.clone();
+    assert_eq!(["Infra team", "Web team"].map(|name| people[name].count), [Some(1), Some(2)]);
+    let omissions = served.change(0)["omissions"].take();
+    assert_eq!(omissions.as_array().map(Vec::len), Some(1));
+    assert_says(&omissions.to_string(), &["the list no longer has `Apps team`"]);
+
+    served.save(&list.must_replace("Apps", "Web").must_replace("Infra", "Core"));
+    assert!(served.change(0)["refusal"].is_string() && served.change(0)["omissions"].is_null());
+    served.save(&list);
+    assert!(served.change(0)["refusal"].is_null() && served.change(0)["omissions"].is_null());
+}
+
+#[test]
+fn an_edit_wins_but_is_a_question_once_the_list_changes_its_cell() {
+    let mut served = Served::new(FIVE);
+    let doubts =
+        |served: &Served| served.model().design().scenario.doubts.keys().filter(|one| one.contains("plan")).count();
+    served.enter("ERP", "work", "2 h");
+    served.enter("ERP", "work", "90 min");
+    served.try_to(&json!({"step": {"replaces": 0}})).unwrap();
+    assert_eq!((served.change(0)["conflict"].take(), doubts(&served)), (Value::Null, 0));
+
+    let longer = FIVE.must_replace("daily,3 h", "daily,5 h");
+    served.save(&longer);
+    assert_eq!((served.cell("ERP", "work"), doubts(&served)), ("1 h 30 min".into(), 1));
+    assert_eq!(served.change(0)["conflict"]["listed"], "5 h");
+    assert_says(&served.text(), &["work of ERP is 90 min in the plan, but the list now has 5 h"]);
+
+    // A list that agrees, or says nothing, contradicts no edit.
+    for work in ["daily,1.5 h", "daily,"] {
+        served.save(&FIVE.must_replace("daily,3 h", work));
+        assert_eq!((served.change(0)["conflict"].take(), doubts(&served)), (Value::Null, 0), "{work}");
+    }
+
+    served.save(&longer);
+    served.enter("ERP", "work", "2 h");
+    served.save(&longer);
+    assert_eq!((served.change(0)["conflict"].take(), doubts(&served)), (Value::Null, 0));
+}
+
+#[test]
+fn dependencies_are_entered_as_the_table_shows_them() {
+    let list = "Application,RTO,Recovery time\nOracle DB,8 h,1 h\nDNS,8 h,1 h\nBI / Reporting,8 h,1 h\n\
+                \"Print, Scan\",8 h,1 h\nPrint,8 h,1 h\nPortal,8 h,1 h\n";
+    let mut served = Served::new(list);
+    for (typed, shown) in [
+        ("Oracle DB, DNS", "DNS; Oracle DB"),
+        ("BI / Reporting", "BI / Reporting"),
+        ("dns,Print, Scan", "DNS; Print, Scan"),
+        ("Print; BI - Reporting;", "BI / Reporting; Print"),
+        ("", ""),
+    ] {
+        served.enter("Portal", "needs", typed);
+        assert_eq!(served.cell("Portal", "needs"), shown);
+    }
+    let edit = json!({"kind": "cell", "application": "Portal", "field": "needs", "value": "DNS, Oracel DB"});
+    assert_says(&served.make("Needs", &edit).unwrap_err(), &["did you mean `Oracle DB`?"]);
+}
+
+#[test]
+fn a_target_is_cleared_and_stated_again_alone() {
+    let mut served = Served::new(&one_site().must_replace("Shop,1,8 h", "Shop,1,4 h"));
+    let targets = |served: &Served, name| ["rto", "rpo"].map(|kind| served.cell(name, kind));
+    for name in ["Shop", "ERP", "Payroll"] {
+        served.enter(name, "rto", "");
+    }
+    assert_eq!(["Shop", "ERP", "Payroll"].map(|name| targets(&served, name)), [["", "15 min"], ["", "24 h"], ["", ""]]);
+    served.enter("Shop", "rpo", "");
+    served.enter("Shop", "rto", "9 h");
+    assert_eq!(["Shop", "Directory"].map(|name| targets(&served, name)), [["9 h", ""], ["4 h", "15 min"]]);
+}
+
+#[test]
+fn a_title_is_on_both_sides_of_before_and_after() {
+    let mut served = Served::new(FIVE);
+    served.make("Title", &json!({"kind": "trial", "variant": "", "settings": ["title=\"Board\""]})).unwrap();
+    served.enter("ERP", "rto", "6 h");
+    let (before, positions) = serde_json::from_value::<Plan>(served.view()["plan"].take()).unwrap().comparison();
+    assert_eq!(positions, [1]);
+    assert_says(&before, &["Board"]);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn saved_plans_open_with_their_text_and_all_their_changes() {
+    for (path, count) in [
+        ("tests/stored/v0.10/saved-plan.yaml", 4),
+        ("tests/stored/v0.11/saved-plan.yaml", 5),
+        ("tests/fixtures/import/plans/plan-0.11.yaml", 5),
+        ("tests/fixtures/import/plans/team-plan.yaml", 7),
+    ] {
+        let content = read_text(path);
+        let plan = json!(Plan::read("plan.yaml", &content).expect("a plan").unwrap());
+        let (text, record) =
+            content.split_once("# For hadr.html, the answers, changes and import choices of this plan: ").unwrap();
+        let record: Value = serde_json::from_str(record).unwrap();
+        assert_eq!(plan["text"], text, "{path}");
+        let outcomes = |plan: &Value| {
+            let changes = plan["changes"].as_array().expect("changes").iter();
+            Vec::from_iter(changes.map(|change| (change["label"].clone(), change["refusal"].is_null())))
+        };
+        assert_eq!((outcomes(&plan).len(), outcomes(&plan)), (count, outcomes(&record)), "{path}");
+    }
+}
+
+/// With 3, 5, 6 or 8 people, someone begins a long restore just before an urgent one is ready.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_fix_has_the_fewest_people_although_more_can_do_worse() {
+    let model = Model::parse("plan.yaml", TEAM_PLAN).unwrap();
+    let explanation = Study::new(&model).trials(0).explain(&Inquiry::default()).unwrap();
+    let fix =
+        explanation.estate_fixes.iter().find(|fix| fix.settings.len() == 1 && fix.summary.contains("people instead"));
+    assert_eq!(fix.map(|fix| &*fix.summary), Some("Give team 4 people instead of 2"));
+}
