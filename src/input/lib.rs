@@ -3,7 +3,7 @@
 //!
 //! `cells` reads the text of one cell, and `tabular` finds the tables of a file. On these, `import` writes a scenario,
 //! `fit` estimates failure rates from an incident log, and `drill` reads measured times. `legacy` converts the files of
-//! 0.1, whose formats nothing else knows.
+//! 0.1, whose formats nothing else knows. `kind` recognizes what a file is.
 //!
 //! Invariants:
 //!
@@ -17,7 +17,10 @@ mod cells;
 pub mod drill;
 pub mod fit;
 pub mod import;
+mod kind;
 pub mod legacy;
+mod members;
 mod tabular;
 
+pub use kind::FileKind;
 pub use tabular::CHECKSUM_COLUMN;

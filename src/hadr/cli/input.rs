@@ -5,8 +5,8 @@ use super::end::Failure;
 use super::wildcards;
 use hadr::results::FormatVersion;
 use hadr::scenario::Problems;
-use hadr::{Model, Report, is_result};
-use hadr_input::legacy;
+use hadr::{Model, Report};
+use hadr_input::{FileKind, legacy};
 use std::fs::File;
 use std::io::{self, Read};
 
@@ -39,7 +39,7 @@ pub fn bytes_of(path: &str) -> io::Result<Vec<u8>> {
 fn starts_as_result(path: &str) -> io::Result<bool> {
     let mut head = Vec::new();
     File::open(path)?.take(HEAD).read_to_end(&mut head)?;
-    Ok(is_result(&hadr_core::text::decode(&head)))
+    Ok(FileKind::of(path, &head) == FileKind::Result)
 }
 
 /// Prints the warnings of a model.
@@ -56,12 +56,12 @@ pub fn warn(problems: &Problems) {
 
 /// For commands that take a result or a scenario: the result, or none if the file is meant as a scenario.
 pub fn saved_result(file: &str, bytes: &[u8]) -> Result<Option<Report>, Failure> {
-    hadr::read_report(file, bytes).inspect(|report| warn_of_version(file, report)).map(Some).or_else(|error| {
-        let text = hadr_core::text::decode(bytes);
-        let is_yaml = [".yaml", ".yml"].iter().any(|suffix| file.to_lowercase().ends_with(suffix));
-        let is_scenario = is_yaml || text.contains("services") && !is_result(&text);
-        if is_scenario || Model::parse(file, bytes).is_ok() { Ok(None) } else { Err(error.into()) }
-    })
+    if !matches!(FileKind::of(file, bytes), FileKind::Result | FileKind::Unknown) {
+        return Ok(None);
+    }
+    let report = hadr::read_report(file, bytes)?;
+    warn_of_version(file, &report);
+    Ok(Some(report))
 }
 
 fn warn_of_version(file: &str, report: &Report) {

@@ -28,6 +28,6 @@ pub use explain::Inquiry;
 pub use fit::Fitted;
 pub use model::Model;
 pub use parameter::Parameter;
-pub use saved_report::{is_result, read_report};
+pub use saved_report::read_report;
 pub use study::{Merged, Study};
 pub use work_dir::SavedStudy;

@@ -19,8 +19,3 @@ pub fn read_report(name: &str, bytes: &[u8]) -> Result<Report, Error> {
     };
     report.map_err(|reason| Error::Result { name: name.into(), reason })
 }
-
-/// Whether a text is a saved result of any release, even if it is damaged.
-pub fn is_result(text: &str) -> bool {
-    text.contains("\"losses\"") || text.contains("\"format_version\"") || hadr_input::legacy::is_result(text)
-}
