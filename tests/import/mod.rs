@@ -13,6 +13,7 @@ mod estate;
 mod fixes;
 mod headers_and_cells;
 mod joining;
+mod kinds;
 mod kubernetes;
 mod last_tests;
 mod layouts;
@@ -30,6 +31,8 @@ mod questions;
 mod quorums;
 mod registers;
 mod replicas;
+#[cfg(feature = "charts")]
+mod retyping;
 mod robustness;
 mod roles;
 mod schedules;

@@ -149,10 +149,25 @@ impl Plan {
         Ok(plan)
     }
 
-    /// Makes the changes again, which `origin` may be too new for.
+    /// Makes the changes again, which `origin` may be too new for. Of typed text, only the lines in conflict are refused.
     #[must_use]
     pub fn replayed(&self) -> Self {
-        self.with_changes(&self.changes)
+        let mut plan = self.with_changes(&[]);
+        let listed = self.listed();
+        for change in &self.changes {
+            let Edit::Text { before, after } = &change.edit else {
+                plan.add(change, listed.as_ref());
+                continue;
+            };
+            let fitting = typing::without_conflicts(&plan.text, before, after);
+            for (before, after) in [(before, &fitting), (&fitting, after)] {
+                if before != after {
+                    let edit = Edit::Text { before: before.clone(), after: after.clone() };
+                    plan.add(&Change { edit, ..change.clone() }, None);
+                }
+            }
+        }
+        plan
     }
 
     /// The start of "before and after", which is the scenario with its answers, and the positions of the other changes
@@ -205,9 +220,7 @@ impl Plan {
         let mut plan = Self::new(&self.name, self.origin.clone(), self.choices.clone());
         let listed = if changes.is_empty() { None } else { self.listed() };
         for change in changes {
-            if let Err(refusal) = plan.apply(change.clone(), listed.as_ref()) {
-                plan.changes.push(Change { refusal: Some(refusal), ..change.clone().unmade() });
-            }
+            plan.add(change, listed.as_ref());
         }
         plan
     }
@@ -221,6 +234,13 @@ impl Plan {
     fn listed(&self) -> Option<Design> {
         self.choices.as_ref()?;
         Some(Revision::of(&self.name, &self.origin).ok()?.design)
+    }
+
+    /// A change that does not apply is listed with the reason.
+    fn add(&mut self, change: &Change, listed: Option<&Design>) {
+        if let Err(refusal) = self.apply(change.clone(), listed) {
+            self.changes.push(Change { refusal: Some(refusal), ..change.clone().unmade() });
+        }
     }
 
     /// A refused change alters nothing.

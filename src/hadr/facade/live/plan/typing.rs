@@ -1,24 +1,99 @@
-//! Takes an edit of a text to another version of that text.
+//! Takes an edit of a text to another version of that text: a three-way merge, by lines.
 
 use crate::fix::{Replacement, replacements};
-use std::ops::Range;
+use std::cmp::Reverse;
 
-/// A three-way merge, which refuses lines that both sides have changed.
+/// Refuses lines that both sides have changed, and names them.
 pub(super) fn retyped(text: &str, before: &str, after: &str) -> Result<String, String> {
     let [text, before, after] = [text, before, after].map(|text| Vec::from_iter(text.split('\n')));
-    let mut all = replacements(&before, &after);
-    let others = replacements(&before, &text);
-    // An insertion touches the line that follows it.
-    let end = |lines: &Range<usize>| lines.end.max(lines.start + 1);
-    let overlap = |one: &Range<usize>, other: &Range<usize>| one.start < end(other) && other.start < end(one);
-    if all.iter().any(|one| others.iter().any(|other| overlap(&one.removed, &other.removed))) {
-        return Err("the lines that you edited have changed: edit the text again".into());
+    let mut all = line_edits(&before, &text);
+    let mut conflicts = Vec::new();
+    let mut typed = Vec::new();
+    for edit in line_edits(&before, &after) {
+        if let Some(other) = all.iter().find(|other| conflict(&edit, other)) {
+            conflicts.push(describe(&edit, other, &before));
+        } else if !all.iter().any(|other| is_same(&edit, other)) {
+            typed.push(edit);
+        }
     }
-    all.extend(others);
-    all.sort_by_key(|one| one.removed.start);
-    let mut merged = before;
-    for Replacement { removed, added } in all.into_iter().rev() {
-        merged.splice(removed, added.iter().copied());
+    if !conflicts.is_empty() {
+        return Err(conflicts.join("; "));
     }
-    Ok(merged.join("\n"))
+    all.extend(typed);
+    Ok(edited(&before, all))
+}
+
+/// `after` without the edits that `retyped` refuses.
+pub(super) fn without_conflicts(text: &str, before: &str, after: &str) -> String {
+    let [text, before, after] = [text, before, after].map(|text| Vec::from_iter(text.split('\n')));
+    let others = line_edits(&before, &text);
+    let mut edits = line_edits(&before, &after);
+    edits.retain(|edit| !others.iter().any(|other| conflict(edit, other)));
+    edited(&before, edits)
+}
+
+/// A line that keeps its key is an edit of its own, so that a conflict there does not take its neighbors with it.
+fn line_edits<'t>(before: &[&str], after: &'t [&'t str]) -> Vec<Replacement<'t>> {
+    let mut edits = Vec::new();
+    for Replacement { removed, mut added } in replacements(before, after) {
+        let new_keys = keys(added);
+        let mut line = removed.start;
+        let mut of_keys = replacements(&keys(&before[removed.clone()]), &new_keys).into_iter().peekable();
+        while line < removed.end || !added.is_empty() {
+            let of_key = of_keys.next_if(|edit| removed.start + edit.removed.start == line);
+            let (old_lines, new_lines) = of_key.map_or((1, 1), |edit| (edit.removed.len(), edit.added.len()));
+            edits.push(Replacement { removed: line..line + old_lines, added: &added[..new_lines] });
+            line += old_lines;
+            added = &added[new_lines..];
+        }
+    }
+    edits
+}
+
+fn keys<'t>(lines: &[&'t str]) -> Vec<&'t str> {
+    lines.iter().map(|line| line.split_once(':').map_or(*line, |(key, _)| key)).collect()
+}
+
+fn conflict(one: &Replacement, other: &Replacement) -> bool {
+    let overlap = one.removed.start < other.removed.end && other.removed.start < one.removed.end;
+    !is_same(one, other) && (overlap || loses_owner(one, other) || loses_owner(other, one))
+}
+
+fn is_same(one: &Replacement, other: &Replacement) -> bool {
+    one.removed == other.removed && one.added == other.added
+}
+
+/// Whether indented lines are inserted below lines that are removed. They would then belong to another entry.
+fn loses_owner(insertion: &Replacement, other: &Replacement) -> bool {
+    let is_below = insertion.removed.is_empty() && insertion.removed.start == other.removed.end;
+    is_below && indentation(insertion) > 0 && other.added.len() < other.removed.len()
+}
+
+fn indentation(edit: &Replacement) -> usize {
+    edit.added.first().map_or(0, |line| line.len() - line.trim_start().len())
+}
+
+fn describe(typed: &Replacement, other: &Replacement, before: &[&str]) -> String {
+    // Nothing is cut, since this may be the only place that shows what was typed.
+    let quoted = |lines: &[&str]| format!("`{}`", Vec::from_iter(lines.iter().map(|line| line.trim())).join(" "));
+    let own = if typed.added.is_empty() {
+        format!("you removed {}", quoted(&before[typed.removed.clone()]))
+    } else {
+        format!("you typed {}", quoted(typed.added))
+    };
+    if other.added.is_empty() {
+        format!("{own}, but the scenario no longer has {}", quoted(&before[other.removed.clone()]))
+    } else {
+        format!("{own}, but the scenario now has {}", quoted(other.added))
+    }
+}
+
+fn edited<'t>(before: &[&'t str], mut edits: Vec<Replacement<'t>>) -> String {
+    // Of two insertions in one place, the deeper one continues the entry above.
+    edits.sort_by_key(|edit| (edit.removed.start, edit.removed.end, Reverse(indentation(edit))));
+    let mut lines = before.to_vec();
+    for Replacement { removed, added } in edits.into_iter().rev() {
+        lines.splice(removed, added.iter().copied());
+    }
+    lines.join("\n")
 }
