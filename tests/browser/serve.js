@@ -100,6 +100,151 @@ serverTest("− and + on a card move the slider of its pool", SHOP, async (page)
   await page.locator(".setting .tried").waitFor({ state: "detached" });
 });
 
+const VIEWS = ["Replay", "Verdicts", "Charts"];
+
+/**
+ * @param {Page} page
+ * @param {string} setting
+ */
+async function tryValue(page, setting) {
+  const field = page.getByPlaceholder("PATH=VALUE");
+  await field.fill(setting);
+  await field.press("Enter");
+}
+
+serverTest("every view and every saved file names a tried value", SHOP, async (page, { file }) => {
+  await press(page, /^small/);
+  await shows(page.locator(".standing"), /FAIL.*90%/);
+  await press(page, "More instances of web");
+  await shows(page.locator(".tabs [aria-pressed=true]"), /^small1\/1 met.*with tried values/);
+  for (const view of VIEWS) {
+    await press(page, view);
+    await shows(page.locator(".trial:visible"), "not in the file: services.web.instances=4");
+  }
+  const saved = async () => [
+    readFileSync(await savedBy(page, () => press(page, "Save as SVG")), "utf8"),
+    readFileSync(await download(page, "Report"), "utf8"),
+  ];
+  for (const text of await saved()) assert.match(text, /web instances = 4/);
+  // The design is the same once the file has the value, but what is said of it is not.
+  writeFileSync(file, editedShop("instances: 3", "instances: 4"));
+  await page.locator(".trial").waitFor({ state: "hidden" });
+  for (const text of await saved()) assert.doesNotMatch(text, /web instances = 4/);
+});
+
+serverTest("an edit of a value in the file ends its trial, and no other", SHOP, async (page, { file }) => {
+  await shows(verdicts(page), /PASS.*60%/);
+  await tryValue(page, "services.web.instances=6");
+  await tryValue(page, "users.customers.count=2700");
+  await shows(verdicts(page), /PASS.*54%.*before: PASS 60%/);
+  writeFileSync(file, editedShop("instances: 4", "instances: 6"));
+  await shows(page.locator(".trial"), /file: users\.customers\.count=2700Back/);
+  writeFileSync(file, SHOP);
+  await shows(verdicts(page), /FAIL.*90%/);
+  // The file's own design has not been simulated since these saves.
+  assert.doesNotMatch(await verdicts(page).innerText(), /before:/);
+  writeFileSync(file, editedShop("1800", "900"));
+  await shows(verdicts(page), /PASS.*30%/);
+  assert.ok(await page.locator(".trial").isHidden());
+});
+
+const HEIR = editedShop("  web: {instances: 4,", "  web: {like: base}\n  base: {instances: 4,");
+
+serverTest("so does an edit of the value that an entry inherits", HEIR, async (page, { file }) => {
+  await tryValue(page, "services.web.instances=7");
+  await shows(verdicts(page), /PASS.*30%/);
+  writeFileSync(file, HEIR.replace("instances: 4", "instances: 3"));
+  await shows(verdicts(page), /FAIL.*90%/);
+});
+
+serverTest("a typed value moves its slider, and outlasts a reload with the view", SHOP, async (page, { file }) => {
+  await press(page, /^small/);
+  await part(page, "database/2").click();
+  await tryValue(page, "services.web.instances=20");
+  const slider = page.getByRole("slider", { name: "services.web.instances" });
+  const isAtEnd = async () => (await slider.inputValue()) === (await slider.getAttribute("max"));
+  await part(page, "web/20").waitFor();
+  assert.ok(await isAtEnd());
+  await press(page, "Verdicts");
+  await page.reload();
+  await shows(page.locator(".verdicts:visible"), "9.5%");
+  await shows(page.locator(".tabs [aria-pressed=true]"), "small");
+  await press(page, "Replay");
+  await shows(page.locator(".headline"), "database/2");
+  await shows(page.locator(".setting .tried"), "20");
+  assert.ok(await isAtEnd());
+  writeFileSync(file, editedShop("instances: 3", "instances: 2"));
+  await page.reload();
+  await shows(verdicts(page), "FAIL");
+});
+
+serverTest("the tab of a renamed variant goes, with its tried value", SHOP, async (page, { file }) => {
+  await press(page, /^small/);
+  await tryValue(page, "services.web.instances=7");
+  await shows(verdicts(page), "30%");
+  writeFileSync(file, editedShop("small:", "lean:"));
+  await shows(page.locator(".tabs"), /^baseline.*lean/);
+  await shows(verdicts(page), "60%");
+  assert.ok((await page.getByRole("alert").isHidden()) && (await page.locator(".trial").isHidden()));
+});
+
+serverTest("the refusal to save goes once the errors are corrected", SHOP, async (page, { file }) => {
+  await shows(verdicts(page), "PASS");
+  writeFileSync(file, editedShop("enter: web", "enter: wbe"));
+  await shows(page.getByRole("alert"), "wbe");
+  await press(page, "Download");
+  await press(page, /^Report/);
+  await shows(page.locator(".message"), "Correct the errors");
+  writeFileSync(file, SHOP);
+  await page.locator(".message span").waitFor({ state: "detached" });
+});
+
+const README_SHOP = /```yaml\r?\n(.*?)```/s.exec(readFileSync("README.md", "utf8"))?.[1] ?? "";
+
+serverTest("the only site is listed, and the charts follow the replay", README_SHOP, async (page) => {
+  const menu = page.getByLabel("Charts of one failure show");
+  const chart = async () => readFileSync(await savedBy(page, () => press(page, "Save as SVG")), "utf8");
+  await press(page, "Charts");
+  await shows(menu, "site frankfurt");
+  await press(page, "Replay");
+  await page.locator("button.failure", { hasText: /^site frankfurt.*14 h/ }).click();
+  await shows(page.locator(".headline"), "site frankfurt");
+  await press(page, "Charts");
+  assert.match(await chart(), /site frankfurt.*14\sh/s);
+  assert.equal(await menu.inputValue(), "site frankfurt");
+  // The study lists only one of the equal servers.
+  await press(page, "Replay");
+  await part(page, "web/4").click();
+  await shows(page.locator(".headline"), "web/4");
+  await press(page, "Charts");
+  assert.match(await chart(), /web\/4/);
+});
+
+serverTest("a default is cited without a line", README_SHOP.replace("# shop.yaml\n", ""), async (page) => {
+  await press(page, "Verdicts");
+  await shows(page.locator(".terms"), "assume.");
+  assert.doesNotMatch(await page.locator(".verdicts").innerText(), /assume\.\S*, line/);
+});
+
+const FLAGSHIP = readFileSync("scenarios/lync-paired-datacenters.yaml", "utf8");
+
+for (const [name, scenario] of Object.entries({ shop: README_SHOP, flagship: FLAGSHIP })) {
+  const viewport = { width: 1366, height: 650 };
+  const check = async (/** @type {Page} */ page) => {
+    await shows(page.locator(".failure[aria-current=true]"), "worst case");
+    const axis = await page.getByRole("slider", { name: "Time since the failure" }).boundingBox();
+    assert.ok(axis && axis.y + axis.height <= viewport.height, JSON.stringify(axis));
+    const shown = await page.locator(".failures .scrolling").evaluate((list) => {
+      list.scrollTop = 0;
+      const { bottom } = list.getBoundingClientRect();
+      return [...list.children].filter((item) => item.getBoundingClientRect().bottom <= bottom).length;
+    });
+    assert.ok(shown >= 4, `${shown} failures`);
+  };
+  test(`a low window shows the time axis and four failures of the ${name}`, () =>
+    withServer("design.yaml", scenario, check, { viewport }));
+}
+
 const ENDLESS = editedShop("year: {trials: 2}", "year: {trials: 100000000, precision: 0.0001%}").replace(
   "objectives:\n",
   "objectives:\n  uptime: {availability: 99%}\n",

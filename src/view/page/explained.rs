@@ -4,16 +4,21 @@
 
 use super::estate;
 use crate::format::markup::Backticks;
+use crate::format::style::TextStyle;
 use crate::format::terms;
 use crate::objective::conditions::Conditions;
 use crate::objective::summary::{Judgment, Summary};
 use crate::objective::verdicts::sentence;
 use crate::objective::{explanation, objectives, reason, reason_lines};
+use crate::outline::{conclusion, has_own_study, is_run, sensitivity_of};
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::reason::Reason;
 use hadr_results::studies::explanation::{Explanation, Fix};
 use hadr_results::{Report, Verdict};
 use serde_json::{Value, json};
+
+/// The width of the text of a study, which fits the view of the verdicts on a laptop.
+const STUDY_COLUMNS: usize = 120;
 
 /// Also returns the paths of all keys that it names.
 pub fn explained_verdicts(report: &Report) -> (Value, Vec<String>) {
@@ -33,12 +38,30 @@ pub fn explained_verdicts(report: &Report) -> (Value, Vec<String>) {
     let verdicts = json!({
         "verdict": summary.headline.verdict,
         "word": summary.headline.verdict.map(|held| terms::verdict(held).0),
-        "tally": summary.headline.tally,
+        "tally": tally(report, &summary),
+        "study": study(report),
         "objectives": objectives,
         "effects": effects,
         "notes": notes.map(|note| writer.backticks.to_quotes(note)).collect::<Vec<_>>(),
     });
     (verdicts, writer.paths)
+}
+
+/// A saved result can be that of another study than a run, or have further designs.
+fn tally(report: &Report, summary: &Summary) -> String {
+    let tally = &summary.headline.tally;
+    match &report.comparison {
+        Some(comparison) if !has_own_study(report) && sensitivity_of(comparison).is_none() => {
+            format!("{tally} by one of {} designs", comparison.designs.len())
+        }
+        _ => conclusion::of_stress(report).unwrap_or_else(|| tally.clone()),
+    }
+}
+
+/// What the program prints for such a result. None for a run of one design.
+fn study(report: &Report) -> Option<String> {
+    let style = TextStyle::new(false).with_width(STUDY_COLUMNS);
+    if is_run(report) { report.comparison.as_ref().map(|_| style.designs(report)) } else { Some(style.saved(report)) }
 }
 
 /// Those that meet an objective come before those for the whole estate, which may only help.

@@ -35,6 +35,8 @@ const KINDS: &[(&str, &str, Draw)] = &[
 
 /// They need only the failures that objectives cover, and come first for an estate.
 const OF_APPLICATIONS: [&str; 4] = ["changes", "summary", "recovery", "diagram"];
+/// They show the failure that is chosen.
+const OF_ONE_FAILURE: [&str; 5] = ["recovery", "failure", "timeline", "load", "failure-diagram"];
 /// They add up users, or rest on failure rates, which a list does not have.
 const NOT_OF_LISTS: [&str; 7] = ["failure", "timeline", "load", "losses", "causes", "exceedance", "full-diagram"];
 
@@ -42,6 +44,8 @@ pub(super) struct Gallery {
     pub report: Report,
     /// That of an estate before its changes.
     pub before: Option<Report>,
+    /// That of the chosen failure, if `report` does not list it.
+    pub of_failure: Option<Report>,
     pub query: Query,
 }
 
@@ -57,7 +61,7 @@ impl Gallery {
         }
         let mut charts = Vec::new();
         for (kind, label, draw) in kinds {
-            if let Ok(svg) = draw(Chart::new(&self.report, Format::Svg), self) {
+            if let Ok(svg) = draw(Chart::new(self.report_for(kind), Format::Svg), self) {
                 let mut chart = json!({"kind": kind, "label": label, "svg": String::from_utf8_lossy(&svg)});
                 if kind == "availability" && self.report.is_list_without_rates() {
                     chart["why_hidden"] = chart::WITHOUT_RATES.into();
@@ -75,11 +79,15 @@ impl Gallery {
             let help = instead(wanted, KINDS.iter().map(|(kind, ..)| *kind));
             return Err(format!("there is no chart {}: {help}", quote(wanted)));
         };
-        let picture = draw(Chart::new(&self.report, Format::Png), self)?;
+        let picture = draw(Chart::new(self.report_for(wanted), Format::Png), self)?;
         match chart::warning(&picture) {
             Some(warning) => Err(warning),
             None => Ok(picture),
         }
+    }
+
+    fn report_for(&self, kind: &str) -> &Report {
+        self.of_failure.as_ref().filter(|_| OF_ONE_FAILURE.contains(&kind)).unwrap_or(&self.report)
     }
 }
 
@@ -106,7 +114,8 @@ fn full_diagram(chart: Chart, _: &Gallery) -> Result<Vec<u8>, String> {
     chart.diagram(None, true)
 }
 
-fn failure_diagram(chart: Chart, Gallery { report, query, .. }: &Gallery) -> Result<Vec<u8>, String> {
-    let when = hadr_view::which(report, query.failure()).map_err(|error| error.to_string())?;
+fn failure_diagram(chart: Chart, gallery: &Gallery) -> Result<Vec<u8>, String> {
+    let when = hadr_view::which(gallery.report_for("failure-diagram"), gallery.query.failure())
+        .map_err(|error| error.to_string())?;
     chart.diagram(Some(when), false)
 }

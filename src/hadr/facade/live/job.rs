@@ -29,6 +29,8 @@ pub struct Job {
 pub(super) enum Extent {
     /// The failure of this name, with mean times.
     Failure(String),
+    /// The same with its verdicts and its result, for the charts of a failure that the whole study does not list.
+    JudgedFailure(String),
     /// All failures, with mean times.
     Failures,
     /// The figures of `Applications` with mean times, without reasons or conditions.
@@ -50,7 +52,8 @@ pub(super) enum Extent {
 impl Job {
     /// The whole study of a model.
     pub(super) fn study(model: &Model) -> Self {
-        let mut inputs = String::new();
+        // A result names the values that are not in the file, so it does not hold once the file has them.
+        let mut inputs = json!(model.settings()).to_string();
         for design in model.designs() {
             inputs.extend(std::iter::once(&design.scenario).chain(&design.guesses).map(scenario_digest));
             // Confirming a guess or stating a default changes no figure, but it changes what a verdict rests on.
@@ -119,13 +122,16 @@ impl Job {
         };
         Ok(match &self.extent {
             Extent::Failure(name) => Outcome::of_failures(&replay(&with_mean_times, &self.model.failure_name(name))?),
+            Extent::JudgedFailure(name) => {
+                Outcome::with_result(&replay(&|| study().without_annual_estimate(), &self.model.failure_name(name))?)
+            }
             Extent::Failures => Outcome::of_failures(&with_mean_times().run()?),
             Extent::EarlyVerdicts => Outcome::of_early_verdicts(&study().without_annual_estimate().run()?),
             Extent::Verdicts => Outcome { text_digest: self.text_digest(), ..Outcome::of_study(&study().run()?) },
             Extent::Preliminary => Outcome::of_table(&with_mean_times().only_covered_failures().only_figures().run()?),
             Extent::Applications => {
                 let study = study().without_annual_estimate().without_percentiles().only_covered_failures();
-                Outcome::of_applications(&study.run()?)
+                Outcome::with_result(&study.run()?)
             }
             Extent::Fixes(objective) => search(Inquiry::default().objective(&**objective))?,
             Extent::EstateFixes => search(Inquiry::default().only_estate_fixes())?,

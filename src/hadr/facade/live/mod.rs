@@ -12,6 +12,7 @@ mod query;
 mod reply;
 mod routes;
 mod scenario;
+mod trial;
 mod workspace;
 
 pub use job::Job;

@@ -12,6 +12,8 @@ pub struct Outcome {
     pub(super) document: Option<String>,
     /// The names of the failures in `document`.
     pub(super) failures: Vec<String>,
+    /// The names of those in `result`, which leaves out the outage of the only site, for example.
+    pub(super) listed: Vec<String>,
     /// The objectives that are met, and all.
     pub(super) tally: [usize; 2],
     pub(super) missed: usize,
@@ -45,7 +47,7 @@ impl Outcome {
         Self { estate: hadr_view::explained_estate(report), doubts: doubts(report), ..Self::default() }
     }
 
-    pub(super) fn of_applications(report: &Report) -> Self {
+    pub(super) fn with_result(report: &Report) -> Self {
         Self { result: Some(hadr_view::json(report)), ..Self::of_table(report) }
     }
 
@@ -82,6 +84,7 @@ impl Outcome {
         Self {
             explanation: Some(explanation.to_string()),
             paths,
+            listed: report.losses.iter().map(|failure| failure.name.clone()).collect(),
             estate: hadr_view::explained_estate(report),
             result: Some(hadr_view::json(report)),
             ..Self::with_replays(&shown)

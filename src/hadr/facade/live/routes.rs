@@ -6,8 +6,10 @@ use super::outcome::Outcome;
 use super::query::{Choice, Query};
 use super::reply::{Answer, Reply, Ticket, ready_ticket};
 use super::scenario::Live;
-use super::workspace::Workspace;
+use super::trial;
+use super::workspace::{SavedResult, Workspace};
 use hadr_core::phrase::quote;
+use hadr_results::Report;
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -22,6 +24,7 @@ impl Workspace {
             "replay" => replay,
             "command" => command,
             "controls" => controls,
+            "replaced" => replaced,
             "fixes" => fixes,
             "charts" => all_charts,
             "chart" => chart,
@@ -38,7 +41,7 @@ impl Workspace {
 
 /// The results of all designs so far. Plans the missing studies, beginning with the chosen design.
 fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
-    if let Some((title, outcome)) = &workspace.saved {
+    if let Some(SavedResult { title, settings, outcome }) = &workspace.saved {
         let about = json!({
             "title": title,
             "warnings": "",
@@ -46,6 +49,7 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
             "is_estate": !outcome.estate.is_null(),
             "estate": outcome.estate,
             "is_judged": true,
+            "settings": Vec::from_iter(settings.iter().map(ToString::to_string)),
             "lines": {},
             "service_lines": [],
         });
@@ -98,6 +102,7 @@ fn study(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
         "title": model.design().scenario.title,
         "warnings": model.warnings().render(false),
         "tabs": tabs,
+        "settings": Vec::from_iter(in_file.model().settings().iter().map(ToString::to_string)),
         "is_judged": judged.is_some(),
         "lines": chosen.lines(explained.as_ref().map_or(&[], |outcome| &outcome.paths)),
         "service_lines": in_file.service_lines(),
@@ -151,6 +156,15 @@ fn controls(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     Ok(Reply::now(move || Ok(Answer::json(design.controls()))))
 }
 
+/// For each tried value, a digest of what the file has in its place.
+fn replaced(workspace: &mut Workspace, Query { choice, .. }: Query) -> Result<Reply, String> {
+    let in_file = workspace.scenario()?.select(&choice.variant, &[]).ok();
+    Ok(Reply::now(move || {
+        let digests = choice.settings.iter().map(|setting| trial::replaced(in_file.as_ref()?, setting));
+        Ok(Answer::json(json!({"has_design": in_file.is_some(), "digests": Vec::from_iter(digests)})))
+    }))
+}
+
 fn fixes(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     let extent = if query.is_of_candidates {
         Extent::EstateCandidates
@@ -182,14 +196,32 @@ fn draw(
     } else {
         request_study(workspace, &query)?
     };
-    let awaited = original.clone();
+    let failure = request_unlisted_failure(workspace, &query)?;
+    let awaited = Vec::from_iter(original.iter().chain(&failure).cloned());
     let mut reply = Reply::after(ticket, move |outcome| {
-        let original = original.and_then(|ticket| ticket.get()?.clone()).filter(|outcome| !outcome.has_failed);
-        let before = original.map(|outcome| outcome.report()).transpose()?;
-        render(&Gallery { report: outcome.report()?, before, query })
+        let (before, of_failure) = (report_of(original)?, report_of(failure)?);
+        render(&Gallery { report: outcome.report()?, before, of_failure, query })
     });
     reply.awaited.extend(awaited);
     Ok(reply)
+}
+
+/// None if the job was not needed, or has ended without a result.
+fn report_of(ticket: Option<Ticket>) -> Result<Option<Report>, String> {
+    let outcome = ticket.and_then(|ticket| ticket.get()?.clone()).filter(|outcome| !outcome.has_failed);
+    outcome.map(|outcome| outcome.report()).transpose()
+}
+
+/// The failure that the charts are to show. None if the study of the chosen design lists it.
+fn request_unlisted_failure(workspace: &mut Workspace, query: &Query) -> Result<Option<Ticket>, String> {
+    if query.when.is_empty() || workspace.saved.is_some() {
+        return Ok(None);
+    }
+    let job = Job::study(select(workspace, &query.choice)?.model());
+    if workspace.outcome(&job.key()).is_some_and(|study| study.listed.contains(&query.when)) {
+        return Ok(None);
+    }
+    workspace.request(job.with_extent(Extent::JudgedFailure(query.when.clone()))).map(Some)
 }
 
 /// The applications of the baseline before its changes. None unless it is an estate, and the chosen design differs.
@@ -242,7 +274,7 @@ fn download(
 
 /// Values that are being tried belong to the chosen design, so their study has no other.
 fn request_study(workspace: &mut Workspace, query: &Query) -> Result<Ticket, String> {
-    if let Some((_, outcome)) = &workspace.saved {
+    if let Some(SavedResult { outcome, .. }) = &workspace.saved {
         return Ok(ready_ticket(Arc::clone(outcome)));
     }
     let is_of_file = query.compares_designs && query.choice.settings.is_empty();

@@ -48,7 +48,9 @@ impl Live {
     /// By path: the line that states it, or else that of the entry which would.
     pub(super) fn lines(&self, paths: &[String]) -> Value {
         let design = self.model.design();
-        paths.iter().filter_map(|path| Some((path, design.locate(path).line.or_else(|| design.line(path))?))).collect()
+        // An entry that only the defaults have, such as `assume`, is placed at the start of the file.
+        let of_entry = |path: &str| design.line(path).filter(|line| *line > 1);
+        paths.iter().filter_map(|path| Some((path, design.locate(path).line.or_else(|| of_entry(path))?))).collect()
     }
 
     /// (name, line of its entry) of each service.

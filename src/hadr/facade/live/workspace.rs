@@ -8,6 +8,7 @@ use super::query::Choice;
 use super::reply::{Reply, Ticket, ready_ticket};
 use super::scenario::Live;
 use hadr_results::Report;
+use hadr_scenario::Setting;
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -25,8 +26,8 @@ pub struct Workspace {
     scenario: Option<Live>,
     /// The scenario before its changes: by default, its first valid version.
     pub(super) original: Option<Live>,
-    /// A saved result with its title, which is shown instead of a scenario.
-    pub(super) saved: Option<(String, Arc<Outcome>)>,
+    /// It is shown instead of a scenario.
+    pub(super) saved: Option<SavedResult>,
     /// Counts the valid versions of the file.
     version: u64,
     /// That of the plan which a `Bench` holds.
@@ -46,6 +47,13 @@ pub struct Workspace {
     canceled: u64,
 }
 
+pub(super) struct SavedResult {
+    pub title: String,
+    /// The values that were not in the file of its scenario.
+    pub settings: Vec<Setting>,
+    pub outcome: Arc<Outcome>,
+}
+
 impl Workspace {
     /// How many jobs run side by side: a study, and a replay that does not wait for it.
     pub const LANES: usize = 2;
@@ -57,7 +65,11 @@ impl Workspace {
 
     /// It shows a saved result, and has no jobs.
     pub fn of_result(file: &str, report: &Report) -> Self {
-        let saved = (report.title.clone(), Arc::new(Outcome::of_study(report)));
+        let saved = SavedResult {
+            title: report.title.clone(),
+            settings: report.settings.clone(),
+            outcome: Arc::new(Outcome::of_study(report)),
+        };
         Self { saved: Some(saved), version: 1, ..Self::new(file) }
     }
 

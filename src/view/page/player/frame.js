@@ -38,7 +38,8 @@ export class Frame {
     this.warningBox = element("details", "warnings", summary, this.warnings);
     this.tried = element("span");
     const reset = button("plain", () => host.resetTrial(), "Back to the file");
-    this.triedBox = element("p", "trial", this.tried, keepTrial ? button("plain", keepTrial, "Keep") : "", reset);
+    this.triedActions = element("span", "actions", keepTrial ? button("plain", keepTrial, "Keep") : "", reset);
+    this.triedBox = element("p", "trial", this.tried, this.triedActions);
     for (const node of [this.problem, this.warningBox, this.triedBox, this.control]) node.hidden = true;
     this.message = element("div", "message");
     this.message.ariaLive = "polite";
@@ -174,9 +175,14 @@ export class Frame {
     this.warningBox.hidden = text === "";
   }
 
-  /** @param {string[]} settings */
-  showTried(settings) {
+  /**
+   * @param {string[]} fixed Those of the command line, which the page cannot take back.
+   * @param {string[]} tried
+   */
+  showTried(fixed, tried) {
+    const settings = [...fixed, ...tried];
     setText(this.tried, `With values that are not in the file: ${settings.join(", ")}`);
     this.triedBox.hidden = settings.length === 0;
+    this.triedActions.hidden = tried.length === 0;
   }
 }

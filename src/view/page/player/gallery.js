@@ -3,7 +3,7 @@
 import { button, element, labeled, setTabStop, useArrowKeys } from "./dom.js";
 
 /** @import {Requests} from "./requests.js" */
-/** @import {Chart, Design, Estate} from "./types.js" */
+/** @import {Caption, Chart, Estate, Failure} from "./types.js" */
 
 export class Gallery {
   /**
@@ -57,6 +57,10 @@ export class Gallery {
 
     /** @type {Chart | undefined} */
     this.chart = undefined;
+    /** @type {Caption[]} The failures of the study. */
+    this.listed = [];
+    /** @type {Caption | undefined} The failure that the user has chosen in the replay, which can be any other. */
+    this.followed = undefined;
     /** That of the chart which the user has chosen. */
     this.kind = "";
     /** Whether the table of applications is known, whose charts need not wait for the whole study. */
@@ -94,19 +98,34 @@ export class Gallery {
     this.reload();
   }
 
+  /** @param {Caption | undefined} caption That of the failure in the replay. None returns to the deciding one. */
+  follow(caption) {
+    this.followed = caption;
+    if (caption) this.kind ||= "failure";
+    this.fillFailures(caption?.when ?? "");
+    this.reload();
+  }
+
+  /** @param {string} chosen */
+  fillFailures(chosen) {
+    const captions = [...this.listed];
+    const { followed } = this;
+    if (followed && !captions.some(({ when }) => when === followed.when)) captions.push(followed);
+    const options = captions.map(({ label, when }) => new Option(label, when, false, when === chosen));
+    this.failure.replaceChildren(new Option("the deciding one", ""), ...options);
+  }
+
   /**
    * The study is done.
-   * @param {Design | undefined} design
+   * @param {Failure[]} failures
    * @param {boolean} canCompare
    */
-  offer(design, canCompare) {
+  offer(failures, canCompare) {
     if (this.isJudged) return;
     this.isJudged = true;
     this.failure.disabled = false;
-    const chosen = this.failure.value;
-    const captions = design?.failures.filter((failure) => !failure.is_unlisted).map(({ caption }) => caption) ?? [];
-    const options = captions.map(({ label, when }) => new Option(label, when, false, when === chosen));
-    this.failure.replaceChildren(new Option("the deciding one", ""), ...options);
+    this.listed = failures.map(({ caption }) => caption);
+    this.fillFailures(this.failure.value);
     this.comparison.hidden = !canCompare;
     this.compares.checked &&= canCompare;
     this.isRequested = false;

@@ -44,7 +44,7 @@ export class FailureList {
     if (design === this.design) return;
     this.design = design;
     const failures = this.listed();
-    const simulated = design?.simulated ?? 0;
+    const simulated = (design?.simulated ?? 0) + failures.filter(({ is_unlisted }) => is_unlisted).length;
     const part = failures.length < simulated ? `${failures.length} of ` : "";
     setText(this.count, `${part}${simulated}, by impact`);
     this.filter.hidden = failures.length <= UNFILTERED;
@@ -60,8 +60,13 @@ export class FailureList {
     if (current) reveal(this.list, current);
   }
 
+  /** The outage of the only site, which no objective judges, follows the severe failures at the top. */
   listed() {
-    return this.design?.failures.filter((failure) => !failure.is_unlisted) ?? [];
+    const all = this.design?.failures ?? [];
+    const judged = all.filter(({ is_unlisted }) => !is_unlisted);
+    const onlySite = all.filter(({ is_unlisted, target }) => is_unlisted && target?.place);
+    const firstMild = judged.findIndex(({ caption }) => !caption.is_severe);
+    return judged.toSpliced(firstMild < 0 ? judged.length : firstMild, 0, ...onlySite);
   }
 
   fill() {

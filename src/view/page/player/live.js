@@ -15,7 +15,17 @@ import { TrialPanel } from "./trying.js";
 import { VerdictPane } from "./verdicts.js";
 
 /** @import {About, Control, Design, Editing, Explanation, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
-/** @import {StudyAnswer, Target, Transport, WorkspaceStatus} from "./types.js" */
+/** @import {Replaced, StudyAnswer, Target, Transport, WorkspaceStatus} from "./types.js" */
+
+/**
+ * What the page shows. The history of the tab keeps it for a reload.
+ * @typedef {object} Shown
+ * @property {string} [view] None until the user chooses one.
+ * @property {string} [variant]
+ * @property {string} [when]
+ * @property {LiveHost["tried"]} [tried]
+ * @property {LiveHost["replaced"]} [replaced]
+ */
 
 const HAS_ERRORS = "Correct the errors in the scenario first.";
 /** They need only the table of applications. */
@@ -42,11 +52,11 @@ export class LiveHost {
     this.applications = new ApplicationPane(this.requests, this, editing);
     this.verdicts = new VerdictPane(this.requests, this, editing);
     this.headline = new Headline(() => this.frame.showView("Verdicts").focus());
-    this.frame.triedBox.after(this.headline.node);
+    this.frame.triedBox.before(this.headline.node);
     this.pools = new PoolTools(this.trying, editing);
     this.player.diagram.tools = this.pools;
     this.gallery = new Gallery(this.requests, {
-      save: (suffix, content) => this.frame.save(suffix, this.status?.problem ? HAS_ERRORS : content),
+      save: (suffix, content) => (this.status?.problem ? this.refuseSave(suffix) : this.frame.save(suffix, content)),
       say: (text) => this.frame.say(text),
       prepareComparison: async () => {
         const changes = (await editing?.prepareComparison()) ?? [];
@@ -81,11 +91,20 @@ export class LiveHost {
     /** @type {WorkspaceStatus | undefined} */
     this.status = undefined;
     this.variants = [""];
-    this.variant = "";
+    /** @type {Shown} */
+    const shown = history.state?.shown ?? {};
+    /** The view to return to, once all views are there. */
+    this.earlierView = shown.view;
+    this.variant = shown.variant ?? "";
     /** @type {Map<string, Map<string, string>>} By variant: the values that are being tried. */
-    this.tried = new Map([["", this.trying.values]]);
+    this.tried = shown.tried ?? new Map();
+    this.trying.use(this.triedValues());
+    /** @type {Map<string, Map<string, string | null>>} By variant and setting: a digest of what it replaces. */
+    this.replaced = shown.replaced ?? new Map();
+    /** @type {string[]} The values of `-P`, in `hadr serve` or in a saved result. */
+    this.fixedSettings = [];
     /** The failure to show; empty for the deciding one. */
-    this.when = "";
+    this.when = shown.when ?? "";
     /** @type {ReplayDocument | null} All failures of the current design, once they are known. */
     this.listed = null;
     /** @type {Map<string, {version?: number, design?: Design, earlier?: Design}>} By variant: its last two saves. */
@@ -95,7 +114,7 @@ export class LiveHost {
     /** Whether the current design could not replay `when`. */
     this.lacksFailure = false;
     /** Until the first verdicts or the first input, the page chooses the failure. */
-    this.isOpening = true;
+    this.isOpening = !this.when;
     for (const type of ["pointerdown", "keydown"]) {
       root.addEventListener(type, () => {
         this.isOpening = false;
@@ -108,6 +127,8 @@ export class LiveHost {
     this.isEdited = false;
     /** Whether a view of the current estate has needed more than its table. */
     this.needsWholeStudy = false;
+    /** @type {Node | null} The message that a file was not saved because of errors. */
+    this.refusedSave = null;
 
     transport.listen(
       (status) => this.receive(status),
@@ -125,7 +146,9 @@ export class LiveHost {
     this.lost = "";
     this.showStatus();
     this.onStatus?.(status);
+    if (!status.problem && this.refusedSave?.isConnected) this.frame.say("");
     if (status.version === 0) return;
+    if (!earlier?.version) this.returnToView();
     if (status.version !== earlier?.version) {
       // The replay of the new text can arrive before its line numbers.
       this.updateCards(() => this.pools.lines.clear());
@@ -135,12 +158,36 @@ export class LiveHost {
     }
   }
 
+  /** The table of applications opens by itself, if there is one. */
+  returnToView() {
+    const { frame, earlierView } = this;
+    if (!earlierView || frame.views.get(earlierView)?.tab.hidden !== false) return;
+    frame.isViewChosen = true;
+    frame.showView(earlierView);
+  }
+
+  /** Saves what the page shows, for a reload. */
+  remember() {
+    const { frame, variant, tried, replaced } = this;
+    // The history may already be that of another screen.
+    if (!this.status?.version || !frame.root.isConnected) return;
+    const view = frame.isViewChosen ? frame.root.dataset.view : undefined;
+    /** @type {Shown} */
+    const shown = { view, variant, when: this.isOpening ? "" : this.when, tried, replaced };
+    history.replaceState({ ...history.state, shown }, "");
+  }
+
+  /** Those of the chosen design. */
+  triedValues() {
+    const values = this.tried.get(this.variant) ?? new Map();
+    this.tried.set(this.variant, values);
+    return values;
+  }
+
   /** @param {number} index */
   selectDesign(index) {
     this.variant = this.variants[index] ?? "";
-    const values = this.tried.get(this.variant) ?? new Map();
-    this.tried.set(this.variant, values);
-    this.trying.use(values);
+    this.trying.use(this.triedValues());
     this.refresh().then(() => this.loadControls());
   }
 
@@ -148,6 +195,13 @@ export class LiveHost {
   async choose(when) {
     const refusal = await this.loadReplay(when);
     if (refusal) this.player.say(refusal);
+    else this.chartShownFailure();
+  }
+
+  chartShownFailure() {
+    const { playback } = this.player;
+    if (playback && !(this.status?.is_result && playback.failure.is_unlisted))
+      this.gallery.follow(playback.failure.caption);
   }
 
   /** @param {Target} target */
@@ -169,8 +223,10 @@ export class LiveHost {
       this.arm(false);
     }
     const refusal = await this.loadReplay(when, from < 0 ? undefined : from);
-    if (refusal) this.player.say(refusal);
-    else if (this.player.playback !== playback) this.player.autoplay(from);
+    if (refusal) return this.player.say(refusal);
+    if (this.player.playback === playback) return;
+    this.player.autoplay(from);
+    this.chartShownFailure();
   }
 
   /**
@@ -194,6 +250,7 @@ export class LiveHost {
 
   /** The other failures and the annual estimate of an estate wait until a view needs them. */
   noteView() {
+    this.remember();
     if (this.needsWholeStudy || !this.showsMoreThanTable()) return;
     this.needsWholeStudy = true;
     this.loadStudy();
@@ -209,17 +266,46 @@ export class LiveHost {
     this.verdicts.expire();
     this.headline.expire();
     this.gallery.expire();
-    this.frame.showTried(this.trying.settings());
+    this.showTried();
     player.main.ariaBusy = "true";
     this.listed = null;
     player.objectives.expire();
     player.failures.node.ariaBusy = "true";
+    await this.endEditedTrials();
+    if (!this.requests.isCurrent("refresh", turn)) return;
+    this.showTried();
+    this.remember();
     // A playhead that the user has not moved follows the moment that it stands for.
     const time = player.time === player.playback?.tellingTime() ? undefined : player.time;
     const refusal = this.when ? await this.loadReplay(this.when, time) : "";
     if (!this.requests.isCurrent("refresh", turn)) return;
     this.lacksFailure = refusal !== "";
     await this.loadStudy();
+  }
+
+  /** A value is no longer tried once the file has another one in its place, or has lost the design. */
+  async endEditedTrials() {
+    const { variant, trying } = this;
+    const tried = [...trying.values];
+    /** @type {Replaced | string | undefined} */
+    let answer = { has_design: true, digests: [] };
+    if (tried.length > 0) answer = await this.requests.ask("replaced");
+    if (typeof answer !== "object" || variant !== this.variant) return;
+    const earlier = this.replaced.get(variant);
+    const current = new Map();
+    for (const [index, [path, value]] of tried.entries()) {
+      const setting = `${path}=${value}`;
+      const digest = answer.digests[index] ?? null;
+      const isEdited = earlier?.has(setting) && earlier.get(setting) !== digest;
+      if (answer.has_design && !isEdited) current.set(setting, digest);
+      else if (trying.values.get(path) === value) trying.values.delete(path);
+    }
+    this.replaced.set(variant, current);
+    if (current.size < tried.length) trying.fill();
+  }
+
+  showTried() {
+    this.frame.showTried(this.fixedSettings, this.trying.settings());
   }
 
   /**
@@ -243,6 +329,7 @@ export class LiveHost {
     const design = source?.designs[0];
     if (!source || !design || !failure) return "";
     this.when = failure.caption.when;
+    this.remember();
     this.arm(false);
     this.player.show(new Playback(source, design, failure), time);
     this.player.main.ariaBusy = "false";
@@ -268,9 +355,20 @@ export class LiveHost {
     setText(player.title, document.title);
     this.frame.showWarnings(about.warnings);
     this.variants = about.tabs.map(({ variant }) => variant);
-    const tabs = about.tabs.map((tab) => ({ ...tab, title: tab.variant || "baseline" }));
+    for (const variant of this.tried.keys()) {
+      if (!this.variants.includes(variant)) this.tried.delete(variant);
+    }
+    this.fixedSettings = about.settings;
+    this.showTried();
+    const tabs = about.tabs.map((tab) => {
+      const isTried = tab.variant === this.variant && this.trying.values.size > 0;
+      return { ...tab, title: tab.variant || "baseline", isTried };
+    });
     player.showTabs(tabs, this.variants.indexOf(this.variant));
-    if (this.lacksFailure) this.when = "";
+    if (this.lacksFailure) {
+      this.when = "";
+      this.gallery.follow(undefined);
+    }
     this.lacksFailure = false;
     this.showEstate(about);
     this.updateCards(() => {
@@ -284,7 +382,9 @@ export class LiveHost {
     player.failures.node.ariaBusy = "false";
     if (about.is_judged || answer.early) this.showVerdicts(answer);
     if (about.is_judged) {
-      this.gallery.offer(design, tabs.length > 1 && this.trying.values.size === 0);
+      // Only a simulation gives the charts of a failure that the study does not list.
+      const failures = player.failures.listed().filter(({ is_unlisted }) => !(is_unlisted && this.status?.is_result));
+      this.gallery.offer(failures, tabs.length > 1 && this.trying.values.size === 0);
       this.onVerdicts?.(answer);
     }
     const worst = design && decidingFailure(design);
@@ -334,6 +434,7 @@ export class LiveHost {
     if (!is_estate && !applications.node.hidden) frame.showView("Verdicts");
     this.estateTab.hidden = !is_estate;
     frame.root.classList.toggle("has-estate", is_estate);
+    this.noteView();
     if (!estate) return;
     applications.show(estate, about);
     if (is_preliminary) return;
@@ -356,8 +457,13 @@ export class LiveHost {
    */
   beforeChange(design) {
     const known = this.saved.get(this.variant);
-    if (this.trying.values.size > 0) return known?.design;
     const version = this.status?.version;
+    if (this.trying.values.size > 0) {
+      if (known?.version === version) return known?.design;
+      // The file was saved during the trial, and that version has not been simulated.
+      this.saved.delete(this.variant);
+      return undefined;
+    }
     const earlier = known?.version === version ? known?.earlier : known?.design;
     this.saved.set(this.variant, { version, design, earlier });
     return earlier;
@@ -399,9 +505,15 @@ export class LiveHost {
    * @param {string} suffix
    */
   async download(route, suffix) {
-    if (this.status?.problem) return this.frame.save(suffix, HAS_ERRORS);
+    if (this.status?.problem) return this.refuseSave(suffix);
     this.frame.say("Preparing the file…");
     this.frame.save(suffix, await this.requests.file(route));
+  }
+
+  /** @param {string} suffix */
+  refuseSave(suffix) {
+    this.frame.save(suffix, HAS_ERRORS);
+    this.refusedSave = this.frame.message.firstChild;
   }
 
   showStatus() {

@@ -17,7 +17,7 @@ import { Timeline } from "./timeline.js";
  * @property {(index: number) => void} selectDesign
  */
 
-/** @typedef {{title: string} & Standing} Tab */
+/** @typedef {{title: string, isTried?: boolean} & Standing} Tab */
 
 /** From end to end of the axis. */
 const PLAYING_MILLISECONDS = 20000;
@@ -44,8 +44,13 @@ export class Player {
     this.host = host;
     this.diagram = new Diagram((target) => host.pick(target));
     this.timeline = new Timeline(seek);
-    this.failures = new FailureList((when) => host.choose(when));
-    this.objectives = new ObjectiveList((when) => host.choose(when));
+    const choose = (/** @type {string} */ when) => {
+      host.choose(when);
+      // On a narrow screen, the lists are below the picture.
+      if (this.main.getBoundingClientRect().bottom <= this.left.getBoundingClientRect().top) this.main.scrollIntoView();
+    };
+    this.failures = new FailureList(choose);
+    this.objectives = new ObjectiveList(choose);
     this.events = new EventList(seek);
 
     this.title = element("h2");
@@ -93,12 +98,13 @@ export class Player {
    */
   showTabs(tabs, selected) {
     const hadFocus = this.tabs.contains(document.activeElement);
-    const nodes = tabs.map(({ title, tally, missed, is_overloaded }, index) => {
+    const nodes = tabs.map(({ title, tally, missed, is_overloaded, isTried }, index) => {
       const node = button("", () => this.host.selectDesign(index), title);
       if (!tally) node.append(element("small", "", "…"));
       else if (missed > 0) node.append(element("small", "unmet", `${missed} missed`));
       else if (tally[1] > 0) node.append(element("small", tally[0] < tally[1] ? "" : "met", `${tally.join("/")} met`));
       if (is_overloaded) node.append(element("small", "overload", "▲ overload"));
+      if (isTried) node.append(element("small", "tried", "with tried values"));
       node.ariaPressed = String(index === selected);
       return node;
     });

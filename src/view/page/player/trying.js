@@ -136,7 +136,7 @@ export class TrialPanel {
     const { controls, values } = this;
     const suggested = suggestions(controls, this.deciding);
     const chosen = controls.filter(({ path }) => this.added.has(path) || values.has(path));
-    const shown = [...new Set([...suggested, ...chosen])];
+    const shown = [...new Set([...suggested, ...chosen])].filter((one) => stepsWith(one, values.get(one.path)));
     const typed = [...values].filter(([path]) => !shown.some((control) => control.path === path));
     // A result can arrive while a slider has the keyboard.
     const focused = this.sliders.querySelector("input:focus")?.ariaLabel;
@@ -160,13 +160,14 @@ export class TrialPanel {
 
   /** @param {Control} control */
   slider(control) {
-    const { path, label, value, values } = control;
+    const { path, label, value } = control;
     const tried = this.values.get(path);
+    const values = stepsWith(control, tried) ?? control.values;
     const shown = element("b", tried === undefined ? "" : "tried", tried ?? value);
     const input = labeled(element("input"), path);
     input.type = "range";
     input.max = String(values.length - 1);
-    input.value = String(values.indexOf(tried !== undefined && values.includes(tried) ? tried : value));
+    input.value = String(values.indexOf(tried ?? value));
     input.ariaValueText = tried ?? value;
     input.addEventListener("input", () => {
       const chosen = values[input.valueAsNumber] ?? value;
@@ -188,6 +189,21 @@ export class TrialPanel {
     const remove = button("plain", () => this.change(() => this.values.delete(path)), `${value} ✕`);
     return element("div", "setting", element("span", "", path), labeled(remove, `Remove ${path}`));
   }
+}
+
+/**
+ * The steps of a slider, with a typed value in its place among them. None unless all steps have its unit.
+ * @param {Control} control
+ * @param {string | undefined} tried
+ */
+function stepsWith({ values }, tried) {
+  if (tried === undefined || values.includes(tried)) return values;
+  const unit = (/** @type {string} */ text) => /^\d+(?:\.\d+)?(\D*)$/.exec(text)?.[1];
+  const [first = "", last = ""] = [values[0], values.at(-1)];
+  if (unit(tried) === undefined || values.some((step) => unit(step) !== unit(tried))) return undefined;
+  // The steps of an availability descend.
+  const direction = Math.sign(parseFloat(last) - parseFloat(first));
+  return [...values, tried].sort((a, b) => direction * (parseFloat(a) - parseFloat(b)));
 }
 
 /**

@@ -77,7 +77,7 @@
  * @property {Caption} caption
  * @property {Target | null} target
  * @property {string} opening Its name as the first part of a sequence.
- * @property {boolean} [is_unlisted] No objective covers it, so only a click on its part shows it.
+ * @property {boolean} [is_unlisted] No objective covers it, and the study does not list it.
  * @property {number} last_failure
  * @property {boolean} is_cut_short
  * @property {Mark[]} marks
@@ -351,6 +351,7 @@
 
 /** @typedef {{text: string, share: number | null}} Progress */
 /** @typedef {{doubts: string[], document: ReplayDocument}} ReplayAnswer */
+/** @typedef {{has_design: boolean, digests: (string | null)[]}} Replaced What each tried value replaces in the file. */
 /** @typedef {{kind: string, label: string, svg: string, why_hidden?: string}} Chart */
 /** @typedef {{group: string, path: string, label: string, value: string, values: string[], pools: string[]}} Control */
 
@@ -367,6 +368,7 @@
  * @property {string | null} title
  * @property {string} warnings
  * @property {({variant: string} & Standing)[]} tabs
+ * @property {string[]} settings The values of `-P`, in `hadr serve` or in a saved result.
  * @property {boolean} is_estate Known before any study.
  * @property {Estate | null} estate
  * @property {string[] | null} [estate_doubts] Those of the study that gave the table.
@@ -383,6 +385,7 @@
  * @property {Verdict | null} verdict
  * @property {string | null} word
  * @property {string} tally
+ * @property {string | null} study What the program prints of a saved result with several designs, or of another study.
  * @property {ExplainedObjective[]} objectives
  * @property {string[][] | null} effects The table "If this fails": its headings, its rows, and notes of one cell.
  * @property {string[]} [awaited] The objectives that are left out, since the annual estimate is not done.

@@ -82,9 +82,10 @@ export class VerdictPane {
       element("p", "panel awaited", element("b", "", name), AWAITED),
     );
     const focused = this.content.querySelector(":focus");
-    this.content.replaceChildren(headline, ...notes(about.doubts), ...parts, ...awaited);
+    const study = explanation.study ? element("pre", "panel study", explanation.study) : "";
+    this.content.replaceChildren(headline, ...notes(about.doubts), study, ...parts, ...awaited);
     if (focused instanceof HTMLElement) focused.focus({ preventScroll: true });
-    if (cards.length + awaited.length === 0) this.content.append(element("p", "blank", NO_OBJECTIVES));
+    if (cards.length + awaited.length === 0 && !study) this.content.append(element("p", "blank", NO_OBJECTIVES));
     if (explanation.effects) this.content.append(effectsPanel(explanation.effects));
   }
 
