@@ -291,7 +291,9 @@ pageTest("a tried value is saved only if it is kept, and the editor stays closed
   await shows(verdicts(page), "125%");
   await press(page, "Scenario text");
   await page.reload();
-  await page.getByRole("slider", { name: "services.web.instances" }).press("ArrowRight");
+  await shows(verdicts(page), "125%");
+  await press(page, "Replay");
+  await press(page, "More instances of web");
   assert.equal(readFileSync(await savedBy(page, () => press(page, "Save")), "utf8"), SHOP);
   await shows(page.locator(".message"), /Saved without .*web instances: 5/);
   const kept = await savedBy(page, () => press(page, "Keep and save"));
@@ -304,6 +306,35 @@ pageTest("a tried value is saved only if it is kept, and the editor stays closed
   await page.reload();
   await press(page, "Changes (2)");
   assert.ok(await editor(page).isHidden());
+});
+
+pageTest("an edit of a tried value ends its trial", async (page) => {
+  await open(page, "shop.yaml", SHOP);
+  await press(page, "More instances of web");
+  await shows(page.locator(".trial:visible"), "services.web.instances=5");
+  await retype(page, SHOP.replace("instances: 4", "instances: 6"));
+  await part(page, "web/6").waitFor();
+  assert.ok(await page.locator(".trial").isHidden());
+});
+
+pageTest("Enter indents the line for the next key", async (page) => {
+  await open(page, "shop.yaml", SHOP);
+  /** @type {[string, number][]} */
+  const cases = [
+    ["services:", 2],
+    ["services: # all of them", 2],
+    ["services:\n  web:", 4],
+    ["services:\n  web:\n    instances: 2 # of four", 4],
+    ["services:\n  web:\n    # The size follows:", 4],
+    ["services:\n  web: {instances: 2}", 2],
+    ["runbooks:\n  move:\n    steps:\n      - takes: 5 min", 8],
+    ["sources:\n  - A manual", 2],
+  ];
+  for (const [text, columns] of cases) {
+    await retype(page, `hadr: 1\n${text}`);
+    await page.keyboard.press("Enter");
+    assert.equal(await page.locator(".cm-activeLine").textContent(), " ".repeat(columns), text);
+  }
 });
 
 pageTest("keys are completed and described", async (page) => {
@@ -347,7 +378,7 @@ pageTest("the templates are in the order of hadr init", async (page) => {
 
 pageTest("the search finds a template by its product", async (page) => {
   const search = page.getByRole("textbox", { name: "Search the templates and examples" });
-  const templates = page.locator(".start .choices").first();
+  const templates = page.locator(".start > .choices");
   await search.fill("Exchange DAG");
   await shows(templates, /^An Exchange DAG/);
   await search.fill("no-such-product");
@@ -381,6 +412,7 @@ pageTest("a full storage is reported, and the text stays in the page", async (pa
   await retype(page, "hadr: 1\nunfinished");
   await shows(page.locator(".notices .caveat"), "does not keep your text");
   await press(page, "Open…");
+  await shows(page.locator(".draft"), "does not keep this text");
   await press(page, /^shop\.yaml/);
   await shows(editor(page), "unfinished");
 });
@@ -429,8 +461,6 @@ pageTest("long work shows its progress, and can be stopped", async (page) => {
 pageTest("damaged files are explained, and a whole result opens", async (page) => {
   await open(page, "plan.xlsx", readFileSync(WORKBOOK).subarray(0, 2000));
   await shows(page.getByRole("alert"), /plan\.xlsx.*damaged/);
-  assert.ok(await page.getByRole("button", { name: "Simulate" }).isDisabled());
-  await press(page, "Cancel");
 
   writeFileSync(`${SCRATCH}/whole.yaml`, SHOP);
   const result = hadr("run", `${SCRATCH}/whole.yaml`, "--format", "json");

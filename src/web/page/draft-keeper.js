@@ -1,9 +1,9 @@
 // Keeps the plan of a workbench in the browser, and adds the editor of its text.
 
-import { button, element, labeled } from "../../view/page/player/dom.js";
+import { button, element, labeled, setText } from "../../view/page/player/dom.js";
 import { filePicker } from "../../view/page/player/screen.js";
 import { OUTDATED, Workbench } from "../../view/page/player/workbench.js";
-import { isRefused, keepDraft } from "./drafts.js";
+import { findDraft, holdDraft, isUnstored, keepDraft } from "./drafts.js";
 import { Editor } from "./editor.js";
 import { Thread } from "./thread.js";
 import { Viewer } from "./viewer.js";
@@ -13,6 +13,8 @@ import { Viewer } from "./viewer.js";
 
 /** The pause in typing after which the text is checked. */
 const TYPING_MILLISECONDS = 150;
+const UNKEPT = "This browser does not keep your text. Save it before you close the page.";
+const REMOVED = "Another tab has removed this text from the browser. Save it, or edit it to keep it again.";
 
 export class DraftKeeper {
   /**
@@ -44,8 +46,8 @@ export class DraftKeeper {
       this.editor.showLine(line, this.described);
     };
 
-    this.unkept = element("p", "caveat", "This browser does not keep your text. Save it before you close the page.");
-    this.unkept.hidden = !isRefused(draft);
+    this.unkept = element("p", "caveat", UNKEPT);
+    this.unkept.hidden = !isUnstored(draft);
     const parts = [element("b", "source-head", name), this.editor.view.dom, this.editor.help];
     this.source = labeled(element("section", "source", ...parts), "Editor");
     this.toggle = button("save", () => this.showEditor(Boolean(this.source.hidden)), "Scenario text");
@@ -119,14 +121,23 @@ export class DraftKeeper {
     this.plan = { ...this.plan, text, changes };
     this.draft = keepDraft(this.draft, text, changes);
     if (this.draft.id !== id || history.state?.draft) this.remember();
-    this.unkept.hidden = !isRefused(this.draft);
+    setText(this.unkept, UNKEPT);
+    this.unkept.hidden = !isUnstored(this.draft);
     this.bench.showChanges();
+  }
+
+  /** After another tab has changed the storage. */
+  followDrafts() {
+    if (!this.draft.changes || findDraft(this.draft.id)) return;
+    holdDraft(this.draft);
+    setText(this.unkept, REMOVED);
+    this.unkept.hidden = false;
   }
 
   /** For a reload. A file without changes is not in the storage, so the history of the tab holds it. */
   remember() {
     const draft = this.draft.changes ? undefined : this.draft;
-    history.replaceState({ draft, showsEditor: !this.source.hidden }, "", `#${this.draft.id}`);
+    history.replaceState({ ...history.state, draft, showsEditor: !this.source.hidden }, "", `#${this.draft.id}`);
   }
 
   async check() {

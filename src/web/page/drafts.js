@@ -16,7 +16,7 @@
 
 const PREFIX = "hadr.draft.";
 
-/** @type {Map<string, Draft>} Those that the browser refused to store. They last as long as the page. */
+/** @type {Map<string, Draft>} Those that the browser refused to store, or that another tab removed. */
 const unstored = new Map();
 addEventListener("beforeunload", (event) => {
   if (unstored.size > 0) event.preventDefault();
@@ -41,7 +41,7 @@ export function newDraft(name, text) {
 export function keepDraft(earlier, text, changes) {
   const known = findDraft(earlier.id);
   const draft = { ...earlier, ...newDraft(earlier.name, text), origin: earlier.origin ?? earlier.text, changes };
-  const oldLines = new Set(earlier.text.split(/\r?\n/));
+  const oldLines = new Set(`${draft.origin}\n${earlier.text}`.split(/\r?\n/));
   draft.editedLine = text.split("\n").find((line) => line.trim() && !oldLines.has(line)) ?? earlier.editedLine;
   if (!known || known.text === earlier.text) draft.id = earlier.id;
   unstored.set(draft.id, draft);
@@ -53,15 +53,28 @@ export function keepDraft(earlier, text, changes) {
 }
 
 /**
- * It is kept at once.
+ * It is kept at once, unless an equal one is kept already.
  * @param {Plan} plan
+ * @param {Draft} [superseded] The earlier version of the plan, whose place it takes.
  */
-export function draftOfPlan({ name, origin, changes, text, choices }) {
-  return keepDraft({ ...newDraft(name, origin), choices }, text, changes);
+export function draftOfPlan({ name, origin, changes, text, choices }, superseded) {
+  const edits = (/** @type {Change[]} */ all = []) => JSON.stringify(all.map(({ edit }) => edit));
+  const isEqual = (/** @type {Draft} */ other) =>
+    other.name === name && other.origin === origin && other.text === text && edits(other.changes) === edits(changes);
+  const earlier = superseded ?? allDrafts().find(isEqual) ?? newDraft(name, origin);
+  return keepDraft({ ...earlier, origin, choices }, text, changes);
+}
+
+/**
+ * For a draft that is open, and that another tab has removed. It now lasts as long as the page.
+ * @param {Draft} draft
+ */
+export function holdDraft(draft) {
+  unstored.set(draft.id, draft);
 }
 
 /** @param {Draft} draft */
-export function isRefused({ id }) {
+export function isUnstored({ id }) {
   return unstored.has(id);
 }
 

@@ -3,7 +3,7 @@
 import { closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, isolateHistory, redo, undo } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
-import { bracketMatching, syntaxHighlighting } from "@codemirror/language";
+import { bracketMatching, indentService, syntaxHighlighting, syntaxTree } from "@codemirror/language";
 import { lintGutter, lintKeymap, setDiagnostics } from "@codemirror/lint";
 import { searchKeymap } from "@codemirror/search";
 import { StateEffect } from "@codemirror/state";
@@ -12,6 +12,7 @@ import { classHighlighter } from "@lezer/highlight";
 import { element, setText } from "../../view/page/player/dom.js";
 import { describeKey, keyHelp } from "./keys.js";
 
+/** @import {IndentContext} from "@codemirror/language" */
 /** @import {ChangeDesc, StateCommand, Text} from "@codemirror/state" */
 /** @import {Problem, Schema} from "./types.js" */
 /** @typedef {{doc: Text, edits: number}} Version A text, and the number of edits that led to it. */
@@ -36,6 +37,7 @@ export class Editor {
       scrollTo: EditorView.scrollIntoView(anchor, { y: "start" }),
       extensions: [
         [yaml(), syntaxHighlighting(classHighlighter), bracketMatching(), closeBrackets(), history()],
+        indentService.of(indentOfNewLine),
         [lineNumbers(), lintGutter(), highlightActiveLine(), EditorView.lineWrapping],
         keymap.of([...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap, ...searchKeymap, ...lintKeymap]),
         EditorView.contentAttributes.of({ "aria-label": "Scenario" }),
@@ -108,6 +110,24 @@ export class Editor {
     const old = this.text;
     if (command(this.view)) this.view.dispatch(cursorAt(difference(old, this.text).from));
   }
+}
+
+/**
+ * The column of the next key. The language's own rule follows the syntax tree, which has no block until its first key.
+ * @param {IndentContext} context
+ * @param {number} position
+ */
+function indentOfNewLine(context, position) {
+  if (context.simulatedBreak !== position) return undefined;
+  for (let node = syntaxTree(context.state).resolveInner(position, 0); node.parent; node = node.parent) {
+    if (node.name === "FlowMapping" || node.name === "FlowSequence") return undefined;
+  }
+  const line = context.lineAt(position, -1).text;
+  const content = line.replace(/(^|\s)#.*/, "").trimEnd();
+  const hasKey = /^[ -]*("[^"]*"|'[^']*'|[^{["']+):( |$)/.test(content);
+  // The keys of a list's item begin after its dash.
+  const column = (hasKey ? /^[ -]*/ : /^ */).exec(line)?.[0].length ?? 0;
+  return /:( [|>][+-]?)?$/.test(content) ? column + context.unit : column;
 }
 
 /**

@@ -1,4 +1,5 @@
-// Starts `hadr.html`, and moves between its screens. The address names the open draft, so a reload returns to it.
+// Starts `hadr.html`, and moves between its screens. Each has an entry in the history of the tab, and the address names
+// the open draft, so that Back, a bookmark and a reload lead to it.
 
 import { button, element } from "../../view/page/player/dom.js";
 import { ImportScreen } from "../../view/page/player/importing.js";
@@ -11,10 +12,30 @@ import { startScreen } from "./start.js";
 import { compileEngine, embedded, Thread } from "./thread.js";
 import { Viewer } from "./viewer.js";
 
-/** @import {Choices} from "../../view/page/player/types.js" */
+/** @import {Choices, Imported} from "../../view/page/player/types.js" */
 /** @import {Draft} from "./drafts.js" */
 /** @import {Catalog, Input, Scenario} from "./types.js" */
-/** @typedef {{node: HTMLElement, close?: () => void, shortcut?: (event: KeyboardEvent) => void}} Screen */
+
+/**
+ * @typedef {object} Screen
+ * @property {HTMLElement} node
+ * @property {Draft} [draft]
+ * @property {boolean} [isImport] It is only a step, so the next screen takes its place in the history.
+ * @property {() => void} [close]
+ * @property {(event: KeyboardEvent) => void} [shortcut]
+ * @property {() => void} [followDrafts] Called when another tab has changed them.
+ */
+
+/**
+ * @typedef {object} Reading Files to import.
+ * @property {Input[]} files
+ * @property {string} name That of their scenario.
+ * @property {Draft | undefined} draft An earlier import, which they may correct.
+ * @property {boolean} isLikely Whether they probably do, so that they are read with its choices.
+ * @property {Imported} [imported] What they give with these choices.
+ */
+
+const NO_DRAFT = "This browser keeps no text for that address. If you have saved it, open its file.";
 
 class App {
   /** @param {HTMLElement} root */
@@ -26,57 +47,105 @@ class App {
     this.screen = undefined;
     /** @type {{origin: string, files: Input[]} | undefined} The last import, whose files no draft keeps. */
     this.imported = undefined;
+    /** @type {Map<string, () => Screen>} By the key in an entry of the history: its screen, unless that is a draft. */
+    this.visited = new Map();
+    this.opener = new Thread("opening");
+    this.notice = element("div");
+    this.notice.id = "opening";
     onDroppedFiles((files) => this.openFiles(files));
     onShortcut((event) => this.screen?.shortcut?.(event));
-    const draft = findDraft(location.hash.slice(1)) ?? history.state?.draft;
-    if (draft) this.openDraft(draft, history.state?.showsEditor);
-    else this.goHome();
+    addEventListener("storage", () => this.screen?.followDrafts?.());
+    addEventListener("popstate", () => this.followHistory());
+    this.followHistory();
   }
 
-  /** @param {Screen} next */
-  show(next) {
+  followHistory() {
+    const { draft: unedited, showsEditor, key } = history.state ?? {};
+    const id = location.hash.slice(1);
+    const draft = findDraft(id) ?? unedited;
+    if (draft) this.showDraft(draft, showsEditor);
+    else this.show(this.visited.get(key) ?? (() => startScreen(this.catalog, this)));
+    if (id && !draft) this.refuse(NO_DRAFT);
+  }
+
+  /**
+   * Begins the entry of the next screen in the history.
+   * @param {{key: string}} [state]
+   */
+  advance(state) {
+    if (this.screen?.isImport) history.replaceState(state, "", "#");
+    else history.pushState(state, "", "#");
+  }
+
+  /**
+   * @template {Screen} Shown
+   * @param {() => Shown} build
+   */
+  show(build) {
+    this.stopReading();
     this.screen?.close?.();
+    const next = build();
     this.screen = next;
-    this.root.replaceChildren(next.node);
+    this.root.replaceChildren(next.node, this.notice);
     document.title = "hadr";
-    history.replaceState(null, "", "#");
+    return next;
   }
 
-  goHome(problem = "") {
-    this.show({ node: startScreen(this.catalog, this, problem) });
+  /** @param {() => Screen} build It is called again when the history returns to the screen. */
+  visit(build) {
+    const key = crypto.getRandomValues(new Uint32Array(2)).join("-");
+    this.visited.set(key, build);
+    this.advance({ key });
+    this.show(build);
+  }
+
+  goHome() {
+    this.advance();
+    this.followHistory();
+  }
+
+  stopReading() {
+    this.opener.end();
+    this.notice.replaceChildren();
+  }
+
+  /** @param {string} reason Why nothing was opened. The screen stays as it is. */
+  refuse(reason) {
+    const close = button("", () => this.notice.replaceChildren(), "Close");
+    this.notice.replaceChildren(problemBox(reason), close);
   }
 
   /** @param {File[]} files Several are one import. */
   async openFiles(files) {
-    const open = findDraft(location.hash.slice(1));
-    const thread = new Thread("opening");
-    const cancel = button("action", () => this.goHome(), "Cancel");
-    const waiting = {
-      node: screen("Open a file", element("p", "blank", "Reading… ", cancel)),
-      close: () => thread.end(),
-    };
-    this.show(waiting);
+    this.stopReading();
+    const cancel = button("", () => this.stopReading(), "Cancel");
+    this.notice.replaceChildren("Reading…", cancel);
     try {
       const inputs = await Promise.all(files.map(read));
       const [first] = inputs;
-      if (this.screen !== waiting) return;
-      if (!first) return this.goHome();
-      const found = inputs.length === 1 ? await thread.call("recognize", first) : undefined;
+      if (!cancel.isConnected) return;
+      if (!first) return this.stopReading();
+      const found = inputs.length === 1 ? await this.opener.call("recognize", first) : undefined;
       if (found?.kind === "scenario") this.openScenario(first.name, found);
-      else if (found?.kind === "result") this.openResult(first, found.note ?? "");
-      else this.openImport(inputs, `${first.name.replace(/\.\w+$/, "")}-scenario.yaml`, open);
+      else if (found?.kind === "result") this.visit(() => this.resultScreen(first, found.note ?? ""));
+      else this.openImport(await this.tryImport(inputs, `${first.name.replace(/\.\w+$/, "")}-scenario.yaml`));
     } catch (error) {
-      if (this.screen === waiting) this.goHome(reasonOf(error));
+      if (cancel.isConnected) this.refuse(reasonOf(error));
     }
+  }
+
+  /** @param {Draft} draft */
+  openDraft(draft) {
+    this.advance();
+    return this.showDraft(draft);
   }
 
   /**
    * @param {Draft} draft
    * @param {boolean} [showsEditor] As it was before a reload.
    */
-  openDraft(draft, showsEditor) {
-    const keeper = new DraftKeeper(draft, this);
-    this.show(keeper);
+  showDraft(draft, showsEditor) {
+    const keeper = this.show(() => new DraftKeeper(draft, this));
     keeper.showEditor(showsEditor);
     return keeper.bench;
   }
@@ -96,59 +165,90 @@ class App {
   reopenImport(draft) {
     const { imported } = this;
     if (!imported || imported.origin !== draft.origin) return false;
-    this.openImport(imported.files, draft.name, draft);
+    this.openImport({ files: imported.files, name: draft.name, draft, isLikely: true });
     return true;
   }
 
   /**
    * @param {Input} file
    * @param {string} note
+   * @returns {Screen}
    */
-  openResult(file, note) {
-    const restart = () => this.openResult(file, note);
-    const options = { result: file.bytes, goHome: () => this.goHome(), restart };
+  resultScreen(file, note) {
+    const options = { result: file.bytes, goHome: () => this.goHome(), restart: () => this.followHistory() };
     const viewer = new Viewer(file.name, options, (root, transport) => ({ host: new LiveHost(root, transport) }));
-    this.show(viewer);
     viewer.views.host.frame.showView("Verdicts");
     viewer.views.host.frame.say(note);
+    return viewer;
   }
 
   /**
+   * Rejects with the reason if no choice on the import screen could help.
    * @param {Input[]} files
-   * @param {string} name That of the scenario.
-   * @param {Draft} [open] The one on which the files were dropped.
+   * @param {string} name
+   * @returns {Promise<Reading>}
    */
-  openImport(files, name, open) {
+  async tryImport(files, name) {
     const imports = allDrafts().filter(({ choices }) => choices);
+    const open = this.screen?.draft;
     const likely = open?.choices ? open : imports.find((other) => other.name === name && other.changes?.length);
-    const draft = likely ?? imports.find(({ changes }) => changes?.length);
+    if (likely) {
+      const imported = await this.opener.call("import", files, likely.choices ?? {});
+      // The import screen can adapt the choices to a corrected list. Other files that they do not fit are unrelated.
+      const isCorrectedList = likely.name === name && imported.survey.tables.length > 0;
+      if (!imported.error || isCorrectedList) return { files, name, draft: likely, isLikely: true, imported };
+    }
+    const imported = await this.opener.call("import", files, {});
+    if (imported.error && imported.survey.tables.length === 0) throw new Error(imported.error);
+    return { files, name, draft: likely ?? imports.find(({ changes }) => changes?.length), isLikely: false, imported };
+  }
+
+  /** @param {Reading} reading */
+  openImport(reading) {
+    this.visit(() => this.importScreen(reading));
+  }
+
+  /**
+   * @param {Reading} reading
+   * @returns {Screen}
+   */
+  importScreen({ files, name, draft, isLikely, imported }) {
     const thread = new Thread("import");
     const host = {
       title: `Import ${files.map((file) => file.name).join(", ")}`,
       advice: "After you correct the file, drop it on this page again.",
       /** @param {Choices} choices */
-      read: (choices) => {
+      read: async (choices) => {
+        const known = imported;
+        imported = undefined;
         thread.cancel();
-        return thread.call("import", files, choices);
+        return known ?? thread.call("import", files, choices);
       },
       /** @type {(choices: Choices, isUpdate: boolean, origin: string) => Promise<void>} */
       accept: async (choices, isUpdate, origin) => {
         const changes = (isUpdate && draft?.changes) || [];
         const plan = await thread.call("replay", { name, origin, changes, text: origin, choices }, draft?.origin ?? "");
+        // The new plan has all the changes of the draft, so nothing is lost with that.
+        const supersedes = draft?.name === name && changes.length === draft.changes?.length;
         this.imported = { origin, files };
-        this.openDraft(draftOfPlan(plan)).announceImport();
+        this.openDraft(draftOfPlan(plan, supersedes ? draft : undefined)).announceImport();
       },
-      cancel: () => (open ? this.openDraft(open) : this.goHome()),
+      cancel: () => history.back(),
     };
-    const { node } = new ImportScreen(host, draft && { plan: draft, isLikely: draft === likely });
+    const { node } = new ImportScreen(host, draft && { plan: draft, isLikely });
     linkLogo(node, () => this.goHome());
-    this.show({ node, close: () => thread.end() });
+    return { node, isImport: true, close: () => thread.end() };
   }
 }
 
 /** @param {File} file */
 async function read(file) {
-  return { name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) };
+  try {
+    return { name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) };
+  } catch {
+    // A browser passes a folder as a file that cannot be read.
+    throw new Error(`\`${file.name}\` cannot be read. If it is a folder, open it, and drop its files together.`);
+  }
 }
 
 const root = document.getElementById("app") ?? document.body;

@@ -2,8 +2,8 @@
 
 import { describeChange } from "../../view/page/player/change-list.js";
 import { button, element, labeled } from "../../view/page/player/dom.js";
-import { filePicker, problemBox, screen } from "../../view/page/player/screen.js";
-import { allDrafts, discardDraft, newDraft } from "./drafts.js";
+import { filePicker, screen } from "../../view/page/player/screen.js";
+import { allDrafts, discardDraft, findDraft, isUnstored, newDraft } from "./drafts.js";
 import { embedded } from "./thread.js";
 
 /** @import {Draft} from "./drafts.js" */
@@ -13,9 +13,8 @@ import { embedded } from "./thread.js";
 /**
  * @param {Catalog} catalog
  * @param {Opener} opener
- * @param {string} problem Why the last file did not open.
  */
-export function startScreen({ version, templates, scenarios, notices }, opener, problem) {
+export function startScreen({ version, templates, scenarios, notices }, opener) {
   const card = (/** @type {Example} */ { name, text, title, question }) => {
     const open = () => opener.openDraft(newDraft(name, text));
     return button("panel choice", open, element("b", "", title), element("span", "dim", question ?? name));
@@ -39,16 +38,22 @@ export function startScreen({ version, templates, scenarios, notices }, opener, 
     examples.open = filter.value.trim() !== "";
   });
 
-  const drafts = allDrafts().map((draft) => draftCard(draft, opener));
-  const page = element("main", "pane start", problem && problemBox(problem), dropZone(opener));
-  if (drafts.length > 0) page.append(element("h2", "", "Continue your work"), element("div", "choices", ...drafts));
+  const drafts = element("div", "choices");
+  const work = element("section", "work", element("h2", "", "Continue your work"), drafts);
+  const followDrafts = () => {
+    drafts.replaceChildren(...allDrafts().map((draft) => draftCard(draft, opener, followDrafts)));
+    work.hidden = !drafts.hasChildNodes();
+  };
+  followDrafts();
+  const page = element("main", "pane start", dropZone(opener), work);
   page.append(
     element("div", "actions", element("h2", "", "Start from a template"), filter),
     searchable(templates, "template"),
     examples,
     element("details", "dim", element("summary", "", `hadr ${version}: licenses`), element("pre", "", notices)),
   );
-  return screen("Simulate failures, and see whether your design meets its RTO, RPO and availability", page);
+  const node = screen("Simulate failures, and see whether your design meets its RTO, RPO and availability", page);
+  return { node, followDrafts };
 }
 
 /** @param {Opener} opener */
@@ -75,23 +80,26 @@ function dropZone(opener) {
 /**
  * @param {Draft} draft
  * @param {Opener} opener
+ * @param {() => void} redraw
  */
-function draftCard(draft, opener) {
+function draftCard(draft, opener, redraw) {
   const time = new Date(draft.time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" });
   const title = /^title: *(.+)/m.exec(draft.text)?.[1];
   const about = [
     element("b", "", title ? `${draft.name}: ${title}` : draft.name),
-    element("span", "dim", `Kept in this browser, ${time}`),
+    isUnstored(draft)
+      ? element("span", "caveat", "This browser does not keep this text. Open and save it before you close the page.")
+      : element("span", "dim", `Kept in this browser, ${time}`),
   ];
   const last = draft.changes?.at(-1);
   if (last && last.edit.kind !== "text") about.push(element("span", "dim", `Last change: ${describeChange(last)}`));
   else if (draft.editedLine) about.push(element("span", "dim", "Last edit: ", element("code", "", draft.editedLine)));
   const discard = () => {
     if (!confirm(`Remove ${draft.name} from this browser? Changes that you have not saved will be lost.`)) return;
-    discardDraft(draft);
-    card.remove();
+    // Another tab may have changed it while the question was open. That version is shown instead.
+    if (findDraft(draft.id)?.text === draft.text) discardDraft(draft);
+    redraw();
   };
-  const open = button("panel choice", () => opener.openDraft(draft), ...about);
-  const card = element("div", "draft", open, labeled(button("action", discard, "✕"), `Remove ${draft.name}`));
-  return card;
+  const open = button("panel choice", () => opener.openDraft(findDraft(draft.id) ?? draft), ...about);
+  return element("div", "draft", open, labeled(button("action", discard, "✕"), `Remove ${draft.name}`));
 }

@@ -28,7 +28,7 @@ const CALLS = {
   comparison: (plan) => JSON.parse(engine.comparison(JSON.stringify(plan))),
   run: engine.run,
 
-  /** @type {(files: Input[], choices: Choices) => Imported} */
+  /** @type {(files: Input[], choices: Partial<Choices>) => Imported} */
   import: (files, choices) => {
     const inputs = new engine.Import();
     for (const { name, bytes } of files) inputs.add(name, bytes);

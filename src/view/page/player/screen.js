@@ -39,7 +39,12 @@ export function filePicker(open) {
   picker.type = "file";
   picker.multiple = true;
   picker.hidden = true;
-  picker.addEventListener("change", () => open(Array.from(picker.files ?? [])));
+  picker.addEventListener("change", () => {
+    const files = Array.from(picker.files ?? []);
+    // Otherwise the same file, once it is corrected, could not be chosen again.
+    picker.value = "";
+    open(files);
+  });
   return picker;
 }
 
