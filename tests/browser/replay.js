@@ -88,6 +88,16 @@ test("a click on a site replays its failure, with the figures of `show --when`",
   });
 });
 
+test("the link below the chart replays its failure, whatever the replay was left at", async () => {
+  await withPage(address(FLAGSHIP), async (page) => {
+    await page.getByRole("button", { name: /^no witness/ }).click();
+    await choose(page, "edge@porto/1");
+    await page.getByRole("link", { name: "Replay this failure" }).click();
+    await shows(page.locator(".headline"), "site lisbon fails");
+    await shows(page.locator(".tabs [aria-pressed=true]"), "baseline");
+  });
+});
+
 test("the flagship fits a laptop, with a key for each mark in use", async () => {
   const check = async (/** @type {Page} */ page) => {
     await page.getByRole("link", { name: "Replay this failure" }).click();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
+import { printInFirefox } from "./firefox.js";
 import { address, withPage } from "./support.js";
 
 /** @import {BrowserContextOptions, Page} from "playwright-core" */
@@ -37,8 +38,14 @@ function assertHas(text, ...parts) {
  * @param {string} [format]
  */
 async function print(page, format = "A4") {
-  const input = new Uint8Array(await page.pdf({ format }));
-  return execFileSync("pdftotext", ["-layout", "-", "-"], { input, encoding: "utf8" }).split("\f");
+  return pagesOf(new Uint8Array(await page.pdf({ format })));
+}
+
+/** @param {Uint8Array} input A PDF. */
+function pagesOf(input) {
+  const text = execFileSync("pdftotext", ["-layout", "-", "-"], { input, encoding: "utf8" });
+  // Firefox leaves ligatures in the text.
+  return text.replace(/[ﬀ-ﬄ]/g, (ligature) => ligature.normalize("NFKC")).split("\f");
 }
 
 /** @param {Page} page */
@@ -141,6 +148,21 @@ pageTest("the printout begins with the verdict, the topology and the replayed fa
   await order("instance edge@porto/1");
 });
 
+pageTest("Firefox prints every section and table, and the chosen failure", FLAGSHIP, {}, async (page) => {
+  await unfold(page);
+  await page.emulateMedia({ media: "print" });
+  const parts = await page.locator("section:not(#appendix) :is(h2, h3, th:first-child):visible").allInnerTexts();
+  assert.ok(parts.length > 20, parts.join());
+  // A cell can wrap, and its neighbors then come between its lines.
+  const starts = parts.map((text) => text.split(/\s/).slice(0, 2).join(" "));
+  const footer = await page.locator("footer").innerText();
+  // Earlier releases of Firefox lack the styles that unfold a section.
+  for (const canUnfold of [true, false]) {
+    const pdf = await printInFirefox(address(FLAGSHIP), { "layout.css.details-content.enabled": canUnfold });
+    assertHas(pagesOf(pdf).join(""), ...starts, "7 of 7 objectives met", "State after site lisbon fails", footer);
+  }
+});
+
 /**
  * Runs in the page. The parts that reach beyond the screen, or beyond their own box.
  * @param {Element} body
@@ -173,6 +195,60 @@ pageTest(
     }
   },
 );
+
+/**
+ * Runs in the page. The tables that are cut, and the cells whose lines have hardly two words.
+ * @param {Element} body
+ */
+function unreadable(body) {
+  const cut = [...body.querySelectorAll(".table")].filter((node) => node.scrollWidth > node.clientWidth + 1);
+  const narrow = [...body.querySelectorAll("td")].filter((cell) => {
+    const words = cell.textContent?.split(" ").length ?? 0;
+    return cell.checkVisibility() && words >= 8 && cell.clientWidth < 120;
+  });
+  return [...cut, ...narrow].map((node) => node.textContent?.slice(0, 60));
+}
+
+const LARGE_PHONE = { viewport: { width: 390, height: 844 } };
+
+pageTest(
+  "every row of every table can be read on a phone, without a script",
+  FLAGSHIP,
+  { ...LARGE_PHONE, javaScriptEnabled: false },
+  async (page) => {
+    for (const name of ["payments", "estate", "branch-office", FLAGSHIP]) {
+      await page.goto(address(name));
+      await unfold(page);
+      assert.deepEqual(await page.locator("body").evaluate(unreadable), [], name);
+    }
+    const users = page.locator("#failures .table", { hasText: "EACH FAILURE" }).locator("td", { hasText: /^25,000$/ });
+    assert.match(await users.first().evaluate((cell) => getComputedStyle(cell, "::before").content), /users/);
+  },
+);
+
+/**
+ * @param {Page} page
+ * @param {string} selector
+ */
+async function assertInView(page, selector) {
+  const box = await page.locator(selector).first().boundingBox();
+  assert.ok(box && box.y >= 0 && box.y < (page.viewportSize()?.height ?? 0), `${selector}: ${JSON.stringify(box)}`);
+}
+
+pageTest("on a phone, a tap on a failure shows its replay", FLAGSHIP, LARGE_PHONE, async (page) => {
+  await page.locator("button.failure", { hasText: "edge@porto/1" }).click();
+  await assertInView(page, "#replay .headline");
+  await page.locator("#effects").getByRole("link", { name: "gateway" }).click();
+  await assertInView(page, "#replay .headline");
+  assert.match(await page.locator("#replay .headline").innerText(), /gateway@/);
+});
+
+pageTest("a table of failures that leaves rows out leads to all", "branches", LARGE_PHONE, async (page) => {
+  assertHas(await page.locator("#effects").innerText(), "more");
+  await page.getByRole("link", { name: "Show all failures" }).click();
+  await page.locator("#failures > details[open]").waitFor();
+  await assertInView(page, "#failures-content");
+});
 
 /**
  * Runs in the page. The relative luminance of a color property of each element, from 0 for black to 1 for white.
@@ -281,7 +357,7 @@ pageTest("what is down has one color in the chart and the replay", FLAGSHIP, {},
 pageTest("names stay text", "markup", {}, async (page) => {
   await unfold(page);
   assert.equal(await page.title(), "</title><script>document.title = 'ran'</script>");
-  assert.equal(await page.locator("img, iframe, a:not(nav a, .replay-link), i, s, u, em, [onerror]").count(), 0);
+  assert.equal(await page.locator("img, iframe, a:not([href^='#']), i, s, u, em, [onerror]").count(), 0);
   // The data and the script of the replay.
   assert.equal(await page.locator("script").count(), 2);
   assertHas(await page.locator("#topology svg").textContent(), '<i>"east"', "<s>|wan|", "<u>staff", '<em>"]&amp;');

@@ -21,7 +21,12 @@ pub(super) fn panels(report: &Report, summary: &Summary, backticks: Backticks) -
         .and_then(|when| effects.shown().position(|row| row.failures.iter().any(|account| account.includes(when))));
     html! {
         div.answers.effects {
-            div { div.panel #effects { (table.html_with_current(charted_row, backticks)) } }
+            div {
+                div.panel #effects {
+                    (table.html_with_current(charted_row, backticks))
+                    @if !effects.hidden.is_empty() { a href="#failures-content" { "Show all failures" } }
+                }
+            }
             div { @if has_chart { div.panel #impact { (chart) } } }
         }
     }

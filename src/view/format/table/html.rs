@@ -5,6 +5,9 @@ use crate::format::markup::Backticks;
 use hadr_core::phrase::one_line;
 use maud::{Html, html};
 
+/// On a phone, a table with more columns shows each row as a paragraph, in which each cell follows its heading.
+const PHONE_COLUMNS: usize = 3;
+
 impl Ink {
     /// The CSS class of this ink.
     pub fn class(self) -> &'static str {
@@ -41,15 +44,17 @@ impl Table {
     /// The row with the index `current` is highlighted.
     pub fn html_with_current(&self, current: Option<usize>, backticks: Backticks) -> Html {
         let shown = self.shown_columns();
+        let is_wide = shown.len() > PHONE_COLUMNS;
+        let labels: Vec<Option<String>> = (0..self.head.len()).map(|at| self.label(at).filter(|_| is_wide)).collect();
         let row = |index: usize, cells: &[Cell]| match cells {
             [only] if only.text.is_empty() => html! {},
-            [only] => html! { tr { (only.html(false, Some(shown.len()), backticks)) } },
+            [only] => html! { tr { (only.html(false, Some(shown.len()), None, backticks)) } },
             _ => {
-                html! { tr aria-current=[(current == Some(index)).then_some("true")] { @for &at in &shown { (cells.get(at).unwrap_or(&Cell::default()).html(!self.is_text(at), None, backticks)) } } }
+                html! { tr aria-current=[(current == Some(index)).then_some("true")] { @for &at in &shown { (cells.get(at).unwrap_or(&Cell::default()).html(!self.is_text(at), None, labels[at].as_deref(), backticks)) } } }
             }
         };
         html! {
-            div.table {
+            div.table.wide[is_wide] {
                 table {
                     thead {
                         @if let Some((columns, heading)) = &self.group {
@@ -65,14 +70,24 @@ impl Table {
             }
         }
     }
+
+    /// The heading of a column, with that of its group. None for the first, whose cells name their rows.
+    fn label(&self, column: usize) -> Option<String> {
+        let heading = self.head[column].text.trim();
+        match &self.group {
+            _ if column == 0 || heading.is_empty() => None,
+            Some((columns, group)) if columns.contains(&column) => Some(format!("{heading} ({group})")),
+            _ => Some(heading.into()),
+        }
+    }
 }
 
 impl Cell {
-    fn html(&self, is_figure: bool, columns: Option<usize>, backticks: Backticks) -> Html {
+    fn html(&self, is_figure: bool, columns: Option<usize>, label: Option<&str>, backticks: Backticks) -> Html {
         let (text, indent) = self.indented();
         let classes = [(self.ink != Ink::Plain).then(|| self.ink.class()), is_figure.then_some("figure")];
         let class = classes.into_iter().flatten().map(String::from).reduce(|all, next| all + " " + &next);
         let style = (indent > 0).then(|| format!("padding-left:{}em", indent + 1));
-        html! { td class=[class] colspan=[columns] style=[style] { (backticks.html(text)) } }
+        html! { td class=[class] colspan=[columns] style=[style] data-label=[label.filter(|_| !text.is_empty())] { (backticks.html(text)) } }
     }
 }

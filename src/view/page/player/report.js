@@ -50,6 +50,15 @@ class ReportHost {
     this.show(this.named(when));
   }
 
+  /**
+   * The report around the replay is about the first design.
+   * @param {string | undefined} when By default, the deciding failure.
+   */
+  showInFirstDesign(when) {
+    this.selectDesign(0);
+    this.show(this.named(when) ?? decidingFailure(this.design));
+  }
+
   /** @param {Target} target */
   pick(target) {
     const { design, player } = this;
@@ -71,7 +80,7 @@ class ReportHost {
     player.autoplay(BEFORE);
   }
 
-  /** @param {string} when */
+  /** @param {string | undefined} when */
   named(when) {
     return this.design.failures.find(({ caption }) => caption.when === when);
   }
@@ -104,13 +113,31 @@ function startReport() {
   const first = source?.designs[0];
   if (!root || !source || !first) return;
   root.hidden = false;
-  new ReportHost(root, source, first);
+  const host = new ReportHost(root, source, first);
+  /** @type {(classes: string, when: string | undefined, ...content: (Node | string)[]) => HTMLElement} */
+  const link = (classes, when, ...content) => {
+    const node = element("a", classes, ...content);
+    node.href = "#replay";
+    node.addEventListener("click", () => host.showInFirstDesign(when));
+    return node;
+  };
 
   const chart = document.getElementById("impact");
-  const link = element("a", "replay-link", chart ? "▶ Replay this failure" : "▶ Watch the replay");
-  link.href = "#replay";
-  if (chart) chart.append(link);
-  else document.querySelector("header nav")?.prepend(link);
+  if (chart) chart.append(link("replay-link", undefined, "▶ Replay this failure"));
+  else document.querySelector("header nav")?.prepend(link("replay-link", undefined, "▶ Watch the replay"));
+  for (const row of document.querySelectorAll(/** @type {"tr"} */ ("#effects tr[data-when]:not(.remark)"))) {
+    const { when } = row.dataset;
+    const [name] = row.cells;
+    if (name && host.named(when)) name.append(link("row-link", when, ...name.childNodes));
+  }
 }
 
+/** The styles unfold the sections in print, except in a browser that lacks `::details-content`. */
+function unfoldForPrint() {
+  if (CSS.supports("selector(::details-content)")) return;
+  const folds = ":is(.answers, section:not(#appendix)) details";
+  for (const fold of document.querySelectorAll(/** @type {"details"} */ (folds))) fold.open = true;
+}
+
+addEventListener("beforeprint", unfoldForPrint);
 startReport();
