@@ -12,6 +12,15 @@ fn durations_have_two_digits_and_a_readable_unit() {
 }
 
 #[test]
+fn an_availability_is_never_rounded_up_to_the_next_nine() {
+    let shares = [9.13 / 8766.0, 1.0004e-3, 1.0 - 0.999, 0.997e-3, 5.03e-4, 1.04e-7, 2.04e-3];
+    assert_eq!(
+        shares.map(availability),
+        ["99.896%", "99.89996%", "99.9%", "99.9%", "99.9497%", "99.9999896%", "99.8%"]
+    );
+}
+
+#[test]
 fn counts_of_ten_or_more_have_no_decimals() {
     assert_eq!([0.0, 0.25, 3.3, 866.667, 1_410_150.0].map(count).join("; "), "0; 0.25; 3.3; 867; 1,410,150");
 }

@@ -128,13 +128,27 @@ pub fn availability(unavailability: f64) -> String {
 fn availability_in(unavailability: f64, digits: i32) -> String {
     let percent_down = unavailability * 100.0;
     let decimals = if percent_down > 0.0 { digits - 1 - magnitude(percent_down) } else { 0 };
-    complement(unavailability, decimals)
+    complement(unavailability, availability_decimals(unavailability, decimals.clamp(0, 15)))
+}
+
+/// The `usual` decimals of an availability in percent, or more if those would round it up to a common target, such as
+/// 99.9% or 99.95%.
+pub fn availability_decimals(unavailability: f64, usual: i32) -> i32 {
+    let reaches_target = |decimals: &i32| {
+        let last_digit = 10_f64.powi(-2 - decimals);
+        let shown = (unavailability / last_digit).round();
+        let leading = shown / 10_f64.powi(shown.max(1.0).log10().floor() as i32);
+        // One minus a target has a rounding error.
+        let is_rounded_up = unavailability > shown * last_digit * (1.0 + 1e-6) + f64::EPSILON;
+        is_rounded_up && (leading == 1.0 || leading == 5.0)
+    };
+    (usual..15).find(|decimals| !reaches_target(decimals)).unwrap_or(15)
 }
 
 /// Formats 1 − `unavailability` in integer arithmetic, because a float near 100 has too few digits left. Only an
 /// unavailability of 0 gives 100%.
 fn complement(unavailability: f64, decimals: i32) -> String {
-    let decimals = decimals.clamp(0, 15) as usize;
+    let decimals = decimals as usize;
     let one = 10_u64.pow(decimals as u32);
     let down = (unavailability * 100.0 * one as f64 * (1.0 - 1e-12)).round() as u64;
     let up = (100 * one).saturating_sub(down.max(u64::from(unavailability > 0.0)));

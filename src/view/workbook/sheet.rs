@@ -2,6 +2,7 @@
 
 use crate::format::table::Ink;
 use hadr_core::seconds::{MINUTE, YEAR};
+use hadr_results::figure::amount::availability_decimals;
 use hadr_results::{Metric, Report};
 use std::collections::BTreeMap;
 
@@ -176,8 +177,11 @@ impl<'a> Unit<'a> {
             let word = if let Self::Minutes(word) = self { word } else { "unbounded" };
             return Value::Text(word.into(), Ink::Plain);
         }
-        let shortfall = if matches!(self, Self::Availability) { 100.0 * figure } else { value.abs() };
-        Value::Number { value, decimals: decimals_to_show(shortfall, usual_decimals) }
+        if !matches!(self, Self::Availability) {
+            return Value::Number { value, decimals: decimals_to_show(value.abs(), usual_decimals) };
+        }
+        let decimals = decimals_to_show(100.0 * figure, usual_decimals);
+        Value::Number { value, decimals: availability_decimals(figure, decimals as i32) as usize }
     }
 }
 
