@@ -10,7 +10,7 @@ use crate::failure::overload::FULL;
 use crate::figure::amount::{percent, time};
 use crate::findings::until_repaired;
 use crate::objective::contract::{Contract, how_many, share_text};
-use crate::{FULL_SERVICE, Held, Kind, Loss, LostData, Metric, Report, Row, Scope, Scorecard};
+use crate::{FULL_SERVICE, Held, Kind, Loss, LostData, Metric, PLANNED, Report, Row, Scope, Scorecard};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -167,7 +167,27 @@ impl<'a> DesignRows<'a> {
             let pair = first.annual.get(&key).zip(self.annual.get(&key));
             figure.differs = pair.map(|(before, row)| self.threshold(0.0).is_significant(before, row));
         }
+        scorecard.downtime_rows = self.downtime_rows(&scorecard);
         scorecard
+    }
+
+    fn downtime_rows(&self, scorecard: &Scorecard) -> Vec<Row> {
+        /// A total and its two largest causes. Cut sets are ranked, and follow their total.
+        const ROWS: usize = 3;
+        let mut rows: Vec<Row> = Vec::new();
+        for point in Series::downtime(&[scorecard], None).iter().flat_map(Series::known) {
+            let id = &point.figure.id;
+            if rows.iter().any(|row| id.has_subject_of(row)) {
+                continue;
+            }
+            let of_subject = self.report.rows.iter().filter(|row| {
+                row.metric == Metric::Unavailability
+                    && id.has_subject_of(row)
+                    && row.because.as_deref() != Some(PLANNED)
+            });
+            rows.extend(of_subject.take(ROWS).map(|row| Row { each: Vec::new(), ..row.clone() }));
+        }
+        rows
     }
 
     pub fn summary(&self, says: String, designs: &[DesignRows]) -> Summary {

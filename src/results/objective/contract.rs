@@ -18,6 +18,9 @@ pub struct Contract {
     /// The distribution of downtime over its windows, around the point that `missed` gives. Empty before 0.7.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exceedance: Vec<WindowsAbove>,
+    /// The same at the limit of each tier of its `credits`. Empty before 0.12.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub credits: Vec<WindowsAbove>,
 }
 
 /// The multiples of a window's allowed downtime at which its distribution is estimated.
