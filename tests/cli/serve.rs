@@ -213,7 +213,7 @@ fn before_and_after_begins_with_the_saved_list_and_its_answers() {
     assert_eq!(chart(), None);
     server.act(&new_rto("orders", "9 h"));
     assert_eq!(server.get("comparison").json(), json!([1]));
-    assert_says(&chart().expect("a chart"), &["1 of 5 applications is late (2 before)"]);
+    assert_says(&chart().expect("a chart"), &["of 5 applications miss"]);
     assert_eq!(fs::read_dir(server.directory.path()).unwrap().count(), 1);
 }
 

@@ -214,7 +214,7 @@ fn the_chart_of_annual_downtime_says_that_it_rests_on_guesses() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("s.yaml"), sheet("Name,RTO,Protection\na,9 h,replication").scenario).unwrap();
     hadr_in(directory.path(), "chart s.yaml availability -P study.year.trials=20 -o a.svg").exits(0);
-    assert_says(&read_text(directory.path().join("a.svg")), &["on guessed values"]);
+    assert_says(&read_text(directory.path().join("a.svg")), &["Rests on guessed values"]);
 }
 
 #[test]

@@ -166,17 +166,17 @@ fn the_plan_has_the_tasks_of_each_person_and_the_targets_of_each_service() {
 }
 
 #[test]
-fn the_recovery_chart_names_who_misses_and_groups_many_by_tier() {
+fn the_recovery_chart_names_who_misses_and_groups_the_others() {
     let svg = |text: &str| {
         String::from_utf8(Chart::new(&study_mean_times(&model(text)), Format::Svg).recovery(None).unwrap()).unwrap()
     };
-    assert_says(&svg(ESTATE), &["RTO missed by 1 of 4 services (erp); all are back after 9 h", "5 h"]);
+    assert_says(&svg(ESTATE), &["1 of 4 services is late", "erp", "5 h"]);
     let more: String = (0..30).map(|number| format!("  a{number}: {{like: wiki}}\n")).collect();
     let names: String = (0..30).map(|number| format!("a{number}, ")).collect();
     let large =
         ESTATE.must_replace("users:", &format!("{more}users:")).must_replace("[wiki,", &format!("[{names}wiki,"));
     // After the 5 h of the others, four restores of 4 h end within the day.
-    assert_says(&svg(&large), &["28 of 34 applications are late", "erp", "tier 3 (4 applications)"]);
+    assert_says(&svg(&large), &["28 of 34 applications miss their targets", "erp", "more that miss", "6 that meet"]);
 }
 
 /// The other host has 500 GB left, for 300 GB or 400 GB but not for both.

@@ -36,15 +36,15 @@ fn a_chart_that_cannot_draw_the_deciding_failure_shows_the_next_miss() {
     let report = mean_times(HOSPITAL);
     assert_says(view::which(&report, None).unwrap(), &["ransomware"]);
     let words = Svg::new(Chart::new(&report, Format::Svg).recovery(None)).words();
-    assert_says(&words, &["services (db)", "Typical recovery after disaster prod"]);
+    assert_says(&words, &["If Prod is destroyed, 1 of", "db "]);
 }
 
 /// `lab` is back after 35 min, of which it tolerates 20.
 #[test]
 fn the_recovery_chart_has_the_time_that_an_rto_counts_and_names_a_rollback() {
     let svg = Svg::new(Chart::new(&mean_times(HOSPITAL), Format::Svg).recovery(Some("release gpo")));
-    assert_says(&svg.words(), &["35 min 15 min 35 min", "rollback or repair"]);
-    assert!(!svg.words().says("waits for a dependency"), "{}", svg.words());
+    assert_says(&svg.words(), &["35 min", " from 20 min", "repair"]);
+    assert!(!svg.words().says("dependency"), "{}", svg.words());
 }
 
 /// The users stay on `pg/1` after the first step, and move only when it fails.

@@ -53,16 +53,20 @@ fn assert_same_verdict(report: &Report, page: &str, objective: &Value) {
         assert_says(row.split("</li>").next().unwrap(), &[word, figure]);
     }
     let slide = Svg::new(Chart::new(report, Format::Svg).of(name).objectives()).words();
-    let mark = if report.is_conditional(judged) { "*" } else { "" };
-    assert_says(
-        &slide,
-        &[&format!("{word}{mark} {}", label.map_or(format!("{name} "), start_of_label)), result, figure],
-    );
-}
-
-/// `RTO of erp`, since a chart may cut the other names.
-fn start_of_label(label: &str) -> String {
-    label.split(',').next().unwrap().into()
+    let verb = match judged.verdict {
+        Held::Met => "meets",
+        Held::Missed => "misses",
+        Held::Undecided => "may miss",
+        Held::Untested => "not tested",
+    };
+    let is_marked = report.is_conditional(judged) && matches!(judged.verdict, Held::Met | Held::Missed);
+    assert_says(&slide, &[&format!("{verb}{}", if is_marked { "*" } else { " " })]);
+    // The bar of an availability is its downtime.
+    match slide.split_once(": down ") {
+        Some((_, downtime)) if judged.value > 0.0 => assert_downtime(downtime, judged),
+        _ if judged.value.is_normal() && !judged.is_frequency() => assert_says(&slide, &[value]),
+        _ => {}
+    }
 }
 
 /// In an estate, the figure of an objective is in the row of its worst application.
@@ -105,8 +109,9 @@ fn assert_same_peak(report: &Report, page: &str, failures: &[Value]) {
         }
         let chart = Chart::new(report, Format::Svg).load(Some(text(&caption["when"]))).expect("a chart");
         let title = Svg(String::from_utf8(chart).unwrap()).texts().remove(0).content;
-        if let Some((title, _)) = title.split_once(" of capacity") {
-            assert_peak_in_title(report, caption, peak, title);
+        let finding = title.split(';').next().unwrap();
+        if finding.contains("% to ") {
+            assert_peak_in_title(caption, peak, finding);
         }
 
         let services = failure["changes"]["services"].as_object().expect("services").values();
@@ -120,35 +125,12 @@ fn assert_same_peak(report: &Report, page: &str, failures: &[Value]) {
     assert_says(section.split("</table>").next().unwrap(), &[highest.1]);
 }
 
-/// The title has the `judged` peak of the other views, unless the failure raises a curve above that. Only two kinds of
-/// load can be higher, because no objective counts them: a brief peak, and a pool that drains a backlog at full speed.
-fn assert_peak_in_title(report: &Report, caption: &Value, judged: &str, title: &str) {
-    let load = report.redistribution.iter().find(|load| load.when == text(&caption["when"])).expect("a load");
-    let mut raised = Vec::new();
-    for pool in &load.pools {
-        if let Some(peak) = pool.stages.peak.utilization
-            && peak > 1.005 * pool.stages.before.utilization.unwrap_or(0.0)
-        {
-            raised.push((100.0 * peak, pool));
-        }
-    }
-    let highest = raised.iter().map(|(percent, _)| *percent).fold(0.0, f64::max);
+/// The title has the `judged` peak of the other views. Only a pool that drains a backlog at full speed can be higher,
+/// because no objective counts that.
+fn assert_peak_in_title(caption: &Value, judged: &str, title: &str) {
     let stated = title.rsplit(' ').next().unwrap();
-    if highest <= percentage(judged) + 0.501 {
-        assert_eq!(stated, judged, "{title}");
-        return;
-    }
-    assert!((percentage(stated) - highest).abs() <= 0.501, "no {highest}% in: {title}");
-    let named = raised.iter().find(|(percent, pool)| highest - percent < 0.01 && names_pool(title, &pool.pool));
-    let (_, pool) = named.unwrap_or_else(|| panic!("not the busiest pool in: {title}"));
-    assert_eq!(title.contains(" briefly "), pool.stages.peak_is_brief, "{title}");
     let drains_backlog = caption["backlogs"].is_array() && stated == "100%";
-    assert!(pool.stages.peak_is_brief || drains_backlog, "no {judged} in: {title}");
-}
-
-/// As that of the load, and not as what fails.
-fn names_pool(title: &str, pool: &str) -> bool {
-    ["peaks at", "rises to", "briefly"].iter().any(|verb| title.contains(&format!(" {pool} {verb} ")))
+    assert!(stated == judged || drains_backlog, "no {judged} in: {title}");
 }
 
 fn percentage(text: &str) -> f64 {

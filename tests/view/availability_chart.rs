@@ -1,16 +1,14 @@
-//! The marks of `availability` and `exceedance` are where the figures of the result lie on their logarithmic axes.
+//! The marks of `availability` and `exceedance` are to scale, and their words are true.
 
 use super::charts::sizes;
 use super::examples::{pool, with_year};
 use super::row;
-use super::svg::{PIXELS, Svg};
+use super::svg::{BLUE, GRAY, PIXELS, SKY, Svg};
 use crate::support::{MustReplace, assert_near, assert_omits, assert_says, model};
 use hadr::Study;
 use hadr::results::{Metric, Report, Row};
 use hadr::view::chart::{Chart, Format};
-use hadr_results::figure::amount::{YEAR, percent, time};
-
-const DASH: &str = "stroke=\"#222222\" stroke-width=\"2\"";
+use hadr_results::figure::amount::{YEAR, time};
 
 /// `search` is down 1% of the time, and `pay` 0.1%. `browse` needs nothing of its own.
 const SHOP: &str = "
@@ -38,68 +36,35 @@ fn exceedance(report: &Report) -> Svg {
     Svg::new(Chart::new(report, Format::Svg).exceedance())
 }
 
-fn title(svg: &Svg) -> String {
-    svg.texts().remove(0).content
-}
-
-/// Where an unavailability lies, by the outermost of the ticks from 90% to 99.9999%.
-fn x_of(svg: &Svg, unavailability: f64) -> f64 {
-    let marks = svg.shapes("stroke=\"#646464\"");
-    let mut ticks = Vec::new();
-    for (nines, label) in (1..).zip(["90%", "99%", "99.9%", "99.99%", "99.999%", "99.9999%"]) {
-        let is_below_mark = |x: f64| marks.iter().any(|mark| mark[0] == x && mark[2] == x);
-        let tick = svg.texts().into_iter().find(|text| text.content == label && is_below_mark(text.x));
-        ticks.extend(tick.map(|tick| (f64::from(nines), tick.x)));
-    }
-    let [(first, left), .., (last, right)] = ticks[..] else { panic!("two ticks in {}", svg.words()) };
-    assert!(left < right);
-    left + (right - left) * (-unavailability.log10() - first) / (last - first)
-}
-
-/// The row with this name has its dot or ring at this unavailability.
-#[track_caller]
-pub fn assert_mark(svg: &Svg, name: &str, unavailability: f64) {
-    let y = svg.text(name).y;
-    let mut marks = [svg.dots(6.0), svg.dots(5.0)].concat();
-    marks.retain(|mark| (mark.1 - y).abs() < 2.0);
-    assert_eq!(marks.len(), 1, "{name}");
-    assert_near!(marks[0].0, x_of(svg, unavailability), PIXELS);
-}
-
-/// The x of the target in a row.
-fn target(svg: &Svg, name: &str) -> Option<f64> {
-    let y = svg.text(name).y;
-    svg.shapes(DASH).into_iter().find(|dash| (dash[1] - y).abs() < 7.0).map(|dash| dash[0])
-}
-
 fn total<'a>(report: &'a Report, feature: Option<&str>) -> &'a Row {
     let mut totals = report.rows.iter().filter(|row| row.metric == Metric::Unavailability && row.because.is_none());
     totals.find(|row| row.feature.as_deref() == feature).expect("a total")
 }
 
+/// Where the parts of the bar of a row end.
+fn end(svg: &Svg, name: &str) -> f64 {
+    let y = svg.text(name).y;
+    let parts = svg
+        .shapes("fill=")
+        .into_iter()
+        .filter(|part| part[1] - 15.0 < y && y < part[3] + 15.0 && part[3] - part[1] > 12.0);
+    parts.map(|part| part[2]).fold(0.0, f64::max)
+}
+
 #[test]
-fn every_feature_is_on_one_scale_with_its_interval_cause_and_target() {
+fn every_feature_has_a_bar_with_its_cause_and_the_worst_comes_first() {
     let report = run(SHOP);
     let svg = availability(&report);
-    for (feature, cause, color) in
-        [("search", "index", "647082"), ("pay", "bank", "0A7350"), ("browse", "web", "647082")]
-    {
-        let name = format!("staff, {feature}");
-        let total = total(&report, Some(feature));
-        assert_mark(&svg, &name, total.value);
-        let lines = svg.shapes(&format!("stroke=\"#{color}\" stroke-width=\"2\""));
-        let y = svg.text(&name).y;
-        let whisker = lines.iter().find(|line| line[1] == y && line[3] == y).expect("an interval");
-        let (low, high) = total.interval.unwrap();
-        assert_near!(whisker[0], x_of(&svg, high), PIXELS);
-        assert_near!(whisker[2], x_of(&svg, low), PIXELS);
-        assert_says(&svg.row(&name), &[&time(total.value * YEAR), &format!("{cause} (")]);
+    let hours = |feature| total(&report, Some(feature)).value * YEAR / 3600.0;
+    let x = |hours| svg.x(hours, ["0", "2 days"], 48.0);
+    for feature in ["search", "pay"] {
+        assert_near!(end(&svg, feature), x(hours(feature)), PIXELS);
     }
-    assert_near!(target(&svg, "staff, pay").unwrap(), x_of(&svg, 0.005), PIXELS);
-    assert_eq!(target(&svg, "staff, search"), None);
-    // 0.1% of a year is 8.77 h.
-    assert_near!(svg.text("8.8 h").x, x_of(&svg, 0.001), PIXELS);
-    assert_says(&title(&svg), &["PASS", "paying", "least available: staff, search"]);
+    assert!(["search", "pay", "browse"].map(|name| svg.text(name).y).is_sorted());
+    let [[target, ..]] = svg.shapes("stroke-width=\"3\"")[..] else { panic!("one row has a target") };
+    assert_near!(target, x(0.005 * YEAR / 3600.0), PIXELS);
+    assert_says(&svg.words(), &["search index ", "meets 99.5%: "]);
+    assert_says(&svg.title(), &["Availability of search is 9", "of downtime a year"]);
 }
 
 #[test]
@@ -107,50 +72,41 @@ fn the_title_is_about_the_users_design_and_not_a_variant_or_its_predecessor() {
     let with_variant = run(&format!("{SHOP}what_if: {{cheap: {{services: {{bank: {{sla: 97%}}}}}}}}"));
     let cheap = model(&SHOP.must_replace("99.9%", "97%"));
     let changed = Study::new(&model(SHOP)).trials(0).threads(1).against(&cheap).unwrap();
-    for (report, other) in [(&with_variant, 1), (&changed, 0)] {
-        let svg = availability(report);
-        assert_says(&title(&svg), &["PASS", "paying"]);
-        assert_mark(&svg, "pay", total(report, Some("pay")).value);
-        let design = &report.comparison.as_ref().unwrap().designs[other];
-        let name = if other == 1 { "variant: cheap" } else { &design.title };
-        assert_mark(&svg, name, design.scorecard.as_ref().unwrap().objectives[0].value);
-        assert_says(&svg.row(name), &["bank", "FAIL"]);
+    for report in [&with_variant, &changed] {
+        let svg = Svg::new(Chart::new(report, Format::Svg).of("pay").availability(false));
+        assert_says(&svg.title(), &["Availability of pay is 99.", "which meets the target of 99.5%"]);
+        assert_says(&svg.words(), &["99.5% allows 44 h", "misses: ", "bank "]);
+        // 97% is six times the allowance.
+        assert_eq!(svg.shapes("fill=\"#FFFFFF\"").len(), 2, "one bar is broken");
     }
-}
-
-#[test]
-#[ignore = "slow: run with --include-ignored"]
-fn of_many_variants_those_that_change_a_verdict_get_rows() {
-    let variants = (90..99).map(|sla| format!("  index {sla}: {{services: {{index: {{sla: {sla}%}}}}}}\n"));
-    let text = format!("{SHOP}what_if:\n{}  cheap: {{services: {{bank: {{sla: 97%}}}}}}", variants.collect::<String>());
-    let svg = availability(&run(&text));
-    assert_eq!(svg.dots(5.0).len(), 1);
-    assert_says(&svg.words(), &["variant: cheap", "only where they change a verdict"]);
 }
 
 #[test]
 fn one_user_group_keeps_the_targets_on_all_groups() {
     let report = run(&format!("{SHOP}what_if: {{cheap: {{services: {{bank: {{sla: 97%}}}}}}}}"));
     let svg = Svg::new(Chart::new(&report, Format::Svg).of("staff").availability(false));
-    assert_near!(target(&svg, "staff, pay").unwrap(), x_of(&svg, 0.005), PIXELS);
-    assert_says(&svg.row("staff, pay"), &["PASS"]);
-    assert_says(&svg.words(), &["FAIL"]);
+    assert_says(&svg.words(), &["pay", "meets 99.5%"]);
 }
 
+/// The designs of `sizes`, as if `compare` had read them from files.
 #[test]
-fn designs_are_a_decade_apart_and_one_is_on_the_target() {
-    let svg = availability(&sizes());
-    for (servers, unavailability) in [(3, 1e-3), (4, 1e-4), (5, 1e-5), (7, 1e-6)] {
-        let name = format!("{servers} web servers");
-        assert_mark(&svg, &name, unavailability);
-        assert_near!(target(&svg, &name).unwrap(), x_of(&svg, 1e-4), PIXELS);
+fn designs_are_to_scale_against_one_line_and_say_what_else_rules_them_out() {
+    let mut report = sizes();
+    for design in &mut report.comparison.as_mut().unwrap().designs {
+        design.settings.clear();
+        design.title += " servers";
     }
-    assert_eq!(title(&svg), "The target of 99.99% is met by 3 of 4 designs; the most available: 7 web servers");
-    assert_says(&svg.words(), &["meets all objectives: 5 web servers · Missing other objectives: 4 web servers"]);
+    let svg = availability(&report);
+    let x = |minutes| svg.x(minutes, ["0", "1 h"], 60.0);
+    assert_near!(svg.limit().0, x(52.6), PIXELS);
+    assert_near!(end(&svg, "4 servers"), x(52.6), PIXELS);
+    assert_near!(end(&svg, "3 servers"), x(5.0 * 52.6), PIXELS);
+    assert_eq!(svg.title(), "3 of 4 designs meet 99.99%; “5 servers” is enough");
+    assert_says(&svg.words(), &["99.99% allows 53 min", "4 servers misses “headroom” (100%)", "99.9% misses: 8.8 h"]);
 }
 
 #[test]
-fn a_single_row_shows_its_causes() {
+fn a_bar_has_its_two_largest_causes() {
     let mut report = with_year(pool(5), 2e-4);
     for (cause, share) in [("web", 0.6), ("link", 0.3), ("dust", 0.005)] {
         report
@@ -158,31 +114,33 @@ fn a_single_row_shows_its_causes() {
             .push(Row { because: Some(cause.into()), ..row("staff", Metric::Unavailability, share * 2e-4, "1") });
     }
     let svg = availability(&report);
-    assert_mark(&svg, "staff", 2e-4);
     // 0.02% of a year is 105 min.
-    let rows = ["web", "link", "other"].map(|name| svg.row(name));
-    assert_eq!(rows, ["web | 63 min | 60%", "link | 32 min | 30%", "other | 11 min | 10%"]);
-    let [web, link, other] = svg.shapes("fill=\"#56B4E9\"")[..] else { panic!("two causes and the rest") };
+    assert_says(&svg.words(), &["web 63 min", "link 32 min"]);
+    let [web, link, other] = [BLUE, SKY, GRAY].map(|color| svg.shapes(color)[0]);
     assert_near!(link[2] - link[0], (web[2] - web[0]) / 2.0, PIXELS);
     assert_near!(other[2] - other[0], (web[2] - web[0]) / 6.0, PIXELS);
 }
 
 #[test]
-fn no_downtime_has_a_tick_of_its_own_and_a_bound_has_no_dot() {
-    let mut report = with_year(pool(5), 0.0);
-    let svg = availability(&report);
-    assert_near!(svg.dots(6.0)[0].0, svg.texts().iter().find(|text| text.content == "0 s").unwrap().x, PIXELS);
+fn an_interval_is_drawn_only_if_it_could_change_the_verdict() {
+    let whiskers =
+        |unavailability| availability(&with_year(pool(5), unavailability)).shapes("stroke=\"#000000\"").len();
+    assert_eq!([0.9e-4, 1.005e-4, 1.1e-4].map(whiskers), [0, 1, 0]);
+}
 
+#[test]
+fn no_downtime_is_a_bound_without_a_bar() {
+    let mut report = with_year(pool(5), 0.0);
     report.rows.last_mut().unwrap().interval = Some((0.0, 1e-5));
     let svg = availability(&report);
-    assert_eq!(svg.dots(6.0), []);
-    assert_says(&svg.row("staff"), &["over 99.999%", "under 5.3 min"]);
-    assert_near!(svg.shapes("stroke=\"#0A7350\"")[0][0], x_of(&svg, 1e-5), PIXELS);
+    assert!(svg.shapes(BLUE).is_empty());
+    assert_says(&svg.words(), &["over 99.999% meets: under 5.3 min"]);
 }
 
 #[test]
 fn a_miss_does_not_read_like_its_target() {
-    assert_eq!(title(&availability(&with_year(pool(5), 1.03e-4))), "FAIL sla: availability 99.9897%, target 99.99%");
+    let svg = availability(&with_year(pool(5), 1.03e-4));
+    assert_eq!(svg.title(), "Availability is 99.9897%, which misses the target of 99.99%");
 }
 
 #[test]
@@ -200,14 +158,12 @@ objectives:
 study: {year: {trials: 8, horizon: 1 year, sampling: plain}}
 ");
     let svg = availability(&report);
-    let causes: Vec<String> =
-        svg.texts().into_iter().map(|text| text.content).filter(|text| text.ends_with("%)")).collect();
-    assert_eq!(causes[..2], ["web (100%)"; 2]);
-    assert_says(&svg.row("staff"), &["FAIL"]);
+    let words = svg.words();
     let in_hours = time(report.objectives[1].value * YEAR * 50.0 / 168.0);
-    assert_says(&svg.words(), &["maintenance of web", "excluding maintenance", "in service hours", &in_hours]);
+    assert_says(&words, &["misses 99.8%", "excluding maintenance", "in service hours", &in_hours]);
+    assert_eq!(words.matches("maintenance of the web server").count(), 1, "{words}");
     // A share of the service hours is another downtime than that share of the year.
-    assert_omits(&svg.words(), &["8.8 h"]);
+    assert_says(&words, &["as a share of what each target allows"]);
 }
 
 /// The target of 99.99% allows 53 min. `shares` are those above 1 min, 10 min, 1 h and 8 h.
@@ -221,13 +177,6 @@ fn with_shares(shares: [f64; 4], missed: f64) -> Svg {
     exceedance(&report)
 }
 
-/// The share at each dot, from the top.
-fn dots(svg: &Svg) -> Vec<f64> {
-    let axis = svg.text("100%").y;
-    let tick = |label| svg.texts().into_iter().find(|text| text.content == label && text.y == axis).unwrap().x;
-    svg.dots(6.0).iter().map(|(x, _)| 0.01_f64.powf((tick("100%") - x) / (tick("100%") - tick("1%")))).collect()
-}
-
 #[test]
 fn no_longer_downtime_is_more_likely_and_the_target_has_the_share_of_missed_years() {
     for (shares, drawn) in [
@@ -236,20 +185,50 @@ fn no_longer_downtime_is_more_likely_and_the_target_has_the_share_of_missed_year
         ([0.9, 0.02, 0.008, 1e-6], [0.9, 0.024, 0.024, 0.008]),
     ] {
         let svg = with_shares(shares, 0.024);
-        assert_eq!(dots(&svg).len(), drawn.len());
-        for (dot, share) in dots(&svg).into_iter().zip(drawn) {
-            // A pixel is about 1% of a share.
-            assert!((dot / share - 1.0).abs() < 0.03, "{} instead of {}", percent(dot), percent(share));
+        for (name, share) in ["over 1 min", "over 10 min", "over 53 min", "over 1 h"].into_iter().zip(drawn) {
+            assert_near!(end(&svg, name), svg.x(share, ["0%", "40%"], 0.4), PIXELS);
         }
-        assert_eq!(title(&svg), "Chance of missing 99.99% in a year: 2.4%");
-        assert_eq!(svg.row("more than 8 h"), "more than 8 h | under 0.1%");
-        assert_omits(&svg.words(), &["0.01%"]);
+        assert_eq!(svg.title(), "Availability misses 99.99% in 2.4% of years");
+        assert_says(&svg.words(), &["over 8 h under 0.1%"]);
     }
 }
 
+/// Each outage takes 30 min, and a month has 0.5. Two exceed 99.9%, and three 99.8%.
 #[test]
-fn the_axis_of_shares_reaches_a_target_that_is_missed_more_rarely() {
-    let svg = with_shares([0.9, 0.1, 2e-5, 0.0], 4e-5);
-    svg.text("0.001%");
-    assert!((dots(&svg)[2] / 4e-5 - 1.0).abs() < 0.05);
+fn the_squares_of_an_sla_have_the_bands_of_its_credits() {
+    let report = run("
+hadr: 1
+places: {dc: {failures: {}}}
+services: {app: {mtbf: 2 months, mttr: {uniform: [30 min, 30 min]}, health_check: none}}
+users: {customers: {count: 100, enter: app}}
+objectives:
+  sla: {availability: {at_least: 99.9%, window: 1 month, credits: [{below: 99.9%, cost: $10}, {below: 99.8%, cost: $50}]}}
+study: {year: {trials: 200, sampling: plain}}
+");
+    let contract = &report.contracts[0];
+    let tier = contract.credits.iter().find(|tier| tier.multiple > 1.5).expect("the tier of 99.8%");
+    // The width of the interval is 3.92 standard errors.
+    assert!((tier.share - 0.0144).abs() <= tier.interval.1 - tier.interval.0, "{tier:?}");
+    let [worst, missed] = [tier.share, contract.missed.value].map(|share| (100.0 * share).round());
+    let words = exceedance(&report).words();
+    let bands = format!("{worst} below 99.8% down more than 88 min {} 99.8% to 99.9%", missed - worst);
+    assert_says(
+        &words,
+        &["will miss the 99.9% SLA", "99.9% allows 44 min", &bands, &format!("{} SLA met", 100.0 - missed)],
+    );
+}
+
+/// An outage of 1 h in 20 years misses one month in 240.
+#[test]
+fn an_sla_that_is_rarely_missed_has_its_causes_in_place_of_squares() {
+    let svg = exceedance(&run("
+hadr: 1
+places: {dc: {failures: {}}}
+services: {app: {mtbf: 20 years, mttr: {uniform: [1 h, 1 h]}, health_check: none}}
+users: {customers: {count: 100, enter: app}}
+objectives: {sla: {availability: {at_least: 99.9%, window: 1 month}}}
+study: {year: {trials: 200, sampling: plain}}
+"));
+    assert_says(&svg.words(), &["One month in 2", "app server 100%"]);
+    assert!(svg.shapes(GRAY).is_empty());
 }

@@ -46,11 +46,11 @@ fn a_cost_is_the_stack_of_its_parts() {
     let report = compared(vec![design("lean", [2000, 4500, 1500]), design("robust", [4000, 1100, 900])]);
     for (picture, row) in [(chart(&report).designs(), 0), (chart(&report).cost(), 1)] {
         let svg = Svg::new(picture);
-        let [zero, end] = ["$0", "$8,000"].map(|tick| svg.text(tick).x);
+        let x = |amount| svg.x(amount, ["$0", "$4,000"], 4000.0);
         for (color, from, to) in [("#0072B2", 0.0, 2000.0), ("#E69F00", 2000.0, 6500.0), ("#56B4E9", 6500.0, 8000.0)] {
             let [left, top, right, bottom] = bars(&svg, color)[row];
-            assert_near!(left, zero + (end - zero) * from / 8000.0, PIXELS);
-            assert_near!(right, zero + (end - zero) * to / 8000.0, PIXELS);
+            assert_near!(left, x(from), PIXELS);
+            assert_near!(right, x(to), PIXELS);
             assert_near!((top + bottom) / 2.0, svg.text("lean").y, PIXELS);
         }
         assert_says(&svg.words(), &["infrastructure downtime credits", "$4,500"]);
@@ -63,7 +63,7 @@ fn a_pass_for_some_users_does_not_hide_the_wait_of_others() {
     let text = ERP
         .must_replace("users:\n", "  archive: {in: dc1, failures: {}}\nusers:\n  clerks: {count: 5, enter: archive}\n");
     let report = mean_times(&text.must_replace("{rto: 1 h}", "{rto: 1 h, of: staff}"));
-    assert_says(&Svg::new(chart(&report).losses()).words(), &["5 of them for 14 h"]);
+    assert_says(&Svg::new(chart(&report).losses()).words(), &["14 h"]);
 }
 
 #[test]
@@ -72,18 +72,16 @@ fn load_is_about_servers_and_the_timeline_about_users() {
     let when = Some("site dc1");
     let load = Svg::new(chart(&report).load(when));
     assert_omits(&load.words(), &["RTO", "served"]);
-    let [zero, full] = ["0%", "100%"].map(|tick| load.text(tick).y);
-    for (label, level) in [("app@dc2: peak 600 users per server (150%)", 1.5), ("app@dc1: from 75% to 0%", 0.0)] {
-        assert!((load.text(label).y - zero - level * (full - zero)).abs() < 20.0, "{label} is not on its curve");
-    }
+    assert_eq!(load.title(), "If dc1 fails, the app servers in dc2 go from 0% to 150%");
+    assert_near!(bars(&load, "#0072B2")[0][2], load.x(1.5, ["0%", "100%"], 1.0), PIXELS);
     let timeline = Svg::new(chart(&report).timeline(when)).words();
-    assert_says(&timeline, &["up to 1,200 users down", "RTO 1 h: PASS"]);
-    assert_omits(&timeline, &["Utilization", "150%"]);
+    assert_says(&timeline, &["1,200 users down for 15 min", "meets RTO 1 h"]);
+    assert_omits(&timeline, &["share of capacity"]);
 
-    for (name, axis) in [("app", "Utilization"), ("back", "Users served (%)")] {
+    for (name, axis) in [("app", "Load as a share of capacity"), ("back", "Share of users served")] {
         let chart = chart(&report).of(name);
         assert_eq!(chart.load(when), chart.timeline(when));
-        Svg::new(chart.load(when)).text(axis);
+        assert_says(&Svg::new(chart.load(when)).words(), &[axis]);
     }
 }
 
@@ -92,10 +90,10 @@ fn load_is_about_servers_and_the_timeline_about_users() {
 fn a_collapsed_pool_is_offered_load_but_carries_none() {
     let report = mean_times(&read_text("scenarios/retry-storm.yaml"));
     let words = Svg::new(chart(&report).load(Some("restart"))).words();
-    assert_says(&words, &["Offered load", "(110%), without retries", "330%, with retries"]);
+    assert_says(&words, &["→ 330%", "collapsed indefinitely"]);
     assert_omits(&words, &["carried"]);
     // The outage outlasts both the repair and the RTO.
-    Svg::new(chart(&report).timeline(Some("restart"))).text("back · RTO 3 min: FAIL, no recovery");
+    assert_says(&Svg::new(chart(&report).timeline(Some("restart"))).words(), &["Misses “back” (never, target 3 min)"]);
 }
 
 #[test]
@@ -108,7 +106,8 @@ users: {staff: {count: 10, enter: web}}
 incidents: {twice: [{at: 0 s, crash: web, for: 20 min}, {at: 21 min, crash: web, for: 5 min}]}
 ",
     );
-    Svg::new(chart(&report).timeline(Some("twice"))).text("twice: down for 20 min, interrupted again for 5 min");
+    Svg::new(chart(&report).timeline(Some("twice")))
+        .text("In “twice”: 10 users down for 20 min; interrupted again for 5 min");
 }
 
 #[test]
@@ -144,5 +143,5 @@ fn a_percentile_of_a_small_sample_is_marked_in_every_view() {
 fn the_timeline_of_an_estate_shows_its_outage() {
     let report = mean_times(&read_text("scenarios/application-estate.yaml"));
     let words = Svg::new(chart(&report).timeline(None)).words();
-    assert_says(&words, &["user groups affected", "Users served (%)", "up to 1,150 users down"]);
+    assert_says(&words, &["user groups down", "Share of users served"]);
 }

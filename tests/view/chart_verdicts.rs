@@ -2,12 +2,10 @@
 
 use super::examples::{mean_times, pool};
 use super::svg::{PIXELS, Svg};
-use crate::support::svg::attribute;
 use crate::support::{MustReplace, assert_near, assert_omits, assert_says, model};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Parameter, Report, Study};
 use hadr_results::figure::amount::time;
-use std::collections::BTreeSet;
 
 const PASS: &str = "#0A7350";
 const EAST: Option<&str> = Some("site east");
@@ -67,7 +65,7 @@ fn a_pass_with_an_overload_is_not_green() {
             .must_replace(", health_check: none", ""),
     );
     for svg in [chart(&report).of("back").designs(), chart(&report).cost()].map(Svg::new) {
-        assert_says(&svg.words(), &["PASS, but web at 167%"]);
+        assert_says(&svg.words(), &["overloads web servers (167%)"]);
         assert_omits(&svg.0, &[PASS]);
     }
 }
@@ -75,53 +73,35 @@ fn a_pass_with_an_overload_is_not_green() {
 #[test]
 fn the_load_has_the_limits_that_cover_its_failure_and_its_pools() {
     let svg = Svg::new(chart(&pool(4)).load(None));
-    svg.text("headroom · limit 80%: FAIL, web at 100%");
-    let height = svg.text("80%").y;
-    assert!(svg.shapes("stroke=\"#222222\" stroke-width=\"2\"").iter().any(|dash| (dash[1] - height).abs() < 3.0));
+    assert_says(&svg.words(), &["web servers 75% → 100% misses the limit", "limit 80%"]);
+    assert_near!(svg.limit().0, svg.x(0.8, ["0%", "100%"], 1.0), PIXELS);
 
     let report = mean_times(&format!(
         "{STANDBY}  room: {{utilization: 70%, of: web}}\n  spare: {{utilization: {{at_most: 65%, after: instance}}}}"
     ));
-    let words = Svg::new(chart(&report).load(EAST)).words();
-    assert_says(&words, &["room · limit 70% for web"]);
-    assert_omits(&words, &["spare"]);
+    assert_says(&Svg::new(chart(&report).load(Some("instance web/1"))).words(), &["limit 65%"]);
     assert_omits(&Svg::new(chart(&report).of("standby").load(EAST)).words(), &["limit"]);
 }
 
 #[test]
-fn the_phases_add_up_to_the_outage_and_differ_in_color() {
-    let svg = Svg::new(chart(&mean_times(STANDBY)).timeline(EAST));
-    let entries = [
-        "detection 2.1 min",
-        "decision 3 min",
-        "runbook 1 min",
-        "failover 2 min",
-        "scale-out 12 min",
-        "later: failback 2 min",
-    ];
-    assert_says(&svg.words(), &["3,000 users down for 8 min, 2,000 of them for 20 min", &entries.join(" ")]);
-    let mut colors = BTreeSet::new();
-    for entry in entries {
-        let (before, _) = svg.0.split_once(entry).unwrap();
-        colors.insert(attribute(before.rsplit_once("<poly").unwrap().1, "fill"));
+fn both_charts_of_a_failure_have_its_phases() {
+    let report = mean_times(STANDBY);
+    for picture in [chart(&report).timeline(EAST), chart(&report).failure(EAST)] {
+        let words = Svg::new(picture).words();
+        assert_says(&words, &["3,000 users down for 8 min, 2,000 of them for 20 min", "failback: down for 2 min"]);
+        assert_says(&words, &["detection 2 min", "decision 3 min", "failover 2 min", "scale-out 12 min"]);
     }
-    assert_eq!(colors.len(), entries.len());
-}
-
-#[test]
-fn a_pool_that_returns_to_its_usual_load_has_no_peak() {
-    let text =
-        STANDBY.must_replace("back: {rto: 30 min}", "room: {utilization: {at_most: 40%, after: site east}, of: web}");
-    let words = Svg::new(chart(&mean_times(&text)).timeline(EAST)).words();
-    assert_says(&words, &["at 8 min, standby reaches its peak load"]);
 }
 
 #[test]
 fn a_timeline_within_its_rto_states_the_figure_that_misses_it() {
     let model = model(SERVER);
     let report = Study::new(&model).without_annual_estimate().run().unwrap();
-    let figure = format!("{} (95th percentile); 1 h as drawn", time(report.objectives[0].value));
-    assert_says(&Svg::new(chart(&report).timeline(None)).words(), &["RTO 90 min: FAIL", &figure]);
+    let alert = format!("Misses “back” ({}, target 90 min)", time(report.objectives[0].value));
+    assert_says(
+        &Svg::new(chart(&report).timeline(None)).words().replace('~', ""),
+        &["down for 1 h", "misses RTO 90 min", &alert],
+    );
 }
 
 #[test]
@@ -132,15 +112,14 @@ fn every_chart_marks_a_pass_with_conditions() {
     for (text, is_conditional) in [(stated, false), (guessed, true)] {
         let report = Study::new(&model(&text)).run().unwrap();
         let chart = chart(&report);
-        for picture in [
-            chart.objectives(),
-            chart.of("back").losses(),
-            chart.timeline(None),
-            chart.availability(false),
-            chart.causes(),
-        ] {
+        for picture in [chart.objectives(), chart.of("back").losses(), chart.timeline(None), chart.availability(false)]
+        {
             let words = Svg::new(picture).words();
-            assert_eq!(["PASS*", "* with conditions"].map(|mark| words.contains(mark)), [is_conditional; 2], "{words}");
+            assert_eq!(
+                ["meets*", "* Rests on unconfirmed values"].map(|mark| words.contains(mark)),
+                [is_conditional; 2],
+                "{words}"
+            );
         }
     }
 }
@@ -168,11 +147,11 @@ objectives: {room: {utilization: 100%}}
 
 /// The one server takes 1 h to repair today, while its load of 80% reaches the limit only in month 15.
 #[test]
-fn the_title_of_capacity_names_a_limit_that_comes_before_its_curves() {
+fn capacity_names_a_limit_that_comes_before_its_curves() {
     let text = SERVER
         .must_replace("90 min", "5 min")
         .must_replace("{mtbf", "{capacity_each: 125 users, mtbf")
         .must_replace("count: 10", "count: 100");
     let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.2, 2).unwrap();
-    assert_says(&Svg::new(chart(&report).capacity()).0, &["month 15;"]);
+    assert_says(&Svg::new(chart(&report).capacity()).words(), &["in month 15", "misses “back”"]);
 }

@@ -1,18 +1,13 @@
 //! Marks are where their values are on the axes, and extreme results stay readable.
 
 use super::examples::{ERP, compared, mean_times, pool, with_year};
-use super::svg::{PIXELS, Svg};
+use super::svg::{AMBER, BLUE, FAIL, GRAY, PASS, PIXELS, SKY, Svg};
 use super::{company, report, row, saved};
-use crate::support::{MustReplace, assert_near};
+use crate::support::{MustReplace, assert_near, assert_omits, assert_says};
 use hadr::results::{Held, Metric, Report, Row, Scorecard, Verdict};
 use hadr::view::chart::{self, Format};
 use hadr_results::figure::amount::YEAR;
 use serde_json::json;
-
-const BLUE: &str = "fill=\"#0072B2\"";
-const PASS: &str = "fill=\"#0A7350\"";
-const FAIL: &str = "fill=\"#A51C30\"";
-const AMBER: &str = "fill=\"#E69F00\"";
 
 /// Every chart that a result supports.
 pub fn all(report: &Report) -> Vec<Svg> {
@@ -43,13 +38,13 @@ pub fn sizes() -> Report {
 #[test]
 fn the_bars_of_designs_are_to_scale() {
     let svg = Svg::new(chart::Chart::new(&sizes(), Format::Svg).of("headroom").designs());
-    let bars = [svg.shapes("fill=\"#A51C30\""), svg.shapes(PASS)].concat();
+    let bars = [svg.shapes(FAIL), svg.shapes(PASS)].concat();
     let full = bars[1][2] - bars[1][0];
     for (bar, utilization) in bars.iter().zip([1.5, 1.0, 0.75, 0.5]) {
         assert_near!(bar[2] - bar[0], utilization * full, PIXELS);
     }
     assert_near!(svg.limit().0, bars[1][0] + 0.8 * full, PIXELS);
-    assert_near!(svg.text("5 web servers").y, svg.text("75%").y, PIXELS);
+    assert_says(&svg.words(), &["5 web servers 75% meets"]);
 }
 
 #[test]
@@ -107,12 +102,9 @@ fn the_best_of_two_thousand_candidates_is_marked() {
     let search = json!({"candidates": (0..2000).map(candidate).collect::<Vec<_>>(), "best": 500, "invalid": []});
     let report = Report { optimization: serde_json::from_value(search).expect("a search"), ..pool(5) };
     let svg = Svg::new(chart::cost(&report, Format::Svg));
-    let [[_, top, _, bottom]] = svg.shapes("fill=\"#F1F3F6\"")[..] else { panic!("one design is the best") };
-    assert_near!((top + bottom) / 2.0, svg.text("n=500").y, PIXELS);
-    let bars = svg.shapes(BLUE);
-    assert_near!(bars[6][2], svg.text("$50,000").x, PIXELS);
-    assert!(svg.text("n=499").y < top && bottom < svg.text("n=510").y);
-    svg.text("640 more not shown · uses default failure rates · not simulated: 1,350");
+    assert_says(&svg.title(), &["meets all objectives: n=500"]);
+    assert_near!(svg.bar("n=500", BLUE)[2], svg.x(5.0, ["$0", "$20,000"], 2.0), PIXELS);
+    assert_says(&svg.words(), &["n=499", "n=500 $50,000 meets all", "640 more not shown", "1,350 not simulated"]);
 }
 
 #[test]
@@ -121,13 +113,11 @@ fn recovery_times_and_the_rto_share_an_axis() {
     let svg = Svg::new(chart::Chart::new(&report, Format::Svg).of("back").losses());
     let [left, _, right, _] = svg.shapes(PASS)[0];
     assert_near!(right - left, (svg.limit().0 - left) * 905.0 / 3600.0, PIXELS);
-    assert_near!(svg.limit().0, svg.text("60").x, PIXELS);
-    svg.text("Recovery time (min)");
+    assert_near!(svg.limit().0, svg.x(60.0, ["0", "20 min"], 20.0), PIXELS);
 
     let svg = Svg::new(chart::timeline(&report, Some("dc1"), Format::Svg));
-    let tick = |label: &str| svg.texts().into_iter().find(|text| text.content == label).expect("a tick").x;
-    assert_near!(svg.limit().0, (tick("30") + 3.0 * tick("70")) / 4.0, PIXELS);
-    assert!(svg.text("decision").x < tick("30") && svg.text("dc1: down for 14 h").y < svg.text("served").y);
+    assert_near!(svg.limit().0, svg.x(60.0, ["0", "20 min"], 20.0), PIXELS);
+    assert_near!(svg.text("decision 10 min").x, svg.x(10.0, ["0", "20 min"], 20.0), PIXELS);
 }
 
 #[test]
@@ -142,10 +132,11 @@ fn small_causes_are_folded_and_bars_are_to_scale() {
         }),
     );
     let svg = Svg::new(chart::causes(&report, Format::Svg));
-    let [top, _, other] = svg.shapes("fill=\"#56B4E9\"")[..] else { panic!("two causes and the rest") };
-    assert_near!(top[2], svg.limit().0, PIXELS);
+    let [top, other] = [svg.bar("web", BLUE), svg.bar("other causes", GRAY)];
     assert_near!(other[2] - other[0], (top[2] - top[0]) / 5.0, PIXELS);
-    assert!(svg.text("maintenance of web").y < svg.text("other").y);
+    assert_near!(svg.bar("maintenance of web", SKY)[2] - top[0], 0.8 * (top[2] - top[0]), PIXELS);
+    assert_omits(&svg.words(), &["link", "all causes"]);
+    assert_says(&svg.words(), &["The total misses 99.99%, which allows 53 min."]);
 }
 
 #[test]
@@ -158,11 +149,11 @@ fn the_title_has_the_chance_of_missing_the_target_and_a_wide_interval() {
     }
     report.rows.push(row("sla", Metric::Breach, 0.01, "1"));
     let svg = Svg::new(chart::exceedance(&report, Format::Svg));
-    svg.text("Chance of missing 99.99% in a year: 1%");
+    svg.text("Availability misses 99.99% in 1% of years");
 
     report.rows.last_mut().unwrap().interval = Some((0.004, 0.03));
     let svg = Svg::new(chart::exceedance(&report, Format::Svg));
-    svg.text("Chance of missing 99.99% in a year: 1% (possibly 0.4% to 3%)");
+    svg.text("Availability misses 99.99% in 1% (possibly 0.4% to 3%) of years");
 }
 
 #[test]
@@ -181,10 +172,10 @@ fn a_tornado_shows_which_end_is_doubled() {
     let svg = Svg::new(chart::tornado(&report, Format::Svg));
     let halved = svg.shapes(BLUE)[0];
     let doubled = svg.shapes(AMBER)[0];
-    for (edge, tick) in [(doubled[0], "20"), (doubled[2], "40"), (halved[0], "40"), (halved[2], "80")] {
-        assert_near!(edge, svg.text(tick).x, PIXELS);
+    for (edge, minutes) in [(doubled[0], 20.0), (doubled[2], 40.0), (halved[0], 40.0), (halved[2], 80.0)] {
+        assert_near!(edge, svg.x(minutes, ["0", "40 min"], 40.0), PIXELS);
     }
-    assert_near!(svg.limit().0, halved[0] + (halved[2] - halved[0]) * (52.6 - 40.0) / 40.0, PIXELS);
+    assert_says(&svg.words(), &["99.99% allows 53 min", "halved: 80 min misses doubled: 20 min"]);
     svg.text("Downtime per year is most sensitive to server MTBF");
 }
 
@@ -209,14 +200,11 @@ fn extreme_results_stay_readable() {
     );
     let charts = all(&report);
     assert_eq!(charts.len(), 10);
-    // All designs miss their RPO, so those within the plotted limit are gray.
-    let [passes, misses] = ["fill=\"#647082\"", FAIL].map(|color| charts[0].shapes(color));
-    assert_eq!([passes.len(), misses.len()], [23, 7]);
-    assert!(passes.iter().all(|bar| bar[2] + 300.0 < misses[0][2]));
-    assert_eq!(charts[0].texts().iter().filter(|text| text.content.starts_with("a <very>")).count(), 30);
+    // All designs miss their RPO, so none is green.
+    assert!(charts[0].shapes(PASS).is_empty());
+    assert_says(&charts[0].words(), &["more not shown"]);
     let losses = Svg::new(chart::Chart::new(&report, Format::Svg).of("back").losses());
-    let [_, top, right, bottom] = losses.shapes(PASS)[0];
-    assert!(right > losses.limit().0 && (top..bottom).contains(&losses.text("never").y));
+    assert!(losses.bar("never", PASS)[2] > losses.limit().0);
 }
 
 #[test]
@@ -238,30 +226,13 @@ fn a_png_warns_only_of_text_that_it_cannot_show() {
 }
 
 #[test]
-fn a_long_target_above_one_of_four_panels_is_wrapped() {
-    let report = super::simulate(
-        "
-hadr: 1
-places: {office: {failures: {}}}
-services:
-  web: {instances: 2, capacity_each: 100 users, mtbf: 1 year, mttr: 1 h, needs: db}
-  db: {instances: 2, mtbf: 1 month, failover: {voters: managed, promotion: 30 min, replication: {async: {lag: 5 s}}}}
-users: {staff: {count: 90, enter: web}}
-objectives:
-  sla: {availability: {at_least: 99.99%, hours: Mon-Fri 07:00-19:00, planned: excluded}}
-  dr: {rto: 4 min, rpo: 1 s}
-  room: {utilization: 80%}
-study: {incidents: {trials: 2}, year: {trials: 8, horizon: 1 year, sampling: plain}}
-what_if:
-  bigger: {services: {web: {instances: 3}, db: {failover: {promotion: 1 s, replication: synchronous}}}}
-",
-    );
+fn the_report_has_the_pictures_of_the_command() {
+    let report = sizes();
     let page = hadr::view::page(&report);
-    let (_, figure) = page.split_once("aria-label=\"Designs\"><svg").expect("a chart");
-    let svg = Svg::new(Ok(figure.split("</svg>").next().unwrap().into()));
-    let first = svg.text("Target 99.99% in service hours");
-    assert_near!(first.y, svg.text("RTO 4 min, 95th percentile").y, PIXELS);
-    assert_near!(first.x, svg.text("excluding maintenance (19 min)").x, PIXELS);
+    for picture in [chart::sweep(&report, Format::Svg), chart::availability(&report, false, Format::Svg)] {
+        let svg = Svg::new(picture).0;
+        assert!(page.contains(svg.split_once('>').expect("a tag").1));
+    }
 }
 
 /// Twenty outages do not fit, and the RTO covers only the first, which is the shortest.
@@ -278,7 +249,7 @@ incidents:\n{}",
         incidents.collect::<String>()
     );
     let report = crate::support::study_mean_times(&crate::support::model(&text));
-    assert!(!Svg::new(chart::losses(&report, Format::Svg)).words().contains("PASS"));
+    assert!(!Svg::new(chart::losses(&report, Format::Svg)).words().contains("meets"));
     let svg = Svg::new(chart::Chart::new(&report, Format::Svg).of("early").losses());
-    assert_near!(svg.text("drill1").y, svg.text("PASS").y, PIXELS);
+    assert_says(&svg.words(), &["drill1 1 h meets"]);
 }

@@ -132,11 +132,10 @@ fn an_overload_has_the_color_of_an_inconclusive_verdict_in_tables_and_charts() {
         &["\x1b[33mweb 135%", "\x1b[33mPASS, but web at 135%", "\x1b[33mINCONCLUSIVE"],
     );
     let svg = super::svg::Svg::new(view::chart::designs(&report, view::chart::Format::Svg));
-    let (before, _) = svg.0.split_once("\nINCONCLUSIVE").expect("a verdict");
-    assert!(before.rsplit("fill=").next().unwrap().starts_with("\"#966800"));
-    let page = view::page(&report);
-    let (before, _) = page.split_once("\ninconclusive or over capacity\n").expect("one key for both");
-    assert!(before.rsplit("<polygon").next().unwrap().contains("#966800"));
+    for label in ["\nmay miss", "\noverloads web servers"] {
+        let (before, _) = svg.0.split_once(label).expect(label);
+        assert!(before.rsplit("fill=").next().unwrap().starts_with("\"#966800"));
+    }
 }
 
 #[test]

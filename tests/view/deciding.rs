@@ -39,7 +39,7 @@ fn every_view_shows_the_failure_that_misses_the_objective() {
     assert_says(&view::plan(&report, None, &[]).unwrap(), &["Recovery plan: primary db/1"]);
     let chart = Chart::new(&report, Format::Svg);
     for picture in [chart.timeline(None), chart.load(None)] {
-        assert_says(&Svg::new(picture).texts()[0].content, &["primary db/1 fails"]);
+        assert_says(&Svg::new(picture).texts()[0].content, &["If the primary of db fails"]);
     }
     let without_objectives = mean_times(&WIKI.must_replace("objectives: {kept: {rpo: 1 min, of: db}}", ""));
     assert_eq!(view::which(&without_objectives, None), Ok("instance wiki/1"));
@@ -159,7 +159,7 @@ objectives: {urgent: {rto: 90 min, after: disaster, of: erp}}
     );
     assert_eq!(opening(&report), ("disaster prod".into(), Some(5400.0)));
     assert_says(&view::timeline(&report, None, false, false).unwrap(), &["At 1:30:00, the RTO of “urgent” expires"]);
-    assert_says(&Svg::new(Chart::new(&report, Format::Svg).timeline(None)).words(), &["Triangle: at 90 min, the RTO"]);
+    assert_says(&Svg::new(Chart::new(&report, Format::Svg).timeline(None)).words(), &["misses RTO 90 min for erp"]);
 }
 
 /// The users reach the small pool only when the health check reacts, after 10 min.

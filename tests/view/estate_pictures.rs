@@ -1,7 +1,7 @@
 //! Pictures of many applications fit a slide, and lose no miss, figure or guess.
 
 use super::examples::mean_times;
-use super::svg::{PIXELS, Svg};
+use super::svg::{FAIL, GRAY, PASS, PIXELS, Svg};
 use crate::support::{MustReplace, assert_near, assert_omits, assert_says, hadr_in, model, read_text, temp_dir};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Report, Study};
@@ -40,31 +40,18 @@ fn every_picture_of_25_imported_applications_has_letters_of_10_points() {
     hadr_in(directory.path(), "import list.xlsx -o list.yaml").exits(0);
     let report = Study::new(&model(&read_text(directory.path().join("list.yaml")))).run().unwrap();
     let chart = chart(&report);
-    let [map, needs, recovery, causes, exceedance, load] = [
-        chart.diagram(None, false),
-        chart.of("ERP").diagram(None, false),
-        chart.recovery(None),
-        chart.causes(),
-        chart.exceedance(),
-        chart.load(None),
-    ]
-    .map(Svg::new);
+    let [map, needs, recovery] =
+        [chart.diagram(None, false), chart.of("ERP").diagram(None, false), chart.recovery(None)].map(Svg::new);
     assert!(!map.0.contains("<polyline"));
     assert_says(&map.words(), &["tier 0", "replica in Reading", "Payroll loses 24 h, RPO 4 h backup in Reading FAIL"]);
     assert_says(&needs.words(), &["ERP needs 4 other services", "SQL Server cluster", "Active Directory", "storage"]);
     assert_omits(&needs.words(), &["Payroll", "Warehouse"]);
-    assert_eq!(recovery.row("Email and Teams"), "Email and Teams | tier 1 | not judged | 4 h | NOT JUDGED");
-    assert_says(&recovery.row("Payroll"), &["loses 24 h, RPO 4 h", "FAIL"]);
-    for svg in [&causes, &exceedance] {
-        assert_says(&svg.texts()[0].content, &["Default failure rates only"]);
-        assert_says(&svg.words(), &[" users)"]);
-    }
-    assert_omits(&load.words(), &["8,210 users"]);
+    assert_says(&recovery.words(), &["Payroll", "loses 24 h", "not judged"]);
 
-    let mut all = vec![map, recovery, causes, exceedance, load];
+    let mut all = vec![map, recovery];
     let others = [chart.changes(&report, &[]), chart.objectives(), chart.losses(), chart.timeline(None)];
     all.extend(others.map(Svg::new));
-    all.extend([chart.availability(true), chart.diagram(Some("disaster prod"), false)].map(Svg::new));
+    all.push(Svg::new(chart.diagram(Some(&report.losses[0].name), false)));
     for service in &report.topology.as_ref().unwrap().services {
         all.push(Svg::new(chart.of(&*service.name).diagram(None, false)));
     }
@@ -72,7 +59,7 @@ fn every_picture_of_25_imported_applications_has_letters_of_10_points() {
         assert!(svg.smallest_points() >= 10.0, "{}", svg.words());
         assert_omits(&svg.texts()[0].content, &["…", "prod "]);
         assert_omits(&svg.words(), &["(rto)", "(rpo)"]);
-        assert_says(&svg.words(), &["guessed values"]);
+        assert_says(&svg.words(), &["values to confirm"]);
     }
 }
 
@@ -92,9 +79,9 @@ fn the_last_of_too_many_applications_is_drawn_if_it_is_late() {
     let report = mean_times(&estate(140, |_| 139));
     let map = Svg::new(chart(&report).diagram(None, false));
     let tiles = map.texts().iter().filter(|text| text.content.starts_with("app ")).count();
-    assert_says(&map.words(), &["app 140 FAIL", &format!("{} more applications not shown", 140 - tiles)]);
+    assert_says(&map.words(), &["app 140 FAIL", &format!("{} more not shown", 140 - tiles)]);
     for svg in [chart(&report).recovery(None), chart(&report).changes(&report, &[])].map(Svg::new) {
-        assert_says(&svg.row("app 140"), &["FAIL"]);
+        assert_says(&svg.words(), &["app 140", "misses 5 days 19 h"]);
     }
 }
 
@@ -103,9 +90,7 @@ fn the_last_of_too_many_applications_is_drawn_if_it_is_late() {
 fn a_late_application_does_not_hide_its_data_loss() {
     let scenario = estate(5, |_| 3).must_replace("of: app 5", "rpo: 1 h, of: app 5");
     let svg = Svg::new(chart(&mean_times(&scenario)).recovery(None));
-    assert_says(&svg.row("app 5"), &["FAIL", "RPO missed too"]);
-    assert_says(&svg.row("app 4"), &["FAIL"]);
-    assert_omits(&svg.row("app 4"), &["RPO"]);
+    assert_says(&svg.words(), &["app 5 5 h misses 3 h; loses 24 h", "app 4 4 h misses 3 h app 5"]);
 }
 
 /// Those from 2 to 13 miss their RTO of 1 h, and the longer ones pass.
@@ -113,10 +98,10 @@ fn a_late_application_does_not_hide_its_data_loss() {
 fn misses_get_rows_first_and_those_left_out_are_counted() {
     let report = mean_times(&estate(16, |number| if number <= 13 { 1 } else { 24 }));
     let losses = Svg::new(chart(&report).losses());
-    assert_eq!(losses.texts().iter().filter(|text| text.content == "FAIL").count(), 9);
-    assert_says(&losses.words(), &["not shown (3 FAIL)"]);
+    assert_says(&losses.words(), &["Also missed: "]);
+    assert!(losses.shapes(PASS).is_empty());
     let timeline = Svg::new(chart(&report).timeline(None)).words();
-    assert_says(&timeline, &["app 13 ·", "app 8 ·", "10 more RTOs not shown (6 FAIL)", "Leeds: down"]);
+    assert_says(&timeline, &["Misses “RTO of app 13” (13 h, target 1 h)", "and 10 more"]);
 }
 
 /// With two people, `app 8` is back after 4 h instead of 8 h.
@@ -127,12 +112,10 @@ fn before_and_after_are_to_scale_against_the_rto() {
     std::fs::write(directory.path().join("a.yaml"), estate(8, |_| 4)).unwrap();
     hadr_in(directory.path(), "chart a.yaml changes -P people.team.count=2 -o a.svg").exits(0);
     let svg = Svg::new(Ok(read_text(directory.path().join("a.svg")).into_bytes()));
-    svg.text("After the change, 0 of 8 applications are late (4 before)");
-    assert_eq!(svg.row("app 8"), "app 8 | 8 h | 4 h | 4 h | FAIL | PASS");
-    let mark = |name, radius| svg.dots(radius).into_iter().find(|(_, y)| *y == svg.text(name).y).unwrap().0;
-    assert_near!(mark("app 8", 7.0), svg.text("2×").x, PIXELS);
-    assert_near!(mark("app 8", 6.0), svg.limit().0, PIXELS);
-    assert_near!(mark("app 4", 6.0), svg.text("0").x.midpoint(svg.limit().0), PIXELS);
+    assert_eq!(svg.title(), "After the change, 0 of 8 applications miss their targets (4 before)");
+    assert_says(&svg.words(), &["app 8 before: 8 h misses 4 h 4 h meets 4 h"]);
+    assert_near!(svg.bar("app 8", GRAY)[2], svg.x(2.0, ["0%", "100%"], 1.0), PIXELS);
+    assert_near!(svg.bar("app 8", PASS)[2], svg.limit().0, PIXELS);
     hadr_in(directory.path(), "chart a.yaml losses --before a.yaml -o b.svg").exits(2);
 }
 
@@ -140,15 +123,14 @@ fn before_and_after_are_to_scale_against_the_rto() {
 fn a_looser_rto_and_a_removed_application_are_not_hidden() {
     let [before, after] = [estate(6, |_| 4), estate(5, |_| 5)].map(|text| mean_times(&text));
     let svg = Svg::new(chart(&after).changes(&before, &[]));
-    assert_eq!(svg.row("app 5"), "app 5 | 5 h | 5 h | 4 h → 5 h | FAIL | PASS");
-    assert_eq!(svg.row("app 6"), "app 6 | 6 h | not listed | 4 h | FAIL");
+    assert_says(&svg.words(), &["app 5 before: 5 h misses 4 h 5 h meets 5 h", "app 6 removed before: 6 h misses 4 h"]);
 }
 
 #[test]
 fn long_names_cost_a_slide_neither_its_figure_nor_a_requirement() {
     let text = estate(13, |_| 1) + "guessed: {services.app 1.restore.duration: {was: 90 min}}";
     let report = mean_times(&text.must_replace("Leeds", &"Leeds West ".repeat(12)));
-    assert_says(&Svg::new(chart(&report).recovery(None)).words(), &["12 of 13 applications", "back after 13 h"]);
+    assert_says(&Svg::new(chart(&report).recovery(None)).words(), &["12 of 13 applications", "13 h"]);
     let chart = chart(&report);
     for picture in [chart.recovery(None), chart.diagram(None, false), chart.changes(&report, &[]), chart.timeline(None)]
     {
@@ -167,9 +149,9 @@ users: {customers: {count: 5000, enter: web}}
 objectives: {open again: {rto: 1 min}, uptime: {availability: 99.9%}}";
     let report = Study::new(&model(shop)).sensitivity().unwrap();
     let svg = Svg::new(chart(&report).tornado());
-    assert_says(&svg.row("database failover detection lease TTL"), &["FAIL"]);
+    assert_says(&svg.words(), &["database failover detection lease TTL", " misses"]);
     let other = Svg::new(chart(&report).of("uptime").tornado());
-    assert_says(&other.words(), &["inputs also change the verdict of “open again”"]);
+    assert_says(&other.words(), &["Inputs also change the verdict of “open again”"]);
 }
 
 /// The features come by alphabet from the best to the worst.
@@ -197,9 +179,7 @@ fn each_feature_has_a_row_and_the_worst_comes_first() {
 fn the_counts_of_a_title_are_in_the_drawing() {
     let text = estate(5, |_| 3).must_replace("of: app 5", "rpo: 1 h, of: app 5");
     let report = mean_times(&text.must_replace("of: app 1", "rpo: 1 h, of: app 1"));
-    let words = Svg::new(chart(&report).summary()).words();
-    assert_says(&words, &["2 of 5 applications are late", "red: 1 late; 1 late and losing data; 1 losing data"]);
-    let svg = Svg::new(chart(&report).changes(&report, &[]));
-    let ticks = svg.shapes("stroke=\"#FFFFFF\" stroke-width=\"2\"");
-    assert_eq!(ticks.len(), 2, "only the two that pass have a tick");
+    let svg = Svg::new(chart(&report).summary());
+    assert_says(&svg.words(), &["3 of 5 applications miss their targets", "2 late, 2 losing data", "3 miss 2 meet"]);
+    assert_eq!([FAIL, PASS].map(|color| svg.shapes(color).len()), [3, 2]);
 }

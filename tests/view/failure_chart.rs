@@ -11,7 +11,7 @@ use hadr_results::figure::amount::time;
 
 const DOWN: &str = "fill=\"#7446A3\"";
 const DEGRADED: &str = "fill=\"#E69F00\"";
-const LOAD_BEFORE: &str = "fill=\"#BEC8D6\"";
+const LOAD_BEFORE: &str = "fill=\"#C3C9D3\"";
 const LOAD_AFTER: &str = "fill=\"#56B4E9\"";
 
 /// 3,000 users are 60% of five servers, and 75% of four.
@@ -38,7 +38,7 @@ fn count(svg: &Svg, content: &str) -> usize {
 fn one_pool_shows_who_is_down_and_who_takes_the_load() {
     let svg = slide(&mean_times(POOL), "instance web/1");
     assert_eq!(svg.row("0"), "0 | 20 s");
-    svg.text("600 users");
+    assert_eq!(svg.title(), "If one of the web servers fails: 600 users down for 20 s");
     assert_eq!(svg.row("web"), "web | down | 60% → 75%");
     let [before, after] = [LOAD_BEFORE, LOAD_AFTER].map(|fill| svg.shapes(fill));
     assert_eq!((before.len(), after.len()), (4, 4));
@@ -59,8 +59,8 @@ fn a_database_shows_its_new_primary() {
           services: {db: {in: [east, west], failover: {voters: managed}}}}",
     );
     let svg = slide(&report, "site east");
-    assert_eq!(svg.row("east is down"), "east is down | west");
-    assert_eq!(svg.row("db"), "db | down, was primary | now primary | 0 → 100 users");
+    assert_eq!(svg.row("East is down"), "East is down | West");
+    assert_eq!(svg.row("db"), "db | now primary | 0 → 100 users");
 }
 
 #[test]
@@ -70,8 +70,8 @@ fn the_zones_of_a_failed_site_are_down_and_a_cold_standby_is_started() {
           services: {web: {in_each: {east: {instances: 2}, west: {standby: cold, start: 10 min}}}}}",
     );
     let svg = slide(&report, "site east");
-    assert_eq!(svg.row("west").matches(" is down").count(), 2);
-    assert_says(&svg.row("web"), &["down | down | started"]);
+    assert_eq!(svg.row("West").matches(" is down").count(), 2);
+    assert_says(&svg.row("web"), &["started"]);
 }
 
 #[test]
@@ -140,12 +140,10 @@ fn the_flagship_tells_its_failback_apart() {
     assert_eq!(svg.row("0"), "0 | 7.9 min | 37 min");
     let [down, degraded] = [DOWN, DEGRADED].map(|fill| svg.shapes(fill)[0]);
     assert_near!(degraded[0] - down[0], (degraded[2] - down[0]) * 471.25 / 2230.0, PIXELS);
-    for text in ["no conferences, no presence", "Failback, at 16 h"] {
-        assert_eq!(count(&svg, text), 1, "{text}");
-    }
-    assert_says(&svg.words(), &["down for 2.7 min,", "80 min"]);
+    assert_eq!(count(&svg, "no conferences, no presence"), 1);
+    assert_says(&svg.words(), &["failback: down for 2.7 min, full service after 80 min"]);
     assert_omits(&svg.words(), &["1.9 h"]);
-    assert_eq!(svg.row("front-end"), format!("front-end | {}47% → 94%", "down | ".repeat(8)));
+    assert_eq!(svg.row("front-end"), "front-end | 47% → 94%");
 }
 
 /// `Svg::new` checks that no text overlaps another or leaves the slide.

@@ -1,6 +1,5 @@
 //! The flagship's first screen and report, and its images in the README.
 
-use super::availability_chart::assert_mark;
 use super::line;
 use super::svg::Svg;
 use crate::support::{assert_omits, assert_says, assert_snapshot, model, read_text};
@@ -48,15 +47,11 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     }
 
     let availability = Svg::new(chart.availability(false));
-    assert_says(
-        &availability.texts()[0].content,
-        &["Both availability targets are met", "conferences (down 6.8 h a year)"],
-    );
-    for feature in ["calls", "phone calls", "presence", "conferences", "remote media"] {
-        let totals =
-            report.downtime().into_iter().filter(|figure| figure.id.measure.feature.as_deref() == Some(feature));
-        assert_mark(&availability, feature, totals.map(|figure| figure.value).fold(0.0, f64::max));
-    }
+    assert_says(&availability.title(), &["Availability of conferences is 99.92", "6.8 h of downtime a year"]);
+    assert_says(&availability.words(), &["meets 99.999%: 2.6 min", "meets 99.99%: 7.2 min"]);
+    assert_eq!(Svg::new(chart.causes()).title(), "Lisbon's files server stops conferences for 6.7 h a year");
+    assert_eq!(Svg::new(chart.load(None)).title(), "If Lisbon fails, Porto's front ends go from 47% to 94%");
+    assert_says(&Svg::new(chart.objectives()).words(), &["22 min from the decision", "80 min from the decision"]);
 
     let timeline = String::from_utf8(chart.timeline(Some("Lisbon is lost")).unwrap()).unwrap();
     assert_says(&timeline, &["full service after 97 min", "failback: down for 2.7 min, full service after 80 min"]);

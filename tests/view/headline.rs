@@ -20,14 +20,13 @@ fn run(scenario: &str) -> Report {
     study_mean_times(&model(scenario))
 }
 
-/// The terminal, the full text, Markdown, the HTML report, the first slide and the replay.
-fn views(report: &Report) -> [String; 6] {
+/// The terminal, the full text, Markdown, the HTML report and the replay.
+fn views(report: &Report) -> [String; 5] {
     [
         view::answer(report, false),
         view::full(report, false),
         view::markdown(report),
         super::opening::text(report),
-        Svg::new(Chart::new(report, Format::Svg).objectives()).words(),
         hadr_view::replay::document(report).expect("a replay").to_string(),
     ]
 }
@@ -45,6 +44,8 @@ fn every_view_has_the_headline_the_caveats_and_the_notes() {
         );
         assert_omits(&text, &["OVERLOAD"]);
     }
+    let slide = Svg::new(Chart::new(&report, Format::Svg).objectives()).words();
+    assert_says(&slide, &["“back” is met", "the only site", "Overload: app servers at 140%", "over capacity for 2 h"]);
 }
 
 #[test]
@@ -104,8 +105,8 @@ users: {staff: {count: 100, enter: app}, clerks: {count: 10, enter: db}}
 incidents: {both: [{at: 0 s, crash: db/1, for: 5 h}, {at: 1 min, crash: app/1, for: 20 min}]}
 ");
     let slide = Svg::new(Chart::new(&report, Format::Svg).load(Some("both"))).words();
-    assert_says(&slide, &["app peaks at 125% of capacity; over capacity for 20 min"]);
-    let timeline = Svg::new(Chart::new(&report, Format::Svg).timeline(Some("both"))).texts();
-    assert_omits(&timeline[0].content, &["app"]);
-    assert_says(&timeline[1].content, &["app: over capacity for 20 min"]);
+    assert_says(&slide, &["to 125%", "over capacity for 20 min"]);
+    let timeline = Svg::new(Chart::new(&report, Format::Svg).timeline(Some("both")));
+    assert_omits(&timeline.title(), &["app"]);
+    assert_says(&timeline.words(), &["app servers at 125% in “both”; over capacity for 20 min"]);
 }

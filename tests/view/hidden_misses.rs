@@ -56,7 +56,7 @@ objectives:
     );
     assert_eq!(view::which(&report, None), Ok("both"));
     let words = Svg::new(Chart::new(&report, Format::Svg).recovery(None)).words();
-    assert_says(&words, &["RTO missed by 2 of 2", "after disaster prod"]);
+    assert_says(&words, &["If Prod is destroyed, 2 of 2 services are late"]);
     assert_eq!(view::which(&report, Some("incident both")), Ok("both"));
 }
 

@@ -1,12 +1,11 @@
 //! What the `load` and `timeline` charts choose to show.
 
-use super::examples::{BRANCHES, mean_times};
-use super::svg::Svg;
-use crate::support::{assert_omits, assert_says, read, run_failures, run_mean_times};
+use super::examples::{BRANCHES, mean_times, pool};
+use super::svg::{BLUE, GRAY, PIXELS, Svg};
+use crate::support::{assert_near, assert_omits, assert_says, read, run_failures, run_mean_times};
 use hadr::results::Report;
 use hadr::view::{self, chart, chart::Format};
 use hadr_study::Asked;
-use serde_json::json;
 
 /// Users move to the west after 1 min. `web` and `api` go from 0 to 50 % there, and `db` to 125 %.
 const TIERS: &str = "
@@ -30,58 +29,40 @@ fn timeline(report: &Report) -> Svg {
 }
 
 #[test]
-fn overloaded_pools_come_first_and_equal_curves_are_one() {
+fn overloaded_pools_come_first() {
     let report = report(&[]);
-    let load = |report: &Report| Svg::new(chart::load(report, Some("site east"), Format::Svg)).words();
-    assert_says(
-        &load(&report),
-        &["db@west peaks at 125%", "db@east: from 63% to 0%", "4 more pools not shown, the busiest at 50%"],
-    );
-    let small = load(&self::report(&[
-        "services.web={capacity_each: 900 users, overload: serve}",
-        "services.api={capacity_each: 900 users, overload: serve}",
-    ]));
-    // The east is overloaded before it fails, so it has a curve too.
-    assert_says(&small, &["db@west: peak", "web@west, api@west: peak", "web@east, api@east: peak", "111%"]);
-    assert_eq!(small.matches(": peak").count(), 3, "{small}");
+    let svg = Svg::new(chart::load(&report, Some("site east"), Format::Svg));
+    assert_eq!(svg.title(), "If East fails, West's db server goes from 0% to 125%");
+    assert_says(&svg.words(), &["West's db server 0% → 125% over capacity for", "West's web server 0% → 50%"]);
+    assert_omits(&svg.words(), &["@", "East's"]);
     for text in [view::full(&report, false), view::timeline(&report, Some("site east"), false, false).unwrap()] {
         let (_, table) = text.split_once("  servers up  ").expect(&text);
         assert!(super::line(table, "@").starts_with("  db@west"), "{text}");
     }
 }
 
-/// There are colors for seven phases and the rest, so those of 1, 2 and 3 s share the last.
+/// 3,000 users on five servers for 1,000 each, and then on four.
 #[test]
-fn the_shortest_of_many_phases_share_an_entry() {
-    let mut phases = Vec::new();
-    let mut from = 0.0;
-    for (seconds, name) in (1..).map(f64::from).zip("a b c d e f g h i j".split(' ')) {
-        phases.push(json!({"reason": name, "from": from, "to": from + seconds}));
-        from += seconds;
+fn a_bar_is_gray_before_and_blue_for_what_is_added() {
+    let svg = Svg::new(chart::load(&pool(5), None, Format::Svg));
+    let [before, added] = [GRAY, BLUE].map(|color| svg.bar("web servers", color));
+    for (edge, share) in [(before[2], 0.6), (added[0], 0.6), (added[2], 0.75)] {
+        assert_near!(edge, svg.x(share, ["0%", "100%"], 1.0), PIXELS);
     }
-    let study = report(&[]);
-    let mut load = study.redistribution.iter().find(|load| load.when == "site east").expect("a failure").clone();
-    load.phases = serde_json::from_value(phases.into()).expect("phases");
-    let Report { losses, mut rows, courses, .. } = study;
-    // A critical path would take the place of these phases.
-    for row in &mut rows {
-        row.bottleneck = None;
-    }
-    let report = Report { losses, rows, courses, redistribution: vec![load], ..Report::default() };
-    assert_says(&timeline(&report).words(), &["other 6 s d 4 s e 5 s f 6 s g 7 s h 8 s i 9 s j 10 s"]);
+    assert_says(&svg.words(), &["60% → 75%", "limit 80%", "capacity"]);
 }
 
 #[test]
 fn service_is_not_restored_while_it_is_degraded() {
     let title = |settings: &[&str]| timeline(&report(settings)).texts().remove(0).content;
-    assert_eq!(title(&[]), "site east fails: down for 1 min");
+    assert_eq!(title(&[]), "If East fails: 1,000 users down for 1 min");
     let degraded = ["services={cache: {in: east}}", "services.db.needs={cache: {then: limited}}"];
-    assert_says(&title(&degraded), &["down for 1 min, full service after 14 h"]);
+    assert_says(&title(&degraded), &["down for 1 min; full service after 14 h"]);
     let feature = ["services={index: {in: east}}", "features={search: {needs: index}}"];
-    assert_says(&title(&feature), &["down for 1 min, no search for 14 h"]);
+    assert_says(&title(&feature), &["down for 1 min; no search for 14 h"]);
     let both = ["services.cache={in: [east, west], failover: {voters: managed, promotion: 30 min}}", degraded[1]];
     let words = timeline(&report(&[feature, both].concat())).words();
-    assert_says(&words, &["down for 1 min, no search for 14 h", "degraded for 29 min"]);
+    assert_says(&words, &["down for 1 min; no search for 14 h", "degraded for 29 min"]);
 }
 
 /// The curve of users served is back after 1 min, but the objective judges a feature that takes 14 h.
@@ -93,17 +74,10 @@ fn an_rto_shows_the_recovery_that_it_judges() {
         "features={search: {needs: index}}",
         "objectives={quick: {rto: 2 min}, found: {rto: {at_most: 3 min, of: search}}}",
     ]));
-    let lines = svg.shapes("stroke=\"#222222\" stroke-width=\"2\"");
-    for (label, color, is_met) in
-        [("quick · RTO 2 min: PASS, 1 min", "#0A7350", true), ("found · RTO 3 min: FAIL, 14 h", "#A51C30", false)]
-    {
-        let y = svg.text(label).y;
-        let in_row = |shape: &&[f64; 4]| (y..y + 20.0).contains(&shape[1]);
-        let bars = svg.shapes(&format!("fill=\"{color}\""));
-        let mark = lines.iter().find(in_row).unwrap();
-        assert_eq!(bars.iter().find(in_row).unwrap()[2] < mark[0], is_met, "{label}");
-        assert!(lines.iter().all(|line| line[1] > y + 7.0 || line[3] < y - 7.0), "a line crosses `{label}`");
-    }
+    assert_says(
+        &svg.words(),
+        &["meets RTO 2 min", "misses RTO 3 min for search", "Misses “found” (14 h, target 3 min)"],
+    );
 }
 
 /// Detection takes 60 s on average, and over 80 s in a third of the trials.
@@ -116,18 +90,8 @@ fn a_verdict_that_the_plotted_trial_contradicts_says_so() {
     let asked = Asked { only: Some("site east".into()), trials: Some(20), ..Asked::default() };
     let report = run_failures(read(TIERS, &settings).designs.remove(0), &asked);
     let judged = hadr_results::figure::amount::time(report.objectives[0].value);
-    timeline(&report).text(&format!("quick · RTO 80 s: FAIL, {judged} (95th percentile); 1 min as drawn"));
-}
-
-#[test]
-fn only_a_component_that_never_returns_has_a_bar_to_the_edge() {
-    let report = report(&["incidents={gone: [{destroy: east}, {crash: db@west, for: 10 min}]}"]);
-    let svg = Svg::new(chart::timeline(&report, Some("gone"), Format::Svg));
-    let end = |label: &str| {
-        let y = svg.text(label).y;
-        svg.shapes("fill=").into_iter().find(|bar| bar[1] < y && y < bar[3] && bar[3] - bar[1] < 25.0).unwrap()[2]
-    };
-    assert!(end("east: down indefinitely") > 1230.0 && end("db@west/1: down for 10 min") < 1150.0);
+    let alert = format!("Misses “quick” ({judged}, target 80 s)");
+    assert_says(&timeline(&report).words().replace('~', ""), &["down for 1 min", &alert]);
 }
 
 #[test]
@@ -138,8 +102,8 @@ fn hosts_do_not_share_an_axis_with_users() {
         users: {buyers: {count: 100, enter: shop}}";
     let report = run_mean_times(read(text, &[]).designs.remove(0));
     let svg = Svg::new(chart::load(&report, Some("instance metal/1"), Format::Svg));
-    svg.text("shop: peak 100 users per server");
-    assert_omits(&svg.words(), &["metal: peak", "1 instances"]);
+    assert_says(&svg.words(), &["shop instance", "100 users"]);
+    assert_omits(&svg.words(), &["guest", "1 instances"]);
 }
 
 #[test]
@@ -165,11 +129,8 @@ fn an_outage_that_begins_later_has_the_title_and_the_rto() {
         objectives: {back: {rto: 5 min}}";
     let report = run_mean_times(read(text, &[]).designs.remove(0));
     let svg = Svg::new(chart::timeline(&report, Some("early"), Format::Svg));
-    assert_says(&svg.texts()[0].content, &["early: down for 3 h, beginning after 3 h"]);
-    let label = svg.text("back · RTO 5 min: FAIL, 3 h");
-    let bars = svg.shapes("fill=\"#A51C30\"");
-    let bar = bars.iter().find(|bar| (label.y..label.y + 20.0).contains(&bar[1])).unwrap();
-    assert!(bar[0] > 600.0 && (0.0..10.0).contains(&(label.x - bar[0])), "{label:?}, {bar:?}");
+    assert_says(&svg.title(), &["In “early”", "down for 3 h, beginning after 3 h"]);
+    assert_near!(svg.limit().0, svg.x(3.0 + 5.0 / 60.0, ["0", "2 h"], 2.0), PIXELS);
 }
 
 /// The site fails over in 1 min, but `index` is down until its repair.
@@ -178,10 +139,10 @@ fn a_pass_for_one_failure_does_not_hide_that_the_objective_fails() {
     let caption = |limit: &str| {
         let objective = format!("objectives={{back: {{rto: {limit}}}}}");
         let report = report(&["services={index: {in: west}}", "users={clerks: {count: 5, enter: index}}", &objective]);
-        timeline(&report).texts().into_iter().map(|text| text.content).find(|text| text.contains("RTO")).unwrap()
+        timeline(&report).words()
     };
-    assert_says(&caption("2 min"), &["PASS, 1 min; FAIL in a worse case"]);
-    assert!(caption("9 days").ends_with("PASS, 1 min"));
+    assert_says(&caption("2 min"), &["meets RTO 2 min", "Another failure misses “back”"]);
+    assert_omits(&caption("9 days"), &["misses"]);
 }
 
 #[test]
@@ -199,17 +160,6 @@ fn the_timeline_draws_a_backlog() {
 #[test]
 fn the_timeline_tells_a_full_backlog_from_the_failure_that_fills_it() {
     let svg = Svg::new(chart::timeline(&mean_times(BRANCHES), Some("site hq"), Format::Svg));
-    assert_says(&svg.texts()[0].content, &["site hq fails: down for 1 h, once the backlog is full after 9 h"]);
-    svg.text("uploads@branch-1 and 5 like it: 1 of 1 affected");
-    svg.text("uploads@branch-1 and 5 like it: up to 32,400 orders wait in each; time to drain 4.5 h");
-    assert!((svg.text("8").x..svg.text("10").x).contains(&svg.text("up to 6 orders/s down").x));
-}
-
-/// The rows of user groups leave little height. `Svg` checks that no texts overlap.
-#[test]
-fn many_rows_leave_room_for_the_axis_title() {
-    let users = ["shop", "phone", "partners"].map(|name| format!("users.{name}={{rate: 1 orders/s, enter: sync}}"));
-    let settings = [&*users[0], &users[1], &users[2], "objectives.back.rto=2 h"];
-    let report = run_mean_times(read(BRANCHES, &settings).designs.remove(0));
-    Svg::new(chart::timeline(&report, Some("site hq"), Format::Svg)).text("Demand served (%)");
+    assert_says(&svg.title(), &["If hq fails", "down for 1 h, once the backlog is full after 9 h"]);
+    assert_says(&svg.words(), &["uploads in branch-1", "up to 32,400 orders wait in each; time to drain 4.5 h"]);
 }

@@ -14,6 +14,8 @@ mod basis;
 #[cfg(feature = "charts")]
 mod capacity_chart;
 #[cfg(feature = "charts")]
+mod chart_cases;
+#[cfg(feature = "charts")]
 mod chart_subjects;
 #[cfg(feature = "charts")]
 mod chart_verdicts;

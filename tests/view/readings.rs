@@ -22,10 +22,10 @@ fn words(picture: Result<Vec<u8>, String>) -> String {
 /// The pods of a lost zone run again after about 6 min.
 #[test]
 #[ignore = "slow: run with --include-ignored"]
-fn guests_have_their_own_moment_and_are_no_servers() {
+fn guests_are_no_servers() {
     let model = template("kubernetes");
     let failure = words(chart(&study_mean_times(&model)).failure(Some("zone cluster-a")));
-    assert_says(&failure, &["56% → 83%", "just before the repair, at 4 h", "but shop at 5.8 min"]);
+    assert_says(&failure, &["56% → 83%"]);
     let sweep = Study::new(&model).trials(0).without_annual_estimate().sweep("services.shop.instances", ["6", "9"]);
     assert_says(&words(chart(&sweep.unwrap()).designs()), &["6 shop instances", "9 shop instances"]);
 }
@@ -35,9 +35,9 @@ fn guests_have_their_own_moment_and_are_no_servers() {
 fn a_result_names_its_quantity_and_a_title_its_pairs() {
     let model = template("web");
     let report = Study::new(&model).run().unwrap();
-    assert_says(&words(chart(&report).summary()), &["headroom: utilization 75%", "uptime: down "]);
+    assert_says(&words(chart(&report).summary()), &["headroom: 75% load", "uptime: down "]);
     let stress = Study::new(&model).trials(0).stress().unwrap();
-    assert_says(&words(chart(&stress).stress()), &["Riskiest double failures: ", " pairs such as zone"]);
+    assert_says(&words(chart(&stress).stress()), &["Riskiest double failure: zone", " pairs"]);
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn an_incident_has_its_start_and_a_failback_its_sum() {
     let report = study_mean_times(&model(&read_text(FLAGSHIP)).without_variants());
     assert_says(&words(chart(&report).losses()), &["Mon 10:00 unless stated", "at Mon 01:00"]);
     let svg = Svg::new(chart(&report).timeline(Some("site lisbon")));
-    assert_says(&svg.words(), &["later, 2.7 min in all: failback 5 s plus sign-in 2.6 min"]);
+    assert_says(&svg.words(), &["failback: down for 2.7 min"]);
     assert!(svg.texts().iter().all(|text| !text.content.starts_with('·') && !text.content.ends_with('·')));
 }
 
@@ -64,9 +64,9 @@ fn the_outages_of_one_feature_are_not_compared_with_the_downtime_of_users() {
     assert_omits(&words, &["the scenario predicted"]);
 }
 
-/// The header has a title, a subtitle and a column that is not read.
+/// A column that is not read is an open question.
 #[test]
-fn a_crowded_header_keeps_off_the_edge() {
+fn the_header_has_two_lines_and_an_unread_column_an_alert() {
     let list = "Name,Tier,RTO,Recovery,Protection,Shoe size of the owner and of all the other members of the team\n\
                 erp,1,1 h,2 h,backup,42\n"
         .to_owned()
@@ -76,7 +76,8 @@ fn a_crowded_header_keeps_off_the_edge() {
     report.title = "A register with a long name, ".repeat(4);
     let texts = Svg::new(chart(&report).summary()).texts();
     let header = Vec::from_iter(texts.iter().filter(|text| text.bounds[3] < 96.0));
-    assert!(header.len() > 2 && header[0].bounds[1] >= 7.0, "{header:?}");
+    assert!(header.len() == 2 && header[0].bounds[1] >= 7.0, "{header:?}");
+    assert!(texts.iter().any(|text| text.content.starts_with("Not read")));
     assert_says(&Svg::new(chart(&report).recovery(Some("disaster prod"))).words(), &["1 of 5 applications"]);
 }
 

@@ -21,10 +21,6 @@ fn chart(report: &Report) -> Chart<'_> {
     Chart::new(report, Format::Svg)
 }
 
-fn title(svg: &Svg) -> String {
-    svg.texts().remove(0).content
-}
-
 /// Each has a title, a repair time and its objectives.
 fn compared(designs: &[[&str; 3]]) -> Report {
     let design = |[name, mttr, objectives]: &[&str; 3]| {
@@ -43,15 +39,14 @@ fn swept(text: &str, path: &str, values: &[&str]) -> Report {
 fn all_designs_are_counted_against_the_target_that_one_states() {
     let report = compared(&[["Alpha", "4 h", TARGET], ["Beta", "1 h", ""], ["Gamma", "30 h", ""]]);
     let svg = Svg::new(chart(&report).availability(false));
-    assert_eq!(title(&svg), "The target of 99% is met by 2 of 3 designs; the most available: Beta");
-    for (name, end) in [("Alpha", "99% | PASS"), ("Beta", "99% | meets it"), ("Gamma", "99% | misses it")] {
-        assert!(svg.row(name).ends_with(end), "{}", svg.row(name));
-    }
-    assert_omits(&svg.words(), &["Causes", "variant", "intervals · Alpha"]);
+    assert_says(&svg.title(), &["2 of 3 designs meet 99%"]);
+    assert_eq!(["meets: ", "misses: "].map(|word| svg.words().matches(word).count()), [2, 1]);
+    assert_says(&svg.words(), &["Only some designs state 99%"]);
+    assert_omits(&svg.words(), &["variant", "· Alpha"]);
     let verdicts = report.comparison.as_ref().unwrap().scorecards().into_iter().map(|card| card.objectives.len());
     assert_eq!(Vec::from_iter(verdicts), [1, 0, 0]);
     let bars = Svg::new(chart(&report).designs());
-    assert_says(&bars.words(), &["Target 99%"]);
+    assert_says(&bars.words(), &["99% allows"]);
     assert_omits(&bars.words(), &["no objective"]);
 }
 
@@ -60,8 +55,8 @@ fn different_targets_are_not_lent_to_a_design_without_one() {
     let strict = TARGET.must_replace("99%", "99.99%");
     let report = compared(&[["Alpha", "4 h", TARGET], ["Beta", "1 h", &strict], ["Gamma", "30 h", ""]]);
     let svg = Svg::new(chart(&report).availability(false));
-    assert_says(&svg.words(), &["Their own availability targets are met by 1 of 2 designs with such a target"]);
-    assert_omits(&svg.row("Gamma"), &["misses"]);
+    assert_says(&svg.title(), &["Only “Alpha” meets its target"]);
+    assert_eq!(svg.words().matches("misses").count(), 1);
 }
 
 /// 99% allows a repair of 10.1 h.
@@ -69,7 +64,7 @@ fn different_targets_are_not_lent_to_a_design_without_one() {
 fn a_sweep_of_repair_times_names_the_longest_that_passes() {
     let report = swept(SERVER, "services.web.mttr", &["24h", "2h", "6h", "48h"]);
     let svg = Svg::new(chart(&report).sweep());
-    assert_eq!(title(&svg), "The target of 99% is met up to 6 h (web MTTR), but not at 24 h");
+    assert_eq!(svg.title(), "The target of 99% is met up to 6 h (web MTTR), but not at 24 h");
     let [passes, misses] = ["fill=\"#0A7350\"", "fill=\"#A51C30\""].map(|color| svg.dots_in(color));
     assert_near!(svg.text("met up to 6 h").x, passes[1].0, PIXELS);
     assert!(passes[0].1 < passes[1].1 && passes[1].1 < svg.limit().1 && svg.limit().1 < misses[0].1);
@@ -77,9 +72,9 @@ fn a_sweep_of_repair_times_names_the_longest_that_passes() {
 }
 
 #[test]
-fn a_sweep_without_a_pass_states_its_trend() {
+fn a_sweep_without_a_pass_says_so() {
     let svg = Svg::new(chart(&swept(SERVER, "services.web.mttr", &["24h", "48h"])).sweep());
-    assert_says(&title(&svg), &["Availability is 97.", "with web MTTR 24 h", "no value is shown to meet 99%"]);
+    assert_says(&svg.title(), &["No value of web MTTR is shown to meet 99%"]);
     assert_omits(&svg.words(), &["recovery"]);
 }
 
@@ -88,7 +83,7 @@ fn servers_in_each_place_are_called_so() {
     let text = SERVER.must_replace("{dc: {failures: {}}}", "[a, b]").must_replace("web: {", "web: {in_each: [a, b], ");
     let report = swept(&text.must_replace("enter: web", "enter: web@a"), "services.web.instances", &["1", "2"]);
     for picture in [chart(&report).sweep(), chart(&report).designs(), chart(&report).cost()] {
-        assert_says(&Svg::new(picture).words(), &["the number of web servers is that in each of 2 places"]);
+        assert_says(&Svg::new(picture).words(), &["number of web servers is that in each of 2 places"]);
     }
     assert_says(&Svg::new(chart(&report).designs()).words(), &["2 web servers in each of 2 places"]);
 }
@@ -101,7 +96,7 @@ fn a_sweep_of_servers_names_the_fewest_that_pass() {
         .must_replace("count: 100", "count: 250")
         .must_replace("uptime: {availability: 99%}", "room: {utilization: 100%}");
     let svg = Svg::new(chart(&swept(&text, "services.web.instances", &["3", "4", "5"])).sweep());
-    assert_says(&title(&svg), &["is met from 4 web servers, but not at 3"]);
+    assert_says(&svg.title(), &["is met from 4 web servers, but not at 3"]);
     svg.text("met from 4 servers");
 }
 
@@ -113,7 +108,7 @@ fn a_swept_repair_time_draws_the_availability_without_an_objective_on_it() {
         &["2 h", "24 h"],
     );
     assert_says(
-        &title(&Svg::new(chart(&report).sweep())),
+        &Svg::new(chart(&report).sweep()).title(),
         &["Availability is 99.", "with web MTTR 2 h", "and 97.", "with 24 h"],
     );
     assert_omits(&Svg::new(chart(&report).of("back").sweep()).words(), &["Availability"]);

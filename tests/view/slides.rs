@@ -1,7 +1,7 @@
 //! A slide says what decides, and how often, without the manual.
 
 use super::examples::mean_times;
-use super::svg::{PIXELS, Svg};
+use super::svg::{BLUE, GRAY, PIXELS, Svg};
 use crate::support::{MustReplace, Says, assert_near, assert_says, hadr_in, model, read_text, temp_dir};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Analysis, Parameter, Report, Study};
@@ -30,10 +30,9 @@ fn the_first_slide_says_whether_why_and_how_often() {
     assert_says(
         &slide,
         &[
-            "FAIL: 1 of 1 objective missed",
+            "“headroom” is missed: 150% load, against 80%",
             "900 users goes to 1 instance of web, which has room for 600",
             "once in 5 years",
-            "objectives: three",
         ],
     );
     assert!(!slide.says("(line "), "{slide}");
@@ -42,8 +41,11 @@ fn the_first_slide_says_whether_why_and_how_often() {
 #[test]
 fn slides_show_an_overload_that_no_objective_limits() {
     let report = mean_times(&POOL.must_replace("utilization: 80%", "rto: 1 day"));
-    assert_says(&Svg::new(chart(&report).objectives()).words(), &["PASS: 1 of 1 objective met", "offered 150%"]);
-    assert_says(&Svg::new(chart(&report).load(None)).words(), &["web is offered 150%", "Load carried"]);
+    assert_says(
+        &Svg::new(chart(&report).objectives()).words(),
+        &["“headroom” is met", "Overload: web servers at 150%"],
+    );
+    assert_says(&Svg::new(chart(&report).load(None)).words(), &["the web servers go from 75% to 150%"]);
 }
 
 /// Each outage misses its month, so 1 - exp(-1/4) = 22% of the months do, although the mean is 99.97%.
@@ -57,14 +59,19 @@ fn the_availability_chart_draws_the_months_that_miss() {
     let report = run(text);
     let share = report.objectives[0].value;
     assert!((share - 0.221).abs() < 0.02, "{share}");
-    let months = format!("{:.0}% of months", 100.0 * share);
+    let months = format!("One month in {:.0} will miss the 99.9% SLA", share.recip());
     let svg = Svg::new(chart(&report).availability(false));
-    svg.text(&format!("FAIL sla: {months} miss 99.9%, and at most 10% may"));
-    let [left, _, right, _] = svg.shapes("fill=\"#A51C30\"")[0];
-    assert_near!(svg.limit().0 - left, (right - left) * 0.1 / share, PIXELS);
+    assert_eq!(svg.title(), format!("{months}; that misses the limit of 10%"));
+    let squares = svg.shapes("fill=").into_iter().filter(|[left, _, right, _]| right - left == 54.0).count();
+    assert_eq!(squares, 100);
+    let met = svg.shapes(GRAY).into_iter().filter(|[left, _, right, _]| right - left == 54.0).count();
+    assert_eq!(100 - met, (100.0 * share).round() as usize);
 
     let on_the_mean = run(&text.must_replace(", missed_at_most: 10%", ""));
-    assert_says(&Svg::new(chart(&on_the_mean).availability(false)).words(), &["PASS sla: availability 99.9", &months]);
+    assert_says(
+        &Svg::new(chart(&on_the_mean).availability(false)).words(),
+        &["which meets the target of 99.9%", "99.9% is missed in 2"],
+    );
     assert_says(&hadr::view::page(&on_the_mean), &["\"remark\":\"missed in 2"]);
 }
 
@@ -73,7 +80,7 @@ fn the_availability_chart_draws_the_months_that_miss() {
 fn the_stress_chart_says_how_often() {
     let text = POOL.must_replace("count: 900", "count: 90");
     let svg = Svg::new(chart(&Study::new(&model(&text)).threads(1).stress().unwrap()).stress());
-    assert_near!(svg.text("110,000 years").y, svg.text("one web server, then another").y, PIXELS);
+    assert_says(&svg.words(), &["one of the web servers, then another", "once in 110,000 years"]);
 }
 
 #[test]
@@ -96,10 +103,8 @@ fn the_cost_chart_counts_servers_without_prices_and_has_the_figure_asked_for() {
     let report =
         Study::new(&model(POOL)).trials(0).without_annual_estimate().sweep("services.web.instances", 2..=14).unwrap();
     let svg = Svg::new(chart(&report).of("headroom").cost());
-    assert!(svg.words().contains("Against 2 web servers: 1 server more"));
-    assert_near!(svg.text("3 web servers").y, svg.text("75%").y, PIXELS);
-    assert_near!(svg.text("2 web servers").y, svg.text("FAIL: headroom (150%)").y, PIXELS);
-    assert_near!(svg.shapes("fill=\"#0072B2\"")[2][2], svg.text("4").x, PIXELS);
+    assert_says(&svg.words(), &["3 web servers headroom: 75% 3 servers meets all", "misses “headroom” (150%)"]);
+    assert_near!(svg.bar("4 web servers", BLUE)[2], svg.x(4.0, ["0", "6"], 6.0), PIXELS);
 }
 
 #[test]
@@ -112,28 +117,26 @@ fn long_names_keep_the_part_that_differs() {
     let variants = ["west", "north"].map(|region| format!("{}: {{services: {{web: {{instances: 3}}}}}}", name(region)));
     let report = mean_times(&format!("{POOL}what_if: {{{}}}", variants.join(", ")));
     let texts = Svg::new(chart(&report).designs()).texts();
-    let labels: Vec<_> = texts.iter().filter(|text| text.content.starts_with("a fur")).collect();
-    let count = |region| labels.iter().filter(|label| label.content.contains(region)).count();
-    assert_eq!(["west", "north"].map(count), [1, 1], "{labels:?}");
+    let count = |region| texts[1..].iter().filter(|text| text.content.contains(region)).count();
+    assert_eq!(["west", "north"].map(count), [1, 1], "{texts:?}");
 }
 
 /// 900 users are offered to 600 of capacity.
 #[test]
 fn the_summary_of_a_scenario_has_its_objectives_and_failures() {
     let svg = Svg::new(chart(&mean_times(POOL)).summary());
-    svg.text("FAIL: 1 of 1 objective missed");
-    assert_eq!(svg.row("headroom: utilization 150%, limit 80%"), "FAIL | headroom: utilization 150%, limit 80%");
-    assert_says(&svg.words(), &["If this fails", "web", "once in 5 years"]);
+    assert_eq!(svg.title(), "“headroom” is missed: 150% load, against 80%");
+    assert_says(&svg.words(), &["headroom: 150% load, misses target 80%", "If this fails", "75% → 150%"]);
     assert!(!svg.words().says("application"));
 }
 
 #[test]
-fn the_timeline_has_the_verdict_of_each_objective_that_covers_its_failure() {
+fn the_timeline_names_the_misses_of_its_failure() {
     let text = POOL.must_replace("80%}", "80%}, back: {rto: 1 day}, loose: {utilization: 90%}");
     let report = mean_times(&text.must_replace("count: 900", "count: 510"));
     let svg = Svg::new(chart(&report).timeline(None));
-    svg.text("headroom · limit 80%: FAIL, 85%");
-    assert_says(&svg.words(), &["loose · limit 90%: PASS, 85%", "back · RTO 24 h"]);
+    assert_says(&svg.words(), &["Misses “headroom” (85%, target 80%).", "RTO 24 h"]);
+    assert!(!svg.words().says("loose"));
 }
 
 #[test]
@@ -142,7 +145,7 @@ fn a_condition_is_stated_without_the_key_that_settles_it() {
     let question = "is assumed to fail with its dependencies; if it does not, recovery typically takes 4 h";
     assert_says(&hadr::view::answer(&report, false), &[question, "deep: true", "in `services.web`"]);
     let words = Svg::new(chart(&report).objectives()).words();
-    assert_says(&words, &["INCONCLUSIVE", "open question", question]);
+    assert_says(&words, &["is inconclusive", "Open question: whether the health check of web is deep"]);
     assert!(!words.says("services.web") && !words.says("to settle it"), "{words}");
     assert!(!words.contains('*'), "no verdict has a mark that needs a key: {words}");
 }
@@ -153,9 +156,8 @@ fn a_variant_that_repeats_a_candidate_shares_its_row() {
     let study = Study::new(&model).trials(0).without_annual_estimate();
     let report = study.optimize(&[Parameter::new("services.web.instances", [2, 3])]).unwrap();
     let svg = Svg::new(chart(&report).cost());
-    assert_eq!(svg.row("3 web servers, or “three”"), "3 web servers, or “three” | 3 | PASS");
-    assert_says(&svg.words(), &["No prices to compare."]);
-    assert_eq!(svg.texts().iter().filter(|text| text.content == "PASS").count(), 1);
+    assert_says(&svg.words(), &["3 web servers, or “three” 3 servers meets all", "no prices to compare"]);
+    assert_eq!(svg.words().matches("meets all ").count(), 2, "the title, and one row");
 }
 
 #[test]

@@ -1,19 +1,19 @@
-//! Every kind of chart can be read on a slide, without the scenario, the manual or a terminal.
+//! Every kind of chart can be read on a slide, without the scenario, the manual or a terminal, and says one thing.
 
-use super::svg::Svg;
+use super::svg::{Svg, Text};
 use crate::support::{check_files, files, model, read_text, sample_size};
 use hadr::view::chart::{Chart, Format};
 use hadr::{FitOptions, Model, Report, Study};
+use hadr_results::estate::is_list;
 use hadr_scenario::without_place;
 use std::path::Path;
 
-/// The kind, whether its figures follow from failure rates, and the picture if the result has such a chart.
-type Drawn = (&'static str, bool, Result<Vec<u8>, String>);
+/// The kind, and the picture if the result has such a chart.
+type Drawn = (&'static str, Result<Vec<u8>, String>);
 
 /// The refusals of a chart for which a scenario has nothing to draw. Any other error is a fault.
-const NOTHING_TO_DRAW: [(&str, &str); 4] = [
+const NOTHING_TO_DRAW: [(&str, &str); 3] = [
     ("recovery", "needs a failure that interrupts services with an RTO"),
-    ("changes", "needs a service with an RTO or RPO"),
     ("capacity", "no pool has a"),
     ("capacity", "`capacity_each`"),
 ];
@@ -24,23 +24,25 @@ fn chart(report: &Report) -> Chart<'_> {
 
 fn of_run(report: &Report) -> Vec<Drawn> {
     let chart = chart(report);
-    let is_list = report.is_list_without_rates();
-    let has_annual_objective = report.objectives.iter().any(|objective| objective.is_annual());
     let mut all = vec![
-        ("objectives", has_annual_objective, chart.objectives()),
-        ("failure", false, chart.failure(None)),
-        ("timeline", false, chart.timeline(None)),
-        ("load", false, chart.load(None)),
-        ("recovery", false, chart.recovery(None)),
-        ("changes", false, chart.changes(report, &[])),
-        ("summary", !is_list, chart.summary()),
-        ("losses", true, chart.losses()),
-        ("availability", true, chart.availability(false)),
-        ("exceedance", true, chart.exceedance()),
-        ("causes", true, chart.causes()),
+        ("objectives", chart.objectives()),
+        ("failure", chart.failure(None)),
+        ("timeline", chart.timeline(None)),
+        ("load", chart.load(None)),
+        ("recovery", chart.recovery(None)),
+        ("changes", chart.changes(report, &[])),
+        ("summary", chart.summary()),
+        ("losses", chart.losses()),
     ];
+    if !is_list(report) {
+        all.extend([
+            ("availability", chart.availability(false)),
+            ("exceedance", chart.exceedance()),
+            ("causes", chart.causes()),
+        ]);
+    }
     if report.comparison.is_some() {
-        all.extend([("designs", false, chart.designs()), ("cost", false, chart.cost())]);
+        all.extend([("designs", chart.designs()), ("cost", chart.cost())]);
     }
     all
 }
@@ -59,15 +61,15 @@ fn of_studies(model: &Model, service: &str, has_sensitivity: bool) -> Vec<Drawn>
     let log = read_text("docs/synthetic-incidents.csv");
     let fitted = failures().fit(&[("log.csv", log.as_bytes())], &options).unwrap();
     let mut all = vec![
-        ("sweep", true, chart(&sweep).sweep()),
-        ("designs", false, chart(&sweep).designs()),
-        ("cost", false, chart(&sweep).cost()),
-        ("stress", true, chart(&failures().stress().unwrap()).stress()),
-        ("capacity", false, capacity.and_then(|report| chart(&report).capacity())),
-        ("backtest", false, chart(&fitted.report).backtest()),
+        ("sweep", chart(&sweep).sweep()),
+        ("designs", chart(&sweep).designs()),
+        ("cost", chart(&sweep).cost()),
+        ("stress", chart(&failures().stress().unwrap()).stress()),
+        ("capacity", capacity.and_then(|report| chart(&report).capacity())),
+        ("backtest", chart(&fitted.report).backtest()),
     ];
     if has_sensitivity {
-        all.push(("tornado", false, chart(&failures().sensitivity().unwrap()).tornado()));
+        all.push(("tornado", chart(&failures().sensitivity().unwrap()).tornado()));
     }
     all
 }
@@ -77,11 +79,27 @@ fn is_path(word: &str) -> bool {
     sections.iter().any(|section| word.trim_start_matches('(').strip_prefix(section).is_some_and(|key| !key.is_empty()))
 }
 
+/// A figure counts as one with its unit of time.
+fn count_words(svg: &Svg) -> usize {
+    let text = svg.words();
+    let words = Vec::from_iter(text.split(' ').map(|word| word.trim_end_matches(|c: char| !c.is_alphanumeric())));
+    let is_unit = |pair: &&[&str]| {
+        pair[0].ends_with(|c: char| c.is_ascii_digit()) && ["ms", "s", "min", "h", "days"].contains(&pair[1])
+    };
+    words.iter().filter(|word| !word.is_empty()).count() - words.windows(2).filter(is_unit).count()
+}
+
+/// From the leftmost to the rightmost mark or axis below the header, in pixels. None without any.
+fn plot_width(svg: &Svg) -> Option<f64> {
+    let marks = svg.shapes("points=");
+    let left = marks.iter().map(|mark| mark[0]).reduce(f64::min)?;
+    Some(marks.iter().map(|mark| mark[2]).fold(left, f64::max) - left)
+}
+
 /// `Svg::new` checks that no texts overlap.
 fn assert_stand_alone(report: &Report, all: Vec<Drawn>) {
-    let has_defaults = report.assumed.iter().any(|one| one.path.starts_with("assume.") && one.path.ends_with(".mtbf"));
     let mut faults = Vec::new();
-    for (kind, has_rates, picture) in all {
+    for (kind, picture) in all {
         let picture = match picture {
             Ok(picture) => picture,
             Err(error) => {
@@ -91,18 +109,31 @@ fn assert_stand_alone(report: &Report, all: Vec<Drawn>) {
                 continue;
             }
         };
-        let svg = Svg(String::from_utf8(picture).unwrap());
-        // The availability of a long list is higher than a slide.
-        let svg = if svg.0.contains("0 0 1280 720") { Svg::new(Ok(svg.0.into())) } else { svg };
-        let texts = Vec::from_iter(svg.texts().into_iter().map(|text| text.content));
-        for text in &texts {
-            let has_mark = ["…", "hadr ", " --", "`", " and another "].iter().any(|mark| text.contains(mark));
-            let is_generated = report.is_list_without_rates() && (text.contains("(rto)") || text.contains("(rpo)"));
+        let svg = Svg::new(Ok(picture));
+        let texts = svg.texts();
+        for Text { content: text, .. } in &texts {
+            let has_mark = ["…", "hadr ", " --", "`", "@", " and another "].iter().any(|mark| text.contains(mark));
+            let is_generated = is_list(report) && (text.contains("(rto)") || text.contains("(rpo)"));
             if has_mark || is_generated || text.split(' ').any(is_path) {
                 faults.push(format!("`{text}` in `{kind}`"));
             }
         }
-        if has_rates && has_defaults && !svg.words().contains("default failure rates") {
+        let lines = |from: f64, to: f64| texts.iter().filter(|text| (from..to).contains(&text.y)).count();
+        if [lines(0.0, 64.0), lines(64.0, 100.0)] != [1, 1] || lines(685.0, 720.0) > 1 {
+            faults.push(format!("`{kind}` has not one title, one subtitle and one source: {}", svg.words()));
+        }
+        let is_table = ["summary", "losses"].contains(&kind) || is_list(report) && kind == "objectives";
+        if !is_table && count_words(&svg) > 100 {
+            faults.push(format!("`{kind}` has {} words: {}", count_words(&svg), svg.words()));
+        }
+        if let Some(width) = plot_width(&svg).filter(|width| !is_table && *width < 0.6 * 1280.0) {
+            faults.push(format!("the plot of `{kind}` is {width} pixels wide"));
+        }
+        let has_rates = ["availability", "exceedance", "causes"].contains(&kind);
+        if has_rates
+            && report.assumed.iter().any(|one| one.path == "assume.server.mtbf")
+            && !svg.words().contains("default")
+        {
             faults.push(format!("no word of the default rates in `{kind}`"));
         }
     }

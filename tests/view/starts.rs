@@ -93,9 +93,9 @@ fn a_chart_names_its_start_and_has_the_verdict_of_its_row() {
         let words = Svg::new(picture).words();
         assert_says(
             &words,
-            &["site main fails at Mon 10:00: down for 20 min", "FAIL, 2.3 h at Fri 18:00; 20 min as drawn"],
+            &["If Main fails: ", "down for 20 min", "for a failure at Mon 10:00", "Misses “back” (2.3 h, target 1 h)"],
         );
-        assert_omits(&words, &["PASS"]);
+        assert_omits(&words, &["meets"]);
     }
 }
 

@@ -6,6 +6,13 @@ use crate::support::svg::{attribute, coordinates, number, text_width};
 /// Rounding to pixels moves a position by up to 2.5, inclusive.
 pub const PIXELS: Tolerance = Tolerance::Absolute(2.5_f64.next_up());
 
+pub const PASS: &str = "fill=\"#0A7350\"";
+pub const FAIL: &str = "fill=\"#A51C30\"";
+pub const AMBER: &str = "fill=\"#E69F00\"";
+pub const BLUE: &str = "fill=\"#0072B2\"";
+pub const SKY: &str = "fill=\"#56B4E9\"";
+pub const GRAY: &str = "fill=\"#C3C9D3\"";
+
 pub struct Svg(pub String);
 
 #[derive(Debug)]
@@ -82,6 +89,28 @@ impl Svg {
         texts.into_iter().map(|text| text.content).collect::<Vec<_>>().join(" | ")
     }
 
+    pub fn title(&self) -> String {
+        self.texts().remove(0).content
+    }
+
+    /// The left, top, right and bottom of the area with this style that is nearest to the height of a name.
+    #[track_caller]
+    pub fn bar(&self, name: &str, style: &str) -> [f64; 4] {
+        let y = self.text(name).y;
+        let distance = |bar: &[f64; 4]| (bar[1].midpoint(bar[3]) - y).abs();
+        self.shapes(style).into_iter().min_by(|a, b| distance(a).total_cmp(&distance(b))).expect("a bar")
+    }
+
+    /// The x of a value on a linear axis, by its zero and by a tick that stands for `unit`.
+    #[track_caller]
+    pub fn x(&self, value: f64, [zero, tick]: [&str; 2], unit: f64) -> f64 {
+        let lowest = |label: &str| {
+            let same = self.texts().into_iter().filter(|text| text.content == label);
+            same.max_by(|a, b| a.y.total_cmp(&b.y)).unwrap_or_else(|| self.text(label)).x
+        };
+        lowest(zero) + (lowest(tick) - lowest(zero)) * value / unit
+    }
+
     /// All texts in the order in which they are drawn.
     pub fn words(&self) -> String {
         self.texts().into_iter().map(|text| text.content).collect::<Vec<_>>().join(" ")
@@ -110,7 +139,7 @@ impl Svg {
         dots.map(|dot| (number(dot, "cx"), number(dot, "cy"))).collect()
     }
 
-    /// The left, top, right and bottom of each line or area with this style, above the legend.
+    /// The left, top, right and bottom of each line or area with this style, apart from the keys of a legend.
     pub fn shapes(&self, style: &str) -> Vec<[f64; 4]> {
         let bounds = |shape: &str| {
             let numbers = coordinates(shape);
@@ -122,7 +151,7 @@ impl Svg {
         self.elements("poly")
             .filter(|shape| shape.contains(style))
             .map(bounds)
-            .filter(|bounds| bounds[1] < 680.0)
+            .filter(|[left, top, right, bottom]| [right - left, bottom - top] != [14.0; 2])
             .collect()
     }
 

@@ -1,15 +1,12 @@
 //! The title of each kind of chart states what the chart draws, and its ticks are evenly spaced.
 
 use super::examples::{ERP, compared, mean_times, pool, with_year};
-use super::svg::{PIXELS, Svg};
+use super::svg::{BLUE, FAIL, PASS, PIXELS, Svg};
 use super::{row, saved};
-use crate::support::{MustReplace, SHIPPED_BASELINES, Says, assert_near, assert_says, model};
+use crate::support::{MustReplace, SHIPPED_BASELINES, Says, assert_near, assert_omits, assert_says, model};
 use hadr::Study;
-use hadr::results::{Metric, Report, Row};
+use hadr::results::{Held, Metric, Report, Row};
 use hadr::view::chart::{Chart, Format};
-
-const PASS: &str = "fill=\"#0A7350\"";
-const FAIL: &str = "fill=\"#A51C30\"";
 
 /// The backlog is full after 100,000 / (120 − 100) s = 83 min, and the repair ends at 6 h.
 const FULL_BACKLOG: &str = "
@@ -33,15 +30,11 @@ fn chart(report: &Report) -> Chart<'_> {
     Chart::new(report, Format::Svg)
 }
 
-fn title(svg: &Svg) -> String {
-    svg.texts().remove(0).content
-}
-
 /// The title says `claim`, and so does a text in the picture below the subtitle.
 #[track_caller]
 fn assert_draws(svg: &Svg, claims: &[&str]) {
     let body: Vec<String> = svg.texts().into_iter().skip(2).map(|text| text.content).collect();
-    assert_says(&title(svg), claims);
+    assert_says(&svg.title(), claims);
     assert_says(&body.join(" "), claims);
 }
 
@@ -62,7 +55,7 @@ fn figures(title: &str) -> Vec<String> {
 
 #[track_caller]
 fn assert_draws_its_figures(svg: &Svg) {
-    let figures = figures(&title(svg));
+    let figures = figures(&svg.title());
     assert_draws(svg, &figures.iter().map(String::as_str).collect::<Vec<_>>());
 }
 
@@ -87,36 +80,36 @@ fn assert_even_ticks(svg: &Svg) {
             checked += 1;
         }
     }
-    assert!(checked > 0, "no axis in `{}`", title(svg));
+    assert!(checked > 0, "no axis in `{}`", svg.title());
 }
 
 #[test]
-fn objectives_are_all_shown_and_a_large_miss_is_longer() {
+fn objectives_are_to_scale_and_a_large_miss_is_broken() {
     let objectives =
         [("a", "15 min"), ("b", "5 min"), ("c", "3 s"), ("d", "30 min"), ("e", "1 h"), ("f", "2 h"), ("g", "3 h")];
     let objectives: String = objectives.iter().map(|(name, limit)| format!("  {name}: {{rto: {limit}}}\n")).collect();
     let (design, _) = ERP.split_once("  back:").unwrap();
     let svg =
         Svg::new(chart(&mean_times(&(design.must_replace("400 users", "4000 users") + &objectives))).objectives());
-    assert_says(&title(&svg), &["3 of 7 objectives missed"]);
+    assert_says(&svg.title(), &["3 of 7 objectives are missed"]);
     let [misses, passes] = [FAIL, PASS].map(|color| svg.shapes(color));
-    assert_eq!([misses.len(), passes.len()], [3, 4]);
-    // The recovery takes 905 s. Each decade beyond the limit is as long as the limit.
+    assert_eq!(misses.len(), 3);
+    // The recovery takes 905 s.
     let limit = svg.limit().0 - misses[0][0];
-    for (bar, seconds) in misses.iter().zip([3.0, 300.0, 900.0]) {
-        assert_near!(bar[2] - bar[0], limit * (1.0 + (905.0_f64 / seconds).log10()), PIXELS);
+    for (bar, multiple) in misses.iter().zip([3.0, 3.0, 905.0 / 900.0]) {
+        assert_near!(bar[2] - bar[0], limit * multiple, PIXELS);
     }
     assert_near!(passes[0][2] - passes[0][0], limit * 905.0 / 1800.0, PIXELS);
-    assert_eq!(svg.texts().iter().filter(|text| text.content == "PASS").count(), 4);
+    assert_eq!(svg.shapes("fill=\"#FFFFFF\"").len(), 4);
 }
 
 #[test]
 fn the_offered_load_and_the_whole_outage_are_drawn() {
     let report = mean_times(FULL_BACKLOG);
-    assert_draws(&Svg::new(chart(&report).load(None)), &["worker is offered", "120%"]);
+    assert_draws(&Svg::new(chart(&report).load(None)), &["workers", "120%"]);
     let svg = Svg::new(chart(&report).timeline(None));
     assert_draws(&svg, &["4.6 h"]);
-    let hour = svg.text("2").x - svg.text("1").x;
+    let hour = svg.x(1.0, ["0", "2 h"], 2.0) - svg.text("0").x;
     let repair = svg.shapes("fill=\"#BEA08C\"").into_iter().map(|bar| bar[2] - bar[0]).fold(0.0, f64::max);
     assert!((repair / hour - (6.0 - 5000.0 / 3600.0)).abs() < 0.05, "{repair} pixels, {hour} for an hour");
     assert_even_ticks(&svg);
@@ -136,8 +129,8 @@ incidents: {pause: {crash: worker, for: 200 s}}
 ",
     );
     let svg = Svg::new(chart(&report).load(Some("pause")));
-    assert_says(&title(&svg), &["worker peaks at 100%"]);
-    assert_draws_its_figures(&svg);
+    assert_says(&svg.title(), &["the worker goes from 25% to 100%"]);
+    assert_draws(&svg, &["worker", "100%"]);
     assert_draws(&Svg::new(chart(&report).of("db").load(Some("pause"))), &["db", "50%"]);
 }
 
@@ -155,30 +148,7 @@ users: {staff: {count: 1200, enter: web}, jobs: {rate: 40 messages/s, enter: wor
     let only_db = Svg::new(chart(&report).of("db").load(Some("instance db/1"))).words();
     assert_says(&only_db, &["loads in different units have no sum"]);
     let words = Svg::new(chart(&report).load(Some("instance web/1"))).words();
-    assert_says(&words, &["web: peak 1,200 users per server"]);
-}
-
-#[test]
-fn an_overload_may_fit_at_a_lower_demand_only_if_its_demand_has_a_profile() {
-    let constant = "
-hadr: 1
-places: {dc: {failures: {}}}
-services: {web: {instances: 2, capacity_each: 80 users}, worker: {}}
-users: {staff: {count: 100, enter: web}, jobs: {rate: 5 messages/s, enter: worker}}
-objectives: {back: {rto: 1 week}}
-";
-    let is_hedged = |text: &str| {
-        let words = Svg::new(chart(&mean_times(text)).objectives()).words();
-        assert_says(&words, &["overload of web", "125%"]);
-        words.contains("lower demand, the load may fit")
-    };
-    let with_profile = |entry: &str| {
-        constant.must_replace(entry, &format!("{entry}, demand: {{base: 10%, periods: [{{hours: Wed 14:00-16:00}}]}}"))
-    };
-    assert!(!is_hedged(constant));
-    assert!(!is_hedged(&format!("{constant}incidents: {{rush: {{crash: [], demand: 1.1x, for: 1 h}}}}")));
-    assert!(!is_hedged(&with_profile("enter: worker")));
-    assert!(is_hedged(&with_profile("enter: web")));
+    assert_says(&words, &["web servers 600 → 1,200 users"]);
 }
 
 #[test]
@@ -187,22 +157,22 @@ fn the_charts_of_each_shipped_scenario_draw_their_titles() {
     for (path, report) in SHIPPED_BASELINES.iter() {
         println!("{}", path.display());
         let losses = Svg::new(chart(report).losses());
-        assert_draws_its_figures(&losses);
+        if !report.objectives.iter().any(|objective| objective.verdict != Held::Met) {
+            assert_omits(&losses.title(), &["missed"]);
+        }
         if !report.objectives.is_empty() {
             let slide = Svg::new(chart(report).objectives());
-            let words = slide.texts().into_iter().filter(|text| {
-                ["PASS", "FAIL", "UNTESTED", "NOT JUDGED", "INCONCLUSIVE"].contains(&text.content.trim_end_matches('*'))
-            });
-            // An estate has a row for each application, and counts the passes that do not fit.
-            let is_estate = hadr_results::estate::is_estate(report);
-            let rows = |objective: &hadr::results::Verdict| if is_estate { objective.services.len().max(1) } else { 1 };
-            let hidden = report.objectives.iter().map(rows).sum::<usize>() - words.count();
-            assert!(hidden == 0 || is_estate && slide.words().contains(&format!("not shown: {hidden} more objective")));
+            for objective in report.objectives.iter().filter(|one| one.verdict == Held::Missed).take(3) {
+                let label = hadr_results::estate::objective_label(report, objective);
+                let is_counted = slide.words().says("Also missed") || hadr_results::estate::is_list(report);
+                assert!(is_counted || slide.words().says(&label), "{label} in {}", slide.words());
+            }
         }
         // Durations are lengths on the axis of time.
         Svg::new(chart(report).timeline(None));
         let load = Svg::new(chart(report).load(None));
-        let peak = figures(&title(&load)).into_iter().rfind(|figure| figure.ends_with('%'));
+        let title = load.title();
+        let peak = figures(title.split(';').next().unwrap()).into_iter().rfind(|figure| figure.ends_with('%'));
         assert_draws(&load, &Vec::from_iter(peak.as_deref()));
     }
 }
@@ -213,7 +183,7 @@ fn the_recovery_of_a_feature_is_drawn_against_its_rto() {
     let text = ERP.must_replace("  back: {rto: 1 h}", "  found: {rto: {at_most: 1 day, of: search, after: site}}");
     let text = text.must_replace("users:\n", "  index: {in: dc1}\nfeatures: {search: {needs: index}}\nusers:\n");
     let svg = Svg::new(chart(&mean_times(&text)).of("search").losses());
-    assert_says(&title(&svg), &["“found” (site dc1): recovery time 14 h"]);
+    assert_says(&svg.title(), &["If dc1 fails, “found” is met: 14 h"]);
     assert_draws_its_figures(&svg);
     assert_even_ticks(&svg);
 }
@@ -222,9 +192,9 @@ fn the_recovery_of_a_feature_is_drawn_against_its_rto() {
 fn the_recovery_chart_names_its_late_rows() {
     let report = mean_times(&ERP.must_replace("{rto: 1 h}", "{rto: 10 min, of: [app, sql]}"));
     let svg = Svg::new(chart(&report).recovery(Some("site dc1")));
-    assert_says(&title(&svg), &["RTO missed by 3 of 3"]);
-    assert_eq!(svg.texts().iter().filter(|text| text.content == "FAIL").count(), 3);
-    assert_draws(&svg, &["app@dc1", "app@dc2", "sql"]);
+    assert_eq!(svg.title(), "If dc1 fails, 3 of 3 services are late");
+    assert_eq!(svg.words().matches("misses 10 min").count(), 3);
+    assert_says(&svg.words(), &["app in dc1", "app in dc2", "sql"]);
 }
 
 /// Outages are a Poisson process. More than 22 min takes one, more than 44 min two, and more than 88 min three.
@@ -242,17 +212,10 @@ fn a_monthly_agreement_has_the_distribution_of_months() {
         assert!((above.share - at_least(outages)).abs() <= above.interval.1 - above.interval.0, "{above:?}");
     }
     let svg = Svg::new(chart(&report).exceedance());
-    assert_says(&title(&svg), &["% of months have more than the 44 min"]);
-    assert_draws_its_figures(&svg);
-    let [(x, _)] = svg.dots_in("fill=\"#222222\"")[..] else { panic!("one dot is that of the target") };
-    let [all, thousandth] = ["100%", "0.1%"].map(|tick| svg.text(tick).x);
-    assert_near!(x, all + (all - thousandth) * contract.missed.value.log10() / 3.0, PIXELS);
-    assert!(svg.texts().iter().all(|text| text.content != "0%"));
-
+    let title = format!("One month in {:.0} will miss the 99.9% SLA", contract.missed.value.recip());
+    assert_says(&svg.title(), &[&title]);
+    assert_eq!(chart(&report).availability(false), chart(&report).exceedance());
     assert_draws_its_figures(&Svg::new(chart(&report).of("customers").exceedance()));
-    for full in [false, true] {
-        assert_draws_its_figures(&Svg::new(chart(&report).availability(full)));
-    }
 }
 
 #[test]
@@ -261,9 +224,9 @@ fn annual_charts_draw_their_figures() {
     report.rows.push(Row { because: Some("web".into()), ..row("staff", Metric::Unavailability, 1.5e-4, "1") });
     report.rows.push(Row { because: Some("more than 1 h".into()), ..row("staff", Metric::Exceedance, 0.4, "1") });
     report.rows.push(row("staff", Metric::P95Downtime, 18_000.0, "s"));
-    assert_draws(&Svg::new(chart(&report).causes()), &["web", "75%"]);
-    assert_draws(&Svg::new(chart(&report).exceedance()), &["95% of years", "5 h"]);
-    assert_draws(&Svg::new(chart(&report).availability(false)), &["FAIL", "99.98%", "99.99%"]);
+    assert_draws(&Svg::new(chart(&report).causes()), &["79 min"]);
+    assert_draws(&Svg::new(chart(&report).exceedance()), &["5 h"]);
+    assert_draws(&Svg::new(chart(&report).availability(false)), &["misses", "99.98%", "99.99%"]);
 }
 
 /// Without objectives, no design is recommended.
@@ -276,13 +239,13 @@ fn comparisons_state_the_range_of_the_figure_that_they_draw() {
     let report = compared(designs.into());
     let chart = chart(&report).of("staff");
     let svg = Svg::new(chart.designs());
-    assert_says(&title(&svg), &["Downtime per year ranges from"]);
+    assert_says(&svg.title(), &["Downtime per year ranges from"]);
     assert_draws_its_figures(&svg);
     assert_even_ticks(&svg);
     assert_says(&Svg::new(chart.cost()).words(), &["Fewest servers: 3 web servers", "8.8 h"]);
     // The points of a sweep have availabilities, and its axis has their downtime.
     let sweep = Svg::new(chart.sweep());
-    assert_eq!(title(&sweep), "Availability is 99.9% with 3 web servers, and 99.9999% with 7");
+    assert_eq!(sweep.title(), "Availability is 99.9% with 3 web servers, and 99.9999% with 7");
     assert_even_ticks(&sweep);
 }
 
@@ -305,10 +268,10 @@ what_if: {hourly: {services: {db: {backups: {nightly: {every: 1 h}}}}}}
 #[test]
 fn the_tornado_names_its_first_row() {
     let svg = Svg::new(chart(&saved("tests/stored/v0.2/sensitivity.json")).tornado());
-    let title = title(&svg);
+    let title = svg.title();
     let (_, input) = title.split_once("most sensitive to ").expect(&title);
-    let first_bar = svg.shapes("fill=\"#0072B2\"")[0];
-    assert_near!(svg.text(input).y, first_bar[3], PIXELS);
+    let first_bar = svg.bar(input, BLUE);
+    assert_eq!(first_bar, svg.shapes(BLUE)[0]);
 }
 
 /// 1,000 users on two servers for 600 reach 90% after 8% of growth, which takes 12 × ln 1.08 / ln 1.2 = 5.1 months.
@@ -339,9 +302,20 @@ users: {staff: {count: 1000, enter: app}}
     let mut bars = ["#7446A3", "#E69F00"].map(|color| svg.shapes(&format!("fill=\"{color}\""))).concat();
     bars.sort_by(|a, b| a[1].total_cmp(&b[1]));
     assert!(bars.len() > 1 && bars.is_sorted_by(|a, b| a[2] >= b[2]), "{bars:?}");
-    let texts = svg.texts();
-    let row: Vec<_> = texts.iter().filter(|text| (bars[0][1]..bars[0][3]).contains(&text.y)).collect();
-    assert_says(&texts[0].content, &[row[0].content.split(" and ").next().unwrap(), &row[1].content]);
+    let title = svg.title();
+    let (_, pair) = title.split_once(": ").expect("a pair");
+    assert_eq!(
+        svg.bar(
+            svg.texts()
+                .iter()
+                .skip(1)
+                .map(|text| &text.content)
+                .find(|text| text.len() > 9 && pair.starts_with(*text))
+                .expect("its row"),
+            "fill="
+        ),
+        bars[0]
+    );
 }
 
 #[test]
@@ -359,11 +333,11 @@ fn a_pass_has_a_check_mark_or_its_word() {
     for svg in [chart.designs(), chart.of("back").losses()].map(Svg::new) {
         assert!(svg.dots_in(PASS).is_empty(), "a dot beside a bar would look like data");
     }
-    Svg::new(chart.of("back").losses()).text("PASS");
+    Svg::new(chart.of("back").losses()).text("meets");
     let svg = Svg::new(chart.sweep());
     let checks = svg.shapes("stroke=\"#FFFFFF\"");
     let dots = svg.dots_in(PASS);
-    assert!(!dots.is_empty(), "{}", title(&svg));
+    assert!(!dots.is_empty(), "{}", svg.title());
     for (x, y) in dots {
         assert!(checks.iter().any(|check| (check[0]..check[2]).contains(&x) && (check[1]..check[3]).contains(&y)));
     }

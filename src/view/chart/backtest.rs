@@ -6,7 +6,7 @@ use super::plot::{LINE, Plot, axis_height};
 use super::request::Chart;
 use super::rows::positions;
 use super::scale::Scale;
-use super::slide::{Area, BODY, Drawn, Frame, TEXT};
+use super::slide::{Area, Drawn, Frame, TEXT};
 use crate::studies::calibration::{downtime_subject, hours, interval};
 use hadr_core::phrase::{cut, plural};
 use hadr_core::seconds::HOUR;
@@ -30,8 +30,11 @@ impl Chart<'_> {
             return Err(self.unknown(targets.iter().map(String::as_str)));
         };
         let before = downtime_before(calibration, fit);
-        let (title, about) = titles(calibration, fit, before);
+        let (title, about) = titles(calibration, fit);
         let mut slide = self.slide(title, &about);
+        if let Some(before) = before {
+            slide.extend_title(&format!("the scenario predicted {}", hours(before)));
+        }
         let (inside, tested) = fit.coverage();
         slide.legend = vec![(BLUE, "observed".into()), (SKY, "90% prediction interval".into())];
         if inside < tested {
@@ -43,7 +46,7 @@ impl Chart<'_> {
         }
         slide.notes.push(format!("fitted from {} until {}", calibration.from, calibration.until));
         let axis = if fit.years.iter().any(|year| year.label() == year.from) { "Year from" } else { "" };
-        slide.render(self.format, |area| draw(area, axis, &columns(fit), fit.observed, before))
+        slide.render(self.format, |area, body| draw(area, body, axis, &columns(fit), fit.observed, before))
     }
 }
 
@@ -59,7 +62,7 @@ fn downtime_before(calibration: &Calibration, fit: &Fit) -> Option<f64> {
 }
 
 /// The result, and what is plotted.
-fn titles(calibration: &Calibration, fit: &Fit, before: Option<f64>) -> (String, String) {
+fn titles(calibration: &Calibration, fit: &Fit) -> (String, String) {
     let mut title = if fit.observed > 0.0 {
         format!("{} of downtime a year", hours(fit.observed))
     } else {
@@ -73,9 +76,6 @@ fn titles(calibration: &Calibration, fit: &Fit, before: Option<f64>) -> (String,
         about += &format!(", {} of the users affected", percent(calibration.affected));
     }
     title += &format!(" since {}", calibration.from);
-    if let Some(before) = before {
-        title += &format!("; the scenario predicted {} before the fit", hours(before));
-    }
     (title, about)
 }
 
@@ -105,13 +105,12 @@ fn downtime_scale(columns: &[Column], highest_line: f64) -> Scale {
 }
 
 /// Each kind of mark covers the ones before it, and labels avoid them all.
-fn draw(area: &Area, axis: &str, columns: &[Column], mean: f64, before: Option<f64>) -> Drawn {
+fn draw(area: &Area, body: Frame, axis: &str, columns: &[Column], mean: f64, before: Option<f64>) -> Drawn {
     let ticks = positions(columns).map(|(x, column)| (x, column.label.clone())).collect();
     let x = Scale::marked(axis, -0.5..columns.len() as f64 - 0.5, ticks);
-    let right = BODY.right - 130;
-    let frame = Frame { left: BODY.left + 80, top: BODY.top + LINE, right, bottom: BODY.bottom - axis_height(&x) };
-    let mut plot =
-        Plot::new(area, frame, x, downtime_scale(columns, before.map_or(mean, |before| before.max(mean))), TEXT)?;
+    let right = body.right - 130;
+    let frame = Frame { left: body.left + 80, top: body.top + LINE, right, bottom: body.bottom - axis_height(&x) };
+    let mut plot = Plot::new(area, frame, x, downtime_scale(columns, before.map_or(mean, |before| before.max(mean))))?;
     for (x, column) in positions(columns) {
         let Some(Prediction { interval: (low, high), .. }) = column.predicted else { continue };
         plot.whisker((x, low / HOUR), (x, high / HOUR), SKY)?;

@@ -1,86 +1,65 @@
-//! A bar for each row, from zero on a linear axis, with its interval and its limit.
+//! One figure of several designs, as a bar for each.
 
-use super::limits::{Limit, axis_end};
-use super::palette;
-use super::plot::Plot;
-use super::rows::positions;
-use super::scale::Scale;
-use super::slide::{Drawn, TEXT};
-use hadr_core::numerals::number;
+use super::contender::{Contender, against_target, marked};
+use super::limits::Limit;
+use super::palette::{self, BLUE};
+use super::rows::{Bar, Row, Rows, Unit};
+use super::slide::Slide;
+use crate::designs::scorecards::mark_meaning;
 use hadr_results::comparison::series::Series;
-use hadr_results::figure::amount::{frequency, percent};
-use hadr_results::{Metric, Report};
-use plotters::style::{BLACK, RGBColor};
+use hadr_results::{Held, Metric, Report};
 
-/// In the unit of the axis.
-pub(super) struct Bar {
-    pub row: f64,
-    /// The value, and the ends of its interval.
-    pub extent: [f64; 3],
-    /// Its label may be empty.
-    pub limit: Option<Limit>,
-    pub color: RGBColor,
-}
+/// A bar beyond so many times its limit is broken.
+const LONGEST: f64 = 5.0;
 
-/// One for each design that has the figure.
-pub(super) fn of_series(report: &Report, series: &Series) -> Vec<Bar> {
-    let mut bars = Vec::new();
-    for (row, point) in positions(&series.points) {
+/// A row for each design that has the figure. What else rules a design out is below its name.
+pub(super) fn of_series(report: &Report, designs: &[Contender], series: &Series, slide: &mut Slide) -> Rows<'static> {
+    let line = limit(report, series);
+    let mut rows = Vec::new();
+    for (design, point) in designs.iter().zip(&series.points) {
         let Some(point) = point else { continue };
-        let extent = if series.measure.is_estimated() { point.figure.extent() } else { [point.figure.value; 3] };
-        let limit = Limit::of_point(report, point).or_else(|| Limit::shared(report, series));
-        let limit = limit.map(|limit| Limit { value: length(series, limit.value), ..limit });
-        let extent = extent.map(|value| length(series, value));
-        bars.push(Bar { row, extent, limit, color: palette::of_point(point) });
+        let [value, low, high] = point.figure.extent().map(|value| length(series, value));
+        let own_limit = point.limit().map(|limit| length(series, limit));
+        let mut bar =
+            Bar { limit: own_limit.filter(|_| line.is_none()), ..Bar::new(value, BLUE, marked(series, point)) };
+        if series.measure.is_estimated() && own_limit.is_some_and(|limit| (low..high).contains(&limit)) {
+            bar.interval = Some((low, high));
+        }
+        let objective = point.objective.as_ref();
+        if let Some(held) = against_target(series, point).filter(|_| series.objective().is_some()) {
+            let is_conditional = objective.is_some_and(|one| design.card.standing.conditional.contains(&one.name));
+            bar.verdict = slide.verb(held, is_conditional).into();
+            // A design that something else rules out must not look like a pass.
+            let is_ruled_out = held == Held::Met && design.obstacle(report, objective).is_some();
+            bar.color = Some(palette::of_verdict((!is_ruled_out).then_some(held)));
+            bar.parts[0].color = palette::of_verdict((!is_ruled_out).then_some(held));
+        }
+        let row = Row::new(design.title.clone(), bar);
+        rows.push(Row { details: design.details(report, objective), is_bold: design.is_best, ..row });
     }
-    bars
+    slide.cautions.extend(mark_meaning([series]).map(String::from));
+    let longest = line.iter().map(|line| LONGEST * line.value).find(|longest| *longest > 0.0);
+    Rows { lines: Vec::from_iter(line), longest: longest.unwrap_or(f64::INFINITY), ..Rows::new(rows, unit(series)) }
 }
 
-/// A value of a series in the unit of its `scale`.
+/// A value of a series in its `unit`.
 pub(super) fn length(series: &Series, value: f64) -> f64 {
     if series.is_weighted() { value } else { series.measure.seconds(value) }
 }
 
-pub(super) fn scale(series: &Series, title: &str, end: f64) -> Scale {
+pub(super) fn unit(series: &Series) -> Unit<'static> {
     match series.measure.metric {
-        Metric::Utilization | Metric::Breach => Scale::linear(title, 0.0..end.max(0.01), percent),
-        _ if series.is_weighted() => Scale::linear(title, 0.0..end.max(1e-9), fine_percent),
-        _ if series.measure.is_frequency() => Scale::linear(title, 0.0..end.max(1e-18), frequency),
-        _ => Scale::seconds(title, end),
+        Metric::Utilization => Unit::Limits,
+        Metric::Breach => Unit::Share,
+        _ if series.is_weighted() => Unit::Share,
+        _ if series.measure.is_frequency() => Unit::PerYear,
+        _ => Unit::Seconds,
     }
 }
 
-pub(super) fn fine_percent(share: f64) -> String {
-    format!("{}%", number(100.0 * share, 2))
-}
-
-/// The end of the axis. An infinite bar reaches it, and so is longer than any other and crosses its limit.
-pub(super) fn end(bars: &[Bar]) -> f64 {
-    let values = || bars.iter().flat_map(|bar| bar.extent);
-    let limits = bars.iter().flat_map(|bar| &bar.limit).map(|limit| limit.value);
-    let longest = values().filter(|value| value.is_finite()).fold(0.0, f64::max);
-    if values().any(f64::is_infinite) { 1.5 * limits.fold(longest, f64::max) } else { axis_end(longest, limits) }
-}
-
-pub(super) fn draw(plot: &mut Plot, bars: &[Bar]) -> Drawn {
-    /// In pixels: a narrower interval would be a blot.
-    const NARROWEST: i32 = 4;
-    let end = plot.chart.x_range().end;
-    let mut labels = vec![""];
-    for &Bar { row, extent: [value, low, high], ref limit, color } in bars {
-        plot.row_bar([0.0, value], row, color)?;
-        if plot.pixel((high, row)).0 - plot.pixel((low, row)).0 > NARROWEST {
-            plot.whisker((low, row), (high, row), BLACK)?;
-        }
-        let Some(limit) = limit else { continue };
-        if limit.value <= end {
-            plot.dashed((limit.value, row - 0.5), (limit.value, row + 0.5))?;
-        }
-        if !labels.contains(&&*limit.label) {
-            labels.push(&limit.label);
-            let beyond = if limit.value <= end { "" } else { ": off the axis →" };
-            plot.caption(&format!("{}{beyond}", limit.label), limit.value, TEXT)?;
-        }
-    }
-    Ok(())
+/// The limit that all designs share, in the `unit` of the series.
+pub(super) fn limit(report: &Report, series: &Series) -> Option<Limit> {
+    let limit = Limit::shared(report, series)?;
+    let is_downtime = series.measure.is_annual() && !series.is_weighted();
+    Some(if is_downtime { Limit::allowance(&series.measure, limit.value) } else { limit })
 }

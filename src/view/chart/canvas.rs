@@ -1,7 +1,7 @@
 //! A plotters backend that draws on `Paper`, so that `ChartBuilder` lays out text with the embedded font.
 
-use super::letters::Letters;
-use super::palette::GRID;
+use super::letters::{INK, Letters};
+use super::palette::{GRID, tint};
 use super::paper::{At, Paper};
 use plotters::style::{FontFamily, RGBColor, TextStyle};
 use plotters_backend::text_anchor::{HPos, VPos};
@@ -14,8 +14,7 @@ use std::convert::Infallible;
 /// A 16:9 slide, in pixels.
 pub(super) const SLIDE: (u32, u32) = (1280, 720);
 
-/// With its height in pixels.
-pub(super) struct Canvas<'a>(pub &'a mut Paper, pub u32);
+pub(super) struct Canvas<'a>(pub &'a mut Paper);
 
 type Drawn<T = ()> = Result<T, DrawingErrorKind<Infallible>>;
 
@@ -35,8 +34,7 @@ fn letters(style: &impl BackendTextStyle) -> Letters {
 
 /// The color as it appears on white.
 fn opaque(BackendColor { alpha, rgb: (red, green, blue) }: BackendColor) -> RGBColor {
-    let [red, green, blue] = [red, green, blue].map(|part| (255.0 - alpha * f64::from(255 - part)).round() as u8);
-    RGBColor(red, green, blue)
+    tint(RGBColor(red, green, blue), alpha)
 }
 
 fn points(path: impl IntoIterator<Item = BackendCoord>) -> Vec<(f64, f64)> {
@@ -63,7 +61,7 @@ impl DrawingBackend for Canvas<'_> {
     type ErrorType = Infallible;
 
     fn get_size(&self) -> (u32, u32) {
-        (SLIDE.0, self.1)
+        SLIDE
     }
 
     fn ensure_prepared(&mut self) -> Drawn {
@@ -129,6 +127,7 @@ impl DrawingBackend for Canvas<'_> {
             let at = (place.0, place.1 + number * spacing);
             if let Some(bounds) = bounds(line, at, anchor, letters) {
                 self.0.interrupt_lines(GRID, bounds);
+                self.0.interrupt_lines(INK, bounds);
             }
             self.0.text(line, at, anchor, letters);
         }

@@ -1,18 +1,19 @@
 //! The utilization of each pool in its worst failure as demand grows, and when it crosses its limit.
 
 use super::letters::Letters;
-use super::palette::{BLUE, OCHER, PURPLE, SHADE, SKY, SLATE, VIOLET};
+use super::names;
+use super::palette::{self, BLUE, OCHER, PURPLE, SHADE, SKY, SLATE, VIOLET};
 use super::plot::{LINE, Plot, axis_height};
 use super::request::Chart;
 use super::rows::keep_first;
 use super::scale::Scale;
-use super::slide::{Area, BODY, Drawn, Frame, TEXT, write};
+use super::slide::{Area, Drawn, Frame, TEXT, first_brief, write};
 use crate::studies::capacity::{Line, change, growth, lines, months};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line, plural, some_of};
 use hadr_core::value::Share;
 use hadr_results::figure::amount::{count, percent};
-use hadr_results::{Capacity, Headroom, Held};
+use hadr_results::{Capacity, Headroom, Held, Report};
 use plotters::style::RGBColor;
 use plotters::style::text_anchor::HPos;
 
@@ -20,7 +21,7 @@ const CURVES: usize = 10;
 /// The colors of the pools that run out, in that order. The others are gray.
 const COLORS: [RGBColor; 5] = [VIOLET, BLUE, PURPLE, OCHER, SKY];
 /// The most pixels for the labels at the end of the curves.
-const LABELS: f64 = 400.0;
+const LABELS: f64 = 330.0;
 
 /// Pools with equal figures share a curve.
 struct Curve<'a> {
@@ -51,24 +52,26 @@ impl Chart<'_> {
         let result = self.report.capacity.as_ref().ok_or("this chart needs a result of `hadr capacity`")?;
         let all = lines(result);
         let end = result.months();
-        let mut curves = curves(&self.wanted_lines(&all)?, end);
+        let mut curves = curves(self.report, &self.wanted_lines(&all)?, end);
         let hidden = keep_first(&mut curves, CURVES, |_, curve| curve.runs_out.is_none()).len();
-        let mut title = title(result, &curves);
-        let mut others = other_limits(result, &all);
-        let first_crossing = curves.iter().find_map(|curve| curve.runs_out).unwrap_or(end);
-        if self.of.is_none() && others.first().is_some_and(|(month, _)| month.round() <= first_crossing.round()) {
-            let (_, earliest) = others.remove(0);
-            title += &format!("; {}", cut(&earliest, 70));
-        }
-        let mut slide = self.slide(title, "Highest utilization in a covered failure, with today's servers");
+        let mut slide = self.slide(title(result, &curves), "Highest utilization in a failure, with today's servers");
         slide.omit(hidden);
+        let others = other_limits(result, &all);
+        if !others.is_empty() {
+            slide.alert(some_of(others.iter().map(|(_, text)| names::plain(self.report, &cut(text, 70))), 2), OCHER);
+        }
         let missed = self.report.objectives.iter().filter(|objective| objective.verdict == Held::Missed);
         let missed: Vec<String> = missed.map(|objective| format!("“{}”", cut(&objective.name, 40))).collect();
-        slide.notes.extend(others.into_iter().map(|(_, text)| text));
         if !missed.is_empty() {
-            slide.notes.push(format!("even the proposed design misses {}", some_of(missed, 2)));
+            let text = format!("even the proposed design misses {}", some_of(missed, 2));
+            slide.alert(text, palette::of_verdict(Some(Held::Missed)));
         }
-        slide.render(self.format, |area| draw(area, &curves, end))
+        let draft = first_brief(curves.len(), &|shown| {
+            let mut slide = slide.clone();
+            slide.omit(curves.len() - shown);
+            slide.draft(|area, body| draw(area, body, &curves[..shown], end))
+        });
+        draft?.picture(self.format)
     }
 
     /// The lines that have a curve, narrowed to the pool that `of` names, if any. Never empty.
@@ -92,18 +95,17 @@ fn title(result: &Capacity, curves: &[Curve]) -> String {
     let years = plural(result.years as usize, "year");
     let outcome = match (curves.iter().find_map(|curve| Some((curve, curve.runs_out?))), curves) {
         (Some((curve, month)), _) => {
-            let when =
-                if month > 0.0 { format!("is reached in month {}", months(month)) } else { "is reached today".into() };
-            format!("the {} limit of {} {when}", Share(curve.headroom.limit), cut(&curve.names, 50))
+            let when = if month > 0.0 { format!("in month {}", months(month)) } else { "today".into() };
+            format!("the load of {} reaches {} {when}", cut(&curve.names, 40), Share(curve.headroom.limit))
         }
-        (None, [only]) => format!("the limit of {} is not reached in {years}", cut(&only.names, 50)),
+        (None, [only]) => format!("the limit of {} is not reached in {years}", cut(&only.names, 30)),
         (None, _) => format!("none of these pools reaches its limit in {years}"),
     };
     format!("At {} growth a year, {outcome}", growth(result))
 }
 
 /// `end` is the last month.
-fn draw(area: &Area, curves: &[Curve], end: f64) -> Drawn {
+fn draw(area: &Area, body: Frame, curves: &[Curve], end: f64) -> Drawn {
     let mut limits: Vec<f64> = curves.iter().map(|curve| curve.headroom.limit).collect();
     limits.shared_sort_by(f64::total_cmp);
     limits.dedup();
@@ -111,15 +113,15 @@ fn draw(area: &Area, curves: &[Curve], end: f64) -> Drawn {
     let values = curves.iter().flat_map(|curve| &curve.headroom.curve).map(|(_, value)| *value);
     let top = 1.08 * values.fold(highest_limit.max(0.01), f64::max);
     let x = month_scale(end);
-    let width_of = |curve: &Curve| curve.letters().width(&curve.names) + curve.letters().width(&curve.figures);
+    let width_of = |curve: &Curve| curve.letters().width(&curve.names).max(TEXT.width(&curve.figures));
     let labels = (curves.iter().map(width_of).fold(0.0, f64::max) + 20.0).min(LABELS);
     let frame = Frame {
-        left: BODY.left + 90,
-        top: BODY.top + 10,
-        right: BODY.right - labels as i32,
-        bottom: BODY.bottom - axis_height(&x),
+        left: body.left + 90,
+        top: body.top + 10,
+        right: body.right - labels as i32,
+        bottom: body.bottom - axis_height(&x),
     };
-    let mut plot = Plot::new(area, frame, x, Scale::linear("Utilization", 0.0..top, percent), TEXT)?;
+    let mut plot = Plot::new(area, frame, x, Scale::linear("Utilization", 0.0..top, percent))?;
     plot.bar([(0.0, highest_limit), (end, top)], SHADE)?;
     for &limit in &limits {
         plot.dashed((0.0, limit), (end, limit))?;
@@ -174,14 +176,14 @@ fn label_ends(area: &Area, plot: &Plot, frame: Frame, curves: &[Curve]) -> Drawn
     for (index, height) in spread(heights, frame) {
         let curve = &curves[index];
         let letters = curve.letters();
-        let room = (LABELS - 16.0 - letters.width(&curve.figures)).max(60.0);
-        let text = letters.name(&curve.names, room) + &curve.figures;
-        write(area, &letters.fit(&text, LABELS - 10.0), (frame.right + 10, height), HPos::Left, letters)?;
+        let x = frame.right + 10;
+        write(area, &letters.name(&curve.names, LABELS - 10.0), (x, height - LINE / 2), HPos::Left, letters)?;
+        write(area, &TEXT.fit(&curve.figures, LABELS - 10.0), (x, height + LINE / 2), HPos::Left, TEXT)?;
     }
     Ok(())
 }
 
-fn curves<'a>(lines: &[&Line<'a>], end: f64) -> Vec<Curve<'a>> {
+fn curves<'a>(report: &Report, lines: &[&Line<'a>], end: f64) -> Vec<Curve<'a>> {
     let mut all: Vec<Curve> = Vec::new();
     for line in lines {
         let Some(headroom) = &line.pool.headroom else { continue };
@@ -193,7 +195,8 @@ fn curves<'a>(lines: &[&Line<'a>], end: f64) -> Vec<Curve<'a>> {
             Some(_) => format!(": keep {}{each}", change(today, today)),
             None => String::new(),
         };
-        let figures = format!(" {}{advice}", percent(headroom.curve[headroom.curve.len() - 1].1));
+        let figures = format!("{}{advice}", percent(headroom.curve[headroom.curve.len() - 1].1));
+        let name = one_line(&names::plain(report, &report.titled(line.name)));
         let is_same = |other: &&mut Curve| {
             let mut points = other.headroom.curve.iter().zip(&headroom.curve);
             other.figures == figures
@@ -201,12 +204,12 @@ fn curves<'a>(lines: &[&Line<'a>], end: f64) -> Vec<Curve<'a>> {
                 && points.all(|(a, b)| (a.1 - b.1).abs() < 1e-4)
         };
         if let Some(same) = all.iter_mut().find(is_same) {
-            same.names += &format!(", {}", one_line(line.name));
+            same.names += &format!(", {name}");
             continue;
         }
         let runs_out = headroom.month.filter(|month| *month < end);
         let color = if runs_out.is_some() { COLORS[all.len() % COLORS.len()] } else { SLATE };
-        all.push(Curve { names: one_line(line.name), figures, headroom, runs_out, color });
+        all.push(Curve { names: name, figures, headroom, runs_out, color });
     }
     all
 }
@@ -229,18 +232,19 @@ fn other_limits(result: &Capacity, lines: &[Line]) -> Vec<(f64, String)> {
     limits
 }
 
-/// The (index, height) of labels near the wanted heights, a line apart and within the frame.
+/// The (index, height) of labels near the wanted heights, two lines apart and within the frame.
 fn spread(wanted: Vec<i32>, frame: Frame) -> Vec<(usize, i32)> {
     let mut all: Vec<(usize, i32)> = wanted.into_iter().enumerate().collect();
     all.shared_sort_by_key(|(_, height)| *height);
+    let pitch = 2 * LINE + 2;
     let mut above = frame.top - LINE;
-    let mut below = frame.bottom + LINE / 2;
+    let mut below = frame.bottom + LINE;
     for (_, height) in &mut all {
-        above = (*height).max(above + LINE);
+        above = (*height).max(above + pitch);
         *height = above;
     }
     for (_, height) in all.iter_mut().rev() {
-        below = (*height).min(below - LINE);
+        below = (*height).min(below - pitch);
         *height = below;
     }
     all

@@ -1,19 +1,19 @@
 //! The compared designs as charts show them, whether or not the result has scorecards.
 
-use super::palette::{self, SLATE};
-use super::rows::Cell;
+use super::names;
+use super::palette::{self, OCHER, SLATE};
 use super::scale::Scale;
+use super::slide::Label;
 use crate::designs::{boundary, recommendation, scorecards};
 use crate::failure::effects::judged::is_rough;
-use crate::format::table::Ink;
 use crate::format::terms;
-use crate::objective::commit_delay;
 use crate::objective::objectives::rough_mark;
 use crate::objective::reason_lines;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_core::phrase::{cut, one_line, plural};
 use hadr_results::comparison::series::{Point, Series};
 use hadr_results::estate::{guests, objective_label};
+use hadr_results::failure::overload::{FULL, height};
 use hadr_results::figure::amount::{beside, percent, yearly};
 use hadr_results::{Comparison, Cost, Figure, Held, LostData, Metric, Report, Scorecard, Statistic, Summary, Verdict};
 use hadr_scenario::without_place;
@@ -78,29 +78,41 @@ impl<'a> Contender<'a> {
         (if scorecards::passes_with_overload(&self.card) { "pass with overload" } else { word }, color)
     }
 
-    /// The legend's entry for the only bar of its row, which must not be green if something else rules the design out.
-    pub fn status_of(&self, series: &Series, point: &Point) -> (&'static str, RGBColor) {
-        let borrowed = against_target(series, point).filter(|_| point.verdict().is_none());
-        let (word, ink) = borrowed.map_or(terms::status(point), terms::verdict);
-        let color = palette::of_ink(ink);
-        if ink == Ink::Good && self.status().1 != color {
-            ("meets this limit, but not all", SLATE)
-        } else {
-            (word, color)
-        }
+    /// What rules it out, apart from the objective that a chart has `drawn`: `misses “headroom” (150%)`, or an overload.
+    pub fn obstacle(&self, report: &Report, drawn: Option<&Verdict>) -> Option<Label> {
+        let mut unmet =
+            Vec::from_iter(self.card.unmet().filter(|one| drawn.is_none_or(|drawn| drawn.name != one.name)));
+        unmet.shared_sort_by_key(|objective| objective.verdict.rank());
+        let Some(first) = unmet.first() else {
+            return self.card.unjudged_overload().and_then(|_| self.overload(report));
+        };
+        let verb = match first.verdict {
+            Held::Missed => "misses",
+            Held::Undecided => "may miss",
+            Held::Untested | Held::Met => "not tested for",
+        };
+        let rest = match unmet.iter().filter(|other| other.verdict == first.verdict).count() {
+            1 => self.unmet_figure(&first.name).map(|figure| format!(" ({figure})")).unwrap_or_default(),
+            several => format!(" and {} more", several - 1),
+        };
+        let text = format!("{verb} “{}”{rest}", cut(self.card.standing.label(first), 30));
+        Some(Label { text, color: palette::of_verdict(Some(first.verdict)) })
     }
 
-    /// `FAIL: headroom (150%) and 1 more`, or a pass with the overload that rules it out.
-    pub fn verdict_cell(&self) -> Cell {
-        let (word, color) = self.status();
-        let mut obstacles = Vec::new();
-        for name in scorecards::obstacles(&self.card) {
-            let figure = self.unmet_figure(&name).map(|figure| format!(" ({figure})"));
-            let label = self.card.standing.labels.get(&name).unwrap_or(&name);
-            obstacles.push(format!("{label}{}", figure.unwrap_or_default()));
-        }
-        let text = scorecards::status_text(word, &some_of(obstacles, 1), &self.card);
-        Cell { text, color, bold: self.is_cheapest() }
+    /// `overloads the web servers (150%)`. Work that only waits in a backlog is no overload.
+    pub fn overload(&self, report: &Report) -> Option<Label> {
+        let highest = self.card.standing.highest_overload.as_ref().map(|highest| (&highest.pool, highest.utilization));
+        let (pool, utilization) = highest.or(self.card.unjudged_overload().map(|peak| (&peak.of, peak.value)))?;
+        let text = format!("overloads {} ({})", names::pool(report, pool).bare, height(utilization));
+        (utilization > FULL).then_some(Label { text, color: OCHER })
+    }
+
+    /// What stands below its name, beside the bar of the objective `drawn`.
+    pub fn details(&self, report: &Report, drawn: Option<&Verdict>) -> Vec<Label> {
+        let cost = self.cost().map(|cost| Label::plain(format!("{cost} a year")));
+        let shows_load = drawn.is_some_and(|objective| objective.metric == Metric::Utilization);
+        let problem = self.obstacle(report, drawn).or_else(|| self.overload(report).filter(|_| !shows_load));
+        cost.into_iter().chain(problem).collect()
     }
 
     /// The result of an objective that it does not meet.
@@ -110,7 +122,7 @@ impl<'a> Contender<'a> {
         Some(format!("{}{amount}", rough_mark(objective)))
     }
 
-    /// Whether the figure in its `verdict_cell` has a `~`.
+    /// Whether the figure in its `obstacle` has a `~`.
     pub fn has_rough_obstacle(&self) -> bool {
         self.card.unmet().find(|objective| Some(objective.verdict) == self.verdict).is_some_and(is_rough)
     }
@@ -168,29 +180,9 @@ pub(super) fn with_label(report: &Report, series: &Series) -> Series {
     series
 }
 
-/// By design: whether its verdict in a series has conditions.
-pub(super) fn conditional(designs: &[Contender], series: &Series) -> Vec<bool> {
-    let mut marks = Vec::new();
-    for (design, point) in designs.iter().zip(&series.points) {
-        let objective = point.as_ref().and_then(|point| point.objective.as_ref());
-        marks.push(objective.is_some_and(|objective| design.card.standing.conditional.contains(&objective.name)));
-    }
-    marks
-}
-
 /// The figure of a design, with a `~` if it is rough.
 pub(super) fn marked(series: &Series, point: &Point) -> String {
     format!("{}{}", scorecards::mark(series, point), terms::point(point))
-}
-
-/// The `marked` figure of each design.
-pub(super) fn figures(series: &Series) -> impl Iterator<Item = String> {
-    series.points.iter().map(|point| point.as_ref().map(|point| marked(series, point)).unwrap_or_default())
-}
-
-/// The cells of the column that follows the cost.
-pub(super) fn commit_delays(designs: &[Contender]) -> Vec<String> {
-    commit_delay::cells(designs.iter().map(|design| &design.card))
 }
 
 pub(super) fn cards<'d>(designs: &'d [Contender]) -> Vec<&'d Scorecard> {
@@ -283,7 +275,7 @@ fn subject(series: &Series) -> String {
 }
 
 /// `, 95th percentile` for times that random trials judge, and otherwise nothing.
-pub(super) fn percentile(series: &Series) -> String {
+fn percentile(series: &Series) -> String {
     match series.known().find_map(|point| reason_lines::percentile_of(point.figure.id.measure.statistic)) {
         Some(percentile) if series.measure.metric != Metric::Utilization => format!(", {percentile}"),
         _ => String::new(),
@@ -323,16 +315,11 @@ pub(super) fn shared_objective(series: &Series) -> Option<&Verdict> {
     series.known().all(|point| point.limit().is_none_or(|limit| limit == first.limit)).then_some(first)
 }
 
-/// `1 of 4 designs, and inconclusive for 2`: those that meet the objective of a series.
+/// `1 of 4 designs`: those that meet the objective of a series.
 pub(super) fn passing(series: &Series) -> String {
     let verdicts = Vec::from_iter(series.known().filter_map(|point| against_target(series, point)));
-    let count = |held| verdicts.iter().filter(|verdict| **verdict == held).count();
-    let which = if verdicts.len() < series.points.len() { " with such a target" } else { "" };
-    let met = format!("{} of {}{which}", count(Held::Met), plural(verdicts.len(), "design"));
-    match count(Held::Undecided) {
-        0 => met,
-        open => format!("{met}, and inconclusive for {open}"),
-    }
+    let met = verdicts.iter().filter(|verdict| **verdict == Held::Met).count();
+    format!("{met} of {}", plural(verdicts.len(), "design"))
 }
 
 /// `Recovery time ranges from 26 s to 14 h`.
@@ -352,7 +339,7 @@ pub(super) fn range_of(series: &Series) -> String {
 
 /// The colors of the verdicts that occur.
 pub(super) fn legend<'w>(statuses: impl Iterator<Item = (&'w str, RGBColor)>) -> Vec<(RGBColor, String)> {
-    let mut statuses: Vec<_> = statuses.filter(|(word, _)| !word.is_empty()).collect();
+    let mut statuses: Vec<_> = statuses.filter(|(_, color)| *color != SLATE).collect();
     statuses.shared_sort_by_key(|(word, color)| (color.0, *word));
     statuses.dedup();
     let entry = |same: &[(&str, RGBColor)]| {

@@ -1,32 +1,23 @@
 //! What each design costs, as a stacked bar beside its verdict.
 
-use super::contender::{Contender, caption, cards, commit_delays, figures, headline, per_place};
-use super::letters::{INK, Letters};
-use super::palette::{AMBER, BLUE, PURPLE, SKY};
+use super::contender::{Contender, cards, headline, marked, per_place};
+use super::palette::{self, AMBER, BLUE, PURPLE, SKY};
 use super::request::Chart;
-use super::rows::{RANKED, Rows, positions};
-use super::scale::Scale;
-use super::slide::{Area, Drawn, NOTE, write};
+use super::rows::{Bar, Part, RANKED, Row, Rows, Unit};
+use super::slide::Label;
 use crate::designs::recommendation::{tradeoff, unpriced};
 use crate::designs::scorecards::{self, SMALL_SAMPLE, mark_meaning};
+use crate::format::terms;
+use crate::objective::commit_delay;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, plural};
 use hadr_results::comparison::series::Series;
 use hadr_results::figure::amount::count;
-use hadr_results::{Cost, Evaluation, Report, Scorecard, Verdict};
-use plotters::style::text_anchor::HPos;
-use plotters::style::{RGBColor, WHITE};
+use hadr_results::{Cost, Evaluation, Held, Report, Scorecard, Verdict};
+use plotters::style::RGBColor;
 
 /// If not all designs fit, so many rows are for those that cost more than the best.
 const DEARER: usize = 3;
-
-/// A segment of a bar.
-struct Part {
-    name: &'static str,
-    color: RGBColor,
-    amount: f64,
-    text: String,
-}
 
 impl Chart<'_> {
     /// The designs by increasing annual cost, or by their number of servers if there are no prices.
@@ -57,57 +48,59 @@ impl Chart<'_> {
         let is_priced = currency.is_some();
         let is_judged = all.iter().any(|design| design.is_best) || all.iter().all(|design| design.verdict.is_some());
         let title = if is_judged { headline(all, &[], |design| design.title.clone()) } else { lowest(all, is_priced) };
-        let title = if is_priced { title } else { format!("No prices to compare. {title}") };
-        let quantity = if is_priced { "Cost per year" } else { "Servers" };
-        let about = tradeoff(self.report).unwrap_or(format!("{quantity} of {}", plural(all.len() + skipped, "design")));
-        let mut slide = self.slide(title, &about);
+        let about = if is_priced { "Cost per year" } else { "Servers of each design; there are no prices to compare" };
+        let mut slide = self.slide(title, about);
         slide.omit_title(all.first().map_or("", |first| &first.title));
         slide.omit(all.len() - shown.len());
+        slide.notes.extend(unpriced(cards(shown).into_iter()).map(|_| "servers without a price count as free".into()));
         slide.notes.extend(per_place(self.report, all));
         if skipped > 0 {
-            slide.notes.push(format!("not simulated: {}", count(skipped as f64)));
+            slide.notes.push(format!("{} not simulated", count(skipped as f64)));
         }
-
         let has_estimate = |design: &Contender| scorecards::cost(&design.card).and_then(Cost::expected).is_some();
         let has_estimates = is_priced && all.iter().any(has_estimate);
         if has_estimates || all.iter().any(|design| design.card.objectives.iter().any(Verdict::is_annual)) {
             slide.explain_rates(self.report);
         }
-        let is_bound = |design: &Contender| has_estimates && !has_estimate(design);
-        if shown.iter().any(is_bound) {
-            slide.notes.push("≥ infrastructure only".into());
-        }
-        let total = |design: &Contender| match design.cost() {
-            Some(cost) if is_bound(design) => format!("≥ {cost}"),
-            Some(cost) if is_priced => cost,
-            _ => design.card.inventory.as_ref().map(|inventory| count(inventory.servers.into())).unwrap_or_default(),
-        };
-        let mut table = Rows::new(shown.iter().map(|design| design.title.clone()))
-            .highlight(shown.iter().position(|design| design.is_best))
-            .column(quantity, shown.iter().map(total))
-            .column("Commit\ndelay", commit_delays(shown));
+        slide.notes.extend(tradeoff(self.report));
         // Without verdicts, a figure says what the money buys.
         let series = if self.of.is_some() || !is_judged { self.figure_beside(all, shown)? } else { None };
-        if let Some(series) = &series {
-            let heading = if series.is_weighted() { "Availability".into() } else { caption(series) };
-            table = table.column(&NOTE.lines(&heading, 170.0, 2).join("\n"), figures(series));
-        }
-        let table = table.column("All objectives", shown.iter().map(Contender::verdict_cell));
         let of_verdicts = shown.iter().any(Contender::has_rough_obstacle).then_some(SMALL_SAMPLE);
-        slide.notes.extend(mark_meaning(&series).or(of_verdicts).map(String::from));
-        slide.notes.extend(unpriced(cards(shown).into_iter()).map(|_| "servers without a price count as free".into()));
+        slide.cautions.extend(mark_meaning(&series).or(of_verdicts).map(String::from));
 
-        let bars: Vec<Vec<Part>> = shown.iter().map(|design| parts(design, is_priced)).collect();
-        for part in bars.iter().flatten() {
-            if slide.legend.iter().all(|(color, _)| *color != part.color) {
-                slide.legend.push((part.color, part.name.into()));
+        let delays = commit_delay::cells(shown.iter().map(|design| &design.card));
+        let mut rows = Vec::new();
+        for (position, (design, delay)) in shown.iter().zip(delays).enumerate() {
+            let mut bar = Bar::default();
+            for (name, part) in parts(design, is_priced) {
+                if has_estimates && slide.legend.iter().all(|(color, _)| *color != part.color) {
+                    slide.legend.push((part.color, name.into()));
+                }
+                bar.parts.push(part);
             }
+            bar.value = match design.cost().filter(|_| is_priced) {
+                Some(cost) if has_estimates && !has_estimate(design) => format!("at least {cost}"),
+                Some(cost) => cost,
+                None => plural(size(design, false) as usize, "server"),
+            };
+            if let Some(Label { text, color }) = design.obstacle(self.report, None) {
+                (bar.verdict, bar.color) = (text, Some(color));
+            } else if design.verdict == Some(Held::Met) {
+                bar.verdict = format!("{} all", slide.verb(Held::Met, !design.card.standing.conditional.is_empty()));
+                bar.color = Some(palette::of_verdict(design.verdict));
+            }
+            let mut row = Row { is_bold: design.is_best, ..Row::new(design.title.clone(), bar) };
+            if !delay.is_empty() {
+                row.details.push(Label::plain(format!("commit delay {delay}")));
+            }
+            if let Some(series) = &series
+                && let Some(point) = &series.points[position]
+            {
+                row.details.push(Label::plain(format!("{}: {}", name_of(series), marked(series, point))));
+            }
+            rows.push(row);
         }
-        let end = 1.03 * bars.iter().map(|parts| parts.iter().map(|part| part.amount).sum()).fold(1.0, f64::max);
-        let label = |amount| currency.map_or_else(|| count(amount), |cost| cost.format(amount));
-        let mut scale = Scale::linear(quantity, 0.0..end, label);
-        scale.ticks.retain(|(value, _)| (value - value.round()).abs() < 1e-6);
-        slide.render(self.format, |area| draw(area, &table, scale, &bars))
+        Rows::new(rows, currency.map_or(Unit::Count, Unit::Money)).render(&slide, self.format)
     }
 
     /// `of` may name a figure that only designs without a row have.
@@ -180,37 +173,33 @@ fn lowest(all: &[Contender], is_priced: bool) -> String {
     }
 }
 
-fn parts(design: &Contender, is_priced: bool) -> Vec<Part> {
-    let Some(cost) = scorecards::cost(&design.card).filter(|_| is_priced) else {
-        return vec![Part { name: "servers", color: BLUE, amount: size(design, false), text: String::new() }];
-    };
-    let amount = cost.infrastructure;
-    let mut parts = vec![Part { name: "infrastructure", color: BLUE, amount, text: cost.format(amount) }];
-    // In the order of `expected_texts`.
-    let expected = [(cost.downtime, AMBER), (cost.data_loss, PURPLE), (cost.credits, SKY)];
-    let colors = expected.into_iter().filter_map(|(amount, color)| amount.and(Some(color)));
-    for ((amount, color), (name, text)) in cost.rounded_parts().zip(colors).zip(cost.expected_texts()) {
-        parts.push(Part { name, color, amount, text });
+/// What a figure below the name of a design is called.
+fn name_of(series: &Series) -> String {
+    match series.measure.row_feature() {
+        _ if !series.measure.is_annual() => terms::series(series),
+        _ if series.is_weighted() => "availability".into(),
+        Some(feature) => format!("{} downtime", terms::feature(feature)),
+        None => "downtime".into(),
     }
-    parts.retain(|part| part.amount > 0.0);
-    parts
 }
 
-/// A segment has its amount if there is room, unless that is the total.
-fn draw(area: &Area, table: &Rows, scale: Scale, bars: &[Vec<Part>]) -> Drawn {
-    let mut plot = table.plot(area, scale)?;
-    for (row, parts) in positions(bars) {
-        let mut from = 0.0;
-        for part in parts {
-            let ends = [from, from + part.amount];
-            plot.row_bar(ends, row, part.color)?;
-            let [(left, y), (right, _)] = ends.map(|x| plot.pixel((x, row)));
-            let letters = Letters { color: if part.color == BLUE { WHITE } else { INK }, ..NOTE };
-            if parts.len() > 1 && bars.len() <= RANKED && letters.width(&part.text) + 6.0 <= f64::from(right - left) {
-                write(area, &part.text, ((left + right) / 2, y), HPos::Center, letters)?;
-            }
-            from += part.amount;
-        }
+/// The segments of a bar, with their names. Each has its amount, unless that is the total.
+fn parts(design: &Contender, is_priced: bool) -> Vec<(&'static str, Part)> {
+    let Some(cost) = scorecards::cost(&design.card).filter(|_| is_priced) else {
+        return vec![("servers", Part::new(0.0, size(design, false), BLUE))];
+    };
+    let mut parts = vec![("infrastructure", Part::new(0.0, cost.infrastructure, BLUE))];
+    // In the order of `expected_texts`.
+    let expected = [(cost.downtime, AMBER), (cost.data_loss, PURPLE), (cost.credits, SKY)];
+    let colors: Vec<RGBColor> = expected.into_iter().filter_map(|(amount, color)| amount.and(Some(color))).collect();
+    let mut from = cost.infrastructure;
+    for ((amount, color), (name, label)) in cost.rounded_parts().zip(colors).zip(cost.expected_texts()) {
+        parts.push((name, Part { from, to: from + amount, color, label }));
+        from += amount;
     }
-    Ok(())
+    if from > cost.infrastructure {
+        parts[0].1.label = cost.format(cost.infrastructure);
+    }
+    parts.retain(|(_, part)| part.to > part.from);
+    parts
 }

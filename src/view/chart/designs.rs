@@ -1,31 +1,21 @@
 //! Designs side by side with their verdicts: what each costs, or else the figure that decides between them.
 
-use super::contender::{
-    Contender, ONE_DESIGN, caption, cards, commit_delays, figures, headline, legend, per_place, range_of, shortlist,
-    with_label,
-};
+use super::bars;
+use super::contender::{Contender, ONE_DESIGN, caption, cards, headline, per_place, range_of, shortlist, with_label};
 use super::cost::shared_currency;
 use super::palette::BLUE;
 use super::request::Chart;
-use super::rows::{self, Rows, positions};
-use super::scale::Scale;
-use super::slide::{BODY, Slide};
-use super::{bars, panels};
+use super::rows::{self, Bar, Row, Rows, Unit};
+use super::slide::Slide;
 use crate::designs::recommendation::tradeoff;
-use crate::designs::scorecards::{SMALL_SAMPLE, mark_meaning};
 use crate::outline::sensitivity_of;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{cut, some_of};
+use hadr_core::phrase::some_of;
 use hadr_results::Metric;
 use hadr_results::comparison::series::Series;
-use hadr_results::estate::objective_label;
-use hadr_results::figure::amount::count;
 
-/// The most designs for which the HTML report has several panels.
-const FEW: usize = 8;
 /// The least factor by which an input must change a figure to get a row.
 const VISIBLE: f64 = 1.05;
-const ABOUT: &str = "The figures that objectives judge, or else the highest typical ones";
 
 impl Chart<'_> {
     /// One bar for each compared design: its cost, or without prices or with `of`, one of its figures.
@@ -39,22 +29,14 @@ impl Chart<'_> {
         if self.of.is_none() && shared_currency(&all).is_some() {
             return self.cost_bars(&all, &designs, 0);
         }
-        if self.counts_applications(&all) && !self.is_in_report {
+        if self.counts_applications(&all) {
             return self.failing_applications(&all, &designs);
         }
-        let mut series = self.deciding_series(&designs)?;
-        let hidden = series.split_off(series.len().min(panels::MOST));
-        if self.is_in_report && designs.len() <= FEW && !series.is_empty() {
-            let mut slide = self.slide(range_of(&series[0]), ABOUT);
-            slide.omit_title(&designs[0].title);
-            panels::explain(&mut slide, &designs, &series);
-            slide.omit_panels(&hidden);
-            slide.explain_marks(&series);
-            return slide.render(self.format, |area| panels::draw(area, BODY, &designs, &series, self.report));
-        }
+        let series = self.deciding_series(&designs)?;
         let Some(first) = series.first() else { return self.cost_bars(&all, &designs, 0) };
-        let about = tradeoff(self.report).unwrap_or_else(|| caption(&with_label(self.report, first)));
+        let about = caption(&with_label(self.report, first));
         let mut slide = self.slide(headline(&all, &series, |design| design.title.clone()), &about);
+        slide.notes.extend(tradeoff(self.report));
         slide.omit(all.len() - designs.len());
         self.figure_bars(slide, &designs, first)
     }
@@ -75,23 +57,21 @@ impl Chart<'_> {
         let title = match number(&worst) {
             _ if all.iter().any(|design| design.is_best) => headline(all, &[], |design| design.title.clone()),
             most if most == number(&best) => format!("{lead} in every design"),
-            most => format!("{lead} with {}, and {most} with {}", best.title, worst.title),
+            most => format!("{lead} with {}, against up to {most}", best.title),
         };
         let mut slide = self.slide(title, "Applications that are late, lose too much data, or are at risk of either");
         slide.omit(all.len() - shown.len());
-        let further = |design: &Contender| {
-            let names = failing(design).iter().filter(|name| !failing(best).contains(name));
-            some_of(names.map(|name| self.report.title_of(name)), 2)
-        };
-        let table = Rows::new(shown.iter().map(|design| design.title.clone()))
-            .column("Miss a\ntarget", shown.iter().map(|design| number(&design).to_string()))
-            .column("Beyond those of\nthe best design", shown.iter().map(further));
-        let mut scale = Scale::linear("Applications", 0.0..1.05 * number(&worst) as f64, count);
-        scale.ticks.retain(|(value, _)| value.fract() == 0.0);
-        slide.render(self.format, |area| {
-            let mut plot = table.plot(area, scale)?;
-            positions(shown).try_for_each(|(y, design)| plot.row_bar([0.0, number(&design) as f64], y, BLUE))
-        })
+        let mut rows = Vec::new();
+        for design in shown {
+            let mut bar = Bar::new(number(&design) as f64, BLUE, number(&design).to_string());
+            let further = failing(design).iter().filter(|name| !failing(best).contains(name));
+            let further = some_of(further.map(|name| self.report.title_of(name)), 2);
+            if !further.is_empty() {
+                bar.verdict = format!("also {further}");
+            }
+            rows.push(Row { is_bold: design.is_best, ..Row::new(design.title.clone(), bar) });
+        }
+        Rows::new(rows, Unit::Count).render(&slide, self.format)
     }
 
     /// The most relevant first.
@@ -130,34 +110,7 @@ impl Chart<'_> {
             slide.explain_rates(self.report);
         }
         slide.notes.extend(per_place(self.report, designs));
-        let mut bars = bars::of_series(self.report, series);
-        let drawn = designs.iter().zip(&series.points).filter_map(|(design, point)| Some((design, point.as_ref()?)));
-        let statuses: Vec<_> = drawn.map(|(design, point)| design.status_of(series, point)).collect();
-        for (bar, (_, color)) in bars.iter_mut().zip(&statuses) {
-            bar.color = *color;
-        }
-        slide.legend = legend(statuses.into_iter());
-        slide.notes.extend(
-            series
-                .objective()
-                .map(|objective| format!("Bars are for “{}” alone", cut(&objective_label(self.report, objective), 60))),
-        );
-        let of_verdicts = designs.iter().any(Contender::has_rough_obstacle).then_some(SMALL_SAMPLE);
-        slide.notes.extend(mark_meaning([series]).or(of_verdicts).map(String::from));
-        let is_any_judged = designs.iter().any(|design| design.verdict.is_some());
-        let verdict = |design: &Contender| match design.verdict {
-            None if is_any_judged => "states none".to_owned().into(),
-            _ => design.verdict_cell(),
-        };
-        let size = if shared_currency(designs).is_some() { "Cost\nper year" } else { "Size" };
-        let table = Rows::new(designs.iter().map(|design| design.title.clone()))
-            .highlight(designs.iter().position(|design| design.is_best))
-            .column(if series.is_weighted() { "Availability" } else { "Result" }, figures(series))
-            .column(size, designs.iter().map(|design| design.size().unwrap_or_default()))
-            .column("Commit\ndelay", commit_delays(designs))
-            .column("All objectives", designs.iter().map(verdict));
-        let scale = bars::scale(series, &caption(&with_label(self.report, series)), bars::end(&bars));
-        slide.render(self.format, |area| bars::draw(&mut table.plot(area, scale)?, &bars))
+        bars::of_series(self.report, designs, series, &mut slide).render(&slide, self.format)
     }
 }
 

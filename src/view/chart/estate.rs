@@ -1,8 +1,19 @@
-//! The words of the charts that have one row or tile for each application.
+//! The counts, words and colors of the charts that have one row or tile for each application.
 
+use super::objectives::Gauge;
+use super::palette::{self, AMBER};
+use super::request::Chart;
+use super::slide::Slide;
 use crate::failure::alike::together;
+use crate::format::table::Ink;
+use crate::format::terms::capitalized;
+use crate::objective::applications::status;
+use crate::objective::summary::share_of;
+use hadr_core::phrase::plural;
 use hadr_core::spelling::same_name;
-use hadr_results::estate::{Application, State};
+use hadr_results::estate::{Application, Headline, Reservation, State, TargetResult};
+use hadr_results::{Held, Report};
+use plotters::style::RGBColor;
 
 /// The result and the target that give an application its verdict: `5 h, RTO 4 h` or `loses 24 h, RPO 4 h`.
 pub(super) fn deciding_figure(application: &Application) -> String {
@@ -18,11 +29,6 @@ pub(super) fn deciding_figure(application: &Application) -> String {
     }
 }
 
-/// Whether it is late only with guesses or a queue.
-pub(super) fn is_at_risk(application: &Application) -> bool {
-    application.is_late() && application.rto.as_ref().is_some_and(|rto| rto.state != State::Red)
-}
-
 /// As arguments name it.
 pub(super) fn tier_name(tier: Option<u32>) -> String {
     tier.map_or("no tier".into(), |tier| format!("tier {tier}"))
@@ -36,9 +42,157 @@ pub(super) fn tier_title(all: &[Application], tier: Option<u32>) -> String {
     majority.map_or_else(|| tier_name(tier), |same| same[0].clone())
 }
 
-/// The later of the two most urgent tiers, whose late applications a slide must name.
-pub(super) fn last_urgent_tier(all: &[Application]) -> Option<u32> {
-    let tiers = || all.iter().filter_map(|one| one.tier);
-    let first = tiers().min()?;
-    tiers().filter(|tier| *tier > first).min().or(Some(first))
+/// The counts that all slides of an estate state. They are those of its headline.
+pub(super) struct Misses {
+    /// The applications that are late, lose too much data, or both.
+    pub certain: usize,
+    late: usize,
+    losing: usize,
+    /// Those that miss a target only on unconfirmed values.
+    at_risk: usize,
 }
+
+impl Misses {
+    pub fn of(all: &[Application]) -> Self {
+        let count = |is_meant: fn(&Application) -> bool| all.iter().filter(|one| is_meant(one)).count();
+        Self {
+            certain: count(|one| one.counts_as_late() || one.counts_as_losing()),
+            late: count(Application::counts_as_late),
+            losing: count(Application::counts_as_losing),
+            at_risk: count(Application::is_at_risk),
+        }
+    }
+
+    /// `9 of 34 applications miss their targets`.
+    pub fn text(&self, all: usize) -> String {
+        let verb = if self.certain == 1 { "misses its targets" } else { "miss their targets" };
+        format!("{} of {} {verb}", self.certain, plural(all, "application"))
+    }
+
+    /// `6 late, 4 losing too much data, 2 more at risk`. None without any.
+    pub fn detail(&self) -> Option<String> {
+        let more = if self.certain > 0 { "more at risk" } else { "at risk" };
+        let counts = [(self.late, "late"), (self.losing, "losing data"), (self.at_risk, more)];
+        let texts = counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, state)| format!("{count} {state}"));
+        texts.reduce(|all, next| all + ", " + &next)
+    }
+}
+
+impl Chart<'_> {
+    /// A slide whose title has one count of these applications. `occasion` may be empty.
+    pub(super) fn estate_slide(&self, occasion: &str, all: &[Application], about: &str) -> Slide {
+        let misses = Misses::of(all);
+        let of_all = |count: usize, [one, several]: [&str; 2]| {
+            format!("{count} of {} {}", plural(all.len(), "application"), if count == 1 { one } else { several })
+        };
+        let count = if misses.certain > 0 {
+            misses.text(all.len())
+        } else if misses.at_risk > 0 {
+            of_all(misses.at_risk, ["may miss its targets", "may miss their targets"])
+        } else {
+            let passing = all.iter().filter(|one| one.state == State::Green).count();
+            of_all(passing, ["is shown to meet its targets", "are shown to meet their targets"])
+        };
+        let title = if occasion.is_empty() { count } else { format!("{}, {count}", capitalized(occasion)) };
+        let mut slide = self.slide(title, about);
+        slide.subtitle.extend(misses.detail());
+        slide
+    }
+}
+
+/// The objectives that name no application.
+pub(super) fn alert_others(headline: &Headline, slide: &mut Slide) {
+    if headline.other_missed > 0 {
+        let text = format!("also missed: {}", plural(headline.other_missed, "other objective"));
+        slide.alert(text, palette::of_ink(Ink::Bad));
+    }
+}
+
+/// The color of a mark. That of a text is darker for amber.
+pub(super) fn fill(state: State) -> RGBColor {
+    if state == State::Amber { AMBER } else { color(state) }
+}
+
+pub(super) fn color(state: State) -> RGBColor {
+    palette::of_ink(match state {
+        State::Red => Ink::Bad,
+        State::Amber => Ink::Doubtful,
+        State::Green => Ink::Good,
+        State::Grey => Ink::Faint,
+    })
+}
+
+/// The verdict under which a slide names an application that has no row. An amber miss is no certain one.
+pub(super) fn concern(application: &Application) -> Option<Held> {
+    match application.verdict {
+        Some(Held::Missed) if application.is_at_risk() => Some(Held::Undecided),
+        Some(Held::Missed) => Some(Held::Missed),
+        _ => None,
+    }
+}
+
+/// `misses`, or the word for a target that is amber or not judged.
+pub(super) fn verb(target: &TargetResult) -> &'static str {
+    match (target.verdict, &target.reservation) {
+        (Held::Missed, None | Some(Reservation::Queue { .. })) => "misses",
+        (Held::Missed, _) => "may miss",
+        (Held::Met, None) => "meets",
+        (Held::Met | Held::Undecided, _) => "may meet",
+        (Held::Untested, _) => "target",
+    }
+}
+
+/// The recovery time of an application against its RTO, or its loss of data against its RPO.
+pub(super) fn gauge(application: &Application, is_of_loss: bool) -> Gauge {
+    let (target, [limit, result]) = if is_of_loss {
+        (&application.rpo, application.rpo_texts())
+    } else {
+        (&application.rto, application.rto_texts())
+    };
+    let Some(target) = target else {
+        return Gauge { used: None, result, verdict: "no target".into(), color: color(State::Grey) };
+    };
+    Gauge {
+        used: target.value.zip(target.limit).map(|(value, limit)| share_of(value, limit)),
+        result: if is_of_loss && target.value.is_some() { format!("loses {result}") } else { result },
+        verdict: format!("{} {limit}", verb(target)),
+        color: color(target.state),
+    }
+}
+
+/// Notes what the words for amber on the tiles of a diagram mean.
+pub(super) fn explain_amber<'a>(applications: impl IntoIterator<Item = &'a Application>, slide: &mut Slide) {
+    for application in applications {
+        let meaning = match application.reservation {
+            None | Some(Reservation::Inconclusive) => continue,
+            Some(_) if application.verdict == Some(Held::Missed) => "misses only with guesses or a queue",
+            Some(_) => "passes on a doubt or a guess",
+        };
+        let note = format!("{}: {meaning}", status(application).0);
+        if !slide.notes.contains(&note) {
+            slide.notes.push(note);
+        }
+    }
+}
+
+// SHIM-BEGIN
+pub(super) fn occasion(report: &Report, _: &[Application]) -> String {
+    report.schedules.first().map(|one| super::names::occasion(report, &one.when)).unwrap_or_default()
+}
+pub(super) trait Shim {
+    fn counts_as_late(&self) -> bool;
+    fn counts_as_losing(&self) -> bool;
+    fn is_at_risk(&self) -> bool;
+}
+impl Shim for Application {
+    fn counts_as_late(&self) -> bool {
+        self.rto.as_ref().is_some_and(|one| verb(one) == "misses")
+    }
+    fn counts_as_losing(&self) -> bool {
+        self.rpo.as_ref().is_some_and(|one| verb(one) == "misses")
+    }
+    fn is_at_risk(&self) -> bool {
+        self.verdict == Some(Held::Missed) && !self.counts_as_late() && !self.counts_as_losing()
+    }
+}
+// SHIM-END

@@ -1,41 +1,90 @@
-//! The shares of years, or of the windows of an agreement, with more than each downtime.
+//! The shares of years with more than each downtime.
 
-use super::conditions::verdict_word;
-use super::letters::INK;
+use super::availability::bars;
+use super::availability::entry::Entry;
 use super::palette::{BLUE, SKY};
 use super::request::Chart;
-use super::rows::{Cell, Rows, positions};
-use super::scale::Scale;
-use super::slide::{Area, Drawn};
-use super::subject::{Downtime, label};
-use crate::format::terms::capitalized;
-use crate::objective::objectives::breaches;
+use super::rows::{self, Bar, Rows, Unit};
+use super::slide::Label;
 use hadr_core::numerals::number;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Share;
-use hadr_results::figure::amount::{availability, percent, time};
-use hadr_results::objective::contract::{Contract, how_many, share_text};
-use hadr_results::{Figure, LIMITS, Metric, Report, Row, Scope, Verdict};
+use hadr_results::figure::amount::{percent, time};
+use hadr_results::objective::contract::share_text;
+use hadr_results::{LIMITS, Metric, Report, Row, Scope, Verdict};
 
-/// Where the axis ends, unless the target is missed more rarely.
+/// The last row is the first with a smaller share, unless the target is missed more rarely.
 const LEAST_SHARE: f64 = 0.001;
 
-/// The share of periods with more than some downtime.
+/// The share of years with more than some downtime.
 #[derive(Clone, Copy)]
 struct Chance {
     /// In seconds.
     downtime: f64,
     share: f64,
     interval: Option<(f64, f64)>,
+    /// Whether the title states it.
+    is_marked: bool,
+}
+
+impl Chart<'_> {
+    /// The periods that miss the agreement which is missed most. Without one, or if `of` names something else, the
+    /// distribution of the annual downtime of the worst user group and feature.
+    pub fn exceedance(&self) -> Result<Vec<u8>, String> {
+        if let Some(contract) = self.worst_contract()
+            && (self.of.is_none() || self.is_of(&contract.objective))
+            && let Some(picture) = self.missed_periods(contract)
+        {
+            return picture;
+        }
+        let report = self.report;
+        // Results converted from 0.1 have a distribution for only some user groups.
+        let mut all = self.annual_entries()?.into_iter().map(|entry| entry.elapsed(report));
+        let entry = all
+            .find(|entry| rows_of(entry, Metric::Exceedance).next().is_some())
+            .ok_or("the result has no complete years: set `study.year.horizon` to a year or more")?;
+        let judged = entry.objective.as_ref().filter(|objective| objective.value == entry.figure.value);
+        let breach = judged.and_then(|objective| Some((objective.limit, yearly_breach(report, objective)?)));
+        let p95 = rows_of(&entry, Metric::P95Downtime).next().map(|row| row.value);
+        let of = entry.figure.id.measure.feature.iter().map(|feature| format!(" of {feature}")).collect::<String>();
+        let (title, mark) = match (breach, p95) {
+            (Some((limit, row)), _) => {
+                let downtime = entry.figure.id.measure.seconds(limit);
+                let mark = Chance { downtime, share: row.value, interval: row.interval, is_marked: true };
+                (format!("Availability{of} misses {} in {} of years", Share(1.0 - limit), mark.text()), Some(mark))
+            }
+            (None, Some(0.0)) => (format!("At least 95% of years have no downtime{of}"), None),
+            (None, Some(p95)) => {
+                // Many years can have exactly that downtime, and then fewer have more.
+                let mark = Chance { downtime: p95, share: 0.05, interval: None, is_marked: true };
+                (format!("In 19 years of 20, the downtime{of} is at most {}", time(p95)), Some(mark))
+            }
+            (None, None) => (format!("The mean downtime{of} is {} a year", entry.time(entry.figure.value)), None),
+        };
+        let mut slide = self.annual_slide(
+            title,
+            &format!("Share of years with more than each downtime{}", self.whose(&entry)),
+            &entry.figure,
+        );
+        slide.subtitle.push(format!("the mean is {}", entry.time(entry.figure.value)));
+        bars::explain(report, std::slice::from_ref(&entry), &mut slide);
+        let mut rows = Vec::new();
+        for chance in chances(&entry, mark) {
+            let mut row = chance.row();
+            match breach.filter(|_| chance.is_marked) {
+                Some((limit, _)) => row.details.push(Label::plain(format!("misses {}", Share(1.0 - limit)))),
+                None if chance.is_marked => row.bars[0].value.insert_str(0, "at most "),
+                None => {}
+            }
+            rows.push(row);
+        }
+        Rows::new(rows, Unit::Share).render(&slide, self.format)
+    }
 }
 
 impl Chance {
-    fn of(row: &Row, downtime: f64) -> Self {
-        Self { downtime, share: row.value, interval: row.interval }
-    }
-
     /// With its interval, if that spans more than a factor of two.
-    fn text_for_title(&self) -> String {
+    fn text(&self) -> String {
         let text = share_text(self.share, self.interval);
         match self.interval {
             Some((low, high)) if self.share > 0.0 && high > 2.0 * low => {
@@ -44,110 +93,24 @@ impl Chance {
             _ => text,
         }
     }
-}
 
-/// What the chart draws.
-struct Distribution {
-    /// Such as `months`.
-    periods: String,
-    /// At round downtimes.
-    thresholds: Vec<Chance>,
-    mark: Option<Mark>,
-}
-
-/// The row that the title states: the chance of missing the target, or else the 95th percentile.
-struct Mark {
-    chance: Chance,
-    remark: String,
-    share: String,
-}
-
-impl Mark {
-    fn target(chance: Chance, target: &str) -> Self {
-        Self { chance, remark: format!("which misses {target}"), share: share_text(chance.share, chance.interval) }
-    }
-}
-
-impl Chart<'_> {
-    /// The downtime in each window of the agreement that is missed most. Without one, or if `of` names something else,
-    /// the annual downtime of the user group or feature that decides the availability objective, or else has the most.
-    pub fn exceedance(&self) -> Result<Vec<u8>, String> {
-        if let Some(contract) = self.worst_contract()
-            && (self.of.is_none() || self.is_of(&contract.objective))
-            && let Some(picture) = self.window_exceedance(contract)
-        {
-            return picture;
-        }
-        let report = self.report;
-        let decisive = self.decisive_downtime()?.elapsed(report);
-        let subject = with_distribution(report, &decisive);
-        let thresholds = thresholds(rows_of(decisive.rows, &subject, Metric::Exceedance));
-        if thresholds.is_empty() {
-            return Err("the result has no complete years: set `study.year.horizon` to a year or more".into());
-        }
-        let objective = if subject == decisive.figure { decisive.objective.as_ref() } else { None };
-        let mut notes = Vec::from_iter(self.contract_note());
-        let (title, mark) = match objective.and_then(|one| Some((one, yearly_breach(report, one)?))) {
-            Some((objective, row)) => {
-                if report.contract(objective).is_none() {
-                    notes.push(format!("The target is missed in {}", breaches(report, &objective.name)));
-                }
-                let chance = Chance::of(row, subject.id.measure.seconds(objective.limit));
-                let target = availability(objective.limit);
-                let title = format!("Chance of missing {target} in a year: {}", chance.text_for_title());
-                (title, Some(Mark::target(chance, &target)))
-            }
-            None => typical_year(decisive.rows, &subject),
+    fn row(&self) -> rows::Row {
+        let value = match self.share {
+            _ if self.is_marked => share_text(self.share, self.interval),
+            0.0 => "none seen".into(),
+            ..LEAST_SHARE => format!("under {}", percent(LEAST_SHARE)),
+            share => percent(share),
         };
-        let mean = time(subject.id.measure.seconds(subject.value));
-        let about =
-            format!("Downtime per user in single years ({}), with a mean of {mean}", label(self.report, &subject));
-        let mut slide = self.annual_slide(title + &self.scope(&subject), &about, &subject);
-        slide.notes.extend(notes);
-        slide.render(self.format, |area| Distribution { periods: "years".into(), thresholds, mark }.draw(area))
-    }
-
-    /// None if a saved result is damaged. One from before 0.7 has only the point at the target.
-    fn window_exceedance(&self, contract: &Contract) -> Option<Result<Vec<u8>, String>> {
-        let missed = &contract.missed;
-        let measure = &missed.id.measure;
-        let (length, target) = measure.window()?;
-        let allowed = (1.0 - target.0) * length * measure.counted_share();
-        let mut thresholds = Vec::new();
-        for above in &contract.exceedance {
-            thresholds.push(Chance {
-                downtime: above.multiple * allowed,
-                share: above.share,
-                interval: Some(above.interval),
-            });
+        let mut bar = Bar::new(self.share, if self.is_marked { BLUE } else { SKY }, value);
+        if (LEAST_SHARE..0.3).contains(&self.share) {
+            bar.verdict = format!("1 year in {}", number(self.share.recip().round(), 2));
         }
-        thresholds.retain(|chance| chance.downtime > 0.0 && chance.downtime < length);
-
-        let periods = measure.periods();
-        let title =
-            format!("{} have more than the {} of downtime that {target} allows", how_many(missed), time(allowed));
-        let about = format!("Downtime per user in single {periods} ({})", label(self.report, missed));
-        let mut slide = self.annual_slide(capitalized(&title) + &self.scope(missed), &about, missed);
-        let mut objectives = self.report.objectives.iter();
-        if let Some(objective) = objectives.find(|objective| objective.name == contract.objective)
-            && objective.metric == Metric::Breach
-        {
-            let is_conditional = self.report.is_conditional(objective);
-            slide.explain_conditions([(objective.verdict, is_conditional)]);
-            let word = verdict_word(objective.verdict, is_conditional);
-            slide.notes.push(format!("{word}: at most {} of {periods} may miss it", Share(objective.limit)));
-        }
-        slide
-            .notes
-            .extend(contract.years_with_miss.iter().map(|years| format!("at least one miss in {}", how_many(years))));
-        let chance = Chance { downtime: allowed, share: missed.value, interval: missed.interval };
-        let distribution = Distribution { periods, thresholds, mark: Some(Mark::target(chance, &target.to_string())) };
-        Some(slide.render(self.format, |area| distribution.draw(area)))
+        rows::Row { is_bold: self.is_marked, ..rows::Row::new(format!("over {}", time(self.downtime)), bar) }
     }
 }
 
-fn rows_of<'a>(rows: &'a [Row], subject: &Figure, metric: Metric) -> impl Iterator<Item = &'a Row> {
-    rows.iter().filter(move |row| row.metric == metric && subject.id.has_subject_of(row))
+fn rows_of<'a>(entry: &'a Entry, metric: Metric) -> impl Iterator<Item = &'a Row> {
+    entry.rows.iter().filter(move |row| row.metric == metric && entry.figure.id.has_subject_of(row))
 }
 
 /// The share of years that miss an objective.
@@ -156,111 +119,28 @@ fn yearly_breach<'a>(report: &'a Report, objective: &Verdict) -> Option<&'a Row>
     breaches.find(|row| row.scope() == Scope::Year && row.because.is_none())
 }
 
-/// The title without a target.
-fn typical_year(rows: &[Row], subject: &Figure) -> (String, Option<Mark>) {
-    match rows_of(rows, subject, Metric::P95Downtime).next() {
-        Some(p95) if p95.value == 0.0 => ("At least 95% of years have no downtime".into(), None),
-        Some(p95) => {
-            // Many years can have exactly that downtime, and then fewer have more.
-            let chance = Chance { downtime: p95.value, share: 0.05, interval: None };
-            let mark = Mark { chance, remark: "the most in 95% of years".into(), share: "at most 5%".into() };
-            (format!("In 95% of years, downtime is at most {}", time(p95.value)), Some(mark))
+/// By rising downtime, down to the first that is too rare.
+///
+/// All shares count the same weighted years, but a weight can carry one past its neighbor. The share of the `mark` is
+/// the one that other views state, so it bounds those on both of its sides, and each bounds the next.
+fn chances(entry: &Entry, mark: Option<Chance>) -> Vec<Chance> {
+    let mut all = Vec::from_iter(mark);
+    for row in rows_of(entry, Metric::Exceedance) {
+        if let Some(&(downtime, _)) = LIMITS.iter().find(|(_, text)| row.because.as_deref() == Some(text))
+            && mark.is_none_or(|mark| (downtime / mark.downtime - 1.0).abs() > 0.1)
+        {
+            all.push(Chance { downtime, share: row.value, interval: row.interval, is_marked: false });
         }
-        None => (format!("Mean downtime is {} per year", time(subject.id.measure.seconds(subject.value))), None),
     }
-}
-
-impl Distribution {
-    /// By rising downtime, down to the first that is rarer than `least`. The flag is set for the mark.
-    ///
-    /// All shares count the same weighted periods, but a weight can carry one past its neighbor. The share of the target
-    /// is the one that other views state, so it bounds those on both of its sides, and each bounds the next.
-    fn rows(&self, least: f64) -> Vec<(Chance, bool)> {
-        let target = self.mark.as_ref().map(|mark| mark.chance);
-        let is_apart =
-            |chance: &&Chance| target.is_none_or(|target| (chance.downtime / target.downtime - 1.0).abs() > 0.1);
-        let mut rows = Vec::from_iter(self.thresholds.iter().filter(is_apart).map(|chance| (*chance, false)));
-        rows.extend(target.map(|chance| (chance, true)));
-        rows.shared_sort_by(|a, b| a.0.downtime.total_cmp(&b.0.downtime));
-        let anchor = rows.iter().position(|(_, is_marked)| *is_marked).unwrap_or(0);
-        for at in (0..anchor).rev() {
-            let next = rows[at + 1].0;
-            if rows[at].0.share < next.share {
-                rows[at].0 = Chance { downtime: rows[at].0.downtime, ..next };
-            }
-        }
-        for at in anchor + 1..rows.len() {
-            let (previous, chance) = (rows[at - 1].0, &mut rows[at].0);
-            chance.share = chance.share.min(previous.share);
-            if let Some(((low, high), (_, bound))) = chance.interval.zip(previous.interval) {
-                chance.interval = Some((low.min(chance.share), high.min(bound)));
-            }
-        }
-        let visible = rows.iter().take_while(|(chance, _)| chance.share >= least).count();
-        rows.truncate(visible.max(anchor) + 1);
-        rows
+    all.shared_sort_by(|a, b| a.downtime.total_cmp(&b.downtime));
+    let anchor = all.iter().position(|chance| chance.is_marked).unwrap_or(0);
+    for at in (0..anchor).rev() {
+        all[at].share = all[at].share.max(all[at + 1].share);
     }
-
-    fn draw(&self, area: &Area) -> Drawn {
-        let rarest = self.mark.iter().map(|mark| mark.chance.share).find(|share| (1e-9..LEAST_SHARE).contains(share));
-        let least = rarest.map_or(LEAST_SHARE, |share| 10_f64.powf(share.log10().floor()));
-        let rows = self.rows(least);
-        let cells = |text: &dyn Fn(&Chance, bool) -> String| {
-            Vec::from_iter(rows.iter().map(|(chance, bold)| Cell { bold: *bold, ..text(chance, *bold).into() }))
-        };
-        let name = |chance: &Chance, is_marked: bool| match &self.mark {
-            Some(mark) if is_marked => format!("more than {}, {}", time(chance.downtime), mark.remark),
-            _ => format!("more than {}", time(chance.downtime)),
-        };
-        let share = |chance: &Chance, is_marked: bool| match (&self.mark, chance.share) {
-            (Some(mark), _) if is_marked => mark.share.clone(),
-            (_, 0.0) => "none seen".into(),
-            (_, share) if share < least => format!("under {}", percent(least)),
-            (_, share) => percent(share),
-        };
-        let odds = |chance: &Chance, _| {
-            if (least..0.5).contains(&chance.share) {
-                format!("1 in {}", number((1.0 / chance.share).round(), 2))
-            } else {
-                String::new()
-            }
-        };
-        let periods = &self.periods;
-        let mut plot = Rows::new(cells(&name))
-            .highlight(rows.iter().position(|(_, is_marked)| *is_marked))
-            .column(&format!("Share of\n{periods}"), cells(&share))
-            .column("About", cells(&odds))
-            .plot(area, Scale::probabilities(&format!("Share of {periods}, with 95% confidence intervals"), least))?;
-        // The length of a bar would mean nothing on a logarithmic axis.
-        let visible = Vec::from_iter(positions(&rows).filter(|(_, (chance, _))| chance.share >= least));
-        plot.curve(&Vec::from_iter(visible.iter().map(|(y, (chance, _))| (chance.share, *y))), SKY)?;
-        for (y, (chance, is_marked)) in visible {
-            let color = if *is_marked { INK } else { BLUE };
-            if let Some((low, high)) = chance.interval {
-                plot.whisker((low.max(least), y), (high, y), color)?;
-            }
-            plot.dot((chance.share, y), color)?;
-        }
-        Ok(())
+    for at in anchor + 1..all.len() {
+        all[at].share = all[at].share.min(all[at - 1].share);
     }
-}
-
-/// Results converted from 0.1 have a distribution for only some user groups.
-fn with_distribution(report: &Report, Downtime { figure: wanted, rows, .. }: &Downtime) -> Figure {
-    let has_distribution =
-        |figure: &Figure| rows.iter().any(|row| row.metric == Metric::Exceedance && figure.id.has_subject_of(row));
-    if has_distribution(wanted) {
-        return wanted.clone();
-    }
-    let worst = report.downtime().into_iter().filter(has_distribution).max_by(|a, b| a.value.total_cmp(&b.value));
-    worst.unwrap_or_else(|| wanted.clone())
-}
-
-/// The chance of each threshold of annual downtime.
-fn thresholds<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<Chance> {
-    let chance = |row: &Row| {
-        let (downtime, _) = LIMITS.iter().find(|(_, text)| row.because.as_deref() == Some(text))?;
-        Some(Chance::of(row, *downtime))
-    };
-    rows.filter_map(chance).collect()
+    let visible = all.iter().take_while(|chance| chance.share >= LEAST_SHARE).count();
+    all.truncate(visible.max(anchor) + 1);
+    all
 }

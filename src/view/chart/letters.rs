@@ -176,6 +176,11 @@ pub(super) fn pixels(
     pixels
 }
 
+/// How many words and figures a text has.
+pub(super) fn words(text: &str) -> usize {
+    unbreakable(text).iter().filter(|word| word.contains(char::is_alphanumeric)).count()
+}
+
 /// The words of a text, in which a number and its unit of time are one.
 fn unbreakable(text: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();

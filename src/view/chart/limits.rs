@@ -1,13 +1,12 @@
 //! Objectives as lines in a chart.
 
 use hadr_core::phrase::one_line;
+use hadr_core::value::Share;
 use hadr_results::comparison::series::{Point, Series};
 use hadr_results::figure::amount::time;
 use hadr_results::{Measure, Metric, Report, Verdict};
 
-/// A limit beyond this many times the data would squeeze them on a linear axis, and stays off it.
-const STRETCH: f64 = 5.0;
-
+#[derive(Clone)]
 pub(super) struct Limit {
     pub value: f64,
     pub label: String,
@@ -38,14 +37,9 @@ impl Limit {
         }
     }
 
-    /// An availability target as seconds of downtime per year.
-    pub fn per_year(self, measure: &Measure) -> Self {
-        let value = measure.seconds(self.value);
-        Self { value, label: format!("{} ({})", self.label, time(value)) }
+    /// An availability target, as the seconds of downtime that it allows in a year.
+    pub fn allowance(measure: &Measure, unavailability: f64) -> Self {
+        let value = measure.seconds(unavailability);
+        Self { value, label: format!("{} allows {}", Share(1.0 - unavailability), time(value)) }
     }
-}
-
-/// The end of a linear axis for data up to `most`.
-pub(super) fn axis_end(most: f64, limits: impl IntoIterator<Item = f64>) -> f64 {
-    1.08 * limits.into_iter().filter(|value| most == 0.0 || *value <= STRETCH * most).fold(most, f64::max)
 }

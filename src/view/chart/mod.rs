@@ -2,15 +2,13 @@
 //!
 //! May use `format`, `failure`, `annual`, `objective`, `designs`, `studies`, `topology`, `replay` and `outline`.
 
-mod agreements;
+mod alerts;
 mod availability;
 mod backtest;
 mod bars;
 mod canvas;
 mod capacity;
-mod causes;
 mod changes;
-mod conditions;
 mod contender;
 mod cost;
 mod designs;
@@ -18,13 +16,13 @@ mod estate;
 mod exceedance;
 mod fallback;
 mod letters;
-mod limit_bars;
 mod limits;
 mod load;
 mod losses;
+mod months;
+mod names;
 mod objectives;
 mod palette;
-mod panels;
 mod paper;
 mod plot;
 mod recovery;

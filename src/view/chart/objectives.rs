@@ -1,212 +1,183 @@
-//! The first slide: each objective as a bar against its limit, with the reason for a miss.
+//! Each objective as a bar against its limit, with the reason for the worst miss.
 
-use super::conditions::verdict_word;
-use super::limit_bars::{Entry, Layout, MOST};
-use super::palette::{self, OCHER};
+use super::letters::SOFT;
+use super::limits::Limit;
+use super::names;
+use super::palette::{self, GRAY};
 use super::request::Chart;
+use super::rows::{Bar, Row, Rows, Unit};
+use super::slide::{Label, Slide};
 use crate::annual::data_risk;
 use crate::designs::recommendation::recommendation;
-use crate::failure::{how_often, overload};
+use crate::designs::scorecards::SMALL_SAMPLE;
+use crate::failure::effects::judged::is_rough;
+use crate::failure::{how_often, scope};
 use crate::format::markup::Backticks;
 use crate::format::terms;
-use crate::objective::objectives::{self, result, worst_case};
+use crate::objective::objectives;
 use crate::objective::reason_lines;
 use crate::objective::remarks::Selection;
 use crate::objective::summary::{Judgment, Summary, used};
-use crate::replay::remark;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{one_line, plural};
+use hadr_core::phrase::{cut, one_line, plural};
 use hadr_core::value::Share;
-use hadr_results::estate::{applications_of, is_estate, objective_label};
-use hadr_results::failure::overload::height;
-use hadr_results::failure::overload::{PoolOverload, overloads};
-use hadr_results::figure::amount::{availability, percent, time, times_beside};
+use hadr_results::estate::{is_list, objective_label};
+use hadr_results::figure::amount::{availability, time, times_beside};
 use hadr_results::figure::frequency;
-use hadr_results::{Held, Metric, Redistribution, Report, Verdict};
+use hadr_results::{Held, Metric, Report, Verdict};
+use plotters::style::RGBColor;
 
-/// The passes of an estate fill only so many rows, which leaves room for the reasons of its misses.
-const ESTATE_ROWS: usize = 14;
-/// The most risks of data loss.
-const RISKS: usize = 2;
-/// Marks the bar of an overload, as it does its line on a screen.
-const NO_VERDICT: &str = "!";
+/// A bar beyond so many times its limit is broken.
+const LONGEST: f64 = 3.0;
+
+/// A result against its limit.
+#[derive(Clone)]
+pub(super) struct Gauge {
+    /// As a multiple of the limit; none if nothing was measured.
+    pub used: Option<f64>,
+    pub result: String,
+    /// `misses target 4 h`.
+    pub verdict: String,
+    pub color: RGBColor,
+}
 
 impl Chart<'_> {
-    /// Each objective as a bar against its limit. The least margin comes first, and a miss has its reason.
+    /// Each objective as a bar against its limit, the least margin first. For a list, its [`summary`](Self::summary).
     pub fn objectives(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let summary = for_slide(report);
+        if is_list(report) {
+            return self.summary();
+        }
+        let summary = Summary::with(report, Selection::Slide);
         if summary.objectives.is_empty() {
             return Err("the scenario has no `objectives`: draw `availability` or `losses` instead".into());
         }
-        let mut entries = self.objective_entries(&summary)?;
-        let mut title = summary.headline.text();
-        if let ([_], [only]) = (&summary.objectives[..], &entries[..])
-            && !only.result.is_empty()
-        {
-            title += &format!(" ({}: {}, limit {})", only.name, only.result, only.limit);
-        }
-        let mut slide = self.slide(title, "Each result against its limit");
-        slide.explain_conditions(report.objectives.iter().map(|one| (one.verdict, report.is_conditional(one))));
-        let pass = palette::of_verdict(Some(Held::Met));
-        let unmet = entries.iter().filter(|entry| entry.color != pass).count();
-        let most = if is_estate(report) { unmet.clamp(ESTATE_ROWS, MOST) } else { MOST };
-        let hidden = entries.split_off(entries.len().min(most));
-        let hidden: Vec<&str> = hidden.iter().map(|entry| entry.word.trim_end_matches('*')).collect();
-        for same in hidden.chunk_by(|a, b| a == b) {
-            slide.notes.push(match same[0] {
-                NO_VERDICT => format!("not shown: {}", plural(same.len(), "overload")),
-                word => format!("not shown: {} ({word})", plural(same.len(), "more objective")),
-            });
-        }
-        let without_bar = summary.notes.iter().filter(|note| note.overload.is_none());
-        let mut closing: Vec<String> = without_bar.map(|note| note.text.clone()).collect();
-        if self.of.is_none() {
-            closing.extend(data_risk::sentences(report).take(RISKS));
-            closing.extend(recommendation(report).into_iter().take(usize::from(!self.is_in_report)));
-        }
-        let layout = Layout::new(&entries, &closing);
-        if layout.is_shortened {
-            slide.notes.push("more reasons and caveats: see the report".into());
-        }
-        slide.notes.extend(percentiles(report));
-        if report.objectives.iter().any(Verdict::is_annual) {
-            slide.explain_rates(report);
-            slide.notes.extend(terms::omitted_causes(report));
-        }
-        slide.render(self.format, |area| layout.draw(area, &entries))
-    }
-
-    /// An overload comes before the objectives that are met.
-    fn objective_entries(&self, summary: &Summary) -> Result<Vec<Entry>, String> {
-        let report = self.report;
         let mut shown: Vec<&Judgment> = summary.objectives.iter().collect();
         shown.retain(|judgment| self.of.is_none() || self.is_of(&judgment.objective.name));
         if shown.is_empty() {
             return Err(self.unknown(report.objectives.iter().map(|objective| &*objective.name)));
         }
-        let mut entries = Vec::new();
-        for judgment in &shown {
-            let mut entry = Entry::new(report, judgment);
-            if self.of.is_some() {
-                entry.remarks = all_remarks(report, judgment);
+        let verdicts = Vec::from_iter(shown.iter().map(|judgment| judgment.objective));
+        let mut slide = self.slide(title(report, &verdicts), "Each result as a share of its target");
+        slide.alert_design(report, &Vec::from_iter(verdicts.iter().map(|objective| &*objective.name)));
+        // What a pass does not cover matters more than how it was judged.
+        let passes = shown.iter().filter(|judgment| judgment.objective.verdict == Held::Met);
+        let notes = summary.notes.iter().filter(|note| note.overload.is_none()).map(|note| note.text.clone());
+        let notes = passes.flat_map(|judgment| judgment.caveats.iter().cloned()).chain(notes);
+        let notes = notes.chain(data_risk::sentences(report));
+        slide.notes.extend(notes.map(|note| for_slide(report, &note)));
+        explain(report, &verdicts, &mut slide);
+        slide.notes.extend(recommendation(report).into_iter().take(1));
+
+        let mut rows = Vec::new();
+        for &Judgment { objective, ref caveats, .. } in shown {
+            let mut row = Row::new(
+                one_line(&objective_label(report, objective)),
+                Gauge::new(report, objective, &mut slide).bar(),
+            );
+            row.verdict = Some(objective.verdict);
+            if objective.verdict != Held::Met || self.of.is_some() {
+                row.details.extend(worst_case(report, objective).map(Label::plain));
+                let reason = reason_lines::without_keys(report, objective).into_iter();
+                let remark = if objective.verdict == Held::Missed {
+                    reason.chain(caveats.clone()).next()
+                } else {
+                    caveats.iter().cloned().chain(reason).next()
+                };
+                row.remark = remark
+                    .map(|text| for_slide(report, &terms::sentence(text.trim_end_matches('.'))))
+                    .unwrap_or_default();
             }
-            entries.extend(entry.by_application(report, judgment.objective));
+            rows.push(row);
         }
-        // An objective can have applications that pass and others that do not.
-        entries.shared_sort_by_key(|(verdict, _)| verdict.rank());
-        let unmet = entries.partition_point(|(verdict, _)| *verdict != Held::Met);
-        let mut entries = Vec::from_iter(entries.into_iter().map(|(_, entry)| entry));
-        let passes = entries.split_off(unmet);
-        for overload in summary.notes.iter().filter_map(|note| note.overload.as_ref()) {
-            entries.push(Entry::overload(report, overload));
-        }
-        entries.extend(passes);
-        Ok(entries)
+        gauges(rows).render(&slide, self.format)
+    }
+}
+
+/// Rows of gauges, with the line of their targets.
+pub(super) fn gauges(rows: Vec<Row>) -> Rows<'static> {
+    Rows {
+        lines: vec![Limit { value: 1.0, label: "target = 100%".into() }],
+        longest: LONGEST,
+        ..Rows::new(rows, Unit::Limits)
+    }
+}
+
+/// The worst verdict comes first among the `objectives`.
+pub(super) fn title(report: &Report, objectives: &[&Verdict]) -> String {
+    let worst = objectives[0];
+    let same = objectives.iter().filter(|other| other.verdict == worst.verdict).count();
+    let state = match worst.verdict {
+        Held::Met if objectives.iter().any(|one| report.is_conditional(one)) => "met, on unconfirmed values",
+        Held::Met => "met",
+        Held::Missed => "missed",
+        Held::Undecided => "inconclusive",
+        Held::Untested => "untested",
+    };
+    let [result, limit] = amounts(report, worst);
+    let name = cut(&objective_label(report, worst), 40);
+    match (same, objectives.len()) {
+        (1, _) if result.is_empty() => format!("“{name}” is {state}"),
+        (1, _) => format!("“{name}” is {state}: {result}, against {limit}"),
+        (2, 2) => format!("Both objectives are {state}"),
+        (same, all) if same == all => format!("All {all} objectives are {state}"),
+        (same, all) => format!("{same} of {} are {state}", plural(all, "objective")),
+    }
+}
+
+/// How the objectives are judged, and how often the misses occur.
+pub(super) fn explain(report: &Report, objectives: &[&Verdict], slide: &mut Slide) {
+    slide.cautions.extend(objectives.iter().any(|objective| is_rough(objective)).then(|| SMALL_SAMPLE.into()));
+    let mut percentiles = Vec::from_iter(objectives.iter().filter_map(|one| reason_lines::judged_percentile(one)));
+    percentiles.shared_sort();
+    percentiles.dedup();
+    if !percentiles.is_empty() {
+        slide.notes.push(format!("results after a failure are the {}", percentiles.join(" or ")));
+    }
+    if objectives[0].verdict == Held::Missed {
+        let text = how_often::of_objectives(report, &objectives[..1]);
+        slide.notes.extend(text.map(|text| format!("how often: {}", names::plain(report, &text))));
+    }
+    if objectives.iter().any(|objective| objective.is_annual()) {
+        slide.explain_rates(report);
+        slide.notes.extend(terms::omitted_causes(report));
     }
 }
 
 /// With quotes in place of hadr's backticks, since a slide has no style for code.
-fn for_slide(report: &Report) -> Summary<'_> {
-    let mut summary = Summary::with(report, Selection::Slide);
-    let backticks = Backticks::of(report);
-    let caveats = summary.objectives.iter_mut().flat_map(|judgment| &mut judgment.caveats);
-    for text in caveats.chain(summary.notes.iter_mut().map(|note| &mut note.text)) {
-        *text = backticks.to_quotes(text);
-    }
-    summary
+fn for_slide(report: &Report, text: &str) -> String {
+    names::plain(report, &Backticks::of(report).to_quotes(text))
 }
 
-/// `after a failure: 95th percentile`.
-pub(super) fn percentiles(report: &Report) -> Option<String> {
-    let mut all: Vec<String> = report.objectives.iter().filter_map(reason_lines::judged_percentile).collect();
-    all.shared_sort();
-    all.dedup();
-    (!all.is_empty()).then(|| format!("after a failure: {}", all.join(" or ")))
+/// `if zone a fails`, or the user group of an annual figure.
+fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
+    let name = objectives::worst_case(report, objective)?;
+    let when = objective.when.as_deref().filter(|_| !objective.is_annual());
+    Some(when.map_or_else(|| format!("for {}", names::plain(report, &name)), |when| names::occasion(report, when)))
 }
 
-impl Entry {
-    pub fn new(report: &Report, Judgment { objective, caveats, own_conditions, .. }: &Judgment) -> Self {
+impl Gauge {
+    pub fn new(report: &Report, objective: &Verdict, slide: &mut Slide) -> Self {
         let [result, limit] = amounts(report, objective);
-        let mut remarks = Vec::new();
-        if objective.verdict == Held::Missed {
-            remarks.extend(reason(report, objective));
-        }
-        // All rows of an estate have the same condition, which their marks already show.
-        let repeated = if is_estate(report) { *own_conditions } else { 0 };
-        remarks.extend(caveats[repeated..].iter().cloned());
-        if objective.verdict == Held::Missed {
-            remarks.extend(how_often::of_objectives(report, &[objective]));
-        }
         Self {
-            word: match objective.verdict {
-                Held::Untested if is_estate(report) => terms::application_verdict(Held::Untested).0,
-                held => verdict_word(held, report.is_conditional(objective)),
-            },
-            color: palette::of_verdict(Some(objective.verdict)),
-            name: one_line(&objective_label(report, objective)),
-            result,
-            limit,
             used: objectives::has_figure(objective).then_some(used(objective)),
-            remarks,
+            result,
+            verdict: format!("{} target {limit}", slide.verb(objective.verdict, report.is_conditional(objective))),
+            color: palette::of_verdict(Some(objective.verdict)),
         }
     }
 
-    /// In an estate, a row for each application of an objective, with its verdict. The worst keeps the remarks.
-    fn by_application(mut self, report: &Report, objective: &Verdict) -> Vec<(Held, Self)> {
-        let mut figures = objective.services.clone();
-        if figures.len() < 2 || !is_estate(report) {
-            return vec![(objective.verdict, self)];
-        }
-        figures.shared_sort_by(|a, b| b.value.total_cmp(&a.value));
-        let applications = applications_of(report, &[objective]);
-        let kind = if objective.metric == Metric::DataLost { "RPO" } else { "RTO" };
-        let mut entries = Vec::new();
-        for figure in figures {
-            let application = applications.iter().find(|one| one.name == figure.service);
-            let mut judged = objective.clone();
-            (judged.value, judged.verdict) = (figure.value, figure.verdict);
-            let [result, limit] = amounts(report, &judged);
-            let entry = Self {
-                word: verdict_word(figure.verdict, application.is_some_and(|one| one.is_conditional)),
-                color: palette::of_verdict(Some(figure.verdict)),
-                name: one_line(&format!("{kind} of {}", report.title_of(&figure.service))),
-                result,
-                limit,
-                used: (figure.verdict != Held::Untested).then_some(used(&judged)),
-                remarks: std::mem::take(&mut self.remarks),
-            };
-            entries.push((figure.verdict, entry));
-        }
-        entries
+    pub fn bar(self) -> Bar {
+        let bar = Bar::new(self.used.unwrap_or(0.0), self.color, self.result);
+        Bar { verdict: self.verdict, color: Some(self.color), ..bar }
     }
 
-    fn overload(report: &Report, overload: &PoolOverload) -> Self {
-        let mut peaks = overloads(report);
-        peaks.retain(|(_, row)| row.of == overload.pool);
-        let names: Vec<&str> = peaks.iter().map(|(_, row)| &*row.when).collect();
-        let varies = peaks.first().is_some_and(|(_, row)| has_demand_profile(report, &row.unit));
-        let hedge = if varies { "; at a lower demand, the load may fit" } else { "" };
-        let mut remarks = vec![overload::statement(report, overload)];
-        remarks.extend(how_often::of_failures(report, &overload.when, &names).map(|text| text + hedge));
-        Self {
-            word: NO_VERDICT,
-            color: OCHER,
-            name: one_line(&format!("overload of {}", report.titled(&overload.pool))),
-            result: height(overload.utilization),
-            limit: percent(1.0),
-            used: Some(overload.utilization),
-            remarks,
-        }
+    /// As the state before a change.
+    pub fn earlier_bar(self) -> Bar {
+        let result = if self.result.is_empty() { "not judged" } else { &self.result };
+        let bar = Bar::new(self.used.unwrap_or(0.0), GRAY, format!("before: {result}"));
+        Bar { verdict: self.verdict, color: Some(SOFT), ..bar }
     }
-}
-
-/// Whether a load in `unit` varies over the week. A surge varies the demand too, but only in its own incident.
-fn has_demand_profile(report: &Report, unit: &str) -> bool {
-    // A load in a unit that no user group has is converted, and can come from any group.
-    let is_converted = !report.rows.iter().any(|row| row.metric == Metric::Count && row.unit == unit);
-    let varies = |load: &Redistribution| load.demand.keys().any(|varying| is_converted || varying == unit);
-    !report.redistribution.is_empty() && report.redistribution.iter().all(varies)
 }
 
 /// The result and the limit, in the quantity that the bar compares: an availability is its downtime.
@@ -226,9 +197,10 @@ fn amounts(report: &Report, objective: &Verdict) -> [String; 2] {
             [format!("down {} a year", times_beside(downtime, allowed)), time(allowed)]
         }
         _ if metric == Metric::Unavailability => [plain(), availability(limit)],
-        _ if metric == Metric::Utilization => [format!("utilization {}", plain()), Share(limit).to_string()],
+        _ if metric == Metric::Utilization => [format!("{} load", plain()), Share(limit).to_string()],
         _ if metric == Metric::Breach => [plain(), Share(limit).to_string()],
-        _ => [plain(), times_beside(limit, value)],
+        _ if value.is_infinite() => [plain(), time(limit)],
+        _ => [plain() + scope::clock(objective).trim_start_matches(','), times_beside(limit, value)],
     };
     if !objectives::has_figure(objective) {
         result.clear();
@@ -236,21 +208,4 @@ fn amounts(report: &Report, objective: &Verdict) -> [String; 2] {
         result = "none seen".into();
     }
     [result, limit]
-}
-
-/// `Worst case: zone a. 5,000 users / (2 × 2,000)`.
-fn reason(report: &Report, objective: &Verdict) -> Option<String> {
-    let why = Some(reason_lines::for_slide(report, objective)).filter(|why| !why.is_empty());
-    let when = worst_case(report, objective).map(|name| format!("Worst case: {name}"));
-    when.into_iter().chain(why).reduce(|when, why| format!("{when}. {why}"))
-}
-
-/// For a slide of one objective, which has room for everything.
-fn all_remarks(report: &Report, Judgment { objective, caveats, .. }: &Judgment) -> Vec<String> {
-    let statistic = if report.contract(objective).is_none() { remark(report, objective) } else { None };
-    let mut remarks = vec![result(report, objective) + &statistic.map(|text| format!(" ({text})")).unwrap_or_default()];
-    remarks.extend(reason(report, objective));
-    remarks.extend(caveats.iter().cloned());
-    remarks.extend(how_often::of_objectives(report, &[objective]));
-    remarks
 }

@@ -2,11 +2,12 @@
 //!
 //! Those of a pass and a miss are private, so that a chart can get them only from a verdict.
 
+use super::letters::INK;
 use crate::format::table::Ink;
 use crate::format::terms;
 use hadr_results::Held;
 use hadr_results::comparison::series::Point;
-use plotters::style::RGBColor;
+use plotters::style::{RGBColor, WHITE};
 
 pub(super) const BLUE: RGBColor = RGBColor(0, 114, 178);
 pub(super) const AMBER: RGBColor = RGBColor(230, 159, 0);
@@ -33,12 +34,28 @@ pub(super) const PHASES: [RGBColor; 8] = [
     RGBColor(50, 175, 195),
     RGBColor(130, 140, 245),
 ];
-/// The background beyond a limit, and behind the row that a title names.
+/// The part of a bar that is not its subject, such as the load before a failure, or the smaller causes.
+pub(super) const GRAY: RGBColor = RGBColor(195, 201, 211);
+/// Users with full service.
+pub(super) const PALE_BLUE: RGBColor = RGBColor(214, 233, 246);
+/// The background beyond a limit.
 pub(super) const SHADE: RGBColor = RGBColor(241, 243, 246);
 pub(super) const GRID: RGBColor = RGBColor(228, 228, 228);
 
 pub(super) fn of_verdict(verdict: Option<Held>) -> RGBColor {
     verdict.map_or(SLATE, |held| of_ink(terms::verdict(held).1))
+}
+
+/// The share `amount` of a color, on white.
+pub(super) fn tint(RGBColor(red, green, blue): RGBColor, amount: f64) -> RGBColor {
+    let [red, green, blue] = [red, green, blue].map(|part| (255.0 - amount * f64::from(255 - part)).round() as u8);
+    RGBColor(red, green, blue)
+}
+
+/// The color of a text on this fill.
+pub(super) fn text_on(RGBColor(red, green, blue): RGBColor) -> RGBColor {
+    let lightness = 0.3 * f64::from(red) + 0.59 * f64::from(green) + 0.11 * f64::from(blue);
+    if lightness < 128.0 { WHITE } else { INK }
 }
 
 pub(super) fn of_point(point: &Point) -> RGBColor {

@@ -2,7 +2,7 @@
 
 use super::Format;
 use super::fallback::{Fallback, WARNING};
-use super::letters::{Letters, pixels};
+use super::letters::{Letters, pixels, words};
 use hadr_core::phrase::one_line;
 use plotters::backend::DrawingBackend;
 use plotters::coord::Shift;
@@ -43,6 +43,10 @@ impl Paper {
         self.shapes.push(Shape::Area(points, color));
     }
 
+    pub(super) fn rectangle(&mut self, [left, right]: [f64; 2], [top, bottom]: [f64; 2], color: RGBColor) {
+        self.area(vec![(left, top), (right, top), (right, bottom), (left, bottom)], color);
+    }
+
     pub fn line(&mut self, points: Vec<(f64, f64)>, width: f64, color: RGBColor) {
         self.shapes.push(Shape::Line(points, width, color));
     }
@@ -54,6 +58,11 @@ impl Paper {
     /// Adds a text that is vertically centered on `at`, with the anchor `end`.
     pub fn text(&mut self, text: &str, at: (f64, f64), end: At, letters: Letters) {
         self.shapes.push(Shape::Text(one_line(text), at, end, letters));
+    }
+
+    /// The number of its words and figures.
+    pub(super) fn words(&self) -> usize {
+        self.shapes.iter().map(|shape| if let Shape::Text(text, ..) = shape { words(text) } else { 0 }).sum()
     }
 
     /// Cuts the straight lines of a color that are drawn so far where they cross a box, given by its ranges of x and y.

@@ -12,7 +12,7 @@ use plotters::prelude::*;
 use plotters::style::text_anchor::HPos;
 
 /// Pixels for a line of text.
-pub(super) const LINE: i32 = 19;
+pub(super) const LINE: i32 = 20;
 const DOT: i32 = 6;
 
 type Point = (f64, f64);
@@ -37,10 +37,10 @@ pub(super) fn axis_height(scale: &Scale) -> i32 {
 }
 
 impl<'a, 'p> Plot<'a, 'p> {
-    /// Draws the mesh and the axes around `frame`. `names` is the style of the vertical axis' labels.
-    pub fn new(area: &'a Area<'p>, frame: Frame, x: Scale, y: Scale, names: Letters) -> Drawn<Self> {
+    /// Draws the axes around `frame`, and a gridline at each tick of the vertical one.
+    pub fn new(area: &'a Area<'p>, frame: Frame, x: Scale, y: Scale) -> Drawn<Self> {
         let x = x.thinned(frame.width(), |label| widest(label, TEXT) + 10.0);
-        let y = y.thinned(frame.height(), |label| (names.size + 16.0) * label.lines().count() as f64 - 15.0);
+        let y = y.thinned(frame.height(), |label| (TEXT.size + 16.0) * label.lines().count() as f64 - 15.0);
         let below = axis_height(&x);
         let x_title = TEXT.name(&x.title, 900.0);
         let y_title = TEXT.name(&y.title, frame.height() + 30.0);
@@ -48,16 +48,16 @@ impl<'a, 'p> Plot<'a, 'p> {
             .margin_top(frame.top)
             .margin_left(BODY.left)
             .margin_right(SLIDE.0 as i32 - frame.right)
-            .margin_bottom(area.dim_in_pixel().1 as i32 - frame.bottom - below)
+            .margin_bottom(SLIDE.1 as i32 - frame.bottom - below)
             .y_label_area_size(frame.left - BODY.left)
             .x_label_area_size(below)
             .build_cartesian_2d(x, y)?;
         chart
             .configure_mesh()
+            .disable_x_mesh()
             .bold_line_style(GRID)
             .axis_style(SOFT)
-            .x_label_style(font(TEXT))
-            .y_label_style(font(names))
+            .label_style(font(Letters { color: SOFT, ..TEXT }))
             .x_desc(x_title)
             .y_desc(y_title)
             .draw()?;
@@ -95,15 +95,6 @@ impl<'a, 'p> Plot<'a, 'p> {
         self.chart.draw_series([Rectangle::new(corners, color.filled())]).map(drop)
     }
 
-    /// The bar of a row. It does not grow into a block if rows are few.
-    pub fn row_bar(&mut self, [from, to]: [f64; 2], y: f64, color: RGBColor) -> Drawn {
-        const MOST_HALF_HEIGHT: i32 = 36;
-        let (left, middle) = self.pixel((from, y));
-        let (right, edge) = self.pixel((to, y + 0.32));
-        let half = (edge - middle).abs().min(MOST_HALF_HEIGHT);
-        self.area.draw(&Rectangle::new([(left, middle - half), (right, middle + half)], color.filled()))
-    }
-
     pub fn curve(&mut self, points: &[Point], color: RGBColor) -> Drawn {
         for ends in points.windows(2) {
             let pixels = along(self.pixel(ends[0]), self.pixel(ends[1]));
@@ -117,45 +108,13 @@ impl<'a, 'p> Plot<'a, 'p> {
         self.chart.draw_series(DashedLineSeries::new([from, to], 7, 4, INK.stroke_width(2))).map(drop)
     }
 
-    /// Tints the side of a limit that misses it. Call it before drawing marks.
-    pub fn shade(&mut self, corners: [Point; 2]) -> Drawn {
-        self.bar(corners, SHADE)?;
-        self.grid()
-    }
-
-    /// Draws the gridlines again, over a tint.
-    pub fn grid(&mut self) -> Drawn {
-        self.chart
-            .configure_mesh()
-            .disable_axes()
-            .x_label_formatter(&|_| String::new())
-            .y_label_formatter(&|_| String::new())
-            .bold_line_style(GRID)
-            .draw()
-    }
-
-    /// Vertical limit lines, labeled above the plot.
-    pub fn x_lines(&mut self, limits: &[Limit]) -> Drawn {
-        let end = self.chart.x_range().end;
-        let y = self.chart.y_range();
-        for limit in limits {
-            if limit.value <= end {
-                self.dashed((limit.value, y.start), (limit.value, y.end))?;
-                self.caption(&limit.label, limit.value, TEXT)?;
-            } else {
-                self.caption(&format!("{}: off the axis →", limit.label), end, TEXT)?;
-            }
-        }
-        Ok(())
-    }
-
     /// Horizontal lines, labeled to the right of the plot.
     fn y_limits(&mut self, limits: &[Limit]) -> Drawn {
         let x = self.chart.x_range();
         let y = self.chart.y_range();
         let end = y.start.max(y.end);
         if let Some(loosest) = limits.iter().map(|limit| limit.value).reduce(f64::max) {
-            self.shade([(x.start, loosest), (x.end, end)])?;
+            self.bar([(x.start, loosest), (x.end, end)], SHADE)?;
         }
         self.y_lines(limits)
     }
@@ -183,8 +142,8 @@ impl<'a, 'p> Plot<'a, 'p> {
         let text = letters.name(text, self.frame.width());
         let half = letters.width(&text) as i32 / 2 + 4;
         let x = self.pixel((x, 0.0)).0.max(self.frame.left + half).min(self.frame.right - half);
-        let centers = [0, 1, 2].map(|level| (x, self.frame.top - 13 - level * LINE));
-        self.place(&text, centers, Frame { top: BODY.top - LINE, ..BODY }, letters)
+        let centers = [0, 1, 2].map(|level| (x, self.frame.top - 14 - level * (LINE + 2)));
+        self.place(&text, centers, Frame { top: BODY.top - LINE / 2, ..BODY }, letters)
     }
 
     /// A text next to a point that must appear, even if all places around it are taken. Call it before `label`.
@@ -270,28 +229,6 @@ impl<'a, 'p> Plot<'a, 'p> {
             }
         }
         Ok(())
-    }
-
-    /// A text just above or below the first of these points of a curve that has room, or else further from it.
-    pub fn curve_label(&mut self, text: &str, points: &[Point], letters: Letters) -> Drawn {
-        const NEAREST: i32 = 16;
-        let text = letters.name(text, self.frame.width() - 24.0);
-        let half = letters.width(&text) as i32 / 2 + 10;
-        let mut centers = Vec::new();
-        for gap in (NEAREST..self.frame.height() as i32).step_by(10) {
-            for &point in points {
-                let (x, y) = self.pixel(point);
-                let x = x.max(self.frame.left + half).min(self.frame.right - half);
-                centers.extend([(x, y - gap), (x, y + gap)]);
-            }
-            // Beside the curve, a label is still at its height.
-            if gap == NEAREST {
-                centers.extend(
-                    points.iter().map(|&point| self.pixel(point)).flat_map(|(x, y)| [(x - half, y), (x + half, y)]),
-                );
-            }
-        }
-        self.place(&text, centers, self.frame, letters)
     }
 
     /// A thin line from a dot to its label.

@@ -16,14 +16,12 @@ pub struct Chart<'a> {
     pub(super) format: Format,
     pub(super) title: Option<&'a str>,
     pub(super) of: Option<&'a str>,
-    /// Whether the text around it has the table of the designs, and the recommendation.
-    pub(super) is_in_report: bool,
 }
 
 impl<'a> Chart<'a> {
     /// Starts a chart of a report. A method such as [`timeline`](Self::timeline) draws it.
     pub fn new(report: &'a Report, format: Format) -> Self {
-        Self { report, format, title: None, of: None, is_in_report: false }
+        Self { report, format, title: None, of: None }
     }
 
     /// Replaces the title that states the result.
@@ -34,11 +32,6 @@ impl<'a> Chart<'a> {
     /// Shows this objective, feature, user group or pool, instead of the one that decides.
     pub fn of(self, name: impl Into<Option<&'a str>>) -> Self {
         Self { of: name.into(), ..self }
-    }
-
-    /// Leaves out what the HTML report says beside it.
-    pub(crate) fn in_report(self) -> Self {
-        Self { is_in_report: true, ..self }
     }
 
     /// Whether `of` is this name.
@@ -53,7 +46,9 @@ impl<'a> Chart<'a> {
 
     /// `about` says what is plotted.
     pub(super) fn slide(&self, title: String, about: &str) -> Slide {
-        Slide::new(self.report, self.title.map_or(title, one_line), about)
+        let mut slide = Slide::new(self.report, self.title.map_or(title, one_line), about);
+        slide.has_own_title = self.title.is_some();
+        slide
     }
 
     /// A slide with figures that follow from failure rates. It is read without the list of assumptions.

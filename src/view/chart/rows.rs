@@ -1,206 +1,459 @@
-//! The layout of charts with one row per item: names, a plot, and columns of figures.
+//! The layout that most charts share: a name and a bar in each row, on one linear axis, with each value at its mark.
 
-use super::conditions::verdict_word;
-use super::letters::{INK, Letters};
-use super::palette::{self, SHADE};
+use super::Format;
+use super::letters::{INK, Letters, SOFT};
+use super::limits::Limit;
+use super::palette;
 use super::plot::{LINE, Plot, axis_height};
 use super::scale::Scale;
-use super::slide::{Area, BODY, Drawn, Frame, NOTE, TEN_POINTS, TEXT, widest, write};
-use crate::objective::applications::status;
+use super::slide::{Area, BOLD, Draft, Drawn, Frame, Label, NOTE, Slide, TEXT, write};
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::one_line;
-use hadr_results::Held;
-use hadr_results::estate::Application;
-use plotters::prelude::{Color, RGBColor, Rectangle};
+use hadr_core::phrase::{cut, one_line, some_of};
+use hadr_results::figure::amount::{count, frequency, percent};
+use hadr_results::{Cost, Held};
+use plotters::prelude::{BLACK, Color, PathElement, RGBColor, Rectangle, WHITE};
 use plotters::style::text_anchor::HPos;
 
 /// The most rows that can be read.
 pub(super) const MOST: usize = 30;
 /// The most rows that have room for two lines each.
 pub(super) const RANKED: usize = 10;
-/// In pixels: the widest names and columns, the gap between columns, and the narrowest plot.
-const NAMES: f64 = 340.0;
-const COLUMN: f64 = 250.0;
-const GAP: f64 = 18.0;
-const PLOT: f64 = 340.0;
-const WRAPPED_COLUMN: f64 = 170.0;
+/// A line beyond so many times the longest bar would squeeze them all, and stays off the axis.
+const STRETCH: f64 = 5.0;
+/// In pixels: the widest name, which leaves 60% of the slide to the plot; the thickest bar; and the gap beside a text.
+const NAMES: f64 = 400.0;
+const THICKNESS: f64 = 80.0;
+const GAP: f64 = 12.0;
+/// In pixels: the least height of two lines of text, and of a row with a remark.
+const TWO_LINES: f64 = 42.0;
+const WITH_REMARK: f64 = 100.0;
 
-pub(super) struct Cell {
-    pub text: String,
+/// What the axis measures.
+#[derive(Clone, Copy)]
+pub(super) enum Unit<'a> {
+    Seconds,
+    Share,
+    Count,
+    PerYear,
+    /// Multiples of a limit or a capacity, which is at 1.
+    Limits,
+    Money(&'a Cost),
+}
+
+/// A segment of a bar. Its label stands inside, if there is room.
+#[derive(Clone)]
+pub(super) struct Part {
+    pub from: f64,
+    pub to: f64,
     pub color: RGBColor,
-    pub bold: bool,
+    pub label: String,
 }
 
-impl Cell {
-    /// Empty without a verdict.
-    pub fn verdict(verdict: Option<Held>, is_conditional: bool) -> Self {
-        let text = verdict.map_or("", |held| verdict_word(held, is_conditional)).into();
-        Self { text, color: palette::of_verdict(verdict), bold: true }
+#[derive(Clone, Default)]
+pub(super) struct Bar {
+    pub parts: Vec<Part>,
+    /// These two stand at its end, in `color`.
+    pub value: String,
+    pub verdict: String,
+    pub color: Option<RGBColor>,
+    /// It follows the value, if the first part has no room for its label.
+    pub aside: String,
+    pub interval: Option<(f64, f64)>,
+    /// A limit that the other bars do not share.
+    pub limit: Option<f64>,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Row {
+    pub name: String,
+    /// Below the name.
+    pub details: Vec<Label>,
+    /// Whether the title is about it.
+    pub is_bold: bool,
+    pub bars: Vec<Bar>,
+    /// A sentence below the bar.
+    pub remark: String,
+    /// Unless this is a pass, an alert names the row if it has no room.
+    pub verdict: Option<Held>,
+}
+
+pub(super) struct Rows<'a> {
+    /// The most important first.
+    pub rows: Vec<Row>,
+    pub unit: Unit<'a>,
+    /// The limits of all rows.
+    pub lines: Vec<Limit>,
+    /// A longer bar is broken.
+    pub longest: f64,
+}
+
+impl Part {
+    pub fn new(from: f64, to: f64, color: RGBColor) -> Self {
+        Self { from, to, color, label: String::new() }
+    }
+}
+
+impl Bar {
+    /// From zero, in one color.
+    pub fn new(length: f64, color: RGBColor, value: String) -> Self {
+        Self { parts: vec![Part::new(0.0, length, color)], value, ..Self::default() }
     }
 
-    /// The word and the color of its state.
-    pub fn of_application(application: Option<&Application>) -> Self {
-        let (word, ink) = application.map(status).unwrap_or_default();
-        Self { text: word.into(), color: palette::of_ink(ink), bold: true }
+    fn end(&self) -> f64 {
+        self.parts.iter().flat_map(|part| [part.from, part.to]).fold(0.0, f64::max)
     }
 }
 
-impl From<String> for Cell {
-    fn from(text: String) -> Self {
-        Self { text, color: INK, bold: false }
+impl Row {
+    pub fn new(name: String, bar: Bar) -> Self {
+        Self { name, bars: vec![bar], ..Self::default() }
+    }
+
+    fn is_dispensable(&self) -> bool {
+        !self.is_bold && matches!(self.verdict, None | Some(Held::Met))
     }
 }
 
-pub(super) struct Rows {
-    names: Vec<Cell>,
-    columns: Vec<(String, Vec<Cell>)>,
-    highlighted: Vec<usize>,
-    /// Whether long texts take two lines before the letters fall below ten points.
-    wraps: bool,
-}
+impl<'a> Rows<'a> {
+    pub fn new(rows: Vec<Row>, unit: Unit<'a>) -> Self {
+        Self { rows, unit, lines: Vec::new(), longest: f64::INFINITY }
+    }
 
-impl Rows {
-    pub fn new(names: impl IntoIterator<Item = impl Into<Cell>>) -> Self {
-        Self {
-            names: names.into_iter().map(Into::into).collect(),
-            columns: Vec::new(),
-            highlighted: Vec::new(),
-            wraps: false,
+    /// With as much as the words of a slide allow, or with all that can be read if the slide is a table.
+    pub fn render(mut self, slide: &Slide, format: Format) -> Result<Vec<u8>, String> {
+        let most = if slide.is_table { MOST } else { RANKED + 2 };
+        let mut hidden = keep_first(&mut self.rows, most, |_, row| (!row.is_bold, row.is_dispensable()));
+        loop {
+            let mut slide = slide.clone();
+            slide.omit_rows(&hidden);
+            let draft = self.draft(&slide)?;
+            if draft.is_brief() || !self.shorten(&mut hidden) {
+                return draft.picture(format);
+            }
         }
     }
 
-    /// Shades the rows that the title names.
-    pub fn highlight(self, rows: impl IntoIterator<Item = usize>) -> Self {
-        if self.names.len() > 1 { Self { highlighted: rows.into_iter().collect(), ..self } } else { self }
-    }
-
-    /// For a table with many columns: wraps its texts, if the rows have room for that.
-    pub fn narrow(self) -> Self {
-        Self { wraps: self.names.len() <= RANKED, ..self }
-    }
-
-    /// Adds a column, unless all its cells are empty. The heading may have two lines.
-    pub fn column(mut self, heading: &str, cells: impl IntoIterator<Item = impl Into<Cell>>) -> Self {
-        let cells: Vec<Cell> = cells.into_iter().map(Into::into).collect();
-        if cells.iter().any(|cell| !cell.text.is_empty()) {
-            self.columns.push((heading.into(), cells));
+    /// Leaves out what matters least. Returns whether there was anything.
+    fn shorten(&mut self, hidden: &mut Vec<Row>) -> bool {
+        /// So many rows matter more than the labels of their parts, and so few more than anything.
+        const USUAL: usize = 7;
+        const FEWEST: usize = 3;
+        let rows = &mut self.rows;
+        let dispensable = rows.iter().rposition(Row::is_dispensable);
+        let has_labels = |row: &Row| row.bars.iter().any(|bar| bar.parts.iter().any(|part| !part.label.is_empty()));
+        if let Some(at @ 1..) = rows.iter().rposition(|row| !row.remark.is_empty()) {
+            rows[at].remark.clear();
+        } else if let Some(at) = dispensable.filter(|_| rows.len() > USUAL) {
+            hidden.insert(0, rows.remove(at));
+        } else if let Some(at @ 1..) = rows.iter().rposition(has_labels) {
+            for bar in &mut rows[at].bars {
+                bar.aside.clear();
+                bar.parts.iter_mut().for_each(|part| part.label.clear());
+            }
+        } else if let Some(first) = rows.first_mut().filter(|row| !row.remark.is_empty()) {
+            first.remark.clear();
+        } else if rows.len() > FEWEST {
+            let last = rows.iter().rposition(|row| !row.is_bold).unwrap_or(rows.len() - 1);
+            hidden.insert(0, rows.remove(dispensable.unwrap_or(last)));
+        } else {
+            return false;
         }
-        self
+        true
     }
 
-    /// Draws all but the marks. The rows are at y = 0, 1, 2 and so on, from the top.
-    pub fn plot<'a, 'p>(&self, area: &'a Area<'p>, scale: Scale) -> Drawn<Plot<'a, 'p>> {
-        self.plot_in(area, BODY, scale)
+    pub fn draft(&self, slide: &Slide) -> Result<Draft, String> {
+        slide.draft(|area, body| self.draw(area, body))
     }
 
-    /// `plot`, between the top and the bottom of `band`.
-    pub fn plot_in<'a, 'p>(&self, area: &'a Area<'p>, band: Frame, scale: Scale) -> Drawn<Plot<'a, 'p>> {
-        let frame = Frame { top: band.top + 2 * LINE + 4, bottom: band.bottom - axis_height(&scale), ..BODY };
-        let height = self.row_height(frame);
-        let letters = self.letters(height);
-        let (names, columns) = self.widths(letters);
-        let figures: f64 = columns.iter().sum();
-        let names = names.min(BODY.width() - PLOT - figures).max(120.0);
-        let frame = Frame { left: BODY.left + names as i32 + 14, right: BODY.right - figures as i32, ..frame };
-        for &row in &self.highlighted {
-            let [top, bottom] = [row, row + 1].map(|edge| frame.top + (edge as f64 * height) as i32);
-            area.draw(&Rectangle::new([(BODY.left - 8, top), (BODY.right + 8, bottom)], SHADE.filled()))?;
+    fn draw(&self, area: &Area, body: Frame) -> Drawn {
+        let top = body.top + 6 + (LINE + 4) * self.lines.len().min(2) as i32;
+        let mut frame = Frame { top, bottom: body.bottom - axis_height(&self.scale(1.0, 1.0)), ..body };
+        let layout = Layout::new(frame.height() / self.rows.len().max(1) as f64);
+        let names = layout.names(&self.rows);
+        let widths = names.iter().flatten().map(|(text, letters)| letters.width(text));
+        frame.left += (widths.fold(0.0, f64::max) + GAP) as i32 + 2;
+
+        let reach = self.reach();
+        let mut end = 1.04 * reach;
+        for row in &self.rows {
+            for bar in &row.bars {
+                let label = layout.label_width(row, bar).min(0.45 * frame.width()) + 2.0 * GAP;
+                let farthest = bar.end().max(bar.interval.map_or(0.0, |(_, high)| high)).min(reach);
+                end = end.max(farthest / (1.0 - label / frame.width()));
+            }
         }
-        let texts: Vec<String> = self.names.iter().map(|name| name.text.clone()).collect();
-        let rows = Scale::categories("", texts.iter().cloned()).reversed().unlabeled();
-        let plot = Plot::new(area, frame, scale, rows, letters)?;
-        let broadest = Letters { bold: self.names.iter().any(|name| name.bold), ..letters };
-        for (y, (name, shortened)) in positions(self.names.iter().zip(broadest.names(&texts, names))) {
-            let letters = Letters { color: name.color, bold: name.bold, ..letters };
-            let (text, letters) = whole(&name.text, letters, names, height).unwrap_or((shortened, letters));
-            write(area, &text, (frame.left - 10, plot.pixel((0.0, y)).1), HPos::Right, letters)?;
+        let mut plot = Plot::new(area, frame, self.scale(reach, end), Scale::marked("", 0.0..1.0, Vec::new()))?;
+        let painter = Painter { area, frame, layout, reach, end };
+        for (number, row) in positions(&self.rows) {
+            painter.draw_marks(&plot, row, number)?;
         }
-        self.write_columns(area, frame, columns, letters, |y| plot.pixel((0.0, y)).1)?;
-        Ok(plot)
+        // Lines cross the bars, and give way to the texts.
+        for Limit { value, label } in &self.lines {
+            if *value <= reach {
+                plot.dashed((*value, 0.0), (*value, 1.0))?;
+                plot.caption(label, *value, Letters { size: 17.0, ..BOLD })?;
+            } else {
+                plot.caption(&format!("{label} →"), end, TEXT)?;
+            }
+        }
+        for (number, (row, name)) in positions(self.rows.iter().zip(names)) {
+            let (first, last) =
+                (painter.middle(row, number, 0), painter.middle(row, number, row.bars.len().max(1) - 1));
+            write_lines(area, &name, (frame.left - GAP as i32, first.midpoint(last)), HPos::Right)?;
+            painter.write_values(&plot, row, number)?;
+        }
+        Ok(())
     }
 
-    fn row_height(&self, frame: Frame) -> f64 {
-        frame.height() / self.names.len().max(1) as f64
+    /// Where the longest bar or the last limit is drawn. An endless bar is longer than any other.
+    fn reach(&self) -> f64 {
+        let bars = || self.rows.iter().flat_map(|row| &row.bars);
+        let ends = || bars().flat_map(|bar| [bar.end(), bar.interval.map_or(0.0, |(_, high)| high)]);
+        let longest = ends().filter(|end| end.is_finite()).fold(0.0, f64::max);
+        let is_endless = ends().any(f64::is_infinite);
+        let shows_all = longest == 0.0 || is_endless || matches!(self.unit, Unit::Limits);
+        let limits = self.lines.iter().map(|line| line.value).chain(bars().filter_map(|bar| bar.limit));
+        let near = limits.filter(|limit| limit.is_finite() && (shows_all || *limit <= STRETCH * longest));
+        let reach = (near.fold(longest, f64::max) * if is_endless { 1.3 } else { 1.0 }).min(self.longest);
+        if reach.is_normal() { reach } else { 1.0 }
     }
 
-    /// To the right of `frame`. `pixel` gives the height of a row.
-    fn write_columns(
-        &self,
-        area: &Area,
-        frame: Frame,
-        columns: Vec<f64>,
-        letters: Letters,
-        pixel: impl Fn(f64) -> i32,
-    ) -> Drawn {
-        let mut right = f64::from(frame.right);
-        for ((heading, cells), width) in self.columns.iter().zip(columns) {
-            right += width;
-            let y = frame.top - 4 - LINE * heading.lines().count() as i32 / 2;
-            write(area, heading, (right as i32, y), HPos::Right, heading_style(letters))?;
-            for (y, cell) in positions(cells) {
-                let letters = Letters { color: cell.color, bold: cell.bold, ..letters };
-                let (text, letters) = whole(&cell.text, letters, width - GAP, self.row_height(frame))
-                    .unwrap_or_else(|| (letters.name(&cell.text, width - GAP), letters));
-                write(area, &text, (right as i32, pixel(y)), HPos::Right, letters)?;
+    /// It has no ticks in the room for the labels of the longest bars.
+    fn scale(&self, reach: f64, end: f64) -> Scale {
+        let mut scale = match self.unit {
+            Unit::Seconds => Scale::times(0.0..end),
+            Unit::Share | Unit::Limits => Scale::linear("", 0.0..end, percent),
+            Unit::Count => Scale::linear("", 0.0..end, count),
+            Unit::PerYear => Scale::linear("", 0.0..end, frequency),
+            Unit::Money(cost) => Scale::linear("", 0.0..end, |amount| cost.format(amount)),
+        };
+        let is_whole = matches!(self.unit, Unit::Count | Unit::Money(_));
+        let is_broken = self.rows.iter().flat_map(|row| &row.bars).any(|bar| bar.end() > reach);
+        let last = if is_broken { 0.9 * reach } else { 1.15 * reach };
+        scale.ticks.retain(|(value, _)| *value <= last && (!is_whole || (value - value.round()).abs() < 1e-6));
+        scale
+    }
+}
+
+impl Slide {
+    fn omit_rows(&mut self, hidden: &[Row]) {
+        let mut unnamed = hidden.len();
+        for (held, lead) in [(Held::Missed, "missed"), (Held::Undecided, "inconclusive"), (Held::Untested, "untested")]
+        {
+            let rows = Vec::from_iter(hidden.iter().filter(|row| row.verdict == Some(held)));
+            if !rows.is_empty() {
+                let names = some_of(rows.iter().map(|row| cut(&row.name, 40)), 2);
+                self.alert(format!("also {lead}: {names}"), palette::of_verdict(Some(held)));
+                unnamed -= rows.len();
+            }
+        }
+        self.omit(unnamed);
+    }
+}
+
+/// A line of text, with its style.
+type Line = (String, Letters);
+
+/// The sizes that suit the height of a row, in pixels.
+#[derive(Clone, Copy)]
+struct Layout {
+    height: f64,
+    letters: Letters,
+}
+
+impl Layout {
+    fn new(height: f64) -> Self {
+        let size = match height {
+            90.0.. => 19.0,
+            60.0.. => 17.0,
+            24.0.. => 16.0,
+            _ => 13.4,
+        };
+        Self { height, letters: Letters { size, ..TEXT } }
+    }
+
+    fn small(self) -> Letters {
+        Letters { size: (self.letters.size - 2.0).max(NOTE.size.min(self.letters.size)), ..NOTE }
+    }
+
+    /// The name of each row, wrapped if there is room, and then its details.
+    fn names(self, rows: &[Row]) -> Vec<Vec<Line>> {
+        let room = (self.height / (self.letters.size + 4.0)).clamp(1.0, 5.0) as usize;
+        let bold = Letters { bold: rows.iter().any(|row| row.is_bold), ..self.letters };
+        let shortened = bold.names(&Vec::from_iter(rows.iter().map(|row| &row.name)), NAMES);
+        let mut all = Vec::new();
+        for (row, shortened) in rows.iter().zip(shortened) {
+            let letters = Letters { bold: row.is_bold, ..self.letters };
+            let most = room.saturating_sub(row.details.len()).clamp(1, 3);
+            let wrapped = [0.8, 1.0].map(|share| letters.lines(&one_line(&row.name), share * NAMES, usize::MAX));
+            let fits = |lines: &Vec<String>| lines.len() <= most && lines.join(" ") == row.name;
+            let name = wrapped.into_iter().find(fits).unwrap_or_else(|| vec![shortened]);
+            let mut lines = Vec::from_iter(name.into_iter().map(|line| (line, letters)));
+            // The last details matter most.
+            for Label { text, color } in &row.details[row.details.len().saturating_sub(room - lines.len())..] {
+                lines.push((self.small().name(text, NAMES), Letters { color: *color, ..self.small() }));
+            }
+            all.push(lines);
+        }
+        all
+    }
+
+    fn remark_height(self, row: &Row) -> f64 {
+        if row.remark.is_empty() || self.height < WITH_REMARK { 0.0 } else { 2.0 * f64::from(LINE) }
+    }
+
+    /// The height that each bar of a row has for itself.
+    fn slot(self, row: &Row) -> f64 {
+        match row.bars.len() {
+            1 => (self.height - self.remark_height(row)).min(THICKNESS / 0.6),
+            bars => (0.8 * self.height / bars as f64).min(TWO_LINES + 10.0),
+        }
+    }
+
+    /// The value and the verdict. They are side by side in a low row.
+    fn label(self, bar: &Bar) -> [Line; 2] {
+        let color = bar.color.unwrap_or(INK);
+        let value = Letters { bold: bar.color != Some(SOFT), color, ..self.letters };
+        let verdict = Letters { color: bar.color.unwrap_or(SOFT), ..self.small() };
+        [(bar.value.clone(), value), (bar.verdict.clone(), verdict)]
+    }
+
+    fn label_width(self, row: &Row, bar: &Bar) -> f64 {
+        let [value, verdict] = self.label(bar).map(|(text, letters)| letters.width(&text));
+        if self.slot(row) >= TWO_LINES { value.max(verdict) } else { value + GAP + verdict }
+    }
+}
+
+struct Painter<'a, 'p> {
+    area: &'a Area<'p>,
+    frame: Frame,
+    layout: Layout,
+    /// Where a bar is broken, and where the axis ends.
+    reach: f64,
+    end: f64,
+}
+
+impl Painter<'_, '_> {
+    fn x(&self, plot: &Plot, value: f64) -> i32 {
+        plot.pixel((value.min(self.reach), 0.0)).0
+    }
+
+    /// The height of the middle of a bar.
+    fn middle(&self, row: &Row, number: f64, bar: usize) -> i32 {
+        let center = self.layout.height * (number + 0.5) - self.layout.remark_height(row) / 2.0;
+        let offset = self.layout.slot(row) * (bar as f64 - (row.bars.len() as f64 - 1.0) / 2.0);
+        self.frame.top + (center + offset) as i32
+    }
+
+    fn half_thickness(&self, row: &Row) -> i32 {
+        (self.layout.slot(row) * if row.bars.len() == 1 { 0.3 } else { 0.42 }) as i32
+    }
+
+    fn draw_marks(&self, plot: &Plot, row: &Row, number: f64) -> Drawn {
+        let half = self.half_thickness(row);
+        for (position, bar) in row.bars.iter().enumerate() {
+            let y = self.middle(row, number, position);
+            let fill = |left: i32, right: i32, color: RGBColor| {
+                self.area.draw(&Rectangle::new([(left, y - half), (right, y + half)], color.filled()))
+            };
+            for part in bar.parts.iter().filter(|part| part.from != part.to) {
+                let [from, to] = [part.from, part.to].map(|value| self.x(plot, value));
+                // A bar too short for a pixel is still no zero.
+                let least = if part.from == 0.0 { 3 } else { 0 };
+                fill(from.min(to), from.max(to).max(from + least), part.color)?;
+            }
+            if bar.end() > self.reach {
+                let right = self.x(plot, self.reach);
+                fill(right - 26, right - 20, WHITE)?;
+                fill(right - 14, right - 8, WHITE)?;
+            }
+            if let Some((low, high)) = bar.interval {
+                let [low, high] = [low, high].map(|value| self.x(plot, value));
+                let whisker = [(low, y - 6), (low, y + 6), (low, y), (high, y), (high, y - 6), (high, y + 6)];
+                self.area.draw(&PathElement::new(whisker, BLACK.stroke_width(2)))?;
+            }
+            if let Some(x) = self.limit(plot, bar) {
+                self.area.draw(&PathElement::new([(x, y - half - 4), (x, y + half + 4)], INK.stroke_width(3)))?;
             }
         }
         Ok(())
     }
 
-    /// The largest letters that fit rows of this height and leave room for the plot.
-    fn letters(&self, height: f64) -> Letters {
-        let fits = |letters: &Letters| {
-            let (names, columns) = self.widths(*letters);
-            letters.size + 2.5 <= height && names + columns.iter().sum::<f64>() + PLOT <= BODY.width()
-        };
-        let sized = |size| Letters { size, ..TEXT };
-        [16.0, 15.0, 14.0, TEN_POINTS].map(sized).into_iter().find(fits).unwrap_or(sized(if self.wraps {
-            TEN_POINTS
-        } else {
-            12.0
-        }))
+    fn limit(&self, plot: &Plot, bar: &Bar) -> Option<i32> {
+        bar.limit.filter(|limit| *limit <= self.reach).map(|limit| self.x(plot, limit))
     }
 
-    fn widths(&self, letters: Letters) -> (f64, Vec<f64>) {
-        let most = if self.wraps { WRAPPED_COLUMN } else { COLUMN };
-        let column = |(heading, cells): &(String, Vec<Cell>)| {
-            let cells = cells.iter().map(|cell| Letters { bold: cell.bold, ..letters }.width(&cell.text).min(most));
-            cells.fold(widest(heading, heading_style(letters)), f64::max).ceil() + GAP
-        };
-        let names = self.names.iter().map(|name| Letters { bold: name.bold, ..letters }.width(&name.text));
-        (names.fold(0.0, f64::max).ceil().min(NAMES), self.columns.iter().map(column).collect())
-    }
-}
-
-/// `wrapped`, with smaller letters if need be.
-fn whole(text: &str, letters: Letters, width: f64, height: f64) -> Option<(String, Letters)> {
-    let sizes = [letters.size, TEN_POINTS, 12.0].map(|size| Letters { size: size.min(letters.size), ..letters });
-    sizes.into_iter().find_map(|letters| Some((wrapped(text, letters, width, height)?, letters)))
-}
-
-/// The whole text in as many lines as it needs; none if a cell of this size has no room for them.
-fn wrapped(text: &str, letters: Letters, width: f64, height: f64) -> Option<String> {
-    const MOST_LINES: usize = 3;
-    let text = one_line(text);
-    let room = (height / (letters.size + 4.0)) as usize;
-    let needed = letters.lines(&text, width, room.clamp(1, MOST_LINES)).len();
-    // A name of two parts reads best with one on each line.
-    for (at, _) in text.match_indices(", ").chain(text.match_indices(": “")) {
-        let lines = [&text[..=at], &text[at + 2..]];
-        if needed == 2 && lines.iter().all(|line| letters.width(line) <= width) {
-            return Some(lines.join("\n"));
+    fn write_values(&self, plot: &Plot, row: &Row, number: f64) -> Drawn {
+        let small = self.layout.small();
+        for (position, bar) in row.bars.iter().enumerate() {
+            let y = self.middle(row, number, position);
+            let is_first_labeled = self.write_parts(plot, row, bar, y)?;
+            let mut left = self.x(plot, bar.end().max(bar.interval.map_or(0.0, |(_, high)| high))) + GAP as i32;
+            let width = self.layout.label_width(row, bar) as i32;
+            if let Some(limit) = self.limit(plot, bar)
+                && (left - GAP as i32..left + width + 4).contains(&limit)
+                && limit + GAP as i32 + width <= plot.pixel((self.end, 0.0)).0
+            {
+                left = limit + GAP as i32;
+            }
+            let room = |left: i32| f64::from(self.frame.right - left);
+            let mut lines = Vec::from_iter(self.layout.label(bar).into_iter().filter(|(text, _)| !text.is_empty()));
+            for (text, letters) in &mut lines {
+                *text = letters.name(text, room(left));
+            }
+            let next = left + width + 2 * GAP as i32;
+            if self.layout.slot(row) >= TWO_LINES {
+                write_lines(self.area, &lines, (left, y), HPos::Left)?;
+            } else {
+                for (text, letters) in lines {
+                    write(self.area, &letters.name(&text, room(left)), (left, y), HPos::Left, letters)?;
+                    left += (letters.width(&text) + GAP) as i32;
+                }
+            }
+            if !is_first_labeled && small.width(&bar.aside) <= room(next) {
+                write(self.area, &bar.aside, (next, y), HPos::Left, small)?;
+            }
         }
+        let letters = Letters { size: 15.0, ..NOTE };
+        let remark = letters.lines(&row.remark, self.frame.width() - GAP, usize::MAX);
+        if self.layout.remark_height(row) > 0.0 && remark.len() <= 2 {
+            let y = self.middle(row, number, 0) + self.half_thickness(row).max(LINE) + 6;
+            let at = (self.frame.left + GAP as i32, y + LINE * remark.len() as i32 / 2);
+            write(self.area, &remark.join("\n"), at, HPos::Left, letters)?;
+        }
+        Ok(())
     }
-    // Lines of a similar length leave no unit alone on the last.
-    let mut narrowest_first = (5..=10).map(|tenths| letters.lines(&text, width * f64::from(tenths) / 10.0, needed));
-    narrowest_first.find(|lines| lines.join(" ") == text).map(|lines| lines.join("\n"))
+
+    /// Returns whether the first part has room for its label.
+    fn write_parts(&self, plot: &Plot, row: &Row, bar: &Bar, y: i32) -> Drawn<bool> {
+        let most = (f64::from(2 * self.half_thickness(row)) / (self.layout.small().size + 4.0)).min(2.0) as usize;
+        let mut is_first_labeled = false;
+        for (position, part) in bar.parts.iter().enumerate().filter(|(_, part)| !part.label.is_empty()) {
+            let letters = Letters { color: palette::text_on(part.color), ..self.layout.small() };
+            let gap = if part.to > self.reach { 34 } else { 10 };
+            let right = self.x(plot, part.to) - gap;
+            let lines = letters.lines(&part.label, f64::from(right - self.x(plot, part.from) - 8), usize::MAX);
+            if lines.len() <= most && lines.join(" ") == part.label {
+                write(self.area, &lines.join("\n"), (right, y), HPos::Right, letters)?;
+                is_first_labeled |= position == 0;
+            }
+        }
+        Ok(is_first_labeled)
+    }
 }
 
-fn heading_style(cells: Letters) -> Letters {
-    Letters { size: cells.size.min(NOTE.size), ..NOTE }
+/// Lines that are vertically centered on a pixel together.
+fn write_lines(area: &Area, lines: &[Line], (x, middle): (i32, i32), anchor: HPos) -> Drawn {
+    let height = |letters: &Letters| 1.27 * letters.size;
+    let mut top = f64::from(middle) - lines.iter().map(|(_, letters)| height(letters)).sum::<f64>() / 2.0;
+    for (text, letters) in lines {
+        write(area, text, (x, (top + height(letters) / 2.0).round() as i32), anchor, *letters)?;
+        top += height(letters);
+    }
+    Ok(())
 }
 
-/// Each item with the y of its row.
+/// Each item with its number.
 pub(super) fn positions<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = (f64, T)> {
     (0..).map(f64::from).zip(items)
 }
@@ -213,9 +466,4 @@ pub(super) fn keep_first<T, K: Ord>(items: &mut Vec<T>, most: usize, key: impl F
     ranked.shared_sort_by_key(|(position, _)| *position);
     items.extend(ranked.into_iter().map(|(_, item)| item));
     hidden.into_iter().map(|(_, item)| item).collect()
-}
-
-/// The order in which verdicts get rows: a miss first, and no verdict last.
-pub(super) fn precedence(verdict: Option<Held>) -> usize {
-    verdict.map_or(usize::MAX, Held::rank)
 }

@@ -2,7 +2,7 @@
 
 use hadr_core::phrase::one_line;
 use hadr_core::seconds::{DAY, HOUR, YEAR};
-use hadr_results::figure::amount::{availability, count, frequency, percent, time, unit};
+use hadr_results::figure::amount::{availability, count, frequency, time, unit};
 use plotters::coord::combinators::{IntoLogRange, LogCoord};
 use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
 use plotters::coord::types::RangedCoordf64;
@@ -40,14 +40,20 @@ impl Scale {
     }
 
     pub fn linear(title: &str, range: Range<f64>, label: impl Fn(f64) -> String) -> Self {
-        let ticks = Clamped(range.clone()).key_points(9_usize);
+        let ticks = Clamped(range.clone()).key_points(7_usize);
         Self::marked(title, range, ticks.into_iter().map(|value| (value, label(value.abs()))).collect())
     }
 
-    /// Linear in seconds, labeled in the unit that suits its end.
-    pub fn seconds(title: &str, end: f64) -> Self {
-        let end = if end.is_normal() { end } else { 60.0 };
-        Self::seconds_in(title, 0.0..end, unit(end))
+    /// Linear in seconds, with the unit that suits the end of the range on each tick. No tick is below zero.
+    pub fn times(range: Range<f64>) -> Self {
+        let (size, name) = unit(range.end / 2.0);
+        let label = |value: f64| match value {
+            0.0 => "0".into(),
+            1.0 => time(size),
+            _ => format!("{} {name}", count(value)),
+        };
+        let ticks = Self::linear("", 0.0..range.end / size, label).ticks;
+        Self::marked("", range, ticks.into_iter().map(|(value, label)| (value * size, label)).collect())
     }
 
     /// Labeled in a unit of `size` seconds.
@@ -99,13 +105,6 @@ impl Scale {
     pub fn frequencies(title: &str, values: &[f64]) -> Self {
         let decades: Vec<f64> = (-18..=4).map(|power| 10_f64.powi(power)).collect();
         Self::log(title, values, &decades, frequency)
-    }
-
-    /// Logarithmic from a power of ten up to 100%.
-    pub fn probabilities(title: &str, least: f64) -> Self {
-        let decades = (least.log10().round() as i32..=0).map(|power| 10_f64.powi(power));
-        let ticks = decades.map(|share| (share, percent(share))).collect();
-        Self { is_log: true, extremes: [least, 1.0], ..Self::marked(&with_note(title, "log scale"), least..1.0, ticks) }
     }
 
     /// Spans the `round` values around `values`. Zero and infinity get a tick of

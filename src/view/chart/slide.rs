@@ -1,17 +1,14 @@
-//! The frame of every chart: a 16:9 slide with a title that states the result, a subtitle, a legend and a note.
+//! The frame of every chart: a 16:9 slide with a title of one line that states the finding, a subtitle that states the
+//! measure, and one line on the source. It has at most `WORDS` words and figures, unless it is a table.
 
 use super::Format;
 use super::canvas::{Canvas, SLIDE, font};
-use super::conditions::{FOOTNOTE, has_mark};
-use super::letters::{INK, Letters, SOFT};
+use super::letters::{INK, Letters, SOFT, words};
 use super::palette::OCHER;
 use super::paper::{At, Paper};
-use crate::designs::scorecards::mark_meaning;
 use crate::format::terms;
-use crate::objective::applications::status;
 use hadr_core::phrase::{one_line, plural};
-use hadr_results::comparison::series::Series;
-use hadr_results::estate::{Application, Reservation, questions, requirements, unread_counts};
+use hadr_results::estate::{questions, requirements, unread_counts};
 use hadr_results::{Held, Report};
 use plotters::coord::Shift;
 use plotters::prelude::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea, RGBColor};
@@ -21,16 +18,22 @@ use std::convert::Infallible;
 pub(super) type Area<'p> = DrawingArea<Canvas<'p>, Shift>;
 pub(super) type Drawn<T = ()> = Result<T, DrawingAreaErrorKind<Infallible>>;
 
-pub(super) const TEXT: Letters = Letters { size: 15.0, bold: false, color: INK };
+pub(super) const TEXT: Letters = Letters { size: 16.0, bold: false, color: INK };
+pub(super) const BOLD: Letters = Letters { bold: true, ..TEXT };
 pub(super) const NOTE: Letters = Letters { size: 14.0, color: SOFT, ..TEXT };
-/// Between the subtitle and the footer.
-pub(super) const BODY: Frame = Frame { left: 40, top: 96, right: 1240, bottom: 676 };
 /// The size of letters that are 10 pt on a slide of 13.33 inches.
 pub(super) const TEN_POINTS: f64 = 13.4;
-/// In pixels: the lines of the header, each of only two, and the middle of the footer above the lower edge.
-const HEADER: f64 = 82.0;
-const PITCH: f64 = 33.0;
-const FOOTER: i32 = 22;
+
+/// Between the subtitle and the source. A legend and alerts take a part of it.
+pub(super) const BODY: Frame = Frame { left: 40, top: 112, right: 1240, bottom: 672 };
+const WORDS: usize = 100;
+
+/// The sizes of a title: at most, at least with an optional clause, and at least.
+const TITLE_SIZES: [f64; 3] = [28.0, 24.0, 20.0];
+/// In pixels: the height of the legend and of a line of alerts, and the gap between their items.
+const LEGEND: i32 = 30;
+const ALERT: i32 = 22;
+const GAP: f64 = 22.0;
 
 /// A rectangle on the slide, in pixels.
 #[derive(Clone, Copy)]
@@ -69,215 +72,259 @@ impl Frame {
     }
 }
 
-#[derive(Default)]
+/// A text with a color of its own.
+#[derive(Clone)]
+pub(super) struct Label {
+    pub text: String,
+    pub color: RGBColor,
+}
+
+impl Label {
+    pub fn plain(text: String) -> Self {
+        Self { text, color: SOFT }
+    }
+}
+
+#[derive(Clone, Default)]
 pub(super) struct Slide {
     pub title: String,
-    subtitle: Vec<String>,
+    /// Whether the user has chosen the title.
+    pub has_own_title: bool,
+    /// Its parts, the most important first. Those without room are left out, and before them the name of the design.
+    pub subtitle: Vec<String>,
+    design: Option<String>,
     pub legend: Vec<(RGBColor, String)>,
+    /// The misses, open questions and overloads that have no mark.
+    alerts: Vec<Label>,
+    /// What the line of the source always has.
+    pub cautions: Vec<String>,
+    /// What follows there as far as it has room, the most important first.
     pub notes: Vec<String>,
-    /// What did not fit. It precedes the notes, since a long footer is cut at its end.
-    omissions: Vec<String>,
-    /// The untested requirements of the design, and what was not read of its list. No slide may lose these.
-    requirements: Vec<String>,
-    unread: Option<String>,
-    is_any_conditional: bool,
-    has_default_rates: bool,
-    guesses: usize,
+    /// Whether any number of words is allowed.
+    pub is_table: bool,
+    /// In pixels, for a diagram that no slide can hold.
+    pub extra_height: i32,
+    hidden: usize,
+    has_conditions: bool,
+}
+
+/// A slide that lacks only its line of the source.
+pub(super) struct Draft {
+    paper: Paper,
+    cautions: Vec<String>,
+    notes: Vec<String>,
+    most_words: usize,
+    /// In pixels.
+    pub size: (f64, f64),
 }
 
 impl Slide {
     /// `about` says what is plotted.
     pub fn new(report: &Report, title: String, about: &str) -> Self {
         let doubt = is_incomplete(report).then_some("INCOMPLETE RUN");
-        let parts = [doubt, Some(about), report.variant.as_deref(), Some(&report.title)];
-        Self {
+        let parts = [doubt, Some(about), report.variant.as_deref()];
+        let mut slide = Self {
             title,
             subtitle: parts.into_iter().flatten().filter(|part| !part.is_empty()).map(one_line).collect(),
-            requirements: requirements(report),
-            unread: unread_counts(report),
-            guesses: questions(report).len(),
+            design: Some(one_line(&report.title)).filter(|title| !title.is_empty()),
+            cautions: Vec::from_iter(terms::overrides(report)),
             ..Self::default()
+        };
+        let untested = requirements(report);
+        if !untested.is_empty() {
+            slide.alert(NOTE.list(&untested, 0.9 * BODY.width()), OCHER);
         }
+        if let Some(unread) = unread_counts(report) {
+            slide.alert(unread, OCHER);
+        }
+        if let guesses @ 1.. = questions(report).len() {
+            slide.cautions.push(format!("{} to confirm", plural(guesses, "value")));
+        }
+        slide
     }
 
-    /// Notes how many rows or series did not fit.
+    /// Continues the title, if it stays large. Returns whether it does.
+    pub fn extend_title(&mut self, clause: &str) -> bool {
+        let longer = format!("{}; {clause}", self.title);
+        let fits = !self.has_own_title && Letters { size: TITLE_SIZES[1], ..BOLD }.width(&longer) <= BODY.width();
+        if fits {
+            self.title = longer;
+        }
+        fits
+    }
+
+    pub fn alert(&mut self, text: String, color: RGBColor) {
+        self.alerts.push(Label { text: one_line(&as_sentence(&text)), color });
+    }
+
+    /// Counts rows or series that did not fit.
     pub fn omit(&mut self, hidden: usize) {
-        if hidden > 0 {
-            self.omissions.push(format!("{hidden} more not shown"));
-        }
+        self.hidden += hidden;
     }
 
-    /// Notes what did not fit, and how much of that is no pass: `5 more RTOs not shown (1 FAIL)`.
-    pub fn omit_judged(&mut self, noun: &str, hidden: impl IntoIterator<Item = Option<Held>>) {
-        let hidden: Vec<Option<Held>> = hidden.into_iter().collect();
-        if hidden.is_empty() {
-            return;
-        }
-        let mut counts = Vec::new();
-        for held in [Held::Missed, Held::Undecided, Held::Untested] {
-            let count = hidden.iter().filter(|verdict| **verdict == Some(held)).count();
-            if count > 0 {
-                counts.push(format!("{count} {}", terms::verdict(held).0));
-            }
-        }
-        let counts = if counts.is_empty() { String::new() } else { format!(" ({})", counts.join(", ")) };
-        self.omissions.push(format!("{} not shown{counts}", plural(hidden.len(), &format!("more {noun}"))));
+    /// For a slide of designs that each have their own title. The report has that of the `first`.
+    pub fn omit_title(&mut self, first: &str) {
+        self.design.take_if(|title| title == first);
     }
 
-    /// Each counts with the worst verdict of its designs.
-    pub fn omit_panels(&mut self, hidden: &[Series]) {
-        let worst =
-            |series: &Series| Held::worst(series.known().filter_map(|point| Some(point.objective.as_ref()?.verdict)));
-        self.omit_judged("panel", hidden.iter().map(worst));
-    }
-
-    /// Notes what `*` means if one of these verdicts has it. Each comes with whether it has conditions.
-    pub fn explain_conditions(&mut self, verdicts: impl IntoIterator<Item = (Held, bool)>) {
-        self.is_any_conditional |= verdicts.into_iter().any(|(held, is_conditional)| has_mark(held, is_conditional));
+    /// The word for a verdict. The slide explains the mark of one that has conditions.
+    pub fn verb(&mut self, held: Held, is_conditional: bool) -> &'static str {
+        self.has_conditions |= is_conditional && matches!(held, Held::Met | Held::Missed);
+        match held {
+            Held::Met if is_conditional => "meets*",
+            Held::Met => "meets",
+            Held::Missed if is_conditional => "misses*",
+            Held::Missed => "misses",
+            Held::Undecided => "may miss",
+            Held::Untested => "not tested for",
+        }
     }
 
     /// Notes it if a failure rate is a default.
     pub fn explain_rates(&mut self, report: &Report) {
         let is_default_rate = |path: &str| path.starts_with("assume.") && path.ends_with(".mtbf");
-        self.has_default_rates = report.assumed.iter().any(|one| is_default_rate(&one.path));
-    }
-
-    /// For a slide of designs that each have their own title. The report has that of the `first`.
-    pub fn omit_title(&mut self, first: &str) {
-        if self.subtitle.last().is_some_and(|title| title == first) {
-            self.subtitle.pop();
+        if report.assumed.iter().any(|one| is_default_rate(&one.path)) {
+            self.notes.push("uses default failure rates".into());
         }
     }
 
-    /// Notes what the words for amber mean.
-    pub fn explain_amber<'a>(&mut self, applications: impl IntoIterator<Item = &'a Application>) {
-        for application in applications {
-            let meaning = match application.reservation {
-                None | Some(Reservation::Inconclusive) => continue,
-                Some(Reservation::Guesses | Reservation::Queue { .. }) => "misses only with guesses or a queue",
-                Some(_) => "passes on a doubt or a guess",
-            };
-            let note = format!("{}: {meaning}", status(application).0);
-            if !self.notes.contains(&note) {
-                self.notes.push(note);
-            }
-        }
+    pub fn render(&self, format: Format, body: impl FnOnce(&Area, Frame) -> Drawn) -> Result<Vec<u8>, String> {
+        self.draft(body)?.picture(format)
     }
 
-    /// Notes what `~` means, if a figure of these series has one.
-    pub fn explain_marks<'a>(&mut self, all: impl IntoIterator<Item = &'a Series>) {
-        self.notes.extend(mark_meaning(all).map(String::from));
+    /// With a body that plotters draws.
+    pub fn draft(&self, body: impl FnOnce(&Area, Frame) -> Drawn) -> Result<Draft, String> {
+        let (mut draft, frame) = self.blank();
+        body(&draft.area(), frame).map_err(|error| error.to_string())?;
+        Ok(draft)
     }
 
-    pub fn render(&self, format: Format, body: impl FnOnce(&Area) -> Drawn) -> Result<Vec<u8>, String> {
-        self.render_taller(0, format, body)
-    }
-
-    /// For rows that must all be shown. The picture is higher than a slide by `extra` pixels.
-    pub fn render_taller(
-        &self,
-        extra: u32,
-        format: Format,
-        body: impl FnOnce(&Area) -> Drawn,
-    ) -> Result<Vec<u8>, String> {
-        let height = SLIDE.1 + extra;
-        let mut paper = self.paper(height.into());
-        body(&Canvas(&mut paper, height).into_drawing_area()).map_err(|error| error.to_string())?;
-        paper.picture((SLIDE.0.into(), height.into()), format)
-    }
-
-    /// All but the body, for a picture of this height.
-    pub fn paper(&self, height: f64) -> Paper {
+    /// Without a body, and with the frame that is left for it.
+    pub fn blank(&self) -> (Draft, Frame) {
         let mut paper = Paper::default();
         self.draw_header(&mut paper);
-        self.draw_footer(height - f64::from(FOOTER), &mut paper);
-        paper
+        let top = self.draw_legend(&mut paper);
+        let bottom = self.draw_alerts(&mut paper);
+        let mut cautions = self.cautions.clone();
+        if self.has_conditions {
+            cautions.push("* Rests on unconfirmed values".into());
+        }
+        if self.hidden > 0 {
+            cautions.push(format!("{} more not shown", self.hidden));
+        }
+        let most_words = if self.is_table { usize::MAX } else { WORDS };
+        let size = (SLIDE.0.into(), f64::from(SLIDE.1) + f64::from(self.extra_height));
+        (Draft { paper, cautions, notes: self.notes.clone(), most_words, size }, Frame { top, bottom, ..BODY })
     }
 
     fn draw_header(&self, paper: &mut Paper) {
-        let mut lines = title_lines(&one_line(&self.title));
-        let subtitle = self.subtitle.join(" · ");
-        let large = Letters { size: 16.0, ..NOTE };
-        let warning = Letters { color: OCHER, ..NOTE };
-        // What was not read ends the line of the subtitle, if that has room.
-        let beside =
-            self.unread.as_ref().filter(|text| NOTE.width(&subtitle) + NOTE.width(text) + 12.0 <= BODY.width());
-        let width = BODY.width() - beside.map_or(0.0, |text| NOTE.width(text) + 12.0);
-        let letters = if large.width(&subtitle) <= width { large } else { NOTE };
-        let room = if lines.len() == 1 && self.requirements.is_empty() { 2 } else { 1 };
-        let subtitle_line = lines.len();
-        for line in letters.lines(&subtitle, BODY.width(), room) {
-            lines.push((line.trim_end_matches(" ·").into(), letters));
-        }
-        if !self.requirements.is_empty() {
-            lines.push((NOTE.list(&self.requirements, BODY.width()), warning));
-        }
-        lines.extend(self.unread.iter().filter(|_| beside.is_none()).map(|text| (text.clone(), warning)));
-        // More than two lines share the header by the size of their letters.
-        let is_crowded = lines.len() > 2;
-        let spacing = HEADER / lines.iter().map(|(_, letters)| letters.size).sum::<f64>();
-        let mut top = if is_crowded { 7.0 } else { PITCH / 2.0 };
-        for (number, (text, letters)) in lines.into_iter().enumerate() {
-            let height = if is_crowded { spacing * letters.size } else { PITCH };
-            paper.text(&text, (BODY.left.into(), top + height / 2.0), At::Left, letters);
-            if let Some(text) = beside.filter(|_| number == subtitle_line) {
-                paper.text(text, (BODY.right.into(), top + height / 2.0), At::Right, warning);
+        let left = BODY.left.into();
+        let title = one_line(&self.title);
+        let fitting = 0.999 * BOLD.size * BODY.width() / BOLD.width(&title);
+        let letters = Letters { size: fitting.clamp(TITLE_SIZES[2], TITLE_SIZES[0]), ..BOLD };
+        paper.text(&letters.name(&title, BODY.width()), (left, 44.0), At::Left, letters);
+
+        let letters = Letters { size: 18.0, ..NOTE };
+        let mut subtitle = String::new();
+        for part in self.subtitle.iter().chain(&self.design) {
+            let longer = if subtitle.is_empty() { part.clone() } else { format!("{subtitle} · {part}") };
+            if subtitle.is_empty() || letters.width(&longer) <= BODY.width() {
+                subtitle = longer;
             }
-            top += height;
         }
+        paper.text(&letters.fit(&subtitle, BODY.width()), (left, 84.0), At::Left, letters);
     }
 
-    /// The notes that have no room beside the legend get a second line.
-    fn draw_footer(&self, middle: f64, paper: &mut Paper) {
-        let mut notes = Vec::from_iter(self.is_any_conditional.then(|| FOOTNOTE.to_owned()));
-        notes.extend(self.omissions.iter().cloned());
-        notes.extend(self.has_default_rates.then(|| "uses default failure rates".into()));
-        if self.guesses > 0 {
-            notes.push(format!("the design has {}", plural(self.guesses, "guessed value")));
-        }
-        notes.extend(self.notes.iter().cloned());
-        let names: Vec<String> = self.legend.iter().map(|(_, name)| NOTE.name(name, 260.0)).collect();
-        let width = |name: &String| NOTE.width(name).floor() + 40.0;
-        let room = BODY.width() - names.iter().map(width).sum::<f64>();
-        let beside = (1..=notes.len()).take_while(|&count| NOTE.width(&notes[..count].join(" · ")) <= room).count();
-        let y = if beside < notes.len() { middle - 9.0 } else { middle };
+    /// Returns where the body begins.
+    fn draw_legend(&self, paper: &mut Paper) -> i32 {
+        let letters = Letters { size: 15.0, ..TEXT };
+        let y = f64::from(BODY.top) + 10.0;
         let mut x = f64::from(BODY.left);
-        for ((color, _), name) in self.legend.iter().zip(&names) {
-            paper.area(vec![(x, y - 6.0), (x + 12.0, y - 6.0), (x + 12.0, y + 6.0), (x, y + 6.0)], *color);
-            paper.text(name, (x + 18.0, y), At::Left, Letters { color: INK, ..NOTE });
-            x += width(name);
+        for (color, name) in &self.legend {
+            paper.rectangle([x, x + 14.0], [y - 7.0, y + 7.0], *color);
+            paper.text(name, (x + 20.0, y), At::Left, letters);
+            x += 20.0 + letters.width(name) + GAP;
         }
-        for (line, y) in [(&notes[..beside], y), (&notes[beside..], y + 19.0)] {
-            if !line.is_empty() {
-                paper.text(&NOTE.fit(&line.join(" · "), BODY.width()), (BODY.right.into(), y), At::Right, NOTE);
+        if self.legend.is_empty() { BODY.top } else { BODY.top + LEGEND }
+    }
+
+    /// Short alerts share a line. Returns where the body ends.
+    fn draw_alerts(&self, paper: &mut Paper) -> i32 {
+        let letters = Letters { size: 15.0, ..TEXT };
+        let mut placed = Vec::new();
+        let mut lines = 0;
+        let mut used = f64::INFINITY;
+        for Label { text, color } in &self.alerts {
+            let text = letters.fit(text, BODY.width());
+            if used + letters.width(&text) > BODY.width() {
+                lines += 1;
+                used = 0.0;
+            }
+            let x = f64::from(BODY.left) + used;
+            used += letters.width(&text) + GAP;
+            placed.push((text, x, lines, *color));
+        }
+        let bottom = BODY.bottom + self.extra_height - ALERT * lines;
+        for (text, x, line, color) in placed {
+            paper.text(&text, (x, f64::from(bottom + ALERT * line)), At::Left, Letters { color, ..letters });
+        }
+        bottom
+    }
+}
+
+impl Draft {
+    pub fn paper(&mut self) -> &mut Paper {
+        &mut self.paper
+    }
+
+    pub fn area(&mut self) -> Area<'_> {
+        Canvas(&mut self.paper).into_drawing_area()
+    }
+
+    /// Whether its words leave room for the cautions, and for the first note.
+    pub fn is_brief(&self) -> bool {
+        let source: usize = self.cautions.iter().chain(self.notes.first()).map(|text| words(text)).sum();
+        self.paper.words() + source <= self.most_words
+    }
+
+    pub fn picture(mut self, format: Format) -> Result<Vec<u8>, String> {
+        let room = self.most_words.saturating_sub(self.paper.words());
+        let mut source = Vec::from_iter(self.cautions.iter().map(|text| as_sentence(text))).join(" ");
+        for note in &self.notes {
+            let longer = format!("{source} {}", as_sentence(note));
+            if words(&longer) <= room && NOTE.width(&longer) <= BODY.width() {
+                source = longer;
             }
         }
+        if !source.is_empty() {
+            self.paper.text(
+                &NOTE.fit(source.trim_start(), BODY.width()),
+                (BODY.left.into(), self.size.1 - 22.0),
+                At::Left,
+                NOTE,
+            );
+        }
+        self.paper.picture(self.size, format)
     }
+}
+
+/// The first brief one of the drafts with `most` items, one fewer, and so on down to one.
+pub(super) fn first_brief(most: usize, draft: &dyn Fn(usize) -> Result<Draft, String>) -> Result<Draft, String> {
+    for items in (2..=most).rev() {
+        let draft = draft(items)?;
+        if draft.is_brief() {
+            return Ok(draft);
+        }
+    }
+    draft(1)
+}
+
+fn as_sentence(text: &str) -> String {
+    terms::sentence(text.trim_end_matches('.'))
 }
 
 pub(super) fn is_incomplete(report: &Report) -> bool {
     report.interrupted || !report.unsettled.is_empty() || !report.exceeded_limits.is_empty()
-}
-
-/// A long title shrinks, and then takes two lines. Its figure is often last, so even a longer one keeps its end.
-fn title_lines(title: &str) -> Vec<(String, Letters)> {
-    let largest = Letters { size: 25.0, bold: true, ..TEXT };
-    let letters = largest.scaled((BODY.width() / largest.width(title)).clamp(0.75, 1.0) - 0.001);
-    let fits = |text: &str| letters.width(text) <= BODY.width();
-    if fits(title) {
-        return vec![(title.into(), letters)];
-    }
-    let breaks = |mark: &'static str| {
-        title.rmatch_indices(mark).map(move |(at, _)| (title[..=at].trim_end(), &title[at + mark.len()..]))
-    };
-    let mut clauses = [". ", "; ", ": ", ", "].into_iter().flat_map(breaks);
-    let halves = clauses.find(|(first, second)| fits(first) && fits(second));
-    let wrapped = || breaks(" ").find(|(first, second)| fits(first) && fits(second));
-    // The figures are at the end, so the first line is the one to shorten.
-    match halves.or_else(wrapped).or_else(|| breaks(" ").take_while(|(_, second)| fits(second)).last()) {
-        Some((first, second)) => vec![(letters.name(first, BODY.width()), letters), (second.into(), letters)],
-        None => vec![(letters.name(title, BODY.width()), letters)],
-    }
 }
 
 /// A text that is vertically centered on a pixel.

@@ -1,20 +1,15 @@
 //! The double failures that are worse than their parts, ranked by risk.
 
+use super::names;
 use super::palette::{AMBER, BLUE, SKY, VIOLET};
 use super::request::Chart;
-use super::rows::{RANKED, Rows, positions};
-use super::scale::Scale;
+use super::rows::{Bar, RANKED, Row, Rows, Unit};
+use super::slide::Label;
 use crate::format::terms;
 use crate::studies::stress::{effect, once_in};
-use hadr_results::estate::guests;
-use hadr_results::failure::label::site;
 use hadr_results::failure::stress::{DoubleFailure, Effect, Equivalent, Step};
-use hadr_results::figure::amount::percent;
 use hadr_results::{Kind, Metric, Report};
 use plotters::style::RGBColor;
-
-const KINDS: [(RGBColor, &str); 4] =
-    [(VIOLET, "users down"), (BLUE, "data loss"), (AMBER, "overload"), (SKY, "feature down or degraded")];
 
 impl Chart<'_> {
     /// The double failures that are worse than their parts, each with the effect that has the greatest risk.
@@ -25,51 +20,43 @@ impl Chart<'_> {
         }
         let all = stress.merged();
         let shown = &all[..all.len().min(RANKED)];
-        let effect_of = |group: &Equivalent| effect(self.report, main_effect(group));
+        let effect_of = |group: &Equivalent| names::plain(self.report, &effect(self.report, main_effect(group)));
         let name_of = |group: &Equivalent| pair_name(self.report, group.pairs[0]);
         let title = match all.first() {
-            Some(group) if group.pairs.len() > 1 => {
-                let pairs = group.pairs.len();
-                format!("Riskiest double failures: {pairs} pairs such as {} ({})", name_of(group), effect_of(group))
-            }
-            Some(group) => format!("Riskiest double failure: {} ({})", name_of(group), effect_of(group)),
+            Some(group) => format!("Riskiest double failure: {}", name_of(group)),
             None if stress.incomplete.is_empty() => "No double failure is worse than its parts".into(),
             None => "No double failure that was tried is worse than its parts".into(),
         };
+        let has_rates = all.iter().any(|group| group.per_year > 0.0);
+        let (about, shares) = if has_rates {
+            ("Share of the risk (frequency × harm) of all harmful pairs", shares(&all, |one| one.per_year * one.harm))
+        } else {
+            ("Share of the harm of all harmful pairs", shares(&all, |effect| effect.harm))
+        };
         let doubt = if stress.incomplete.is_empty() { "" } else { "SEARCH CUT SHORT · " };
-        let mut slide = self.rated_slide(title, &format!("{doubt}Double failures that are worse than their parts"));
+        let mut slide = self.rated_slide(title, &format!("{doubt}{about}"));
         if all.is_empty() {
-            return slide.render(self.format, |_| Ok(()));
+            return slide.render(self.format, |_, _| Ok(()));
         }
         slide.omit(all.len() - shown.len());
-        for (color, name) in KINDS {
-            if shown.iter().any(|group| color_of(group) == color) {
-                slide.legend.push((color, name.into()));
+        slide.notes.push("a bar counts all pairs of its kind".into());
+        let mut rows = Vec::new();
+        for (group, share) in shown.iter().zip(shares) {
+            let mut bar = Bar::new(share, color_of(group), effect_of(group));
+            if group.per_year > 0.0 {
+                bar.verdict = format!("once in {}", once_in(group.per_year));
             }
+            let mut row = Row { is_bold: rows.is_empty(), ..Row::new(name_of(group), bar) };
+            if group.pairs.len() > 1 {
+                row.details.push(Label::plain(format!("{} pairs", group.pairs.len())));
+            }
+            rows.push(row);
         }
-        slide.notes.push("A bar and its frequency count all such pairs".into());
-        let (axis, shares) = if all.iter().any(|group| group.per_year > 0.0) {
-            ("Share of the risk of all pairs (frequency × harm)", shares(&all, |effect| effect.per_year * effect.harm))
-        } else {
-            ("Share of the harm of all pairs", shares(&all, |effect| effect.harm))
-        };
-        let scale = Scale::linear(axis, 0.0..1.05 * shares[0].max(0.01), percent);
-        let table = Rows::new(shown.iter().map(name_of))
-            .highlight(Some(0))
-            .column("Such\npairs", shown.iter().map(|group| group.pairs.len().to_string()))
-            .column("Effect", shown.iter().map(effect_of))
-            .column("Once in", shown.iter().map(|group| once_in(group.per_year)));
-        slide.render(self.format, |area| {
-            let mut plot = table.plot(area, scale)?;
-            for (row, (group, share)) in positions(shown.iter().zip(shares)) {
-                plot.row_bar([0.0, share], row, color_of(group))?;
-            }
-            Ok(())
-        })
+        Rows::new(rows, Unit::Share).render(&slide, self.format)
     }
 }
 
-/// `one web server in Leeds, then another`.
+/// `one of the web servers, then another`.
 fn pair_name(report: &Report, DoubleFailure { first, second, .. }: &DoubleFailure) -> String {
     let [earlier, later] = [first, second].map(|step| step_name(report, step));
     match second.kind {
@@ -86,19 +73,16 @@ fn step_name(report: &Report, step: &Step) -> String {
     let pool =
         class.split_once('/').filter(|(_, number)| number.parse::<u32>().is_ok()).map_or(class, |(pool, _)| pool);
     if matches!(step.kind, Kind::Instance | Kind::Leader) && topology.services.iter().any(|one| one.name == pool) {
-        let (article, role) = match step.kind {
-            Kind::Leader => ("the", "primary"),
-            _ if guests(topology).contains(pool) => ("one", "instance"),
-            _ => ("one", "server"),
-        };
-        return match pool.split_once('@') {
-            Some((name, place)) => format!("{article} {} {role} in {}", report.title_of(name), site(report, place)),
-            None => format!("{article} {} {role}", report.title_of(pool)),
+        return match step.kind {
+            Kind::Leader => format!("the primary of {}", names::plain(report, &report.titled(pool))),
+            _ => names::pool(report, pool).one(),
         };
     }
     match topology.links.iter().find(|link| link.implied && class == format!("{} {}", Kind::Link, link.name)) {
-        Some(link) => format!("link {} to {}", site(report, &link.between[0]), site(report, &link.between[1])),
-        None => terms::failure(report, &step.class),
+        Some(link) => {
+            format!("link {} to {}", names::place(report, &link.between[0]), names::place(report, &link.between[1]))
+        }
+        None => names::plain(report, &terms::failure(report, &step.class)),
     }
 }
 

@@ -1,360 +1,289 @@
-//! An estate on one slide for its owners: the verdicts by tier, the largest gaps, and what they rest on.
+//! An estate on one slide for its owners: a square for each application by tier, and the most urgent gaps.
 
-use super::canvas::SLIDE;
-use super::estate::{is_at_risk, tier_title};
+use super::estate::{self, Shim, tier_title};
 use super::letters::Letters;
-use super::palette::{self, AMBER, GRID, OCHER, PHASES, SLATE};
+use super::names;
+use super::palette::{self, GRID};
 use super::paper::{At, Paper};
 use super::request::Chart;
 use super::rows::positions;
-use super::slide::{BODY, NOTE, TEN_POINTS, TEXT};
-use crate::format::markup::Backticks;
-use crate::format::table::Ink;
-use crate::objective::applications::figure_ink;
+use super::slide::{BODY, BOLD, Frame, Label, NOTE};
+use crate::failure::alike::together;
+use crate::objective::applications::reason;
+use crate::objective::summary::share_of;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{plural, some_of};
-use hadr_results::estate::{Application, Headline, Question, State, TargetResult, applications, questions};
-use hadr_results::failure::topology::{Caller, DependencyKind};
-use hadr_results::{Held, Report, estate::is_estate};
-use plotters::style::{RGBColor, WHITE};
+use hadr_core::phrase::some_of;
+use hadr_results::estate::{Application, Headline, State, applications_of, is_estate};
+use hadr_results::failure::schedule::Activity;
+use hadr_results::figure::amount::hours;
+use hadr_results::{Held, Report};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
-const HEADING: Letters = Letters { size: 18.0, bold: true, ..TEXT };
-/// The most rows of tiers. Lower tiers share the last.
+const HEADING: Letters = Letters { size: 20.0, ..BOLD };
+const PLAIN: Letters = Letters { size: 16.0, ..NOTE };
+/// The most rows of tiers, of which lower tiers share the last; the most squares; and the most gaps.
 const TIERS: usize = 7;
-/// In pixels: the lowest and the highest row, a line of a sentence, and the top of the first row.
-const ROW: [f64; 2] = [25.0, 40.0];
-const LINE: f64 = 22.0;
-const TOP: f64 = 152.0;
-/// In pixels: the widest name of a tier, the end of the bars, and the left edge of the gaps.
-const TIER_NAME: f64 = 125.0;
-const BARS_END: f64 = 340.0;
-const TABLE: f64 = 365.0;
-/// In pixels: the widest column of the gaps, and the least and the most room between two.
-const COLUMN: f64 = 330.0;
-const GAP: [f64; 2] = [18.0, 70.0];
-
-/// An application that misses a target or has failed its test, with the texts of that target and its result.
-struct Gap<'a> {
-    application: &'a Application,
-    target: &'a TargetResult,
-    texts: [String; 2],
-}
+const SQUARES: usize = 60;
+const GAPS: usize = 5;
+/// In pixels: the right edge of the tiers, the left edge of the gaps, and the highest row of either.
+const TIERS_END: f64 = 560.0;
+const TABLE: f64 = 600.0;
+const ROW: f64 = 92.0;
 
 impl Chart<'_> {
-    /// The applications of each tier by their verdicts, the gaps of the first tiers with their owners and last tests, and
-    /// the targets, guesses and tests on which these rest. For a scenario that is no list, its objectives and failures.
+    /// The applications of each tier by their color, and the most urgent gaps with their owners and reasons; with
+    /// [`of`](Self::of), by one objective. For a scenario that is no list, its objectives and failures.
     pub fn summary(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let all = applications(report);
-        if self.of.is_some() {
-            return Err(self.unknown([]));
-        } else if !is_estate(report) && all.iter().all(|one| one.tier.is_none() && one.details.is_empty()) {
-            return self.objectives_and_failures();
+        let mut objectives = Vec::from_iter(&report.objectives);
+        objectives.retain(|objective| self.of.is_none() || self.is_of(&objective.name));
+        let all = applications_of(report, &objectives);
+        if !is_estate(report) && all.iter().all(|one| one.tier.is_none() && one.details.is_empty()) {
+            return if self.of.is_some() { Err(self.unknown([])) } else { self.objectives_and_failures() };
+        } else if all.is_empty() && self.of.is_some() {
+            return Err(self.unknown(report.objectives.iter().map(|objective| &*objective.name)));
         }
-        let mut slide = self.slide(Headline::of(report, &all).text, "Simulated recovery against the targets");
-        let mut outcomes = Vec::from_iter(all.iter().map(outcome));
-        outcomes.shared_sort_by_key(|(order, ..)| *order);
-        outcomes.dedup();
-        slide.legend = outcomes.iter().map(|(_, color, name)| (*color, (*name).into())).collect();
-        slide.notes.extend(reasons_for_red(&all));
+        let about = if all.len() > SQUARES { "Applications by tier" } else { "One square is one application" };
+        let mut slide = self.estate_slide(&estate::occasion(report, &all), &all, about);
+        slide.is_table = true;
+        estate::alert_others(&Headline::among(report, &objectives, &all), &mut slide);
+        if all.iter().any(|one| one.state == State::Amber) {
+            slide.notes.push(
+                "unconfirmed: the result rests on a value that is not stated or in doubt, or on a failed test".into(),
+            );
+        }
+        slide.notes.push("the report has all applications and assumptions".into());
 
-        let mut paper = slide.paper(SLIDE.1.into());
-        let bottom = draw_basis(report, &all, &mut paper);
-        let gaps = gaps(&all);
-        let rows_end = |rows: usize| bottom - LINE * further_gaps(&gaps[rows..]).len() as f64 - 8.0;
-        let most = gaps.len().min(((bottom - TOP) / ROW[0]) as usize);
-        let rows = (0..=most).rfind(|&rows| TOP + ROW[0] * rows as f64 <= rows_end(rows)).unwrap_or(0);
-        draw_tiers(&all, rows_end(rows), &mut paper);
-        draw_gaps(&all, &gaps, rows, rows_end(rows), &mut paper);
-        for (number, line) in positions(further_gaps(&gaps[rows..])) {
-            paper.text(&line, (BODY.left.into(), rows_end(rows) + 8.0 + LINE * (number + 0.5)), At::Left, TEXT);
-        }
-        paper.picture((SLIDE.0.into(), SLIDE.1.into()), self.format)
+        let (mut draft, body) = slide.blank();
+        let paper = draft.paper();
+        let top = f64::from(body.top) + 28.0;
+        draw_counts(&all, top, paper);
+        draw_tiers(&all, Frame { top: top as i32 + 30, ..body }, paper);
+        draw_gaps(report, &all, Frame { left: TABLE as i32, top: top as i32, ..body }, paper);
+        draft.picture(self.format)
     }
 }
 
-/// The guesses and the tests, at the foot of the slide. Returns where the room above them ends.
-fn draw_basis(report: &Report, all: &[Application], paper: &mut Paper) -> f64 {
-    let half = BODY.width() / 2.0;
-    let sentences = [tests(all), conflicting_targets(report, all)];
-    let evidence: Vec<String> = sentences.iter().flatten().flat_map(|text| TEXT.lines(text, half, 3)).collect();
-    let guesses = guesses(report);
-    let top = f64::from(BODY.bottom) - LINE * (guesses.len().max(evidence.len()) as f64 + 0.8);
-    for (heading, lines, offset) in [("Guesses to confirm", guesses, 0.0), ("What the list says", evidence, half)] {
-        let x = f64::from(BODY.left) + offset;
-        if !lines.is_empty() {
-            paper.text(heading, (x, top), At::Left, HEADING);
-        }
-        for (number, line) in positions(lines) {
-            paper.text(&line, (x, top + LINE * (number + 1.2)), At::Left, TEXT);
-        }
-    }
-    top - LINE - 4.0
-}
-
-/// Its place in a bar, its color, and its name in the legend.
-fn outcome(application: &Application) -> (usize, RGBColor, &'static str) {
-    match (application.state, application.verdict) {
-        (State::Green, _) => (0, palette::of_ink(Ink::Good), "green: passes"),
-        (State::Amber, Some(Held::Met)) => (1, AMBER, "amber: passes, but unproven"),
-        (State::Amber, _) => (2, OCHER, "amber: at risk"),
-        (State::Red, _) => (3, palette::of_ink(Ink::Bad), "red: fails"),
-        (State::Grey, Some(_)) => (4, SLATE, "not judged"),
-        (State::Grey, None) => (5, PHASES[0], "no target"),
+/// The key to the colors. A wait for a team is amber, and yet no doubt.
+fn draw_counts(all: &[Application], y: f64, paper: &mut Paper) {
+    let is_queued = |one: &&Application| one.state == State::Amber && one.counts_as_late();
+    let queued = all.iter().filter(is_queued).count();
+    let with = |state| all.iter().filter(|one| one.state == state).count();
+    let agree = |count: usize, [one, several]: [&'static str; 2]| (count, if count == 1 { one } else { several });
+    let counts = [
+        (State::Red, agree(with(State::Red), ["misses", "miss"])),
+        (State::Amber, (queued, "late in a queue")),
+        (State::Amber, (with(State::Amber) - queued, "unconfirmed")),
+        (State::Green, agree(with(State::Green), ["meets", "meet"])),
+        (State::Grey, (with(State::Grey), "not judged")),
+    ];
+    let counts = counts.into_iter().filter(|(_, (count, _))| *count > 0);
+    let labels = Vec::from_iter(
+        counts.map(|(state, (count, word))| Label { text: format!("{count} {word}"), color: estate::color(state) }),
+    );
+    let width: f64 = labels.iter().map(|label| HEADING.width(&label.text) + HEADING.size).sum();
+    let letters = HEADING.scaled(((TABLE - f64::from(BODY.left)) / width).min(1.0));
+    let mut x = f64::from(BODY.left);
+    for Label { text, color } in labels {
+        paper.text(&text, (x, y), At::Left, Letters { color, ..letters });
+        x += letters.width(&text) + letters.size;
     }
 }
 
-/// `red: 6 late; 2 losing data`. The title counts an application for each target that it misses, and a bar only once.
-fn reasons_for_red(all: &[Application]) -> Option<String> {
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for application in all.iter().filter(|one| one.state == State::Red) {
-        let reason = match (application.is_late(), application.loses_too_much()) {
-            (true, true) if is_at_risk(application) => "at risk and losing data",
-            (true, false) if is_at_risk(application) => "at risk and failing otherwise",
-            (true, true) => "late and losing data",
-            (true, false) => "late",
-            (false, true) => "losing data",
-            (false, false) => "failing otherwise",
+fn draw_tiers(all: &[Application], frame: Frame, paper: &mut Paper) {
+    let mut sorted = Vec::from_iter(all);
+    sorted.shared_sort_by_key(|one| (one.tier.is_none(), one.tier));
+    let mut tiers: Vec<(String, Vec<State>)> = Vec::new();
+    for same in sorted.chunk_by(|a, b| a.tier == b.tier) {
+        let name = if same.len() == all.len() && same[0].tier.is_none() {
+            "all".into()
+        } else {
+            tier_title(all, same[0].tier)
         };
-        *counts.entry(reason).or_default() += 1;
-    }
-    let parts = Vec::from_iter(counts.iter().map(|(reason, count)| format!("{count} {reason}")));
-    (!parts.is_empty()).then(|| format!("red: {}", parts.join("; ")))
-}
-
-/// The height at which so many rows end above `bottom`.
-fn row_height(rows: usize, bottom: f64) -> f64 {
-    ((bottom - TOP) / rows as f64).min(ROW[1])
-}
-
-fn draw_tiers(all: &[Application], bottom: f64, paper: &mut Paper) {
-    let mut by_tier: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for application in all {
-        by_tier.entry((application.tier.is_none(), application.tier)).or_default().push(outcome(application));
-    }
-    let mut tiers = Vec::from_iter(by_tier.into_iter().map(|((_, tier), outcomes)| (tier_title(all, tier), outcomes)));
-    if tiers.len() > TIERS {
-        let others = tiers.split_off(TIERS - 1).into_iter().flat_map(|(_, outcomes)| outcomes);
-        tiers.push(("others".into(), others.collect()));
-    }
-    let left = f64::from(BODY.left);
-    let start = left + tiers.iter().map(|(name, _)| TEXT.width(name)).fold(0.0, f64::max).min(TIER_NAME) + 12.0;
-    // Each part of a bar has room for its number.
-    const LEAST: f64 = 16.0;
-    let parts = |outcomes: &[(usize, RGBColor, &str)]| outcomes.chunk_by(|a, b| a.0 == b.0).count() as f64;
-    let mut each = f64::INFINITY;
-    for (_, outcomes) in &mut tiers {
-        outcomes.shared_sort_by_key(|(order, ..)| *order);
-        each = each.min((BARS_END - start - LEAST * parts(outcomes)) / outcomes.len() as f64);
-    }
-    paper.text("Applications by tier", (left, TOP - 40.0), At::Left, HEADING);
-    let height = row_height(tiers.len(), bottom);
-    for (number, (name, outcomes)) in positions(&tiers) {
-        let (mut x, y) = (start, TOP + height * (number + 0.5));
-        let lines = TEXT.lines(name, TIER_NAME, (height / 18.0) as usize);
-        for (line, text) in positions(&lines) {
-            paper.text(text, (left, y + 18.0 * (line + 0.5 - lines.len() as f64 / 2.0)), At::Left, TEXT);
+        if tiers.len() < TIERS {
+            tiers.push((name, Vec::new()));
+        } else {
+            tiers[TIERS - 1].0 = "others".into();
         }
-        let [top, bottom] = [y - 0.38 * height, y + 0.38 * height];
-        for same in outcomes.chunk_by(|a, b| a.0 == b.0) {
-            let end = x + LEAST + each * same.len() as f64 - 1.0;
-            paper.area(vec![(x, top), (end, top), (end, bottom), (x, bottom)], same[0].1);
-            let letters = Letters { bold: true, color: WHITE, ..TEXT };
-            paper.text(&same.len().to_string(), (x.midpoint(end), y), At::Middle, letters);
-            x = end + 1.0;
+        tiers.last_mut().expect("it has just got a row").1.extend(same.iter().map(|one| one.state));
+    }
+    let letters = Letters { size: 19.0, ..BOLD };
+    let names = tiers.iter().map(|(name, _)| letters.width(name)).fold(0.0, f64::max).min(170.0);
+    let left = f64::from(frame.left) + names + 18.0;
+    let height = (frame.height() / tiers.len() as f64).min(if tiers.len() > 2 { ROW } else { 2.0 * ROW });
+    let most = tiers.iter().map(|(_, states)| states.len()).max().unwrap_or(1) as f64;
+    // The largest squares of which the largest tier fits its row, in one line or several.
+    let pitches =
+        (1..=6).map(f64::from).map(|lines| ((TIERS_END - left) / (most / lines).ceil()).min((height - 12.0) / lines));
+    let pitch = pitches.fold(0.0, f64::max).min(56.0);
+    let columns = ((TIERS_END - left) / pitch + 1e-6) as usize;
+    for (number, (name, mut states)) in positions(tiers) {
+        let middle = f64::from(frame.top) + height * (number + 0.5);
+        let lines = BOLD.lines(&name, names, 2);
+        if letters.width(&name) <= names {
+            paper.text(&name, (frame.left.into(), middle), At::Left, letters);
+        } else {
+            for (line, text) in positions(&lines) {
+                paper.text(
+                    text,
+                    (frame.left.into(), middle + 20.0 * (line + 0.5 - lines.len() as f64 / 2.0)),
+                    At::Left,
+                    BOLD,
+                );
+            }
+        }
+        states.shared_sort();
+        if all.len() > SQUARES {
+            draw_bar(&states, [left, middle], (TIERS_END - left) / most, paper);
+            continue;
+        }
+        let top = middle - pitch * states.len().div_ceil(columns) as f64 / 2.0;
+        for (square, state) in states.into_iter().enumerate() {
+            let [x, y] = [left + pitch * (square % columns) as f64, top + pitch * (square / columns) as f64];
+            paper.rectangle([x, x + pitch - 4.0], [y + 2.0, y + pitch - 2.0], estate::fill(state));
         }
     }
 }
 
-/// By tier. Within one, the red and then the late applications come first, by the multiple of their target.
-fn gaps(all: &[Application]) -> Vec<Gap<'_>> {
-    let mut gaps = Vec::new();
-    for application in all.iter().filter(|one| one.verdict == Some(Held::Missed) || one.has_failed_test()) {
-        if let Some(target) = &application.rto
-            && (application.is_late() || !application.loses_too_much())
-        {
-            let [limit, result] = application.rto_texts();
-            gaps.push(Gap { application, target, texts: [format!("RTO {limit}"), result] });
-        } else if let Some(target) = &application.rpo {
-            let [limit, result] = application.rpo_texts();
-            gaps.push(Gap { application, target, texts: [format!("RPO {limit}"), format!("loses {result}")] });
+/// Each application takes `each` pixels. A part has its number if there is room.
+fn draw_bar(states: &[State], [mut left, middle]: [f64; 2], each: f64, paper: &mut Paper) {
+    for same in states.chunk_by(|a, b| a == b) {
+        let right = left + each * same.len() as f64;
+        let color = estate::fill(same[0]);
+        paper.rectangle([left, right], [middle - 20.0, middle + 20.0], color);
+        let text = same.len().to_string();
+        if BOLD.width(&text) + 4.0 <= right - left {
+            paper.text(
+                &text,
+                (left.midpoint(right), middle),
+                At::Middle,
+                Letters { color: palette::text_on(color), ..BOLD },
+            );
         }
+        left = right;
     }
-    gaps.shared_sort_by_key(|Gap { application, target, .. }| {
-        let multiple = target.value.zip(target.limit).map(|(value, limit)| (value / limit).to_bits());
-        (
-            application.tier.unwrap_or(u32::MAX),
-            target.state,
-            !application.is_late(),
-            target.verdict.rank(),
-            Reverse(multiple),
-        )
+}
+
+/// The applications that miss a target or have failed their test: red before amber, and then by tier and by how much.
+fn gaps(all: &[Application]) -> Vec<&Application> {
+    let mut gaps = Vec::from_iter(all.iter().filter(|one| one.verdict == Some(Held::Missed) || one.has_failed_test()));
+    gaps.shared_sort_by_key(|one| {
+        let used = one.targets().filter_map(|target| Some(share_of(target.value?, target.limit?))).fold(0.0, f64::max);
+        (one.state, one.verdict != Some(Held::Missed), one.tier.unwrap_or(u32::MAX), Reverse(used.to_bits()))
     });
     gaps
 }
 
-/// The lines that name the gaps without a row.
-fn further_gaps(gaps: &[Gap]) -> Vec<String> {
+fn draw_gaps(report: &Report, all: &[Application], frame: Frame, paper: &mut Paper) {
+    let gaps = gaps(all);
+    let (shown, others) = gaps.split_at(gaps.len().min(GAPS));
+    let [left, right] = [frame.left, frame.right].map(f64::from);
+    let heading = match (shown.len(), others.len()) {
+        (0, _) => "No target is missed",
+        (1, _) => "The gap",
+        (_, 0) => "The gaps",
+        _ => "The five most urgent gaps",
+    };
+    paper.text(heading, (left, frame.top.into()), At::Left, HEADING);
+    let further = further_gaps(others, frame.width());
+    let top = f64::from(frame.top) + 26.0;
+    let height = ((f64::from(frame.bottom) - top - 22.0 * further.len() as f64 - 8.0) / GAPS as f64).min(ROW);
+    let bold = Letters { size: 17.0, ..BOLD };
+    let byline = |one: &Application| {
+        let parts =
+            one.tier.map(|tier| tier_title(all, Some(tier))).into_iter().chain(one.details.get("owner").cloned());
+        Vec::from_iter(parts).join(", ")
+    };
+    let widths = shown.iter().map(|one| bold.width(one.label()).max(PLAIN.width(&byline(one))));
+    let names = widths.fold(0.0, f64::max).min(250.0);
+    for (number, application) in positions(shown) {
+        let y = top + height * number;
+        paper.line(vec![(left, y), (right, y)], 1.0, GRID);
+        let mut who = Vec::from_iter(bold.lines(application.label(), names, 2).into_iter().map(|line| (line, bold)));
+        who.push((PLAIN.fit(&byline(application), names), PLAIN));
+        let room = right - left - names - 20.0;
+        let mut what = Vec::from_iter(
+            misses(application).into_iter().map(|Label { text, color }| (text, Letters { color, ..PLAIN })),
+        );
+        what.push((cause(report, application), PLAIN));
+        for (x, width, mut lines) in [(left, names, who), (right - room, room, what)] {
+            lines.retain(|(text, _)| !text.is_empty());
+            let first = y + height / 2.0 - 10.5 * (lines.len() as f64 - 1.0);
+            for (line, (text, letters)) in positions(&lines) {
+                paper.text(&letters.fit(text, width), (x, first + 21.0 * line), At::Left, *letters);
+            }
+        }
+    }
+    for (line, Label { text, color }) in positions(further) {
+        let y = top + height * shown.len() as f64 + 22.0 * (line + 0.7);
+        paper.text(&text, (left, y), At::Left, Letters { color, size: 15.0, ..PLAIN });
+    }
+}
+
+/// A line for each target that it misses: `back in 9 h, target 4 h`.
+fn misses(application: &Application) -> Vec<Label> {
+    let mut labels = Vec::new();
+    if let Some(rto) = application.rto.as_ref().filter(|_| application.is_late()) {
+        let [limit, result] = application.rto_texts();
+        let result = match rto.evidence.or(rto.value) {
+            Some(f64::INFINITY) => "never back".into(),
+            _ => rto
+                .evidence
+                .map_or(format!("back in {result}"), |measured| format!("took {} in its test", hours(measured))),
+        };
+        labels.push(Label { text: format!("{result} (target {limit})"), color: estate::color(rto.state) });
+    }
+    if let Some(rpo) = application.rpo.as_ref().filter(|_| application.loses_too_much()) {
+        let [limit, result] = application.rpo_texts();
+        let result =
+            rpo.evidence.map_or(format!("loses {result}"), |measured| format!("lost {} in its test", hours(measured)));
+        labels.push(Label { text: format!("{result} (target {limit})"), color: estate::color(rpo.state) });
+    }
+    if labels.is_empty() {
+        labels.push(Label { text: "failed its last test".into(), color: estate::color(application.state) });
+    }
+    labels
+}
+
+/// Why it is amber, or else what takes longest.
+fn cause(report: &Report, application: &Application) -> String {
+    if application.verdict != Some(Held::Missed) || application.targets().any(|target| target.evidence.is_some()) {
+        return application.detail("last_test");
+    } else if let Some(reservation) = application.reservation.as_ref().filter(|_| application.is_at_risk()) {
+        return reason(reservation);
+    }
+    let Some(wait) = application.main_wait.as_ref().filter(|_| application.is_late()) else {
+        let has_copy = application.rpo.as_ref().is_some_and(|rpo| rpo.value != Some(f64::INFINITY));
+        return if has_copy { "its newest copy is too old" } else { "no copy survives" }.into();
+    };
+    let subject = names::plain(report, &report.titled(wait.subject.as_deref().unwrap_or_default()));
+    let duration = hours(wait.duration);
+    match wait.activity {
+        None => format!("cannot recover: {subject}"),
+        Some(Activity::Work) => format!("its own recovery takes {duration}"),
+        Some(Activity::Decision) => format!("the decision takes {duration}"),
+        Some(Activity::Repair) => format!("the repair takes {duration}"),
+        Some(Activity::BusyTeam) => format!("waits {duration} for people"),
+        Some(Activity::Dependency | Activity::BusyLink) => format!("waits {duration} for {subject}"),
+    }
+}
+
+/// The lines that name the gaps without a row, for each color.
+fn further_gaps(gaps: &[&Application], width: f64) -> Vec<Label> {
     /// More names do not fit the lines of one sentence.
-    const MOST_NAMES: usize = 50;
+    const MOST_NAMES: usize = 30;
+    let letters = Letters { size: 15.0, ..PLAIN };
     let mut lines = Vec::new();
-    for (lead, is_named, most_lines) in [
-        ("Also late", Application::is_late as fn(&Application) -> bool, 4),
-        ("Also losing too much data", Application::loses_too_much, 1),
-        ("Last test failed", Application::has_failed_test, 3),
-    ] {
-        let names = Vec::from_iter(gaps.iter().map(|gap| gap.application).filter(|one| is_named(one)));
-        let sentence = |shown| format!("{lead}: {}.", some_of(names.iter().map(|one| one.label()), shown));
+    for same in together(gaps.iter().copied(), |a, b| (a.state == State::Red) == (b.state == State::Red)) {
+        let (lead, most_lines) =
+            if same[0].state == State::Red { ("Also missing a target", 3) } else { ("At risk", 1) };
+        let sentence = |shown| format!("{lead}: {}", some_of(same.iter().map(|one| one.label()), shown));
         let mut longest_first =
-            (1..=names.len().min(MOST_NAMES)).rev().map(|shown| TEXT.lines(&sentence(shown), BODY.width(), usize::MAX));
-        lines.extend(longest_first.find(|lines| lines.len() <= most_lines).unwrap_or_default());
+            (1..=same.len().min(MOST_NAMES)).rev().map(|shown| letters.lines(&sentence(shown), width, usize::MAX));
+        let texts = longest_first
+            .find(|lines| lines.len() <= most_lines)
+            .unwrap_or_else(|| vec![letters.name(&sentence(1), width)]);
+        lines.extend(texts.into_iter().map(|text| Label { text, color: estate::color(same[0].state) }));
     }
     lines
-}
-
-/// The first `rows` of the gaps, above `bottom`.
-fn draw_gaps(all: &[Application], gaps: &[Gap], rows: usize, bottom: f64, paper: &mut Paper) {
-    let heading = match gaps.len() {
-        0 => "No simulated target is missed".into(),
-        count if count > rows => format!("Gaps, the most urgent first: {rows} of {count}"),
-        _ => "Gaps".into(),
-    };
-    paper.text(&heading, (TABLE, TOP - 40.0), At::Left, HEADING);
-    let cell = |text: String, ink: Ink| {
-        let marked = Letters { bold: true, color: palette::of_ink(ink), ..TEXT };
-        (text, if ink == Ink::Plain { TEXT } else { marked })
-    };
-    let mut columns =
-        ["Application", "Tier", "Target", "Simulated", "Last test", "Owner"].map(|name| (name, Vec::new()));
-    for gap @ Gap { application, target, texts } in &gaps[..rows] {
-        let cells = [
-            cell(application.label().into(), Ink::Plain),
-            cell(application.tier.map(|tier| tier_title(all, Some(tier))).unwrap_or_default(), Ink::Plain),
-            cell(texts[0].clone(), Ink::Plain),
-            cell(simulated(gap), figure_ink(Some(target))),
-            cell(last_test(gap), if application.has_failed_test() { Ink::Bad } else { Ink::Plain }),
-            cell(application.detail("owner"), Ink::Plain),
-        ];
-        for ((_, column), cell) in columns.iter_mut().zip(cells) {
-            column.push(cell);
-        }
-    }
-    let height = row_height(rows, bottom);
-    let mut room = f64::from(BODY.right) - TABLE + GAP[0];
-    let mut columns = Vec::from(columns);
-    columns.retain(|(_, cells)| cells.iter().any(|(text, _)| !text.is_empty()));
-    if columns.iter().map(|(heading, cells)| column_width(heading, cells) + GAP[0]).sum::<f64>() > room {
-        for (_, letters) in columns.iter_mut().flat_map(|(_, cells)| cells) {
-            letters.size = TEN_POINTS;
-        }
-    }
-    // The columns are in the order of their importance, and one that still has no room is left out.
-    let mut shown = Vec::new();
-    for (heading, cells) in &columns {
-        let width = column_width(heading, cells);
-        if width + GAP[0] <= room {
-            room -= width + GAP[0];
-            shown.push((heading, cells, width));
-        }
-    }
-    let gap = (GAP[0] + room / shown.len() as f64).min(GAP[1]);
-    let mut x = TABLE;
-    for (heading, cells, width) in shown {
-        paper.text(heading, (x, TOP - 12.0), At::Left, NOTE);
-        for (number, (text, letters)) in positions(cells) {
-            paper.text(&letters.name(text, width), (x, TOP + height * (number + 0.5)), At::Left, *letters);
-        }
-        x += width + gap;
-    }
-    for y in (0..rows).map(|number| TOP + height * number as f64) {
-        paper.line(vec![(TABLE, y), (x - gap, y)], 1.0, GRID);
-    }
-}
-
-fn column_width(heading: &str, cells: &[(String, Letters)]) -> f64 {
-    let widths = cells.iter().map(|(text, letters)| letters.width(text));
-    widths.fold(NOTE.width(heading), f64::max).min(COLUMN)
-}
-
-/// Without a figure, only the last test has missed the target.
-fn simulated(Gap { target, texts: [_, result], .. }: &Gap) -> String {
-    match target.value {
-        None => "–".into(),
-        Some(_) if target.verdict == Held::Missed && target.state == State::Amber => format!("{result} (at risk)"),
-        Some(_) => result.clone(),
-    }
-}
-
-/// Its result and the figure that it measured of this target, or else its date.
-fn last_test(Gap { application, .. }: &Gap) -> String {
-    let is_of_loss = application.loses_too_much() && !application.is_late();
-    let figure = if is_of_loss { "test_data_loss" } else { "test_recovery_time" };
-    let stated = ["test_result", figure, "test_date"].into_iter().filter_map(|key| application.details.get(key));
-    Vec::from_iter(stated.take(2).map(String::as_str)).join(", ")
-}
-
-/// The lines of the guesses that decide most.
-fn guesses(report: &Report) -> Vec<String> {
-    const SHOWN: usize = 3;
-    let mut deciding = questions(report);
-    deciding.retain(|question| question.can_change_verdict);
-    let sentence = |question: &Question| {
-        Backticks::of(report).to_quotes(&match &question.reason {
-            Some(doubt) if question.value.is_empty() && question.subjects.is_empty() => {
-                format!("{doubt} (all applications).")
-            }
-            Some(doubt) if question.value.is_empty() => {
-                format!("{doubt} ({}).", plural(question.subjects.len(), "application"))
-            }
-            _ => format!("{} Guess: {}.", question.text, question.answer),
-        })
-    };
-    let wrapped = |question| TEXT.lines(&sentence(question), BODY.width() / 2.0 - 30.0, 2);
-    let more = (deciding.len() > SHOWN).then(|| format!("{} more may change a verdict.", deciding.len() - SHOWN));
-    deciding.iter().take(SHOWN).flat_map(wrapped).chain(more).collect()
-}
-
-/// The results of the last tests, in the words of the list. The rarest come first, since a failure is usually rare.
-fn tests(all: &[Application]) -> Option<String> {
-    let mut by_result: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for application @ Application { details, .. } in all {
-        let is_tested = ["test_date", "test_recovery_time"].iter().any(|key| details.contains_key(*key));
-        let otherwise = if is_tested { "tested without a stated result" } else { "none stated" };
-        by_result
-            .entry(details.get("test_result").map_or(otherwise, String::as_str))
-            .or_default()
-            .push(application.label());
-    }
-    let mut results = Vec::from_iter(by_result);
-    results.shared_sort_by_key(|(_, names)| names.len());
-    let clause = |(result, names): &(&str, Vec<&str>)| match names[..] {
-        [only] => format!("{result} ({only})"),
-        _ => format!("{result} ({})", names.len()),
-    };
-    let has_tests = all.iter().any(|one| one.details.keys().any(|key| key.starts_with("test_")));
-    has_tests
-        .then(|| format!("Last tests: {}.", TEXT.list(&Vec::from_iter(results.iter().map(clause)), 0.8 * BODY.width())))
-}
-
-/// The late applications whose RTO is shorter than that of a dependency, which the targets alone allow to delay them.
-fn conflicting_targets(report: &Report, all: &[Application]) -> Option<String> {
-    let find = |name: &str| all.iter().find(|application| application.name == name);
-    let rto = |application: &Application| application.rto.as_ref()?.limit;
-    let mut pairs = Vec::new();
-    for need in report.topology.iter().flat_map(|topology| &topology.dependencies) {
-        if let (Caller::Service(from), DependencyKind::Required, [to]) = (&need.from, &need.kind, &need.to[..])
-            && let Some((caller, callee)) = find(from).zip(find(to))
-            && caller.is_late()
-            && rto(callee) > rto(caller)
-        {
-            pairs.push([caller, callee]);
-        }
-    }
-    pairs.shared_sort_by_key(|[caller, _]| (caller.tier.unwrap_or(u32::MAX), caller.name.clone()));
-    pairs.dedup_by_key(|[caller, _]| caller.name.clone());
-    let [caller, callee] = pairs.first()?.map(|one| format!("{} ({})", one.label(), one.rto_texts()[0]));
-    let count = plural(pairs.len(), "late application");
-    Some(format!("For {count}, a dependency has the longer RTO: {caller} needs {callee}."))
 }

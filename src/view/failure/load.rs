@@ -276,19 +276,6 @@ pub(crate) fn sentence(report: &Report, when: &str, moved: &LoadMove) -> String 
     text + &delay
 }
 
-/// [`sentence`] for a slide, which does not number the servers of a pool.
-#[cfg(feature = "charts")]
-pub(crate) fn brief_sentence(report: &Report, when: &str, moved: &LoadMove) -> String {
-    let (text, delay) = move_and_delay(report, when, moved);
-    match [&moved.from, &moved.to].map(|end| end.split_once('/')) {
-        [Some((from, _)), Some((to, _))] if from == to && !delay.is_empty() => {
-            let pool = report.titled(to);
-            format!("{} moved between the servers of {pool}{delay}", amount(moved.amount, &moved.unit))
-        }
-        _ => text + &delay,
-    }
-}
-
 fn move_and_delay(report: &Report, when: &str, moved: &LoadMove) -> (String, String) {
     let LoadMove { at, within, .. } = moved;
     let [from, to] = [&moved.from, &moved.to].map(|instances| report.titled(instances));

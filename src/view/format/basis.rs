@@ -193,7 +193,7 @@ fn annual_sum(basis: &Basis, amount: &dyn Fn(f64) -> String) -> String {
 }
 
 /// The largest first.
-fn by_kind(basis: &Basis) -> Vec<(AssumedKind, f64)> {
+pub(crate) fn by_kind(basis: &Basis) -> Vec<(AssumedKind, f64)> {
     let mut all: Vec<(AssumedKind, f64)> = Vec::new();
     for part in &basis.parts {
         match all.iter_mut().find(|(kind, _)| *kind == part.kind) {
@@ -205,7 +205,7 @@ fn by_kind(basis: &Basis) -> Vec<(AssumedKind, f64)> {
     all
 }
 
-fn kind_name(kind: AssumedKind) -> &'static str {
+pub(crate) fn kind_name(kind: AssumedKind) -> &'static str {
     match kind {
         AssumedKind::Time => "recovery times",
         AssumedKind::Site => "site failures",

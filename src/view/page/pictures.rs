@@ -17,9 +17,9 @@ pub(super) fn draw(report: &Report, picture: &Picture) -> Html {
 
 /// The label and the image.
 fn render(report: &Report, picture: &Picture) -> (&'static str, Result<Vec<u8>, String>) {
-    let chart = Chart::new(report, Format::Svg).in_report();
+    let chart = Chart::new(report, Format::Svg);
     match picture {
-        Picture::Availability => ("Availability by user group", chart.availability(true)),
+        Picture::Availability => ("Availability", chart.availability(false)),
         Picture::Backtest => ("Backtest", chart.backtest()),
         Picture::Causes => ("Downtime by cause", chart.causes()),
         Picture::Cost => ("Cost", chart.cost()),
@@ -46,7 +46,7 @@ fn render(report: &Report, picture: &Picture) -> (&'static str, Result<Vec<u8>, 
 
 /// The chart that answers the question of a study, a comparison or an estate. None for any other run.
 pub(super) fn of_study(report: &Report) -> Option<Html> {
-    let chart = Chart::new(report, Format::Svg).in_report();
+    let chart = Chart::new(report, Format::Svg);
     let (label, svg) = match &report.comparison {
         _ if report.calibration.is_some() => render(report, &Picture::Backtest),
         _ if report.stress.is_some() => ("Double failures", chart.stress()),

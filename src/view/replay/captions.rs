@@ -121,7 +121,7 @@ fn objective(judgment: &Judgment, report: &Report, backticks: Backticks) -> Obje
 }
 
 /// How often an availability is missed, or which statistic the figure of a failure is.
-pub(crate) fn remark(report: &Report, verdict: &Verdict) -> Option<String> {
+fn remark(report: &Report, verdict: &Verdict) -> Option<String> {
     if let Some(contract) = report.contract(verdict) {
         return Some(contract.text());
     }

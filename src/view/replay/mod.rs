@@ -9,6 +9,4 @@ mod units;
 
 pub use captions::captions;
 #[cfg(feature = "charts")]
-pub(super) use captions::remark;
-#[cfg(feature = "charts")]
 pub use document::document;

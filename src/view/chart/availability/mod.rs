@@ -1,159 +1,197 @@
-//! The availability of a design and of its variants, against their targets.
+//! Annual downtime: the charts `availability` and `causes`.
 
+mod agreements;
 mod applications;
-mod entries;
-mod picture;
+pub(super) mod bars;
+pub(super) mod entry;
+mod title;
 
-use super::conditions::verdict_word;
-use super::contender::{Contender, cards, headline, passing, shared_objective, shortlist};
+use super::contender::{Contender, cards, shortlist};
+use super::names;
 use super::request::Chart;
-use super::rows;
-use super::slide::Slide;
+use super::rows::{self, Rows, Unit};
 use super::subject::NO_YEAR;
-use crate::annual::year::by_feature;
+use crate::annual::year;
 use crate::format::terms;
-use entries::{Entry, Role};
+use crate::outline::sensitivity_of;
+use bars::Axis;
+use entry::Entry;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
 use hadr_core::value::Share;
-use hadr_results::comparison::series::{Point, Series};
-use hadr_results::{Held, Metric, Report, Scorecard, Verdict};
+use hadr_results::comparison::series::Series;
+use hadr_results::{Comparison, Held, Metric, Report, Scorecard};
 use std::cmp::Reverse;
 
-impl Chart<'_> {
-    /// The worst user group of each feature, with the compared designs. With `full`, all groups and features of this
-    /// design. Otherwise, it is the share of periods that miss a target, if an objective on that decides.
+impl<'a> Chart<'a> {
+    /// The downtime of each design, or else of each feature or user group, by cause and against its target. With `full`,
+    /// that of all groups and features of this design. Otherwise a sweep is drawn as such, and an objective on the
+    /// periods that miss a target as those periods.
     pub fn availability(&self, full: bool) -> Result<Vec<u8>, String> {
+        let report = self.report;
         if !full && let Some(picture) = self.agreements() {
             return picture;
         }
-        let report = self.report;
-        match &report.comparison {
-            Some(comparison) if !full => self.worst_groups(Contender::all(self.report, comparison), comparison.matters),
-            None if !full && self.of.is_none() && by_feature(report).is_some() => {
-                self.worst_groups(vec![Contender::new("", &[], Scorecard::of(report), false)], 0.0)
-            }
-            _ => self.all_groups(),
-        }
-    }
-
-    fn all_groups(&self) -> Result<Vec<u8>, String> {
-        if let Some(picture) = self.of_applications() {
-            return picture;
-        }
-        let mut entries = entries::of_groups(self.report);
-        if self.of.is_some() && !entries.is_empty() {
-            let error = self.unknown(entries.iter().flat_map(Entry::names));
-            entries.retain(|entry| entry.names().any(|name| self.is_of(name)));
-            if entries.is_empty() {
-                return Err(error);
-            }
-        }
-        let hidden = keep_worst(&mut entries);
-        let (subject, title) = self.availability_title(&entries).ok_or(NO_YEAR)?;
-        let mut slide = self.availability_slide(title, "Availability per user", subject);
-        slide.omit_judged("row", hidden);
-        slide.notes.extend(self.contract_note());
-        picture::render(self, slide, &entries)
-    }
-
-    /// `matters` is the least difference between designs, in seconds per year.
-    fn worst_groups(&self, all: Vec<Contender>, matters: f64) -> Result<Vec<u8>, String> {
-        let report = self.report;
-        let count = all.len();
-        let recommendation = all.iter().find(|design| design.is_best).map(|best| best.title.clone());
-        let recommendation = recommendation.map(|best| (best, headline(&all, &[], |design| design.title.clone())));
-        let designs = shortlist(all, rows::MOST);
-        let own = own_design(report, &designs);
-        let name = &designs[own].title;
-        let mut all_series = self.select(Series::downtime(&cards(&designs), None), &cards(&designs))?;
-        // No design of a sweep or of `compare` is more the user's than another.
-        let are_peers = count > 1 && own == 0 && !terms::is_baseline(name);
-        if are_peers {
-            keep_most_telling(&mut all_series);
-        }
-        let compared = if are_peers { all_series.first() } else { None };
-        let (mut entries, selection) = match compared {
-            Some(series) => (entries::of_peers(&designs, series), None),
-            None => entries::of_designs(report, &designs, own, &all_series, matters),
-        };
-        let hidden = keep_worst(&mut entries);
-        let (subject, mut title) = self.availability_title(&entries).ok_or(NO_YEAR)?;
-        let mut about = "Availability".to_owned();
-        if let Some(series) = compared {
-            title = tally(series, &entries);
-        }
-        if let [only] = &all_series[..]
-            && (only.measure.only.is_some() || count > 1)
+        if !full
+            && let Some(comparison) = &report.comparison
+            && let Some(picture) = self.of_comparison(comparison)?
         {
-            about += &format!(" ({})", entries::name(only));
+            return Ok(picture);
         }
-        let downtime = report.downtime();
-        let has_groups = downtime.iter().any(|figure| figure.id.of != downtime[0].id.of);
-        let is_worst = has_groups && all_series.iter().any(|series| series.measure.only.is_none());
-        let whose = if is_worst { "for the worst user group" } else { "per user" };
-        let mut slide = self.availability_slide(title, &format!("{about} {whose}"), subject);
-        if let Some(series) = compared {
-            slide.omit_title(&designs[0].title);
-            slide.notes.extend(remarks_on_peers(series, &designs));
-        }
-        slide.omit(count - designs.len());
-        slide.omit_judged("row", hidden);
-        slide.notes.extend(selection.map(String::from));
-        slide.notes.extend(recommendation.filter(|(best, _)| best != name).map(|(_, text)| text));
-        slide.notes.extend(other_misses(&designs, &entries));
-        slide.notes.extend(self.contract_note().map(|note| match count {
-            1 => note,
-            _ => format!("{}: {note}", name),
-        }));
-        picture::render(self, slide, &entries)
-    }
-
-    fn availability_slide(&self, title: String, about: &str, subject: &Entry) -> Slide {
-        self.annual_slide(title, &format!("{about}, with 95% confidence intervals"), &subject.figure)
-    }
-
-    /// The verdict on the user's own design and its row with the most downtime, and the row that decides.
-    fn availability_title<'e>(&self, entries: &'e [Entry]) -> Option<(&'e Entry, String)> {
-        let own = || entries.iter().filter(|entry| entry.role == Role::Own);
-        let worst = own().reduce(|worst, next| if next.figure.value > worst.figure.value { next } else { worst })?;
-        let name = &worst.subject;
-        let downtime = worst.downtime().map(|downtime| downtime.time);
-
-        let judged = own().filter_map(|entry| Some((entry, entry.objective.as_ref()?, entry.verdict()?)));
-        let margin = |entry: &Entry, objective: &Verdict| objective.limit / entry.figure.value;
-        let tightest =
-            judged.min_by(|a, b| a.2.rank().cmp(&b.2.rank()).then(margin(a.0, a.1).total_cmp(&margin(b.0, b.1))));
-        let Some((entry, objective, held)) = tightest else {
-            let lead = if own().count() > 1 { "Lowest availability" } else { "Availability" };
-            let downtime = downtime.map(|time| format!(": {time} of downtime a year")).unwrap_or_default();
-            return Some((worst, format!("{lead} {}{downtime} ({name})", worst.availability())));
+        let mut entries = match self.of_applications() {
+            Some(entries) => entries,
+            None => self.annual_entries()?,
         };
-        let mut title = self.all_met().unwrap_or_else(|| {
-            let word = verdict_word(held, entry.is_conditional);
-            let target = self.report.target_of(objective);
-            format!("{word} {}: availability {}, target {target}", objective.name, entry.availability())
-        });
-        if worst.objective.is_none() && worst.availability() != entry.availability() {
-            let figure = downtime.map_or_else(|| worst.availability(), |time| format!("down {time} a year"));
-            title += &format!("; least available: {name} ({figure})");
+        let has_groups = entries.iter().any(|entry| entry.figure.id.of != entries[0].figure.id.of);
+        let has_features = entries.iter().any(|entry| entry.feature() != entries[0].feature());
+        let is_by_feature = !full && has_features && (!has_groups || year::by_feature(report).is_some());
+        if is_by_feature {
+            entries = entry::by_feature(entries);
         }
-        Some((entry, title))
+        let whose = if is_by_feature && has_groups { ", for the worst user group" } else { "" };
+        let about = format!("{}, by cause{whose}", Axis::of(&entries).measure());
+        let mut slide = self.annual_slide(String::new(), &about, &entries[0].figure);
+        slide.is_table = full;
+        title::of_design(&entries, &entries[0], &mut slide);
+        let shown = Vec::from_iter(entries.iter().filter_map(|entry| Some(&*entry.objective.as_ref()?.name)));
+        slide.alert_design(report, &shown);
+        slide.notes.extend(self.contract_note());
+        bars::explain(report, &entries, &mut slide);
+        bars::against_targets(report, &entries, &mut slide).render(&slide, self.format)
     }
 
-    /// None unless the design meets all of several availability objectives.
-    fn all_met(&self) -> Option<String> {
-        let is_on_downtime = |objective: &&Verdict| matches!(objective.metric, Metric::Unavailability | Metric::Breach);
-        let all: Vec<&Verdict> = self.report.objectives.iter().filter(is_on_downtime).collect();
-        let is_plain_pass =
-            |objective: &&Verdict| objective.verdict == Held::Met && !self.report.is_conditional(objective);
-        match all.len() {
-            _ if self.of.is_some() || !all.iter().all(is_plain_pass) => None,
-            0 | 1 => None,
-            2 => Some("Both availability targets are met".into()),
-            count => Some(format!("All {count} availability targets are met")),
+    /// The downtime of each feature by cause, the worst first; or that of each cause, if there is only one feature.
+    pub fn causes(&self) -> Result<Vec<u8>, String> {
+        let report = self.report;
+        let mut all = self.annual_entries()?;
+        // An objective with conditions counts a part of the same downtime.
+        if self.of.is_none() {
+            all.retain(|entry| entry.figure.id.measure.conditions.is_empty());
         }
+        let mut all = Vec::from_iter(all.into_iter().map(|entry| entry.elapsed(report)));
+        all.shared_sort_by(|a, b| b.figure.value.total_cmp(&a.figure.value));
+        let whose = self.whose(all.first().ok_or(NO_YEAR)?);
+        let mut entries = entry::by_feature(all);
+        entries.dedup_by(|next, first| next.feature() == first.feature());
+        let worst = &entries[0];
+        let causes = worst.causes(report);
+        let title = title::of_causes(worst, causes.first());
+        let about = match entries.len() {
+            1 => format!("Expected downtime per year{whose}, by cause"),
+            _ => "Expected downtime per year of each feature, by cause".into(),
+        };
+        let mut slide = self.annual_slide(title, &about, &worst.figure);
+        for entry in entries.iter().filter(|entry| entry.verdict().is_some_and(|held| held != Held::Met)) {
+            title::alert_unmet(entry, entries.len() > 1, &mut slide);
+        }
+        if worst.figure.id.of.as_ref().is_some_and(|group| report.is_weighted(group)) {
+            slide.notes.push("elapsed time; an availability weighs it by demand".into());
+        }
+        bars::explain(report, &entries, &mut slide);
+        if entries.len() > 1 {
+            return bars::by_cause(report, &entries, Axis::Time, f64::INFINITY).render(&slide, self.format);
+        }
+        let total = worst.figure.id.measure.seconds(worst.figure.value);
+        let rows = bars::cause_rows(&causes, total, &|share| bars::amount(worst, share));
+        Rows::new(rows, Unit::Seconds).render(&slide, self.format)
     }
+
+    /// Whether only availabilities are asked of the design, or one tells the compared designs apart.
+    #[doc(hidden)]
+    pub fn is_decided_by_availability(&self) -> bool {
+        let is_availability = |metric| matches!(metric, Metric::Unavailability | Metric::Breach);
+        let objectives = &self.report.objectives;
+        let Some(comparison) = self.report.comparison.as_ref().filter(|all| has_peers(self.report, all)) else {
+            return !objectives.is_empty() && objectives.iter().all(|objective| is_availability(objective.metric));
+        };
+        let mut judged = Series::all(&Vec::from_iter(&comparison.scorecards()));
+        judged.retain(|series| series.objective().is_some());
+        let first = Series::most_relevant(judged, 1).pop();
+        sensitivity_of(comparison).is_none() && first.is_some_and(|series| is_availability(series.measure.metric))
+    }
+
+    /// The user groups and features that `of` admits, the worst first. Never empty.
+    pub(super) fn annual_entries(&self) -> Result<Vec<Entry<'a>>, String> {
+        let mut entries = entry::of_groups(self.report);
+        if entries.is_empty() {
+            return Err(NO_YEAR.into());
+        }
+        let error = self.unknown(entries.iter().flat_map(Entry::names));
+        entries.retain(|entry| self.of.is_none() || entry.names().any(|name| self.is_of(name)));
+        if entries.is_empty() { Err(error) } else { Ok(entries) }
+    }
+
+    /// ` (staff, calls)`, for a subtitle; empty if the result has no other user group or feature.
+    pub(super) fn whose(&self, entry: &Entry) -> String {
+        let id = &entry.figure.id;
+        let has_others = self.report.downtime().iter().any(|other| other.id.of != id.of);
+        let is_narrowed = entry.feature().is_some() || !id.measure.conditions.is_empty();
+        if has_others || is_narrowed { format!(" ({})", entry.name) } else { String::new() }
+    }
+
+    /// A bar for each design. None if variants would need several each.
+    fn of_comparison(&self, comparison: &Comparison) -> Result<Option<Vec<u8>>, String> {
+        let report = self.report;
+        let all = Contender::all(report, comparison);
+        let count = all.len();
+        let designs = shortlist(all, rows::MOST);
+        let mut all_series = self.select(Series::downtime(&cards(&designs), None), &cards(&designs))?;
+        let are_peers = has_peers(report, comparison);
+        if all_series.is_empty() || !are_peers && all_series.len() > 1 {
+            return Ok(None);
+        }
+        if sensitivity_of(comparison).is_none() && self.is_sweep(comparison) {
+            return self.sweep_of_availability().map(Some);
+        }
+        // One figure that all designs have, and of those a judged one that tells them apart.
+        all_series.shared_sort_by_key(|series| {
+            Reverse((series.known().count(), series.objective().is_some(), series.relevance()))
+        });
+        let series = &all_series[0];
+        let mut entries = entry::of_designs(report, &designs, series);
+        let Some(first) = entries.first() else { return Ok(None) };
+        let measure = &series.measure;
+        let mut about = Axis::of(&entries).measure().to_owned();
+        if measure.only.is_some() || measure.row_feature().is_some() {
+            about += &format!(" ({})", names::plain(report, &report.titled(&terms::series(series))));
+        }
+        let mut slide =
+            self.annual_slide(String::new(), &format!("{about}{}, by cause", entry::scope(measure)), &first.figure);
+        slide.omit_title(&designs[0].title);
+        slide.omit(count - designs.len());
+        if are_peers {
+            title::of_peers(&designs, &entries, &mut slide);
+        } else {
+            let own = &designs[own_design(report, &designs)].title;
+            entries.iter_mut().for_each(|entry| entry.is_bold = entry.name == *own);
+            let Some(own) = entries.iter().find(|entry| entry.is_bold) else { return Ok(None) };
+            title::of_design(std::slice::from_ref(own), own, &mut slide);
+            slide.alert_questions(report, report.objectives.iter());
+        }
+        let lacking = designs.iter().zip(&series.points).filter(|(_, point)| point.is_none());
+        let lacking = some_of(lacking.map(|(design, _)| &design.title), 2);
+        if !lacking.is_empty() {
+            slide.cautions.push(format!("without this figure: {lacking}"));
+        }
+        if let Some(limit) = entries.iter().find_map(|entry| entry.stated) {
+            slide.cautions.push(format!("only some designs state {}", Share(1.0 - limit)));
+        }
+        bars::explain(report, &entries, &mut slide);
+        bars::against_targets(report, &entries, &mut slide).render(&slide, self.format).map(Some)
+    }
+
+    /// How often the worst agreement is missed.
+    fn contract_note(&self) -> Option<String> {
+        let worst = self.worst_contract()?;
+        let (_, target) = worst.missed.id.measure.window()?;
+        Some(format!("{target} is {}", worst.text()))
+    }
+}
+
+/// Whether no design is more the user's than another, as in a sweep or in `compare`.
+fn has_peers(report: &Report, comparison: &Comparison) -> bool {
+    let designs = Contender::all(report, comparison);
+    designs.len() > 1 && own_design(report, &designs) == 0 && !terms::is_baseline(&designs[0].title)
 }
 
 /// The position of the design that the report describes. It is the first, except that a change follows the design
@@ -165,68 +203,4 @@ fn own_design(report: &Report, designs: &[Contender]) -> usize {
     };
     let own = figures(&Scorecard::of(report));
     designs.iter().position(|design| figures(&design.card) == own).unwrap_or(0)
-}
-
-/// Keeps the rows that fit: those of the user's own design, and of these the misses and then the most downtime.
-/// Returns the verdicts of the others.
-fn keep_worst(entries: &mut Vec<Entry>) -> Vec<Option<Held>> {
-    let hidden = rows::keep_first(entries, rows::MOST, |_, entry| {
-        (entry.role, rows::precedence(entry.verdict()), Reverse(entry.figure.value.to_bits()))
-    });
-    hidden.iter().map(Entry::verdict).collect()
-}
-
-/// Peers are compared in one figure: one that all of them have, and of those a judged one that tells them apart.
-fn keep_most_telling(all: &mut Vec<Series>) {
-    all.shared_sort_by_key(|series| {
-        Reverse((series.known().count(), series.objective().is_some(), series.relevance()))
-    });
-    all.truncate(1);
-}
-
-/// The title of peers: how many meet the target, and which is ahead beyond sampling error.
-fn tally(series: &Series, entries: &[Entry]) -> String {
-    let mut ranked = Vec::from_iter(entries);
-    ranked.shared_sort_by(|a, b| a.figure.value.total_cmp(&b.figure.value));
-    let [best, worst] = [ranked[0], ranked[ranked.len() - 1]];
-    let is_ahead =
-        ranked.len() > 1 && ranked[1..].iter().all(|other| best.figure.extent()[2] < other.figure.extent()[1]);
-    let lead = match (series.objective(), shared_objective(series)) {
-        (_, Some(shared)) => format!("The target of {} is met by {}", Share(1.0 - shared.limit), passing(series)),
-        (Some(_), None) => format!("Their own availability targets are met by {}", passing(series)),
-        _ if worst.availability() == best.availability() => format!("Availability is {}", best.availability()),
-        _ => format!("Availability ranges from {} to {}", worst.availability(), best.availability()),
-    };
-    if is_ahead { format!("{lead}; the most available: {}", best.name) } else { lead }
-}
-
-/// Whose target the others are held to, and which designs lack the figure.
-fn remarks_on_peers(series: &Series, designs: &[Contender]) -> Vec<String> {
-    let titles = |is_named: fn(Option<&Point>) -> bool| {
-        let named = designs.iter().zip(&series.points).filter(|(_, point)| is_named(point.as_ref()));
-        some_of(named.map(|(design, _)| &design.title), 2)
-    };
-    let mut remarks = Vec::new();
-    if shared_objective(series).is_some() && series.known().any(|point| point.objective.is_none()) {
-        let owners = titles(|point| point.is_some_and(|point| point.objective.is_some()));
-        remarks.push(format!("the target is that of {owners}"));
-    }
-    if series.points.iter().any(Option::is_none) {
-        remarks.push(format!("without this figure: {}", titles(|point| point.is_none())));
-    }
-    remarks
-}
-
-/// The compared designs that have rows without a miss, but miss an objective on failures.
-fn other_misses(designs: &[Contender], entries: &[Entry]) -> Option<String> {
-    let mut names = Vec::new();
-    for (position, design) in designs.iter().enumerate() {
-        let verdicts: Vec<_> = entries.iter().filter(|entry| entry.design == position).map(Entry::verdict).collect();
-        let seems_fine = !verdicts.is_empty() && !verdicts.contains(&Some(Held::Missed));
-        let misses = design.card.objectives.iter().any(|one| one.verdict == Held::Missed && !one.is_annual());
-        if designs.len() > 1 && seems_fine && misses {
-            names.push(&design.title);
-        }
-    }
-    (!names.is_empty()).then(|| format!("Missing other objectives: {}", some_of(&names, 3)))
 }

@@ -1,141 +1,103 @@
-//! The chart `failure`: the interruption on a strip of time, and below it the servers of each place.
+//! The chart `failure`: the interruption and its phases on a strip of time, and below it the servers of each place.
 
-use super::content::Content;
-use super::judged::other_verdicts;
-use super::places::{Places, Servers, earlier_report};
+use super::phases;
+use super::places::{Places, SERVICES, Servers};
 use super::strip::Strip;
-use super::tiles::{KEPT, SMALL, Tiles};
-use super::users::caption;
-use crate::chart::canvas::SLIDE;
-use crate::chart::letters::Letters;
-use crate::chart::palette::{self, SKY};
-use crate::chart::paper::{At, Paper};
+use super::tiles::Tiles;
+use crate::chart::names;
+use crate::chart::palette::{GRAY, SKY};
 use crate::chart::request::Chart;
-use crate::chart::slide::{BODY, Slide, TEXT};
+use crate::chart::slide::{BODY, Slide, first_brief};
 use crate::chart::topology::style::Span;
 use crate::failure::effects::Effects;
 use crate::failure::how_often;
-use crate::failure::timeline::with_details;
-use hadr_core::phrase::{cut, some_of};
-use hadr_results::effect::{Failback, FailureSummary, NEGLIGIBLE_SECONDS, summarize_failures};
-use hadr_results::figure::amount::time;
-use hadr_results::{Course, Held, PoolRedistribution, Redistribution, RtoMark};
+use crate::failure::phases::phases as recovery_phases;
+use crate::failure::starts::other_starts;
+use crate::format::terms::capitalized;
+use hadr_results::effect::{Failback, FailureSummary, Form, Symptom, summarize_failures};
+use hadr_results::failure::overload::PoolOverload;
+use hadr_results::{Course, Redistribution};
 
-/// In pixels: the strip, the width of the failback beside it, and the pitch of the lines below it.
-const STRIP: Span = Span { from: 116.0, to: 174.0 };
-const FAILBACK: f64 = 220.0;
-const LINE: f64 = 19.0;
-/// The most RTOs that get a line.
-const OBJECTIVES: usize = 3;
+/// In pixels: the times above the strip, and the strip.
+const TIMES: f64 = 26.0;
+const STRIP: f64 = 54.0;
 
 impl Chart<'_> {
+    /// The slide of `failure` and `timeline`. Its title has what users notice first, and its subtitle the rest.
+    pub(super) fn impact_slide(&self, about: &str, summary: &FailureSummary) -> Slide {
+        let report = self.report;
+        let when = &summary.failure.name;
+        let impact = summary.impact();
+        let mut felt = Vec::new();
+        let mut further = Vec::new();
+        for (notice, phrase) in impact.notices.iter().zip(impact.phrases(Form::Clause)) {
+            let phrase = names::plain(report, &report.titled(&phrase));
+            if matches!(notice.symptom, Symptom::LosesWrites(_)) { further.push(phrase) } else { felt.push(phrase) }
+        }
+        let first = if felt.is_empty() { "no outage".into() } else { felt.remove(0) };
+        let title = format!("{}: {first}", capitalized(&names::occasion(report, when)));
+        let mut slide = self.failure_slide(title, about, when);
+        if felt.first().is_some_and(|second| slide.extend_title(second)) {
+            felt.remove(0);
+        }
+        slide.subtitle.extend(felt.into_iter().chain(further).chain(summary.failback.as_ref().map(Failback::labeled)));
+        slide.alert_overload(report, PoolOverload::all(report).iter().find(|overload| overload.when == *when));
+        slide.notes.extend(other_starts(report, summary));
+        let effects = Effects::new(report, &summarize_failures(report));
+        slide.notes.extend(how_often::of_row(&effects, summary));
+        if summary.occurrence.per_year.is_some() {
+            slide.explain_rates(report);
+        }
+        if report.has_outages_without_failure() {
+            slide.cautions.push("not shown: outages without any failure".into());
+        }
+        slide
+    }
+
     pub(super) fn one_failure(
         &self,
         course: &Course,
         load: &Redistribution,
-        mut summary: FailureSummary,
+        summary: &FailureSummary,
     ) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let strip = Strip::new(report, &summary, &course.users);
-        // It has its own place beside the strip, so no other text repeats it.
-        let failback = summary.failback.take();
-        let content = Content::new(report, load, &summary);
-        let effects = Effects::new(report, &summarize_failures(report));
-        let mut about = vec![content.subtitle.clone(), how_often::of_row(&effects, &summary).unwrap_or_default()];
-        about.retain(|part| !part.is_empty());
-        let mut slide = self.slide(content.title.clone(), &about.join(" · "));
-        if summary.occurrence.per_year.is_some() {
-            slide.explain_rates(report);
-        }
-
-        let x = Span::new(BODY.left.into(), BODY.width() - if failback.is_some() { FAILBACK } else { 0.0 });
-
-        let mut lines = Vec::new();
-        let impact = summary.impact();
-        if !impact.is_uniform() || impact.users.is_empty() {
-            lines.push((with_details(report, &summary, &impact).join("; "), TEXT));
-        }
-        lines.extend(other_verdicts(report, &load.when, &mut slide));
-        lines.extend(verdict_lines(&content, &mut slide));
-        let tiles = Tiles { report, load, places: Places::new(report, load) };
-        explain(&tiles, &mut slide);
-        if !strip.is_to_scale(x.length()) {
-            slide.notes.push("the strip is not to scale".into());
-        }
-
-        let mut paper = slide.paper(SLIDE.1.into());
-        strip.draw(x, STRIP, &mut paper);
-        if let Some(failback) = &failback {
-            draw_failback(failback, x.to + 16.0, &mut paper);
-        }
-        let mut y = STRIP.to + 6.0;
-        for (text, letters) in lines {
-            paper.text(&letters.fit(&text, BODY.width()), (x.from, y + LINE / 2.0), At::Left, letters);
-            y += LINE;
-        }
-        tiles.draw(y + 8.0, &mut paper);
-        paper.picture((SLIDE.0.into(), SLIDE.1.into()), self.format)
+        let strip = Strip::new(report, summary, &course.users);
+        let mut waits = recovery_phases(report, load);
+        waits.retain(|phase| summary.failback.as_ref().is_none_or(|failback| phase.from < failback.at));
+        let slide = self.impact_slide("Service and servers", summary);
+        let services = Places::new(report, load, SERVICES).rows.len();
+        let draft = first_brief(services, &|services| {
+            let tiles = Tiles { report, load, places: Places::new(report, load, services) };
+            let mut slide = slide.clone();
+            explain(&tiles.places, &mut slide);
+            if !strip.is_to_scale(BODY.width()) {
+                slide.cautions.push("the strip is not to scale".into());
+            }
+            let (mut draft, body) = slide.blank();
+            let x = Span::new(body.left.into(), body.width());
+            let y = Span::new(f64::from(body.top) + TIMES, STRIP);
+            strip.draw(x, y, draft.paper());
+            phases::draw(&waits, &|at| strip.x(at, x), y.to + 3.0, draft.paper());
+            let top = y.to + if waits.is_empty() { 12.0 } else { phases::HEIGHT };
+            tiles.draw(top, body.bottom.into(), draft.paper());
+            Ok(draft)
+        });
+        draft?.picture(self.format)
     }
-}
-
-/// A line for each of the first RTOs that cover the failure. The footer counts the others.
-fn verdict_lines(content: &Content, slide: &mut Slide) -> Vec<(String, Letters)> {
-    // An RTO on something that this failure does not interrupt would only reassure.
-    let is_untouched = |rto: &RtoMark| rto.verdict == Held::Met && content.recovery_time(rto) == Some(0.0);
-    let mut shown: Vec<&RtoMark> = content.objectives.iter().chain(&content.hidden).copied().collect();
-    shown.retain(|rto| !is_untouched(rto));
-    let further = shown.split_off(shown.len().min(OBJECTIVES));
-    slide.explain_conditions(shown.iter().map(|rto| (rto.verdict, content.is_conditional(rto))));
-    slide.omit_judged("RTO", further.iter().map(|rto| Some(rto.verdict)));
-    let mut lines = Vec::new();
-    for rto in shown {
-        let start = if rto.from > 0.0 { format!(", counted from {}", time(rto.from)) } else { String::new() };
-        let color = palette::of_verdict(Some(rto.verdict));
-        lines.push((caption(rto, &start, content), Letters { color, ..SMALL }));
-    }
-    lines
 }
 
 /// The legend of the tiles, and what they leave out.
-fn explain(Tiles { report, load, places }: &Tiles, slide: &mut Slide) {
+fn explain(places: &Places, slide: &mut Slide) {
     let all = || places.rows.iter().flat_map(|(_, servers)| servers);
     if all().next().is_none() {
-        slide.notes.push("the result has no load of this failure".into());
-        return;
+        slide.cautions.push("the result has no load of this failure".into());
     }
-    if all().flat_map(|servers| &servers.before).any(|group| group.utilization.is_some()) {
-        slide.legend.push((KEPT, "utilization before".into()));
+    let has_capacity = |servers: &Servers| servers.after.as_ref().is_some_and(|group| group.utilization.is_some());
+    if all().any(|servers| has_capacity(servers) && servers.loads()[0] > 0.0) {
+        slide.legend.push((GRAY, "load before".into()));
     }
     if all().any(Servers::gains_load) {
         slide.legend.push((SKY, "added load".into()));
     }
-    slide.notes.push(match (load.during_at, load.repaired_at) {
-        (Some(at), Some(repair)) if (at - repair).abs() < NEGLIGIBLE_SECONDS => {
-            format!("Servers just before the repair, at {}", time(at))
-        }
-        (Some(at), _) => format!("Servers just before {}", time(at)),
-        (None, _) => "Servers while failed over".into(),
-    });
-    let is_drawn = |pool: &&PoolRedistribution| all().any(|servers| servers.service == pool.pool);
-    let earlier = load.pools.iter().filter(is_drawn).filter_map(|pool| {
-        let at = earlier_report(pool, load.during_at?)?;
-        Some(format!("{} at {}", report.titled(&pool.pool), time(at)))
-    });
-    let earlier = some_of(earlier, 2);
-    if !earlier.is_empty() {
-        slide.notes.push(format!("but {earlier}, since that load changes again"));
-    }
-    let hidden = places.hidden_rows.iter().copied().chain(places.hidden_columns.iter().map(String::as_str));
-    let hidden = some_of(hidden.map(|name| cut(&report.titled(name), 40)), 2);
-    if !hidden.is_empty() {
-        slide.notes.push(format!("not shown: {hidden}"));
-    }
-}
-
-fn draw_failback(failback: &Failback, left: f64, paper: &mut Paper) {
-    let heading = format!("Failback, at {}", time(failback.at));
-    paper.text(&heading, (left, STRIP.from + 10.0), At::Left, Letters { bold: true, ..TEXT });
-    for (number, line) in (1..).map(f64::from).zip(SMALL.lines(&failback.text(), FAILBACK - 16.0, 2)) {
-        paper.text(&line, (left, STRIP.from + 10.0 + number * LINE), At::Left, SMALL);
-    }
+    slide.omit(places.hidden_rows.len() + places.hidden_columns.len());
 }

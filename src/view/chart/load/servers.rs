@@ -1,297 +1,192 @@
-//! The load chart: the pool that a failure loads most, and the one that the load comes from.
+//! The chart `load`: a bar for each pool, with its load before a failure and what the failure adds.
 
-use super::pools::{Series, VISIBLE, series};
-use super::spans::stretches;
-use super::targets::Target;
-use super::title::basis;
-use super::window::{TimeAxis, Window, failback_span};
-use crate::chart::letters::{Letters, SOFT};
-use crate::chart::palette::{self, BLUE, PURPLE, SLATE, VIOLET};
-use crate::chart::plot::{Plot, axis_height};
+use super::{VISIBLE, curves, movement};
+use crate::chart::alerts::{overload_state, unmet_in};
+use crate::chart::limits::Limit;
+use crate::chart::names::{self, Noun};
+use crate::chart::palette::{self, BLUE, GRAY, OCHER};
 use crate::chart::request::Chart;
-use crate::chart::scale::Scale;
-use crate::chart::slide::{Area, BODY, Drawn, Frame, TEXT};
-use crate::failure::load::{amount, brief_sentence, is_host};
-use crate::failure::overload;
-use crate::failure::starts::timed_sentence;
+use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
+use crate::chart::slide::Slide;
+use crate::failure::load::{amount, has_own_peak, is_host, loaded};
+use crate::failure::scope;
+use crate::format::terms::capitalized;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::plural;
+use hadr_core::value::Share;
 use hadr_results::effect::FailureSummary;
-use hadr_results::failure::overload::{FULL, PoolOverload, collapses, is_at_capacity};
-use hadr_results::failure::stages;
-use hadr_results::figure::amount::{count, percent};
-use hadr_results::{Redistribution, Report};
+use hadr_results::failure::overload::{PoolOverload, height};
+use hadr_results::figure::amount::count;
+use hadr_results::{Held, LoadStages, Loss, Metric, PoolRedistribution, Redistribution, Report, Verdict};
 use hadr_scenario::without_place;
-use plotters::prelude::{Color, DashedLineSeries, RGBColor};
 
-/// One for each curve. Those after the second are for misses, overloads, and for the pools that `of` names.
-const COLORS: [RGBColor; 4] = [BLUE, SLATE, VIOLET, PURPLE];
-/// A tint of the color of users who are down.
-const OUTAGE: RGBColor = RGBColor(234, 227, 241);
-/// In pixels: the labels of the vertical axis, the window of the repair with the gap before it, and the widest label.
-const AXIS: i32 = 100;
-const REPAIR: i32 = 270;
-const GAP: i32 = 36;
-const LABEL: f64 = 520.0;
-/// The most objectives that get a line.
-const TARGETS: usize = 3;
-
-struct Curves<'a> {
-    /// That of the title comes first.
-    shown: Vec<Series<'a>>,
-    targets: Vec<Target<'a>>,
-    /// Without any capacity, the chart shows load per server.
-    has_capacity: bool,
-    /// Whether the first pool collapses. It then carries nothing, and its curve is the load that arrives.
-    collapses: bool,
-    /// How long the first pool is overloaded, in seconds.
-    overloaded_for: f64,
-    /// When users are down, in seconds since the failure.
-    outages: Vec<[f64; 2]>,
+/// The load of a pool: its utilization, or without a capacity the load of one server.
+pub(super) struct Rise<'a> {
+    pub pool: &'a PoolRedistribution,
+    pub name: Noun,
+    pub before: f64,
+    /// What objectives judge: with refused users, and without a brief peak.
+    pub after: f64,
+    /// Whether its curve has a peak of that height, and settles lower.
+    has_peak: bool,
 }
 
 impl Chart<'_> {
     pub(super) fn servers(&self, load: &Redistribution, summary: &FailureSummary) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let failure = timed_sentence(report, summary);
-        let mut shown = ranked(series(report, load));
-        let Some(first) = shown.first() else {
+        let occasion = capitalized(&names::occasion(report, &load.when));
+        let rises = rises(report, load);
+        let Some(first) = rises.first() else {
             let is_mixed = load.pools.iter().any(|pool| pool.has_mixed_units);
-            let why = if is_mixed { "loads in different units have no sum" } else { "no pool's load changes" };
-            return self.slide(format!("{failure}: {why}"), "Load of the servers").render(self.format, |_| Ok(()));
+            let why = if is_mixed { "loads in different units have no sum" } else { "no server takes more load" };
+            let slide = self.failure_slide(format!("{occasion}, {why}"), "Load of the servers", &load.when);
+            return slide.render(self.format, |_, _| Ok(()));
         };
-        let has_capacity = first.pools[0].stages.peak.utilization.is_some();
-        let collapses = collapses(report, &load.when, &first.pools[0].pool);
-        let overloaded_for = overload_of(report, load, first).map_or(0.0, |overload| overload.duration);
-        let curves = report.courses.iter().filter(|course| course.when == load.when).flat_map(|course| &course.users);
-        let outages = stretches(&stages::total(&Vec::from_iter(curves)), 1);
-        let mut moves = load.moves.iter();
-        let inflow = moves.find(|moved| first.pools.iter().any(|pool| moved.to.split('/').next() == Some(&pool.pool)));
-        let inflow = inflow.map(|moved| brief_sentence(report, &load.when, moved));
-        let about = basis(report).into_iter().chain(inflow).collect::<Vec<_>>().join(" · ");
-        let mut slide = self.slide(format!("{failure}: {}", outcome(report, load, &shown)), &about);
-
-        let mut targets = if has_capacity { Target::all(report, summary.failure) } else { Vec::new() };
-        let misses = |series: &Series| targets.iter().any(|target| target.is_missed_by(series));
-        if let Some(further) = shown.get_mut(2..) {
-            further.shared_sort_by_key(|series| !misses(series));
+        let [before, after] = first.texts();
+        let title = if first.after > VISIBLE * first.before {
+            format!("{occasion}, {} from {before} to {after}", first.name.with_verb(["goes", "go"]))
+        } else {
+            format!("{occasion}, no load rises: {} at {after}", first.name.with_verb(["stays", "stay"]))
+        };
+        let about = match (first.has_capacity(), is_host(first.pool)) {
+            (true, _) => "Load as a share of capacity",
+            (false, true) => "Load per host",
+            (false, false) => "Load per server",
+        };
+        let mut slide = self.failure_slide(title, about, &load.when);
+        let inflow = load.moves.iter().find(|moved| moved.to.split('/').next() == Some(&first.pool.pool));
+        slide.subtitle.extend(inflow.map(|moved| movement(report, moved)));
+        let mut lines = Vec::new();
+        if first.has_capacity() {
+            let mut limits =
+                report.objectives.iter().filter(|objective| limits(report, objective, summary.failure, &rises));
+            let lowest = limits.next().map(|first| limits.fold(first.limit, |lowest, next| lowest.min(next.limit)));
+            lines.extend(
+                lowest
+                    .filter(|limit| *limit != 1.0)
+                    .map(|value| Limit { value, label: format!("limit {}", Share(value)) }),
+            );
+            lines.push(Limit { value: 1.0, label: "capacity".into() });
         }
-        let is_wanted =
-            |series: &&Series| self.of.is_some() || misses(series) || has_capacity && series.highest() > FULL;
-        let wanted = 2 + shown.iter().skip(2).take_while(is_wanted).count();
-        let hidden = shown.split_off(wanted.min(COLORS.len()).min(shown.len()));
-        let others = load.pools.len() - shown.iter().map(|series| series.pools.len()).sum::<usize>();
-        if others > 0 {
-            let highest = hidden.iter().map(|series| series.offered.unwrap_or(series.peak())).reduce(f64::max);
-            let highest = highest.filter(|_| has_capacity).map(|share| format!(", the busiest at {}", percent(share)));
-            slide.notes.push(format!("{} not shown{}", plural(others, "more pool"), highest.unwrap_or_default()));
+        let mut overloads = PoolOverload::all(report);
+        overloads.retain(|overload| overload.when == load.when);
+        if first.has_peak {
+            slide.alert_overload(report, overloads.first());
+            return curves::render(slide, &rises, load.repaired_at, &lines, self.format);
         }
-        targets.retain(|target| shown.iter().any(|series| target.applies_to(series)));
-        let further = targets.split_off(targets.len().min(TARGETS));
-        slide.omit_judged("limit", further.iter().map(|target| target.verdict));
-        slide.explain_conditions(
-            targets.iter().filter_map(|target| Some((target.verdict?, report.is_conditional(target.objective)))),
-        );
-        if let Some(&[from, _]) = outages.first() {
-            slide.legend.push((OUTAGE, "users are down".into()));
-            if let Some(series) = shown.iter().find(|series| series.falls() && series.holds_load_after(from)) {
-                slide.notes.push(format!("the load of {} includes connected users who get no service", series.title()));
-            }
+        slide.legend = vec![(GRAY, "before".into()), (BLUE, "added".into())];
+        if first.pool.stages.peak_is_brief {
+            slide
+                .notes
+                .push(format!("a brief peak of {} does not count", first.text(first.pool.stages.peak.pressure())));
         }
-        let curves = Curves { shown, targets, has_capacity, collapses, overloaded_for, outages };
-        slide.render(self.format, |area| curves.draw(area, load.repaired_at, failback_span(summary)))
+        let rows = rises.iter().map(|rise| rise.row(report, &load.when, &overloads, &mut slide)).collect();
+        Rows { lines, ..Rows::new(rows, if first.has_capacity() { Unit::Limits } else { Unit::Count }) }
+            .render(&slide, self.format)
     }
 }
 
-/// The highest load that the failure raises; then one that falls, if possible of the same service; then by height.
-fn ranked(mut all: Vec<Series>) -> Vec<Series> {
-    all.shared_sort_by(|a, b| b.highest().total_cmp(&a.highest()));
-    if let Some(raised) =
-        all.iter().position(Series::is_raised).or_else(|| all.iter().position(|one| one.takeover().is_some()))
-    {
-        all[..=raised].rotate_right(1);
+/// The pools that share one axis and still carry load: those with a capacity, or else those with the same unit,
+/// preferably not hosts. Those whose load rises come first, and then the highest.
+fn rises<'a>(report: &Report, load: &'a Redistribution) -> Vec<Rise<'a>> {
+    let mut all = Vec::from_iter(loaded(load).into_iter().map(|pool| Rise::new(report, load, pool)));
+    // A sum of different units counts nothing.
+    all.retain(|rise| rise.after > 0.0 && (rise.has_capacity() || !rise.pool.has_mixed_units));
+    if all.iter().any(Rise::has_capacity) {
+        all.retain(Rise::has_capacity);
+    } else if let Some(first) = all.iter().find(|rise| !is_host(rise.pool)).or(all.first()).map(|rise| rise.pool) {
+        all.retain(|rise| rise.pool.unit == first.unit);
     }
-    let Some((first, others)) = all.split_first_mut() else { return all };
-    let service = without_place(&first.pools[0].pool);
-    let is_source =
-        |other: &Series| other.falls() && other.pools.iter().any(|pool| without_place(&pool.pool) == service);
-    if let Some(source) = others.iter().position(is_source).or_else(|| others.iter().position(Series::falls)) {
-        others[..=source].rotate_right(1);
-    }
+    // Single precision hides the rounding errors of equal loads.
+    all.shared_sort_by_key(|rise| {
+        std::cmp::Reverse((rise.after > VISIBLE * rise.before, (rise.after as f32).to_bits()))
+    });
     all
 }
 
-/// `web peaks at 150% of capacity; over capacity for 14 h`, for the first of the ranked curves.
-fn outcome(report: &Report, load: &Redistribution, all: &[Series]) -> String {
-    let first = &all[0];
-    let pool = first.pools[0];
-    if let Some((_, takeover)) = first.takeover() {
-        return takeover;
-    }
-    let height = match pool.stages.peak.utilization {
-        Some(_) => format!("{} of capacity", percent(first.highest())),
-        None => format!("{} per {}", amount(first.peak(), &pool.unit), if is_host(pool) { "host" } else { "server" }),
+/// Whether an objective limits the utilization of one of these pools in a failure.
+fn limits(report: &Report, objective: &Verdict, failure: &Loss, rises: &[Rise]) -> bool {
+    // The replay knows it exactly, and the objective only by the kind of the failure.
+    let mut recorded = report.replay.iter().flat_map(|replay| &replay.recording.failures);
+    let covers = match recorded.find(|one| one.when == failure.name).and_then(|one| one.judged_by.as_ref()) {
+        Some(numbers) => numbers.iter().any(|number| report.objectives.get(*number as usize) == Some(objective)),
+        None => scope::selects(objective, failure) || objective.when.as_ref() == Some(&failure.name),
     };
-    let verb = if first.is_most_offered {
-        "is offered"
-    } else if !first.is_raised() {
-        "stays at or below"
-    } else if pool.stages.peak_is_brief {
-        "briefly peaks at"
-    } else if all.iter().any(|other| other.highest() > VISIBLE * first.highest()) {
-        "rises to"
-    } else {
-        "peaks at"
-    };
-    let lead = if first.is_raised() { "" } else { "no load rises; " };
-    let mut text = format!("{lead}{} {verb} {height}", first.title());
-    text.extend(
-        overload_of(report, load, first).as_ref().and_then(overload::duration).map(|duration| format!("; {duration}")),
-    );
-    text
+    let is_shown =
+        |name: &str| rises.iter().any(|rise| [&rise.pool.pool, without_place(&rise.pool.pool)].contains(&name));
+    let has_subject = objective.figure.as_ref().is_none_or(|id| {
+        let subjects = id.measure.only.as_deref().or(id.measure.feature.as_deref());
+        // Of the members of a service that it names, a result knows only the busiest.
+        subjects.is_none_or(|subjects| subjects.split(", ").chain(id.of.as_deref()).any(is_shown))
+    });
+    objective.metric == Metric::Utilization && covers && has_subject
 }
 
-fn overload_of(report: &Report, load: &Redistribution, series: &Series) -> Option<PoolOverload> {
-    let mut all = PoolOverload::all(report).into_iter();
-    all.find(|overload| overload.when == load.when && overload.pool == series.pools[0].pool)
-}
-
-impl Curves<'_> {
-    /// The offered load while a pool is full: its peak, or in a collapse the curve with its retries.
-    fn offered(&self, series: &Series, window: &Window) -> Vec<(f64, f64)> {
-        let mut points = window.clip(&series.points);
-        if !self.collapses {
-            points.retain(|(_, load)| VISIBLE * load >= series.peak());
-            return points.into_iter().map(|(x, _)| (x, series.highest())).collect();
+impl<'a> Rise<'a> {
+    fn new(report: &Report, load: &Redistribution, pool: &'a PoolRedistribution) -> Self {
+        let settled = |stages: &LoadStages| {
+            let has_peak = has_own_peak(stages) && !stages.peak_is_brief;
+            if has_peak { stages.peak.pressure() } else { stages.during.pressure() }
+        };
+        let stages = &pool.stages;
+        let mut rise = Self {
+            pool,
+            name: names::pool(report, &pool.pool),
+            before: stages.before.pressure(),
+            after: settled(stages),
+            has_peak: has_own_peak(stages) && !stages.peak_is_brief,
+        };
+        let offered = report.offered(&load.when, &pool.pool).filter(|offered| *offered > VISIBLE * rise.after);
+        // A standby takes over while the busiest server of its pool ends no higher than it began.
+        let takers = pool.instances.iter().filter(|one| settled(&one.stages) > VISIBLE * one.stages.before.pressure());
+        if let Some(hosts) = load.hosts.iter().find(|hosts| hosts.pool == pool.pool && rise.has_capacity()) {
+            (rise.before, rise.after, rise.has_peak) = (hosts.before, hosts.peak, false);
+        } else if let Some(offered) = offered {
+            (rise.after, rise.has_peak) = (offered, false);
+        } else if rise.after <= VISIBLE * rise.before
+            && let Some(taker) = takers.max_by(|a, b| settled(&a.stages).total_cmp(&settled(&b.stages)))
+        {
+            rise.name = names::instances(report, &taker.instances);
+            (rise.before, rise.after) = (taker.stages.before.pressure(), settled(&taker.stages));
         }
-        let Some(&(start, _)) = series.points.iter().find(|(_, load)| *load > FULL) else { return Vec::new() };
-        let collapse = window.x(start)..=window.x(start + VISIBLE * self.overloaded_for);
-        points.retain(|(x, _)| collapse.contains(x));
-        points.into_iter().map(|(x, load)| (x, load * series.highest() / series.peak())).collect()
+        rise
     }
 
-    fn draw(&self, area: &Area, repair: Option<f64>, failback: Option<[f64; 2]>) -> Drawn {
-        let segments = self.shown.iter().flat_map(|series| series.points.windows(2));
-        let changes = segments.filter(|ends| ends[0].1 != ends[1].1).map(|ends| ends[1].0).collect();
-        // The time in which a pool turns load away is what the title states.
-        let first = &self.shown[0];
-        let is_unbroken = self.collapses || first.is_most_offered && is_at_capacity(&first.pools[0].stages.during);
-        let windows = TimeAxis { changes, repair, failback, objectives: &[], is_unbroken }.windows();
-        let limits = || self.targets.iter().map(|target| target.objective.limit);
-        let top = 1.18 * self.shown.iter().map(Series::highest).chain(limits()).fold(1.0, f64::max);
-        let y = Scale::linear(self.quantity(), 0.0..top, if self.has_capacity { percent } else { count });
-        let split = if windows.len() > 1 { BODY.right - REPAIR - GAP } else { BODY.right };
-        let columns = [(BODY.left + AXIS, split, y.clone()), (split + GAP, BODY.right, y.unlabeled())];
-        for (index, (window, (left, right, y))) in windows.iter().zip(columns).enumerate() {
-            let [from, to] = [window.from, window.to].map(|time| window.x(time));
-            let mut x = Scale::linear(&window.label, from..to, count);
-            x.ticks.retain(|(time, _)| *time >= 0.0);
-            let x = x.thinned((right - left).into(), |label| TEXT.width(label) + 24.0);
-            let frame = Frame { left, right, top: BODY.top + 10, bottom: BODY.bottom - axis_height(&x) };
-            let mut plot = Plot::new(area, frame, x, y, TEXT)?;
-            for [start, end] in self.outages.iter().map(|ends| ends.map(|time| window.x(time))) {
-                if start < end {
-                    plot.bar([(start, 0.0), (end, top)], OUTAGE)?;
-                }
-            }
-            plot.grid()?;
-            if self.has_capacity {
-                plot.shade([(from, 1.0), (to, top)])?;
-                plot.dashed((from, 1.0), (to, 1.0))?;
-            }
-            for limit in limits() {
-                plot.dashed((from, limit), (to, limit))?;
-            }
-            for (series, color) in self.shown.iter().zip(COLORS).rev() {
-                let handover = series.handover();
-                if let Some(handover) = &handover {
-                    plot.curve(&window.clip(&handover.before), SOFT)?;
-                }
-                plot.curve(&window.clip(handover.as_ref().map_or(&series.points, |handover| &handover.after)), color)?;
-                if series.is_most_offered {
-                    let points = self.offered(series, window);
-                    plot.chart.draw_series(DashedLineSeries::new(points, 7, 4, color.stroke_width(2)))?;
-                }
-            }
-            if index == 0 {
-                self.label(&mut plot, window)?;
-            }
-        }
-        Ok(())
+    pub fn has_capacity(&self) -> bool {
+        self.pool.stages.peak.utilization.is_some()
     }
 
-    fn quantity(&self) -> &'static str {
-        let pool = self.shown[0].pools[0];
-        if self.collapses {
-            "Offered load"
-        } else if self.shown.iter().any(|series| series.offered.is_some()) {
-            "Load carried"
-        } else if self.has_capacity {
-            "Utilization"
-        } else if pool.has_sized_guests {
-            "Load per host"
-        } else if is_host(pool) {
-            "Instances per host"
-        } else {
-            "Load per server"
-        }
+    pub fn text(&self, load: f64) -> String {
+        if self.has_capacity() { height(load) } else { amount(load, &self.pool.unit) }
     }
 
-    fn label(&self, plot: &mut Plot, window: &Window) -> Drawn {
-        let [from, to] = [window.from, window.to].map(|time| window.x(time));
-        if self.has_capacity {
-            plot.curve_label("capacity", &[(from, 1.0), (to, 1.0)], TEXT)?;
+    /// Before and after. Only the second has a unit.
+    fn texts(&self) -> [String; 2] {
+        [if self.has_capacity() { height(self.before) } else { count(self.before) }, self.text(self.after)]
+    }
+
+    fn row(&self, report: &Report, when: &str, overloads: &[PoolOverload], slide: &mut Slide) -> Row {
+        let mut texts = Vec::from(self.texts());
+        texts.dedup();
+        let mut bar = load_bar(self.before, self.after, texts.join(" → "));
+        let is_own = |objective: &Verdict| {
+            objective.metric == Metric::Utilization
+                && objective.figure.as_ref().is_some_and(|id| id.of.as_ref() == Some(&self.pool.pool))
+        };
+        let unmet = unmet_in(report, when).into_iter().find(|judged| is_own(judged.objective));
+        let overload = overloads.iter().find(|overload| overload.pool == self.pool.pool);
+        if let Some(overload) = overload {
+            (bar.verdict, bar.color) = (overload_state(overload), Some(OCHER));
+        } else if let Some(judged) = &unmet {
+            bar.verdict = format!("{} the limit", slide.verb(judged.verdict, report.is_conditional(judged.objective)));
         }
-        for target in &self.targets {
-            let color = if target.verdict.is_some() { palette::of_verdict(target.verdict) } else { TEXT.color };
-            let along = [0.0, 0.25, 0.5, 0.75, 1.0].map(|share| (from + share * (to - from), target.objective.limit));
-            plot.curve_label(&target.label, &along, Letters { color, ..TEXT })?;
-        }
-        for (rank, (series, color)) in self.shown.iter().zip(COLORS).enumerate() {
-            let collapses = self.collapses && rank == 0;
-            let letters = Letters { color, bold: true, ..TEXT };
-            if series.is_most_offered {
-                let retries = if collapses { ", with retries" } else { "" };
-                let text = format!("{} is offered up to {}{retries}", series.title(), percent(series.highest()));
-                let x = anchors(series, window, series.peak()).first().map_or((from + to) / 2.0, |(x, _)| *x);
-                plot.curve_label(&text, &[(x, series.highest())], letters)?;
-            }
-            let (text, level) = if rank > 0 && series.falls() {
-                let end = window.clip(&series.points).last().map_or(series.lowest(), |(_, load)| *load);
-                (series.fall_label(end, letters, LABEL), series.lowest())
-            } else if let Some((peak, text)) = series.takeover() {
-                let mut after = anchors(series, window, peak.pressure());
-                after.retain(|(x, _)| *x >= window.x(peak.at));
-                plot.curve_label(&text, &after, letters)?;
-                if let Some(handover) = series.handover() {
-                    let text = format!("{} had it before", handover.source);
-                    plot.curve_label(&text, &[(from, series.before())], Letters { color: SOFT, ..letters })?;
-                }
-                continue;
-            } else {
-                (series.peak_label(letters, LABEL) + if collapses { ", without retries" } else { "" }, series.peak())
-            };
-            let mut anchors = anchors(series, window, level);
-            if rank > 0 && series.falls() {
-                anchors.extend(self::anchors(series, window, series.before()));
-            }
-            let is_reached = anchors.first().is_some_and(|(_, load)| VISIBLE * load >= level);
-            plot.curve_label(&(text + if is_reached { "" } else { ", later" }), &anchors, letters)?;
-        }
-        Ok(())
+        bar.color = unmet.map(|judged| palette::of_verdict(Some(judged.verdict))).or(bar.color);
+        let verdict = unmet.map(|judged| judged.verdict).or(overload.map(|_| Held::Missed));
+        Row { verdict, ..Row::new(self.name.bare.clone(), bar) }
     }
 }
 
-/// The points of a curve that are nearest to the level that its label states.
-fn anchors(series: &Series, window: &Window, level: f64) -> Vec<(f64, f64)> {
-    let mut points = Vec::new();
-    for ends in window.clip(&series.points).windows(2).filter(|ends| ends[0].0 < ends[1].0) {
-        let [(left, from), (right, to)] = [ends[0], ends[1]];
-        points.extend(
-            [0.5, 0.75, 0.25, 0.0, 1.0].map(|share| (left + share * (right - left), from + share * (to - from))),
-        );
-    }
-    let nearest = points.iter().map(|(_, load)| (load - level).abs()).fold(f64::INFINITY, f64::min);
-    points.retain(|(_, load)| (load - level).abs() <= nearest + (VISIBLE - 1.0) * level);
-    points
+/// Gray up to the load before, and blue for what is added.
+fn load_bar(before: f64, after: f64, value: String) -> Bar {
+    let kept = before.min(after);
+    Bar { parts: vec![Part::new(0.0, kept, GRAY), Part::new(kept, after, BLUE)], value, ..Bar::default() }
 }

@@ -2,14 +2,14 @@
 
 use super::tiles::SMALL;
 use crate::chart::letters::{INK, Letters};
-use crate::chart::palette::{AMBER, GRID, VIOLET};
+use crate::chart::palette::{AMBER, GRID, PALE_BLUE, VIOLET};
 use crate::chart::paper::{At, Paper};
 use crate::chart::slide::TEXT;
 use crate::chart::topology::style::{Span, panel};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
 use hadr_results::effect::interruption::{Interruption, Stretch};
-use hadr_results::effect::{FailureSummary, MissingFeature, NEGLIGIBLE_SECONDS, users_text};
+use hadr_results::effect::{FailureSummary, MissingFeature, NEGLIGIBLE_SECONDS};
 use hadr_results::failure::stages;
 use hadr_results::figure::amount::time;
 use hadr_results::{Curve, Report};
@@ -19,7 +19,6 @@ use plotters::style::{RGBColor, WHITE};
 const STAGES: usize = 6;
 const NARROWEST: f64 = 150.0;
 const PALE_AMBER: RGBColor = RGBColor(247, 222, 165);
-const PALE_BLUE: RGBColor = RGBColor(214, 233, 246);
 
 /// The service of the users who are worst off.
 #[derive(Clone, Copy, PartialEq)]
@@ -42,8 +41,6 @@ struct Stage<'a> {
 
 pub(super) struct Strip<'a> {
     stages: Vec<Stage<'a>>,
-    /// Who is down, if one number says it.
-    who: Option<String>,
     /// The word for the service of users who are neither down nor degraded.
     served: &'a str,
 }
@@ -88,10 +85,8 @@ impl<'a> Strip<'a> {
             stages.drain(STAGES - 1..stages.len() - 1);
             stages[STAGES - 2].level = Level::Varying;
         }
-        let impact = summary.impact();
-        let who = impact.is_uniform().then(|| users_text(&impact.users));
         let served = if summary.is_overloaded() || summary.delays_work() { "served" } else { "full service" };
-        Self { stages, who, served }
+        Self { stages, served }
     }
 
     /// Whether the width of each stage that ends is in proportion to its duration.
@@ -114,6 +109,23 @@ impl<'a> Strip<'a> {
             remaining -= durations[index];
         }
         widths
+    }
+
+    /// Where a time lies on a strip from `x.from` to `x.to`. Full service at its end takes no time.
+    pub fn x(&self, at: f64, x: Span) -> f64 {
+        let mut left = x.from;
+        for (position, (stage, width)) in self.stages.iter().zip(self.widths(x.length())).enumerate() {
+            let end = match self.stages.get(position + 1) {
+                Some(next) => next.from,
+                None if stage.level == Level::Full => return left,
+                None => stage.from + stage.from.max(1.0),
+            };
+            if at < end {
+                return left + width * (at - stage.from) / (end - stage.from);
+            }
+            left += width;
+        }
+        left
     }
 
     /// The times are above `y`.
@@ -148,13 +160,12 @@ impl<'a> Strip<'a> {
     fn look(&self, stage: &Stage) -> (&str, Option<String>, RGBColor) {
         let missing = some_of(stage.missing.iter().map(|feature| format!("no {feature}")), 3);
         let missing = (!stage.missing.is_empty()).then_some(missing);
-        let outages = self.stages.iter().filter(|stage| matches!(stage.level, Level::Down | Level::Varying)).count();
         match stage.level {
-            Level::Down => ("down", self.who.clone().filter(|_| outages == 1), VIOLET),
+            Level::Down => ("down", None, VIOLET),
             Level::Degraded => ("degraded", missing, AMBER),
             Level::WithoutFeature => ("degraded", missing, PALE_AMBER),
             Level::Full => (self.served, None, PALE_BLUE),
-            Level::Varying => ("intermittent", Some("see the timeline".into()), GRID),
+            Level::Varying => ("intermittent", None, GRID),
         }
     }
 }

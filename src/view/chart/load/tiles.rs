@@ -1,36 +1,35 @@
 //! The lower half of the chart `failure`: a tile for each server, which is filled to its utilization.
 
 use super::places::{Places, Servers};
-use super::pools::VISIBLE;
+use super::{VISIBLE, movement};
 use crate::chart::letters::{INK, Letters};
-use crate::chart::palette::{BLUE, GRID, SHADE, SKY, SLATE, VIOLET};
+use crate::chart::names;
+use crate::chart::palette::{BLUE, GRAY, GRID, SHADE, SKY, SLATE, VIOLET};
 use crate::chart::paper::{At, Paper};
-use crate::chart::slide::{BODY, TEN_POINTS, TEXT};
+use crate::chart::slide::{BODY, TEXT};
 use crate::chart::topology::style::{Span, outlined, panel};
 use crate::failure::alike::together;
-use crate::failure::load::{amount, brief_sentence, has_own_peak};
+use crate::failure::load::{amount, has_own_peak};
 use crate::topology::cards::{role, utilization};
 use hadr_core::ordering::SharedSort;
-use hadr_results::failure::label;
 use hadr_results::failure::overload::FULL;
 use hadr_results::failure::topology::{InstanceGroup, Role, Status};
 use hadr_results::figure::amount::count;
 use hadr_results::{LoadMove, Redistribution, Report};
 use plotters::style::{RGBColor, WHITE};
 
-pub(super) const KEPT: RGBColor = RGBColor(190, 200, 214);
 const DOWN: RGBColor = RGBColor(224, 212, 238);
-pub(super) const SMALL: Letters = Letters { size: TEN_POINTS, ..TEXT };
+pub(super) const SMALL: Letters = Letters { size: 14.0, ..TEXT };
 /// In pixels: the width of the rows' names, the most for a cell's figures, and the least for a tile.
-const NAMES: f64 = 140.0;
-const FIGURES: f64 = 170.0;
+const NAMES: f64 = 170.0;
+const FIGURES: f64 = 190.0;
 const TILE: f64 = 16.0;
 /// In pixels: the least width of a tile that says more than `up` or `down`.
 const LABELED_TILE: f64 = 56.0;
 /// In pixels: the heights of the arrow, of the columns' names and of the highest row.
 const ARROW: f64 = 44.0;
 const HEAD: f64 = 30.0;
-const ROW: f64 = 200.0;
+const ROW: f64 = 150.0;
 const GAP: f64 = 10.0;
 const UP: &str = "up";
 
@@ -41,18 +40,18 @@ pub(super) struct Tiles<'a> {
 }
 
 impl Tiles<'_> {
-    /// Fills the slide below `top`.
-    pub fn draw(&self, mut top: f64, paper: &mut Paper) {
+    /// Fills the slide from `top` to `bottom`.
+    pub fn draw(&self, mut top: f64, bottom: f64, paper: &mut Paper) {
         if let Some(moved) = self.load.moves.first() {
             top += ARROW;
             self.draw_move(moved, top, paper);
         }
         let rows = self.places.rows.len() as f64;
-        let pitch = ((f64::from(BODY.bottom) - top - HEAD) / rows).min(ROW);
+        let pitch = ((bottom - top - HEAD) / rows).min(ROW);
         let row = |index: usize| Span::new(top + HEAD + index as f64 * pitch, pitch - 6.0);
         for (index, (name, _)) in self.places.rows.iter().enumerate() {
             paper.text(
-                &TEXT.name(&self.report.titled(name), NAMES - GAP),
+                &TEXT.name(&names::plain(self.report, &self.report.titled(name)), NAMES - GAP),
                 (BODY.left.into(), row(index).middle()),
                 At::Left,
                 TEXT,
@@ -62,10 +61,15 @@ impl Tiles<'_> {
             panel(x, Span::new(top, HEAD + rows * pitch), SHADE, paper);
             let (state, color) = if self.places.down.contains(place) { (" is down", VIOLET) } else { ("", INK) };
             let letters = Letters { bold: true, color, ..TEXT };
-            let name = letters.name(label::site(self.report, place), x.length() - 2.0 * GAP - letters.width(state));
+            let name = letters.name(&self.heading(place), x.length() - 2.0 * GAP - letters.width(state));
             paper.text(&(name + state), (x.from + GAP, top + HEAD / 2.0), At::Left, letters);
             self.draw_column(place, x.inset(GAP), &row, paper);
         }
+    }
+
+    /// The only site of a scenario without places is named `site`.
+    fn heading(&self, place: &str) -> String {
+        if place == "site" { "The site".into() } else { names::place(self.report, place) }
     }
 
     /// The figures of all cells get the same width, so that the tiles line up.
@@ -87,7 +91,7 @@ impl Tiles<'_> {
                     *letters,
                 );
             }
-            draw_cell(cell, Span { to: x.to - width, ..x }, row(index), paper);
+            draw_cell(cell, self.places.down.contains(place), Span { to: x.to - width, ..x }, row(index), paper);
         }
     }
 
@@ -118,7 +122,7 @@ impl Tiles<'_> {
             }
         }
         let letters = Letters { bold: true, color: BLUE, ..TEXT };
-        let text = letters.fit(&brief_sentence(self.report, &self.load.when, moved), BODY.width() - NAMES);
+        let text = letters.fit(&movement(self.report, moved), BODY.width() - NAMES);
         paper.text(&text, (f64::from(BODY.left + BODY.right).midpoint(NAMES), text_y), At::Middle, letters);
     }
 
@@ -165,7 +169,8 @@ impl Tiles<'_> {
 }
 
 /// Servers that are too many for a tile each get one for each state, which has the load of the busiest.
-fn draw_cell(cell: &[&Servers], x: Span, y: Span, paper: &mut Paper) {
+/// The heading of a place that is down already says so of its servers.
+fn draw_cell(cell: &[&Servers], is_place_down: bool, x: Span, y: Span, paper: &mut Paper) {
     let total = |some: &[&Servers]| -> f64 { some.iter().map(|servers| f64::from(servers.count())).sum() };
     let mut tiles = Vec::new();
     let is_plain = cell.iter().all(|servers| servers.is_down() || words(servers) == UP);
@@ -181,6 +186,7 @@ fn draw_cell(cell: &[&Servers], x: Span, y: Span, paper: &mut Paper) {
     }
     let pitch = (x.length() + 3.0) / tiles.len() as f64;
     for (index, (servers, words)) in tiles.iter().enumerate() {
+        let words = if is_place_down && servers.is_down() { "" } else { words };
         draw_tile(servers, words, Span::new(x.from + index as f64 * pitch, (pitch - 3.0).max(1.0)), y, paper);
     }
 }
@@ -227,10 +233,10 @@ fn draw_tile(servers: &Servers, words: &str, x: Span, y: Span, paper: &mut Paper
     outlined(x, y, if is_down { DOWN } else { WHITE }, border, paper);
     if let Some(share) = share.filter(|share| *share > 0.0 && !is_down) {
         let [x, y] = [x, y].map(|span| span.inset(border.1));
-        for (level, color) in [(share, SKY), (share.min(pressure(&servers.before)), KEPT)] {
+        for (level, color) in [(share, SKY), (share.min(pressure(&servers.before)), GRAY)] {
             let top = y.to - y.length() * level.min(1.0);
             if level > 0.0 {
-                paper.area(vec![(x.from, top), (x.to, top), (x.to, y.to), (x.from, y.to)], color);
+                paper.rectangle([x.from, x.to], [top, y.to], color);
             }
         }
     }

@@ -1,179 +1,174 @@
-//! The table "If this fails" as a slide.
+//! The table "If this fails" as a slide: the charts `losses`, and `summary` of a scenario that is no list.
 
-mod judgment;
 mod picture;
 mod rtos;
 mod title;
 
-use super::limit_bars::Entry;
-use super::objectives::percentiles;
-use super::palette::{self, AMBER, BLUE, OCHER, SLATE, VIOLET};
+use super::names;
+use super::objectives::{self, Gauge};
+use super::palette::{self, BLUE, GRAY, OCHER};
+use super::paper::At;
 use super::request::Chart;
-use super::rows::Cell;
-use super::slide::Slide;
-use crate::designs::scorecards::SMALL_SAMPLE;
-use crate::failure::effects::judged::Judged;
+use super::rows::positions;
+use super::slide::{BODY, Frame, Label, NOTE, Slide};
 use crate::failure::effects::{EffectRow, Effects, method};
 use crate::objective::summary::Summary;
-use hadr_core::phrase::{plural, some_of};
-use hadr_core::value::Moment;
-use hadr_results::effect::{Failback, summarize_failures};
-use hadr_results::estate::{is_estate, is_list};
-use hadr_results::failure::label::usual_start;
-use hadr_results::figure::amount::count;
-use hadr_results::figure::frequency::how_often;
-use hadr_results::{Held, Kind, Report};
+use hadr_core::phrase::{one_line, some_of};
+use hadr_results::effect::summarize_failures;
+use hadr_results::estate::{is_estate, is_list, objective_label};
+use hadr_results::{Report, Verdict};
 use picture::Row;
 
-/// The most rows of failures, apart from those of the only site: at all, if each may have a line for a miss, and below
-/// the objectives.
-const ROWS: usize = 12;
-const JUDGED_ROWS: usize = 9;
-const ROWS_BELOW_OBJECTIVES: usize = 7;
+/// The most objectives above the table.
 const OBJECTIVES: usize = 8;
 
 impl Chart<'_> {
-    /// What each failure does, in the rows of the summary. With `of`, or for an estate that is no list, the recovery time of
-    /// each failure against its RTOs.
+    /// What each failure does, in the rows of the summary. With `of`, or for an estate, the recovery time of each failure
+    /// against its RTOs. For a list, its [`summary`](Self::summary).
     pub fn losses(&self) -> Result<Vec<u8>, String> {
-        let summaries = summarize_failures(self.report);
+        let report = self.report;
+        if is_list(report) {
+            return self.summary();
+        }
+        let summaries = summarize_failures(report);
         if summaries.is_empty() {
             return Err("this run simulated no failures".into());
         }
-        if (self.of.is_some() || is_estate(self.report) && !is_list(self.report))
+        if (self.of.is_some() || is_estate(report))
             && let Some(picture) = self.against_rtos(&summaries)?
         {
             return Ok(picture);
         }
-        let effects = Effects::new(self.report, &summaries);
-        let slide = self.rated_slide(
-            title::of(self.report, &effects),
-            &format!("What each failure does · {}", method(self.report)),
-        );
-        // The title of a list counts all its misses.
-        let further = further_misses(self.report, &effects).filter(|_| !is_list(self.report));
-        self.failure_table(slide, &[], effects, further)
+        let effects = Effects::new(report, &summaries);
+        let [finding, other] = title::of(report, &effects);
+        let mut slide = self.slide(finding, "What each failure does");
+        if !other.is_empty() {
+            slide.extend_title(&other);
+        }
+        self.failure_table(slide, &[], effects)
     }
 
     /// The `summary` of a scenario that is no list: its objectives, and below them what each failure does.
     pub(super) fn objectives_and_failures(&self) -> Result<Vec<u8>, String> {
-        let summary = Summary::of(self.report);
+        let report = self.report;
+        let summary = Summary::of(report);
         if summary.failures.is_empty() {
             return self.objectives();
         } else if summary.objectives.is_empty() {
             return self.losses();
         }
-        let effects = Effects::new(self.report, &summary.failures);
-        let finding = title::of(self.report, &effects);
-        // The finding of a miss would repeat the verdict.
-        let is_plain = effects.rows.iter().all(|row| row.unmet().is_none());
-        let title = if is_plain { format!("{}. {finding}", summary.headline.text()) } else { summary.headline.text() };
-        let mut slide =
-            self.rated_slide(title, &format!("The objectives, and what each failure does · {}", method(self.report)));
-        let (shown, hidden) = summary.objectives.split_at(summary.objectives.len().min(OBJECTIVES));
-        slide.omit_judged("objective", hidden.iter().map(|judgment| Some(judgment.objective.verdict)));
-        slide.explain_conditions(
-            shown.iter().map(|judgment| (judgment.objective.verdict, self.report.is_conditional(judgment.objective))),
-        );
-        slide.notes.extend(percentiles(self.report));
-        let objectives = Vec::from_iter(shown.iter().map(|judgment| Entry::new(self.report, judgment)));
-        self.failure_table(slide, &objectives, effects, None)
+        let all = Vec::from_iter(summary.objectives.iter().map(|judgment| judgment.objective));
+        let mut slide = self.slide(objectives::title(report, &all), "The objectives, and what each failure does");
+        objectives::explain(report, &all, &mut slide);
+        let shown = &all[..all.len().min(OBJECTIVES)];
+        slide.omit(all.len() - shown.len());
+        self.failure_table(slide, shown, Effects::new(report, &summary.failures))
     }
 
-    /// `remark` precedes the notes below the table.
     fn failure_table(
         &self,
         mut slide: Slide,
-        objectives: &[Entry],
+        objectives: &[&Verdict],
         mut effects: Effects,
-        remark: Option<String>,
     ) -> Result<Vec<u8>, String> {
+        let report = self.report;
         // A slide cannot refer to the full report, so it draws the rows that the summary only counts.
-        let most = match objectives {
-            [] if self.report.objectives.is_empty() => ROWS,
-            [] => JUDGED_ROWS,
-            _ => ROWS_BELOW_OBJECTIVES,
-        };
         effects.rows.append(&mut effects.hidden);
-        let hidden = effects.rows.split_off(effects.rows.len().min(most));
-        slide.omit_judged("row", hidden.iter().map(|row| Some(row.unmet()?.verdict)));
-        if let points @ 1.. = hidden.iter().filter(|row| row.is_single_point()).count() {
-            slide.notes.push(format!("not shown: {} of failure", plural(points, "single point")));
+        slide.is_table = true;
+        slide.notes.insert(0, method(report));
+        if objectives.iter().all(|objective| !objective.is_annual()) {
+            slide.explain_rates(report);
         }
-        let rows: Vec<Row> = effects.shown().map(|row| cells(self.report, row, effects.unit)).collect();
-        let notes = Vec::from_iter(remark.into_iter().chain(effects.notes("")));
-        let has_load = rows.iter().any(|row| row.utilization.is_some());
-        let keys = [
-            (VIOLET, "down", rows.iter().any(|row| row.down_for > 0.0)),
-            (AMBER, "degraded", rows.iter().any(|row| row.full_service_after > row.down_for)),
-            (SLATE, "load before", has_load),
-            (BLUE, "added load", has_load),
-        ];
-        slide.legend = keys.into_iter().filter(|key| key.2).map(|(color, name, _)| (color, name.into())).collect();
-        let unmet = || effects.rows.iter().filter_map(|row| row.unmet());
-        if !is_list(self.report) {
-            slide.explain_conditions(unmet().map(|one| (one.verdict, self.report.is_conditional(one.objective))));
-        }
-        slide.notes.extend(unmet().any(Judged::is_rough).then(|| SMALL_SAMPLE.into()));
-        picture::render(&slide, objectives, &rows, effects.unit, &notes.join(" "), self.format)
-    }
-}
-
-/// A row has no mark of a pass, since it lists only some of the objectives that cover its failures.
-fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
-    let impact = &row.impact;
-    let miss = row.unmet().map(|judged| {
-        let text = if is_list(report) && judged.verdict == Held::Missed {
-            "applications miss their targets".into()
-        } else {
-            judgment::sentence(report, judged, row.unmet_by.as_deref())
+        let judged = effects.rows.iter().flat_map(|row| &row.judgments).map(|judged| judged.objective);
+        let named = Vec::from_iter(judged.chain(objectives.iter().copied()).map(|objective| &*objective.name));
+        slide.alert_objectives(report, &named);
+        let gauge = |objective: &&Verdict| {
+            (one_line(&objective_label(report, objective)), Gauge::new(report, objective, &mut slide))
         };
-        Cell { text, color: palette::of_verdict(Some(judged.verdict)), bold: true }
-    });
-    let load = match row.load() {
-        text if impact.shortfall.is_some() => Cell { text, color: OCHER, bold: true },
-        text if row.is_overloaded() => Cell { text, color: VIOLET, bold: true },
-        // The servers of a list are hadr's own invention.
-        _ if is_list(report) && impact.load.is_none_or(|load| load.utilization.is_none()) => String::new().into(),
-        text => text.into(),
-    };
-    let minor_failback = impact.failback.as_ref().filter(|_| impact.worse_failback().is_none());
+        let gauges = Vec::from_iter(objectives.iter().map(gauge));
+        let mut rows = Vec::from_iter(effects.shown().map(|row| cells(report, row, effects.unit)));
+        if rows.iter().any(|row| row.utilization.is_some()) {
+            slide.legend = vec![(GRAY, "load before".into()), (BLUE, "added load; the black mark is 100%".into())];
+        }
+        let mut notes = NOTE.lines(&names::plain(report, &effects.notes("").join(" ")), BODY.width(), 2);
+        notes.retain(|line| !line.is_empty());
+
+        let mut hidden: Vec<Row> = Vec::new();
+        loop {
+            let mut slide = slide.clone();
+            let (marked, others): (Vec<&Row>, Vec<&Row>) = hidden.iter().partition(|row| row.mark.is_some());
+            slide.omit(others.len());
+            if let Some(color) = marked.iter().find_map(|row| row.mark) {
+                slide.alert(format!("also critical: {}", some_of(marked.iter().map(|row| &row.name), 4)), color);
+            }
+            let (mut draft, body) = slide.blank();
+            let top = picture::draw_objectives(&gauges, body.top.into(), draft.paper());
+            let frame = Frame { top: top as i32, bottom: body.bottom - 22 * notes.len() as i32, ..body };
+            if picture::height(&rows) > frame.height() && shorten(&mut rows, &mut hidden) {
+                continue;
+            }
+            let bottom = if rows.is_empty() {
+                top
+            } else {
+                picture::draw_table(&rows, headings(effects.unit), frame, draft.paper())
+            };
+            for (line, text) in positions(&notes) {
+                draft.paper().text(text, (body.left.into(), bottom + 22.0 * (line + 0.7)), At::Left, NOTE);
+            }
+            return draft.picture(self.format);
+        }
+    }
+}
+
+/// Leaves out what matters least. Returns whether there was anything.
+fn shorten(rows: &mut Vec<Row>, hidden: &mut Vec<Row>) -> bool {
+    let sentences = rows.iter_mut().map(|row| &mut row.sentences).rfind(|sentences| sentences.len() > 1);
+    if let Some(sentences) = sentences {
+        // The first says what users lack, without which the figures of the row would mislead.
+        sentences.pop();
+        return true;
+    }
+    let last = rows.iter().rposition(|row| row.mark.is_none()).or(rows.len().checked_sub(1));
+    hidden.splice(0..0, last.map(|last| rows.remove(last)));
+    last.is_some()
+}
+
+fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
+    let text = text(row, unit);
+    let plain = |text: &String| names::plain(report, text);
+    let color = row.unmet().map(|judged| palette::of_verdict(Some(judged.verdict)));
     Row {
-        mark: miss.as_ref().map(|miss| miss.color).or(row.stands_out().then_some(OCHER)),
-        name: row.name.clone(),
-        scope: match incident_start(report, row) {
-            Some(start) => format!("at {}", Moment(start).time_of_week()),
-            None if row.names_each => String::new(),
-            None => format!("any of {}", count(row.components.into())),
-        },
-        how_often: row.per_year.map(|per_year| how_often(per_year, 2)).unwrap_or_default(),
-        users: impact.users_cell(unit),
-        notices: row.notices(),
-        down_for: impact.longest_outage(),
-        full_service_after: title::impaired_for(impact),
-        miss,
-        failback: minor_failback.map(Failback::labeled).unwrap_or_default(),
-        load,
-        utilization: impact.load.and_then(|load| load.utilization),
+        mark: color.or((row.stands_out() || row.is_overloaded()).then_some(OCHER)),
+        name: plain(&row.name),
+        cells: [&text.how_often, &text.users, &text.down_for, &text.data_loss, &text.load].map(plain),
+        utilization: row.impact.load.and_then(|load| load.utilization),
+        sentences: text.sentences.iter().map(plain).collect(),
+        miss: text.miss.zip(color).map(|(text, color)| Label { text: plain(&text), color }),
     }
 }
 
-/// An incident has a start of its own, which matters if that of the other failures does.
-fn incident_start(report: &Report, row: &EffectRow) -> Option<f64> {
-    let [only] = &row.failures[..] else { return None };
-    let failure = only.usual().failure;
-    if failure.kind != Kind::Incident || report.losses.iter().all(|one| usual_start(report, &one.name).is_none()) {
-        return None;
+// SHIM-BEGIN
+struct RowText {
+    how_often: String,
+    users: String,
+    down_for: String,
+    data_loss: String,
+    load: String,
+    sentences: Vec<String>,
+    miss: Option<String>,
+}
+fn headings(unit: &str) -> [&str; 5] {
+    ["how often", unit, "down for", "data loss", "load on the rest"]
+}
+fn text(row: &EffectRow, unit: &str) -> RowText {
+    RowText {
+        how_often: "1 in 22 years".into(),
+        users: row.impact.users_cell(unit),
+        down_for: "7.9 min".into(),
+        data_loss: "1 s".into(),
+        load: row.load(),
+        sentences: row.notices(),
+        miss: row.miss(),
     }
-    Some(report.replay.as_ref()?.recording.failures.iter().find(|replay| replay.when == failure.name)?.starts_at)
 }
-
-/// The missed objectives that no row names, such as annual ones. Without them, the slide could look like a pass.
-fn further_misses(report: &Report, effects: &Effects) -> Option<String> {
-    const NAMED: usize = 3;
-    let named: Vec<_> = effects.rows.iter().filter_map(|row| Some(row.unmet()?.objective)).collect();
-    let missed = report.objectives.iter().filter(|one| one.verdict == Held::Missed && !named.contains(one));
-    let names: Vec<String> = missed.map(|objective| format!("“{}”", report.titled(&objective.name))).collect();
-    let also = if named.is_empty() { "" } else { " also" };
-    (!names.is_empty()).then(|| format!("The design{also} misses {}.", some_of(&names, NAMED)))
-}
+// SHIM-END

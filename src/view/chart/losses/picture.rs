@@ -1,205 +1,132 @@
-//! Lays out the table of failures. Each cell is a stack of texts and bars.
+//! Lays out the table of failures: one figure in each cell, a bar for the load, and sentences below each row.
 
-use crate::chart::Format;
-use crate::chart::canvas::SLIDE;
 use crate::chart::letters::{INK, Letters};
-use crate::chart::limit_bars::Entry;
-use crate::chart::palette::{AMBER, BLUE, GRID, SHADE, SLATE, VIOLET};
+use crate::chart::objectives::Gauge;
+use crate::chart::palette::{BLUE, GRAY, GRID, SHADE};
 use crate::chart::paper::{At, Paper};
-use crate::chart::rows::Cell;
-use crate::chart::scale::Scale;
-use crate::chart::slide::{BODY, NOTE, Slide, TEN_POINTS, TEXT};
+use crate::chart::rows::positions;
+use crate::chart::slide::{BODY, BOLD, Frame, Label, NOTE, TEXT};
 use crate::format::terms::capitalized;
-use plotters::coord::ranged1d::Ranged;
-use plotters::style::{RGBColor, WHITE};
+use plotters::style::RGBColor;
 
-/// In pixels: the left edge and the width of each column.
-const COLUMNS: [(f64, f64); 5] = [(40.0, 195.0), (250.0, 150.0), (415.0, 100.0), (530.0, 440.0), (995.0, 245.0)];
-const TIME: usize = 3;
-const LOAD: usize = 4;
-/// In pixels: the height of a bar with its margins, that of a line of notes, and the least and most space between rows.
-const BAR: f64 = 14.0;
-const LINE: f64 = 22.0;
-const PADDING: [f64; 2] = [5.0, 36.0];
-/// The size of the letters and the most lines of a text, in the order in which they are tried.
-const STYLES: [(f64, usize); 5] = [(16.0, 5), (15.0, 5), (TEN_POINTS, 5), (12.0, 2), (12.0, 1)];
+/// In pixels: the headings, a row without its sentences, a line of those, and the most space that a row gets besides.
+const HEADINGS: f64 = 30.0;
+const ROW: f64 = 32.0;
+const LINE: f64 = 20.0;
+const PADDING: f64 = 30.0;
+/// In pixels: the widest name, the bar of a load, and the least gap between columns.
+const NAMES: f64 = 330.0;
+const BAR: f64 = 130.0;
+const GAP: f64 = 24.0;
+const SENTENCE: Letters = Letters { size: 15.0, ..NOTE };
 
-/// An empty text takes no room.
 pub(super) struct Row {
     /// The color of a stripe in the margin.
     pub mark: Option<RGBColor>,
     pub name: String,
-    pub scope: String,
-    pub how_often: String,
-    pub users: String,
-    pub notices: Vec<String>,
-    /// In seconds.
-    pub down_for: f64,
-    pub full_service_after: f64,
-    pub miss: Option<Cell>,
-    pub failback: String,
-    pub load: Cell,
+    /// Below the `headings`. The last is the load.
+    pub cells: [String; 5],
     /// Before the failure, and at the peak.
     pub utilization: Option<[f64; 2]>,
+    pub sentences: Vec<String>,
+    pub miss: Option<Label>,
 }
 
-enum Item {
-    Text(String, Letters),
-    /// Each part begins at zero, and covers the one before it.
-    Bar([(f64, RGBColor); 2]),
-}
-
-pub(super) fn render(
-    slide: &Slide,
-    objectives: &[Entry],
-    rows: &[Row],
-    unit: &str,
-    notes: &str,
-    format: Format,
-) -> Result<Vec<u8>, String> {
-    let mut paper = slide.paper(SLIDE.1.into());
-    let notes = TEXT.lines(notes, BODY.width(), 2);
-    let mut top = draw_objectives(&mut paper, objectives) + LINE;
-    if !rows.is_empty() {
-        let load = if rows.iter().all(|row| row.load.text.is_empty()) { "" } else { "Load on the rest" };
-        let headings = ["If this fails", "How often", unit, "What they notice (log scale)", load];
-        for (heading, (left, width)) in headings.into_iter().zip(COLUMNS) {
-            paper.text(&NOTE.fit(&capitalized(heading), width), (left, top - LINE / 2.0), At::Left, NOTE);
+impl Row {
+    fn lines(&self) -> Vec<Label> {
+        let wrapped =
+            |text: &str| SENTENCE.lines(text, BODY.width() - GAP, 3).into_iter().filter(|line| !line.is_empty());
+        let mut lines = Vec::from_iter(wrapped(&self.sentences.join(" ")).map(Label::plain));
+        if let Some(Label { text, color }) = &self.miss {
+            lines.extend(wrapped(text).map(|text| Label { text, color: *color }));
         }
-        top = draw_rows(&mut paper, rows, top, f64::from(BODY.bottom) - LINE * (notes.len() + 1) as f64) + LINE;
+        lines
     }
-    for line in notes.iter().filter(|line| !line.is_empty()) {
-        paper.text(line, (BODY.left.into(), top + LINE / 2.0), At::Left, TEXT);
-        top += LINE;
+
+    fn height(&self) -> f64 {
+        ROW + LINE * self.lines().len() as f64
     }
-    paper.picture((SLIDE.0.into(), SLIDE.1.into()), format)
 }
 
-/// In two columns, from the top of the slide. Returns where they end.
-fn draw_objectives(paper: &mut Paper, objectives: &[Entry]) -> f64 {
-    const GAP: f64 = 12.0;
-    let bold = Letters { bold: true, ..TEXT };
-    let indent = objectives.iter().map(|entry| bold.width(entry.word)).fold(0.0, f64::max) + GAP;
+/// The least height of a table, in pixels.
+pub(super) fn height(rows: &[Row]) -> f64 {
+    HEADINGS + rows.iter().map(Row::height).sum::<f64>()
+}
+
+/// In two columns, from `top`. Returns where they end.
+pub(super) fn draw_objectives(objectives: &[(String, Gauge)], top: f64, paper: &mut Paper) -> f64 {
+    const PITCH: f64 = 26.0;
     let lines = objectives.len().div_ceil(2);
-    for (position, entry) in objectives.iter().enumerate() {
-        let x = f64::from(BODY.left) + BODY.width() / 2.0 * (position / lines) as f64;
-        let y = f64::from(BODY.top) + LINE * ((position % lines) as f64 + 0.5);
-        let figures =
-            if entry.result.is_empty() { String::new() } else { format!(": {}, limit {}", entry.result, entry.limit) };
-        let name = TEXT.name(&entry.name, BODY.width() / 2.0 - indent - GAP - TEXT.width(&figures));
-        paper.text(entry.word, (x, y), At::Left, Letters { color: entry.color, ..bold });
-        paper.text(&(name + &figures), (x + indent, y), At::Left, TEXT);
+    let width = BODY.width() / 2.0;
+    for (position, (name, gauge)) in objectives.iter().enumerate() {
+        let x = f64::from(BODY.left) + width * (position / lines) as f64;
+        let y = top + PITCH * ((position % lines) as f64 + 0.5);
+        let letters = Letters { color: gauge.color, ..SENTENCE };
+        let figures = if gauge.result.is_empty() {
+            gauge.verdict.clone()
+        } else {
+            format!("{}, {}", gauge.result, gauge.verdict)
+        };
+        let figures = letters.fit(&figures, 0.7 * width);
+        let plain = Letters { color: INK, ..SENTENCE };
+        let name = plain.name(name, width - letters.width(&figures) - GAP) + ":";
+        paper.text(&name, (x, y), At::Left, plain);
+        paper.text(&figures, (x + plain.width(&name) + 6.0, y), At::Left, letters);
     }
-    f64::from(BODY.top) + LINE * lines as f64 + if lines > 0 { GAP } else { 0.0 }
+    top + PITCH * lines as f64 + if lines > 0 { 14.0 } else { 0.0 }
 }
 
-/// Returns where the rows end. The labels of the scales are below that.
-fn draw_rows(paper: &mut Paper, rows: &[Row], mut top: f64, bottom: f64) -> f64 {
-    let row_height = |cells: &[Vec<Item>; 5]| cells.iter().map(|items| height(items)).fold(0.0, f64::max);
-    let mut table = Vec::new();
-    let mut padding = 0.0;
-    for style in STYLES {
-        table = rows.iter().map(|row| stacks(row, style)).collect();
-        padding = (bottom - top - table.iter().map(row_height).sum::<f64>()) / rows.len() as f64;
-        if padding >= PADDING[0] {
-            break;
-        }
-    }
-    let scales = scales(rows);
-    let rule = |paper: &mut Paper, y| paper.line(vec![(BODY.left.into(), y), (BODY.right.into(), y)], 1.0, GRID);
-    rule(paper, top);
-    for (row, cells) in rows.iter().zip(&table) {
-        let end = top + row_height(cells) + padding.min(PADDING[1]);
-        if let Some(color) = row.mark {
-            rectangle(paper, [COLUMNS[0].0 - 14.0, COLUMNS[0].0 - 9.0], [top + 3.0, end - 3.0], color);
-        }
-        for (column, items) in cells.iter().enumerate() {
-            draw_cell(paper, items, column, (top + end - height(items)) / 2.0, &scales[usize::from(column == LOAD)]);
-        }
-        rule(paper, end);
-        top = end;
-    }
-    for (column, scale) in [TIME, LOAD].into_iter().zip(&scales) {
-        if table.iter().flat_map(|cells| &cells[column]).any(|item| matches!(item, Item::Bar(_))) {
-            for (value, label) in &scale.ticks {
-                paper.text(label, (pixel(scale, column, *value), top + LINE / 2.0), At::Middle, NOTE);
-            }
-        }
-    }
-    top
-}
-
-/// Those of the times and of the utilizations.
-fn scales(rows: &[Row]) -> [Scale; 2] {
-    let times = rows.iter().flat_map(|row| [row.down_for, row.full_service_after]).filter(|seconds| *seconds > 0.0);
-    let time = Scale::durations("", &times.chain([1.0]).collect::<Vec<_>>(), "never ends");
-    let peaks = rows.iter().filter_map(|row| Some(row.utilization?[1])).filter(|peak| peak.is_finite());
-    let load = Scale::marked("", 0.0..peaks.fold(1.0, f64::max), vec![(1.0, "100%".into())]);
-    [time.thinned(COLUMNS[TIME].1, |label| NOTE.width(label) + 8.0), load]
-}
-
-fn stacks(row: &Row, (size, most): (f64, usize)) -> [Vec<Item>; 5] {
-    let plain = Letters { size, ..TEXT };
-    let small = Letters { size: size.min(NOTE.size), ..NOTE };
-    let lines = |column: usize, text: &str, letters: Letters| -> Vec<Item> {
-        let lines = letters.lines(text, COLUMNS[column].1, most).into_iter();
-        lines.filter(|line| !line.is_empty()).map(|line| Item::Text(line, letters)).collect()
+/// Returns where it ends. A column without figures is left out.
+pub(super) fn draw_table(rows: &[Row], headings: [&str; 5], frame: Frame, paper: &mut Paper) -> f64 {
+    let [left, right] = [frame.left, frame.right].map(f64::from);
+    let headings = headings.map(capitalized);
+    let columns = Vec::from_iter((0..headings.len()).filter(|&at| rows.iter().any(|row| !row.cells[at].is_empty())));
+    let bar = if rows.iter().any(|row| row.utilization.is_some()) { BAR + 12.0 } else { 0.0 };
+    let width = |at: usize| {
+        let cells = rows.iter().map(|row| TEXT.width(&row.cells[at]));
+        cells.fold(NOTE.width(&headings[at]), f64::max).min(NAMES) + if at + 1 == headings.len() { bar } else { 0.0 }
     };
-    let mut name = lines(0, &row.name, Letters { bold: true, ..plain });
-    name.extend(lines(0, &row.scope, small));
+    let figures: f64 = columns.iter().map(|&at| width(at) + GAP).sum();
+    let names = rows.iter().map(|row| BOLD.width(&row.name)).fold(100.0, f64::max).min(frame.width() - figures);
+    let gap = GAP + (frame.width() - names - figures) / columns.len().max(1) as f64;
+    let padding = ((frame.height() - height(rows)) / rows.len() as f64).clamp(0.0, PADDING);
+    let peaks = rows.iter().filter_map(|row| Some(row.utilization?[1])).filter(|peak| peak.is_finite());
+    let fullest = peaks.fold(1.0, f64::max);
 
-    // Lines break between phrases, if two lines hold them all.
-    let halves =
-        (1..=row.notices.len()).rev().map(|at| [&row.notices[..at], &row.notices[at..]].map(|half| half.join("; ")));
-    let mut fitting =
-        halves.filter(|halves| most > 1 && halves.iter().all(|half| plain.width(half) <= COLUMNS[TIME].1));
-    let texts = fitting.next().unwrap_or_else(|| [row.notices.join("; "), String::new()]);
-    let mut notices: Vec<Item> = texts.iter().flat_map(|text| lines(TIME, text, plain)).collect();
-    let times = [(row.full_service_after, AMBER), (row.down_for, VIOLET)];
-    notices.extend(times.iter().any(|(seconds, _)| *seconds > 0.0).then_some(Item::Bar(times)));
-    if let Some(miss) = &row.miss {
-        notices.extend(lines(TIME, &miss.text, Letters { color: miss.color, bold: miss.bold, ..small }));
-    }
-    if most > 1 {
-        notices.extend(lines(TIME, &row.failback, small));
-    }
-
-    let mut load = lines(LOAD, &row.load.text, Letters { color: row.load.color, bold: row.load.bold, size });
-    load.extend(row.utilization.map(|[before, peak]| Item::Bar([(peak, BLUE), (before, SLATE)])));
-    [name, lines(1, &row.how_often, plain), lines(2, &row.users, plain), notices, load]
-}
-
-fn height(items: &[Item]) -> f64 {
-    items.iter().map(|item| if let Item::Text(_, letters) = item { letters.size + 5.0 } else { BAR }).sum()
-}
-
-fn draw_cell(paper: &mut Paper, items: &[Item], column: usize, mut top: f64, scale: &Scale) {
-    let (left, width) = COLUMNS[column];
-    for item in items {
-        let end = top + height(std::slice::from_ref(item));
-        match item {
-            Item::Text(text, letters) => paper.text(text, (left, (top + end) / 2.0), At::Left, *letters),
-            Item::Bar(parts) => {
-                let edges = [top + 2.0, end - 2.0];
-                rectangle(paper, [left, left + width], edges, SHADE);
-                for &(value, color) in parts.iter().filter(|(value, _)| *value > 0.0) {
-                    rectangle(paper, [left, pixel(scale, column, value)], edges, color);
-                }
-                for x in scale.ticks.iter().map(|(value, _)| pixel(scale, column, *value)) {
-                    let (thickness, color) = if column == LOAD { (2.0, INK) } else { (1.0, WHITE) };
-                    paper.line(vec![(x, top), (x, end)], thickness, color);
-                }
+    let mut top = f64::from(frame.top) + HEADINGS;
+    let write_row = |name: (&str, Letters), cells: &[String; 5], letters: Letters, y: f64, paper: &mut Paper| {
+        paper.text(&name.1.name(name.0, names), (left, y), At::Left, name.1);
+        let mut x = left + names;
+        for &at in &columns {
+            x += gap + width(at);
+            if at + 1 == cells.len() {
+                paper.text(&letters.name(&cells[at], width(at) - bar), (x - width(at), y), At::Left, letters);
+            } else {
+                paper.text(&cells[at], (x, y), At::Right, letters);
             }
         }
-        top = end;
+    };
+    write_row(("If this fails", NOTE), &headings, NOTE, top - HEADINGS / 2.0, paper);
+    for row in rows {
+        paper.line(vec![(left, top), (right, top)], 1.0, GRID);
+        let y = top + (padding + ROW) / 2.0;
+        write_row((&row.name, BOLD), &row.cells, TEXT, y, paper);
+        if let Some([before, peak]) = row.utilization {
+            let x = |share: f64| right - BAR + BAR * (share / fullest).min(1.0);
+            for (share, color) in [(fullest, SHADE), (peak, BLUE), (before.min(peak), GRAY)] {
+                paper.rectangle([x(0.0), x(share)], [y - 8.0, y + 8.0], color);
+            }
+            paper.line(vec![(x(1.0), y - 12.0), (x(1.0), y + 12.0)], 2.0, INK);
+        }
+        for (line, Label { text, color }) in positions(row.lines()) {
+            paper.text(&text, (left + GAP, y + 3.0 + LINE * (line + 1.0)), At::Left, Letters { color, ..SENTENCE });
+        }
+        let bottom = top + row.height() + padding;
+        if let Some(color) = row.mark {
+            paper.rectangle([left - 14.0, left - 9.0], [top + 4.0, bottom - 4.0], color);
+        }
+        top = bottom;
     }
-}
-
-fn pixel(scale: &Scale, column: usize, value: f64) -> f64 {
-    let (left, width) = COLUMNS[column];
-    left + f64::from(scale.map(&value, (0, width as i32)))
-}
-
-fn rectangle(paper: &mut Paper, [left, right]: [f64; 2], [top, bottom]: [f64; 2], color: RGBColor) {
-    paper.area(vec![(left, top), (right, top), (right, bottom), (left, bottom)], color);
+    paper.line(vec![(left, top), (right, top)], 1.0, GRID);
+    top
 }

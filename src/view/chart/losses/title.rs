@@ -1,41 +1,49 @@
 //! The finding of the table "If this fails": a miss, or else the longest outage and the worst other effect.
 
-use super::judgment;
+use crate::chart::names;
+use crate::failure::effects::judged::Judged;
 use crate::failure::effects::{EffectRow, Effects, omits_only_site};
+use crate::failure::scope::clock;
 use crate::format::terms::capitalized;
-use hadr_core::phrase::{cut, cut_middle};
-use hadr_results::Report;
+use hadr_core::phrase::cut;
 use hadr_results::effect::{Impact, Notice, Symptom};
-use hadr_results::estate::{Headline, applications, is_list};
+use hadr_results::estate::figure_label;
 use hadr_results::failure::overload::height;
 use hadr_results::figure::amount::{lasting, reads_longer, time};
+use hadr_results::{Held, Report};
 
 /// The most columns of a name.
-const NAME: usize = 70;
+const NAME: usize = 40;
 
-/// Its figures are those of the worst starts.
-pub(super) fn of(report: &Report, effects: &Effects) -> String {
-    if is_list(report) {
-        return Headline::of(report, &applications(report)).text;
-    }
+/// The finding, and a clause that may follow it or is empty. Their figures are those of the worst starts.
+pub(super) fn of(report: &Report, effects: &Effects) -> [String; 2] {
     if let Some((row, judged)) = effects.rows.iter().find_map(|row| Some((row, row.unmet()?))) {
-        return judgment::sentence(report, judged, Some(&name(row)));
+        let mut starts = row.failures.iter().flat_map(|account| &account.starts).map(|start| &start.failure.name);
+        let worst = starts.find(|name| judged.objective.when.as_ref() == Some(name));
+        return [judgment(report, judged, worst.unwrap_or(&row.failures[0].usual().failure.name)), String::new()];
     }
     let longest = highest(effects, |impact| impact.longest_outage());
+    let but = if omits_only_site(report) { " within the site" } else { "" };
     let outage = match longest {
-        Some((row, f64::INFINITY)) => format!("users are down indefinitely ({})", name(row)),
-        Some((row, seconds)) if row.is_single_point() => {
-            format!("a single point of failure ({}) takes users down for {}", name(row), time(seconds))
-        }
-        Some((row, seconds)) => format!("the longest outage is {} ({})", time(seconds), name(row)),
-        None if effects.rows.iter().all(EffectRow::is_harmless) => "no simulated failure affects users".into(),
-        None => "no failure takes users down".into(),
+        Some((row, f64::INFINITY)) => format!("{}, users are down indefinitely", occasion(row)),
+        Some((row, seconds)) => format!("the longest outage{but} is {}, {}", time(seconds), occasion(row)),
+        None if effects.rows.iter().all(EffectRow::is_harmless) => format!("no simulated failure{but} affects users"),
+        None => format!("no failure{but} takes users down"),
     };
-    let outage = if omits_only_site(report) { format!("unless the only site fails, {outage}") } else { outage };
-    match other_effect(effects, longest) {
-        Some(effect) => format!("{}, {} {effect}", capitalized(&outage), if longest.is_some() { "and" } else { "but" }),
-        None => capitalized(&outage),
-    }
+    [capitalized(&outage), other_effect(effects, longest).unwrap_or_default()]
+}
+
+/// `If Lisbon fails, “back” is missed: 70 min, against 1 h`.
+pub(super) fn judgment(report: &Report, judged: &Judged, when: &str) -> String {
+    let objective = judged.objective;
+    let state = match judged.verdict {
+        Held::Met => "is met",
+        Held::Missed => "is missed",
+        Held::Undecided | Held::Untested => "may be missed",
+    };
+    let figure = format!("{}{}{}", judged.figure(), judged.proviso(), clock(objective).trim_start_matches(','));
+    let name = cut(&figure_label(report, objective), NAME);
+    capitalized(&format!("{}, “{name}” {state}: {figure}", names::occasion(report, when)))
 }
 
 /// The worst that the `longest` outage, with its seconds, does not tell.
@@ -43,27 +51,20 @@ fn other_effect(effects: &Effects, longest: Option<(&EffectRow, f64)>) -> Option
     let outage = longest.map_or(0.0, |(_, seconds)| seconds);
     let outlasts = |(_, seconds): &(&EffectRow, f64)| reads_longer(*seconds, outage);
     if let Some((row, f64::INFINITY)) = highest(effects, |impact| impact.data_loss()) {
-        return Some(format!("all data can be lost ({})", name(row)));
+        return Some(format!("all data is lost {}", occasion(row)));
     }
-    if let Some((row, utilization)) = highest(effects, overload) {
-        let pool = cut_middle(&row.report.titled(row.impact.load?.pool), NAME);
-        return Some(format!("{pool} is overloaded at {} ({})", height(utilization), name(row)));
+    if let Some((_, utilization)) = highest(effects, overload) {
+        return Some(format!("load reaches {}", height(utilization)));
     }
     let failback = |impact: &Impact| impact.failback.as_ref().map_or(0.0, |failback| failback.interruption.down_for);
-    if let Some((row, seconds)) = highest(effects, failback).filter(outlasts) {
-        return Some(format!("a failback ({}) takes users down {}", name(row), lasting(seconds)));
+    if let Some((_, seconds)) = highest(effects, failback).filter(outlasts) {
+        return Some(format!("a failback takes {}", time(seconds)));
     }
     let (row, seconds) = highest(effects, impaired_for).filter(outlasts)?;
-    let cause = if row.is_single_point() { "a single point of failure" } else { "a failure" };
     Some(match &row.impact.longest_impairment()?.symptom {
-        Symptom::Lacks { features, .. } => {
-            format!("{cause} ({}) stops {} {}", name(row), cut(features[0], NAME), lasting(seconds))
-        }
-        _ if seconds.is_infinite() => format!("full service may never return ({})", name(row)),
-        _ if longest.is_some_and(|(longest, _)| std::ptr::eq(longest, row)) => {
-            format!("full service takes up to {}", time(seconds))
-        }
-        _ => format!("full service takes up to {} ({})", time(seconds), name(row)),
+        Symptom::Lacks { features, .. } => format!("{} can stop {}", cut(features[0], NAME), lasting(seconds)),
+        _ if seconds.is_infinite() => "full service may never return".into(),
+        _ => format!("full service can take {}", time(seconds)),
     })
 }
 
@@ -74,7 +75,7 @@ fn overload(impact: &Impact) -> f64 {
 }
 
 /// The seconds for which users lack full service at the worst start.
-pub(super) fn impaired_for(impact: &Impact) -> f64 {
+fn impaired_for(impact: &Impact) -> f64 {
     impact.longest_impairment().map_or(0.0, Notice::worst_seconds)
 }
 
@@ -84,6 +85,7 @@ fn highest<'e, 'a>(effects: &'e Effects<'a>, figure: impl Fn(&Impact) -> f64) ->
     all.filter(|(_, value)| *value > 0.0).rev().max_by(|a, b| a.1.total_cmp(&b.1))
 }
 
-fn name(row: &EffectRow) -> String {
-    cut_middle(&row.name, NAME)
+/// That of the worst failure of a row.
+fn occasion(row: &EffectRow) -> String {
+    names::occasion(row.report, &row.failures[0].usual().failure.name)
 }

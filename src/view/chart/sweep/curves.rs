@@ -4,9 +4,9 @@ use super::Parameter;
 use crate::chart::contender::{self, Contender, label};
 use crate::chart::letters::{INK, Letters};
 use crate::chart::palette::{self, SLATE};
-use crate::chart::plot::{LINE, Plot, axis_height};
+use crate::chart::plot::{Plot, axis_height};
 use crate::chart::scale::Scale;
-use crate::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT};
+use crate::chart::slide::{Area, Drawn, Frame, NOTE, TEXT};
 use crate::designs::boundary::{Boundary, magnitude};
 use crate::format::terms::spaced;
 use hadr_core::ordering::SharedSort;
@@ -16,34 +16,35 @@ use hadr_results::{Held, Report};
 use plotters::prelude::{Color, LineSeries};
 
 /// Pixels above each panel.
-const GAP: i32 = 30;
+const GAP: i32 = 36;
 /// With more points than this, only the best is labeled.
 const LABELED: usize = 14;
 
 pub(super) fn draw(
     area: &Area,
+    body: Frame,
     parameter: &Parameter,
     designs: &[Contender],
-    boundary: Option<Boundary>,
+    boundary: Option<&Boundary>,
     series: &[Series],
     report: &Report,
 ) -> Drawn {
     let (scale, xs) = axis(parameter);
     let (best, phrase) = match boundary {
-        Some(Boundary { design, phrase, .. }) => (design, phrase),
+        Some(Boundary { design, phrase, .. }) => (*design, phrase.clone()),
         None => {
             let best = designs.iter().position(|design| design.is_best).filter(|_| series[0].objective().is_some());
             (best, best.map(|best| format!("passes at {}", spaced(parameter.values[best]))).unwrap_or_default())
         }
     };
-    let height = (BODY.bottom - axis_height(&scale) - BODY.top - LINE) / series.len() as i32;
+    let height = (body.bottom - axis_height(&scale) - body.top) / series.len() as i32;
     for (index, curve) in series.iter().enumerate() {
-        let top = BODY.top + LINE + index as i32 * height;
-        let frame = Frame { left: BODY.left + 120, top: top + GAP, right: BODY.right - 130, bottom: top + height };
+        let top = body.top + index as i32 * height;
+        let frame = Frame { left: body.left + 120, top: top + GAP, right: body.right - 130, bottom: top + height };
         let x = if index + 1 == series.len() { scale.clone() } else { scale.unlabeled() };
         let (heading, y) = contender::panel_axis(&contender::with_label(report, curve));
         let y = y.thinned(frame.height(), |_| 1.5 * TEXT.size);
-        let mut plot = Plot::new(area, frame, x, y, TEXT)?;
+        let mut plot = Plot::new(area, frame, x, y)?;
         plot.heading(&heading)?;
         plot.y_limits_of(curve, &xs.iter().copied().map(Some).collect::<Vec<_>>(), report)?;
         if let Some(best) = best {
@@ -107,6 +108,7 @@ fn panel(plot: &mut Plot, series: &Series, xs: &[f64], best: Option<f64>) -> Dra
         let color = palette::of_point(point);
         if let Some((low, high)) = point.figure.interval
             && series.measure.is_estimated()
+            && point.limit().is_some_and(|limit| (low..high).contains(&limit))
         {
             plot.whisker((x, low), (x, high), color)?;
         }

@@ -5,7 +5,7 @@ use crate::chart::contender::{Contender, marked};
 use crate::chart::letters::{INK, Letters};
 use crate::chart::plot::{LINE, Plot, axis_height};
 use crate::chart::scale::Scale;
-use crate::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT, write};
+use crate::chart::slide::{Area, Drawn, Frame, NOTE, TEXT, write};
 use crate::designs::scorecards;
 use crate::failure::alike::together;
 use crate::format::terms::spaced;
@@ -14,13 +14,19 @@ use hadr_results::comparison::series::{Point, Series};
 use plotters::prelude::{Color, Rectangle, WHITE};
 use plotters::style::text_anchor::HPos;
 
-pub(super) fn draw(area: &Area, parameters: [&Parameter; 2], designs: &[Contender], series: &Series) -> Drawn {
+pub(super) fn draw(
+    area: &Area,
+    body: Frame,
+    parameters: [&Parameter; 2],
+    designs: &[Contender],
+    series: &Series,
+) -> Drawn {
     let [(x, xs), (y, ys)] = parameters.map(axis);
     let labels = y.ticks.iter().map(|(_, label)| TEXT.width(label)).fold(0.0, f64::max);
-    let frame = Frame { left: BODY.left + labels as i32 + 44, bottom: BODY.bottom - axis_height(&x), ..BODY };
+    let frame = Frame { left: body.left + labels as i32 + 44, bottom: body.bottom - axis_height(&x), ..body };
     let width = frame.width() / x.ticks.len() as f64;
     let height = frame.height() / y.ticks.len() as f64;
-    let mut plot = Plot::new(area, frame, x, y, TEXT)?;
+    let mut plot = Plot::new(area, frame, x, y)?;
     let is_roomy = width >= 260.0 && height >= 120.0;
     let size = if is_roomy { 19.0 } else { NOTE.size };
     let corners = |index: usize| [-0.5, 0.5].map(|half| (xs[index] + half, ys[index] + half));

@@ -5,15 +5,21 @@ mod grid;
 
 use super::contender::{Contender, ONE_DESIGN, caption, cards, headline, label, legend, per_place, shared_objective};
 use super::limits::Limit;
-use super::panels;
+use super::names;
+use super::palette::{self, OCHER};
 use super::request::Chart;
+use super::slide::{Slide, first_brief};
+use super::subject::default_rates;
 use crate::designs::boundary::Boundary;
 use crate::designs::scorecards;
 use crate::format::terms::{self, spaced};
 use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::some_of;
 use hadr_results::comparison::series::Series;
 use hadr_results::estate::objective_label;
-use hadr_results::{Held, Metric};
+use hadr_results::failure::overload::{PoolOverload, height};
+use hadr_results::figure::amount::time;
+use hadr_results::{ALWAYS, Comparison, Held, Metric};
 
 /// The most panels on a slide.
 const PANELS: usize = 3;
@@ -22,11 +28,23 @@ impl Chart<'_> {
     /// The figures that decide the verdicts, then those that change. With more than two parameters, or none, this is
     /// the chart of [`designs`](Self::designs).
     pub fn sweep(&self) -> Result<Vec<u8>, String> {
+        self.swept(false)
+    }
+
+    /// With the annual downtime first.
+    pub(super) fn sweep_of_availability(&self) -> Result<Vec<u8>, String> {
+        self.swept(true)
+    }
+
+    /// Whether the designs differ in one or two parameters.
+    pub(super) fn is_sweep(&self, comparison: &Comparison) -> bool {
+        matches!(parameters(comparison, &Contender::all(self.report, comparison)).len(), 1 | 2)
+    }
+
+    fn swept(&self, is_of_availability: bool) -> Result<Vec<u8>, String> {
         let comparison = self.report.comparison.as_ref().ok_or(ONE_DESIGN)?;
         let all = Contender::all(self.report, comparison);
-        let parameters: Option<Vec<Parameter>> =
-            comparison.varies().into_iter().map(|path| Parameter::new(path, &all)).collect();
-        let parameters = parameters.unwrap_or_default();
+        let parameters = parameters(comparison, &all);
         let settings = |design: &Contender| {
             let each = parameters.iter().filter_map(|parameter| {
                 Some(terms::setting_in(
@@ -37,59 +55,100 @@ impl Chart<'_> {
             });
             each.collect::<Vec<_>>().join(", ")
         };
-        let series = self.swept_series(&all, &parameters)?;
-        let (series, hidden) = series.split_at(series.len().min(PANELS));
-        let slide = |title: String, about: &str| {
-            let mut slide = self.slide(title, about);
-            slide.explain_marks(series);
-            slide.notes.extend(per_place(self.report, &all));
-            if series.iter().any(|series| series.measure.is_estimated()) {
-                slide.explain_rates(self.report);
-            }
-            if series.iter().any(|series| series.measure.metric == Metric::Utilization) {
-                slide.notes.extend(busiest(&all));
-            }
-            slide
-        };
+        let series = &self.swept_series(&all, &parameters, is_of_availability)?;
         let recommendation = headline(&all, series, settings);
         match (&parameters[..], series.first()) {
             // A few of the many objectives of an estate would not say how it fares.
             (_, Some(first)) if self.counts_applications(&all) && !first.measure.is_annual() => self.designs(),
             ([parameter], Some(first)) => {
                 let (title, boundary) = self.finding(parameter, &all, first).unwrap_or((recommendation, None));
-                let mut slide = slide(title, &format!("Sweep of {}", parameter.name));
-                slide.legend = panels::colors(series);
-                slide.omit_panels(hidden);
-                slide.render(self.format, |area| curves::draw(area, parameter, &all, boundary, series, self.report))
+                let draft = first_brief(series.len().min(PANELS), &|panels| {
+                    let (shown, hidden) = series.split_at(panels);
+                    let mut slide =
+                        self.sweep_slide(title.clone(), &format!("Sweep of {}", parameter.name), &all, shown);
+                    let points = shown.iter().flat_map(Series::known);
+                    slide.legend = legend(points.map(|point| (terms::status(point).0, palette::of_point(point))));
+                    self.alert_hidden(&all, shown, hidden, &mut slide);
+                    slide.draft(|area, body| {
+                        curves::draw(area, body, parameter, &all, boundary.as_ref(), shown, self.report)
+                    })
+                });
+                draft?.picture(self.format)
             }
             ([across, down], Some(first)) => {
                 let limit =
                     Limit::shared(self.report, first).map(|limit| format!(" ({})", limit.label)).unwrap_or_default();
-                let mut slide = slide(
-                    recommendation,
-                    &format!("{}{limit}, or the figure of the objective that a cell names", caption(first)),
-                );
+                let mut slide =
+                    self.sweep_slide(recommendation, &format!("{}{limit}", caption(first)), &all, &series[..1]);
+                slide.notes.insert(0, "a cell that names another objective has the figure of that".into());
                 slide.legend = legend(all.iter().map(Contender::legend_entry));
-                slide.render(self.format, |area| grid::draw(area, [across, down], &all, first))
+                slide.is_table = true;
+                slide.render(self.format, |area, body| grid::draw(area, body, [across, down], &all, first))
             }
             _ => self.designs(),
         }
     }
 
+    fn sweep_slide(&self, title: String, about: &str, designs: &[Contender], shown: &[Series]) -> Slide {
+        let mut slide = self.slide(title, about);
+        slide.cautions.extend(scorecards::mark_meaning(shown).map(String::from));
+        if let Some(plateau) = shown.iter().find_map(|series| plateau(designs, series)) {
+            slide.notes.push(plateau);
+        } else if shown.iter().any(|series| series.measure.is_estimated()) {
+            slide.explain_rates(self.report);
+        }
+        slide.notes.extend(per_place(self.report, designs));
+        if shown.iter().any(|series| series.measure.metric == Metric::Utilization) {
+            slide.notes.extend(busiest(designs).map(|pools| names::plain(self.report, &pools)));
+        }
+        slide
+    }
+
+    /// The misses and overloads that the panels do not show.
+    fn alert_hidden(&self, designs: &[Contender], shown: &[Series], hidden: &[Series], slide: &mut Slide) {
+        let (unmet, others): (Vec<&Series>, Vec<&Series>) =
+            hidden.iter().partition(|series| series.objective().is_some() && series.relevance()[1]);
+        slide.omit(others.len());
+        let unmet = unmet.into_iter().filter_map(Series::objective);
+        let unmet = some_of(unmet.map(|objective| format!("“{}”", objective_label(self.report, objective))), 2);
+        if !unmet.is_empty() {
+            slide.alert(format!("some values do not meet {unmet}"), palette::of_verdict(Some(Held::Missed)));
+        }
+        // The report describes the first design.
+        let constant = PoolOverload::all(self.report).into_iter().find(|overload| overload.when == ALWAYS);
+        if let Some(PoolOverload { utilization, .. }) = constant {
+            slide.alert(
+                format!("with {}, the load is {} even with no failure", designs[0].title, height(utilization)),
+                OCHER,
+            );
+        }
+        let overloaded = designs.iter().filter(|design| design.overload(self.report).is_some());
+        let overloaded = some_of(overloaded.map(|design| &design.title), 2);
+        if !overloaded.is_empty() && shown.iter().all(|series| series.measure.metric != Metric::Utilization) {
+            slide.alert(format!("overloaded: {overloaded}"), OCHER);
+        }
+    }
+
     /// The most relevant first. A failure rate or a repair time is swept to see its effect on the availability.
-    fn swept_series(&self, designs: &[Contender], parameters: &[Parameter]) -> Result<Vec<Series>, String> {
+    fn swept_series(
+        &self,
+        designs: &[Contender],
+        parameters: &[Parameter],
+        is_of_availability: bool,
+    ) -> Result<Vec<Series>, String> {
         let all = self.select(Series::all(&cards(designs)), &cards(designs))?;
         let is_rate =
             |parameter: &Parameter| parameter.path.split('.').any(|key| ["mtbf", "mttr", "sla"].contains(&key));
         let mut ranked = Series::most_relevant(all.clone(), usize::MAX);
-        if self.of.is_none() && parameters.iter().any(is_rate) {
+        if is_of_availability || self.of.is_none() && parameters.iter().any(is_rate) {
             let is_annual = |series: &Series| series.measure.is_annual();
             let shown = ranked.iter().position(is_annual).map(|at| ranked.remove(at));
             // The cells of a grid have room for one figure, and verdicts to explain.
-            let is_second = parameters.len() > 1 && ranked.first().is_some_and(|first| first.relevance()[0]);
+            let is_second =
+                !is_of_availability && parameters.len() > 1 && ranked.first().is_some_and(|first| first.relevance()[0]);
             let at = usize::from(is_second && !shown.as_ref().is_some_and(|series| series.relevance()[0]));
             // A recovery time that nothing judges would only repeat a swept repair time.
-            ranked.retain(|series| series.objective().is_some() || series.relevance()[0]);
+            ranked.retain(|series| series.objective().is_some() || series.relevance()[1]);
             ranked.splice(at..at, shown.or_else(|| all.iter().find(|series| is_annual(series)).cloned()));
             if ranked.is_empty() {
                 return Ok(Series::most_relevant(all, PANELS));
@@ -135,12 +194,33 @@ impl Chart<'_> {
         let trend = format!("Availability is {from} with {start}, and {to} with {end}");
         let is_never_met = first.measure.is_annual() && first.known().all(|point| point.verdict() != Some(Held::Met));
         match shared_objective(first).filter(|_| is_never_met) {
-            Some(objective) => {
-                Some((format!("{trend}; no value is shown to meet {}", self.report.target_of(objective)), None))
-            }
+            Some(objective) => Some((
+                format!("No value of {} is shown to meet {}", parameter.name, self.report.target_of(objective)),
+                None,
+            )),
             None => is_unjudged.then_some((trend, None)),
         }
     }
+}
+
+/// Empty unless all designs state all of them.
+fn parameters<'a>(comparison: &'a Comparison, designs: &[Contender<'a>]) -> Vec<Parameter<'a>> {
+    let all: Option<Vec<Parameter>> =
+        comparison.varies().into_iter().map(|path| Parameter::new(path, designs)).collect();
+    all.unwrap_or_default()
+}
+
+/// Says so if default rates cause most of the lowest downtime, which the parameter therefore cannot lower.
+fn plateau(designs: &[Contender], series: &Series) -> Option<String> {
+    let points = designs.iter().zip(&series.points).filter_map(|(design, point)| Some((design, point.as_ref()?)));
+    let (design, best) = points.min_by(|a, b| a.1.figure.value.total_cmp(&b.1.figure.value))?;
+    let total = design.card.downtime_rows.iter().find(|row| best.figure.id.has_subject_of(row))?;
+    let basis = total.basis.as_deref().filter(|basis| basis.assumed > basis.total() / 2.0)?;
+    let amount = |share: f64| time(series.measure.seconds(share));
+    let is_time = series.measure.is_annual() && series.measure.conditions.is_empty() && !series.is_weighted();
+    let text =
+        default_rates(basis, &|part| format!("{} of the lowest downtime, {}", amount(part), amount(total.value)));
+    text.filter(|_| is_time)
 }
 
 fn has_overload(design: &Contender) -> bool {

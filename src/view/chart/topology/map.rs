@@ -1,16 +1,16 @@
 //! An estate on one slide: a band for each tier, and a tile for each application.
 
 use super::style::{Span, panel};
-use super::tile::{LINE, Tile, lines_in};
-use crate::chart::canvas::SLIDE;
-use crate::chart::estate::tier_title;
+use super::tile::{LINE, Tile};
+use crate::chart::estate::{concern, explain_amber, occasion, tier_title};
 use crate::chart::letters::Letters;
-use crate::chart::palette::SHADE;
+use crate::chart::palette::{self, SHADE};
 use crate::chart::paper::At;
 use crate::chart::request::Chart;
-use crate::chart::slide::{BODY, NOTE};
+use crate::chart::slide::{BODY, Frame, NOTE};
 use crate::topology::scene::Scene;
-use hadr_results::estate::{Application, Headline, applications};
+use hadr_results::Held;
+use hadr_results::estate::{Application, applications};
 
 /// In pixels: the least and the most room for the name of a tier, the gap between bands, and the lowest, a roomy and the highest row of tiles.
 const LABEL: [f64; 2] = [68.0, 190.0];
@@ -24,7 +24,17 @@ const COLUMNS: usize = 5;
 impl Chart<'_> {
     pub(in crate::chart) fn map(&self, scene: &Scene) -> Result<Vec<u8>, String> {
         let all = applications(self.report);
-        let headline = Headline::of(self.report, &all);
+        let about = match scene.when {
+            Some(_) => format!("{}; verdicts are on all covered failures", scene.caption()),
+            None => "Applications by tier, with their verdicts".into(),
+        };
+        let mut slide = self.estate_slide(&occasion(self.report, &all), &all, &about);
+        slide.is_table = true;
+        explain_amber(&all, &mut slide);
+        // A line stays free for an alert.
+        let (_, body) = slide.blank();
+        let body = Frame { bottom: body.bottom - 22, ..body };
+        let row_height = |shown: &[&Application], columns| row_height(shown, columns, body);
 
         // The worst verdicts come first, and so are left out last.
         let mut shown: Vec<&Application> = Vec::new();
@@ -44,31 +54,27 @@ impl Chart<'_> {
         let width = (BODY.width() - label) / columns as f64;
         let inset = if height >= ROOMY { 4.0 } else { 1.0 };
 
-        let about = match scene.when {
-            Some(_) => format!("{}; verdicts are on all covered failures", scene.caption()),
-            None if lines_in(height - 2.0 * inset) > 1 => {
-                "Applications by tier, with recovery time against the RTO".into()
-            }
-            None => "Applications by tier, with their verdicts".into(),
-        };
-        let mut slide = self.slide(headline.text, &about);
-        slide.explain_amber(&all);
-        slide.omit_judged("application", all[shown.len()..].iter().map(|application| application.verdict));
-        let mut paper = slide.paper(SLIDE.1.into());
+        let hidden = &all[shown.len()..];
+        slide.omit(hidden.len());
+        if let missing @ 1.. = hidden.iter().filter_map(concern).count() {
+            slide.alert(format!("{missing} without a tile miss a target"), palette::of_verdict(Some(Held::Missed)));
+        }
+        let (mut draft, _) = slide.blank();
+        let paper = draft.paper();
         let (left, mut top) = (f64::from(BODY.left), f64::from(BODY.top));
         for tier in shown.chunk_by(|a, b| a.tier == b.tier) {
             let band = Span::new(top, height * tier.len().div_ceil(columns) as f64);
-            panel(Span::new(left, BODY.width()), band, SHADE, &mut paper);
+            panel(Span::new(left, BODY.width()), band, SHADE, paper);
             let name = letters.name(&tier_title(&all, tier[0].tier), label);
             paper.text(&name, (left + label / 2.0, band.middle()), At::Middle, letters);
             for (position, application) in tier.iter().enumerate() {
                 let x = Span::new(left + label + width * (position % columns) as f64, width);
                 let y = Span::new(top + height * (position / columns) as f64, height);
-                Tile::new(&application.name, Some(application), scene).draw(x.inset(3.0), y.inset(inset), &mut paper);
+                Tile::new(&application.name, Some(application), scene).draw(x.inset(3.0), y.inset(inset), paper);
             }
             top = band.to + GAP;
         }
-        paper.picture((SLIDE.0.into(), SLIDE.1.into()), self.format)
+        draft.picture(self.format)
     }
 }
 
@@ -77,8 +83,8 @@ fn tier_order(application: &Application) -> (bool, Option<u32>) {
 }
 
 /// The height at which the rows of these applications, sorted by tier, fill the slide.
-fn row_height(applications: &[&Application], columns: usize) -> f64 {
+fn row_height(applications: &[&Application], columns: usize, body: Frame) -> f64 {
     let tiers = || applications.chunk_by(|a, b| a.tier == b.tier);
     let rows: usize = tiers().map(|tier| tier.len().div_ceil(columns)).sum();
-    (BODY.height() - GAP * (tiers().count() as f64 - 1.0)) / rows as f64
+    (body.height() - GAP * (tiers().count() as f64 - 1.0)) / rows as f64
 }

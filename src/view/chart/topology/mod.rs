@@ -20,6 +20,7 @@ mod tile;
 use super::Format;
 use super::paper::{At, Paper};
 use super::request::Chart;
+use crate::format::terms;
 use crate::topology::needs::narrowed_to;
 use crate::topology::scene::{Scene, TopologyError};
 use grid::{Content, Grid};
@@ -85,7 +86,8 @@ pub(crate) fn draw(scene: &Scene, title: &str, format: Format) -> Result<Vec<u8>
 
     let mut paper = Paper::default();
     let mut y = MARGIN / 2.0;
-    for (text, letters) in [(title, TITLE), (&scene.caption(), CAPTION)] {
+    let changed = terms::overrides(scene.report).unwrap_or_default();
+    for (text, letters) in [(title, TITLE), (&scene.caption(), CAPTION), (&changed, CAPTION)] {
         for line in letters.lines(text, width - 2.0 * MARGIN, 2).iter().filter(|line| !line.is_empty()) {
             paper.text(line, (MARGIN, y + letters.size), At::Left, letters);
             y += 1.5 * letters.size;

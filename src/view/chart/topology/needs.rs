@@ -5,7 +5,7 @@ use super::routing::{Board, Routes};
 use super::style::Span;
 use super::tile::{LINE, Tile};
 use crate::chart::canvas::SLIDE;
-use crate::chart::estate::deciding_figure;
+use crate::chart::estate::{deciding_figure, explain_amber};
 use crate::chart::request::Chart;
 use crate::chart::slide::BODY;
 use crate::objective::applications::status;
@@ -50,25 +50,28 @@ impl Chart<'_> {
         }
         let about = scene.when.map_or("Recovery time against the RTO".into(), |_| scene.caption());
         let mut slide = self.slide(title, &about);
-        slide.explain_amber(tiles.iter().filter_map(|(_, name)| application(name)));
+        explain_amber(tiles.iter().filter_map(|(_, name)| application(name)), &mut slide);
+        slide.is_table = true;
         slide.notes.push("an arrow leads to what is needed, unless other arrows already lead there".into());
 
         let count = board.obstacles.len();
         let gaps: f64 = (1..=count).map(|gap| routes.gap_height(gap)).sum();
-        let height = ((BODY.height() - gaps) / count as f64).floor().clamp(LINE + 5.0, 4.0 * LINE);
-        let mut y = f64::from(BODY.top);
+        let (_, body) = slide.blank();
+        let height = ((body.height() - gaps) / count as f64).floor().clamp(LINE + 5.0, 4.0 * LINE);
+        let mut y = f64::from(body.top);
         let mut rows = Vec::new();
         for row in 0..count {
             rows.push(Span::new(y, height));
             y += height + routes.gap_height(row + 1);
         }
-        let bottom = f64::from(SLIDE.1) + (y - f64::from(BODY.bottom)).max(0.0);
-        let mut paper = slide.paper(bottom);
-        routes.draw(&rows, &mut paper);
+        slide.extra_height = (y as i32 - body.bottom).max(0);
+        let (mut draft, _) = slide.blank();
+        draft.size.0 = board.width.max(routes.right() + 1.0);
+        routes.draw(&rows, draft.paper());
         for ((_, name), (row, x)) in tiles.iter().zip(board.cards) {
-            Tile::new(name, application(name), scene).draw(x, rows[row], &mut paper);
+            Tile::new(name, application(name), scene).draw(x, rows[row], draft.paper());
         }
-        paper.picture((board.width.max(routes.right() + 1.0), bottom), self.format)
+        draft.picture(self.format)
     }
 }
 

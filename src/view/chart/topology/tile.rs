@@ -14,7 +14,7 @@ use hadr_results::estate::Application;
 use hadr_results::failure::label;
 use hadr_results::failure::topology::{InstanceGroup, Role, Service, Status};
 use hadr_scenario::without_place;
-use plotters::style::{RGBColor, WHITE};
+use plotters::style::WHITE;
 
 /// In pixels.
 pub(super) const LINE: f64 = 17.0;
@@ -43,7 +43,7 @@ impl Tile {
         let color = palette::of_ink(self.ink);
         let (fill, border) = match self.ink {
             Ink::Plain | Ink::Good => (WHITE, 1.0),
-            _ => (tint(color), 2.0),
+            _ => (palette::tint(color, 1.0 / 9.0), 2.0),
         };
         outlined(x, y, fill, (color, border), paper);
         let x = x.inset(PADDING);
@@ -78,13 +78,8 @@ impl Tile {
 }
 
 /// The lines of text in a tile that is so many pixels high.
-pub(super) fn lines_in(height: f64) -> usize {
+fn lines_in(height: f64) -> usize {
     (((height - 4.0) / LINE) as usize).max(1)
-}
-
-fn tint(RGBColor(red, green, blue): RGBColor) -> RGBColor {
-    let [red, green, blue] = [red, green, blue].map(|part| 255 - (255 - part) / 9);
-    RGBColor(red, green, blue)
 }
 
 /// Its copy in another site: `replica in Reading`. Without one, and during a failure, where it runs.

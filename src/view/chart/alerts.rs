@@ -1,0 +1,102 @@
+//! What a slide must say even without a mark for it: misses, open questions and overloads.
+
+use super::names;
+use super::palette::{self, OCHER};
+use super::slide::Slide;
+use crate::failure::effects::judged::{Judged, by_failure};
+use crate::failure::{overload, scope};
+use crate::format::markup::Backticks;
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{cut, some_of};
+use hadr_results::estate::{figure_label, objective_label};
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::overload::{PoolOverload, height};
+use hadr_results::{ALWAYS, Held, Report, Verdict};
+
+/// The most objectives that an alert names, and the most columns of each.
+const NAMED: usize = 2;
+const NAME: usize = 40;
+
+impl Slide {
+    /// All that is wrong with the design, apart from the verdicts that are `shown`.
+    pub fn alert_design(&mut self, report: &Report, shown: &[&str]) {
+        self.alert_objectives(report, shown);
+        let overloads = PoolOverload::all(report);
+        // One without any failure is there all the time.
+        self.alert_overload(report, overloads.iter().find(|one| one.when == ALWAYS).or(overloads.first()));
+    }
+
+    /// The open questions, and the objectives that are neither met nor `shown`.
+    pub fn alert_objectives(&mut self, report: &Report, shown: &[&str]) {
+        for (held, verb) in [(Held::Missed, "misses"), (Held::Undecided, "may miss")] {
+            let unmet = report.objectives.iter().filter(|one| one.verdict == held && !shown.contains(&&*one.name));
+            let names = some_of(unmet.map(|one| quoted(report, one)), NAMED);
+            if !names.is_empty() {
+                self.alert(format!("the design {verb} {names}"), palette::of_verdict(Some(held)));
+            }
+        }
+        self.alert_questions(report, report.objectives.iter());
+    }
+
+    pub fn alert_questions<'v>(&mut self, report: &Report, objectives: impl Iterator<Item = &'v Verdict>) {
+        let mut topics = Vec::new();
+        for question in objectives.flat_map(Verdict::open_questions) {
+            let topic = names::plain(report, &Backticks::of(report).to_quotes(&report.titled(&question.topic())));
+            if !topics.contains(&topic) {
+                topics.push(topic);
+            }
+        }
+        if !topics.is_empty() {
+            self.alert(format!("open question: {}", some_of(topics, 1)), OCHER);
+        }
+    }
+
+    pub fn alert_overload(&mut self, report: &Report, overload: Option<&PoolOverload>) {
+        if let Some(overload @ PoolOverload { pool, when, utilization, .. }) = overload {
+            let pool = names::pool(report, pool).bare;
+            let mut text = format!("overload: {pool} at {} {}", height(*utilization), names::occasion(report, when));
+            text.extend(overload::duration(overload).map(|duration| format!("; {duration}")));
+            self.alert(text, OCHER);
+        }
+    }
+
+    /// The objectives that the failure `when` does not meet at some start, with their figures.
+    pub fn alert_failure(&mut self, report: &Report, when: &str) {
+        let unmet = unmet_in(report, when);
+        for same in unmet.chunk_by(|a, b| a.verdict == b.verdict) {
+            let first = &same[0];
+            let verb = self.verb(first.verdict, report.is_conditional(first.objective));
+            let limit = report.target_of(first.objective);
+            let figure = format!("{}{}, target {limit}", first.figure(), scope::clock(first.objective));
+            let mut texts = Vec::from_iter(same.iter().map(|judged| quoted(report, judged.objective)));
+            texts[0] = format!("“{}” ({figure})", cut(&figure_label(report, first.objective), NAME));
+            self.alert(format!("{verb} {}", some_of(texts, NAMED)), palette::of_verdict(Some(first.verdict)));
+        }
+        self.alert_questions(report, unmet.iter().map(|judged| judged.objective));
+    }
+}
+
+/// Each objective once, with its worst start. A name without a time stands for all its starts.
+pub(super) fn unmet_in<'a>(report: &'a Report, when: &str) -> Vec<Judged<'a>> {
+    let starts =
+        by_failure(report).into_iter().filter(|(start, _)| *start == when || FailureName(start).usual() == when);
+    let mut all = Vec::from_iter(starts.flat_map(|(_, judgments)| judgments));
+    let used = |judged: &Judged| judged.value / judged.objective.limit;
+    all.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(used(b).total_cmp(&used(a))));
+    let mut unmet: Vec<Judged> = Vec::new();
+    for judged in all {
+        if judged.verdict != Held::Met && unmet.iter().all(|known| known.objective.name != judged.objective.name) {
+            unmet.push(judged);
+        }
+    }
+    unmet
+}
+
+/// `over capacity for 14 h`, or less if the result does not say.
+pub(super) fn overload_state(overload: &PoolOverload) -> String {
+    overload::duration(overload).unwrap_or_else(|| "over capacity".into())
+}
+
+fn quoted(report: &Report, objective: &Verdict) -> String {
+    format!("“{}”", cut(&objective_label(report, objective), NAME))
+}

@@ -1,0 +1,180 @@
+//! Downtime as linear bars that are split by cause, against what the targets allow.
+
+use super::entry::{Cause, Entry};
+use crate::chart::limits::Limit;
+use crate::chart::palette::{self, BLUE, GRAY, PHASES, SKY, SLATE};
+use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
+use crate::chart::slide::Slide;
+use crate::chart::subject::default_rates;
+use crate::format::terms;
+use hadr_core::value::Share;
+use hadr_results::Report;
+use hadr_results::figure::amount::percent;
+use plotters::style::RGBColor;
+
+/// A bar beyond so many times the largest allowance is broken.
+const LONGEST: f64 = 5.0;
+/// Each cause keeps its color in all bars. Further causes are slate.
+const COLORS: [RGBColor; 5] = [BLUE, SKY, PHASES[0], PHASES[1], PHASES[2]];
+/// The least share of a cause that has its own part of a bar, and its own row.
+const LEAST_PART: f64 = 0.05;
+const LEAST_ROW: f64 = 0.005;
+const CAUSE_ROWS: usize = 6;
+
+/// What the axis measures.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Axis {
+    Time,
+    /// For figures that demand weighs, which are no times.
+    Demand,
+    /// For rows that all have targets, but different ones.
+    Allowance,
+}
+
+impl Axis {
+    pub fn of(entries: &[Entry]) -> Self {
+        let plain = if entries.iter().any(|entry| entry.figure.id.is_weighted) { Self::Demand } else { Self::Time };
+        let has_targets = entries.iter().all(|entry| entry.limit().is_some_and(|limit| limit > 0.0));
+        if has_targets && plain.shared_limit(entries).is_none() { Self::Allowance } else { plain }
+    }
+
+    pub fn measure(self) -> &'static str {
+        match self {
+            Self::Time => "Expected downtime per year",
+            Self::Demand => "Expected share of the demand that fails",
+            Self::Allowance => "Expected downtime as a share of what each target allows",
+        }
+    }
+
+    fn length(self, entry: &Entry, unavailability: f64) -> f64 {
+        match self {
+            Self::Time => entry.figure.id.measure.seconds(unavailability),
+            Self::Demand => unavailability,
+            Self::Allowance => unavailability / entry.limit().expect("all rows have targets"),
+        }
+    }
+
+    fn limit(self, entry: &Entry) -> Option<f64> {
+        entry.limit().map(|limit| self.length(entry, limit))
+    }
+
+    /// The line for all rows, if they have the same target.
+    fn shared_limit(self, entries: &[Entry]) -> Option<Limit> {
+        let first = entries.first()?;
+        let value = self.limit(first).filter(|limit| entries.iter().all(|entry| self.limit(entry) == Some(*limit)))?;
+        let allowed = first.limit()?;
+        Some(match self {
+            Self::Time => Limit::allowance(&first.figure.id.measure, allowed),
+            Self::Demand => Limit { value, label: format!("{} allows {}", Share(1.0 - allowed), percent(allowed)) },
+            Self::Allowance => Limit { value, label: "allowed".into() },
+        })
+    }
+
+    fn unit(self) -> Unit<'static> {
+        match self {
+            Self::Time => Unit::Seconds,
+            Self::Demand => Unit::Share,
+            Self::Allowance => Unit::Limits,
+        }
+    }
+}
+
+/// A bar for each entry, with its availability and its verdict.
+pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Slide) -> Rows<'static> {
+    let axis = Axis::of(entries);
+    let line = axis.shared_limit(entries);
+    let allowance = entries.iter().filter_map(|entry| axis.limit(entry)).fold(0.0, f64::max);
+    let longest = if allowance > 0.0 { LONGEST * allowance } else { f64::INFINITY };
+    let mut rows = by_cause(report, entries, axis, longest);
+    for (row, entry) in rows.rows.iter_mut().zip(entries) {
+        let bar = &mut row.bars[0];
+        let target = entry.limit().filter(|_| line.is_none() || axis == Axis::Allowance);
+        let target = target.map(|limit| format!(" {}", Share(1.0 - limit))).unwrap_or_default();
+        let verdict = match entry.verdict() {
+            Some(held) => Some(format!("{}{target}", slide.verb(held, entry.is_conditional))),
+            None => (!target.is_empty()).then(|| format!("target{target}")),
+        };
+        bar.value = entry.availability();
+        bar.verdict = Vec::from_iter(verdict.into_iter().chain(entry.downtime())).join(": ");
+        bar.color = entry.verdict().map(|held| palette::of_verdict(Some(held)));
+        bar.limit = axis.limit(entry).filter(|_| line.is_none());
+        let [_, low, high] = entry.figure.extent();
+        if entry.limit().is_some_and(|limit| (low..high).contains(&limit)) {
+            bar.interval = Some((axis.length(entry, low), axis.length(entry, high)));
+        }
+    }
+    if rows.rows.iter().any(|row| row.bars[0].limit.is_some()) {
+        slide.subtitle.push("a black mark is what a target allows".into());
+    }
+    rows.lines.extend(line);
+    rows
+}
+
+/// A bar for each entry, with its downtime. The parts of a bar beyond `longest` keep their proportions.
+pub(super) fn by_cause(report: &Report, entries: &[Entry], axis: Axis, longest: f64) -> Rows<'static> {
+    let mut colored: Vec<String> = Vec::new();
+    let mut rows = Vec::new();
+    for entry in entries {
+        let total = axis.length(entry, entry.figure.value).min(1.001 * longest);
+        let mut bar = Bar { value: terms::amount(&entry.figure), ..Bar::default() };
+        let causes = entry.causes(report);
+        let mut from = 0.0;
+        for cause in causes.iter().take(2).filter(|cause| cause.share >= LEAST_PART) {
+            if !colored.contains(&cause.name.bare) {
+                colored.push(cause.name.bare.clone());
+            }
+            let color = colored.iter().zip(COLORS).find(|(name, _)| **name == cause.name.bare);
+            let to = (from + cause.share * total).min(total);
+            let label = format!("{} {}", cause.label(), amount(entry, cause.share));
+            bar.parts.push(Part { from, to, color: color.map_or(SLATE, |(_, color)| color), label });
+            from = to;
+        }
+        bar.parts.push(Part::new(from, total, if causes.is_empty() { BLUE } else { GRAY }));
+        if let Some(first) = causes.first().filter(|first| first.share >= LEAST_PART) {
+            bar.aside = format!("{} {}", if first.share > 0.5 { "mostly" } else { "first:" }, first.label());
+        }
+        let row = Row::new(entry.name.clone(), bar);
+        rows.push(Row { details: entry.details.clone(), is_bold: entry.is_bold, verdict: entry.verdict(), ..row });
+    }
+    Rows { longest, ..Rows::new(rows, axis.unit()) }
+}
+
+/// A share of the downtime of an entry.
+pub(super) fn amount(entry: &Entry, share: f64) -> String {
+    if entry.figure.id.is_weighted { percent(share) } else { entry.time(share * entry.figure.value) }
+}
+
+/// A row for each of the largest causes of `total`, and one for the others. `text` words a share of it.
+pub(in crate::chart) fn cause_rows(causes: &[Cause], total: f64, text: &dyn Fn(f64) -> String) -> Vec<Row> {
+    let row = |name: String, share: f64, color| {
+        let bar = Bar { verdict: percent(share), ..Bar::new(share * total, color, text(share)) };
+        Row::new(name, bar)
+    };
+    let mut rows = Vec::new();
+    let mut rest = 1.0;
+    for cause in causes.iter().take(CAUSE_ROWS).filter(|cause| cause.share >= LEAST_ROW) {
+        rows.push(row(cause.label(), cause.share, if rows.is_empty() { BLUE } else { SKY }));
+        rest -= cause.share;
+    }
+    if rest >= LEAST_ROW {
+        rows.push(row(if rows.is_empty() { "all causes" } else { "other causes" }.into(), rest, GRAY));
+    }
+    rows
+}
+
+/// The line of the source, for a slide that is about the first of these entries.
+pub(in crate::chart) fn explain(report: &Report, entries: &[Entry], slide: &mut Slide) {
+    let Some(first) = entries.first() else { return };
+    match first.basis() {
+        Some(basis) => slide.notes.extend(default_rates(basis, &|part| amount(first, part / basis.total()))),
+        None => slide.explain_rates(report),
+    }
+    let error = |entry: &Entry| {
+        let [value, low, high] = entry.figure.extent();
+        if value > 0.0 { (high - low) / 2.0 / value } else { 0.0 }
+    };
+    if let widest @ 1e-6.. = entries.iter().map(error).fold(0.0, f64::max) {
+        slide.notes.push(format!("simulated means, within ±{}%", (100.0 * widest).ceil()));
+    }
+    slide.notes.extend(terms::omitted_causes(report));
+}

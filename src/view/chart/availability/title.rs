@@ -1,0 +1,128 @@
+//! The findings of the charts of annual downtime.
+
+use super::bars;
+use super::entry::{Cause, Entry};
+use crate::chart::contender::Contender;
+use crate::chart::palette;
+use crate::chart::slide::Slide;
+use crate::designs::scorecards::cost;
+use crate::format::terms::{self, capitalized};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::cut;
+use hadr_core::value::Share;
+use hadr_results::Held;
+
+/// The most columns of a name.
+const NAME: usize = 44;
+
+/// Sets the title for the rows of one design, of which `worst` matters most.
+pub(super) fn of_design(entries: &[Entry], worst: &Entry, slide: &mut Slide) {
+    let of = if entries.len() > 1 {
+        format!(" of {}", cut(&worst.name, NAME))
+    } else {
+        worst.figure.id.measure.feature.iter().map(|feature| format!(" of {}", cut(feature, NAME))).collect()
+    };
+    let availability = worst.availability();
+    let finding = match (worst.verdict().zip(worst.limit()), worst.downtime()) {
+        (Some((held, limit)), _) => {
+            let verb = slide.verb(held, worst.is_conditional);
+            format!("Availability{of} is {availability}, which {verb} the target of {}", Share(1.0 - limit))
+        }
+        (None, Some(downtime)) => format!("Availability{of} is {availability}: {downtime} of downtime a year"),
+        (None, None) => format!("Availability{of} is {availability}"),
+    };
+    if !slide.has_own_title {
+        slide.title = finding;
+    }
+    let others = Vec::from_iter(entries.iter().skip(1).filter_map(Entry::verdict));
+    match others.iter().filter(|held| **held == Held::Missed).count() {
+        0 if worst.verdict().is_none() && !others.is_empty() => slide.extend_title("all targets are met"),
+        0 => false,
+        1 => slide.extend_title("1 more misses"),
+        missed => slide.extend_title(&format!("{missed} more miss")),
+    };
+}
+
+/// Sets the title for a row of each design.
+pub(super) fn of_peers(designs: &[Contender], entries: &[Entry], slide: &mut Slide) {
+    if slide.has_own_title {
+        return;
+    }
+    let mut ranked = Vec::from_iter(entries);
+    ranked.shared_sort_by(|a, b| a.figure.value.total_cmp(&b.figure.value));
+    let [best, worst] = [ranked[0], ranked[ranked.len() - 1]];
+    let Some(limit) = entries.iter().find_map(Entry::limit) else {
+        let is_ahead = ranked[1..].iter().all(|other| best.figure.extent()[2] < other.figure.extent()[1]);
+        let [highest, lowest] = [best, worst].map(Entry::availability);
+        slide.title = if highest == lowest {
+            format!("Availability is {highest} in every design")
+        } else if is_ahead {
+            format!("{} is the most available, at {highest}", quoted(best))
+        } else {
+            format!("Availability ranges from {lowest} to {highest}")
+        };
+        return;
+    };
+    let is_shared = entries.iter().all(|entry| entry.limit().is_none_or(|own| own == limit));
+    let target = |own: &str| if is_shared { Share(1.0 - limit).to_string() } else { format!("{own} target") };
+    let with = |held| Vec::from_iter(entries.iter().filter(move |entry| entry.verdict() == Some(held)));
+    let (passing, open) = (with(Held::Met), with(Held::Undecided).len());
+    slide.title = match passing[..] {
+        [] if open > 0 => format!("No design is shown to meet {}", target("its")),
+        [] => format!("No design meets {}", target("its")),
+        [only] if open == 0 => format!("Only {} meets {}", quoted(only), target("its")),
+        [only] => format!("{} meets {}", quoted(only), target("its")),
+        _ if passing.len() == entries.len() => format!("Every design meets {}", target("its")),
+        _ => format!("{} of {} designs meet {}", passing.len(), entries.len(), target("their")),
+    };
+    let clause = match passing[..] {
+        _ if open > 0 => Some(format!("{open} may miss it")),
+        [] => Some(format!("the best reaches {}", best.availability())),
+        [only] => extra_cost(designs, only),
+        _ => passing.iter().find(|entry| entry.is_bold).map(|best| format!("{} is enough", quoted(best))),
+    };
+    if let Some(clause) = clause {
+        slide.extend_title(&clause);
+    }
+}
+
+/// What the only design that meets the target costs beyond the next cheaper one.
+fn extra_cost(designs: &[Contender], only: &Entry) -> Option<String> {
+    let own = cost(&designs.iter().find(|design| design.title == only.name)?.card)?;
+    let others = designs.iter().filter_map(|design| cost(&design.card));
+    let cheaper = others.filter(|other| other.currency == own.currency && other.total() < own.total());
+    let next = cheaper.max_by(|a, b| a.total().total_cmp(&b.total()))?;
+    Some(format!("it costs {} a year more", own.difference_text(next)))
+}
+
+fn quoted(entry: &Entry) -> String {
+    format!("“{}”", cut(&entry.name, NAME))
+}
+
+pub(super) fn of_causes(worst: &Entry, first: Option<&Cause>) -> String {
+    let total = terms::amount(&worst.figure);
+    let Some(cause) = first else {
+        return if worst.figure.value > 0.0 {
+            format!("Downtime is {total} a year")
+        } else {
+            "No downtime was observed".into()
+        };
+    };
+    let part = bars::amount(worst, cause.share);
+    capitalized(&match &worst.figure.id.measure.feature {
+        Some(feature) => {
+            format!("{} {} for {part} a year", cause.name.with_verb(["stops", "stop"]), cut(feature, NAME))
+        }
+        None if part == total => format!("{} {part} of downtime a year", cause.name.with_verb(["causes", "cause"])),
+        None => format!("{} {part} of the {total} of downtime a year", cause.name.with_verb(["causes", "cause"])),
+    })
+}
+
+/// For a chart whose marks have no verdicts.
+pub(in crate::chart) fn alert_unmet(entry: &Entry, names_entry: bool, slide: &mut Slide) {
+    let Some((held, limit)) = entry.verdict().zip(entry.limit()) else { return };
+    let subject = if names_entry { format!("the downtime of {}", entry.name) } else { "the total".into() };
+    let verb = slide.verb(held, entry.is_conditional);
+    let text = format!("{subject} {verb} {}, which allows {}", Share(1.0 - limit), entry.time(limit));
+    slide.alert(text, palette::of_verdict(Some(held)));
+}

@@ -1,0 +1,188 @@
+//! Names for a reader who does not have the scenario: `Porto's front ends` for `front-end@porto`.
+
+use crate::format::terms::{self, capitalized};
+use hadr_core::spelling::{Piece, pieces};
+use hadr_results::estate::{guests, is_estate};
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::failure::label::site;
+use hadr_results::figure::cut_set::{Cause, CauseKind, CutSet};
+use hadr_results::{ALWAYS, Kind, Report};
+
+/// A name that ends in one of these words, or in its plural, already says what its servers are.
+const MACHINES: [&str; 14] = [
+    "agent",
+    "balancer",
+    "broker",
+    "controller",
+    "director",
+    "end",
+    "firewall",
+    "gateway",
+    "host",
+    "node",
+    "pod",
+    "router",
+    "server",
+    "worker",
+];
+
+pub(super) struct Noun {
+    /// For a label.
+    pub bare: String,
+    has_article: bool,
+    is_plural: bool,
+}
+
+impl Noun {
+    fn proper(bare: String, is_plural: bool) -> Self {
+        Self { bare, has_article: false, is_plural }
+    }
+
+    /// For a sentence.
+    pub fn definite(&self) -> String {
+        if self.has_article { format!("the {}", self.bare) } else { self.bare.clone() }
+    }
+
+    /// A single server.
+    pub fn one(&self) -> String {
+        if self.is_plural { format!("one of {}", self.definite()) } else { self.definite() }
+    }
+
+    /// `the web servers go`.
+    pub fn with_verb(&self, [singular, plural]: [&str; 2]) -> String {
+        format!("{} {}", self.definite(), if self.is_plural { plural } else { singular })
+    }
+}
+
+/// The title of a place, or else its key, which is capitalized if it is a word.
+pub(super) fn place(report: &Report, key: &str) -> String {
+    let title = site(report, key);
+    if title == key && is_word(key) { capitalized(key) } else { title.into() }
+}
+
+fn is_word(text: &str) -> bool {
+    text.len() > 2 && text.chars().all(char::is_alphabetic)
+}
+
+/// The servers of a service, in one place or in all.
+pub(super) fn pool(report: &Report, id: &str) -> Noun {
+    let (name, home) = id.split_once('@').map_or((id, None), |(name, home)| (name, Some(home)));
+    let mut noun = servers(report, id, name);
+    match home.map(|home| place(report, home)) {
+        Some(home) if is_word(&home) => noun = Noun::proper(format!("{home}'s {}", noun.bare), noun.is_plural),
+        Some(home) => noun.bare += &format!(" in {home}"),
+        None => {}
+    }
+    noun
+}
+
+fn servers(report: &Report, id: &str, name: &str) -> Noun {
+    let topology = report.topology.as_ref();
+    let state = topology.and_then(|topology| topology.normal.services.get(id));
+    let number: Option<u32> = state.map(|state| state.instances.iter().map(|group| group.count).sum());
+    let is_managed = topology.is_some_and(|all| all.services.iter().any(|one| one.name == id && one.managed));
+    if report.title_of(name) != name || is_managed || number == Some(0) || is_estate(report) {
+        return Noun::proper(report.title_of(name).into(), false);
+    }
+    let is_plural = number != Some(1);
+    let singular = name.strip_suffix('s').unwrap_or(name);
+    let last_word = singular.rsplit(['-', '_', ' ']).next().unwrap_or_default();
+    let singular = if MACHINES.contains(&last_word) {
+        singular.replace(['-', '_'], " ")
+    } else if topology.is_some_and(|topology| guests(topology).contains(id)) {
+        format!("{name} instance")
+    } else {
+        format!("{name} server")
+    };
+    Noun { bare: if is_plural { singular + "s" } else { singular }, has_article: true, is_plural }
+}
+
+/// Some servers of a pool, such as `db@west/2`.
+pub(super) fn instances(report: &Report, id: &str) -> Noun {
+    let (service, numbers) = id.split_once('/').unwrap_or((id, ""));
+    let is_plural = numbers.contains([',', '-']);
+    let (name, home) = service.split_once('@').map_or((service, None), |(name, home)| (name, Some(home)));
+    let home = home.map(|home| format!(" in {}", place(report, home))).unwrap_or_default();
+    let noun = if is_plural { "servers" } else { "server" };
+    Noun::proper(format!("{} {noun} {numbers}{home}", report.title_of(name)), is_plural)
+}
+
+/// What fails together in a cause of downtime.
+pub(super) fn cause(report: &Report, CutSet(causes): &CutSet) -> Noun {
+    match &causes[..] {
+        [] => Noun::proper("outages without a failure".into(), true),
+        [only] => component(report, only),
+        _ => {
+            let all = Vec::from_iter(causes.iter().map(|one| component(report, one).bare));
+            Noun::proper(all.join(" with "), true)
+        }
+    }
+}
+
+/// A cause of which a result has only the text.
+pub(super) fn stored_cause(report: &Report, text: &str) -> Noun {
+    Noun::proper(plain(report, text), false)
+}
+
+fn component(report: &Report, cause: &Cause) -> Noun {
+    let Cause { kind, subject, count } = cause;
+    let outages = |of: String| Noun::proper(format!("outages of {of}"), true);
+    match (kind, count) {
+        (CauseKind::Instance, 1) => pool(report, subject),
+        (CauseKind::Instance, _) => Noun::proper(format!("{count} of {}", pool(report, subject).definite()), true),
+        (CauseKind::Maintenance, 1) => {
+            Noun::proper(format!("maintenance of {}", pool(report, subject).definite()), false)
+        }
+        (CauseKind::OnlySite, _) => Noun::proper("site outages".into(), true),
+        (CauseKind::Site, 1) => outages(place(report, subject)),
+        (CauseKind::Zone, 1) => outages(format!("zone {subject}")),
+        _ => stored_cause(report, &report.titled(&CutSet(vec![cause.clone()]).label())),
+    }
+}
+
+/// `if Lisbon fails`, `in “drill”` or `with no failure`, without the time of the failure.
+pub(super) fn occasion(report: &Report, when: &str) -> String {
+    let label = terms::failure(report, when);
+    let label = plain(report, FailureName(&label).usual());
+    let Some(failure) = report.losses.iter().find(|failure| failure.name == when) else {
+        return if when == ALWAYS { "with no failure".into() } else { format!("after {label}") };
+    };
+    let subject = match failure.kind {
+        _ if failure.is_sequence() => return format!("after {label}"),
+        Kind::Incident => return format!("in “{label}”"),
+        Kind::Disaster if failure.of == "site" => return "if the site is destroyed".into(),
+        Kind::Disaster => return format!("if {} is destroyed", place(report, &failure.of)),
+        _ if !failure.names_component() => return format!("after {label}"),
+        Kind::Site if failure.of == "site" => "the site".into(),
+        Kind::Site => place(report, &failure.of),
+        Kind::Zone => format!("zone {}", failure.of),
+        Kind::Leader => format!("the primary of {}", plain(report, &report.titled(&failure.of))),
+        Kind::Instance => pool(report, &failure.of).one(),
+        _ => return format!("if {label} fails"),
+    };
+    format!("if {subject} fails{}", FailureName(when).mode_suffix())
+}
+
+/// A text of another view, with `web/2 in West` for the identifier `web@west/2`.
+pub(super) fn plain(report: &Report, text: &str) -> String {
+    let Some(topology) = report.topology.as_ref().filter(|_| text.contains('@')) else { return text.into() };
+    let all = topology.services.iter().map(|one| &one.name).chain(topology.users.iter().map(|one| &one.name));
+    let placed = Vec::from_iter(all.filter(|name| name.contains('@')).map(|name| report.titled(name)));
+    let mut plain = String::new();
+    // The place follows the numbers of any instances.
+    let mut home = String::new();
+    for piece in pieces(text, placed.iter().map(String::as_str)) {
+        if !matches!(piece, Piece::Other('/' | '-' | '0'..='9')) {
+            plain += &std::mem::take(&mut home);
+        }
+        match piece {
+            Piece::Name(id) => {
+                let (name, key) = id.rsplit_once('@').expect("it has a place");
+                plain += name;
+                home = format!(" in {}", place(report, key));
+            }
+            Piece::Other(character) => plain.push(character),
+        }
+    }
+    plain + &home
+}
