@@ -13,6 +13,9 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Declared {
+    /// The services of a list, other than hosts and dependencies without a row. Empty for any other scenario.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub applications: Vec<String>,
     /// By the key of the place.
     pub site_titles: BTreeMap<String, String>,
     /// By service.
@@ -106,6 +109,10 @@ impl Declared {
             declared.site_titles.extend(place.title.as_ref().map(|title| (name.clone(), one_line(title))));
         }
         for (name, service) in scenario.shown_services() {
+            let is_bare_provider = service.sla.is_some() && service.details.is_empty();
+            if scenario.is_list() && service.reschedule.is_none() && !is_bare_provider {
+                declared.applications.push(name.clone());
+            }
             declared.tiers.extend(service.tier.map(|tier| (name.clone(), tier)));
             declared.stored_on.extend(scenario.storage_of(name).map(|storage| (name.clone(), storage.into())));
             declared.titles.extend(service.title.as_ref().map(|title| (name.clone(), one_line(title))));
@@ -134,6 +141,10 @@ impl Declared {
                 takers: design.takers(&guess.path).to_vec(),
                 was: design.former_value(&guess.path).map(String::from),
             });
+        }
+        if scenario.is_list() {
+            declared.states_no_rates = scenario.is_list_without_rates();
+            return declared;
         }
         let states_rate = |entry: &str| {
             let is_rate = |guess: &Guess| guess.path.ends_with(".mtbf") || guess.path.ends_with(".sla");

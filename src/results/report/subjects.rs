@@ -13,8 +13,14 @@ pub const LEAST_APPLICATIONS: usize = 5;
 /// The most applications in the label of an objective.
 const NAMED: usize = 4;
 
-/// Whether RTOs and RPOs name so many services that views begin with these, and not with the objectives.
+/// Whether views begin with the applications, and not with the objectives: it is a list, or its RTOs and RPOs name many
+/// services.
 pub fn is_estate(report: &Report) -> bool {
+    if declares_list(report) {
+        let is_untested = |objective: &Verdict| objective.verdict == Held::Untested;
+        return report.objectives.iter().all(is_untested)
+            || report.objectives.iter().any(|one| !one.services.is_empty());
+    }
     // A study that skips the figures of each service knows only the untested ones.
     if report.objectives.iter().all(|objective| objective.services.is_empty()) {
         return false;
@@ -24,6 +30,10 @@ pub fn is_estate(report: &Report) -> bool {
         services.extend(named_services(report, objective).iter().map(|name| without_place(name).to_owned()));
         services.len() >= LEAST_APPLICATIONS
     })
+}
+
+pub(crate) fn declares_list(report: &Report) -> bool {
+    report.declared.as_ref().is_some_and(|declared| !declared.applications.is_empty())
 }
 
 /// The services to which an objective gives a result. Empty unless it is an RTO or an RPO.
@@ -80,9 +90,12 @@ fn kind(objective: &Verdict) -> &'static str {
     if objective.metric == Metric::DataLost { "RPO" } else { "RTO" }
 }
 
-/// Whether it is an estate whose applications have their own user groups. The same people use many of them, so no view
-/// may add these up.
+/// Whether it is an estate without users, or one whose applications have their own user groups. The same people use
+/// many of these, so no view may add them up.
 pub fn is_list(report: &Report) -> bool {
+    if declares_list(report) {
+        return is_estate(report);
+    }
     let entries = report.topology.iter().flat_map(|topology| &topology.dependencies);
     let entered = entries.filter(|one| one.kind == DependencyKind::Entry).filter_map(|entry| entry.to.first());
     entered.map(|service| without_place(service)).collect_tree::<BTreeSet<_>>().len() >= LEAST_APPLICATIONS
@@ -115,9 +128,10 @@ pub fn guests(topology: &Topology) -> BTreeSet<&str> {
     guests
 }
 
-/// The services that are applications even without a target: those with a tier, on hosts, or that users enter.
+/// The services that are applications even without a target: those of a list, with a tier, on hosts, or that users
+/// enter.
 pub(crate) fn implied_applications<'a>(report: &'a Report, declared: &'a Declared) -> Vec<&'a str> {
-    let mut services: Vec<&str> = declared.tiers.keys().map(String::as_str).collect();
+    let mut services: Vec<&str> = declared.tiers.keys().chain(&declared.applications).map(String::as_str).collect();
     if let Some(topology) = &report.topology {
         services.extend(guests(topology));
         let entries = topology.dependencies.iter().filter(|one| one.kind == DependencyKind::Entry);

@@ -31,7 +31,7 @@ use crate::query::check_depth::CheckDepths;
 use crate::query::cluster::ClusterShape;
 use crate::query::guest_size;
 use crate::query::placement::{Volume, arrays_of_hosts};
-use crate::query::{find, implied_site, listener, members, promotion, selector, standby, stored_on};
+use crate::query::{find, implied_site, list, listener, members, promotion, selector, standby, stored_on};
 use crate::syntax::limits::{Budget, Total};
 use crate::syntax::problem::{Lines, Place, Problems};
 use crate::syntax::tree::Node;
@@ -362,6 +362,7 @@ impl<'t> Draft<'t> {
             crate::expand::overload::refuse_by_default(&mut scenario, &|path| notes.positions.contains_key(path));
             mark_untimed_incidents(&mut scenario, &|path| notes.positions.contains_key(path));
             recovery_order::apply(&mut scenario);
+            list::mark(&mut scenario, notes.positions.keys());
             Some(scenario)
         };
         let mut guesses: Vec<Scenario> = guesses(&tree).iter().filter_map(scenario).collect();
@@ -393,6 +394,9 @@ impl<'t> Draft<'t> {
         guessed.retain(|guess| !is_untaken(&guess.path));
         defaults.retain(|(path, _)| !unused.contains(path) && !is_inherited_check(path, &scenario));
         defaults.retain(|(path, _)| !is_replaced_by_size(path, &scenario));
+        if scenario.is_list_without_rates() {
+            defaults.retain(|(path, _)| !list::is_on_other_failures(path));
+        }
         let mut assumed = BTreeMap::new();
         if problems.errors() == 0 {
             assume_no_detection(&scenario, &mut defaults, &mut assumed);

@@ -19,6 +19,10 @@ pub(crate) struct Derived {
     pub declares_on_call: bool,
     /// Whether the managed services are outside the only site, which the file does not name.
     pub has_managed_outside: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_list: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_list_without_rates: bool,
 }
 
 /// Which keys of its recovery a service with `failover` states. A default gives way to a stated value for the same job,

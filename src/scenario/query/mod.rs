@@ -11,6 +11,7 @@ pub mod guest_size;
 pub mod hosts;
 pub mod implied_site;
 mod last_test;
+pub(crate) mod list;
 pub(crate) mod listener;
 mod load;
 pub mod members;

@@ -45,7 +45,8 @@ pub(super) struct IdleWait<'a> {
 /// Also adds their findings. `awaited` has the keys on the critical paths of the failures.
 pub(super) fn find<'a>(evidence: &Evidence<'a>, awaited: &SortedSet<String>, report: &mut Report) -> Vec<IdleWait<'a>> {
     let plan = evidence.study.context.plan;
-    let has_all_failures = plan.asked.only.is_none() && !plan.request.is_covered_only;
+    let is_narrowed = plan.request.is_covered_only || evidence.study.scenario.is_list_without_rates();
+    let has_all_failures = plan.asked.only.is_none() && !is_narrowed;
     if !has_all_failures || plan.asked.trial.is_some() {
         return Vec::new();
     }

@@ -161,8 +161,11 @@ impl Item {
     }
 }
 
-/// Whether the RTOs and RPOs name so many services that the result has a table of applications.
+/// Whether the result has a table of applications: it is a list, or its RTOs and RPOs name many services.
 pub fn names_applications(scenario: &Scenario) -> bool {
+    if scenario.is_list() {
+        return true;
+    }
     let mut named = SortedSet::new();
     for objective in scenario.objectives.values() {
         if matches!(objective, Objective::Rto(_) | Objective::Rpo(_)) {

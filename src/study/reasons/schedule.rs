@@ -9,6 +9,7 @@ use crate::goal::Goal;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
+use hadr_record::baseline::Affected;
 use hadr_record::{Act, Outcome, TrialRecord};
 use hadr_results::failure::schedule::{Activity, Schedule, ScheduledTask, ServiceRecovery};
 use hadr_results::objective::reason::{CriticalPath, Wait, WaitKind};
@@ -40,7 +41,7 @@ impl Interrupted<'_> {
 }
 
 /// Adds the worst cases of missed RTOs, the failures that interrupt the most services with an RTO, and those
-/// whose name `is_asked` for.
+/// whose name `is_asked` for. A list gets that of each disaster.
 pub(crate) fn add_schedules(
     study: &FailureStudy,
     outcomes: &[Outcome],
@@ -48,21 +49,22 @@ pub(crate) fn add_schedules(
     is_asked: &dyn Fn(&Case) -> bool,
     report: &mut Report,
 ) {
+    let is_needed = |case: &Case| is_asked(case) || study.scenario.is_list() && case.damages_data(study.context.system);
     let mut candidates = Vec::new();
     for (case, outcome) in study.cases.iter().zip(outcomes) {
         let services = interrupted(study, case, &outcome.history);
         let rank = relevance(case, &services, report);
-        if rank.all > 1 || rank.has_miss || is_asked(case) {
+        if rank.all > 1 || rank.has_miss || is_needed(case) {
             candidates.push((Reverse(rank), case));
         }
     }
     // The miss of a single service needs a schedule only so that those of other failures do not hide it.
     if candidates.iter().all(|(Reverse(rank), _)| rank.all <= 1) {
-        candidates.retain(|(_, case)| is_asked(case));
+        candidates.retain(|(_, case)| is_needed(case));
     }
     candidates.shared_sort_by_key(|(rank, _)| *rank);
     for (position, (_, case)) in candidates.into_iter().enumerate() {
-        if (position < SCHEDULES || is_asked(case)) && !study.context.is_stopped() {
+        if (position < SCHEDULES || is_needed(case)) && !study.context.is_stopped() {
             report.schedules.push(schedule(study, &DecidingTrial { case, number }));
         }
     }
@@ -105,7 +107,27 @@ fn interrupted<'a>(study: &FailureStudy<'a>, case: &Case, record: &TrialRecord) 
             }
         }
     }
+    if study.scenario.is_list() {
+        add_without_rto(&mut all, study, record);
+    }
     all
+}
+
+/// Adds the longest interruption of each other application of a list.
+fn add_without_rto(all: &mut SortedMap<Service, Interrupted>, study: &FailureStudy, record: &TrialRecord) {
+    for (service, spec) in (0..).zip(&study.context.system.services) {
+        let is_application = study.scenario.services.get(&spec.name).is_some_and(|one| one.reschedule.is_none());
+        if !is_application || all.contains_key(&service) {
+            continue;
+        }
+        let affected = Affected::Service { service, full: false };
+        let outages = record.service_outages(service, false).into_iter();
+        if let Some(interruption) =
+            Interruption::longest(outages.map(|(from, to)| Interruption::new(affected, from, to)))
+        {
+            all.insert(service, Interrupted { interruption, goal: None });
+        }
+    }
 }
 
 /// Repeats a trial, and lists its interrupted services in the order in which they recover.

@@ -8,7 +8,7 @@ use crate::goal::named_instances;
 use crate::search::refine::are_close;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::sorted::{SortedMap, SortedSet};
-use hadr_core::spelling::folded;
+use hadr_core::spelling::{folded, same_name};
 use hadr_record::{Key, MetricSubject, TrialRecord, figures};
 use hadr_results::{ALWAYS, Metric};
 use hadr_sim::Trial;
@@ -32,7 +32,15 @@ type Figures = Vec<(Key, f64)>;
 impl Listing {
     /// Of equal sites, only the first has its failures listed, and any site that the `typed` name of a failure
     /// mentions.
+    ///
+    /// A list without failure rates has only the failures that it names, unless another one is asked for.
     pub fn new(study: &FailureStudy, typed: Option<&str>) -> Self {
+        if study.scenario.is_list_without_rates() && !study.context.plan.request.is_stress {
+            let named = Self::of(study, |case| case.disruption.is_scripted() || is_covered(case, study));
+            if typed.is_none_or(|typed| named.listed.iter().any(|case| same_name(&case.disruption.name, typed))) {
+                return named;
+            }
+        }
         let system = study.context.system;
         let repeats = system.repeats.in_failures();
         let is_typed = |component| {

@@ -1,0 +1,49 @@
+//! Tells a list of applications from the design of a system.
+
+use crate::model::{Kind, Objective, Scenario, without_place};
+
+/// `stated` has the paths of the file. The marks stay if a study leaves out objectives.
+pub(crate) fn mark<'p>(scenario: &mut Scenario, mut stated: impl Iterator<Item = &'p String>) {
+    if !scenario.users.is_empty() || !recovers_from_disasters(scenario) {
+        return;
+    }
+    let has_sla = scenario.services.values().any(|service| service.sla.is_some_and(|sla| sla.0 < 1.0));
+    let has_rate = has_sla || stated.any(|path| path.ends_with(".mtbf"));
+    scenario.derived.is_list = true;
+    scenario.derived.is_list_without_rates = !has_rate && !scenario.has_annual_objectives();
+}
+
+/// Whether an RTO or an RPO names a service after a disaster. A list without targets only destroys its sites.
+fn recovers_from_disasters(scenario: &Scenario) -> bool {
+    if scenario.objectives.is_empty() {
+        let mut events = scenario.incidents.values().flatten();
+        return !scenario.incidents.is_empty()
+            && events.all(|event| matches!(&event.destroy[..], [site] if scenario.places.contains_key(&site.0)));
+    }
+    let is_service = |name: &&str| scenario.services.keys().any(|service| without_place(service) == *name);
+    scenario.objectives.values().any(|objective| {
+        matches!(objective, Objective::Rto(_) | Objective::Rpo(_))
+            && objective.subjects().iter().any(is_service)
+            && scenario.selectors(objective.after()).iter().any(|selector| selector.asks_for(Kind::Disaster))
+    })
+}
+
+/// Whether a default only says how often components fail, or how they are repaired.
+pub(crate) fn is_on_other_failures(path: &str) -> bool {
+    path.starts_with("assume.") && (path.ends_with(".mtbf") || path.ends_with(".mttr"))
+}
+
+impl Scenario {
+    /// Whether it has no users, and asks how its services recover from disasters. Each service is then an application.
+    #[doc(hidden)]
+    pub fn is_list(&self) -> bool {
+        self.derived.is_list
+    }
+
+    /// Whether it is a list without a failure rate or an annual objective. Only hadr's defaults would decide its year,
+    /// and any failure that it does not name.
+    #[doc(hidden)]
+    pub fn is_list_without_rates(&self) -> bool {
+        self.derived.is_list_without_rates
+    }
+}
