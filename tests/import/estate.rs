@@ -1,8 +1,9 @@
-//! A planner's questions about an imported list of 25 applications and their directory, against arithmetic.
+//! A planner's questions about a list of 25 applications and their directory, against arithmetic. The scenario is
+//! that of 0.11, with its storage, hosts and users, and must keep its figures.
 //!
 //! The declaration takes 1 h, the storage 30 min and the directory 30 min. The team then works through the tiers.
 
-use super::support::{imported, recovery, text};
+use super::support::{recovery, text};
 use crate::support::{model, study_mean_times};
 use hadr::{Model, Report};
 use std::sync::LazyLock;
@@ -13,7 +14,7 @@ const WORST_TIME: &str = "disaster prod just before a backup";
 
 fn answer(question: &str) -> Report {
     static ESTATE: LazyLock<Model> =
-        LazyLock::new(|| model(&(imported("estate/apps.csv").scenario + &text("estate/questions.yaml"))));
+        LazyLock::new(|| model(&(text("estate/apps-0.11.yaml") + &text("estate/questions.yaml"))));
     study_mean_times(&ESTATE.variant(question).unwrap())
 }
 

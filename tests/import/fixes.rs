@@ -1,7 +1,7 @@
 //! The fixes of an estate, against arithmetic. The team of two can begin after 1.5 h.
 
 use super::support::{model, register, sheet};
-use crate::support::{assert_omits, assert_says, study_mean_times};
+use crate::support::{MustReplace, assert_omits, assert_says, study_mean_times};
 use hadr::results::explanation::{Explanation, Fix};
 use hadr::{Inquiry, Model, Study, view};
 use hadr_scenario::edit::Source;
@@ -67,8 +67,9 @@ fn a_faster_restore_is_one_requirement_for_all() {
 #[ignore = "slow: run with --include-ignored"]
 fn a_shortened_time_is_a_condition_until_it_is_confirmed() {
     for name in ["ERP", "ERP 2.0", "ERP \"Blue\""] {
-        let rows = format!("{name}\t1\t2 h\t5 min\t90 min\ncrm\t2\t9 h\t5 min\t1 h\nwms\t2\t9 h\t5 min\t1 h");
-        let imported = sheet(&format!("Application\tTier\tRTO\tLag\tRecovery time\n{rows}"));
+        let rows = format!("{name}\t1\t30 min\t5 min\t90 min\ncrm\t2\t9 h\t5 min\t1 h\nwms\t2\t9 h\t5 min\t1 h");
+        let mut imported = sheet(&format!("Application\tTier\tRTO\tLag\tRecovery time\n{rows}"));
+        imported.scenario = imported.scenario.must_replace("[count, notice], notice: 90 min", "[count], notice: 0 s");
         let explanation = explain(&model(&imported), &Inquiry::default());
         let fix = &explanation.objectives[0].fixes[0];
         assert_eq!(fix.summary, format!("Require {name} to fail over in 30 min instead of 90 min"));
@@ -88,7 +89,7 @@ fn a_shortened_time_is_a_condition_until_it_is_confirmed() {
 #[test]
 fn a_copy_of_an_unprotected_application_takes_the_work_of_another_as_a_guess() {
     let imported =
-        sheet("Application,RTO,Backup,Recovery time,DR site\nerp,9 h,daily,2 h,York\nbadges,72 h,none,,None");
+        sheet("Application,RTO,Backup,Recovery time,DR site,RPO\nerp,9 h,daily,2 h,York\nbadges,72 h,none,,None,1 min");
     let explanation = explain(&model(&imported), &Inquiry::default());
     let mut fixes = explanation.objectives.iter().flat_map(|objective| &objective.fixes);
     let copy = fixes.find(|fix| fix.summary.contains("copy of badges")).unwrap();

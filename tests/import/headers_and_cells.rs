@@ -1,7 +1,7 @@
 //! Headers and cells as planners write them: what has one meaning is read, and any doubt is stated.
 
 use super::support::{
-    asks, assert_entry, assert_warns, body, model, questions, recovery, sheet, study, try_import, values, warns,
+    asks, assert_entry, assert_warns, back_after, body, model, questions, sheet, study, try_import, values, warns,
 };
 use crate::support::{assert_says, figure, study_mean_times};
 use hadr::import::{Options, import_with};
@@ -162,10 +162,10 @@ fn nothing_is_dropped_silently() {
 #[test]
 fn the_verdict_names_what_it_does_not_judge_and_what_it_assumes() {
     let report = study(&sheet("Name,RTO,Recovery,Needs\nerp,8 h,1 h,Internet line\nwiki,,1 h"), "");
-    let gaps = ["No objective judges 1 of 2 applications: wiki.", "to stay up in a disaster: Internet line"];
+    let gaps = ["1 is not judged", "needs something that has no row: erp"];
     assert_says(&hadr::view::verdict(&report, false), &gaps);
     assert_says(&hadr::view::markdown(&report), &gaps);
-    assert_eq!(recovery(&report, "disaster prod", "erp users"), (98.0 + 60.0) * 60.0);
+    assert_eq!(["erp", "wiki"].map(|name| back_after(&report, name)), [2.5 * HOUR; 2]);
     assert!(!hadr::view::verdict(&study(&sheet("Name,RTO\nerp,8 h"), ""), false).contains('!'));
 }
 
@@ -188,13 +188,13 @@ fn a_dependency_that_resembles_an_application_is_a_question() {
     }
 }
 
-/// 900 GB take 2 h at the guessed 1 Gbit/s. The work begins after 98 min.
+/// 900 GB take 2 h at the guessed 1 Gbit/s. The work begins after 90 min.
 #[test]
 fn data_sizes_and_the_bandwidth_set_the_time_of_a_restore() {
     let list = "Name,RTO,Recovery,Data size (GB)\nerp,8 h,1 h,900\nfiles,48 h,1 h,4500";
     let report = study(&sheet(list), "");
-    let work = |users| (recovery(&report, "disaster prod", users) - 98.0 * 60.0) / HOUR;
-    assert_eq!(["erp users", "files users"].map(work), [3.0, 11.0]);
+    let work = |name| back_after(&report, name) / HOUR - 1.5;
+    assert_eq!(["erp", "files"].map(work), [3.0, 11.0]);
     let with = |bandwidth: &str| {
         let mut options = Options::default();
         options.bandwidth = Some(bandwidth.into());
@@ -205,21 +205,12 @@ fn data_sizes_and_the_bandwidth_set_the_time_of_a_restore() {
     // The link carries 225 GB/h, which both share until the first is done.
     for (imported, hours) in [(limited, [9.0, 25.0]), (with("10 Gbit/s").unwrap(), [1.4, 2.2])] {
         let report = study_mean_times(&model(&imported));
-        for (users, hours) in ["erp users", "files users"].into_iter().zip(hours) {
-            let seconds = recovery(&report, "disaster prod", users) - 98.0 * 60.0;
-            assert!((seconds - hours * HOUR).abs() < 1.0, "{users}: {seconds}");
+        for (name, hours) in ["erp", "files"].into_iter().zip(hours) {
+            let seconds = back_after(&report, name) - 1.5 * HOUR;
+            assert!((seconds - hours * HOUR).abs() < 1.0, "{name}: {seconds}");
         }
     }
     assert_says(&with("fast").unwrap_err().to_string(), &["`fast` is no bandwidth"]);
-}
-
-#[test]
-fn the_storage_holds_data_only_if_something_is_stored_on_it() {
-    let loss = |protection| {
-        let report = study(&sheet(&format!("Name,RPO,Protection\nerp,1 h,{protection}")), "");
-        report.failure("disaster prod").unwrap().data_loss("storage")
-    };
-    assert_eq!(["backup", "replication"].map(loss), [None, Some(HOUR)]);
 }
 
 #[test]
@@ -230,7 +221,7 @@ fn a_stateless_application_loses_no_data_but_takes_its_time() {
         assert!(!body(&imported).contains("rpo"), "{cells}");
         let report = study(&imported, "");
         assert_eq!(figure(&report, "disaster prod", "web", Metric::DataLost), 0.0, "{cells}");
-        assert_eq!(recovery(&report, "disaster prod", "web users"), 2.5 * HOUR);
+        assert_eq!(back_after(&report, "web"), 2.5 * HOUR);
     }
     for cell in ["0 (no data loss)", "0 (not stateless)", "1 h (mostly stateless)"] {
         assert!(body(&sheet(&format!("Name,RPO\nweb,{cell}"))).contains("rpo"), "{cell}");
@@ -300,14 +291,16 @@ fn a_short_form_is_accepted_only_if_it_can_be_nothing_else() {
 
 #[test]
 fn a_stage_in_which_some_users_recover_has_its_first_and_last_step() {
-    let mut report = study(&sheet("Name,RTO,Tier,Recovery\na,9 h,1,30 min\nb,9 h,1,1 h\nc,9 h,2,20 h"), "");
+    let list = sheet("Name,RTO,Tier,Recovery,RAM\na,9 h,1,30 min,1 GB\nb,9 h,1,1 h\nc,9 h,2,20 h");
+    let users = ["a", "b", "c"].map(|name| format!("{name} users: {{count: 100, enter: {name}}}")).join(", ");
+    let mut report = study(&list, &format!("users: {{{users}}}"));
     let timeline = hadr::view::timeline(&report, Some("disaster prod"), false, false).unwrap();
-    assert_says(&timeline, &["3 user groups down for up to 2.6 h, “c users” for 22 h"]);
+    assert_says(&timeline, &["3 user groups down for up to 2.5 h, “c users” for 22 h"]);
 
     // Users are added up unless the topology shows a list of applications, which the same people use.
     report.topology = None;
     let timeline = hadr::view::timeline(&report, Some("disaster prod"), false, false).unwrap();
-    assert_says(&timeline, &["300 users down for up to 2.6 h, 100 of them for 22 h"]);
+    assert_says(&timeline, &["300 users down for up to 2.5 h, 100 of them for 22 h"]);
 }
 
 #[test]

@@ -60,10 +60,10 @@ fn the_plan_and_the_report_carry_the_last_test() {
     assert_says(&hadr::view::page(&report), &["last test: Fail, 11 h, 2026-10-12"]);
 }
 
-/// At the guessed 1 Gbit/s, 20 TB would add 44 h. A restore starts after 98 min.
+/// At the guessed 1 Gbit/s, 20 TB would add 44 h. A restore starts after 90 min.
 #[test]
 fn a_measured_restore_replaces_the_guessed_copy_of_its_data() {
-    for (measured, hours) in [("22 h", 23.6), ("10 h", 21.6), ("", 66.1)] {
+    for (measured, hours) in [("22 h", 23.5), ("10 h", 21.5), ("", 65.9)] {
         let list =
             format!("Name,RTO,Protection,Data size,Recovery,Actual RTO\nfiles,24 h,backup,20 TB,20 h,{measured}");
         assert_eq!(Results::of(&sheet(&list)).recovery("files").1, hours, "{measured}");

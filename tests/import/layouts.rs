@@ -16,7 +16,7 @@ fn headings_and_footnotes_are_no_applications() {
     assert_eq!(body(&imported), body(&sheet("Application,RTO,Recovery\nERP,3 h,1 h\nWMS,3 h,1 h")));
     assert_warns(&imported, "* The RTO counts from the failure, Finance, WMS");
     let objective = &study(&imported, "").objectives[0];
-    assert_eq!((objective.verdict, objective.value), (Held::Met, 158.0 * 60.0));
+    assert_eq!((objective.verdict, objective.value), (Held::Met, 150.0 * 60.0));
     assert_eq!(sheet("Tier,Application,RTO\nCore systems,,\n1,erp,4 h").imported, 1);
 }
 

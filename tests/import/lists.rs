@@ -8,11 +8,11 @@ use std::fs;
 #[test]
 fn usual_headers_are_read_in_other_words_and_languages() {
     let german = Results::of(&case("german"));
-    assert_eq!([german.recovery("Ledger"), german.loss("Ledger")], [(Missed, 13.6), (Missed, 168.0)]);
-    assert_eq!(Results::of(&case("upstream")).recovery("Ledger"), (Missed, 6.6));
-    assert_eq!(Results::of(&case("depends-header")).recovery("Orders"), (Missed, 10.6));
+    assert_eq!([german.recovery("Ledger"), german.loss("Ledger")], [(Missed, 13.5), (Missed, 168.0)]);
+    assert_eq!(Results::of(&case("upstream")).recovery("Ledger"), (Missed, 6.5));
+    assert_eq!(Results::of(&case("depends-header")).recovery("Orders"), (Missed, 10.5));
     let results = Results::of(&case("headers"));
-    assert_eq!([results.recovery("Archive"), results.loss("Archive")], [(Missed, 13.6), (Missed, 168.0)]);
+    assert_eq!([results.recovery("Archive"), results.loss("Archive")], [(Missed, 13.5), (Missed, 168.0)]);
     assert_eq!(results.loss("Oncology"), (Met, 4.0));
     let french = sheet("Application;Criticité;Durée de reprise;Dépendances\na;1;2 h;b\nb;2;1 h");
     assert_eq!(body(&french), body(&sheet("Name,Tier,Recovery,Needs\na,1,2 h,b\nb,2,1 h")));
@@ -44,7 +44,7 @@ fn a_doubtful_cell_takes_the_harder_reading() {
     assert_eq!(["Ledger", "Badge"].map(|name| weekdays.loss(name)), [(Missed, 72.0); 2]);
     let offsite = Results::of(&case("offsite"));
     assert_eq!(["Ledger", "Badge"].map(|name| offsite.loss(name)), [(Missed, 168.0), (Met, 24.0)]);
-    assert_eq!(Results::of(&case("longer-remark")).recovery("Ledger"), (Missed, 11.6));
+    assert_eq!(Results::of(&case("longer-remark")).recovery("Ledger"), (Missed, 11.5));
     for (schedule, gap) in [
         ("Daily (weekdays)", "3 days"),
         ("Weeknights", "3 days"),
@@ -90,7 +90,7 @@ fn a_list_gives_the_results_of_its_scenario_without_its_lines() {
     let [direct, written] =
         ["csv", "yaml"].map(|suffix| hadr(&format!("run apps.{suffix} {few} --format csv")).exits(4));
     assert_eq!(direct.stdout, written.stdout);
-    assert_says(&direct.stderr, &["with 7 warnings", "hadr import apps.csv -o plan.yaml"]);
+    assert_says(&direct.stderr, &["with 6 warnings", "hadr import apps.csv -o plan.yaml"]);
 
     let cites_line = |text: &str| text.split("line ").skip(1).any(|rest| rest.starts_with(char::is_numeric));
     for (suffix, has_lines) in [("csv", false), ("yaml", true)] {

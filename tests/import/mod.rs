@@ -3,11 +3,13 @@
 
 mod addresses;
 mod appearance;
+mod arithmetic;
 mod attributes;
 mod aws;
 mod cells;
 mod commands;
 mod data;
+mod disasters;
 mod entry;
 mod estate;
 mod fixes;
@@ -19,6 +21,7 @@ mod last_tests;
 mod layouts;
 mod lists;
 mod memory;
+mod money;
 mod old_results;
 mod old_scenarios;
 mod operators;

@@ -1,6 +1,6 @@
 //! The order of recovery in an imported list, its shared guesses and its titles.
 
-use super::support::{assert_warns, body, model, recovery, register, sheet, study};
+use super::support::{assert_warns, back_after, body, model, register, sheet, study};
 use crate::support::Cases;
 use crate::support::{assert_says, study_mean_times};
 use hadr::{Model, Report};
@@ -15,10 +15,10 @@ fn list(turns: [&str; 4]) -> String {
     rows.fold(format!("{HEADER}\n"), |list, (row, turn)| format!("{list}{row},replication,1 h,{turn}\n"))
 }
 
-/// The storage is there after 1.5 h, and one person then takes an hour for each.
+/// The work begins after 1.5 h, and one person then takes an hour for each.
 fn hours(model: &Model) -> [f64; 4] {
     let report = study_mean_times(&model.clone().set("people.team.count", 1).unwrap());
-    ["crm", "zone", "Billing", "shop"].map(|name| recovery(&report, "disaster prod", &format!("{name} users")) / 3600.0)
+    ["crm", "zone", "Billing", "shop"].map(|name| back_after(&report, name) / 3600.0)
 }
 
 fn guesses(model: &Model) -> Vec<&str> {
@@ -91,13 +91,13 @@ fn a_list_keeps_its_title_and_the_names_of_its_sites() {
     let model = model(&register());
     let scenario = &model.design().scenario;
     assert_says(scenario.title.as_ref().unwrap(), &["register"]);
-    assert_eq!(["prod", "dr"].map(|site| scenario.places[site].title.as_deref()), [Some("Leeds"), Some("Reading")]);
+    assert_eq!(Vec::from_iter(scenario.places.keys()), ["Leeds", "Reading"]);
 }
 
 #[test]
 fn one_answer_reaches_all_applications_that_share_a_guess() {
     let model = model(&register());
-    for key in [".throughput", ".in", ".failback", ".restore.duration"] {
+    for key in [".throughput", ".restore.duration"] {
         assert_eq!(guesses(&model).iter().filter(|path| path.ends_with(key)).count(), 1, "{key}");
     }
     let answered = model.set("assume.data.throughput", "500 MB/s").unwrap();
@@ -125,7 +125,7 @@ fn a_guessed_order_is_a_condition_where_people_are_scarce() {
 fn a_restore_that_never_happens_is_no_condition() {
     let rows = "ad,0,8 h,replication,5 min,daily,40 GB\nwiki,1,24 h,backup,,daily,40 GB";
     let report = study(&sheet(&format!("Application,Tier,RTO,Protection,Lag,Backup interval,Data size\n{rows}")), "");
-    for key in ["assume.restore.duration", "assume.data.throughput", "assume.backup.in"] {
+    for key in ["assume.restore.duration", "assume.data.throughput", "services.wiki.backups.offsite.in"] {
         assert_eq!(["tier 0", "tier 1"].map(|name| has_condition(&report, name, key)), [false, true], "{key}");
     }
 }

@@ -199,7 +199,7 @@ fn log_backups_without_an_interval_get_a_guess_that_no_other_row_inherits() {
         [("Backup frequency", "Continuous WAL"), ("Point-in-time recovery", "Yes"), ("PITR", "7 days")]
     {
         let imported = sheet(&format!("Name,RPO,{header}\na,1 h,{text}"));
-        assert_entry(&imported, "a", &["logs_every: 15 min", "[backups.offsite.logs_every]"]);
+        assert_entry(&imported, "a", &["logs_every: 15 min", "[backups.offsite.logs_every"]);
     }
     let imported = sheet("Name,RPO,Backup frequency,Log backups\na,1 h,daily,5 min?\nb,2 h,daily,");
     assert_says(&doubts(&imported).concat(), &["`5 min?`"]);

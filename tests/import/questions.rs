@@ -3,7 +3,7 @@
 use super::support::{Results, assert_warns, body, case, doubts, path, sheet, study, text, try_import, warns};
 use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
 use hadr::import::{Imported, Options, import, import_with};
-use hadr::results::Held::{Met, Missed, Untested};
+use hadr::results::Held::{Met, Missed};
 use hadr::view::answer;
 use std::fs;
 
@@ -126,7 +126,7 @@ fn a_blank_among_dr_sites_is_none_and_a_question() {
 
 #[test]
 fn a_dependency_may_be_an_id() {
-    assert_eq!(Results::of(&case("ids")).recovery("Ledger"), (Missed, 6.6));
+    assert_eq!(Results::of(&case("ids")).recovery("Ledger"), (Missed, 6.5));
     assert_warns(&sheet("ID,Name,Needs\nX-9,ledger\nX-9,wiki\nX-7,shop,X-9"), "always up: X-9");
 }
 
@@ -152,12 +152,7 @@ fn run(list: &str) -> String {
 fn an_unread_column_is_named_under_the_headline_and_changes_no_exit_code() {
     let list = "Name,RTO,Övrigt\na,1 day,ingen\nb,1 day,Umeå";
     assert_eq!(doubts(&sheet(list)), [""; 0]);
-    assert_says(
-        &run(list),
-        &[
-            "PASS: 1 of 1 objective met, 1 with conditions. Single point of failure: site prod. Not read: the column “Övrigt”.",
-        ],
-    );
+    assert_says(&run(list), &["PASS: If prod is destroyed, 2 of 2", "Not read: the column “Övrigt”."]);
     assert_omits(&try_import(&[list], &[("ignore", "Övrigt")]).unwrap().scenario, &["unread"]);
 }
 
@@ -190,7 +185,7 @@ fn an_unknown_tier_names_the_option_that_sets_it() {
 
 #[test]
 fn an_untested_target_of_zero_is_stated() {
-    let results = Results::of(&losing("Hull", "Name,RPO,Site\na,0,York\nb,1 h,Hull\nc,soon,York").unwrap());
+    let results = Results::of(&sheet("Name,RPO,Site\na,0,SaaS\nb,1 h,Hull\nc,soon,SaaS"));
     assert_eq!(results.get("a").rpo_texts(), ["0 s", "not judged"]);
     assert_eq!(results.get("c").rpo_texts(), ["n/a", "not judged"]);
 }
@@ -209,19 +204,20 @@ fn several_schedules_are_a_question_only_if_they_decide() {
 
 /// After 90 min, two people fail over ERP and CRM in 1 h, and then one restores Payroll in 3 h.
 #[test]
-fn only_one_site_is_lost() {
+fn each_site_is_lost_unless_one_is_chosen() {
     let list = text("lists/other-site.csv");
     let results = Results::of(&sheet(&list));
-    assert_eq!(["Intranet", "Portal"].map(|name| results.get(name).verdict), [Some(Untested); 2]);
+    assert_eq!(results.recovery("Intranet"), (Missed, 4.5));
+    assert_eq!(["Intranet", "Payroll"].map(|name| results.get(name).site.as_deref()), [Some("South"), Some("North")]);
     assert_eq!(results.recovery("Payroll"), (Met, 5.5));
 
     let south = Results::of(&losing("south", &list).unwrap());
-    assert_eq!(south.recovery("Intranet"), (Missed, 4.6));
-    assert_eq!(south.get("ERP").verdict, Some(Untested));
+    assert_eq!(south.recovery("Intranet"), (Missed, 4.5));
+    assert_eq!(south.recovery("ERP"), (Met, 0.0));
     assert_says(&losing("Suoth", &list).unwrap_err(), &["no row has the primary site `Suoth`", "`South`"]);
 
     let waiting = sheet("Name,RTO,Recovery,Site,Needs\ndb,9 h,4 h,York\nhr,9 h,1 h,York\nshop,2 h,,Hull,db");
-    assert_eq!(Results::of(&waiting).recovery("shop"), (Missed, 5.6));
+    assert_eq!(Results::of(&waiting).recovery("shop"), (Missed, 5.5));
 }
 
 #[test]

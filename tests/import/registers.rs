@@ -8,7 +8,7 @@ use hadr::results::Held::{Met, Missed};
 fn a_failed_test_contradicts_the_stated_time() {
     let imported = case("failed-test");
     let results = Results::of(&imported);
-    assert_eq!(results.recovery("Maternity"), (Missed, 12.6));
+    assert_eq!(results.recovery("Maternity"), (Missed, 12.5));
     assert_eq!(results.0.iter().filter(|one| one.verdict == Some(Met)).count(), 4);
     assert_says(&doubts(&imported).concat(), &["`Fail` under `Test Result`", "`Actual RTO (hrs)` is taken for only"]);
     assert_omits(&doubts(&imported).concat(), &["`Pass`", "`Not tested`"]);
@@ -23,11 +23,11 @@ fn a_failed_test_stays_a_miss_until_a_new_one() {
         let all = saved["applications"].as_array().unwrap();
         (all.iter().find(|one| one["name"] == "Maternity").unwrap().clone(), hadr::view::answer(&report, false))
     };
-    // With 2 h of work after the 98 min of waits, the simulated recovery is well within the 8 h.
+    // With 2 h of work after the 90 min of waits, the simulated recovery is well within the 8 h.
     let (entry, summary) = maternity("services.Maternity.restore.duration=2 h");
     assert_eq!((&entry["verdict"], &entry["is_conditional"]), (&"missed".into(), &false.into()));
     assert_eq!(entry["rto"]["evidence"], 11.0 * 3600.0);
-    assert!((entry["rto"]["value"].as_f64().unwrap() / 3600.0 - 3.6).abs() < 0.1, "{entry}");
+    assert!((entry["rto"]["value"].as_f64().unwrap() / 3600.0 - 3.5).abs() < 0.1, "{entry}");
     assert_eq!(entry["details"]["test_recovery_time"], "11 h");
     assert_says(&summary, &["In the test of 2026-10-12, Maternity took 11 h; only a new test can reverse that"]);
 
@@ -56,10 +56,10 @@ objectives: {local: {rto: 2 h, of: db, after: instance}, site: {rto: 2 h, of: db
 #[test]
 fn measured_times_replace_guesses() {
     let results = Results::of(&case("measured-columns"));
-    assert_eq!([results.recovery("Orders"), results.loss("Payroll")], [(Missed, 15.6), (Missed, 168.0)]);
+    assert_eq!([results.recovery("Orders"), results.loss("Payroll")], [(Missed, 15.5), (Missed, 168.0)]);
     assert_eq!([results.recovery("Files").0, results.recovery("Mail").0], [Missed, Met]);
     for header in ["RTA", "Current RTO", "Achievable RTO", "RTO (tested)", "Actual Recovery (hrs)"] {
-        assert_eq!(Results::of(&sheet(&format!("Name,RTO,{header}\na,8 h,9 h"))).recovery("a"), (Missed, 10.6));
+        assert_eq!(Results::of(&sheet(&format!("Name,RTO,{header}\na,8 h,9 h"))).recovery("a"), (Missed, 10.5));
     }
     let synchronous = sheet("Name,RPO,Protection,RPA\na,0,Sync replication,30 min");
     assert_eq!(Results::of(&synchronous).loss("a"), (Missed, 0.5));
@@ -75,7 +75,7 @@ fn a_measured_time_is_no_guess_but_a_condition_of_those_that_wait() {
 
 #[test]
 fn a_measured_restore_includes_the_copy() {
-    assert_eq!(Results::of(&case("measured-restore")).recovery("File shares"), (Met, 21.6));
+    assert_eq!(Results::of(&case("measured-restore")).recovery("File shares"), (Met, 21.5));
 }
 
 #[test]
@@ -98,7 +98,8 @@ fn names_and_details_reach_the_result() {
     let details =
         serde_json::json!({"id": "007", "owner": "Kim", "test_date": "2026-05-16", "availability_target": "99.9%"});
     assert_eq!(entry("SAP S-4HANA")["details"], details);
-    assert!(entry("b")["details"].is_null());
+    assert!(entry("c")["details"].is_null());
+    assert_eq!(entry("b")["details"], serde_json::json!({"site": "SaaS"}));
     assert_says(&hadr::view::markdown(&report), &["SAP S/4HANA", "availability target", "Kim"]);
     assert!(report.objectives.iter().all(|objective| !objective.is_annual()));
     let chart = hadr::view::chart::Chart::new(&report, hadr::view::chart::Format::Svg).recovery(None).unwrap();

@@ -1,8 +1,8 @@
 //! Lists of applications, and tables of callers and callees.
 
 use super::support::{
-    SECRET, asks, assert_entry, assert_warns, body, calling, imported, list, model, path, recovery, resource, service,
-    sheet, state, study, try_import, workload,
+    SECRET, asks, assert_entry, assert_warns, back_after, body, calling, imported, list, model, path, resource,
+    service, sheet, state, study, try_import, workload,
 };
 use crate::support::{assert_says, assert_snapshot, hadr_in, temp_dir};
 use hadr::import::import;
@@ -82,7 +82,7 @@ fn what_is_left_out_or_doubtful_is_named() {
 fn targets_change_nothing_but_the_objectives() {
     let [strict, loose] = ["1 min,0", "3 days,1 week"].map(|targets| sheet(&format!("Name,RTO,RPO\nerp,{targets}")));
     assert_eq!(strict.scenario.split("objectives:").next(), loose.scenario.split("objectives:").next());
-    assert_warns(&strict, "a daily backup in `dr` is guessed");
+    assert_warns(&strict, "a daily backup in the DR site is guessed");
 }
 
 #[test]
@@ -93,26 +93,25 @@ fn each_protection_has_its_own_loss_and_recovery() {
     );
     let report = crate::support::study_mean_times(&model(&imported).set("people.team.count", 9).unwrap());
     let disaster = report.failure("disaster prod").unwrap();
-    // The storage is back after 90 min, and a guest without a standby starts in 3 min, which the team notices
-    // after 5 min. A backup has its mean age.
+    // The work begins after 90 min. A backup has its mean age.
     for (name, lost, back) in [
         ("shared", 60.0, 150.0),
         ("own", 5.0, 210.0),
         ("slow", 20.0, 270.0),
-        ("saved", 180.0, 338.0),
+        ("saved", 180.0, 330.0),
         ("lost", f64::INFINITY, f64::INFINITY),
         ("unsaved", f64::INFINITY, f64::INFINITY),
     ] {
         assert_eq!(disaster.data_loss(name), Some(lost * 60.0), "{name}");
-        assert_eq!(disaster.recovery_time(&format!("{name} users")), Some(back * 60.0), "{name}");
+        assert_eq!(back_after(&report, name), back * 60.0, "{name}");
     }
 }
 
 #[test]
 fn an_application_inherits_no_dependency_or_time_of_another() {
     let report = study(&sheet("Name,Recovery,Needs\nerp,1 h,db\ndb,10 h\nwiki,2 h"), "");
-    let work = |users| (recovery(&report, "prod is destroyed", users) - 98.0 * 60.0) / HOUR;
-    assert_eq!(["erp users", "db users", "wiki users"].map(work), [11.0, 10.0, 2.0]);
+    let work = |name| back_after(&report, name) / HOUR - 1.5;
+    assert_eq!(["erp", "db", "wiki"].map(work), [11.0, 10.0, 2.0]);
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! Lists that state sites, the mode of a replication, and the time of a failover.
 
-use super::support::{assert_entry, doubts, model, recovery, sheet, study};
-use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
+use super::support::{Results, assert_entry, back_after, doubts, model, sheet, study};
+use crate::support::{assert_omits, assert_says, hadr_in, temp_dir};
 use hadr::import::Options;
-use hadr::results::{Held, Metric};
+use hadr::results::Held;
 
 /// The end of the doubt that every DR site raises until it is confirmed.
 const ONLY_SITE: &str = "a DR site";
@@ -52,20 +52,24 @@ fn only_what_leaves_the_site_survives_it() {
 }
 
 #[test]
-fn another_primary_site_is_a_doubt_of_all_that_need_it() {
-    let list = "Name,RTO,Site,Needs\nshop 2.0,2 days,London,erp\nerp,,London,db\ndb,,Leeds\nhr,3 days,London";
-    let imported = sheet(list);
-    let cell = "`Leeds` under `Site` is taken for another site";
-    assert_eq!(doubts(&imported).len(), 1);
-    assert_says(&doubts(&imported)[0], &["db: ", cell]);
-    let directory = temp_dir();
-    std::fs::write(directory.path().join("s.yaml"), imported.scenario).unwrap();
-    assert_says(&hadr_in(directory.path(), "run s.yaml -P study.year.trials=2").exits(0).stdout, &[cell]);
+fn a_site_that_may_be_another_spelling_is_a_doubt() {
+    let with = |site: &str| sheet(&format!("Name,RTO,Site\nshop,2 days,London\nerp,,London\ndb,,{site}"));
+    for (site, doubt) in [
+        ("Londn", "db: `Londn` under `Site` is taken for another site than `London`"),
+        ("LDN", "db: `LDN` under `Site` is taken for another site than `London`"),
+        ("London DC", "db: `London DC` under `Site` is taken for the site `London`"),
+        ("On-prem", "db: `On-prem` under `Site` is taken for the site `London`"),
+    ] {
+        assert_eq!(doubts(&with(site)), [doubt]);
+    }
+    for site in ["Leeds", "london", "Azure"] {
+        assert_eq!(doubts(&with(site)), [""; 0], "{site}");
+    }
 }
 
 #[test]
 fn the_mode_of_a_replication_decides_the_loss_and_the_work() {
-    // The storage is ready after 90 min. In minutes: the loss, and the work that follows.
+    // The work begins after 90 min. In minutes: the loss, and the work that follows.
     for (cells, loss, work) in [
         ("Sync,10 min", 0.0, 10.0),
         ("Synchronous replication,10 min", 0.0, 10.0),
@@ -81,9 +85,7 @@ fn the_mode_of_a_replication_decides_the_loss_and_the_work() {
         assert!(doubts(&imported).is_empty(), "{cells}");
         let report = study(&imported, "");
         assert_eq!((report.objectives[0].value / 60.0).round(), loss, "{cells}");
-        // A start takes 3 min, and the team reacts in 5.
-        let waiting = recovery(&report, "disaster prod", "a users") / 60.0 - work;
-        assert!((90.0..99.0).contains(&waiting), "{cells}: {waiting}");
+        assert_eq!(back_after(&report, "a") / 60.0, 90.0 + work, "{cells}");
     }
 }
 
@@ -129,17 +131,6 @@ fn the_page_is_told_of_no_option() {
     }
 }
 
-/// Nothing is repaired after a disaster. The storage is promoted in 30 min, and the guest then starts in 3 min.
-#[test]
-fn an_evicted_guest_waits_for_the_failover_of_the_storage() {
-    let report = study(&sheet("Name,RTO,Protection\na,1 day,backup"), "");
-    let minutes_per_user = |phase| {
-        let mut waits = report.rows.iter().filter(|row| row.when == "disaster prod" && row.metric == Metric::Waiting);
-        waits.find(|row| row.because.as_deref() == Some(phase)).map(|row| (row.value / 100.0 / 60.0).round())
-    };
-    assert_eq!([minutes_per_user("until repaired"), minutes_per_user("switching")], [None, Some(33.0)]);
-}
-
 #[test]
 fn what_a_provider_runs_is_untested_and_waits_only_for_what_it_needs() {
     for site in ["SaaS", "SaaS (Microsoft)", "Vendor-hosted", "Third party", "Microsoft 365"] {
@@ -156,10 +147,9 @@ login,9 h,2 days,London,Leeds,daily,not tested,mail"
             let is_hosted = ["rto of mail", "rto of crm", "rpo of crm"].contains(&&*objective.name);
             assert_eq!(objective.verdict, if is_hosted { Held::Untested } else { Held::Met }, "{}", objective.name);
         }
-        // 90 min for the storage, and the guessed restore of 4 h.
-        let half_hours = |users| (recovery(&report, "disaster prod", users) / 1800.0).round();
-        assert_eq!(["crm users", "login users"].map(half_hours), [11.0; 2]);
-        assert_eq!(report.failure("disaster prod").unwrap().recovery_time("mail users"), None);
+        // The delay of 90 min, and the guessed restore of 4 h.
+        assert_eq!(["crm", "login"].map(|name| back_after(&report, name) / 3600.0), [5.5; 2]);
+        assert_eq!(Results::of(&imported).get("mail").recovery_time, None);
     }
     for site in ["Azure", "Non-SaaS", "SaaS (planned)", "Moving to SaaS", "Provider DC1"] {
         assert_omits(&sheet(&format!("Name,RTO,Site\na,1 h,{site}")).scenario, &["run by a provider"]);
@@ -179,10 +169,7 @@ fn an_automatic_failover_waits_for_nobody() {
         for other_row in ["", "b,9 h,8 GB,backup,Leeds", "b,9 h,8 GB,backup,None"] {
             let header = "Name,RTO,RAM,DR method,DR site,Restore time,Failover time";
             let imported = sheet(&format!("{header}\na,1 h,8 GB,{cells}\n{other_row}"));
-            let found = recovery(&study(&imported, ""), "disaster prod", "a users") / 60.0;
-            // Detection takes seconds. A guest also starts in 3 min, and the team reacts in 5.
-            let overhead = if minutes < 90.0 { 1.0 } else { 9.0 };
-            assert!((minutes..=minutes + overhead).contains(&found), "{cells}: {found}");
+            assert_eq!(back_after(&study(&imported, ""), "a") / 60.0, minutes, "{cells}");
             assert_eq!(doubts(&imported).concat().contains("fail over by themselves"), minutes < 90.0);
         }
     }
@@ -196,7 +183,7 @@ fn only_a_stated_replication_fails_over_by_itself() {
         "Protection,RPO\na,None (no automatic failover),stateless",
         "Protection\na,Backup with automatic failover",
     ] {
-        assert_entry(&sheet(&format!("Name,{cells}")), "a", &["runs_on: hosts"]);
+        assert_entry(&sheet(&format!("Name,{cells}")), "a", &["decided_by: team"]);
     }
 }
 
@@ -206,15 +193,6 @@ fn a_list_without_guests_is_a_scenario_without_warnings() {
         let imported = sheet(&format!("Name,Tier,RTO,RPO,Site,DR method,Backup frequency\na,1,1 h,1 h,{cells}"));
         assert_eq!(model(&imported).warnings().to_string(), "", "{cells}");
     }
-}
-
-#[test]
-#[ignore = "slow: run with --include-ignored"]
-fn the_chart_of_annual_downtime_says_that_it_rests_on_guesses() {
-    let directory = temp_dir();
-    std::fs::write(directory.path().join("s.yaml"), sheet("Name,RTO,Protection\na,9 h,replication").scenario).unwrap();
-    hadr_in(directory.path(), "chart s.yaml availability -P study.year.trials=20 -o a.svg").exits(0);
-    assert_says(&read_text(directory.path().join("a.svg")), &["Rests on guessed values"]);
 }
 
 #[test]
@@ -230,7 +208,7 @@ fn a_cell_with_two_sites_needs_confirmation() {
         ("n/a,None,Active-active", false),
     ] {
         let imported = sheet(&format!("Name,RTO,Site,DR site,DR method\nb,1 h,London,Leeds\na,1 h,{cells}"));
-        let seconds = recovery(&study(&imported, ""), "disaster prod", "a users");
+        let seconds = back_after(&study(&imported, ""), "a");
         assert_eq!(seconds.is_finite(), has_two_sites, "{cells}");
     }
 }
@@ -241,26 +219,13 @@ fn a_plan_names_inherited_doubts_and_untested_targets() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("s.yaml"), sheet(list).scenario).unwrap();
     let plan = hadr_in(directory.path(), "plan s.yaml").exits(0).stdout;
-    let cells = ["`Planned` under `DR site`", "`Paris` under `Site`"];
-    assert_says(&plan, &cells);
-    assert_says(&plan, &["“dependencies of crm”: FAIL", "Marked as untested: “rto of crm”"]);
-}
-
-#[test]
-fn applications_follow_their_array_as_after_the_loss_of_its_site() {
-    let list = "Application,RTO,RPO,Protection,Recovery,Depends on
-Database,2 h,15 min,replication,30 min,
-ERP,2 h,15 min,replication,30 min,Database";
-    let report = study(&sheet(list), "");
-    let (decision, storage, each) = (15.0 + 45.0, 30.0, 30.0);
-    for failure in ["site prod", "leader storage/1"] {
-        assert_eq!(recovery(&report, failure, "ERP users"), (decision + storage + 2.0 * each) * 60.0, "{failure}");
-    }
+    assert_says(&plan, &["`Planned` under `DR site`", "`Leeds` under `DR site`"]);
+    assert_says(&plan, &["1 of 3 applications is at risk", "crm"]);
 }
 
 #[test]
 fn a_restore_in_the_recovery_site_assumes_no_stretched_cluster() {
     let report = study(&sheet("Application,Tier\nOrders,1\nMail,2"), "");
-    assert!(recovery(&report, "prod is destroyed", "Orders users").is_finite());
+    assert!(back_after(&report, "Orders").is_finite());
     assert!(report.findings.iter().all(|finding| !finding.path.ends_with("placement.within")));
 }

@@ -2,7 +2,7 @@
 //! worked out from the stated times before the first run.
 
 use super::support::{Results, doubts, model, path, questions, sheet, study, values};
-use crate::support::{Tolerance, assert_near, assert_omits, assert_says, hadr_in, read_text, temp_dir};
+use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
 use hadr::Report;
 use hadr::import::{Imported, Options, import_with};
 use hadr::results::Held;
@@ -39,8 +39,7 @@ fn red(all: &[Application]) -> [usize; 2] {
 fn chain(scenario: &hadr::scenario::Scenario, name: &str) -> f64 {
     let service = &scenario.services[name];
     let failover = service.failover.as_ref().map(|failover| &failover.promotion.duration);
-    let work =
-        failover.or(service.restore.as_ref().map(|restore| &restore.duration)).filter(|_| service.runs_on.is_some());
+    let work = failover.or(service.restore.as_ref().map(|restore| &restore.duration));
     work.map_or(0.0, |work| work.mean()) + service.needs.keys().map(|need| chain(scenario, need)).fold(0.0, f64::max)
 }
 
@@ -53,7 +52,7 @@ fn three_registers_have_as_many_red_rows_as_their_arithmetic() {
         ("backup-interval", "Nightly (Mon-Fri)", "weekdays"),
     ];
     for (name, answers, rows, expected) in [
-        ("bank.xlsx", &[][..], 35, [7, 4]),
+        ("bank.xlsx", &[][..], 35, [8, 5]),
         ("university.xlsx", &of_university, 90, [13, 9]),
         ("acque.xlsx", &[], 20, [4, 3]),
         ("acque.csv", &[], 20, [4, 3]),
@@ -77,7 +76,7 @@ fn three_registers_have_as_many_red_rows_as_their_arithmetic() {
 #[ignore = "slow: run with --include-ignored"]
 fn a_row_that_stops_most_others_leads_the_headline_and_the_questions() {
     let report = study(&register("university.xlsx", &[]), "");
-    assert_says(&headline(&report), &["Campus Network never recovers, and stops 81 others"]);
+    assert_says(&headline(&report), &["most of them need Campus Network, which never recovers"]);
     assert_says(&estate::questions(&report)[0].text, &["`N/A` under `Backup Frequency`", "`stateless`"]);
 }
 
@@ -161,7 +160,7 @@ fn an_open_question_holds_back_the_passes_that_it_could_change() {
     assert_eq!(states(&open, ["db", "shop", "till", "mail"]), [Grey, Grey, Red, Green]);
     assert_eq!(Results::of(&open).get("shop").rto_texts(), ["9 h", "not judged"]);
     let asked = estate::questions(&study(&open, ""));
-    assert_eq!(asked.iter().filter(|question| question.text.contains("soon")).count(), 1);
+    assert_eq!(asked.iter().filter(|question| question.text.contains("`soon`")).count(), 1);
 
     let answers = [("recovery", "soon", "1 h"), ("needs", "Male", "mail")];
     let closed = answered("a.csv", OPEN.as_bytes(), &answers);
@@ -232,10 +231,7 @@ fn the_headline_tells_stated_times_from_guesses_and_queues() {
     let list = "Name,RTO,Recovery,Lag,Team,Team size
 late,1 h,61 min,1 s,A,\ntie,1 h,1 h,1 s,B,\na,6 h,3 h,1 s,Ops,1\nb,6 h,3 h,1 s,Ops,1\nc,6 h,3 h,1 s,Ops,1";
     let report = study(&sheet(list), "");
-    assert_says(
-        &headline(&report),
-        &["1 of 5 applications is late, 2 more waiting for Ops team, and 1 more with hadr's guesses"],
-    );
+    assert_says(&headline(&report), &["3 of 5 applications are late and 1 is at risk"]);
     assert_omits(&hadr::view::answer(&report, false), &["*"]);
 }
 
@@ -249,28 +245,17 @@ fn a_queue_that_a_larger_team_causes_is_not_red() {
 }
 
 #[test]
-fn the_delay_is_one_question_and_has_no_failover_of_a_listed_storage() {
-    for (name, answer, minutes) in [("Directory", "90 min", 90.0), ("SAN Storage", "1 h", 60.0)] {
-        let report =
-            study(&sheet(&format!("Name,RTO,Recovery,Lag,Needs\n{name},9 h,1 h,1 s,\nerp,9 h,1 h,1 s,{name}")), "");
-        let mut asked = estate::questions(&report);
-        asked.retain(|question| {
-            question
-                .keys
-                .iter()
-                .any(|key| key.ends_with("notice") || key.ends_with("decide") || key.contains("promotion"))
-        });
-        assert_eq!(
-            Vec::from_iter(asked.iter().map(|question| (&*question.answer, question.keys.len()))),
-            [(answer, 5)]
-        );
-        let seconds = applications(&report)[0].rto.as_ref().unwrap().value.unwrap();
-        assert_near!(seconds / 60.0, minutes + 60.0, Tolerance::Absolute(0.1));
-    }
+fn the_delay_is_one_question_for_all_teams() {
+    let list = "Name,RTO,Recovery,Lag,Needs,Team\nSAN Storage,9 h,1 h,1 s,,A\nerp,9 h,1 h,1 s,SAN Storage,B";
+    let report = study(&sheet(list), "");
+    let mut asked = estate::questions(&report);
+    asked.retain(|question| question.keys.iter().any(|key| !key.ends_with("count") && key.starts_with("people")));
+    assert_eq!(Vec::from_iter(asked.iter().map(|question| (&*question.answer, question.keys.len()))), [("90 min", 2)]);
+    assert_eq!(applications(&report)[0].recovery_time, Some(150.0 * 60.0));
 }
 
 #[test]
-fn a_guessed_lag_of_the_storage_makes_no_row_red_or_green() {
+fn a_guessed_lag_makes_no_row_red_or_green() {
     let list = "Application,RTO,RPO,Protection,Recovery time,Backup frequency
 strict,8 h,15 min,Async replication,1 h,5 min
 lenient,8 h,1 h,Async replication,1 h,

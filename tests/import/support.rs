@@ -34,6 +34,13 @@ pub fn recovery(report: &Report, failure: &str, users: &str) -> f64 {
     seconds.unwrap_or_else(|| panic!("`{users}` has no recovery time after `{failure}`"))
 }
 
+/// The recovery time of an application of a list in its worst disaster, in seconds.
+#[track_caller]
+pub fn back_after(report: &Report, name: &str) -> f64 {
+    let application = applications(report).into_iter().find(|one| one.name == name).expect(name);
+    application.recovery_time.unwrap_or_else(|| panic!("`{name}` has no recovery time"))
+}
+
 /// Asserts that the entry of this name has each of these settings.
 #[track_caller]
 pub fn assert_entry(imported: &Imported, name: &str, settings: &[&str]) {
@@ -141,7 +148,11 @@ pub fn body(imported: &Imported) -> &str {
 
 /// A scenario without the names that its list gives the tiers.
 pub fn without_tier_names(scenario: &str) -> String {
-    scenario.split_inclusive('\n').filter(|line| !line.starts_with("    details: {tier_name: ")).collect()
+    let without_name = |line: &str| match line.strip_prefix("    details: {tier_name: ") {
+        Some(rest) => rest.split_once(", ").map(|(_, others)| format!("    details: {{{others}")),
+        None => Some(line.to_owned()),
+    };
+    scenario.split_inclusive('\n').filter_map(without_name).collect()
 }
 
 /// The scenario without its warnings, and without the marks of doubtful cells.

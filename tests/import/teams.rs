@@ -14,7 +14,7 @@ const LIST: &str = "Name,RTO,Protection,Lag,Recovery,Team\na,4 h,replication,5 m
 fn a_sheet_gives_the_sizes() {
     let imported = import(&[("hospital.xlsx", &std::fs::read(path("lists/hospital.xlsx")).unwrap())]).unwrap();
     for (team, size) in [("Storage", 1), ("DBA", 2), ("Clinical Apps", 3)] {
-        assert_entry(&imported, &format!("{team} team"), &[&format!("{{count: {size}"), "guessed: [notice, decide]"]);
+        assert_entry(&imported, &format!("{team} team"), &[&format!("{{count: {size}"), "guessed: [notice]"]);
     }
     assert_omits(&imported.warnings.concat(), &["Teams"]);
 }
@@ -41,7 +41,7 @@ fn an_unreadable_or_missing_size_stays_a_guess() {
     for teams in ["Team,Size\nDBA,3\nNetwork,0", "Team,Size\nDBA,3\nNetwork,2-3", "Team,Size\nDBA,3\nDBA,4"] {
         let imported = try_import(&[LIST, teams], &[]).unwrap();
         assert_entry(&imported, "DBA team", &["{count: 3"]);
-        assert_entry(&imported, "Network team", &["{count: 2", "guessed: [count, notice, decide]"]);
+        assert_entry(&imported, "Network team", &["{count: 2", "guessed: [count, notice]"]);
         assert_warns(&imported, "so it is guessed: Network team");
     }
 }

@@ -32,8 +32,7 @@ objectives:
   rto of Mail: {rto: {at_most: 4 h, after: disaster, of: [Mail], untested: a provider runs it}}
   rpo of Mail: {rpo: {at_most: 1 h, after: disaster, of: [Mail], untested: a provider runs it}}
 ";
-const HEADLINE: &str =
-    "If Leeds is destroyed, 1 of 6 applications is late with hadr's guesses; 1 loses too much data with hadr's guesses";
+const HEADLINE: &str = "If Leeds is destroyed, 2 of 6 applications are at risk";
 
 pub(super) static REPORT: LazyLock<Report> = LazyLock::new(|| study(ESTATE));
 
@@ -92,7 +91,7 @@ fn a_miss_outranks_an_untested_target_and_other_objectives_count() {
         .must_replace("dependencies of Mail: {rto: {at_most: 4 h", "dependencies of Mail: {rto: {at_most: 30 min")
         + "  all: {rto: 5 h, after: disaster}";
     let text = view::answer(&study(&scenario), false);
-    assert_says(&text, &["1 of 6 applications is late, and 1 more with hadr's guesses", "1 other objective is missed"]);
+    assert_says(&text, &["1 of 6 applications is late and 2 are at risk", "1 other objective is missed"]);
     assert_says(line(&text, "Mail"), &["FAIL"]);
     assert_says(line(&text, "  all "), &["FAIL", "5.5 h"]);
 }
@@ -102,7 +101,7 @@ fn the_headline_names_no_failure_if_two_cause_misses() {
     let report = study(&format!("{ESTATE}  quick: {{rto: 5 min, after: leader, of: [Files]}}"));
     assert_says(
         &view::answer(&report, false),
-        &["FAIL: 1 of 6 applications is late, and 1 more with hadr's guesses", "worst case is primary Files/1"],
+        &["FAIL: 1 of 6 applications is late and 2 are at risk", "worst case is primary Files/1"],
     );
 }
 

@@ -83,7 +83,8 @@ fn the_header_has_two_lines_and_an_unread_column_an_alert() {
 
 #[test]
 fn a_single_guest_moves() {
-    let list = "Name,RTO,Recovery,Protection\nerp,1 h,2 h,backup";
+    let list = "Name,RTO,Recovery,Protection,RAM\nerp,1 h,2 h,backup,8 GB";
     let scenario = hadr::import::import(&[("a.csv", list.as_bytes())]).unwrap().scenario;
+    let scenario = scenario + "users: {staff: {count: 100, enter: erp}}";
     assert_says(&hadr::view::answer(&study_mean_times(&model(&scenario)), false), &["1 guest moves to hosts@dr"]);
 }

@@ -40,7 +40,8 @@ pub struct Import {
     entries: Vec<String>,
     /// Name the column of a role in a table: name, id, tier, rto, rpo, recovery, memory, data-size, users, protection, lag,
     /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, owner, team, team-size, test-date,
-    /// test-result, test-recovery-time, test-data-loss, availability-target, needs, needed-by, caller, callee, relation
+    /// test-result, test-recovery-time, test-data-loss, availability-target, loss-per-hour, needs, needed-by, caller,
+    /// callee, relation
     /// or ignore
     #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
     columns: Vec<(String, String)>,
@@ -49,7 +50,7 @@ pub struct Import {
     /// header, and means 'only the work' or 'from the disaster'
     #[arg(long = "value", value_name = "ROLE:VALUE[=MEANING]", value_parser = value)]
     values: Vec<(String, String, String)>,
-    /// The primary site that the disaster destroys; by default, that of most applications
+    /// Destroy only this primary site of a list; by default, each is destroyed in turn
     #[arg(long, value_name = "SITE")]
     lose: Option<String>,
     /// Repeat the choices of the import that wrote this scenario; other options add to them

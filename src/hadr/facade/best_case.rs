@@ -1,62 +1,91 @@
-//! Tells the RTOs that stated times miss from those that are missed only with guesses, or for the lack of people.
+//! Repeats the failures with other times, to tell what each verdict on an application rests on.
 //!
-//! The deciding failure is simulated once more, with every guessed time 0 and every team unlimited. A larger team can
-//! make a service later, so a team of stated size is unlimited too.
+//! In the best case, every guessed time is 0 and every team unlimited. A miss that remains there is certain. A larger
+//! team can make a service later, so a team of stated size is unlimited too. A required time keeps its value, or a
+//! shorter time would turn a certain miss into a possible one.
+//!
+//! A pass needs a required time only if it is a miss with the former ones.
 
 use hadr_core::value::{DataRate, Law, Span};
-use hadr_results::failure::schedule::{Activity, BestCase, BestCases, Schedule};
-use hadr_results::{Held, Metric, Report, Scope, Verdict};
+use hadr_results::failure::schedule::{Activity, BestCase, BestCases, FormerMisses, Schedule, ServiceRecovery};
+use hadr_results::{Held, Kind, Metric, Report, Scope, ServiceFigure, Verdict};
 use hadr_scenario::meaning::Aspect;
-use hadr_scenario::model::{Person, Service};
-use hadr_scenario::{Design, KeyPath, without_place};
-use std::collections::BTreeMap;
+use hadr_scenario::model::{Person, Replication, Service};
+use hadr_scenario::{Design, KeyPath, Scenario, without_place};
+use std::collections::{BTreeMap, BTreeSet};
 
-const AT_ONCE: Law = Law::Fixed(Span(0.0));
-const FASTEST: DataRate = DataRate(1e18);
+const NO_TIME: Span = Span(0.0);
+/// A size is positive.
+const LEAST_BYTES: f64 = 1.0;
 
 /// `probe` judges the RTOs of a design in one failure. It returns none if the study is stopped.
 pub(super) fn add(report: &mut Report, design: &Design, probe: &dyn Fn(&Design, &str) -> Option<Report>) {
-    let mut by_failure: BTreeMap<&str, Vec<&Verdict>> = BTreeMap::new();
-    for verdict in report.objectives.iter().filter(|verdict| verdict.metric == Metric::TimeToRecover) {
-        if let Some(failure) = verdict.when.as_deref().filter(|when| matches!(Scope::of(when), Scope::Failure(_)))
-            && verdict.verdict == Held::Missed
-            && !verdict.services.is_empty()
-        {
-            by_failure.entry(failure).or_default().push(verdict);
-        }
-    }
-    if by_failure.is_empty() || report.interrupted || design.guessed().next().is_none() {
+    let failures = failures_with_misses(report);
+    let has_guesses = design.scenario.is_list() || design.guessed().next().is_some();
+    if failures.is_empty() || report.interrupted || !has_guesses {
         return;
     }
     let Some(best) = without_guessed_times(design) else { return };
-    let mut best_cases = BestCases::new();
-    let mut is_stopped = false;
-    for (failure, misses) in by_failure {
-        let Some(probe) = probe(&best, failure) else {
-            is_stopped = true;
-            break;
-        };
-        for miss in misses {
-            let Some(again) = probe.objectives.iter().find(|verdict| verdict.name == miss.name) else { continue };
-            for late in miss.services.iter().filter(|figure| figure.verdict == Held::Missed) {
-                let Some(figure) = again.services.iter().find(|one| one.service == late.service) else {
-                    continue;
-                };
-                let schedule = miss.when.as_ref().and_then(|when| report.schedule(when)).or(report.schedules.first());
-                // The wait either makes it late, or is most of what the best case saves.
-                let least = (late.value - miss.limit).min((late.value - figure.value) / 2.0);
-                let queue = schedule.and_then(|schedule| longest_queue(&late.service, schedule, design));
-                let team = queue.filter(|(_, seconds)| *seconds >= least && figure.value <= miss.limit);
-                let best_case = BestCase { value: figure.value, team: team.map(|(team, _)| team.into()) };
-                best_cases.entry(miss.name.clone()).or_default().insert(late.service.clone(), best_case);
-            }
+    let Some(probes) = failures.into_iter().map(|failure| probe(&best, failure)).collect::<Option<Vec<_>>>() else {
+        report.interrupted = true;
+        return;
+    };
+    // By objective and service: the worst of the best cases.
+    let mut times: BTreeMap<(&str, &str), f64> = BTreeMap::new();
+    for verdict in probes.iter().flat_map(|probe| &probe.objectives) {
+        for figure in &verdict.services {
+            let time = times.entry((&verdict.name, &figure.service)).or_default();
+            *time = time.max(figure.value);
         }
     }
-    if is_stopped {
-        report.interrupted = true;
-    } else {
-        report.best_cases = best_cases;
+
+    let queues = Queues::of(report, design);
+    let mut best_cases = BestCases::new();
+    for miss in missed_rtos(report) {
+        for late in miss.services.iter().filter(|figure| figure.verdict == Held::Missed) {
+            let Some(&value) = times.get(&(&*miss.name, &*late.service)) else { continue };
+            let team = if value <= miss.limit { queues.to_blame(late, miss.limit, value) } else { None };
+            best_cases.entry(miss.name.clone()).or_default().insert(late.service.clone(), BestCase { value, team });
+        }
     }
+    report.best_cases = best_cases;
+}
+
+/// `probe` judges all objectives of a design. It returns none if the study is stopped.
+pub(super) fn add_former_misses(report: &mut Report, design: &Design, probe: &dyn Fn(&Design) -> Option<Report>) {
+    let mut figures = report.objectives.iter().flat_map(|verdict| &verdict.services);
+    if report.interrupted || !figures.any(|figure| figure.verdict != Held::Missed) {
+        return;
+    }
+    let Some(former) = with_former_times(design) else { return };
+    let Some(probe) = probe(&former) else {
+        report.interrupted = true;
+        return;
+    };
+    let mut misses = FormerMisses::new();
+    for verdict in probe.objectives {
+        for figure in verdict.services.into_iter().filter(|figure| figure.value > verdict.limit) {
+            misses.entry(verdict.name.clone()).or_default().insert(figure.service);
+        }
+    }
+    report.former_misses = Some(misses);
+}
+
+fn missed_rtos(report: &Report) -> impl Iterator<Item = &Verdict> {
+    let rtos = report.objectives.iter().filter(|verdict| verdict.metric == Metric::TimeToRecover);
+    rtos.filter(|verdict| verdict.verdict == Held::Missed && !verdict.services.is_empty())
+}
+
+/// The worst failure of each missed RTO of services, and each other disaster that misses it.
+fn failures_with_misses(report: &Report) -> BTreeSet<&str> {
+    let is_disaster = |when: &str| report.losses.iter().any(|one| one.name == when && one.kind == Kind::Disaster);
+    let mut failures = BTreeSet::new();
+    for miss in missed_rtos(report) {
+        failures.extend(miss.when.as_deref().filter(|when| matches!(Scope::of(when), Scope::Failure(_))));
+        let missed = miss.failures.iter().filter(|failure| failure.verdict == Held::Missed);
+        failures.extend(missed.map(|failure| failure.when.as_str()).filter(|when| is_disaster(when)));
+    }
+    failures
 }
 
 /// None if it has a guessed time of a recovery that no list has, since the result would then be no best case.
@@ -64,69 +93,143 @@ fn without_guessed_times(design: &Design) -> Option<Design> {
     let mut best = design.clone();
     best.guesses.clear();
     best.scenario.people.values_mut().for_each(|person| person.count = None);
-    for (_, guess) in design.uses_of_guesses() {
+    for (marked, guess) in design.uses_of_guesses() {
         let path = KeyPath::within(&guess.path, &design.scenario);
-        let mut is_removed = false;
-        for (name, person) in best.scenario.people.iter_mut().filter(|_| path.section() == "people") {
-            is_removed |= path.name == Some(name) && remove_from_person(&path, person).is_some();
-        }
-        for (name, service) in best.scenario.services.iter_mut().filter(|_| path.section() == "services") {
-            is_removed |= path.name == Some(without_place(name)) && remove_from_service(&path, service).is_some();
-        }
         let is_time = guess.value.parse::<Span>().is_ok() && path.section() != "objectives";
-        if is_time && !is_removed && matches!(path.aspect(), Aspect::Recovery | Aspect::RestoreTime | Aspect::Repair) {
+        let is_of_recovery = matches!(path.aspect(), Aspect::Recovery | Aspect::RestoreTime | Aspect::Repair);
+        if design.former_value(marked).is_some() || path.key() == "lag" {
+            continue;
+        }
+        if !set(&mut best.scenario, &path, Value::Least) && is_time && is_of_recovery {
             return None;
         }
     }
     Some(best)
 }
 
-/// None if the path is that of no time.
-fn remove_from_person(path: &KeyPath, person: &mut Person) -> Option<()> {
+/// None if it requires no time, or one that no list has.
+fn with_former_times(design: &Design) -> Option<Design> {
+    let mut former = None;
+    for (marked, guess) in design.uses_of_guesses() {
+        let Some(was) = design.former_value(marked) else { continue };
+        let former = former.get_or_insert_with(|| design.clone());
+        former.guesses.clear();
+        if !set(&mut former.scenario, &KeyPath::within(&guess.path, &design.scenario), Value::Stated(was)) {
+            return None;
+        }
+    }
+    former
+}
+
+#[derive(Clone, Copy)]
+enum Value<'a> {
+    /// The one that takes no time.
+    Least,
+    Stated(&'a str),
+}
+
+impl Value<'_> {
+    fn time(self) -> Option<Law> {
+        match self {
+            Self::Least => Some(Law::Fixed(NO_TIME)),
+            Self::Stated(text) => text.parse().ok().map(Law::Fixed),
+        }
+    }
+}
+
+/// Returns false if the path is that of no time which a list has.
+fn set(scenario: &mut Scenario, path: &KeyPath, value: Value) -> bool {
+    let Some(name) = path.name else { return false };
+    let mut is_set = false;
+    if path.section() == "people" {
+        is_set = scenario.people.get_mut(name).and_then(|person| set_of_person(person, path, value)).is_some();
+    } else if path.section() == "services" {
+        for (_, service) in scenario.services.iter_mut().filter(|(other, _)| without_place(other) == name) {
+            is_set |= set_of_service(service, path, value).is_some();
+        }
+    }
+    is_set
+}
+
+fn set_of_person(person: &mut Person, path: &KeyPath, value: Value) -> Option<()> {
     match path.key() {
-        "notice" => person.notice = AT_ONCE,
-        "decide" => person.decide = AT_ONCE,
-        "act" => person.act = AT_ONCE,
+        "notice" => person.notice = value.time()?,
+        "decide" => person.decide = value.time()?,
+        "act" => person.act = value.time()?,
         _ => return None,
     }
     Some(())
 }
 
-/// None if the path is that of no time.
-fn remove_from_service(path: &KeyPath, service: &mut Service) -> Option<()> {
-    match path.key() {
-        "promotion" | "duration" if path.passes("promotion") => service.failover.as_mut()?.promotion.duration = AT_ONCE,
-        "duration" if path.passes("restore") => service.restore.as_mut()?.duration = AT_ONCE,
-        "throughput" | "size" => service.data.as_mut()?.throughput = FASTEST,
-        "reschedule" => {
+fn set_of_service(service: &mut Service, path: &KeyPath, value: Value) -> Option<()> {
+    match (path.key(), value) {
+        ("promotion" | "duration", _) if path.passes("promotion") => {
+            service.failover.as_mut()?.promotion.duration = value.time()?;
+        }
+        ("duration", _) if path.passes("restore") => service.restore.as_mut()?.duration = value.time()?,
+        ("lag", _) => {
+            let Replication::Asynchronous(replica) = service.failover.as_mut()?.replication.as_mut()? else {
+                return None;
+            };
+            replica.lag = value.time()?;
+        }
+        ("throughput", Value::Stated(text)) => service.data.as_mut()?.throughput = text.parse::<DataRate>().ok()?,
+        // A faster restore would still wait for the link to the guessed site of its backup.
+        ("throughput" | "size", Value::Least) => service.data.as_mut()?.size.0 = LEAST_BYTES,
+        ("reschedule", Value::Least) => {
             let reschedule = service.reschedule.as_mut()?;
-            (reschedule.noticed_after, reschedule.evict_after, reschedule.start) = (AT_ONCE, Span(0.0), AT_ONCE);
+            (reschedule.noticed_after, reschedule.evict_after, reschedule.start) =
+                (value.time()?, NO_TIME, value.time()?);
         }
         _ => return None,
     }
     Some(())
 }
 
-/// Follows the dependency that is back last. Returns the team of a stated size for which that chain waits longest, and
-/// the seconds of all its waits for such teams.
-fn longest_queue<'d>(service: &str, schedule: &Schedule, design: &'d Design) -> Option<(&'d str, f64)> {
-    let recovery = |name: &str| schedule.services.iter().find(|recovery| recovery.service == name);
-    let mut waits = Vec::new();
-    let mut next = recovery(service);
-    // A chain is no longer than the schedule, whatever its dependencies.
-    for _ in 0..schedule.services.len() {
-        let Some((own, spec)) = next.and_then(|own| Some((own, design.scenario.services.get(&own.service)?))) else {
-            break;
-        };
-        let of_failover = spec.failover.as_ref().and_then(|failover| Some(&failover.decided_by.as_ref()?.0));
-        let team = of_failover.or(spec.restore.as_ref().map(|restore| &restore.decided_by.0));
-        let is_stated = |team: &&String| design.guessed().all(|guess| guess.path != format!("people.{team}.count"));
-        let queued = own.stages.iter().filter(|(.., activity)| *activity == Activity::BusyTeam);
-        waits.extend(
-            team.filter(is_stated).map(|team| (team.as_str(), queued.map(|(from, to, _)| to - from).sum::<f64>())),
-        );
-        next = spec.needs.keys().filter_map(|need| recovery(need)).max_by(|a, b| a.to.total_cmp(&b.to));
+/// The waits for the teams whose size is stated.
+struct Queues<'a> {
+    scenario: &'a Scenario,
+    /// For each schedule, by service.
+    recoveries: Vec<BTreeMap<&'a str, &'a ServiceRecovery>>,
+    stated_teams: BTreeSet<&'a str>,
+}
+
+impl<'a> Queues<'a> {
+    fn of(report: &'a Report, design: &'a Design) -> Self {
+        let by_service =
+            |schedule: &'a Schedule| schedule.services.iter().map(|one| (one.service.as_str(), one)).collect();
+        let guessed: BTreeSet<&str> = design.guessed().map(|guess| guess.path.as_str()).collect();
+        let teams = design.scenario.people.keys().map(String::as_str);
+        Self {
+            scenario: &design.scenario,
+            recoveries: report.schedules.iter().map(by_service).collect(),
+            stated_teams: teams.filter(|team| !guessed.contains(&*format!("people.{team}.count"))).collect(),
+        }
     }
-    let (team, _) = waits.iter().max_by(|a, b| a.1.total_cmp(&b.1))?;
-    Some((team, waits.iter().map(|(_, seconds)| seconds).sum()))
+
+    /// The team for which a service waits longest in its worst failure, if such waits either make it late, or are most
+    /// of what its `best` case saves. They include those of the dependency that is back last, and so on.
+    fn to_blame(&self, late: &ServiceFigure, limit: f64, best: f64) -> Option<String> {
+        let with_service = self.recoveries.iter().filter_map(|all| Some((all, *all.get(&*late.service)?)));
+        let (recoveries, own) = with_service.max_by(|a, b| a.1.to.total_cmp(&b.1.to))?;
+        let mut waits = Vec::new();
+        let mut next = Some(own);
+        // A chain is no longer than the schedule, whatever its dependencies.
+        for _ in 0..recoveries.len() {
+            let Some((own, spec)) = next.and_then(|own| Some((own, self.scenario.services.get(&own.service)?))) else {
+                break;
+            };
+            let of_failover = spec.failover.as_ref().and_then(|failover| Some(&failover.decided_by.as_ref()?.0));
+            let team = of_failover.or(spec.restore.as_ref().map(|restore| &restore.decided_by.0));
+            if let Some(team) = team.filter(|team| self.stated_teams.contains(team.as_str())) {
+                let queued = own.stages.iter().filter(|(.., activity)| *activity == Activity::BusyTeam);
+                waits.push((team, queued.map(|(from, to, _)| to - from).sum::<f64>()));
+            }
+            let needed = spec.needs.keys().filter_map(|need| recoveries.get(need.as_str()).copied());
+            next = needed.max_by(|a, b| a.to.total_cmp(&b.to));
+        }
+        let total: f64 = waits.iter().map(|(_, seconds)| seconds).sum();
+        let (team, _) = waits.into_iter().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        (total >= (late.value - limit).min((late.value - best) / 2.0)).then(|| team.clone())
+    }
 }

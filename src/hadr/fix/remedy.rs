@@ -2,7 +2,7 @@
 
 use hadr_core::phrase::some_of;
 use hadr_scenario::syntax::draft::scalar;
-use hadr_scenario::{Design, Setting};
+use hadr_scenario::{Assumption, Design, Setting};
 
 /// What a remedy takes, in the order in which an architect would consider it.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -53,6 +53,11 @@ impl Edit {
     pub fn replacing(self, design: &Design, path: &str, old: &str) -> Self {
         if design.former_value(path).is_some() {
             return self;
+        }
+        // A required time counts in the best case of a list, so it would turn rows red that the guess leaves amber.
+        let is_guess = |(marked, guess): &(&str, Assumption)| *marked == path || guess.path == path;
+        if design.scenario.is_list() && design.uses_of_guesses().iter().any(is_guess) {
+            return self.guessing(path, &format!("required in place of a guess of {old}"));
         }
         self.set(mark_of(path) + ".was", scalar(old))
     }

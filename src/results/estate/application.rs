@@ -45,6 +45,20 @@ pub struct Application {
     pub rpo: Option<TargetResult>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub main_wait: Option<MainWait>,
+    /// In seconds, in its worst failure. In a list, it has one even without an RTO.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recovery_time: Option<f64>,
+    /// The name of its worst disaster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disaster: Option<String>,
+    /// What people call the site of that disaster, if several sites are lost in turn.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub site: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub loss_per_hour: Option<f64>,
+    /// Its loss per hour times its recovery time, in the currency of the headline.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub loss: Option<f64>,
 }
 
 /// An RTO or an RPO, in seconds. Of several, it is the one with the worst verdict, and then the strictest.
@@ -72,7 +86,7 @@ pub struct TargetResult {
     pub evidence: Option<f64>,
 }
 
-/// By name, and without their states.
+/// By name, and with only their targets.
 pub(super) fn collect(report: &Report, declared: &Declared, objectives: &[&Verdict]) -> Vec<Application> {
     let mut by_name: BTreeMap<String, Application> = BTreeMap::new();
     for objective in objectives {
@@ -87,7 +101,7 @@ pub(super) fn collect(report: &Report, declared: &Declared, objectives: &[&Verdi
             *target = Some(result.worse(target.take()));
         }
     }
-    if by_name.is_empty() {
+    if by_name.is_empty() && declared.applications.is_empty() {
         return Vec::new();
     }
 
@@ -158,13 +172,32 @@ impl Application {
         self.rpo.as_ref().is_some_and(|rpo| rpo.verdict == Held::Missed)
     }
 
+    /// Whether it is late whatever the guesses are, or waits for a team of stated size.
+    pub fn counts_as_late(&self) -> bool {
+        let is_certain = |rto: &TargetResult| matches!(rto.reservation, None | Some(Reservation::Queue { .. }));
+        self.is_late() && self.rto.as_ref().is_some_and(is_certain)
+    }
+
+    /// Whether it loses too much data whatever the guesses are.
+    pub fn counts_as_losing(&self) -> bool {
+        self.rpo.as_ref().is_some_and(|rpo| rpo.state == State::Red)
+    }
+
+    /// Whether it misses a target, but may not once the questions are answered.
+    pub fn is_at_risk(&self) -> bool {
+        self.verdict == Some(Held::Missed) && !self.counts_as_late() && !self.counts_as_losing()
+    }
+
     pub fn targets(&self) -> impl Iterator<Item = &TargetResult> {
         self.rto.iter().chain(&self.rpo)
     }
 
-    /// The RTO and the recovery time, in hours and days. Both are empty without an RTO.
+    /// The RTO and the recovery time, in hours and days. Each is empty if there is none.
     pub fn rto_texts(&self) -> [String; 2] {
-        self.rto.as_ref().map(|rto| rto.texts("never")).unwrap_or_default()
+        match &self.rto {
+            Some(rto) => rto.texts("never"),
+            None => [String::new(), self.recovery_time.map(hours).unwrap_or_default()],
+        }
     }
 
     /// The RPO and the data loss, in hours and days. Both are empty without an RPO.

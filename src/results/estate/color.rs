@@ -40,6 +40,8 @@ pub enum Reservation {
     Doubt,
     GuessedWork,
     GuessedLoss,
+    /// It passes only if a required time is achieved.
+    Requirement,
     UnlistedDependency,
     /// It needs an application with a failed test, a doubt, guessed work or an unlisted dependency.
     Dependency,

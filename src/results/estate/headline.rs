@@ -1,25 +1,27 @@
 //! The verdict on an estate in a sentence, which counts applications.
 
-use super::application::{Application, TargetResult};
-use super::color::{Reservation, State};
+use super::application::Application;
+use super::color::State;
 use super::doubts::unread;
+use super::losses::{self, DisasterCost};
+use super::recoveries::Recoveries;
 use super::state::blocker;
-use crate::failure::failure_name::FailureName;
 use crate::failure::label::occasion;
+use crate::report::inventory::money;
 use crate::report::subjects::named_services;
 use crate::{Held, Report, Verdict};
 use hadr_core::phrase::{one_line, plural, some_of};
 use serde::Serialize;
-use std::collections::BTreeSet;
 
-/// The most applications in a sentence.
+/// The most applications or sites in a sentence.
 const NAMED: usize = 4;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Headline {
     /// The worst of all objectives.
     pub verdict: Option<Held>,
-    /// `If Leeds is destroyed, 7 of 25 applications are late and 1 loses too much data`.
+    /// `If Leeds is destroyed, 7 of 25 applications are late and 1 loses too much data`. It has at most three counts of
+    /// applications.
     pub text: String,
     /// A sentence on the applications that `text` does not count. It may be empty.
     pub detail: String,
@@ -30,8 +32,48 @@ pub struct Headline {
     /// Whether red or amber.
     pub late: usize,
     pub losing_data: usize,
+    pub counts: Counts,
+    /// What was simulated: `If Leeds or York is destroyed`. Empty if that is several failures of other kinds.
+    pub occasion: String,
+    /// What people call the sites that are destroyed in turn.
+    pub sites: Vec<String>,
+    /// That of all losses. It may be empty. None without a loss per hour, and with several currencies.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub currency: Option<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub losses: Vec<DisasterCost>,
     /// The missed objectives that name no application.
     pub other_missed: usize,
+}
+
+/// The applications as the headline counts them. One can be both late and losing data; the others are disjoint.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub struct Counts {
+    /// Red, or in the queue of a team of stated size.
+    pub late: usize,
+    /// Red.
+    pub losing_data: usize,
+    /// The other misses.
+    pub at_risk: usize,
+    pub unproven: usize,
+    /// Green.
+    pub passing: usize,
+    /// Also those without a target.
+    pub not_judged: usize,
+}
+
+impl Counts {
+    fn of(applications: &[Application]) -> Self {
+        let count = |test: fn(&Application) -> bool| applications.iter().filter(|one| test(one)).count();
+        Self {
+            late: count(Application::counts_as_late),
+            losing_data: count(Application::counts_as_losing),
+            at_risk: count(Application::is_at_risk),
+            unproven: count(|one| one.state == State::Amber && one.verdict != Some(Held::Missed)),
+            passing: count(|one| one.state == State::Green),
+            not_judged: count(|one| one.state == State::Grey),
+        }
+    }
 }
 
 impl Headline {
@@ -53,17 +95,16 @@ impl Headline {
         let (others, targets): (Vec<&Verdict>, Vec<&Verdict>) =
             objectives.iter().partition(|objective| named_services(report, objective).is_empty());
         let count_others = |held| others.iter().filter(|objective| objective.verdict == held).count();
-        let late = applications.iter().filter(|one| one.is_late()).count();
-        let losing_data = applications.iter().filter(|one| one.loses_too_much()).count();
+        let counts = Counts::of(applications);
+        let recoveries = Recoveries::of(report, &targets);
 
-        let [mut text, detail] = tally(applications, late, losing_data, unjudged);
-        if let Some((blocker, stopped)) = blocker(report, applications) {
-            text = format!("{} never recovers, and stops {stopped} others; {text}", blocker.label());
+        let [mut text, detail] = tally(applications, counts, unjudged);
+        if let Some((blocker, _)) = blocker(report, applications) {
+            text += &format!("; most of them need {}, which never recovers", blocker.label());
         }
-        if let Some(failure) = only_failure(&targets) {
-            let occasion = occasion(report, failure);
-            let (initial, rest) = occasion.split_at(1);
-            text = format!("{}{rest}, {text}", initial.to_uppercase());
+        let occasion = one_line(&simulated(report, &recoveries));
+        if !occasion.is_empty() {
+            text = format!("{occasion}, {text}");
         }
         for (held, word) in [(Held::Missed, "missed"), (Held::Undecided, "inconclusive"), (Held::Untested, unjudged)] {
             let count = count_others(held);
@@ -77,106 +118,104 @@ impl Headline {
             detail: one_line(&detail),
             unread: unread(report),
             applications: applications.len(),
-            late,
-            losing_data,
+            late: applications.iter().filter(|one| one.is_late()).count(),
+            losing_data: applications.iter().filter(|one| one.loses_too_much()).count(),
+            counts,
+            occasion,
+            sites: recoveries.sites().into_iter().flatten().map(String::from).collect(),
+            currency: losses::currency(applications)
+                .filter(|_| applications.iter().any(|one| one.loss_per_hour.is_some())),
+            losses: losses::by_disaster(applications, &recoveries),
             other_missed: count_others(Held::Missed),
         }
+    }
+
+    /// `£54,000`.
+    pub fn money(&self, amount: f64) -> String {
+        if amount.is_finite() {
+            money(amount, self.currency.as_deref().unwrap_or_default())
+        } else {
+            "unbounded".into()
+        }
+    }
+
+    /// `The loss is up to £64,000 if Leeds is destroyed.` None without any.
+    pub fn loss_sentence(&self) -> Option<String> {
+        let mut clauses = Vec::new();
+        for DisasterCost { site, amount, lasting_per_hour, .. } in self.losses.iter().take(NAMED) {
+            let mut amounts = Vec::from_iter((*amount > 0.0).then(|| self.money(*amount)));
+            amounts.extend((*lasting_per_hour > 0.0).then(|| self.money(*lasting_per_hour) + " an hour without end"));
+            if !amounts.is_empty() {
+                clauses.push(format!("up to {} if {site} is destroyed", amounts.join(" plus ")));
+            }
+        }
+        (!clauses.is_empty()).then(|| one_line(&format!("The loss is {}.", joined(&clauses, "and"))))
+    }
+}
+
+/// `If Leeds or York is destroyed`, or the words for the only failure.
+fn simulated(report: &Report, recoveries: &Recoveries) -> String {
+    match (recoveries.sites(), recoveries.failures.first()) {
+        (_, None) => String::new(),
+        (Some(sites), _) if sites.len() > NAMED => format!("If any one of {} sites is destroyed", sites.len()),
+        (Some(sites), _) => format!("If {} is destroyed", joined(&sites, "or")),
+        (None, Some(only)) if recoveries.failures.len() == 1 => {
+            let occasion = occasion(report, only);
+            let (initial, rest) = occasion.split_at(1);
+            initial.to_uppercase() + rest
+        }
+        (None, Some(_)) => String::new(),
     }
 }
 
 /// The counts of the headline, and the sentence with the others. Without a miss, the headline has all of them, so that
 /// no view shows the passes without what limits them.
-fn tally(applications: &[Application], late: usize, losing_data: usize, unjudged: &str) -> [String; 2] {
-    const LATE: [&str; 2] = ["is late", "are late"];
-    const LOSING: [&str; 2] = ["loses too much data", "lose too much data"];
-    const PASSING: [&str; 2] = ["meets its targets", "meet their targets"];
-    let with = |verdict: Option<Held>| applications.iter().filter(move |one| one.verdict == verdict);
-    let clause = |count: usize, forms| format!("{count} {}", agree(count, forms));
-    let of_all =
-        |count, forms| format!("{count} of {} {}", plural(applications.len(), "application"), agree(count, forms));
+fn tally(applications: &[Application], counts: Counts, unjudged: &str) -> [String; 2] {
+    let state = |word: &str| [format!("is {word}"), format!("are {word}")];
+    let misses = [
+        (counts.late, state("late")),
+        (counts.losing_data, ["loses too much data".into(), "lose too much data".into()]),
+        (counts.at_risk, state("at risk")),
+    ];
+    let others = [
+        (counts.passing, ["meets its targets".into(), "meet their targets".into()]),
+        (counts.unproven, state("unproven")),
+        (counts.not_judged, state(unjudged)),
+    ];
+    let has_miss = misses.iter().any(|(count, _)| *count > 0);
+    let headline = clauses(if has_miss { &misses } else { &others }, Some(applications.len()));
 
-    let passing = with(Some(Held::Met)).count();
-    let conditions = match with(Some(Held::Met)).filter(|one| one.state == State::Amber).count() {
-        0 => String::new(),
-        count if count == passing => format!(", but {} unproven", agree(count, ["is", "are"])),
-        count => format!(", {count} of them unproven"),
-    };
-    let mut rest = Vec::new();
-    for (verdict, verbs, state) in [
-        (Some(Held::Undecided), ["is", "are"], "inconclusive"),
-        (Some(Held::Untested), ["is", "are"], unjudged),
-        (None, ["has", "have"], "no target"),
-    ] {
-        if let count @ 1.. = with(verdict).count() {
-            rest.push(format!("{} {state}", clause(count, verbs)));
-        }
+    let mut rest = if has_miss { clauses(&others, None) } else { Vec::new() };
+    if let both @ 1.. = applications.iter().filter(|one| one.counts_as_late() && one.counts_as_losing()).count() {
+        rest.insert(0, format!("{both} {} counted in both", agree(both, ["is", "are"])));
     }
     let failed = Vec::from_iter(applications.iter().filter(|one| one.has_failed_test()).map(Application::label));
     if !failed.is_empty() {
         rest.push(format!("{} failed {} last test", some_of(&failed, NAMED), agree(failed.len(), ["its", "their"])));
     }
-    let rtos = Vec::from_iter(applications.iter().filter_map(|one| one.rto.as_ref()));
-    let rpos = Vec::from_iter(applications.iter().filter_map(|one| one.rpo.as_ref()));
-    let misses = match (late, losing_data) {
-        (0, 0) => {
-            rest.insert(0, of_all(passing, PASSING) + &conditions);
-            return [rest.join("; "), String::new()];
-        }
-        (_, 0) => misses(&rtos, &|count| of_all(count, LATE)).0,
-        (0, _) => misses(&rpos, &|count| of_all(count, LOSING)).0,
-        _ => match [misses(&rtos, &|count| of_all(count, LATE)), misses(&rpos, &|count| clause(count, LOSING))] {
-            [(late, true), (losing, true)] => format!("{late} and {losing}"),
-            [(late, _), (losing, _)] => format!("{late}; {losing}"),
-        },
-    };
-    if passing > 0 {
-        rest.insert(0, clause(passing, PASSING) + &conditions);
-    }
-    if let both @ 1.. = late + losing_data - with(Some(Held::Missed)).count() {
-        rest.insert(0, clause(both, ["is counted in both", "are counted in both"]));
-    }
-    [misses, if rest.is_empty() { String::new() } else { rest.join("; ") + "." }]
+    [joined(&headline, "and"), if rest.is_empty() { String::new() } else { rest.join("; ") + "." }]
 }
 
-/// `7 are late, 4 more waiting for Ops, and 12 more with hadr's guesses`, and whether all are red. `lead` words the first
-/// count.
-fn misses(targets: &[&TargetResult], lead: &dyn Fn(usize) -> String) -> (String, bool) {
-    let missed = targets.iter().filter(|target| target.verdict == Held::Missed);
-    let (mut red, mut guessed, mut teams) = (0, 0, Vec::new());
-    for target in missed {
-        match &target.reservation {
-            None => red += 1,
-            Some(Reservation::Queue { team }) => teams.push(team),
-            Some(_) => guessed += 1,
-        }
+/// One for each count above 0, with its verb in the singular or the plural. The first names the `total`.
+fn clauses(counts: &[(usize, [String; 2])], mut total: Option<usize>) -> Vec<String> {
+    let mut clauses = Vec::new();
+    for (count, [one, several]) in counts.iter().filter(|(count, _)| *count > 0) {
+        let of_all = total.take().map(|total| format!(" of {}", plural(total, "application"))).unwrap_or_default();
+        clauses.push(format!("{count}{of_all} {}", if *count == 1 { one } else { several }));
     }
-    let waiting = format!(" waiting for {}", some_of(BTreeSet::from_iter(&teams), 2));
-    let mut parts = Vec::new();
-    for (count, cause) in [(red, ""), (teams.len(), &waiting), (guessed, " with hadr's guesses")] {
-        if count > 0 {
-            parts.push(if parts.is_empty() { lead(count) + cause } else { format!("{count} more{cause}") });
-        }
+    clauses
+}
+
+/// `a, b or c`.
+fn joined(parts: &[impl AsRef<str>], conjunction: &str) -> String {
+    match &Vec::from_iter(parts.iter().map(AsRef::as_ref))[..] {
+        [] => String::new(),
+        [only] => (*only).into(),
+        [others @ .., last] => format!("{} {conjunction} {last}", others.join(", ")),
     }
-    if let [_, .., last] = &mut parts[..] {
-        last.insert_str(0, "and ");
-    }
-    (parts.join(", "), guessed + teams.len() == 0)
 }
 
 /// The singular or the plural.
 fn agree(count: usize, [one, several]: [&'static str; 2]) -> &'static str {
     if count == 1 { one } else { several }
-}
-
-/// The failure behind every miss or, without a miss, behind every figure. None if there are several.
-fn only_failure<'a>(targets: &[&'a Verdict]) -> Option<&'a str> {
-    let has_miss = targets.iter().any(|objective| objective.verdict == Held::Missed);
-    let counts = |verdict: Held, value: f64| if has_miss { verdict == Held::Missed } else { value > 0.0 };
-    let mut names = BTreeSet::new();
-    for objective in targets.iter().filter(|objective| counts(objective.verdict, objective.value)) {
-        let failures = objective.failures.iter().filter(|failure| counts(failure.verdict, failure.value));
-        names
-            .extend(failures.map(|failure| &failure.when).chain(&objective.when).map(|when| FailureName(when).usual()));
-    }
-    if names.len() == 1 { names.pop_first() } else { None }
 }

@@ -8,8 +8,10 @@ mod application;
 mod color;
 mod doubts;
 mod headline;
+mod losses;
 mod main_wait;
 mod questions;
+mod recoveries;
 mod state;
 mod topics;
 
@@ -20,7 +22,8 @@ pub use crate::report::subjects::{
 pub use application::{Application, BYLINE, FAILED_TEST, TEST_DETAILS, TargetResult};
 pub use color::{Reservation, State};
 pub use doubts::{unread, unread_counts};
-pub use headline::Headline;
+pub use headline::{Counts, Headline};
+pub use losses::{DisasterCost, LOSS_PER_HOUR, saved_loss};
 pub use main_wait::MainWait;
 pub use questions::{MANAGER, Question, STORAGE, WORK_QUESTION, questions, requirements, shared_guesses};
-pub use state::{applications, applications_of};
+pub use state::{applications, applications_of, gaps};

@@ -120,13 +120,19 @@ pub fn shared_guesses(questions: &[Question]) -> Option<String> {
         let is_team_size = (keys.section(), keys.key()) == ("people", "count");
         clauses.push(match path.as_str() {
             _ if *is_sum => format!("the work begins after {answer}"),
+            _ if (keys.section(), keys.key()) == ("people", "notice") => format!("the work begins after {answer}"),
             _ if is_team_size && answer == "1" => "a team is one person".into(),
             _ if is_team_size => format!("a team has {answer} people"),
             "assume.data.throughput" => format!("a restore copies {answer}"),
             "assume.backup.in" => format!("backups are in {answer}"),
+            _ if keys.passes("backups") && keys.key() == "in" && path.contains(".offsite.") => {
+                "backups are off-site".into()
+            }
             _ => continue,
         });
     }
+    let mut seen = BTreeSet::new();
+    clauses.retain(|clause| seen.insert(clause.clone()));
     (!clauses.is_empty()).then(|| format!("Guessed for all: {}.", clauses.join("; ")))
 }
 

@@ -6,6 +6,8 @@
 use super::application::{self, Application, TargetResult};
 use super::color::{Reservation, State};
 use super::doubts::doubts;
+use super::losses;
+use super::recoveries::Recoveries;
 use super::topics::Topic;
 use crate::failure::schedule::BestCase;
 use crate::failure::topology::{Caller, DependencyKind};
@@ -22,8 +24,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The guessed time of a failover that needs no people. It is too short to make others unproven.
 const AUTOMATIC_FAILOVER: &str = "assume.failover.automatic_promotion";
 
-/// The worst verdicts and states come first, then the lowest tiers, then the earliest recoveries. Empty unless an RTO or an RPO
-/// names a service.
+/// The worst verdicts come first, and of the misses those whose lateness costs most. Then come the worst states, the
+/// lowest tiers and the earliest recoveries. Empty unless it is a list, or an RTO or an RPO names a service.
 pub fn applications(report: &Report) -> Vec<Application> {
     applications_of(report, &Vec::from_iter(&report.objectives))
 }
@@ -32,13 +34,23 @@ pub fn applications(report: &Report) -> Vec<Application> {
 pub fn applications_of(report: &Report, objectives: &[&Verdict]) -> Vec<Application> {
     let declared = Declared::of(report);
     let mut all = application::collect(report, &declared, objectives);
+    let recoveries = Recoveries::of(report, objectives);
+    all.iter_mut().for_each(|one| recoveries.add_to(one));
+    losses::add(&mut all);
     assess(&mut all, report, &declared);
+    let has_rates = all.iter().any(|one| one.loss_per_hour.is_some());
     all.shared_sort_by_key(|one| {
         // Times are not negative, so their bits sort as they do.
-        let recovery_time = one.rto.as_ref().and_then(|rto| rto.value).map(f64::to_bits);
-        (one.verdict.map_or(usize::MAX, Held::rank), one.state, one.tier.unwrap_or(u32::MAX), recovery_time)
+        let recovery_time = one.recovery_time.map(f64::to_bits);
+        let verdict = one.verdict.map_or(usize::MAX, Held::rank);
+        (verdict, has_rates.then(|| losses::rank(one)), one.state, one.tier.unwrap_or(u32::MAX), recovery_time)
     });
     all
+}
+
+/// Those of [`applications`] that miss a target, the most serious first.
+pub fn gaps(applications: &[Application]) -> Vec<&Application> {
+    applications.iter().filter(|one| one.verdict == Some(Held::Missed)).collect()
 }
 
 /// By service: those that need it directly.
@@ -81,6 +93,9 @@ fn assess(applications: &mut [Application], report: &Report, declared: &Declared
     // By service: the guessed lags and intervals of its data, in seconds.
     let mut ages: BTreeMap<&str, Vec<f64>> = BTreeMap::new();
     for guess in &declared.guesses {
+        if guess.was.is_some() && report.former_misses.is_some() {
+            continue;
+        }
         let Some(topic) = Topic::of(guess) else { continue };
         let path = KeyPath::new(guess.takers.first().unwrap_or(&guess.path));
         for name in topic.subjects {
@@ -119,7 +134,8 @@ fn assess(applications: &mut [Application], report: &Report, declared: &Declared
             let of_miss = match best_case {
                 Some(best) if Some(best.value) > rto.limit => None,
                 Some(BestCase { team: Some(team), .. }) => Some(Reservation::Queue { team: team.clone() }),
-                _ => rto.is_conditional.then_some(Reservation::Guesses),
+                Some(_) => Some(Reservation::Guesses),
+                None => rto.is_conditional.then_some(Reservation::Guesses),
             };
             rto.assess(of_miss, of_row.clone().or(downstream.contains(name).then_some(Reservation::Dependency)));
         }
@@ -132,6 +148,12 @@ fn assess(applications: &mut [Application], report: &Report, declared: &Declared
                 is_guessed.then_some(Reservation::Guesses),
                 of_cells.or(is_guessed.then_some(Reservation::GuessedLoss)),
             );
+        }
+        for target in application.rto.iter_mut().chain(&mut application.rpo).filter(|one| one.state == State::Green) {
+            let missed = report.former_misses.as_ref().and_then(|misses| misses.get(&target.objective));
+            if missed.is_some_and(|services| services.contains(&application.name)) {
+                target.assess(None, Some(Reservation::Requirement));
+            }
         }
         let deciding = application.targets().filter(|target| Some(target.verdict) == application.verdict);
         let worst = deciding.map(|target| (target.state, target.reservation.clone())).min();

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Schedule {
     pub when: String,
-    /// The interrupted services that an RTO names, in the order of their recovery.
+    /// The interrupted services that an RTO names, or all of a list, in the order of their recovery.
     pub services: Vec<ServiceRecovery>,
     /// By team, person and time.
     pub tasks: Vec<ScheduledTask>,
@@ -75,6 +75,9 @@ pub struct BestCase {
 
 /// By objective, then by service.
 pub type BestCases = BTreeMap<String, BTreeMap<String, BestCase>>;
+
+/// By objective: the services that miss it if each required time has its former value.
+pub type FormerMisses = BTreeMap<String, BTreeSet<String>>;
 
 impl Report {
     #[doc(hidden)]

@@ -5,7 +5,10 @@ use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{one_line, some_of};
-use hadr_results::estate::{Application, BYLINE, FAILED_TEST, Reservation, State, TEST_DETAILS, TargetResult};
+use hadr_core::seconds::DAY;
+use hadr_results::estate::{
+    Application, BYLINE, FAILED_TEST, Headline, Reservation, State, TEST_DETAILS, TargetResult,
+};
 use hadr_results::failure::label::site;
 use hadr_results::{Held, Report};
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,22 +18,30 @@ pub(crate) const SCREEN_ROWS: usize = 30;
 /// The most applications or sites in a sentence.
 pub(crate) const NAMED: usize = 4;
 const TIER_COLUMN: usize = 2;
+/// A shorter time is given in hours.
+const LEAST_DAYS: f64 = 4.0;
+const WAIT_COLUMN: usize = 9;
 /// The headings of a recovery time and its target, of a data loss and its target, and of the main wait, in every view.
 pub(crate) const HEADINGS: [&str; 5] = ["back after", "RTO", "data lost", "RPO", "main wait"];
+/// The headings of the loss of money, and of the site whose destruction is worst.
+pub(crate) const COST_HEADING: &str = "cost";
+pub(crate) const SITE_HEADING: &str = "worst site";
 
 /// With as many as [`split`] leaves for so many `rows`.
-pub(crate) fn table(applications: &[Application], rows: usize, detail: Detail) -> Table {
+pub(crate) fn table(applications: &[Application], headline: &Headline, rows: usize, detail: Detail) -> Table {
     let [recovery, rto, loss, rpo, wait] = HEADINGS;
     let [recovery, loss] = if detail.is_screen() { ["recovery", "loss"] } else { [recovery, loss] };
-    let head = ["", "APPLICATIONS", "tier", recovery, rto, loss, rpo, wait];
-    let mut table = Table::text(&head).with_figures(TIER_COLUMN..7);
+    let head = ["", "APPLICATIONS", "tier", recovery, rto, loss, rpo, COST_HEADING, SITE_HEADING, wait];
+    let mut table = Table::text(&head).with_figures(TIER_COLUMN..8);
     let (shown, others) = split(applications, rows);
     for application in shown {
         let (word, ink) = status(application);
         let tier = application.tier.map(|tier| tier.to_string()).unwrap_or_default();
         let mut cells = vec![Cell::new(word, ink), Cell::from(application.label()), Cell::from(tier)];
-        cells.extend(figures(application.rto.as_ref(), application.rto_texts(), detail));
-        cells.extend(figures(application.rpo.as_ref(), application.rpo_texts(), detail));
+        cells.extend(figures(application.rto.as_ref(), application.recovery_time, application.rto_texts(), detail));
+        let data_loss = application.rpo.as_ref().and_then(|rpo| rpo.value);
+        cells.extend(figures(application.rpo.as_ref(), data_loss, application.rpo_texts(), detail));
+        cells.extend([cost(application, headline), application.site.clone().unwrap_or_default()].map(Cell::from));
         cells.push(main_wait(application).into());
         table.row(cells);
     }
@@ -40,7 +51,7 @@ pub(crate) fn table(applications: &[Application], rows: usize, detail: Detail) -
     for line in legend(applications) {
         table.note(&line);
     }
-    table.narrowed(detail.width(), &[TIER_COLUMN])
+    table.narrowed(detail.width(), &[WAIT_COLUMN, TIER_COLUMN])
 }
 
 /// The `details` of the applications, in their order. None if there are none.
@@ -113,6 +124,7 @@ pub(crate) fn reason(reservation: &Reservation) -> String {
         Reservation::Doubt => "passes, but has a doubtful cell".into(),
         Reservation::GuessedWork => "passes with a guessed time to recover".into(),
         Reservation::GuessedLoss => "passes with a guessed backup interval or lag".into(),
+        Reservation::Requirement => "passes only if a required time is achieved".into(),
         Reservation::UnlistedDependency => "passes, but needs something that has no row".into(),
         Reservation::Dependency => {
             "passes, but needs an application that rests on a doubt, a guess or a failed test".into()
@@ -152,6 +164,11 @@ pub(crate) fn main_wait(application: &Application) -> &str {
     application.main_wait.as_ref().map_or("", |wait| &wait.text)
 }
 
+/// Empty without a loss per hour.
+pub(crate) fn cost(application: &Application, headline: &Headline) -> String {
+    application.loss.map(|loss| headline.money(loss)).unwrap_or_default()
+}
+
 /// Only a figure that does not pass stands out.
 pub(crate) fn figure_ink(target: Option<&TargetResult>) -> Ink {
     target
@@ -159,14 +176,25 @@ pub(crate) fn figure_ink(target: Option<&TargetResult>) -> Ink {
         .map_or(Ink::Plain, |target| word(target.verdict, target.state).1)
 }
 
-/// The result and the limit. A screen has room only for `4 h 15`, and for a dash in place of an untested figure.
-fn figures(target: Option<&TargetResult>, [limit, result]: [String; 2], detail: Detail) -> [Cell; 2] {
+/// The result and the limit. A screen has room only for `4 h 15` or `7.7 days`, and for a dash in place of an untested
+/// figure.
+fn figures(
+    target: Option<&TargetResult>,
+    seconds: Option<f64>,
+    [limit, result]: [String; 2],
+    detail: Detail,
+) -> [Cell; 2] {
     let fitted = |text: &str| match text.split(' ').collect::<Vec<_>>()[..] {
         [hours, "h", minutes, "min"] if detail.is_screen() => format!("{hours} h {minutes:0>2}"),
         _ => text.to_owned(),
     };
     let is_untested = target.is_some_and(|target| target.value.is_none());
-    let result = if is_untested && detail.is_screen() { "-".into() } else { fitted(&result) };
+    let result = match seconds.map(|seconds| seconds / DAY).filter(|days| (LEAST_DAYS..f64::INFINITY).contains(days)) {
+        _ if is_untested && detail.is_screen() => "-".into(),
+        // A miss must not read like its limit, so this rounds up.
+        Some(days) if detail.is_screen() => format!("{} days", (10.0 * days - 1e-6).ceil() / 10.0),
+        _ => fitted(&result),
+    };
     [Cell::new(result, figure_ink(target)), fitted(&limit).into()]
 }
 

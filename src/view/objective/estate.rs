@@ -42,10 +42,14 @@ impl Estate {
         }
     }
 
-    /// What follows the headline: the other applications, and the guesses that all share.
+    /// What follows the headline: the other applications, and then the `premises`.
     pub fn detail(&self) -> String {
-        let sentences = [self.headline.detail.clone(), shared_guesses(&self.questions).unwrap_or_default()];
-        sentences.join(" ").trim().into()
+        format!("{} {}", self.headline.detail, self.premises()).trim().into()
+    }
+
+    /// The loss of money, and the guesses that all applications share.
+    pub fn premises(&self) -> String {
+        Vec::from_iter(self.headline.loss_sentence().into_iter().chain(shared_guesses(&self.questions))).join(" ")
     }
 
     /// The remarks, and what a screen has no room for.
@@ -73,6 +77,9 @@ fn remarks(
     applications: &[Application],
     selection: Selection,
 ) -> Vec<String> {
+    if selection == Selection::Essential && report.is_list_without_rates() {
+        return failed_tests(report, objectives);
+    }
     let mut all: Vec<Remark> = Vec::new();
     let mut statements = Vec::new();
     let misses = objectives.iter().filter(|objective| objective.verdict == Held::Missed);
@@ -87,8 +94,8 @@ fn remarks(
         }
         statements.extend(statements_of(report, objective));
         let mut clauses = clauses(report, objective, applications, selection);
-        // The headline names a failure only if it is behind every miss.
-        if objective.verdict == Held::Missed && worst_cases.len() > 1 {
+        let is_in_table = applications.iter().any(|one| one.site.is_some());
+        if objective.verdict == Held::Missed && worst_cases.len() > 1 && !is_in_table {
             clauses.extend(terms::worst_case(report, objective).map(|name| format!("the worst case is {name}")));
         }
         for clause in clauses {
@@ -108,6 +115,16 @@ fn remarks(
         ))
     };
     statements.into_iter().chain(all.into_iter().map(sentence)).collect()
+}
+
+/// The first screen of a list has only these, since a miss in a test may stand beside a simulated time that passes.
+fn failed_tests(report: &Report, objectives: &[&Verdict]) -> Vec<String> {
+    let mut sentences = Vec::new();
+    for objective in objectives {
+        let notes = objective.notes.iter().filter(|note| matches!(note, Note::MissedInTest { .. }));
+        sentences.extend(notes.map(|note| terms::sentence(&remarks::clause(report, note, objective))));
+    }
+    sentences
 }
 
 fn is_statement(note: &Note) -> bool {

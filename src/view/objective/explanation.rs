@@ -10,7 +10,7 @@ use crate::format::table::Ink;
 use crate::format::terms;
 use crate::format::wrap::wrap;
 use hadr_core::phrase::{one_line, plural, quote, some_of};
-use hadr_results::estate::{Application, applications, is_estate, objective_label};
+use hadr_results::estate::{Application, Headline, applications, is_estate, objective_label};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::figure::amount::{data, percent, time};
 use hadr_results::studies::explanation::{ExplainedFigure, ExplainedObjective, Explanation, Fix, Hunk};
@@ -172,6 +172,7 @@ fn estate_block(report: &Report, fix: &Fix, opening: &str, style: TextStyle) -> 
     let total = before.len();
     text +=
         &remark(style, &format!("verified: {failing} of {total} applications {verb} a target (was {count_before})"));
+    text.extend(saving(report, fix).map(|saving| remark(style, &saving)));
     for (heading, verdict, was_missed) in [
         ("now met", Held::Met, true),
         ("now inconclusive", Held::Undecided, true),
@@ -188,6 +189,18 @@ fn estate_block(report: &Report, fix: &Fix, opening: &str, style: TextStyle) -> 
         text += &remark(style, "check: this is a requirement, and no test shows that it can be met");
     }
     text + &closing(report, fix, style)
+}
+
+/// `saves up to £18,000`. None unless a fix changes a loss of money.
+pub(crate) fn saving(report: &Report, fix: &Fix) -> Option<String> {
+    let saved = fix.saved_loss.filter(|saved| saved.abs() >= 0.5)?;
+    let amount = Headline::of(report, &fix.applications).money(saved.abs());
+    Some(match (saved > 0.0, saved.is_finite()) {
+        (true, true) => format!("saves up to {amount}"),
+        (false, true) => format!("adds up to {amount} to the loss"),
+        (true, false) => "ends a loss that has no end today".into(),
+        (false, false) => "adds a loss without end".into(),
+    })
 }
 
 fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &str, style: TextStyle) -> String {

@@ -148,6 +148,7 @@ pub(crate) fn violations(report: &Report, objective: &Verdict) -> Option<[String
     let trial = worst.worst_trial?;
     // The table has no features, and other conditions can change the clock.
     let is_tabulated = objective.metric != Metric::TimeToRecover
+        || hadr_results::estate::is_list(report)
         || report.rows.iter().any(|row| {
             (row.metric, row.value, &row.feature) == (measure.metric, worst.mean_times, &None) && row.when == worst.when
         });

@@ -43,7 +43,7 @@ impl TextStyle {
 
     /// The table with its `footnotes`, and the notes of the summary.
     pub(crate) fn objectives(self, report: &Report, summary: &Summary, footnotes: &[String]) -> String {
-        let mut text = summary.estate.as_ref().map(|estate| self.applications(estate)).unwrap_or_default();
+        let mut text = summary.estate.as_ref().map(|estate| self.applications(report, estate)).unwrap_or_default();
         let listed = summary.listed(report);
         if !listed.is_empty() {
             text += &self.table(&table(report, &listed));
@@ -58,16 +58,19 @@ impl TextStyle {
         text
     }
 
-    fn applications(self, estate: &Estate) -> String {
-        let mut table =
-            applications::table(&estate.applications, applications::SCREEN_ROWS, Detail::Screen { width: self.width });
+    fn applications(self, report: &Report, estate: &Estate) -> String {
+        let screen = Detail::Screen { width: self.width };
+        let mut table = applications::table(&estate.applications, &estate.headline, applications::SCREEN_ROWS, screen);
         for remark in estate.remarks.iter().take(REMARKS) {
             table.note(remark);
         }
         table.more(estate.remarks.len().saturating_sub(REMARKS), REST);
-        let hint = if estate.untested().is_empty() { "" } else { " Reasons: see --full." };
-        let detail = format!("{}{hint}", estate.detail());
-        let lead = if detail.is_empty() { String::new() } else { self.paragraph(Ink::Plain, detail.trim_start(), 2) };
+        if !estate.untested().is_empty() {
+            table.note("For why an application is not judged, see --full.");
+        }
+        // The table of a list has the counts that its headline leaves out.
+        let lead = if report.is_list_without_rates() { estate.premises() } else { estate.detail() };
+        let lead = if lead.is_empty() { String::new() } else { self.paragraph(Ink::Plain, &lead, 2) };
         lead + &self.table(&table)
     }
 }

@@ -39,7 +39,12 @@ pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec
     blocks.push(Block::Verdict { ink: summary.headline.ink(), headline, detail: conclusion::detail(report, summary) });
     blocks.extend(estate::unread(report).map(|line| Block::Paragraph(Ink::Doubtful, line)));
     if let Some(estate) = &summary.estate {
-        blocks.push(Block::Table(applications::table(&estate.applications, detail.rows(usize::MAX), detail)));
+        blocks.push(Block::Table(applications::table(
+            &estate.applications,
+            &estate.headline,
+            detail.rows(usize::MAX),
+            detail,
+        )));
         blocks.extend(Block::list(estate.notes(report)));
     }
     blocks.extend(limitations(report, summary));

@@ -4,13 +4,14 @@ use super::bars::{badge, gauge, share_of_target};
 use crate::format::markup::Backticks;
 use crate::format::terms;
 use crate::objective::applications::{
-    HEADINGS, SCREEN_ROWS, details, figure_ink, legend, main_wait, omitted, split, status, word,
+    COST_HEADING, HEADINGS, SCREEN_ROWS, SITE_HEADING, cost, details, figure_ink, legend, main_wait, omitted, split,
+    status, word,
 };
 use crate::objective::estate::Estate;
 use crate::objective::questions::folded;
 use hadr_core::phrase::one_line;
 use hadr_results::Report;
-use hadr_results::estate::{Application, Question, TargetResult};
+use hadr_results::estate::{Application, Headline, Question, TargetResult};
 use maud::{Html, html};
 
 /// `limitations` are those of the whole report.
@@ -21,8 +22,8 @@ pub(super) fn panels(report: &Report, estate: &Estate, limitations: &Html, backt
         div.answers.estate {
             div {
                 div.panel #applications {
-                    (table(shown))
-                    @if !others.is_empty() { details { summary { (omitted(others)) } (table(others)) } }
+                    (table(shown, estate))
+                    @if !others.is_empty() { details { summary { (omitted(others)) } (table(others, estate)) } }
                     @for line in legend(&estate.applications) { p.faint { (line) } }
                     @if let Some(table) = details(&estate.applications, usize::MAX) {
                         details { summary { "Details of the applications" } (table.html(backticks)) }
@@ -40,7 +41,18 @@ pub(super) fn panels(report: &Report, estate: &Estate, limitations: &Html, backt
     }
 }
 
-fn table(applications: &[Application]) -> Html {
+/// The columns that only some estates have.
+#[derive(Clone, Copy)]
+struct Extras {
+    has_costs: bool,
+    has_sites: bool,
+}
+
+fn table(applications: &[Application], estate: &Estate) -> Html {
+    let extras = Extras {
+        has_costs: estate.applications.iter().any(|one| one.loss.is_some()),
+        has_sites: estate.applications.iter().any(|one| one.site.is_some()),
+    };
     let [recovery, rto, loss, rpo, wait] = HEADINGS.map(terms::capitalized);
     html! {
         div.table {
@@ -49,16 +61,19 @@ fn table(applications: &[Application]) -> Html {
                     tr {
                         th { "Verdict" } th { "Application" } th.figure.extra { "Tier" }
                         th.figure { (recovery) } th.figure { (rto) } th.extra.against { "Against the RTO" }
-                        th.figure { (loss) } th.figure { (rpo) } th.extra { (wait) }
+                        th.figure { (loss) } th.figure { (rpo) }
+                        @if extras.has_costs { th.figure { (terms::capitalized(COST_HEADING)) } }
+                        @if extras.has_sites { th { (terms::capitalized(SITE_HEADING)) } }
+                        th.extra { (wait) }
                     }
                 }
-                tbody { @for application in applications { (row(application)) "\n" } }
+                tbody { @for application in applications { (row(application, &estate.headline, extras)) "\n" } }
             }
         }
     }
 }
 
-fn row(application: &Application) -> Html {
+fn row(application: &Application, headline: &Headline, extras: Extras) -> Html {
     let status = status(application);
     let Application { rto, rpo, .. } = application;
     let byline = application.byline();
@@ -75,9 +90,11 @@ fn row(application: &Application) -> Html {
                 @if let Some(rto) = rto { div.(word(rto.verdict, rto.state).1.class()) { (gauge(None, share_of_target(rto))) } }
             }
             (figures(rpo, application.rpo_texts()))
+            @if extras.has_costs { td.figure { (cost(application, headline)) } }
+            @if extras.has_sites { td { (application.site.as_deref().unwrap_or_default()) } }
             td.extra { (one_line(main_wait(application))) }
         }
-        @if !byline.is_empty() { tr.byline { td {} td colspan="8" { small.faint { (byline) } } } }
+        @if !byline.is_empty() { tr.byline { td {} td colspan=(8 + usize::from(extras.has_costs) + usize::from(extras.has_sites)) { small.faint { (byline) } } } }
     }
 }
 

@@ -3,11 +3,11 @@
 use super::bars::share_of_target;
 use crate::format::markup::Backticks;
 use crate::format::terms::capitalized;
-use crate::objective::applications::{HEADINGS, reason, status};
+use crate::objective::applications::{HEADINGS, cost, reason, status};
 use crate::objective::estate::Estate;
 use crate::objective::summary::Summary;
 use crate::objective::verdicts::sentence;
-use hadr_results::estate::{self, Application, TargetResult};
+use hadr_results::estate::{self, Application, Headline, TargetResult};
 use hadr_results::failure::schedule::{Activity, ServiceRecovery};
 use hadr_results::figure::amount::hours;
 use hadr_results::{Held, Report};
@@ -22,7 +22,8 @@ pub fn explained_estate(report: &Report) -> Value {
     let mut rows = Vec::new();
     for application in &applications {
         let mut row = row(application);
-        row["sentences"] = sentences(application).iter().map(|text| backticks.to_quotes(text)).collect();
+        row["cost"] = cost(application, &headline).into();
+        row["sentences"] = sentences(application, &headline).iter().map(|text| backticks.to_quotes(text)).collect();
         row["stages"] =
             recovery(report, application).map(|recovery| stages(report, recovery)).unwrap_or_default().into();
         rows.push(row);
@@ -57,6 +58,7 @@ pub(super) fn row(application: &Application) -> Value {
         "word": verdict.map(|_| status(application).0),
         "rto": rto.as_ref().map(|rto| measure(rto, application.rto_texts())),
         "rpo": rpo.as_ref().map(|rpo| measure(rpo, application.rpo_texts())),
+        "site": application.site,
         "wait": main_wait.as_ref().map_or("", |wait| &wait.text),
         "when": main_wait.as_ref().map(|wait| &wait.when),
     })
@@ -76,7 +78,7 @@ fn measure(target: &TargetResult, [limit, result]: [String; 2]) -> Value {
     })
 }
 
-fn sentences(application: &Application) -> Vec<String> {
+fn sentences(application: &Application, headline: &Headline) -> Vec<String> {
     let mut all = Vec::new();
     if let Some(TargetResult { value: Some(value), limit: Some(limit), verdict, .. }) = application.rto {
         let [rto, result] = application.rto_texts();
@@ -87,6 +89,17 @@ fn sentences(application: &Application) -> Vec<String> {
             }
             _ => format!("It is back after {result}; its RTO is {rto}."),
         });
+    }
+    if let (None, Some(seconds)) = (&application.rto, application.recovery_time) {
+        all.push(if seconds.is_finite() {
+            format!("It is back after {}.", hours(seconds))
+        } else {
+            "It is not recovered.".into()
+        });
+    }
+    all.extend(application.site.as_ref().map(|site| format!("Its worst disaster is the loss of {site}.")));
+    if let Some((loss, rate)) = application.loss.zip(application.loss_per_hour).filter(|(loss, _)| loss.is_finite()) {
+        all.push(format!("At {} an hour, it loses {}.", headline.money(rate), headline.money(loss)));
     }
     if application.rpo.as_ref().is_some_and(|rpo| rpo.verdict == Held::Missed && rpo.value > rpo.limit) {
         let [rpo, result] = application.rpo_texts();

@@ -67,7 +67,8 @@ fn study(report: &Report) -> Option<String> {
 /// Those that meet an objective come before those for the whole estate, which may only help.
 pub fn explained_fixes(Explanation { report, objectives, estate_fixes, .. }: &Explanation) -> Value {
     let backticks = Backticks::of(report);
-    let describe = |fix: &Fix, verified: String| {
+    let describe = |fix: &Fix, mut verified: String| {
+        verified.extend(explanation::saving(report, fix).map(|saving| format!("; {saving}")));
         json!({
             "proposal": backticks.to_quotes(&sentence(&explanation::proposal(report, fix))),
             "summary": backticks.to_quotes(&report.titled(&fix.summary)),

@@ -148,7 +148,14 @@ fn write(report: &Report, when: Option<&str>, drill: &[Measured], writer: Writer
         (simulated("Objectives"), Some(target_lines(report, &summary).iter().map(|line| writer.item(line)).collect())),
         (
             simulated("Required and achieved"),
-            (by_service.len() > 1).then(|| table(applications::table(&by_service, usize::MAX, writer.detail()))),
+            (by_service.len() > 1).then(|| {
+                table(applications::table(
+                    &by_service,
+                    &hadr_results::estate::Headline::of(report, &by_service),
+                    usize::MAX,
+                    writer.detail(),
+                ))
+            }),
         ),
         (simulated("Schedule"), report.schedule(name).and_then(|tasks| schedule::by_person(report, tasks)).map(table)),
         ("Steps".into(), Some(steps)),
@@ -175,7 +182,7 @@ fn estate_parts(report: &Report, objectives: &[&Verdict], lead: &str, writer: Wr
     let mut parts = vec![
         writer.marked(headline.trim_end(), ["**"; 2]),
         estate.headline.unread.iter().map(|line| writer.item(line)).collect(),
-        writer.table(&applications::table(&estate.applications, usize::MAX, writer.detail())),
+        writer.table(&applications::table(&estate.applications, &estate.headline, usize::MAX, writer.detail())),
         estate_notes(report, objectives, &estate).iter().map(|note| writer.item(note)).collect(),
     ];
     parts.extend(applications::details(&estate.applications, usize::MAX).map(|table| writer.table(&table)));

@@ -5,10 +5,12 @@ use super::user_groups::UserGroup;
 use super::verdicts::qualified;
 use crate::format::table::Ink;
 use crate::format::terms;
-use crate::objective::applications::{HEADINGS, conditions, detail_keys, figure_ink, main_wait, status};
+use crate::objective::applications::{
+    COST_HEADING, HEADINGS, SITE_HEADING, conditions, detail_keys, figure_ink, main_wait, status,
+};
 use hadr_core::ordering::CollectTree;
 use hadr_results::Report;
-use hadr_results::estate::{Application, BYLINE, Question, requirements};
+use hadr_results::estate::{Application, BYLINE, Headline, Question, requirements};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn sheet(report: &Report, applications: &[Application], groups: &[UserGroup]) -> Sheet {
@@ -32,10 +34,14 @@ pub(super) fn sheet(report: &Report, applications: &[Application], groups: &[Use
     }
     let requirements = requirements(report);
     let keys = detail_keys(applications);
+    let currency = Headline::of(report, applications).currency;
     for application in applications {
         let row = sheet.row();
         row.text("application", application.label());
         add_words(row, application);
+        row.text(SITE_HEADING, application.site.as_deref().unwrap_or_default());
+        let unit = currency.as_deref().filter(|currency| !currency.is_empty()).map_or(Unit::Count, Unit::Other);
+        row.number(COST_HEADING, unit, application.loss);
         for key in keys.iter().filter(|key| BYLINE.contains(key)) {
             row.text(&key.replace('_', " "), &application.detail(key));
         }

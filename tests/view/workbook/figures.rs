@@ -110,7 +110,7 @@ fn an_unreadable_target_has_no_number() {
     let list = b"System,RTO,RPO\norders,2 days,2 days\nscanners,2 days,At next docking";
     let scenario = hadr::import::import(&[("list.csv", list)]).unwrap().scenario;
     let book = Book::of(&scenario, "run -P study.year.trials=2");
-    let verdict = book.row("Verdicts", "verdict", "UNTESTED");
+    let verdict = book.row("Verdicts", "verdict", "NOT JUDGED");
     assert_eq!([verdict.text("target (min)"), verdict.text("result (min)")], ["", ""]);
     assert_says(verdict.text("note"), &["At next docking"]);
     assert_eq!(book.row("Applications", "application", "scanners").text("data loss (min)"), "");

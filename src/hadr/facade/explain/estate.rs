@@ -10,6 +10,7 @@ use crate::facade::model::Model;
 use crate::fix::{Plan, Remedy, estate};
 use hadr_core::ordering::SharedSort;
 use hadr_results::estate::{Application, applications};
+use hadr_results::failure::failure_name::FailureName;
 use hadr_results::{Metric, Report, Verdict};
 use hadr_scenario::model::serialize::scenario_digest;
 use std::collections::{BTreeMap, BTreeSet};
@@ -83,7 +84,17 @@ impl<'a> Search<'a> {
     ) -> Option<Self> {
         let is_rto = |verdict: &&Verdict| verdict.metric == Metric::TimeToRecover && !verdict.services.is_empty();
         let objective = &missed.iter().copied().find(is_rto)?.name;
-        let cases = report.objectives.iter().filter(is_rto).filter_map(deciding_case).collect();
+        let rtos = || report.objectives.iter().filter(is_rto);
+        let mut cases: BTreeSet<&str> = rtos().filter_map(deciding_case).collect();
+        // The applications of one objective can have different worst disasters.
+        if model.design().scenario.is_list() {
+            for failure in rtos().flat_map(|rto| &rto.failures) {
+                let usual = FailureName(&failure.when).usual();
+                if cases.iter().all(|case| FailureName(case).usual() != usual) {
+                    cases.insert(usual);
+                }
+            }
+        }
         let mut late = all.iter().filter(|one| one.is_late());
         let is_asked = |one: &Application| {
             // `missed` may judge only the service that was asked for.

@@ -49,8 +49,6 @@ pub(super) struct Application {
     /// Whether it already runs in both sites, and fails over without anyone's decision.
     pub is_automatic: bool,
     pub sites: Sites,
-    /// Where it runs, if that is not the site that is lost. It then survives, as one does that a provider runs.
-    pub other_site: Option<String>,
     pub has_stated_backups: bool,
     pub backup_interval: Option<Span>,
     /// Whether its transaction log is saved between the backups.
@@ -87,14 +85,14 @@ impl Application {
         self.protection == Some(Protection::Hosted)
     }
 
-    /// Whether it runs on the shared hosts, which start nothing in the recovery site until the storage is there.
-    pub fn is_guest(&self) -> bool {
+    /// Whether nothing brings it back until people do.
+    pub fn is_manual(&self) -> bool {
         !self.is_hosted() && !self.is_automatic
     }
 
     /// Whether the team fails it over or restores it.
     pub fn needs_people(&self) -> bool {
-        self.is_guest() && self.has_failover() || self.has_backups()
+        self.is_manual() && self.has_failover() || self.has_backups()
     }
 
     /// The name of the people who do that.
@@ -106,10 +104,8 @@ impl Application {
         matches!(self.protection, Some(Protection::Replication | Protection::Stateless))
     }
 
-    /// Whether it is replicated to the recovery site, with nothing known about how.
-    pub fn is_on_shared_storage(&self) -> bool {
-        let has_own_replication = self.lag.is_some() || self.is_synchronous || self.is_automatic;
-        self.protection == Some(Protection::Replication) && !has_own_replication && self.sites.has_recovery_site
+    pub fn lacks_lag(&self) -> bool {
+        self.protection == Some(Protection::Replication) && !self.is_synchronous && self.lag.is_none()
     }
 
     /// Whether it has backups, stated or guessed.
@@ -126,7 +122,7 @@ impl Application {
     /// Whether the time that decides its data loss is left to a guess.
     pub fn lacks_loss(&self) -> bool {
         match self.protection {
-            Some(Protection::Replication) => self.lag.is_none() && !self.is_synchronous,
+            Some(Protection::Replication) => self.lacks_lag(),
             _ => self.has_backups() && if self.has_logs { self.log_interval } else { self.backup_interval }.is_none(),
         }
     }

@@ -6,6 +6,7 @@ use super::columns::Choices;
 use super::dependencies;
 use super::evidence::{self, Test};
 use super::joining::{Source, rows_by_application};
+use super::money;
 use super::names::{key, service_name, service_title};
 use super::phrases::{Phrase, longest};
 use super::protections::{self, Copies, Protection, Statement};
@@ -100,15 +101,8 @@ impl<'r> RowReader<'r> {
             untested_targets: std::mem::take(&mut self.untested_targets),
             ..Application::default()
         };
-        let (sheet, row) = self.source(Role::Site);
-        if sites::is_hosted((sheet, row)) {
-            self.leave_untested(&mut application, "is taken for a provider, whose recovery is not simulated");
-        } else if geography.survives(&|role| self.source(role)) {
-            let site = sheet.cell(row, Role::Site).map_or("the usual site", |cell| cell.text);
-            application.other_site = Some(site.into());
-            self.leave_untested(&mut application, "is not the site that is lost");
-            let doubt = geography.doubt_survival(&|role| self.source(role));
-            self.suspects.extend(doubt);
+        if sites::is_hosted(self.source(Role::Site)) {
+            self.leave_to_provider(&mut application);
         } else {
             application = self.with_recovery(application, geography);
         }
@@ -117,14 +111,12 @@ impl<'r> RowReader<'r> {
         application
     }
 
-    /// The disaster does not strike it, and so says nothing about its targets. `problem` is that of its site.
-    fn leave_untested(&self, application: &mut Application, problem: &str) {
+    /// No disaster strikes it, and so none says anything about its targets.
+    fn leave_to_provider(&self, application: &mut Application) {
         application.protection = Some(Protection::Hosted);
+        application.details.insert("site".into(), label(self.text(Role::Site)));
         let (sheet, row) = self.source(Role::Site);
-        let reason = match sheet.columns.first(Role::Site) {
-            Some(_) => sheet.suspect(row, Role::Site, problem).doubt,
-            None => format!("its site {problem}"),
-        };
+        let reason = sheet.suspect(row, Role::Site, "is taken for a provider, whose recovery is not simulated").doubt;
         for (role, limit) in [(Role::Rto, application.rto), (Role::Rpo, application.rpo)] {
             let Some(Span(seconds)) = limit else { continue };
             // An untested limit of 0 is otherwise the placeholder for one that cannot be read.
@@ -250,6 +242,9 @@ impl<'r> RowReader<'r> {
     fn record(&self, role: Role) -> Option<String> {
         let (sheet, row) = self.source(role);
         let mut cell = sheet.cell(row, role)?;
+        if role == Role::LossPerHour {
+            return Some(money::per_hour(&cell).unwrap_or_else(|| label(cell.text)));
+        }
         let time =
             if matches!(role, Role::TestRecovery | Role::TestLoss) { cell.duration().ok().flatten() } else { None };
         match cell.text.parse() {
@@ -359,7 +354,10 @@ impl<'r> RowReader<'r> {
         let failover = self.value(Role::Failover, Cell::duration).flatten();
         if application.has_standby_and_backups() && (self.is_time_to_restore() || failover.is_some()) {
             application.restore = application.recovery.take();
-        } else if application.is_automatic && self.is_time_to_restore() && application.recovery.is_some() {
+        } else if application.recovery.is_some()
+            && self.is_time_to_restore()
+            && (application.is_automatic || application.has_failover() && failover.is_some())
+        {
             self.doubt(Role::Recovery, "is not used, since no backup is stated");
             application.recovery = None;
         }

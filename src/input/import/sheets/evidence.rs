@@ -4,6 +4,7 @@
 
 use super::application::Application;
 use super::columns::Choices;
+use super::guesses::GUESSED_DELAY;
 use super::protections::Protection;
 use super::roles::Role;
 use super::suspects::Suspect;
@@ -86,13 +87,13 @@ impl Test<'_> {
     }
 }
 
-/// Derives the work of each application from a time since the disaster: it begins once the storage and its measured
-/// dependencies are back. Any other wait in the test counts as work. `delay` is the guessed time until then.
-pub(super) fn remove_waits(applications: &mut [Application], delay: Span) {
+/// Derives the work of each application from a time since the disaster: it begins after the guessed delay, once its
+/// measured dependencies are back. Any other wait in the test counts as work.
+pub(super) fn remove_waits(applications: &mut [Application]) {
     let elapsed = Vec::from_iter(applications.iter().map(|one| one.elapsed_in_test));
     for one in applications {
         let Some(end) = one.elapsed_in_test.filter(|time| replaces_work(*time, one)) else { continue };
-        let lead = if one.is_guest() { delay } else { Span(0.0) };
+        let lead = if one.is_manual() { GUESSED_DELAY } else { Span(0.0) };
         let waits = one.needs.iter().filter_map(|need| elapsed[*need]).chain([lead]);
         // A wait that outlasts the whole time is not of this test.
         let start = waits.map(|wait| wait.0).filter(|wait| *wait <= end.0).fold(0.0, f64::max);

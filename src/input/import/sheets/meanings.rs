@@ -178,9 +178,8 @@ pub(super) fn values(sheets: &[Sheet], applications: &[Application], choices: &C
                 }
                 let identity = (role, folded(text));
                 let is_question = doubted.contains(&identity);
-                let is_own_site = !application.is_hosted() || application.other_site.is_some();
                 let can_be_lost = role == Role::Site
-                    && is_own_site
+                    && !application.is_hosted()
                     && sheet.text(row, role) == text
                     && sheet.cell(row, role).is_some();
                 let new = || Value { is_question, can_be_lost, ..Value::new(role, text) };
@@ -257,9 +256,8 @@ pub(super) fn describe(values: &[Value], hints: &Hints, warnings: &mut Warnings)
 fn meaning(sheet: &Sheet, row: &Row, role: Role, application: &Application) -> String {
     let text = sheet.text(row, role);
     let meaning = match role {
-        Role::Site if application.other_site.is_some() => "another site, which survives",
         Role::Site if application.is_hosted() => "a provider",
-        Role::Site => "the site that is lost",
+        Role::Site => return format!("the site {}", application.sites.primary),
         Role::RecoverySite if application.sites.has_recovery_site => "a DR site",
         Role::RecoverySite => "no DR site",
         Role::BackupSite if application.sites.has_offsite_backups => "off-site",

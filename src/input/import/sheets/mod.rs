@@ -13,7 +13,7 @@
 //! | `servers`, `descriptions` | add the sizes of servers, and keep what is clear of protections in free text |
 //! | `supplements`, `sites` | find the columns of sites and failover times, and tell what lies in an application's own site |
 //! | `appearance` | warns of cells that are hidden, struck through or not calculated |
-//! | `values`, `times`, `tiers`, `target_pairs`, `remarks` | read one cell |
+//! | `values`, `times`, `tiers`, `target_pairs`, `money`, `remarks` | read one cell |
 //! | `phrases`, `clauses`, `protections` | read the description of a protection |
 //! | `suspects` | holds a doubt or a question |
 //! | `doubts` | puts the verdicts in doubt that rest on a cell which is not understood whole |
@@ -28,7 +28,7 @@
 //! | `survey` | lists the tables and their columns, for a page in which to choose them |
 //! | `review` | warns of what the list leaves open |
 //! | `order` | sorts the applications for their recovery |
-//! | `write`, `guesses`, `objectives` | write the applications as a scenario with two sites, their shared guesses and their targets |
+//! | `write`, `places`, `guesses`, `objectives` | write the applications as a scenario, with their sites, their shared guesses and their targets |
 
 mod account;
 mod appearance;
@@ -44,10 +44,12 @@ mod guesses;
 mod joining;
 mod meanings;
 mod mistakes;
+mod money;
 mod names;
 mod objectives;
 mod order;
 mod phrases;
+mod places;
 mod protections;
 mod remarks;
 mod review;
@@ -104,20 +106,20 @@ pub(super) fn import(
         return Err(format!("the input has no applications: {help}").into());
     }
     dependencies::connect_applications(sheets, &mut applications, choices, &mut warnings)?;
-    let delay = guesses::delay(&applications);
-    evidence::remove_waits(&mut applications, delay);
+    evidence::remove_waits(&mut applications);
     let values = meanings::values(sheets, &applications, choices);
     meanings::check(sheets, &values, choices, &mut warnings)?;
     notes.extend(meanings::describe(&values, choices.hints, &mut warnings));
     unread::check(sheets, &mut applications, choices, &mut warnings);
     evidence::share_doubts_in_teams(&mut applications);
-    review::add_warnings(&applications, bandwidth, choices.hints, &mut warnings);
+    review::add_warnings(&applications, bandwidth, &mut warnings);
+    money::check(&applications, &mut warnings);
     let order = order::Order::of(&applications, &mut warnings);
     let team_sizes = teams::sizes(sheets, &applications, &mut warnings);
     let unread = unread::Unread::of(sheets, choices, &warnings).entry(sheets, choices, &warnings);
-    let titles = write::Titles { unread, list: titles::of_list(sheets), sites: geography.titles(sheets) };
+    let outline = write::Outline { unread, title: titles::of_list(sheets), lost_site: geography.lost };
     Ok(Imported {
-        scenario: write::scenario(&applications, &order, &team_sizes, &titles, bandwidth, choices.options, &warnings),
+        scenario: write::scenario(&applications, &order, &team_sizes, &outline, bandwidth, choices.options, &warnings),
         warnings: if choices.hints.asks_questions { warnings.lines_without_questions() } else { warnings.lines() },
         notes,
         imported: applications.len(),

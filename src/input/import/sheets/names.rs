@@ -3,8 +3,9 @@
 use super::remarks::is_formula_error;
 use hadr_core::phrase::quote;
 use hadr_core::spelling::{displayed, folded};
+use std::collections::HashSet;
 
-/// Leaves room in the language's limit for the name of a user group.
+/// Leaves room in the language's limit for the name of an objective.
 const MAX_NAME: usize = 200;
 const RESERVED: [&str; 3] = ["local", "managed", "<<"];
 
@@ -25,6 +26,12 @@ pub(super) fn service_name(name: &str) -> String {
 /// None if the service can have the name itself.
 pub(super) fn service_title(name: &str) -> Option<String> {
     name.contains(['@', '/']).then(|| written_name(name))
+}
+
+/// The wish, with a number if it is taken.
+pub(super) fn unused_name(wish: &str, taken: &HashSet<String>) -> String {
+    let mut candidates = std::iter::once(wish.into()).chain((2..).map(|number| format!("{wish}-{number}")));
+    candidates.find(|name: &String| !taken.contains(name)).expect("there are more numbers than names")
 }
 
 /// Why a text cannot name a service.

@@ -16,9 +16,9 @@ const NAMED_DOUBTS: usize = 5;
 /// Leaves room in the language's limit for a name.
 const LONGEST_DOUBT: usize = 220;
 
-pub(super) fn write(draft: &mut Draft, applications: &[Application], shared: &[SharedGuess]) {
+pub(super) fn write(draft: &mut Draft, applications: &[Application], shared: &[SharedGuess], lost: &[&str]) {
     let doubted = doubted_values(applications);
-    objectives(draft, applications);
+    objectives(draft, applications, lost);
     doubts(draft, applications);
     if !doubted.is_empty() || !shared.is_empty() {
         draft.section("guessed");
@@ -119,7 +119,7 @@ fn doubted_values(applications: &[Application]) -> BTreeMap<String, BTreeSet<&st
                 Role::BackupInterval if one.backup_interval.is_some() => &interval,
                 Role::LogInterval if one.log_interval.is_some() => &log_interval,
                 Role::DataSize if one.size_to_copy().is_some() => "data.size",
-                Role::Memory if one.is_guest() && one.memory.is_some() => "size_each",
+                Role::Memory if one.is_manual() && one.memory.is_some() => "size_each",
                 _ => continue,
             };
             doubted.entry(format!("services.{}.{key}", one.name)).or_default().insert(&suspect.doubt);
@@ -131,17 +131,20 @@ fn doubted_values(applications: &[Application]) -> BTreeMap<String, BTreeSet<&st
 /// One objective for the applications of a tier that have the same targets, and one for each untested target.
 ///
 /// An open question is an untested objective beside those, so that a miss stays a miss.
-fn objectives(draft: &mut Draft, applications: &[Application]) {
+fn objectives(draft: &mut Draft, applications: &[Application], lost: &[&str]) {
+    let disasters = Vec::from_iter(lost.iter().map(|site| format!("disaster {site}")));
     let mut tiers: BTreeMap<_, BTreeMap<_, Vec<&Application>>> = BTreeMap::new();
     for one in applications.iter().filter(|one| one.rto.or(one.rpo).is_some()) {
         let targets = [one.rto, one.rpo].map(|target| target.map(|span| span.to_string()));
         tiers.entry(one.tier).or_default().entry(targets).or_default().push(one);
     }
     let questions = held_back(applications);
-    if tiers.is_empty() && !applications.iter().all(Application::is_hosted) {
-        // Without an objective, nothing else would destroy the site.
+    if tiers.values().flat_map(BTreeMap::values).flatten().all(|one| one.is_hosted()) && !lost.is_empty() {
+        // Without an objective, nothing else would destroy the sites.
         draft.section("incidents");
-        draft.inline(1, "prod is destroyed", &json!({"destroy": "prod"}), "");
+        for site in lost {
+            draft.inline(1, &format!("disaster {site}"), &json!({"destroy": site}), "");
+        }
     }
     if tiers.is_empty() && questions.is_empty() && applications.iter().all(|one| one.untested_targets.is_empty()) {
         return;
@@ -162,11 +165,11 @@ fn objectives(draft: &mut Draft, applications: &[Application]) {
             }
             let names: Vec<&String> = judged.iter().map(|one| &one.name).collect();
             let accepts = rto.as_ref().and_then(|_| accepts(&judged, applications));
-            let objective = json!({"rto": rto, "rpo": rpo, "after": "disaster", "of": names, "accepts": accepts});
+            let objective = json!({"rto": rto, "rpo": rpo, "after": disasters, "of": names, "accepts": accepts});
             draft.inline(1, &name, &objective, "");
         }
     }
-    objectives_on_dependencies(draft, applications);
+    objectives_on_dependencies(draft, applications, &disasters);
     for (((reason, is_on_work), positions), number) in questions.into_iter().zip(1..) {
         for (kind, positions) in
             ["rto", "rpo"].into_iter().zip(positions).filter(|(_, positions)| !positions.is_empty())
@@ -179,13 +182,11 @@ fn objectives(draft: &mut Draft, applications: &[Application]) {
             draft.inline(1, &name, &json!({kind: target}), help);
         }
     }
-    for Application { name, untested_targets, other_site, .. } in applications {
+    for Application { name, untested_targets, .. } in applications {
         for UntestedTarget { role, limit, reason } in untested_targets {
             let at_most = limit.unwrap_or(Span(0.0)).to_string();
             let target = json!({"at_most": at_most, "after": "disaster", "of": [name], "untested": reason});
-            let help = if limit.is_some() && other_site.is_some() {
-                "import the list again, and lose its site"
-            } else if limit.is_some() {
+            let help = if limit.is_some() {
                 "compare it with the contract, then delete it"
             } else {
                 "state `at_most`, and remove `untested`"
@@ -196,20 +197,20 @@ fn objectives(draft: &mut Draft, applications: &[Application]) {
 }
 
 /// An application that survives still misses its RTO if it waits longer for what it needs.
-fn objectives_on_dependencies(draft: &mut Draft, applications: &[Application]) {
-    if applications.iter().all(Application::is_hosted) {
+fn objectives_on_dependencies(draft: &mut Draft, applications: &[Application], disasters: &[String]) {
+    if disasters.is_empty() {
         return;
     }
     for one in applications.iter().filter(|one| one.is_hosted() && !one.needs.is_empty()) {
         let Some(rto) = one.rto else { continue };
         let name = format!("dependencies of {}", one.name);
         let accepts = accepts(&[one], applications);
-        let objective = json!({"rto": rto.to_string(), "after": "disaster", "of": [one.name], "accepts": accepts});
+        let objective = json!({"rto": rto.to_string(), "after": disasters, "of": [one.name], "accepts": accepts});
         draft.inline(1, &name, &objective, "");
     }
 }
 
-/// What an RTO accepts if it involves something that runs in neither site. The list says that it survives, or else a
+/// What an RTO accepts if it involves something that runs in no site. The list says that it survives, or else a
 /// doubt or a reservation is about that, so no run need ask again.
 fn accepts(judged: &[&Application], applications: &[Application]) -> Option<&'static str> {
     let mut unvisited = judged.to_vec();

@@ -3,22 +3,21 @@
 use super::application::Application;
 use super::protections::Protection;
 use super::roles::Role;
-use crate::import::hints::Hints;
 use crate::import::warnings::Warnings;
 
 type Add = fn(&mut Warnings, &'static str, &str);
 type Test = fn(&Application) -> bool;
 
 /// Each warning, after whether it is also a question, and the applications that it concerns.
-const GAPS: [(Add, &str, Test); 17] = [
+const GAPS: [(Add, &str, Test); 16] = [
     (
         Warnings::add,
         "a provider runs these, so their objectives are untested, and their protection is not read",
-        |one| one.is_hosted() && one.other_site.is_none(),
+        Application::is_hosted,
     ),
     (
         Warnings::ask,
-        "a daily backup in `dr` is guessed, whatever the RPO; a column `Protection` can say `replication`, `backup` or `none`",
+        "a daily backup in the DR site is guessed, whatever the RPO; a column `Protection` can say `replication`, `backup` or `none`",
         |one| one.protection.is_none() && one.sites.has_offsite_backups,
     ),
     (Warnings::ask, "a guessed daily backup decides the data loss; add a column `Backup interval`", |one| {
@@ -29,14 +28,7 @@ const GAPS: [(Add, &str, Test); 17] = [
         "a guessed interval of log backups decides the data loss; add a column `Log backup interval`",
         |one| one.has_logs && one.log_interval.is_none(),
     ),
-    (
-        Warnings::ask,
-        "the guessed lag of the storage decides the data loss; correct it, or add a column `Lag`",
-        Application::is_on_shared_storage,
-    ),
-    (Warnings::ask, "a guessed lag decides the data loss; add a column `Lag`", |one| {
-        one.is_automatic && one.protection == Some(Protection::Replication) && one.lag.is_none()
-    }),
+    (Warnings::ask, "a guessed lag decides the data loss; add a column `Lag`", Application::lacks_lag),
     (Warnings::add, "these have servers of their own, so their memory takes no room on a host", |one| {
         one.is_automatic && one.memory.is_some()
     }),
@@ -74,28 +66,18 @@ const GAPS: [(Add, &str, Test); 17] = [
     }),
 ];
 
-pub(super) fn add_warnings(
-    applications: &[Application],
-    bandwidth: Option<&str>,
-    hints: &Hints,
-    warnings: &mut Warnings,
-) {
-    for application in applications.iter().filter(|one| one.other_site.is_some()) {
-        let message =
-            format!("these run in a site that survives, so their objectives are untested; {}", hints.lose_site);
-        warnings.add(message, application.label());
-    }
-    if applications.iter().any(Application::is_guest) {
-        warnings.ask("the people, the storage and the hosts are guessed, and every recovery time depends on them", "");
-        warnings.ask("everything fits on the hosts until you give them a `capacity_each`, such as `512 GB`", "");
+pub(super) fn add_warnings(applications: &[Application], bandwidth: Option<&str>, warnings: &mut Warnings) {
+    if applications.iter().any(Application::needs_people) {
+        warnings.ask("the time until people begin their work is guessed; correct the `notice` of each team", "");
     }
     for (add, message, concerns) in GAPS {
         for application in applications.iter().filter(|one| concerns(one)) {
             add(warnings, message, application.label());
         }
     }
-    if applications.iter().any(|one| one.memory.is_some()) {
-        for application in applications.iter().filter(|one| one.is_guest() && one.memory.is_none()) {
+    if applications.iter().any(|one| one.is_manual() && one.memory.is_some()) {
+        warnings.ask("everything fits on the hosts until you give them a `capacity_each`, such as `512 GB`", "");
+        for application in applications.iter().filter(|one| one.is_manual() && one.memory.is_none()) {
             warnings.add("these have no memory size, so they take no room on a host", application.label());
         }
     }
@@ -111,7 +93,7 @@ pub(super) fn add_warnings(
     }
     let copying = if bandwidth.is_some() {
         "the backups of these are guessed to be in `vault`, so their restores share the bandwidth, in addition to the \
-        work of recovery; correct `assume.backup.in` and `assume.data.throughput`"
+        work of recovery; correct their `in`, and `assume.data.throughput`"
     } else {
         "a restore of these copies their data at a guessed 1 Gbit/s, in addition to the work of recovery; correct \
         `assume.data.throughput`"

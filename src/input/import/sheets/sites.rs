@@ -1,9 +1,8 @@
-//! Tells whether an application is in the site that is lost, has a recovery site, and keeps its backups elsewhere.
+//! Finds the site of an application, its recovery site, and whether it keeps its backups elsewhere.
 //!
-//! The scenario has one production site, so this only compares names. What remains open is a doubt.
-//!
-//! A planned DR site counts as `dr`, and a name that resembles the primary site as `prod`, both with a doubt. Without a
-//! DR site, the backups stay in `prod`, unless the row names another location.
+//! Sites have the names of the list, or `prod` and `dr` where it has none. What remains open is a doubt: a planned DR
+//! site counts as one, and a name that contains that of a more common site as that site. Without a DR site, the backups
+//! stay in the primary site, unless the row names another location.
 
 use super::joining::Source;
 use super::protections::fails_over_automatically;
@@ -15,9 +14,12 @@ use super::vocabulary::sites::SiteWord;
 use crate::cells::headings::words;
 use crate::import::warnings::label;
 use hadr_core::ordering::CollectTree;
-use hadr_core::phrase::{instead, quote};
+use hadr_core::phrase::{instead, nearest, quote};
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
+
+const PRIMARY: &str = "prod";
+pub(super) const RECOVERY: &str = "dr";
 
 /// The words of a site's name. Empty if none is stated.
 type Name = BTreeSet<String>;
@@ -25,11 +27,14 @@ type Name = BTreeSet<String>;
 /// Gives the row that states a role.
 type Rows<'a, 's> = &'a dyn Fn(Role) -> Source<'s>;
 
-#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+#[derive(Default)]
 pub(super) struct Sites {
+    pub primary: String,
+    /// Where it recovers, or else only has its off-site backups.
+    pub recovery: String,
     pub has_recovery_site: bool,
     pub has_offsite_backups: bool,
-    /// Whether the list puts the backups in one of the two sites of the scenario.
+    /// Whether the list puts the backups in one of these two sites.
     pub is_backup_site_stated: bool,
 }
 
@@ -46,85 +51,115 @@ enum Place {
     Other,
 }
 
+#[derive(Clone)]
+struct Site {
+    name: Name,
+    /// Its usual spelling in the list.
+    label: String,
+}
+
+impl Site {
+    fn new(text: &str) -> Self {
+        Self { name: name_in(text), label: label(text) }
+    }
+
+    /// Whether a name may be another spelling of it. `On-prem` is no cloud.
+    fn may_be(&self, name: &Name) -> bool {
+        let is_cloud = classified(&self.name).iter().any(|word| matches!(word, SiteWord::Cloud | SiteWord::AnyCloud));
+        let is_own = classified(name).contains(&SiteWord::Own);
+        compare(name, &self.name) != Place::Other && !(is_cloud && is_own)
+    }
+}
+
 /// The sites of a whole list.
 #[derive(Default)]
 pub(super) struct Geography {
-    /// The primary site of most rows, and so of those that name none.
-    usual: Name,
-    /// What `prod` stands for.
-    lost: Name,
-    /// With the number of their rows.
-    primaries: HashMap<Name, usize>,
-    /// Those of the rows in the site that is lost.
-    recovery_sites: BTreeSet<Name>,
-    /// The one that more than half of those rows name.
+    /// The most common text among the primary sites, which may name two.
+    commonest: Name,
+    /// The most common first. That is also the site of the rows that name none.
+    primaries: Vec<Site>,
+    /// As the rows name them.
+    recovery_sites: Vec<Site>,
+    /// The one that more than half of the rows in the most common site name.
     usual_recovery_site: Option<Name>,
+    /// The only site to lose, if the user has chosen one.
+    pub lost: Option<String>,
 }
 
 impl Geography {
-    /// By default, the usual site is lost. The fewest words win a tie, and then the alphabet.
     pub fn of(sheets: &[Sheet], lost: Option<&str>) -> Result<Self, String> {
-        let mut geography = Self::default();
-        for name in own_rows(sheets).map(|row| name(row, Role::Site)).filter(|name| !name.is_empty()) {
-            *geography.primaries.entry(name).or_default() += 1;
+        let texts = Vec::from_iter(own_rows(sheets).map(|row| text(row, Role::Site)));
+        let commonest = by_frequency(&texts).into_iter().next().map(|site| site.name).unwrap_or_default();
+        let mut geography = Self { commonest, ..Self::default() };
+        let stated = Vec::from_iter(own_rows(sheets).map(|row| geography.stated_sites(&|_| row).primary));
+        for site in by_frequency(&Vec::from_iter(stated.iter().map(String::as_str))) {
+            if !geography.primaries.iter().any(|known| known.may_be(&site.name)) {
+                geography.primaries.push(site);
+            }
         }
-        let usual = geography.primaries.iter().min_by_key(|(name, count)| (Reverse(**count), name.len(), *name));
-        geography.usual = usual.map(|(name, _)| name.clone()).unwrap_or_default();
-        geography.lost = lost.map_or(geography.usual.clone(), name_in);
-        if let Some(lost) = lost
-            && !geography.primaries.contains_key(&geography.lost)
-        {
-            let known: BTreeSet<&str> =
-                own_rows(sheets).filter_map(|(sheet, row)| Some(sheet.cell(row, Role::Site)?.text)).collect_tree();
-            return Err(format!("no row has the primary site {}: {}", quote(lost), instead(lost, known)));
+        if let Some(lost) = lost {
+            if !stated.iter().any(|text| !text.is_empty() && name_in(text) == name_in(lost)) {
+                let known = geography.primaries.iter().map(|site| site.label.as_str());
+                return Err(format!("no row has the primary site {}: {}", quote(lost), instead(lost, known)));
+            }
+            geography.lost = Some(geography.primary(lost).label);
         }
-        let lost_rows = Vec::from_iter(own_rows(sheets).filter(|row| !geography.survives(&|_| *row)));
-        let mut counts: HashMap<Name, usize> = HashMap::new();
-        for text in lost_rows.iter().filter_map(|row| geography.recovery_site(*row)) {
-            *counts.entry(name_in(text)).or_default() += 1;
+
+        let usual = geography.primary("");
+        let (mut of_all, mut of_usual, mut usual_rows) = (Vec::new(), Vec::new(), 0);
+        for (row, stated) in own_rows(sheets).zip(&stated) {
+            let primary = geography.primary(stated);
+            let recovery = recovery_site(row, &primary.name);
+            of_all.extend(recovery);
+            if primary.name == usual.name {
+                of_usual.extend(recovery.map(name_in));
+                usual_rows += 1;
+            }
         }
-        let usual = counts.iter().find(|(_, count)| 2 * **count > lost_rows.len());
-        geography.usual_recovery_site = usual.map(|(name, _)| name.clone());
-        geography.recovery_sites = counts.into_keys().collect_tree();
+        geography.recovery_sites = by_frequency(&of_all);
+        let mut names = geography.recovery_sites.iter().map(|site| &site.name);
+        let majority = names.find(|name| 2 * of_usual.iter().filter(|other| other == name).count() > usual_rows);
+        geography.usual_recovery_site = majority.cloned();
         Ok(geography)
     }
 
-    /// What the list calls `prod` and `dr`. Since `dr` stands for every recovery site, it has a title only if most rows agree.
-    pub fn titles(&self, sheets: &[Sheet]) -> [Option<String>; 2] {
-        let mut texts = [Vec::new(), Vec::new()];
-        for (sheet, row) in own_rows(sheets).filter(|row| !self.survives(&|_| *row)) {
-            if !self.lost.is_empty() && name((sheet, row), Role::Site) == self.lost {
-                texts[0].push(sheet.text(row, Role::Site));
-            }
-            texts[1].extend(self.recovery_site((sheet, row)));
+    /// The site that a text among the primary sites stands for.
+    fn primary(&self, text: &str) -> Site {
+        let name = name_in(text);
+        let exact = self.primaries.iter().find(|site| site.name == name);
+        match exact.or_else(|| self.primaries.iter().find(|site| site.may_be(&name))) {
+            Some(site) => site.clone(),
+            None if name.is_empty() => Site { name, label: PRIMARY.into() },
+            None => Site::new(text),
         }
-        texts.map(|mut texts| {
-            texts.sort_unstable();
-            let usual = texts.chunk_by(|a, b| a == b).max_by_key(|equal| equal.len())?[0];
-            let name = name_in(usual);
-            let is_majority = 2 * texts.iter().filter(|text| name_in(text) == name).count() > texts.len();
-            (is_majority && !is_generic(&name)).then(|| label(usual))
-        })
     }
 
-    /// Whether an application runs in another site than the one that is lost.
-    pub fn survives(&self, source: Rows) -> bool {
-        let primary = self.primary(source);
-        primary != self.lost && compare(&primary, &self.lost) == Place::Other
+    /// The site that a text among the DR sites stands for. It is never the `primary` one.
+    fn recovery(&self, text: Option<&str>, primary: &Site) -> String {
+        let named = Site::new(text.filter(|text| !is_generic(&name_in(text))).unwrap_or(RECOVERY));
+        let others = || self.primaries.iter().chain(&self.recovery_sites).filter(|site| site.name != primary.name);
+        match others().find(|site| site.name == named.name) {
+            Some(site) => site.label.clone(),
+            None if named.name == primary.name => format!("{RECOVERY} 2"),
+            None => named.label,
+        }
     }
 
-    /// That of an application that survives, unless its site is known to differ from the one that is lost.
-    pub fn doubt_survival(&self, source: Rows) -> Option<Suspect> {
-        let (sheet, row) = source(Role::Site);
-        let is_open = !self.recovery_sites.contains(&self.primary(source)) && sheet.columns.first(Role::Site).is_some();
-        is_open.then(|| sheet.suspect(row, Role::Site, "is taken for another site, which survives"))
+    /// A more common primary site of which this one may be a misspelling or an abbreviation. A DR site is neither.
+    fn lookalike(&self, site: &Site) -> Option<&Site> {
+        let is_recovery_site = |site: &Site| self.recovery_sites.iter().any(|other| other.name == site.name);
+        let resembles = |other: &&Site| {
+            let [own, its] = [site, other].map(|site| site.label.to_lowercase());
+            nearest(&own, [its.as_str()]).is_some() || abbreviates(&own, &its) || abbreviates(&its, &own)
+        };
+        let more_common = self.primaries.iter().take_while(|other| other.name != site.name);
+        more_common.filter(|other| !is_recovery_site(site) && !is_recovery_site(other)).find(resembles)
     }
 
     /// A DR site in which nothing runs may be any remark, such as `Out of scope`.
-    fn doubt_recovery_site(&self, (sheet, row): Source) -> Option<Suspect> {
-        let text = self.recovery_site((sheet, row))?;
+    fn doubt_recovery_site(&self, (sheet, row): Source, text: &str) -> Option<Suspect> {
         let name = name_in(text);
-        if self.primaries.contains_key(&name) || is_generic(&name) {
+        if self.primaries.iter().any(|site| site.name == name) || is_generic(&name) {
             return None;
         }
         let suspect = sheet.suspect(row, Role::RecoverySite, "is taken for a DR site");
@@ -134,7 +169,7 @@ impl Geography {
         Some(Suspect { doubt: format!("“{}” is a DR site", label(text)), is_shared: true, ..suspect })
     }
 
-    /// The sites of an application in the site that is lost.
+    /// The sites of an application that no provider runs.
     pub fn read(&self, source: Rows, is_replicated: bool) -> (Sites, Vec<Suspect>) {
         let mut suspects = Vec::new();
         let mut doubt = |role, problem: &str| {
@@ -142,14 +177,19 @@ impl Geography {
             suspects.extend(sheet.columns.first(role).map(|_| sheet.suspect(row, role, problem)));
         };
         let named = |role| name(source(role), role);
-        let primary = &self.primary(source);
-        if *primary != self.lost {
-            doubt(Role::Site, "is taken for the site that is lost");
+        let stated = self.stated_sites(source);
+        let site = self.primary(&stated.primary);
+        let primary = &site.name;
+        let stated_name = name_in(&stated.primary);
+        if !stated_name.is_empty() && stated_name != *primary {
+            doubt(Role::Site, &format!("is taken for the site {}", quote(&site.label)));
+        } else if let Some(other) = self.lookalike(&site) {
+            doubt(Role::Site, &format!("is taken for another site than {}", quote(&other.label)));
         }
         let (sheet, row) = source(Role::RecoverySite);
         let is_blank =
             sheet.columns.first(Role::RecoverySite).is_some() && sheet.text(row, Role::RecoverySite).is_empty();
-        let mut recovery = match first_of_two_sites(source, &self.lost) {
+        let mut recovery = match stated.second {
             Some(_) => Place::Other,
             None => place((sheet, row), Role::RecoverySite, primary),
         };
@@ -178,9 +218,8 @@ impl Geography {
         if backup == Place::Unclear || (is_elsewhere && !named(Role::BackupSite).iter().all(is_clear)) {
             doubt(Role::BackupSite, "is taken for another site, which gets each backup at once");
         }
-        if recovery == Place::Other {
-            suspects.extend(self.doubt_recovery_site((sheet, row)));
-        }
+        let recovery_text = recovery_site((sheet, row), primary);
+        suspects.extend(recovery_text.and_then(|text| self.doubt_recovery_site((sheet, row), text)));
         let has_recovery_site = matches!(recovery, Place::Unstated | Place::Unclear | Place::Other);
         let has_offsite_backups = match backup {
             Place::Unstated => has_recovery_site,
@@ -188,19 +227,76 @@ impl Geography {
             Place::Unclear | Place::Other => true,
         };
         let is_backup_site_stated = is_in_recovery_site || backup == Place::Own;
-        (Sites { has_recovery_site, has_offsite_backups, is_backup_site_stated }, suspects)
+        let recovery = self.recovery(recovery_text.or(stated.second.as_deref()), &site);
+        (
+            Sites { primary: site.label, recovery, has_recovery_site, has_offsite_backups, is_backup_site_stated },
+            suspects,
+        )
     }
 
-    fn primary(&self, source: Rows) -> Name {
-        let stated = first_of_two_sites(source, &self.lost).unwrap_or_else(|| name(source(Role::Site), Role::Site));
-        if stated.is_empty() { self.usual.clone() } else { stated }
+    /// Since `London / Hall 2` is one site, the DR site or the protection must confirm that `London / Leeds` is two.
+    fn stated_sites(&self, source: Rows) -> StatedSites {
+        let (sheet, row) = source(Role::Protection);
+        let is_automatic = fails_over_automatically(sheet.text(row, Role::Protection));
+        let whole = text(source(Role::Site), Role::Site);
+        if is_automatic && classified(&name_in(whole)).contains(&SiteWord::Both) {
+            return StatedSites { primary: String::new(), second: Some(RECOVERY.into()) };
+        }
+        let only_one = StatedSites { primary: whole.into(), second: None };
+        let list = whole.replace(" and ", "&");
+        let Some((first, second)) = list.split_once(['/', '&', '+', ',', ';']) else { return only_one };
+        let parts = [first, second].map(name_in);
+        let main = &self.commonest;
+        let recovery = name(source(Role::RecoverySite), Role::RecoverySite);
+        let Some(other_part) = parts.iter().find(|part| **part != recovery) else { return only_one };
+        let is_confirmed = if parts.contains(&recovery) {
+            is_automatic || other_part == main
+        } else {
+            is_automatic && (list.contains(['&', '+']) || (list.contains('/') && parts.contains(main)))
+        };
+        if !is_confirmed || parts.iter().any(Name::is_empty) {
+            return only_one;
+        }
+        let primary = if parts.contains(main) && *main != recovery { main } else { other_part };
+        let (primary, second) = if *primary == parts[0] { (first, second) } else { (second, first) };
+        StatedSites { primary: primary.trim().into(), second: Some(second.trim().into()) }
     }
+}
 
-    /// The text that names another site than the primary one.
-    fn recovery_site<'s>(&self, (sheet, row): Source<'s>) -> Option<&'s str> {
-        let is_named = place((sheet, row), Role::RecoverySite, &self.primary(&|_| (sheet, row))) == Place::Other;
-        is_named.then(|| without_note(sheet.text(row, Role::RecoverySite)))
+/// The texts in the cell of a primary site.
+struct StatedSites {
+    primary: String,
+    /// The recovery site, if the cell also names that, as `London / Leeds` or `Both` does.
+    second: Option<String>,
+}
+
+/// Each name once, in its most common spelling. The fewest words win a tie, and then the alphabet.
+fn by_frequency(texts: &[&str]) -> Vec<Site> {
+    let mut spellings: HashMap<Name, Vec<&str>> = HashMap::new();
+    for text in texts {
+        spellings.entry(name_in(text)).or_default().push(text);
     }
+    let mut all = Vec::from_iter(spellings.into_iter().filter(|(name, _)| !name.is_empty()));
+    all.sort_by_cached_key(|(name, texts)| (Reverse(texts.len()), name.len(), name.clone()));
+    let mut sites = Vec::new();
+    for (_, mut texts) in all {
+        texts.sort_unstable();
+        let usual = texts.chunk_by(|a, b| a == b).min_by_key(|equal| Reverse(equal.len()));
+        sites.extend(usual.map(|equal| Site::new(equal[0])));
+    }
+    sites
+}
+
+/// `ldn` abbreviates `london`.
+fn abbreviates(short: &str, long: &str) -> bool {
+    let mut letters = long.chars();
+    short.chars().next() == long.chars().next() && short.chars().all(|letter| letters.any(|other| other == letter))
+}
+
+/// The text that names another site than the primary one.
+fn recovery_site<'s>((sheet, row): Source<'s>, primary: &Name) -> Option<&'s str> {
+    let is_named = place((sheet, row), Role::RecoverySite, primary) == Place::Other;
+    is_named.then(|| without_note(sheet.text(row, Role::RecoverySite)))
 }
 
 /// Whether the primary site is that of a provider, as in `SaaS` or `Vendor hosted`. A cloud alone may hold own servers.
@@ -232,31 +328,6 @@ fn is_generic(name: &Name) -> bool {
 
 fn classified(name: &Name) -> Vec<SiteWord> {
     name.iter().map(|word| SiteWord::of(word)).collect()
-}
-
-/// The primary site, if its cell also names the recovery site, as `London / Leeds` or `Both` does. Since
-/// `London / Hall 2` is one site, the DR site or the protection must confirm that.
-fn first_of_two_sites(source: Rows, main: &Name) -> Option<Name> {
-    let text = |role| {
-        let (sheet, row) = source(role);
-        sheet.text(row, role)
-    };
-    let is_automatic = fails_over_automatically(text(Role::Protection));
-    if is_automatic && classified(&name_in(text(Role::Site))).contains(&SiteWord::Both) {
-        return Some(main.clone());
-    }
-    let list = text(Role::Site).replace(" and ", "&");
-    let (first, second) = list.split_once(['/', '&', '+', ',', ';'])?;
-    let parts = [first, second].map(name_in);
-    let recovery = name(source(Role::RecoverySite), Role::RecoverySite);
-    let other_part = parts.iter().find(|part| **part != recovery)?;
-    let is_confirmed = if parts.contains(&recovery) {
-        is_automatic || other_part == main
-    } else {
-        is_automatic && (list.contains(['&', '+']) || (list.contains('/') && parts.contains(main)))
-    };
-    let primary = if parts.contains(main) && *main != recovery { main } else { other_part };
-    (is_confirmed && parts.iter().all(|part| !part.is_empty())).then(|| primary.clone())
 }
 
 /// `Leeds (half the capacity)` or `Leeds, if there is room`. A name goes on with a capital, as in `DC2 - Leeds`.
@@ -295,7 +366,11 @@ fn compare(name: &Name, primary: &Name) -> Place {
 }
 
 fn name((sheet, row): Source, role: Role) -> Name {
-    name_in(sheet.cell(row, role).map_or("", |cell| cell.text))
+    name_in(text((sheet, row), role))
+}
+
+fn text<'s>((sheet, row): Source<'s>, role: Role) -> &'s str {
+    sheet.cell(row, role).map_or("", |cell| cell.text)
 }
 
 /// `DC-1` is `dc1`, and `On site` is `onsite`.

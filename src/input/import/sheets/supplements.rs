@@ -3,6 +3,7 @@
 
 use super::columns::{Choices, is_time};
 use super::dependencies;
+use super::money;
 use super::names::key;
 use super::roles::{Heading, ROLES, Role, significant_words};
 use super::sheet::Sheet;
@@ -47,6 +48,7 @@ fn is_known_by_cells(role: Role, sheet: &Sheet, column: usize) -> bool {
             fits(&sheet.header[column], &["hosting hosted", "hosting hosted model type"])
                 && texts(column).any(is_provider)
         }
+        Role::LossPerHour => money::is_loss_rate(&sheet.header[column]),
         Role::Id if !sheet.columns.is_read(column) => {
             let ids: HashSet<String> = texts(column).filter(|text| has_digit(text)).map(key).collect();
             let is_id = |name: &str| ids.contains(&key(name));

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 /// The number of people, by the name of their team in the scenario.
 pub(super) type Sizes = BTreeMap<String, u32>;
 
-/// It cannot be that of the manager, or of the built-in `on-call`.
+/// It cannot be that of the built-in `on-call`.
 pub(super) fn name(text: &str) -> String {
     let name = service_name(text);
     if name.to_lowercase().ends_with("team") { name } else { format!("{name} team") }

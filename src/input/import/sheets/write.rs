@@ -1,10 +1,11 @@
-//! Writes applications as a scenario with a production site and a recovery site.
+//! Writes applications as a scenario. It has nothing that the list does not state, other than guessed times and teams.
 
 use super::application::{Application, GUESSED_LOG_INTERVAL};
-use super::guesses::{self, GUESSED_DECISION, GUESSED_LAG, Open};
-use super::names::{service_name, service_title};
+use super::guesses::{self, GUESSED_DELAY};
+use super::names::{service_name, service_title, unused_name};
 use super::objectives;
 use super::order::Order;
+use super::places::Places;
 use super::protections::Protection;
 use super::roles::Role;
 use super::teams;
@@ -12,33 +13,33 @@ use crate::import::warnings::Warnings;
 use crate::import::{Options, kept};
 use hadr_core::seconds::DAY;
 use hadr_core::value::Span;
-use hadr_results::estate::{MANAGER, STORAGE};
 use hadr_scenario::syntax::draft::Draft;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-const SITES: [&str; 2] = ["prod", "dr"];
-/// Holds the backups whose restore crosses a link.
-const VAULT: &str = "vault";
-const GUESSED_SLA: &str = "99.9%";
+/// A provider does not fail, since no list says how often it does.
+const ALWAYS_UP: &str = "100%";
+const GUESSED_TEAM_SIZE: u32 = 2;
+const NO_TIME: &str = "0 s";
 /// That of a scenario which states no `keep`.
 const DEFAULT_RETENTION: Span = Span(30.0 * DAY);
 
 /// The keys of an entry, in the order in which they are written. A null value is left out.
 type Settings = Vec<(&'static str, Value)>;
 
-/// What the list calls itself and its two sites, and what was not read of it.
-pub(super) struct Titles {
+/// What concerns the whole list.
+pub(super) struct Outline {
+    pub title: Option<String>,
     pub unread: Value,
-    pub list: Option<String>,
-    pub sites: [Option<String>; 2],
+    /// None if each primary site is lost in turn.
+    pub lost_site: Option<String>,
 }
 
 pub(super) fn scenario(
     applications: &[Application],
     order: &Order,
     team_sizes: &teams::Sizes,
-    titles: &Titles,
+    outline: &Outline,
     bandwidth: Option<&str>,
     options: &Options,
     warnings: &Warnings,
@@ -49,152 +50,63 @@ pub(super) fn scenario(
     warnings.write(&mut draft, 10);
     draft.entry(0, "hadr", &1.into());
     kept::write(&mut draft, options);
-    draft.entry(0, "title", &titles.list.as_deref().unwrap_or("Recovery of applications").into());
-    draft.entry(0, "unread", &titles.unread);
-    let has_vault = bandwidth.is_some() && applications.iter().any(Application::copies_data);
-    let places: Vec<&str> = SITES.into_iter().chain(has_vault.then_some(VAULT)).collect();
-    if applications.iter().all(Application::is_hosted) {
-        // A managed service is in the only site, whose failures its SLA already includes.
-        draft.entry(0, "places", &json!({"providers": {"failures": "none"}}));
-    } else if titles.sites.iter().any(Option::is_some) {
-        draft.open(0, "places", "");
-        for (position, place) in places.iter().enumerate() {
-            draft.inline(1, place, &json!({"title": titles.sites.get(position)}), "");
-        }
-    } else {
-        draft.entry(0, "places", &json!(places));
-    }
+    draft.entry(0, "title", &outline.title.as_deref().unwrap_or("Recovery of applications").into());
+    draft.entry(0, "unread", &outline.unread);
     let unlisted: BTreeSet<&String> = applications.iter().flat_map(|one| &one.unlisted_needs).collect();
     let listed = applications.iter().map(|one| one.name.clone());
-    let mut names = Names(listed.chain(unlisted.iter().map(|name| service_name(name))).collect());
-    let platform = Platform {
-        storage: names.unused(STORAGE),
-        hosts: names.unused("hosts"),
-        backup_site: if has_vault { VAULT } else { SITES[1] },
-    };
-    let entered = with_users(applications);
-    let shares_backup_site = applications.iter().any(|one| one.has_backups() && platform.backup_site_of(one).is_none());
-    let open = Open {
-        order: order.stated,
-        bandwidth,
-        backup_site: shares_backup_site.then_some(platform.backup_site),
-        has_uncounted_users: entered.iter().any(|one| one.users.is_none()),
-    };
-    let shared = guesses::shared(applications, &open);
+    let services: HashSet<String> = listed.chain(unlisted.iter().map(|name| service_name(name))).collect();
+    let places = Places::of(applications, &services, bandwidth);
+    places.write(&mut draft);
+    let shared = guesses::shared(applications, order.stated, bandwidth);
     guesses::write(&mut draft, &shared);
-    if let Some(bandwidth) = bandwidth
-        && !applications.iter().all(Application::is_hosted)
-    {
-        draft.section("links");
-        draft.inline(1, &names.unused("wan"), &json!({"between": SITES, "bandwidth": bandwidth}), "");
-        if has_vault {
-            let link = json!({"between": [VAULT, SITES[1]], "bandwidth": bandwidth});
-            draft.inline(1, &names.unused("restores"), &link, "");
-        }
-    }
+    places.write_links(&mut draft);
     people(&mut draft, applications, team_sizes);
     draft.section("services");
-    if applications.iter().any(Application::is_guest) {
-        platform.write(&mut draft, applications);
+    let has_memory = applications.iter().any(|one| one.is_manual() && one.memory.is_some());
+    let hosts = has_memory.then(|| unused_name("hosts", &services));
+    if let Some(hosts) = &hosts {
+        write_hosts(&mut draft, hosts, applications, &places);
     }
     for name in unlisted {
-        let entry = json!({"title": service_title(name), "sla": "100%", "guessed": ["sla"]});
+        let entry = json!({"title": service_title(name), "sla": ALWAYS_UP, "guessed": ["sla"]});
         draft.inline(1, &service_name(name), &entry, "has no row");
     }
-    services(&mut draft, applications, order, &platform);
-    users(&mut draft, &entered, &mut names);
-    objectives::write(&mut draft, applications, &shared);
+    write_applications(&mut draft, applications, order, &places, hosts.as_deref());
+    objectives::write(&mut draft, applications, &shared, &places.lost(outline.lost_site.as_deref()));
     draft.finish()
 }
 
-/// The names of services and user groups, which an objective must be able to tell apart.
-struct Names(HashSet<String>);
-
-impl Names {
-    fn unused(&mut self, wish: &str) -> String {
-        let mut candidates = std::iter::once(wish.into()).chain((2..).map(|number| format!("{wish}-{number}")));
-        candidates.find(|name: &String| self.0.insert(name.clone())).expect("there are more numbers than names")
-    }
-}
-
 fn people(draft: &mut Draft, applications: &[Application], sizes: &teams::Sizes) {
-    if !applications.iter().any(|one| one.is_guest() || one.needs_people()) {
-        return;
-    }
-    draft.section("people");
-    if applications.iter().any(Application::is_guest) {
-        let [notice, decide] = GUESSED_DECISION.map(|time| time.to_string());
-        let manager = json!({"notice": notice, "decide": decide, "guessed": ["notice", "decide"]});
-        draft.inline(1, MANAGER, &manager, "declares the disaster");
-    }
-    // A guest restarts on another host before the team would fail it over.
-    let guessed = json!({"count": 2, "notice": "5 min", "decide": "0 s", "guessed": ["count", "notice", "decide"]});
     let teams: BTreeSet<&str> = applications.iter().filter(|one| one.needs_people()).map(Application::team).collect();
+    if !teams.is_empty() {
+        draft.section("people");
+    }
     for name in teams {
-        let mut team = guessed.clone();
-        if let Some(size) = sizes.get(name) {
-            (team["count"], team["guessed"]) = (json!(size), json!(["notice", "decide"]));
-        }
+        let (count, guessed) = match sizes.get(name) {
+            Some(size) => (*size, &["notice"][..]),
+            None => (GUESSED_TEAM_SIZE, &["count", "notice"][..]),
+        };
+        let team = json!({"count": count, "notice": GUESSED_DELAY.to_string(), "decide": NO_TIME, "guessed": guessed});
         draft.inline(1, name, &team, "one application each at a time");
     }
 }
 
-/// The names of the services on which all applications run, and the guessed site of their backups.
-struct Platform {
-    storage: String,
-    hosts: String,
-    backup_site: &'static str,
-}
-
-impl Platform {
-    /// None if it is the shared guess.
-    fn backup_site_of(&self, application: &Application) -> Option<&'static str> {
-        let is_shared = match self.backup_site {
-            _ if !application.sites.has_offsite_backups => return Some(SITES[0]),
-            VAULT => application.copies_data(),
-            _ => !application.sites.is_backup_site_stated,
-        };
-        (!is_shared).then_some(SITES[1])
-    }
-
-    fn write(&self, draft: &mut Draft, applications: &[Application]) {
-        let holds_data = applications.iter().any(Application::is_on_shared_storage);
-        // Hosts that can have no guest would be an error.
-        let host_sites = sites(applications.iter().any(|one| one.is_guest() && one.sites.has_recovery_site));
-        // The storage replicates only if an application has its data there. A user who moves data to it later must
-        // give its `failover` a `replication`.
-        let failover = json!({
-            "decided_by": MANAGER,
-            "promotion": guesses::storage_failover(applications).to_string(),
-            "replication": holds_data.then(|| replication(GUESSED_LAG)),
-        });
-        let mut guessed = vec!["mtbf", "failover.promotion.duration"];
-        guessed.extend(holds_data.then_some("failover.replication.asynchronous.lag"));
-        let storage = vec![
-            ("in", json!(SITES)),
-            ("mtbf", json!("10 years")),
-            ("failover", failover),
-            ("guessed", json!(guessed)),
-        ];
-        block(draft, &self.storage, &storage, "nothing starts in `dr` until this has failed over");
-        let hosts = vec![
-            ("in_each", json!(host_sites)),
-            ("instances", json!(2)),
-            ("reschedule", json!("vmware-ha")),
-            ("needs", json!(self.storage)),
-            ("guessed", json!(["instances", "reschedule"])),
-        ];
-        block(draft, &self.hosts, &hosts, "add `capacity_each` to see what fits");
-    }
-}
-
-fn sites(has_recovery_site: bool) -> &'static [&'static str] {
-    if has_recovery_site { &SITES } else { &SITES[..1] }
+/// They only give the memory of the applications a place, and add no time to a recovery.
+fn write_hosts(draft: &mut Draft, name: &str, applications: &[Application], places: &Places) {
+    let guests = applications.iter().filter(|one| one.is_manual());
+    let used: HashSet<&str> = guests.flat_map(|one| places.of_application(one)).collect();
+    let settings = vec![
+        ("in_each", json!(Vec::from_iter(places.keys().filter(|key| used.contains(key))))),
+        ("instances", json!(1)),
+        ("reschedule", json!({"noticed_after": NO_TIME, "evict_after": NO_TIME, "start": NO_TIME})),
+    ];
+    block(draft, name, &settings, "add `capacity_each` to see what fits");
 }
 
 /// The `details` and the `last_test` of an application. A measured figure is only a detail unless it has a target.
 fn records(application: &Application) -> (BTreeMap<String, String>, Value) {
     let mut details = application.details.clone();
+    details.extend(application.users.map(|count| ("users".into(), count.to_string())));
     let mut test = serde_json::Map::new();
     for (key, measured) in [("recovery_time", application.tested_recovery), ("data_loss", application.tested_loss)] {
         if let Some(measured) = measured {
@@ -209,59 +121,70 @@ fn records(application: &Application) -> (BTreeMap<String, String>, Value) {
     (details, test.into())
 }
 
-/// Each application states its own cells, so that an edit changes no other. Only providers share a guess through `like`.
-fn services(draft: &mut Draft, applications: &[Application], order: &Order, platform: &Platform) {
+/// Each application states its own cells, so that an edit changes no other.
+fn write_applications(
+    draft: &mut Draft,
+    applications: &[Application],
+    order: &Order,
+    places: &Places,
+    hosts: Option<&str>,
+) {
     // Without a team, nothing waits, and a tier would have no effect.
     let has_team = applications.iter().any(Application::needs_people);
-    let mut first_hosted: Option<(&String, bool)> = None;
     for application in &order.applications {
         let listed = application.needs.iter().map(|need| applications[*need].name.clone());
         let needs: Vec<String> =
             listed.chain(application.unlisted_needs.iter().map(|name| service_name(name))).collect();
         let tier = if has_team { application.tier } else { None };
         let (mut details, last_test) = records(application);
-        let has_records = !details.is_empty() || !last_test.is_null();
         details.extend(tier.and(application.tier_name.clone()).map(|name| ("tier_name".into(), name)));
-        let (title, details) = (&application.title, (!details.is_empty()).then_some(details));
-        if application.is_hosted() {
-            let mut entry =
-                json!({"title": title, "details": details, "last_test": last_test, "tier": tier, "needs": needs});
-            // One must not inherit the tier, the title or the details of the first.
-            let is_plain = title.is_none() && !has_records && application.other_site.is_none();
-            if let Some((first, _)) = first_hosted.filter(|(_, has_tier)| is_plain && *has_tier == tier.is_some()) {
-                entry["like"] = json!(first);
-            } else {
-                first_hosted = is_plain.then_some((&application.name, tier.is_some()));
-                (entry["sla"], entry["guessed"]) = (json!(GUESSED_SLA), json!(["sla"]));
-            }
-            let place = application.other_site.as_ref().map(|site| format!("survives in {site}"));
-            draft.inline(1, &application.name, &entry, place.as_deref().unwrap_or("run by a provider"));
-            continue;
-        }
-        let memory = if application.is_guest() { &application.memory } else { &None };
         let mut settings = vec![
-            ("title", json!(title)),
-            ("details", json!(details)),
+            ("title", json!(application.title)),
+            ("details", json!((!details.is_empty()).then_some(details))),
             ("last_test", last_test),
             ("tier", json!(tier)),
-            ("size_each", json!(memory)),
             ("needs", json!(needs)),
-            ("runs_on", json!(application.is_guest().then_some(&platform.hosts))),
-            ("in", json!(sites(application.sites.has_recovery_site))),
         ];
-        settings.extend(recovery_settings(application, platform));
+        if application.is_hosted() {
+            settings.push(("sla", json!(ALWAYS_UP)));
+            block(draft, &application.name, &settings, "run by a provider");
+            continue;
+        }
+        let hosts = hosts.filter(|_| application.is_manual());
+        settings.extend(placement_settings(application, places, hosts));
+        settings.extend(recovery_settings(application, places, hosts.is_some()));
         block(draft, &application.name, &settings, "");
     }
 }
 
-/// Where the data of an application is, and how it comes back.
-fn recovery_settings(application: &Application, platform: &Platform) -> Settings {
-    let mut guessed = Vec::new();
-    let mut settings = if application.has_failover() {
-        failover_settings(application, platform, &mut guessed)
+/// Without a standby or hosts, only a restore moves an application.
+fn placement_settings(application: &Application, places: &Places, hosts: Option<&str>) -> Settings {
+    let sites = places.of_application(application);
+    let has_two_sites = sites.len() > 1 && (application.has_failover() || hosts.is_some());
+    let mut settings = vec![("in", if has_two_sites { json!(sites) } else { json!(sites[0]) })];
+    if application.has_failover() && !has_two_sites {
+        settings.push(("instances", json!(2)));
+    }
+    let Some(hosts) = hosts else { return settings };
+    settings.extend([("runs_on", json!(hosts)), ("size_each", json!(application.memory))]);
+    if application.has_failover() {
+        settings.push(("placement", json!({"within": "site"})));
     } else {
-        vec![("instances", json!(1)), ("stored_on", json!("local"))]
-    };
+        settings.push(("instances", json!(1)));
+    }
+    if application.protection != Some(Protection::Stateless) {
+        settings.push(("stored_on", json!("local")));
+    }
+    settings
+}
+
+/// Where the data of an application is, and how it comes back.
+fn recovery_settings(application: &Application, places: &Places, is_guest: bool) -> Settings {
+    let mut guessed = Vec::new();
+    let mut settings = Settings::new();
+    if application.has_failover() {
+        settings.push(("failover", failover(application)));
+    }
     if application.protection == Some(Protection::None) {
         settings.push(("stateful", json!(true)));
     } else if application.protection == Some(Protection::Stateless) {
@@ -269,7 +192,11 @@ fn recovery_settings(application: &Application, platform: &Platform) -> Settings
         let has_rpo = application.untested_targets.iter().any(|target| target.role == Role::Rpo);
         settings.push(("stateful", json!(has_rpo.then_some(false))));
     } else if application.has_backups() {
-        settings.extend(backup_settings(application, platform, &mut guessed));
+        settings.push(("backups", backups(application, places, &mut guessed)));
+        let moves = application.sites.has_recovery_site && !application.has_failover() && !is_guest;
+        let to = moves.then(|| places.key(&application.sites.recovery));
+        let duration = text(application.restore_work());
+        settings.push(("restore", json!({"to": to, "decided_by": application.team(), "duration": duration})));
     }
     if let Some(size) = application.size_to_copy() {
         settings.push(("data", json!({"size": size})));
@@ -278,39 +205,32 @@ fn recovery_settings(application: &Application, platform: &Platform) -> Settings
     settings
 }
 
-fn failover_settings(application: &Application, platform: &Platform, guessed: &mut Vec<String>) -> Settings {
+fn failover(application: &Application) -> Value {
     let mut failover = json!({"promotion": text(application.recovery)});
-    let mut settings = Settings::new();
-    if !application.is_automatic {
+    if application.is_automatic {
+        // The time of the list is the whole failover.
+        (failover["detect"], failover["witness"]) = (json!({"noticed_after": NO_TIME}), json!("managed"));
+    } else {
         failover["decided_by"] = json!(application.team());
-        settings.push(("placement", json!({"within": "site"})));
     }
-    if !application.sites.has_recovery_site {
-        settings.push(("instances", json!(2)));
-        guessed.push("instances".into());
-    }
-    if application.is_on_shared_storage() {
-        settings.push(("stored_on", json!(platform.storage)));
-    } else if application.protection == Some(Protection::Replication) {
-        settings.push(("stored_on", json!(application.is_guest().then_some("local"))));
-        failover["replication"] = if application.is_synchronous {
-            json!("synchronous")
-        } else {
-            text(application.lag).map_or(json!("asynchronous"), |lag| replication(&lag))
+    if application.protection == Some(Protection::Replication) {
+        failover["replication"] = match text(application.lag) {
+            _ if application.is_synchronous => json!("synchronous"),
+            Some(lag) => json!({"asynchronous": {"lag": lag}}),
+            None => json!("asynchronous"),
         };
     }
-    settings.push(("failover", failover));
-    settings
+    failover
 }
 
-fn backup_settings(application: &Application, platform: &Platform, guessed: &mut Vec<String>) -> Settings {
+fn backups(application: &Application, places: &Places, guessed: &mut Vec<String>) -> Value {
     let name = application.backup_name();
-    let place = platform.backup_site_of(application);
+    let place = places.of_backups(application);
     let keep = longer_retention(application);
     let logs_every = application.has_logs.then(|| application.log_interval.unwrap_or(GUESSED_LOG_INTERVAL));
     for (key, is_guessed) in [
         ("logs_every", application.has_logs && application.log_interval.is_none()),
-        ("in", place.is_some() && !application.sites.is_backup_site_stated),
+        ("in", !application.sites.is_backup_site_stated || places.is_in_vault(application)),
         ("keep", keep.is_some()),
     ] {
         if is_guessed {
@@ -318,10 +238,7 @@ fn backup_settings(application: &Application, platform: &Platform, guessed: &mut
         }
     }
     let [every, logs_every, keep] = [application.backup_interval, logs_every, keep].map(text);
-    vec![
-        ("backups", json!({name: {"every": every, "logs_every": logs_every, "keep": keep, "in": place}})),
-        ("restore", json!({"decided_by": application.team(), "duration": text(application.restore_work())})),
-    ]
+    json!({name: {"every": every, "logs_every": logs_every, "keep": keep, "in": place}})
 }
 
 /// Two intervals, if the default is shorter. A monthly backup would otherwise expire before the next one is taken.
@@ -331,32 +248,6 @@ fn longer_retention(application: &Application) -> Option<Span> {
 
 fn text(time: Option<Span>) -> Option<String> {
     time.map(|time| time.to_string())
-}
-
-fn replication(lag: &str) -> Value {
-    json!({"asynchronous": {"lag": lag}})
-}
-
-/// Where other rows have counts, an application without one that others need is taken to have no users of its own.
-fn with_users(applications: &[Application]) -> Vec<&Application> {
-    let has_counts = applications.iter().any(|one| one.users.is_some());
-    let needed: HashSet<&usize> = applications.iter().flat_map(|one| &one.needs).collect();
-    let mut entered = Vec::new();
-    for (position, application) in applications.iter().enumerate() {
-        if application.users.map_or(!has_counts || !needed.contains(&position), |count| count > 0) {
-            entered.push(application);
-        }
-    }
-    entered
-}
-
-fn users(draft: &mut Draft, entered: &[&Application], names: &mut Names) {
-    if !entered.is_empty() {
-        draft.section("users");
-    }
-    for Application { name, users, .. } in entered {
-        draft.inline(1, &names.unused(&format!("{name} users")), &json!({"count": users, "enter": name}), "");
-    }
 }
 
 fn block(draft: &mut Draft, name: &str, settings: &Settings, comment: &str) {

@@ -1,5 +1,5 @@
 //! A table as text of a given width. Nothing is cut off: prose wraps, and columns that still do not fit continue in
-//! another band below, beside a copy of the first column. Figures and the names of rows stay on one line.
+//! another band below, beside a copy of the names of the rows. Figures and the names of rows stay on one line.
 
 use super::{Cell, Ink, Table};
 use crate::format::wrap::{longest_word, wrap, wrap_within};
@@ -108,9 +108,9 @@ impl Table {
         let mut columns = Vec::new();
         for column in self.shown_columns() {
             columns.push(column);
-            if columns.len() > 2 && self.least_width(&columns, ROOMY) > width {
+            if columns.len() > self.names() + 2 && self.least_width(&columns, ROOMY) > width {
                 bands.push(self.band(&columns[..columns.len() - 1], width));
-                columns = vec![0, column];
+                columns = Vec::from_iter((0..=self.names()).chain([column]));
             }
         }
         bands.push(self.band(&columns, width));

@@ -76,7 +76,7 @@ function meaningSelect({ text, meaning, is_question }, { word, label }, meanings
  */
 function lostSiteSelect(sites, { lost_site }, choose) {
   const options = sites.map((site) => new Option(site, site, false, site === lost_site));
-  const select = element("select", "", new Option("that of most applications", ""), ...options);
+  const select = element("select", "", new Option("each in turn", ""), ...options);
   select.addEventListener("change", () => choose({ lost_site: select.value || null }));
   return labeled(select, "Site that is lost");
 }

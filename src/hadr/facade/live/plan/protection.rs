@@ -42,21 +42,26 @@ fn name(service: &Service) -> &'static str {
     }
 }
 
-/// None unless people recover a guest in a second site.
+/// None unless people recover it in a second site.
 fn recovery(service: &Service) -> Option<Recovery<'_>> {
     let (team, work) = match (name(service), &service.failover, &service.restore) {
         (REPLICATION, Some(failover), _) => (failover.decided_by.as_deref()?, &failover.promotion.duration),
         (BACKUP, _, Some(restore)) => (&*restore.decided_by, &restore.duration),
         _ => return None,
     };
-    let (Law::Fixed(work), [_, site], Some(_)) = (work, &service.places[..], &service.runs_on) else { return None };
+    let Law::Fixed(work) = work else { return None };
+    let site = match (&service.places[..], service.restore.as_ref().and_then(|restore| restore.to.as_deref())) {
+        ([_], Some(site)) => site,
+        ([_, site], _) if service.runs_on.is_some() || service.failover.is_some() => site,
+        _ => return None,
+    };
     Some(Recovery { team, work: *work, site })
 }
 
-/// For a guest without protection: the people and the second site of another in its site, if possible of its own team.
+/// For an application without protection: the people and the second site of another in its site, if possible of its own team.
 fn first_recovery<'a>(scenario: &'a Scenario, application: &str) -> Option<Recovery<'a>> {
     let service = &scenario.services[application];
-    if name(service) != NONE || service.runs_on.is_none() {
+    if name(service) != NONE || service.runs_on.is_none() && !scenario.is_list() {
         return None;
     }
     let team = |application: &str| scenario.services[application].details.get("team");
@@ -74,26 +79,44 @@ pub(super) fn set(mut revision: Revision, application: &str, method: &str) -> Re
         recovery(service).or_else(|| first_recovery(&scenario, application)).ok_or(BY_HAND)?;
     let path = |key: &str| format!("services.{application}.{key}");
     let team = scalar(team);
-    let mut values = vec![("stored_on", "local".to_owned())];
-    if let [only] = &service.places[..] {
-        values.push(("in", format!("[{}, {}]", scalar(only), scalar(site))));
+    let is_guest = service.runs_on.is_some();
+    let home = scalar(service.places.first().ok_or(BY_HAND)?);
+    let mut values = Vec::new();
+    if is_guest || method == REPLICATION {
+        values.push(("in", format!("[{home}, {}]", scalar(site))));
+    } else {
+        values.push(("in", home));
+    }
+    if is_guest {
+        let (instances, placement) = if method == REPLICATION { ("2", "{within: site}") } else { ("1", "null") };
+        values.extend([
+            ("stored_on", "local".into()),
+            ("instances", instances.into()),
+            ("placement", placement.into()),
+        ]);
     }
     let mut guessed = Vec::new();
     if method == REPLICATION {
-        let replica = format!("failback: immediate, replication: {{asynchronous: {{lag: {GUESSED_LAG}}}}}");
+        let failback = if scenario.is_list() { "" } else { "failback: immediate, " };
+        let replica = format!("{failback}replication: {{asynchronous: {{lag: {GUESSED_LAG}}}}}");
         values.push(("failover", format!("{{decided_by: {team}, promotion: {work}, {replica}}}")));
-        values.extend([("instances", "2".into()), ("placement.within", "site".into())]);
+        if service.restore.as_ref().is_some_and(|restore| restore.to.is_some()) {
+            values.push(("restore.to", "null".into()));
+        }
         guessed.extend(["failover.promotion.duration", "failover.replication.asynchronous.lag"]);
     } else {
         let obsolete = revision.design.guessed().filter(|guess| guess.is_within(&path("failover")));
         for guess in obsolete.cloned().collect::<Vec<_>>() {
             revision = guesses::settle(revision, &guess.path, &guess.value, false)?;
         }
-        values.extend([("failover", "null".into()), ("placement", "null".into()), ("instances", "1".into())]);
+        values.push(("failover", "null".into()));
         if service.backups.is_empty() {
             values.push(("backups", format!("{{offsite: {{every: {GUESSED_INTERVAL}, in: {}}}}}", scalar(site))));
             values.push(("restore", format!("{{decided_by: {team}, duration: {work}}}")));
             guessed.extend(["backups.offsite.every", "backups.offsite.in", "restore.duration"]);
+        }
+        if !is_guest {
+            values.push(("restore.to", scalar(site)));
         }
     }
     revision = revision.with_confined(values.iter().map(|(key, value)| setting(&path(key), value)).collect())?;

@@ -32,6 +32,7 @@ pub(in crate::import::sheets) enum Role {
     TestRecovery,
     TestLoss,
     Availability,
+    LossPerHour,
     Needs,
     NeededBy,
     Caller,
@@ -70,6 +71,7 @@ pub(in crate::import::sheets) const ROLES: &[(Role, &str, &str)] = &[
     (Role::TestRecovery, "test-recovery-time", "Measured recovery time"),
     (Role::TestLoss, "test-data-loss", "Measured data loss"),
     (Role::Availability, "availability-target", "Availability target"),
+    (Role::LossPerHour, "loss-per-hour", "Loss per hour"),
     (Role::Needs, "needs", "Depends on"),
     (Role::NeededBy, "needed-by", "Needed by"),
     (Role::Caller, "caller", "Caller"),
@@ -355,7 +357,16 @@ impl Role {
 
     /// Whether its cells are taken as they are, so that none can be misread.
     pub fn is_record(self) -> bool {
-        matches!(self, Self::Id | Self::Owner | Self::Team | Self::TeamSize | Self::TestDate | Self::Availability)
+        matches!(
+            self,
+            Self::Id
+                | Self::Owner
+                | Self::Team
+                | Self::TeamSize
+                | Self::TestDate
+                | Self::Availability
+                | Self::LossPerHour
+        )
     }
 
     pub fn is_of_test(self) -> bool {

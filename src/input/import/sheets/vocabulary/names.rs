@@ -12,7 +12,6 @@ pub(in crate::import::sheets) enum NameWord {
     /// `Login` and `Login service` are one system.
     Generic,
     Machine,
-    Storage,
     /// What a row for the whole may be called.
     Estate,
     /// It stands for applications of the list.
@@ -39,7 +38,6 @@ static WORDS: Vocabulary<NameWord> = Vocabulary::new(&[
         "service, services, system, systems, app, application, applications, anwendungen, aplicaciones, applicazioni",
     ),
     (Machine, "server, servers, cluster"),
-    (Storage, "storage, san, nas, speicher, stockage, almacenamiento"),
     (Estate, "the, platform, components, stack, site, environment, infrastructure, estate, recovery"),
     (Reference, "everything, above, previous, others, ditto, same, tier, phase, wave"),
     (Answer, "yes, no, x, true, false"),
