@@ -118,6 +118,15 @@ def test_a_workbook_is_a_log() -> None:
     assert (fit["outages"], fit["total_downtime"]) == (3, (90 + 26 * 60 + 5) * 60)
 
 
+def test_a_list_takes_its_answers_as_options() -> None:
+    applications = hadr.load(ROOT / "tests/fixtures/import/questions/max-downtime.csv")
+    unanswered = applications.run()
+    assert (unanswered.verdict, unanswered.questions[0]["kind"]) == ("undecided", "unread")
+    assert applications.run(ignore_rest=True).verdict == "met"
+    answered = applications.run(column={"rto": "Max downtime (hrs)"})
+    assert {row["name"] for row in answered.applications if row["state"] == "red"} == {"ERP", "Warehouse"}
+
+
 def test_an_argument_of_the_wrong_type_is_explained() -> None:
     pool = hadr.parse(POOL)
     for call, message in [

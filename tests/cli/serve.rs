@@ -123,6 +123,16 @@ fn a_list_is_followed_as_it_is_saved() {
 }
 
 #[test]
+fn the_answers_of_the_command_line_are_the_first_choices_of_the_plan() {
+    let list = "Application,Frist,Recovery,Notes\nerp,8 h,soon,old";
+    let server = Server::with_options("apps.csv", list, "--column rto=Frist --value recovery:soon=9h --ignore-rest");
+    let view: Value = serde_json::from_str(&server.get("plan").body).unwrap();
+    let choices = &view["plan"]["choices"];
+    assert_eq!((&choices["columns"], &choices["ignored"]), (&json!([["rto", "Frist"]]), &json!(["Notes"])));
+    assert_eq!(server.tallies(""), "[[0,1]]");
+}
+
+#[test]
 fn a_change_needs_the_origin_and_a_whole_small_body() {
     let server = Server::of_file("apps.csv", LIST);
     let Server { port, token, .. } = &server;
@@ -701,9 +711,13 @@ impl Server {
     }
 
     fn of_file(file: &'static str, content: impl AsRef<[u8]>) -> Self {
+        Self::with_options(file, content, "")
+    }
+
+    fn with_options(file: &'static str, content: impl AsRef<[u8]>, options: &str) -> Self {
         let directory = temp_dir();
         fs::write(directory.path().join(file), content).unwrap();
-        let mut serve = command(&format!("serve {file} --no-open --threads 1"));
+        let mut serve = command(&format!("serve {file} --no-open --threads 1 {options}"));
         serve.current_dir(directory.path()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut process = serve.spawn().expect("the program starts");
         let mut address = String::new();

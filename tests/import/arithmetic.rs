@@ -3,7 +3,7 @@
 //! A task can begin after the delay, once all that its application needs is back. A free person takes the most urgent
 //! such task. A miss is red if it remains without guessed times and without queues.
 
-use super::support::{model, path};
+use super::support::{self, model, path};
 use crate::support::{Cases, Random, sample_size, study_mean_times};
 use hadr::Model;
 use hadr::import::{Options, import_with};
@@ -342,5 +342,43 @@ fn registers_agree() {
         let results = applications(&study_mean_times(&model));
         assert!(!results.is_empty(), "{name}");
         list_of(&model).assert_agrees(&results);
+    }
+}
+
+/// Each has the roles of its unread columns and the meanings of its cells. All other questions are confirmed.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn registers_agree_once_their_questions_are_answered() {
+    let of_hersteller = [
+        ("rto", "Max. Ausfallzeit (Std.)"),
+        ("recovery", "Wiederanlaufdauer (Std.)"),
+        ("backup-interval", "Datensicherung"),
+    ];
+    let of_hospital = [("site", "Primary Hosting"), ("backup-interval", "Backup / Replication")];
+    let of_retailer = [("site", "Live site"), ("tier", "Service level")];
+    let automatic = [("recovery", "Automatic", "0 s")];
+    let stateless = [("backup-interval", "keine", "stateless")];
+    for (name, columns, values, providers, never) in [
+        ("disasters/counts.csv", &[][..], &[][..], 0, &[][..]),
+        ("disasters/hersteller.csv", &of_hersteller, &stateless, 4, &["Leitsystem Lackiererei"]),
+        ("disasters/hospital.xlsx", &of_hospital, &automatic, 5, &["Nurse Call", "Parking"]),
+        ("disasters/retailer.xlsx", &of_retailer, &[], 6, &["Click & Collect", "Data Warehouse"]),
+        ("questions/live-site.csv", &[("site", "Live site")], &[], 2, &[]),
+        ("questions/max-downtime.csv", &[("rto", "Max downtime (hrs)")], &[], 0, &[]),
+    ] {
+        println!("{name}");
+        let model = model(&support::confirmed(name, columns, values));
+        let results = applications(&study_mean_times(&model));
+        let list = list_of(&model);
+        let best = list.assert_agrees(&results);
+        assert_eq!(list.rows.iter().filter(|row| row.site.is_none()).count(), providers, "{name}");
+        let endless = results.iter().filter(|one| one.recovery_time == Some(f64::INFINITY));
+        assert_eq!(BTreeSet::from_iter(endless.map(|one| &*one.name)), BTreeSet::from_iter(never.iter().copied()));
+        for (row, best) in list.rows.iter().zip(best) {
+            let rto = results.iter().find(|one| one.name == row.name).and_then(|one| one.rto.as_ref());
+            if let Some(rto) = rto.filter(|rto| rto.limit.is_some_and(|limit| best > limit)) {
+                assert_eq!(rto.state, State::Red, "{}", row.name);
+            }
+        }
     }
 }

@@ -98,38 +98,14 @@ fn an_unknown_protection_doubts_only_its_application() {
 }
 
 #[test]
-fn an_unread_column_that_weakens_a_protection_is_a_doubt() {
-    for (protection, header, text, is_doubted) in [
-        ("Replica (5 min)", "Replication status", "Broken", true),
-        ("Replica (5 min)", "Replication status", "Amber", true),
-        ("Replica (5 min)", "Protection status", "Broken", true),
-        ("Replica (5 min)", "Replication enabled", "No", true),
-        ("Replica (5 min)", "Replication enabled", "✗", true),
-        ("Replica (5 min)", "Replication broken?", "Yes", true),
-        ("Replica (5 min)", "DR in place?", "No", true),
-        ("Hourly backup", "Backup status", "Failing", true),
-        ("Hourly backup", "Last backup result", "Failed", true),
-        ("Hourly backup", "Backed up?", "No", true),
-        ("Hourly backup", "Offsite frequency", "Weekly", true),
-        ("Backup", "Off-site frequency", "Weekly", true),
-        ("Replica (5 min)", "Replication status", "Healthy", false),
-        ("Replica (5 min)", "Replication errors", "None", false),
-        ("Replica (5 min)", "DR in place?", "Yes", false),
-        ("Replica (5 min)", "DR owner", "Will", false),
-        ("Replica (5 min)", "Last DR test", "12 Mar 2025", false),
-        ("Hourly backup", "Backup status", "OK", false),
-        ("Hourly backup", "Backed up", "2025-03-12", false),
-        ("Hourly backup", "Backup tool", "Veeam", false),
-        ("Hourly backup", "Offsite frequency", "Hourly", false),
-        ("Hourly backup", "Replication enabled", "No", false),
-    ] {
-        let found = doubts(&sheet(&format!("Name,RPO,Protection,{header}\na,1 h,{protection},{text}"))).concat();
-        assert_eq!(found.contains(&format!("`{text}` under `{header}`")), is_doubted, "{header}: {text}");
+fn an_unread_column_on_a_protection_is_a_question_whatever_it_says() {
+    for (header, text) in [("Replication status", "Broken"), ("DR in place?", "Yes"), ("Gerepliceerd", "Nee")] {
+        let imported = sheet(&format!("Name,RPO,Protection,{header}\na,1 h,Replica (5 min),{text}"));
+        assert_says(&imported.unread.concat(), &[&format!("`{header}`: {text}")]);
+        assert!(super::support::Results::of(&imported).get("a").is_unproven(), "{header}");
     }
-    for other_row in ["", "b,,Yes,1 min"] {
-        let imported = sheet(&format!("Name,RPO,Replication,Lag\na,1 h,TBD,5 min\n{other_row}"));
-        assert_says(&doubts(&imported).concat(), &["`TBD` under `Replication`"]);
-    }
+    let imported = sheet("Name,RPO,Replication,Lag\na,1 h,TBD,5 min\nb,,Yes,1 min");
+    assert_says(&doubts(&imported).concat(), &["`TBD` under `Replication`"]);
 }
 
 #[test]

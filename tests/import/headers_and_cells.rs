@@ -11,9 +11,16 @@ const HOUR: f64 = 3600.0;
 
 #[track_caller]
 fn assert_same(texts: &[&str], plain: &str) -> hadr::import::Imported {
+    let imported = assert_read_as(texts, plain);
+    assert_eq!(questions(&imported), questions(&sheet(plain)), "{texts:?}");
+    imported
+}
+
+/// `assert_same` for a reading that may be a question.
+#[track_caller]
+fn assert_read_as(texts: &[&str], plain: &str) -> hadr::import::Imported {
     let imported = try_import(texts, &[]).unwrap_or_else(|error| panic!("{texts:?}: {error}"));
     assert_eq!(values(&imported), values(&sheet(plain)), "{texts:?}");
-    assert_eq!(questions(&imported), "", "{texts:?}");
     imported
 }
 
@@ -91,7 +98,8 @@ fn a_cell_with_one_meaning_is_read_and_a_doubt_is_resolved_safely() {
         let read = super::support::without_tier_names(&values(&imported));
         assert_eq!(read, body(&sheet(&format!("Name,{header}\na,{meant}"))), "{written}");
         let is_doubt =
-            ["4 h (weekdays)", "0–1", "Tier 3 to Tier 2", "Medium-High", "Critical (4 h)"].contains(&written);
+            ["4 h (weekdays)", "N/A (vendor)", "0–1", "Tier 3 to Tier 2", "Medium-High", "Critical (4 h)", "TBD"]
+                .contains(&written);
         assert_eq!(body(&imported) != values(&imported), is_doubt, "{written}");
         assert_warns(&imported, warning);
     }
@@ -162,7 +170,7 @@ fn nothing_is_dropped_silently() {
 #[test]
 fn the_verdict_names_what_it_does_not_judge_and_what_it_assumes() {
     let report = study(&sheet("Name,RTO,Recovery,Needs\nerp,8 h,1 h,Internet line\nwiki,,1 h"), "");
-    let gaps = ["1 is not judged", "needs something that has no row: erp"];
+    let gaps = ["1 is not judged", "has a questioned cell: erp"];
     assert_says(&hadr::view::verdict(&report, false), &gaps);
     assert_says(&hadr::view::markdown(&report), &gaps);
     assert_eq!(["erp", "wiki"].map(|name| back_after(&report, name)), [2.5 * HOUR; 2]);
@@ -263,10 +271,10 @@ fn a_strategy_with_one_meaning_is_a_protection() {
     }
     assert_same(&[&list("Manual restore")], &list("backup"));
     for written in ["Multi-AZ", "Active-Active (planned)", "Local hot standby"] {
-        assert_warns(&assert_same(&[&list(written)], &list("")), "(protection: no replication)");
+        assert_warns(&assert_read_as(&[&list(written)], &list("")), "(protection: no replication)");
     }
     for written in ["Cold standby", "Manual"] {
-        assert_warns(&assert_same(&[&list(written)], &list("")), "(protection: not understood)");
+        assert_warns(&assert_read_as(&[&list(written)], &list("")), "(protection: not understood)");
     }
 }
 
@@ -310,7 +318,7 @@ fn a_stateless_remark_in_any_column_is_obeyed_or_named() {
         assert!(!warns(&imported, "remarks"));
     }
     for (rpo, needs) in [("1 h", "None (stateless)"), ("0", "N/A (no data)"), ("0", "None (for now)")] {
-        let imported = assert_same(&[&format!("Name,RPO,Needs\na,{rpo},{needs}")], &format!("Name,RPO\na,{rpo}"));
+        let imported = assert_read_as(&[&format!("Name,RPO,Needs\na,{rpo},{needs}")], &format!("Name,RPO\na,{rpo}"));
         assert_warns(&imported, &format!("were not read: `{needs}` under `Needs`"));
     }
 }
@@ -321,7 +329,10 @@ fn a_continuous_backup_frequency_is_a_replication() {
         let list = format!("Name,Backup frequency\na,{written}\nb,hourly");
         let imported = assert_same(&[&list], "Name,Protection,Backup frequency\na,replication\nb,,1 h");
         assert_says(&imported.notes.concat(), &[&format!("`{written}` (1): replication")]);
-        assert_same(&[&format!("Name,Protection,Backup frequency\na,backup,{written}")], "Name,Protection\na,backup");
+        assert_read_as(
+            &[&format!("Name,Protection,Backup frequency\na,backup,{written}")],
+            "Name,Protection\na,backup",
+        );
     }
 }
 
@@ -334,7 +345,7 @@ fn a_remark_is_no_part_of_a_dependency() {
         ("Login (manual fallback)", "Login service"),
         ("Redis (optional) and Login service", "Redis; Login service"),
     ] {
-        assert_warns(&assert_same(&[&list(written)], &list(meant)), "remarks in these cells were not read");
+        assert_warns(&assert_read_as(&[&list(written)], &list(meant)), "remarks in these cells were not read");
     }
     for written in ["Sessions (Redis)", "DB (orders)"] {
         assert_says(&asks(&list(written)), &["is not in the list"]);

@@ -37,7 +37,7 @@ fn times_from_the_disaster_are_not_added_to_their_own_waits() {
     assert_eq!(["db", "shop"].map(|name| results.recovery(name)), [(Met, 3.0), (Met, 5.0)]);
     let model = model(&imported);
     let guess = model.design().guessed().find(|guess| guess.path.starts_with("services.shop.")).unwrap();
-    assert_says(&format!("{} {}", guess.value, guess.source), &["2 h", "its last test"]);
+    assert_says(&format!("{} {}", guess.value, guess.source), &["2 h", "a time from the disaster"]);
 }
 
 #[test]

@@ -39,8 +39,9 @@ fn the_row_above_or_a_position_chooses_between_equal_headers() {
         ",,Actual,Actual,Target,Target\nApplication,Tier,RTO,RPO,RTO,RPO",
     ] {
         let list = format!("{header}\n{rows}");
-        let measured = sheet(&format!("Application,Tier,RTA,RPA,RTO,RPO\n{rows}"));
-        assert_eq!(values(&sheet(&list)), values(&measured), "{header}");
+        let achieved = if header.contains("Actual") { "RTA,RPA" } else { "Estimated RTO,Estimated RPO" };
+        let plain = sheet(&format!("Application,Tier,{achieved},RTO,RPO\n{rows}"));
+        assert_eq!(values(&sheet(&list)), values(&plain), "{header}");
         let chosen = try_import(&[&list], &[("rto", "#3"), ("rpo", "#6")]).unwrap();
         assert_says(body(&chosen), &["rpo: 1 h, rto: 2 days"]);
     }

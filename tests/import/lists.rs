@@ -35,7 +35,7 @@ Rota,72 h,7 h,10 GB\nArchive,72 h,12 h,10 GB";
 fn the_products_of_the_templates_replicate() {
     let imported = case("products");
     assert_eq!(doubts(&imported), [""; 0]);
-    assert_eq!(Vec::from_iter(Results::of(&imported).0.iter().map(|one| one.verdict)), [Some(Met); 5]);
+    assert_eq!(Vec::from_iter(Results::of(&imported).0.iter().map(|one| one.passes())), [true; 5]);
 }
 
 #[test]

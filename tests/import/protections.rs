@@ -169,7 +169,7 @@ fn a_column_of_strategies_is_read_with_or_without_an_option() {
         b,2 h,Cross-region replication (GRS)\nc,2 h,Active-passive (west to north)";
     for columns in [&[][..], &[("protection", "Strategy")]] {
         let report = study(&try_import(&[list], columns).unwrap(), "");
-        assert_eq!((report.objectives[0].verdict, report.objectives[0].value), (Held::Met, 3600.0));
+        assert_eq!((report.objectives[0].verdict, report.objectives[0].value), (Held::Undecided, 3600.0));
     }
 }
 
@@ -204,7 +204,7 @@ fn log_backups_without_an_interval_get_a_guess_that_no_other_row_inherits() {
     let imported = sheet("Name,RPO,Backup frequency,Log backups\na,1 h,daily,5 min?\nb,2 h,daily,");
     assert_says(&doubts(&imported).concat(), &["`5 min?`"]);
     let report = study(&imported, "");
-    assert_eq!([0, 1].map(|at| report.objectives[at].verdict), [Held::Met, Held::Missed]);
+    assert_eq!([0, 1].map(|at| report.objectives[at].verdict), [Held::Undecided, Held::Missed]);
 }
 
 #[test]

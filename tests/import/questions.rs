@@ -127,18 +127,10 @@ fn a_blank_among_dr_sites_is_none_and_a_question() {
 #[test]
 fn a_dependency_may_be_an_id() {
     assert_eq!(Results::of(&case("ids")).recovery("Ledger"), (Missed, 6.5));
-    assert_warns(&sheet("ID,Name,Needs\nX-9,ledger\nX-9,wiki\nX-7,shop,X-9"), "always up: X-9");
-}
-
-#[test]
-fn the_cells_of_an_unread_column_decide_whether_it_is_a_question() {
-    let list = "Name,RTO,Recovery,Kräver,Tid,Ansvarig,Cost per hour\nledger,9 h,,directory,11 h,Kim,900\ndirectory,1 day,1 h,,2 h,Ann";
-    let open = sheet(list);
-    assert_says(&doubts(&open).concat(), &["`directory` under `Kräver`", "`11 h` under `Tid`"]);
-    assert_omits(&doubts(&open).concat(), &["Ansvarig", "`2 h`", "Cost"]);
-    assert_warns(&open, "`--column ignore=NAME`: `Kräver`");
-    let answered = try_import(&[list], &[("needs", "Kräver"), ("ignore", "Tid")]).unwrap();
-    assert_eq!(doubts(&answered), [""; 0]);
+    assert_warns(
+        &sheet("ID,Name,Needs\nX-9,ledger\nX-9,wiki\nX-7,shop,X-9"),
+        "`X-9` (needs: a system that is always up)",
+    );
 }
 
 /// The default output of `run`, on one line.
@@ -149,10 +141,10 @@ fn run(list: &str) -> String {
 }
 
 #[test]
-fn an_unread_column_is_named_under_the_headline_and_changes_no_exit_code() {
+fn an_unread_column_is_named_under_the_headline() {
     let list = "Name,RTO,Övrigt\na,1 day,ingen\nb,1 day,Umeå";
     assert_eq!(doubts(&sheet(list)), [""; 0]);
-    assert_says(&run(list), &["PASS: If prod is destroyed, 2 of 2", "Not read: the column “Övrigt”."]);
+    assert_says(&run(list), &["UNPROVEN: If prod is destroyed, 2 of 2", "Not read: the column “Övrigt”."]);
     assert_omits(&try_import(&[list], &[("ignore", "Övrigt")]).unwrap().scenario, &["unread"]);
 }
 
@@ -160,7 +152,7 @@ fn an_unread_column_is_named_under_the_headline_and_changes_no_exit_code() {
 fn a_pass_with_an_unconfirmed_dr_site_is_named_among_other_doubts() {
     let late: String = (1..9).map(|row| format!("late {row},{row} min,Acme {row},Hull,team {row}\n")).collect();
     let text = run(&format!("Name,RTO,Protection,DR site,Team\n{late}clock,1 day,backup,ingen,HR"));
-    assert_says(&text, &["UNPROVEN (amber) passes, but has a doubtful cell: clock."]);
+    assert_says(&text, &["UNPROVEN (amber) passes, but has a questioned cell: clock."]);
     let rare = sheet("Name,RTO,DR site\na,1 day,ingen\nb,1 day,\nc,1 day,");
     assert_says(&doubts(&rare).concat(), &["`ingen` under `DR site`"]);
     assert_eq!(Results::of(&sheet("Name,RTO,DR site\na,1 day,keiner")).recovery("a"), (Missed, f64::INFINITY));
@@ -248,7 +240,7 @@ fn a_whole_register_raises_few_questions() {
         let imported = import(&[("register.xlsx", &bytes)]).unwrap();
         assert_eq!(imported.imported, applications);
         let on_values = imported.notes.iter().filter(|line| line.ends_with('?')).count();
-        let on_columns = imported.warnings.iter().filter(|line| line.contains("ignore=NAME")).count();
+        let on_columns = usize::from(!imported.unread.is_empty());
         assert!(on_values + on_columns <= 8, "{name}: {:#?}", imported.notes);
     }
 }

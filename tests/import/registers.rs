@@ -9,9 +9,10 @@ fn a_failed_test_contradicts_the_stated_time() {
     let imported = case("failed-test");
     let results = Results::of(&imported);
     assert_eq!(results.recovery("Maternity"), (Missed, 12.5));
-    assert_eq!(results.0.iter().filter(|one| one.verdict == Some(Met)).count(), 4);
-    assert_says(&doubts(&imported).concat(), &["`Fail` under `Test Result`", "`Actual RTO (hrs)` is taken for only"]);
-    assert_omits(&doubts(&imported).concat(), &["`Pass`", "`Not tested`"]);
+    assert_eq!(results.0.iter().filter(|one| one.passes()).count(), 4);
+    assert!(results.get("Maternity").has_failed_test());
+    assert_says(&doubts(&imported).concat(), &["`Actual RTO (hrs)` is taken for only"]);
+    assert_omits(&doubts(&imported).concat(), &["`Pass`", "`Fail`", "`Not tested`"]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::support::{Results, assert_entry, back_after, doubts, model, sheet, study};
 use crate::support::{assert_omits, assert_says, hadr_in, temp_dir};
 use hadr::import::Options;
-use hadr::results::Held;
+use hadr::results::{Held, Metric};
 
 /// The end of the doubt that every DR site raises until it is confirmed.
 const ONLY_SITE: &str = "a DR site";
@@ -96,7 +96,6 @@ fn an_unclear_site_or_failover_time_is_a_doubt_and_no_mistake() {
         ("Name,RPO,Backup frequency\na,24 h,Daily (mostly)", "has a remark that is not read"),
         ("Name,RPO,Replication\na,0,Manual sync\nb,,Sync", "`Manual sync` under `Replication`"),
         ("Name,RPO,Protection\na,0,Sync replication\nb,1 h,Veeam", "`Veeam` under `Protection`"),
-        ("Name,RPO,Protection,Replication\na,1 h,Weekly backup,Yes", "`Yes` under `Replication`"),
         ("Name,RTO,Failover time\na,1 h,5 min", "no replication is stated"),
         ("Name,RTO,Site\na,1 h,York\na,1 h,Hull", "`Hull` under `Site` differs"),
         ("Name,RTO,Replication\na,1 h,Semi-sync\nb,,Sync", "`Semi-sync` under `Replication`"),
@@ -145,7 +144,9 @@ login,9 h,2 days,London,Leeds,daily,not tested,mail"
         assert_eq!(report.objectives.len(), 6);
         for objective in &report.objectives {
             let is_hosted = ["rto of mail", "rto of crm", "rpo of crm"].contains(&&*objective.name);
-            assert_eq!(objective.verdict, if is_hosted { Held::Untested } else { Held::Met }, "{}", objective.name);
+            // The work of `login` is a guess.
+            let judged = if objective.metric == Metric::DataLost { Held::Met } else { Held::Undecided };
+            assert_eq!(objective.verdict, if is_hosted { Held::Untested } else { judged }, "{}", objective.name);
         }
         // The delay of 90 min, and the guessed restore of 4 h.
         assert_eq!(["crm", "login"].map(|name| back_after(&report, name) / 3600.0), [5.5; 2]);

@@ -1,23 +1,33 @@
 //! Whole registers give a true first answer, in red, amber and green. The right values are model-labelled, and were
 //! worked out from the stated times before the first run.
 
-use super::support::{Results, doubts, model, path, questions, sheet, study, values};
+use super::support::{Results, confirmed, doubts, model, path, questions, sheet, study, values};
 use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
 use hadr::Report;
 use hadr::import::{Imported, Options, import_with};
 use hadr::results::Held;
-use hadr_results::estate::State::{self, Amber, Green, Grey, Red};
+use hadr_results::estate::State::{self, Amber, Green, Red};
 use hadr_results::estate::{self, Application, Headline, Reservation, applications, unread};
 use std::fs;
 
 fn answered(name: &str, bytes: &[u8], values: &[(&str, &str, &str)]) -> Imported {
     let mut options = Options::default();
     options.values = values.iter().map(|&(role, text, meaning)| (role.into(), text.into(), meaning.into())).collect();
+    options.ignores_rest = true;
     import_with(&[(name, bytes)], &options).unwrap()
 }
 
+fn bytes(name: &str) -> Vec<u8> {
+    fs::read(path(&format!("planner/{name}"))).unwrap()
+}
+
+/// Its unread columns and sheets are ignored.
 fn register(name: &str, values: &[(&str, &str, &str)]) -> Imported {
-    answered(name, &fs::read(path(&format!("planner/{name}"))).unwrap(), values)
+    answered(name, &bytes(name), values)
+}
+
+fn unanswered(name: &str) -> Imported {
+    import_with(&[(name, &bytes(name))], &Options::default()).unwrap()
 }
 
 fn headline(report: &Report) -> String {
@@ -57,7 +67,7 @@ fn three_registers_have_as_many_red_rows_as_their_arithmetic() {
         ("acque.xlsx", &[], 20, [4, 3]),
         ("acque.csv", &[], 20, [4, 3]),
     ] {
-        let imported = register(name, answers);
+        let imported = confirmed(&format!("planner/{name}"), &[], answers);
         let all = Results::of(&imported).0;
         assert_eq!((all.len(), red(&all)), (rows, expected), "{name}");
 
@@ -119,7 +129,7 @@ fn ordinary_cells_and_layouts_are_read() {
 fn not_applicable_beside_an_rpo_is_none_until_it_is_answered() {
     let list = "Name,RTO,RPO,Recovery,Protection,DR site\nnet,9 h,1 h,1 h,n/a,yes\nprint,9 h,n/a,1 h,n/a,n/a";
     assert_says(&doubts(&sheet(list)).concat(), &["net: `n/a` under `Protection` is taken for data without a copy"]);
-    assert_eq!(states(&sheet(list), ["net", "print"]), [Red; 2]);
+    assert_eq!(states(&sheet(list), ["net", "print"]), [Amber, Red]);
     let stateless = answered("a.csv", list.as_bytes(), &[("protection", "n/a", "stateless")]);
     assert_eq!(states(&stateless, ["net", "print"]), [Green, Red]);
 }
@@ -133,10 +143,10 @@ fn what_was_not_read_is_in_the_result() {
         ("tier-headings.xlsx", "Not read: the rows “Tier 1 - RTO 8 hours”, “Tier 2 - RTO 48 hours”."),
         ("test-duration.csv", "Not read: the column “Test duration (hh:mm)”."),
     ] {
-        assert_eq!(unread(&study(&register(name, &[]), "")).as_deref(), Some(line));
+        assert_eq!(unread(&study(&unanswered(name), "")).as_deref(), Some(line));
     }
     for name in ["teams.xlsx", "test-duration.csv"] {
-        let report = study(&register(name, &[]), "");
+        let report = study(&unanswered(name), "");
         let line = unread(&report).unwrap();
         let text = hadr::view::answer(&report, false);
         for view in [text, hadr::view::markdown(&report), hadr::view::page(&report)] {
@@ -156,9 +166,9 @@ wiki,1 day,1 h,1 h,5 min,Male,";
 #[test]
 fn an_open_question_holds_back_the_passes_that_it_could_change() {
     let open = sheet(OPEN);
-    assert_says(&questions(&open), &["db, shop, till: `soon` under `Recovery`"]);
-    assert_eq!(states(&open, ["db", "shop", "till", "mail"]), [Grey, Grey, Red, Green]);
-    assert_eq!(Results::of(&open).get("shop").rto_texts(), ["9 h", "not judged"]);
+    assert_says(&questions(&open), &["db: `soon` under `Recovery`"]);
+    assert_eq!(states(&open, ["db", "shop", "till", "mail"]), [Amber, Amber, Red, Green]);
+    assert_eq!(Results::of(&open).get("shop").rto_texts(), ["9 h", "6 h 30 min?"]);
     let asked = estate::questions(&study(&open, ""));
     assert_eq!(asked.iter().filter(|question| question.text.contains("`soon`")).count(), 1);
 
@@ -178,17 +188,18 @@ fn a_stored_choice_whose_column_is_gone_is_a_question() {
     write("Name,RTO,Tid,Notes\na,1 day,1 h,x");
     hadr("import a.csv --column recovery=Tid --column ignore=Notes -o old.yaml").exits(0);
     let few = "--trials 2 -P study.year.trials=2";
-    for (list, options, code) in [
-        ("Name,RTO,Tid\na,1 day,1 h", "", 0),
-        ("Name,RTO,Arbete\na,1 day,1 h", "", 5),
-        ("Name,RTO,Arbete\na,1 day,1 h", "--column recovery=Arbete", 0),
-        ("Name,RTO\na,1 day", "--value recovery:Tid", 0),
+    for (list, options, is_asked, code) in [
+        ("Name,RTO,Tid\na,1 day,1 h", "", false, 0),
+        ("Name,RTO,Arbete\na,1 day,1 h", "", true, 5),
+        ("Name,RTO,Arbete\na,1 day,1 h", "--column recovery=Arbete", false, 0),
+        // The work is a guess then.
+        ("Name,RTO\na,1 day", "--value recovery:Tid", false, 5),
     ] {
         write(list);
         let import = hadr(&format!("import a.csv --choices old.yaml {options} -o new.yaml --force")).exits(0);
         assert_says(&import.stderr, &["which are gone", "`Notes`"]);
         hadr(&format!("run new.yaml {few}")).exits(code);
-        assert_eq!(read_text(folder.path().join("new.yaml")).contains("question on work 1"), code == 5);
+        assert_eq!(read_text(folder.path().join("new.yaml")).contains("\ndoubts:"), is_asked);
     }
 }
 
@@ -216,13 +227,13 @@ outside,2 days,1 h,1 h,Replica (5 min),Okta,";
         ("no lag", Amber, Some(Reservation::GuessedLoss)),
         ("no interval", Amber, Some(Reservation::Guesses)),
         ("logs", Red, None),
-        ("outside", Amber, Some(Reservation::UnlistedDependency)),
+        ("outside", Amber, Some(Reservation::Doubt)),
     ] {
         assert_eq!((results.get(name).state, &results.get(name).reservation), (state, &reservation), "{name}");
     }
     assert_eq!(states(&register("failed-in-date.csv", &[]), ["Scanning", "Stock"]), [Amber, Green]);
     assert_eq!(states(&register("expired.csv", &[]), ["Scanning", "Stock"]), [Amber, Green]);
-    assert_eq!(states(&register("unread-column.csv", &[]), ["Orders", "Mail"]), [Amber, Green]);
+    assert_eq!(states(&unanswered("unread-column.csv"), ["Orders", "Mail"]), [Amber; 2]);
 }
 
 /// With no delay, `tie` is back at its RTO. One person ends the three of Ops after 4.5, 7.5 and 10.5 h.

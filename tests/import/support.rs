@@ -171,19 +171,28 @@ pub fn doubts(imported: &Imported) -> Vec<String> {
     model.design().scenario.doubts.iter().map(|(text, doubt)| format!("{}: {text}", names(&doubt.of))).collect()
 }
 
-/// The open questions, each after the applications whose passes it holds back.
+/// The [`doubts`], a line each.
 pub fn questions(imported: &Imported) -> String {
-    let model = model(imported);
-    let scenario = &model.design().scenario;
-    let open = scenario.objectives.keys().filter(|name| name.starts_with("question "));
-    let line = |name: &String| {
-        format!(
-            "{}: {}\n",
-            scenario.objectives[name].subjects().join(", "),
-            scenario.objectives[name].untested().unwrap()
-        )
-    };
-    open.map(line).collect()
+    doubts(imported).iter().map(|doubt| format!("{doubt}\n")).collect()
+}
+
+/// Imports a fixture with some answers. It ignores the unread rest, and confirms each other cell with the option that its
+/// question names.
+pub fn confirmed(name: &str, columns: &[(&str, &str)], values: &[(&str, &str, &str)]) -> Imported {
+    let bytes = std::fs::read(path(name)).unwrap();
+    let import = |options: &Options| import_with(&[(name, &bytes)], options).unwrap();
+    let mut options = Options::default();
+    options.columns = columns.iter().map(|&(role, name)| (role.into(), name.into())).collect();
+    options.values = values.iter().map(|&(role, text, meaning)| (role.into(), text.into(), meaning.into())).collect();
+    options.ignores_rest = true;
+    for doubt in model(&import(&options)).design().scenario.doubts.values() {
+        let (role, text) = doubt.value.as_ref().and_then(|value| value.split_once(':')).unwrap();
+        let text = text.trim_end_matches('=');
+        options.values.push((role.into(), text.into(), text.into()));
+    }
+    let imported = import(&options);
+    assert_eq!(doubts(&imported), [""; 0], "{name}");
+    imported
 }
 
 /// Imports a list, and returns its [`questions`].
@@ -217,10 +226,11 @@ impl Results {
     }
 }
 
-/// To a tenth of an hour.
+/// To a tenth of an hour, with the verdict on that figure alone. An unproven pass shows in the state.
 fn hours(target: Option<&TargetResult>) -> (Held, f64) {
     let target = target.expect("a target");
-    (target.verdict, (target.value.expect("a figure") / 3600.0 * 10.0).round() / 10.0)
+    let verdict = if target.passes() { Held::Met } else { target.verdict };
+    (verdict, (target.value.expect("a figure") / 3600.0 * 10.0).round() / 10.0)
 }
 
 pub fn case(name: &str) -> Imported {

@@ -11,7 +11,7 @@ from pathlib import Path
 from ._errors import UsageError
 from ._files import absolute, check_output
 
-_INPUT_OPTIONS = {"against", "before", "measured", "slo"}
+_INPUT_OPTIONS = {"against", "before", "choices", "measured", "slo"}
 _PATH_OPTIONS = _INPUT_OPTIONS | {"output", "work_dir"}
 
 # With these, the command does not write the result that the module reads.

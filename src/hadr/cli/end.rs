@@ -4,6 +4,7 @@ use super::console::{say, say_verbatim};
 use hadr::results::{Capacity, Held, Optimization, Report};
 use hadr::scenario::Problems;
 use hadr::{Analysis, Error, view};
+use hadr_results::estate::has_open_question;
 use std::process::ExitCode;
 
 /// The exit code of the program. `CODES` explains each value.
@@ -27,8 +28,9 @@ Exit codes:
     2  invalid arguments
     3  the scenario or an incident log has errors, or a trial exceeds a limit
     4  an objective is missed
-    5  an objective is inconclusive or untested, or a search was cut short,
-       and no objective is missed; with --strict, also a PASS with conditions
+    5  an objective is inconclusive or untested, a list has an open question,
+       or a search was cut short, and no objective is missed; with --strict,
+       also a PASS with conditions
     6  a trial did not stabilize, or stalled without a primary: do not trust the
        figures, and report the file
   130  interrupted: the result is partial";
@@ -155,6 +157,7 @@ impl From<&Report> for End {
             Self::Missed
         } else if any(Held::Undecided)
             || any(Held::Untested)
+            || has_open_question(report)
             || report.stress.iter().any(|stress| !stress.incomplete.is_empty())
         {
             Self::Undecided

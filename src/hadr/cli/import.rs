@@ -1,11 +1,11 @@
-use super::console::say;
+use super::answers::Answers;
+use super::console::{say, say_verbatim};
 use super::end::{End, Failure};
 use super::input::{read, warn};
 use super::new_scenario::{announce, check_suffix, check_vacant};
 use super::output::{Output, Overwrite, REPLACE, is_same_file};
-use super::parse::pair;
 use clap::Args;
-use hadr::import::{Imported, Options, import_with};
+use hadr::import::{Imported, import_with};
 use hadr_core::phrase::quote;
 use std::path::{Path, PathBuf};
 
@@ -38,33 +38,11 @@ pub struct Import {
     /// The workload, Service or load balancer that users enter; repeat it for several. By default, all public ones
     #[arg(long = "entry", value_name = "NAME")]
     entries: Vec<String>,
-    /// Name the column of a role in a table: name, id, tier, rto, rpo, recovery, memory, data-size, users, protection, lag,
-    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, owner, team, team-size, test-date,
-    /// test-result, test-recovery-time, test-data-loss, availability-target, loss-per-hour, needs, needed-by, caller,
-    /// callee, relation
-    /// or ignore
-    #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
-    columns: Vec<(String, String)>,
-    /// Answer a question: say what a value means, as in 'dr-site:Out of scope=none', 'recovery:a day or two=2 days' or
-    /// 'needs:ERP=SAP'. Without a meaning, this confirms the printed one. For test-recovery-time, the value is the
-    /// header, and means 'only the work' or 'from the disaster'
-    #[arg(long = "value", value_name = "ROLE:VALUE[=MEANING]", value_parser = value)]
-    values: Vec<(String, String, String)>,
-    /// Destroy only this primary site of a list; by default, each is destroyed in turn
-    #[arg(long, value_name = "SITE")]
-    lose: Option<String>,
-    /// Repeat the choices of the import that wrote this scenario; other options add to them
-    #[arg(long, value_name = "FILE")]
-    choices: Option<String>,
-    /// The sheet of a workbook or the table of a Markdown page; repeat it for several. By default, the one that fits
-    #[arg(long = "sheet", value_name = "NAME", allow_hyphen_values = true)]
-    sheets: Vec<String>,
-    /// The bandwidth between the two sites of a list of applications, such as '1 Gbit/s'; unlimited by default
-    #[arg(long, value_name = "RATE")]
-    bandwidth: Option<String>,
     /// Replace the output file if it exists
     #[arg(long, requires = "output")]
     force: bool,
+    #[command(flatten)]
+    answers: Answers,
 }
 
 impl Import {
@@ -81,7 +59,7 @@ impl Import {
             None => output.write(imported.scenario.as_bytes())?,
         }
         summarize(&imported);
-        if let Some(file) = &self.choices {
+        if let Some(file) = &self.answers.choices {
             say(&format!(
                 "Only the options that wrote {} are repeated: edits to that scenario are not kept.",
                 quote(file)
@@ -101,7 +79,7 @@ impl Import {
             return Ok(());
         }
         if !self.force {
-            let has_choices = self.choices.as_ref().is_some_and(|file| is_same_file(path, file));
+            let has_choices = self.answers.choices.as_ref().is_some_and(|file| is_same_file(path, file));
             let help = "it has the choices of this import, and its edits would be lost, so choose another name";
             check_vacant(path, if has_choices { help } else { REPLACE })?;
         }
@@ -112,16 +90,8 @@ impl Import {
         let contents = self.files.iter().map(|file| read(file)).collect::<Result<Vec<_>, _>>()?;
         let files: Vec<(&str, &[u8])> =
             self.files.iter().zip(&contents).map(|(name, bytes)| (&**name, &**bytes)).collect();
-        let mut options = Options::default();
+        let mut options = self.answers.options()?;
         options.entries.clone_from(&self.entries);
-        options.columns.clone_from(&self.columns);
-        options.sheets.clone_from(&self.sheets);
-        options.bandwidth.clone_from(&self.bandwidth);
-        options.values.clone_from(&self.values);
-        options.lost_site.clone_from(&self.lose);
-        if let Some(file) = &self.choices {
-            hadr_input::import::add_kept_choices(&mut options, file, &read(file)?).map_err(Failure::usage)?;
-        }
         if let Some(path) = self.output.as_ref().map(|path| path.display().to_string()) {
             let is_like_option = path.starts_with('-') && path != "-";
             options.other_arguments = vec!["-o".into(), if is_like_option { format!("./{path}") } else { path }];
@@ -132,19 +102,15 @@ impl Import {
     }
 }
 
-/// The role, the value and its meaning.
-fn value(text: &str) -> Result<(String, String, String), &'static str> {
-    let (role, rest) = text.split_once(':').ok_or("write it like `protection:Veeam=backup`")?;
-    let (value, meaning) = rest.rsplit_once('=').unwrap_or((rest, rest));
-    Ok((role.trim().into(), value.trim().into(), meaning.trim().into()))
-}
-
 fn summarize(imported: &Imported) {
     for note in &imported.notes {
         say(note);
     }
     for warning in &imported.warnings {
         say(&format!("warning: {warning}"));
+    }
+    for line in &imported.unread {
+        say_verbatim(line);
     }
     let Imported { imported, irrelevant, not_understood, .. } = imported;
     if *imported > 0 {

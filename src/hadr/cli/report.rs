@@ -1,6 +1,7 @@
+use super::answers::Answers;
 use super::end::{End, Failure};
 use super::input::{saved_result, with_warnings};
-use super::list::read_or_import;
+use super::list::Input;
 use super::options::{Sampling, Selection};
 use super::supervise::analyze;
 use super::target::{Format, Screen, Target, say_verdict};
@@ -19,14 +20,17 @@ pub struct Report {
     selection: Selection,
     #[command(flatten)]
     sampling: Sampling,
+    #[command(flatten)]
+    answers: Answers,
 }
 
 impl Report {
     pub fn run(&self) -> Result<End, Failure> {
         self.target.refuse_strict()?;
         let usual = if self.target.output.is_empty() { Format::Text } else { Format::Html };
-        let mut sinks = self.target.open_as(usual, &[&self.file], None)?;
-        let bytes = read_or_import(&self.file)?;
+        let inputs = Vec::from_iter(self.answers.choices.iter().chain([&self.file]));
+        let mut sinks = self.target.open_as(usual, &inputs, None)?;
+        let bytes = Input::read(&self.file, &self.answers)?.advised();
         if let Some(report) = saved_result(&self.file, &bytes)? {
             self.selection.check_saved_result()?;
             sinks.screen = Screen::Saved;

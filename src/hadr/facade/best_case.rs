@@ -1,6 +1,6 @@
 //! Repeats the failures with other times, to tell what each verdict on an application rests on.
 //!
-//! In the best case, every guessed time is 0 and every team unlimited. A miss that remains there is certain. A larger
+//! In the best case, every guessed or questioned time is 0 and every team unlimited. A miss that remains there is certain. A larger
 //! team can make a service later, so a team of stated size is unlimited too. A required time keeps its value, or a
 //! shorter time would turn a certain miss into a possible one.
 //!
@@ -10,7 +10,7 @@ use hadr_core::value::{DataRate, Law, Span};
 use hadr_results::failure::schedule::{Activity, BestCase, BestCases, FormerMisses, Schedule, ServiceRecovery};
 use hadr_results::{Held, Kind, Metric, Report, Scope, ServiceFigure, Verdict};
 use hadr_scenario::meaning::Aspect;
-use hadr_scenario::model::{Person, Replication, Service};
+use hadr_scenario::model::{Doubted, Person, Replication, Service};
 use hadr_scenario::{Design, KeyPath, Scenario, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -104,7 +104,27 @@ fn without_guessed_times(design: &Design) -> Option<Design> {
             return None;
         }
     }
+    let questioned = design.scenario.doubts.values().filter(|doubt| doubt.about.contains(&Doubted::Recovery));
+    for name in questioned.flat_map(|doubt| &doubt.of) {
+        if let Some(service) = best.scenario.services.get_mut(&name.0) {
+            recover_at_once(service);
+        }
+    }
     Some(best)
+}
+
+/// With another reading of its cells, a provider might run it, or it might need nothing.
+fn recover_at_once(service: &mut Service) {
+    service.needs.clear();
+    if let Some(failover) = &mut service.failover {
+        failover.promotion.duration = Law::Fixed(NO_TIME);
+    }
+    if let Some(restore) = &mut service.restore {
+        restore.duration = Law::Fixed(NO_TIME);
+    }
+    if let Some(data) = &mut service.data {
+        data.size.0 = LEAST_BYTES;
+    }
 }
 
 /// None if it requires no time, or one that no list has.

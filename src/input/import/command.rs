@@ -3,7 +3,7 @@
 use super::Options;
 use hadr_core::shell::{shell_file, shell_option, shell_word};
 
-pub(super) fn command<'n>(files: impl Iterator<Item = &'n str>, options: &Options) -> String {
+pub fn command<'n>(files: impl Iterator<Item = &'n str>, options: &Options) -> String {
     let mut words = vec!["hadr import".to_owned()];
     words.extend(files.map(shell_file));
     words.extend(options.sheets.iter().map(|sheet| shell_option("--sheet", sheet)));
@@ -11,6 +11,7 @@ pub(super) fn command<'n>(files: impl Iterator<Item = &'n str>, options: &Option
     for (role, text, meaning) in &options.values {
         words.push(shell_option("--value", &format!("{role}:{text}={meaning}")));
     }
+    words.extend(options.ignores_rest.then(|| "--ignore-rest".into()));
     words.extend(options.lost_site.iter().map(|site| shell_option("--lose", site)));
     words.extend(options.entries.iter().map(|entry| shell_option("--entry", entry)));
     words.extend(options.bandwidth.iter().map(|rate| shell_option("--bandwidth", rate)));

@@ -5,7 +5,6 @@ pub(super) struct Hints {
     /// Whether the guesses and the doubtful values of a list are asked about next, so that they need no warning.
     pub asks_questions: bool,
     pub give_role: &'static str,
-    pub give_or_ignore: &'static str,
     pub set_value: &'static str,
     /// It continues a sentence. `{}` is the option that confirms a value.
     pub answer: &'static str,
@@ -28,7 +27,6 @@ pub(super) struct Hints {
 pub(super) const COMMAND: Hints = Hints {
     asks_questions: false,
     give_role: "`--column ROLE=NAME` gives one a role",
-    give_or_ignore: "Answer with `--column ROLE=NAME`, or `--column ignore=NAME`",
     set_value: "Confirm one with `--value ROLE:VALUE`, or correct it with `--value ROLE:VALUE=MEANING`",
     answer: ". Confirm that with {}, or add `=MEANING` to it",
     confirm_site: "Answer with `--value dr-site:NAME`, or `--value dr-site:NAME=none`",
@@ -51,7 +49,6 @@ pub(super) const COMMAND: Hints = Hints {
 pub(super) const PAGE: Hints = Hints {
     asks_questions: true,
     give_role: "to use one, choose what it is “read as”",
-    give_or_ignore: "Choose what each is “read as”, or “Nothing that matters”",
     set_value: "Confirm or correct each under “What each value means”",
     answer: "",
     confirm_site: "Answer under “What each value means”",

@@ -24,6 +24,7 @@ mod write;
 
 use crate::legacy;
 use crate::tabular::{Document, without_lock_files};
+pub use command::command;
 use document::Json;
 use entry::UnknownEntry;
 use hadr_core::ordering::CollectTree;
@@ -62,6 +63,8 @@ pub struct Options {
     pub lost_site: Option<String>,
     /// The names of unread columns and sheets that change no verdict. Any other is a question.
     pub ignored: Vec<String>,
+    /// Whether that holds for all that the other options leave unread.
+    pub ignores_rest: bool,
     /// The other arguments of the command line, such as `-o` and its file. A suggested command repeats them.
     pub other_arguments: Vec<String>,
     /// So many of the first `columns` are stored choices. If such a column is gone, that is no error.
@@ -79,6 +82,11 @@ pub struct Imported {
     pub warnings: Vec<String>,
     /// How each table was understood, as lines for people: which column was taken for what, and which was ignored.
     pub notes: Vec<String>,
+    /// The question on the unread columns and sheets of a list, with sample cells, as lines for people.
+    pub unread: Vec<String>,
+    /// The names of the unread columns and sheets that are no question, by [`Options::ignored`] or
+    /// [`Options::ignores_rest`].
+    pub ignored: Vec<String>,
     /// How many resources were read.
     pub imported: usize,
     /// How many resources have no bearing on availability.
@@ -183,8 +191,8 @@ pub fn import_with(files: &[(&str, &[u8])], options: &Options) -> Result<Importe
     attempt(files, options, &hints::COMMAND).map_err(|refused| {
         let Refused { mut error, remedy } = *refused;
         if let (Error::Table { mistakes }, Some(options)) = (&mut error, remedy) {
-            let command = command::command(files.iter().map(|(name, _)| *name), &options);
-            mistakes.push(format!("if these options are right, run: {command}"));
+            let line = command(files.iter().map(|(name, _)| *name), &options);
+            mistakes.push(format!("if these options are right, run: {line}"));
         }
         error
     })
@@ -429,5 +437,6 @@ fn finish(
         irrelevant: topology.irrelevant.values().sum(),
         not_understood,
         unreached,
+        ..Imported::default()
     })
 }

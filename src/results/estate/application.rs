@@ -76,6 +76,9 @@ pub struct TargetResult {
     pub state: State,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reservation: Option<Reservation>,
+    /// Whether its value follows from the proposed reading of a questioned cell.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_questioned: bool,
     /// Whether an infinite data loss is a lag without bound, and not the loss of all data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_unbounded_lag: bool,
@@ -91,6 +94,10 @@ pub(super) fn collect(report: &Report, declared: &Declared, objectives: &[&Verdi
     let mut by_name: BTreeMap<String, Application> = BTreeMap::new();
     for objective in objectives {
         let mut figures = objective.services.clone();
+        // The states are assessed from the simulated verdicts.
+        for figure in figures.iter_mut().filter(|one| unproven_services(objective).any(|name| *name == one.service)) {
+            figure.verdict = Held::Met;
+        }
         for service in declared.untested.get(&objective.name).into_iter().flatten() {
             figures.push(ServiceFigure { service: service.clone(), value: 0.0, verdict: Held::Untested });
         }
@@ -124,7 +131,18 @@ pub(super) fn collect(report: &Report, declared: &Declared, objectives: &[&Verdi
 /// Whether the conditions of an objective are those of one of its services. A study finds those of a miss for its worst
 /// service alone, and none for an inconclusive verdict.
 pub(super) fn shares_conditions(objective: &Verdict, figure: &ServiceFigure) -> bool {
-    objective.verdict == Held::Met || (objective.verdict == Held::Missed && figure.value >= objective.value)
+    match objective.verdict {
+        Held::Missed => figure.value >= objective.value,
+        held => held == Held::Met || unproven_services(objective).next().is_some(),
+    }
+}
+
+/// Those whose passes a run has withheld.
+fn unproven_services(objective: &Verdict) -> impl Iterator<Item = &String> {
+    objective.notes.iter().flat_map(|note| match note {
+        Note::Unproven { services } => &services[..],
+        _ => &[],
+    })
 }
 
 impl Application {
@@ -161,7 +179,13 @@ impl Application {
 
     /// Whether it meets its targets only with a guess or a questioned cell.
     pub fn is_unproven(&self) -> bool {
-        self.state == State::Amber && self.verdict == Some(Held::Met)
+        self.verdict == Some(Held::Undecided)
+            && self.targets().all(|one| one.verdict != Held::Undecided || one.passes())
+    }
+
+    /// Whether it is green or unproven.
+    pub fn passes(&self) -> bool {
+        self.verdict == Some(Held::Met) || self.is_unproven()
     }
 
     pub fn is_late(&self) -> bool {
@@ -222,6 +246,16 @@ impl Application {
 }
 
 impl TargetResult {
+    /// Whether its value is within its limit, but only with a guess or a questioned cell.
+    pub fn is_unproven(&self) -> bool {
+        self.verdict == Held::Undecided && self.reservation != Some(Reservation::Inconclusive)
+    }
+
+    /// Whether it is green or unproven.
+    pub fn passes(&self) -> bool {
+        self.verdict == Held::Met || self.is_unproven()
+    }
+
     fn new(report: &Report, declared: &Declared, objective: &Verdict, figure: &ServiceFigure) -> Self {
         let why_untested = objective.notes.iter().find_map(|note| match note {
             Note::MarkedUntested { reason } => Some(reason.clone()),
@@ -252,6 +286,7 @@ impl TargetResult {
             is_conditional,
             state: State::Grey,
             reservation: None,
+            is_questioned: false,
             is_unbounded_lag: objective.judged(&[]).is_some_and(is_blamed),
             why_untested,
             evidence,
@@ -271,11 +306,12 @@ impl TargetResult {
     }
 
     fn texts(&self, without_end: &str) -> [String; 2] {
-        let result = match self.value {
+        let result: String = match self.value {
             None => "not judged".into(),
             Some(f64::INFINITY) => without_end.into(),
             Some(value) => hours_beside(value, self.limit.unwrap_or(f64::INFINITY)),
         };
-        [self.limit.map_or("n/a".into(), hours), result]
+        let mark = if self.is_questioned && self.value.is_some() { "?" } else { "" };
+        [self.limit.map_or("n/a".into(), hours), result + mark]
     }
 }

@@ -30,6 +30,8 @@ impl State {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum Reservation {
+    /// It misses a target, but might not if a cell or an unread column meant something else.
+    Question,
     /// It misses a target with the guessed values, but might not without.
     Guesses,
     /// It is late because it waits for a team of stated size.
@@ -37,13 +39,17 @@ pub enum Reservation {
         team: String,
     },
     FailedTest,
+    /// It passes, but has a questioned cell.
     Doubt,
     GuessedWork,
     GuessedLoss,
     /// It passes only if a required time is achieved.
     Requirement,
+    /// In a scenario that was imported before 0.12, which has no doubt about it.
     UnlistedDependency,
     /// It needs an application with a failed test, a doubt, guessed work or an unlisted dependency.
     Dependency,
+    /// It passes, but a column or a sheet is not read.
+    Unread,
     Inconclusive,
 }

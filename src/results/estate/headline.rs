@@ -2,14 +2,14 @@
 
 use super::application::Application;
 use super::color::State;
-use super::doubts::unread;
+use super::doubts::{has_open_question, unread};
 use super::losses::{self, DisasterCost};
 use super::recoveries::Recoveries;
 use super::state::blocker;
 use crate::failure::label::occasion;
 use crate::report::inventory::money;
-use crate::report::subjects::named_services;
-use crate::{Held, Report, Verdict};
+use crate::report::subjects::{is_list, named_services};
+use crate::{Held, Metric, Report, Verdict};
 use hadr_core::phrase::{one_line, plural, some_of};
 use serde::Serialize;
 
@@ -18,7 +18,7 @@ const NAMED: usize = 4;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Headline {
-    /// The worst of all objectives.
+    /// The worst of all objectives and applications. An open question makes it undecided at best.
     pub verdict: Option<Held>,
     /// `If Leeds is destroyed, 7 of 25 applications are late and 1 loses too much data`. It has at most three counts of
     /// applications.
@@ -112,8 +112,14 @@ impl Headline {
                 text += &format!("; {} {} {word}", plural(count, "other objective"), agree(count, ["is", "are"]));
             }
         }
+        if is_list(report) && !report.objectives.iter().any(|objective| objective.metric == Metric::TimeToRecover) {
+            text += "; recovery times are not judged, since no row has an RTO";
+        }
+        let mut verdicts = Vec::from_iter(objectives.iter().map(|objective| objective.verdict));
+        verdicts.extend(applications.iter().filter_map(|one| one.verdict));
+        verdicts.extend(has_open_question(report).then_some(Held::Undecided));
         Self {
-            verdict: Held::worst(objectives.iter().map(|objective| objective.verdict)),
+            verdict: Held::worst(verdicts),
             text: one_line(&text),
             detail: one_line(&detail),
             unread: unread(report),

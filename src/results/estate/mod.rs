@@ -14,6 +14,7 @@ mod questions;
 mod recoveries;
 mod state;
 mod topics;
+mod unproven;
 
 pub use crate::objective::condition::DOUBTS;
 pub use crate::report::subjects::{
@@ -21,9 +22,10 @@ pub use crate::report::subjects::{
 };
 pub use application::{Application, BYLINE, FAILED_TEST, TEST_DETAILS, TargetResult};
 pub use color::{Reservation, State};
-pub use doubts::{unread, unread_counts};
+pub use doubts::{UNREAD, has_open_question, unread, unread_counts};
 pub use headline::{Counts, Headline};
 pub use losses::{DisasterCost, LOSS_PER_HOUR, saved_loss};
 pub use main_wait::MainWait;
-pub use questions::{MANAGER, Question, STORAGE, WORK_QUESTION, questions, requirements, shared_guesses};
+pub use questions::{MANAGER, Question, QuestionKind, STORAGE, questions, requirements, shared_guesses};
 pub use state::{applications, applications_of, gaps};
+pub use unproven::withhold_unproven_passes;

@@ -1,7 +1,7 @@
 //! The guesses of a scenario and the doubts about its list, as questions. Applications that share a guess share its question.
 
 use super::application::shares_conditions;
-use super::doubts::{Doubt, doubts, open_questions};
+use super::doubts::{Doubt, UNREAD, doubts, unread_clause, unread_parts};
 use super::state::{applications, blocker};
 use super::topics::{Topic, answer, may_affect};
 use crate::failure::label::site;
@@ -12,10 +12,12 @@ use crate::report::declared::{Declared, Guess};
 use crate::{Report, Verdict};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_core::shell::shell_option;
 use hadr_core::value::Span;
 use hadr_scenario::meaning::Effect;
 use hadr_scenario::{KeyPath, RESERVE_PEOPLE};
 use serde::Serialize;
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 /// The most questions that a view asks. It counts the others.
@@ -26,14 +28,13 @@ const NAMED_REASONS: usize = 5;
 /// An import has this person declare the disaster, and this service then fail over, before any work begins.
 pub const MANAGER: &str = "manager";
 pub const STORAGE: &str = "storage";
-/// With a number, the name of an untested objective that an import writes for work that it cannot read.
-pub const WORK_QUESTION: &str = "question on work ";
 const DELAY: &str = "How long does it take until the work begins?";
 /// A guess that shapes a whole recovery ranks as if it took so much more of a limit.
 const STRUCTURAL_WEIGHT: f64 = 0.5;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Question {
+    pub kind: QuestionKind,
     pub text: String,
     /// In the syntax of a scenario. Empty for a doubt about how a list was read, which has no single value.
     pub value: String,
@@ -45,11 +46,24 @@ pub struct Question {
     pub paths: Vec<String>,
     pub subjects: Vec<String>,
     pub reason: Option<String>,
+    /// The option that confirms it where the list is read. None for a guess.
+    pub option: Option<String>,
     /// Whether the value is the sum of the times of its keys, and not that of each.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_sum: bool,
     pub can_change_verdict: bool,
     pub is_folded: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum QuestionKind {
+    #[default]
+    Guess,
+    /// A cell that is not wholly understood, or a dependency without a row.
+    Cell,
+    /// All columns and sheets that were not read.
+    Unread,
 }
 
 /// The guesses behind one question.
@@ -64,13 +78,13 @@ struct Group<'a> {
     guesses: Vec<&'a Guess>,
 }
 
-/// Those about an application that stops most others come first, and then the open ones. The others that can change a
-/// verdict follow, by the largest share of a limit that each takes.
+/// That on the unread columns comes first, and then those on cells, by their rows. The guesses that can change a verdict
+/// follow, by the largest share of a limit that each takes.
 pub fn questions(report: &Report) -> Vec<Question> {
     let declared = Declared::of(report);
     let applications = applications(report);
     let names: BTreeSet<&str> = applications.iter().map(|one| one.name.as_str()).collect_tree();
-    let doubts = doubts(report, &declared);
+    let mut doubts = doubts(report, &declared);
     let mut guesses = Vec::from_iter(declared.guesses.iter().filter(|guess| guess.was.is_none()));
     guesses.retain(|guess| doubts.iter().all(|doubt| !doubt.paths.contains(&guess.path)));
     let mut groups = Vec::from_iter(Group::of_delay(&mut guesses, &names));
@@ -84,25 +98,23 @@ pub fn questions(report: &Report) -> Vec<Question> {
             None => groups.push(group),
         }
     }
-    let mut ranked = Vec::from_iter(groups.into_iter().map(|group| (group.weight(report), group.question(report))));
+    let mut of_guesses = Vec::from_iter(groups.into_iter().map(|group| (group.weight(report), group.question(report))));
+    of_guesses.shared_sort_by(|a, b| b.0.unwrap_or(-1.0).total_cmp(&a.0.unwrap_or(-1.0)));
     let blocker = blocker(report, &applications).map(|(blocker, _)| &blocker.name);
-    for doubt in open_questions(report).into_iter().chain(doubts) {
-        let concerned = if doubt.services.is_empty() { applications.len() } else { doubt.services.len() };
-        let share = concerned as f64 / applications.len().max(1) as f64;
-        let weight = match blocker {
-            // A doubt that all rows share is not what sets that one apart.
-            Some(name) if doubt.services.contains(name) && share <= 0.5 => f64::INFINITY,
-            _ if doubt.paths.is_empty() => f64::MAX,
-            _ => STRUCTURAL_WEIGHT * (1.0 + share),
-        };
-        ranked.push((Some(weight), Question::about(doubt, report)));
-    }
-    ranked.shared_sort_by(|a, b| b.0.unwrap_or(-1.0).total_cmp(&a.0.unwrap_or(-1.0)));
+    doubts.shared_sort_by_key(|doubt| {
+        // A doubt that most rows share is not what sets apart the one that stops all others.
+        let may_block =
+            blocker.is_some_and(|name| doubt.services.contains(name)) && 2 * doubt.services.len() <= names.len();
+        (!may_block, Reverse(doubt.services.len()))
+    });
+    let on_cells = doubts.into_iter().map(|doubt| Question::about(doubt, report, &declared));
+    let on_reading = Question::about_unread(&declared).into_iter().chain(on_cells).map(|question| (true, question));
+    let ranked = on_reading.chain(of_guesses.into_iter().map(|(weight, question)| (weight.is_some(), question)));
 
     let mut all = Vec::new();
-    for (weight, question) in ranked {
-        let is_folded = weight.is_none() || all.len() >= MOST_ASKED;
-        all.push(Question { can_change_verdict: weight.is_some(), is_folded, ..question });
+    for (can_change_verdict, question) in ranked {
+        let is_folded = !can_change_verdict || all.len() >= MOST_ASKED;
+        all.push(Question { can_change_verdict, is_folded, ..question });
     }
     all
 }
@@ -137,22 +149,42 @@ pub fn shared_guesses(questions: &[Question]) -> Option<String> {
 }
 
 impl Question {
-    fn about(Doubt { text, services, paths }: Doubt, report: &Report) -> Self {
+    fn about(Doubt { text, services, paths, .. }: Doubt, report: &Report, declared: &Declared) -> Self {
         let subjects = Vec::from_iter(services);
         let named = match subjects.len() {
             0 => "all applications".into(),
             count => named(&subjects, report).unwrap_or_else(|| plural(count, "application")),
         };
-        let (question, answer) = if paths.is_empty() { ("What is meant", "open") } else { ("Is this right", "yes") };
         Self {
-            text: one_line(&format!("{question} for {named}? {text}")),
-            answer: answer.into(),
+            kind: QuestionKind::Cell,
+            text: one_line(&format!("Is this right for {named}? {text}")),
+            answer: "yes".into(),
             keys: paths.clone(),
             paths,
             subjects,
+            option: declared.doubted_values.get(&text).map(|value| shell_option("--value", value)),
             reason: Some(text),
             ..Self::default()
         }
+    }
+
+    /// None if all columns and sheets were read or ignored.
+    fn about_unread(declared: &Declared) -> Option<Self> {
+        let mut clauses = Vec::new();
+        let mut paths = Vec::new();
+        for (kind, names) in unread_parts(declared) {
+            clauses.push(unread_clause(kind, names, NAMED));
+            paths.extend(names.iter().map(|name| format!("{UNREAD}{kind}.{name}")));
+        }
+        (!paths.is_empty()).then(|| Self {
+            kind: QuestionKind::Unread,
+            text: one_line(&format!("Does anything matter in {}?", clauses.join(", or in "))),
+            answer: "not read".into(),
+            keys: paths.clone(),
+            paths,
+            option: Some("--ignore-rest".into()),
+            ..Self::default()
+        })
     }
 }
 

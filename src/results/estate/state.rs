@@ -1,11 +1,11 @@
 //! Red, amber or green: whether the verdict on an application rests on what its list states.
 //!
 //! A guess that all applications share, such as the delay until the work begins or their DR site, makes no pass amber.
-//! Nor does an unread column. Nothing would be green otherwise, so both are named below the headline instead.
+//! Nothing would be green otherwise, so it is named below the headline instead.
 
 use super::application::{self, Application, TargetResult};
 use super::color::{Reservation, State};
-use super::doubts::doubts;
+use super::doubts::{Doubt, doubts, unread_parts};
 use super::losses;
 use super::recoveries::Recoveries;
 use super::topics::Topic;
@@ -18,6 +18,7 @@ use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Span;
 use hadr_scenario::meaning::Effect;
+use hadr_scenario::model::Doubted;
 use hadr_scenario::{KeyPath, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,7 +43,7 @@ pub fn applications_of(report: &Report, objectives: &[&Verdict]) -> Vec<Applicat
     all.shared_sort_by_key(|one| {
         // Times are not negative, so their bits sort as they do.
         let recovery_time = one.recovery_time.map(f64::to_bits);
-        let verdict = one.verdict.map_or(usize::MAX, Held::rank);
+        let verdict = if one.is_unproven() { Held::Met.rank() } else { one.verdict.map_or(usize::MAX, Held::rank) };
         (verdict, has_rates.then(|| losses::rank(one)), one.state, one.tier.unwrap_or(u32::MAX), recovery_time)
     });
     all
@@ -124,6 +125,8 @@ fn assess(applications: &mut [Application], report: &Report, declared: &Declared
     }
     let sources = own.iter().filter(|(.., is_shared)| *is_shared).filter_map(|(name, ..)| callers.get(name));
     let downstream = with_callers(sources.flatten().copied().collect(), &callers);
+    let questioned = Questioned::of(&doubts, &callers);
+    let is_unread = unread_parts(declared).next().is_some();
 
     for application in applications {
         let name = without_place(&application.name);
@@ -132,11 +135,16 @@ fn assess(applications: &mut [Application], report: &Report, declared: &Declared
         if let Some(rto) = &mut application.rto {
             let best_case = report.best_cases.get(&rto.objective).and_then(|all| all.get(&application.name));
             let of_miss = match best_case {
+                _ if is_unread || questioned.rto.contains(name) => Some(Reservation::Question),
+                // The best case has no questioned work, but cannot give an application a site or a copy.
+                Some(best) if best.value.is_finite() && Some(best.value) > rto.limit => None,
+                _ if questioned.recovery.contains(name) => Some(Reservation::Question),
                 Some(best) if Some(best.value) > rto.limit => None,
                 Some(BestCase { team: Some(team), .. }) => Some(Reservation::Queue { team: team.clone() }),
                 Some(_) => Some(Reservation::Guesses),
                 None => rto.is_conditional.then_some(Reservation::Guesses),
             };
+            rto.is_questioned = questioned.with_callers.contains(name);
             rto.assess(of_miss, of_row.clone().or(downstream.contains(name).then_some(Reservation::Dependency)));
         }
         if let Some(rpo) = &mut application.rpo {
@@ -144,8 +152,10 @@ fn assess(applications: &mut [Application], report: &Report, declared: &Declared
             let loss = rpo.value.filter(|loss| loss.is_finite());
             let is_guessed = ages.get(name).into_iter().flatten().any(|age| loss.is_some_and(|loss| loss >= 0.9 * age));
             let of_cells = of_row.filter(|reservation| *reservation <= Reservation::Doubt);
+            let of_question = (is_unread || questioned.rpo.contains(name)).then_some(Reservation::Question);
+            rpo.is_questioned = questioned.rows.contains(name);
             rpo.assess(
-                is_guessed.then_some(Reservation::Guesses),
+                of_question.or(is_guessed.then_some(Reservation::Guesses)),
                 of_cells.or(is_guessed.then_some(Reservation::GuessedLoss)),
             );
         }
@@ -153,11 +163,42 @@ fn assess(applications: &mut [Application], report: &Report, declared: &Declared
             let missed = report.former_misses.as_ref().and_then(|misses| misses.get(&target.objective));
             if missed.is_some_and(|services| services.contains(&application.name)) {
                 target.assess(None, Some(Reservation::Requirement));
+            } else if is_unread {
+                target.assess(None, Some(Reservation::Unread));
             }
         }
+        application.verdict = Held::worst(application.targets().map(|target| target.verdict));
         let deciding = application.targets().filter(|target| Some(target.verdict) == application.verdict);
         let worst = deciding.map(|target| (target.state, target.reservation.clone())).min();
         (application.state, application.reservation) = worst.unwrap_or_default();
+    }
+}
+
+/// The services with a questioned cell.
+struct Questioned<'a> {
+    rows: BTreeSet<&'a str>,
+    with_callers: BTreeSet<&'a str>,
+    /// Those whose RTO may be longer.
+    rto: BTreeSet<&'a str>,
+    /// Those whose RPO may be longer, or whose data loss less.
+    rpo: BTreeSet<&'a str>,
+    /// Those that may recover sooner, also through what they need.
+    recovery: BTreeSet<&'a str>,
+}
+
+impl<'a> Questioned<'a> {
+    fn of(doubts: &'a [Doubt], callers: &BTreeMap<&'a str, Vec<&'a str>>) -> Self {
+        let rows = |about: Option<Doubted>| {
+            let concerned = doubts.iter().filter(|doubt| about.is_none_or(|about| doubt.about.contains(&about)));
+            Vec::from_iter(concerned.flat_map(|doubt| &doubt.services).map(|name| without_place(name)))
+        };
+        Self {
+            rows: rows(None).into_iter().collect(),
+            with_callers: with_callers(rows(None), callers),
+            rto: rows(Some(Doubted::Rto)).into_iter().collect(),
+            rpo: rows(Some(Doubted::Rpo)).into_iter().collect(),
+            recovery: with_callers(rows(Some(Doubted::Recovery)), callers),
+        }
     }
 }
 
@@ -179,6 +220,7 @@ fn seconds(guess: &Guess) -> Option<f64> {
 }
 
 impl TargetResult {
+    /// A pass with a reservation is undecided.
     fn assess(&mut self, of_miss: Option<Reservation>, of_pass: Option<Reservation>) {
         let (state, reservation) = match self.verdict {
             Held::Missed => (State::Red, of_miss.filter(|_| self.evidence.is_none())),
@@ -187,6 +229,9 @@ impl TargetResult {
             Held::Untested => (State::Grey, None),
         };
         self.state = if reservation.is_some() { State::Amber } else { state };
+        if self.verdict == Held::Met && reservation.is_some() {
+            self.verdict = Held::Undecided;
+        }
         self.reservation = reservation;
     }
 }

@@ -82,7 +82,7 @@ pub(crate) fn detail_keys(applications: &[Application]) -> Vec<&str> {
 
 /// The first `rows`, but at least all that need attention; and the others.
 pub(crate) fn split(applications: &[Application], rows: usize) -> (&[Application], &[Application]) {
-    let open = applications.partition_point(|one| one.verdict.is_some_and(|held| held != Held::Met));
+    let open = applications.partition_point(|one| one.verdict.is_some() && !one.passes());
     let shown = rows.max(open);
     // The line that counts the others would take the place of a single one.
     applications.split_at(if applications.len().saturating_sub(shown) > 1 { shown } else { applications.len() })
@@ -109,26 +109,27 @@ pub(crate) fn status(application: &Application) -> (&'static str, Ink) {
 pub(crate) fn word(verdict: Held, state: State) -> (&'static str, Ink) {
     match (verdict, state) {
         (Held::Missed, State::Amber) => ("AT RISK", Ink::Doubtful),
-        (Held::Met, State::Amber) => ("UNPROVEN", Ink::Doubtful),
         (Held::Untested, _) => (terms::application_verdict(verdict).0, Ink::Faint),
-        _ => terms::verdict(verdict),
+        _ => terms::application_verdict(verdict),
     }
 }
 
 /// Completes a sentence that begins with an amber application.
 pub(crate) fn reason(reservation: &Reservation) -> String {
     match reservation {
+        Reservation::Question => "misses a target, unless an open question changes that".into(),
         Reservation::Guesses => "misses a target only with hadr's guesses".into(),
         Reservation::Queue { team } => one_line(&format!("is late only waiting for {team}")),
         Reservation::FailedTest => "passes, but failed its last test".into(),
-        Reservation::Doubt => "passes, but has a doubtful cell".into(),
+        Reservation::Doubt => "passes, but has a questioned cell".into(),
         Reservation::GuessedWork => "passes with a guessed time to recover".into(),
         Reservation::GuessedLoss => "passes with a guessed backup interval or lag".into(),
         Reservation::Requirement => "passes only if a required time is achieved".into(),
         Reservation::UnlistedDependency => "passes, but needs something that has no row".into(),
         Reservation::Dependency => {
-            "passes, but needs an application that rests on a doubt, a guess or a failed test".into()
+            "passes, but needs an application that rests on a question, a guess or a failed test".into()
         }
+        Reservation::Unread => "passes, unless what is not read changes that".into(),
         Reservation::Inconclusive => "has an open question, or is too close to a target to tell".into(),
     }
 }
@@ -151,7 +152,7 @@ pub(crate) fn legend(applications: &[Application]) -> Vec<String> {
 /// For a row that may be copied without its table. Any shortened recovery can free people for this one.
 pub(crate) fn conditions(application: &Application, requirements: &[String]) -> String {
     let mut sentences = Vec::new();
-    if application.targets().any(|target| target.verdict == Held::Met && target.is_conditional) {
+    if application.targets().any(|target| target.passes() && target.is_conditional) {
         sentences.extend(requirements.iter().map(String::as_str));
     }
     let reservation = application.reservation.as_ref().map(|reservation| format!("It {}.", reason(reservation)));
@@ -171,9 +172,7 @@ pub(crate) fn cost(application: &Application, headline: &Headline) -> String {
 
 /// Only a figure that does not pass stands out.
 pub(crate) fn figure_ink(target: Option<&TargetResult>) -> Ink {
-    target
-        .filter(|target| target.verdict != Held::Met)
-        .map_or(Ink::Plain, |target| word(target.verdict, target.state).1)
+    target.filter(|target| !target.passes()).map_or(Ink::Plain, |target| word(target.verdict, target.state).1)
 }
 
 /// The result and the limit. A screen has room only for `4 h 15` or `7.7 days`, and for a dash in place of an untested
@@ -189,11 +188,13 @@ fn figures(
         _ => text.to_owned(),
     };
     let is_untested = target.is_some_and(|target| target.value.is_none());
+    let mark = if target.is_some_and(|target| target.is_questioned) { "?" } else { "" };
     let result = match seconds.map(|seconds| seconds / DAY).filter(|days| (LEAST_DAYS..f64::INFINITY).contains(days)) {
         _ if is_untested && detail.is_screen() => "-".into(),
         // A miss must not read like its limit, so this rounds up.
-        Some(days) if detail.is_screen() => format!("{} days", (10.0 * days - 1e-6).ceil() / 10.0),
-        _ => fitted(&result),
+        Some(days) if detail.is_screen() => format!("{} days{mark}", (10.0 * days - 1e-6).ceil() / 10.0),
+        _ if is_untested => result,
+        _ => fitted(result.trim_end_matches(mark)) + mark,
     };
     [Cell::new(result, figure_ink(target)), fitted(&limit).into()]
 }

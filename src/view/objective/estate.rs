@@ -150,7 +150,7 @@ fn clauses(report: &Report, objective: &Verdict, applications: &[Application], s
     for note in &objective.notes {
         let Some(note) = &remarks::selected(report, note, selection) else { continue };
         let is_shown = match note {
-            Note::MissedBy { .. } | Note::MarkedUntested { .. } => true,
+            Note::MissedBy { .. } | Note::MarkedUntested { .. } | Note::Unproven { .. } => true,
             _ if is_statement(note) => true,
             Note::UsersDownLonger { subject, duration, .. } => {
                 recovery_of_entry(report, subject, applications).is_some_and(|seconds| seconds * FULL >= *duration)

@@ -1,10 +1,10 @@
-//! The guesses of an estate, as questions.
+//! The questions on the reading of a list, and on the guesses of an estate.
 
 use crate::format::table::{Cell, Ink, Table};
 use hadr_core::phrase::some_of;
-use hadr_results::estate::{DOUBTS, Question};
+use hadr_results::estate::{DOUBTS, Question, QuestionKind};
 
-const HEADING: &str = "STILL GUESSED";
+const HEADING: &str = "QUESTIONS";
 const NAMED_KEYS: usize = 3;
 
 /// Those that are not folded, and a line that counts the others and says where they are. None without any.
@@ -12,6 +12,9 @@ pub(crate) fn asked(questions: &[Question], hint: &str) -> Option<Table> {
     let mut table = Table::text(&[HEADING, "guess"]);
     for question in questions.iter().filter(|question| !question.is_folded) {
         table.row(vec![format!("  {}", question.text).into(), Cell::from(&question.answer)]);
+        if let Some(option) = question.option.as_ref().filter(|_| question.kind == QuestionKind::Cell) {
+            table.row(vec![Cell::new(format!("    {option}"), Ink::Faint), Cell::default()]);
+        }
     }
     if let Some(count) = folded(questions) {
         table.note(&format!("… {count}: {hint}"));
@@ -33,16 +36,17 @@ pub(crate) fn folded(questions: &[Question]) -> Option<String> {
 /// All of them, each with the keys that answer it. None without any.
 pub(crate) fn with_keys(questions: &[Question]) -> Option<Table> {
     let mut table = Table::text(&[HEADING, "guess"]);
-    for Question { text, answer, keys, is_sum, .. } in questions {
+    for Question { kind, text, answer, keys, option, is_sum, .. } in questions {
         table.row(vec![format!("  {text}").into(), answer.into()]);
-        let keys = match keys.first() {
-            None => "`hadr import` prints the option that answers it".into(),
-            Some(key) if key.starts_with(DOUBTS) => "doubts".into(),
-            Some(_) if *is_sum => format!("in parts: {}", some_of(keys, 2 * NAMED_KEYS)),
-            Some(_) => some_of(keys, NAMED_KEYS),
+        let or_option = option.as_ref().map(|option| format!(", or {option}")).unwrap_or_default();
+        let keys = match kind {
+            QuestionKind::Unread => format!("unread{or_option}"),
+            QuestionKind::Cell if keys[0].starts_with(DOUBTS) => format!("doubts{or_option}"),
+            _ if *is_sum => format!("in parts: {}", some_of(keys, 2 * NAMED_KEYS)),
+            _ => some_of(keys, NAMED_KEYS),
         };
         table.row(vec![Cell::new(format!("    {keys}"), Ink::Faint), Cell::default()]);
     }
-    table.note("To answer a question, set its key, and remove that from `guessed`. Remove a doubt once it is checked.");
+    table.note("To answer a question, set its key, and remove that from `guessed`. Remove a doubt, or a name under `unread`, once it is checked.");
     (!questions.is_empty()).then_some(table)
 }

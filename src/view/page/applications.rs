@@ -1,4 +1,4 @@
-//! The panels with which the report of an estate begins: its applications, and what is still guessed.
+//! The panels with which the report of an estate begins: its applications, and its questions.
 
 use super::bars::{badge, gauge, share_of_target};
 use crate::format::markup::Backticks;
@@ -110,7 +110,7 @@ fn questions(all: &[Question], backticks: Backticks) -> Html {
     };
     html! {
         div.panel #questions {
-            h3 { "Still guessed" }
+            h3 { "Questions" }
             (list(false))
             @if let Some(count) = folded(all) { details { summary { (count) } (list(true)) } }
         }

@@ -24,7 +24,8 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
         lines.extend(sheet.tier.map(|tier| format!("  its title: tier {tier}")));
         for (column, name) in sheet.header.iter().enumerate() {
             if let Some(role) = sheet.columns.role_of(column) {
-                let meanings = sheet.columns.roles_of(column).map(|role| meaning(sheet, role, column, warnings));
+                let meanings =
+                    sheet.columns.roles_of(column).map(|role| meaning(sheet, role, column, choices, warnings));
                 lines.push(format!("  {}: {}", quote(name), Vec::from_iter(meanings).join("; ")));
                 if let Some(heading) = Heading::read(name)
                     && !choices.has(role)
@@ -40,7 +41,7 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
         let mut ignored = Vec::new();
         for column in sheet.unread_columns() {
             let name = sheet.column_name(column);
-            if !choices.ignores(&sheet.header, column) {
+            if !choices.ignores(&sheet.header, column) && !choices.ignores_name(&name) {
                 warnings.add(format!("these columns were not read; {}", choices.hints.give_role), &name);
             }
             ignored.push(quote(&name));
@@ -66,7 +67,7 @@ fn title(sheet: &Sheet) -> String {
     format!("Read {} of {kind} {start} {}{title}:", plural(sheet.rows.len(), "row"), sheet.file.locate(sheet.at))
 }
 
-fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) -> String {
+fn meaning(sheet: &Sheet, role: Role, column: usize, choices: &Choices, warnings: &mut Warnings) -> String {
     let name = &sheet.header[column];
     let word = match role {
         Role::Name if !sheet.is_list() => Role::Caller.word(),
@@ -97,7 +98,8 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
         Role::Name | Role::Protection | Role::Caller | Role::Callee | Role::Relation => None,
         _ => None,
     };
-    detail.map_or(word.into(), |detail| format!("{word}, {detail}"))
+    let estimate = evidence::is_estimate(role, name, choices).then(|| "as an estimate and no test".into());
+    Vec::from_iter([word.to_owned()].into_iter().chain(estimate).chain(detail)).join(", ")
 }
 
 fn warn_of_equal_tiers(sheet: &Sheet, warnings: &mut Warnings) {

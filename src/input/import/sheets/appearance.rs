@@ -12,23 +12,31 @@ pub(in crate::import) fn check_appearance(sheets: &mut [Sheet], warnings: &mut W
         if sheet.file.is_unchecked() {
             warnings.add(UNCHECKED, sheet.file.name);
         }
-        let mut of_table = if sheet.has_header { suspects(sheet, sheet.at, warnings) } else { Vec::new() };
+        let table = sheet.file.title();
+        let mut of_table = if sheet.has_header { suspects(sheet, sheet.at, table, warnings) } else { Vec::new() };
         let unread = sheet.file.unread_rows();
         for place in &unread {
             warnings.add(UNREAD_ROWS, place);
             sheet.unread_rows.push(place.clone());
         }
         // A missing application would compete with all others for the team.
-        of_table.extend(unread.into_iter().next().map(|place| Suspect::misread(Role::Name, &place)));
+        of_table.extend(unread.into_iter().next().map(|place| misread(Role::Name, table, &place)));
         for position in 0..sheet.rows.len() {
-            let own = suspects(sheet, sheet.rows[position].at, warnings);
+            let row = &sheet.rows[position];
+            let own = suspects(sheet, row.at, sheet.text(row, Role::Name), warnings);
             sheet.rows[position].suspects.extend(own.into_iter().chain(of_table.iter().cloned()));
         }
     }
 }
 
+/// `name` is that of its row or its table, by which it is confirmed.
+fn misread(role: Role, name: &str, place: &str) -> Suspect {
+    let suspect = Suspect::new(Role::Name, name, format!("the list may be misread in {place}"));
+    Suspect { role, ..suspect.read_as("read as it is stored") }
+}
+
 /// Those of the row at a byte offset.
-fn suspects(sheet: &Sheet, at: usize, warnings: &mut Warnings) -> Vec<Suspect> {
+fn suspects(sheet: &Sheet, at: usize, name: &str, warnings: &mut Warnings) -> Vec<Suspect> {
     let is_header = sheet.has_header && at == sheet.at;
     let mut suspects = Vec::new();
     // A row that is struck through is one doubt, which names its first cell.
@@ -50,7 +58,9 @@ fn suspects(sheet: &Sheet, at: usize, warnings: &mut Warnings) -> Vec<Suspect> {
                 let place = sheet.file.locate_flag(flag, at, column);
                 warnings.add(flag.warning(), &place);
                 let place = if flag == Flag::Struck { first_struck.get_or_insert(place).clone() } else { place };
-                suspects.extend(sheet.columns.roles_of(column).map(|role| Suspect::misread(role, &place)));
+                // All rows share the question on a hidden column.
+                let name = if flag == Flag::HiddenColumn { sheet.file.title() } else { name };
+                suspects.extend(sheet.columns.roles_of(column).map(|role| misread(role, name, &place)));
             }
         }
     }

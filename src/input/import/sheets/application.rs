@@ -119,14 +119,6 @@ impl Application {
             && !matches!(self.protection, Some(Protection::None | Protection::Hosted))
     }
 
-    /// Whether the time that decides its data loss is left to a guess.
-    pub fn lacks_loss(&self) -> bool {
-        match self.protection {
-            Some(Protection::Replication) => self.lacks_lag(),
-            _ => self.has_backups() && if self.has_logs { self.log_interval } else { self.backup_interval }.is_none(),
-        }
-    }
-
     pub fn restore_work(&self) -> Option<Span> {
         if self.has_failover() { self.restore } else { self.recovery }
     }

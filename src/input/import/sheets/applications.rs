@@ -4,7 +4,7 @@ use super::application::{Application, UntestedTarget};
 use super::clauses::Method;
 use super::columns::Choices;
 use super::dependencies;
-use super::evidence::{self, Test};
+use super::evidence::{self, Test, Time};
 use super::joining::{Source, rows_by_application};
 use super::money;
 use super::names::{key, service_name, service_title};
@@ -17,7 +17,6 @@ use super::remarks::{
 use super::roles::{ROLES, Role, is_measured};
 use super::sheet::Sheet;
 use super::sites::{self, Geography};
-use super::supplements::DOUBTFUL;
 use super::suspects::Suspect;
 use super::teams;
 use super::tier_targets;
@@ -128,14 +127,8 @@ impl<'r> RowReader<'r> {
     }
 
     fn doubt(&mut self, role: Role, problem: &str) {
-        self.doubt_in(self.source(role), role, problem);
-    }
-
-    /// A doubt that follows from the row, and so is settled by no meaning of the value.
-    fn doubt_in(&mut self, (sheet, row): Source, role: Role, problem: &str) {
-        let suspect = Suspect { value: None, ..sheet.suspect(row, role, problem) };
-        self.warnings.add(DOUBTFUL, &suspect.doubt);
-        self.suspects.push(suspect);
+        let (sheet, row) = self.source(role);
+        self.suspects.push(sheet.suspect(row, role, problem));
     }
 
     /// A doubt about the first of these cells, which is settled once that value has an answer. A new meaning can itself
@@ -146,13 +139,8 @@ impl<'r> RowReader<'r> {
             let written = sheet.columns.first(*role).map_or("", |column| row.written(column));
             !written.is_empty() && folded(written) == folded(sheet.text(row, *role))
         };
-        let Some(role) = roles.iter().copied().find(is_as_written) else { return };
-        let (sheet, row) = self.source(role);
-        let value = Some((role, folded(sheet.text(row, role))));
-        let suspect = Suspect { value, ..sheet.suspect(row, role, CONTRADICTS) };
-        if !self.choices.settle(&suspect) {
-            self.warnings.add(DOUBTFUL, &suspect.doubt);
-            self.suspects.push(suspect);
+        if let Some(role) = roles.iter().copied().find(is_as_written) {
+            self.doubt(role, CONTRADICTS);
         }
     }
 
@@ -182,7 +170,7 @@ impl<'r> RowReader<'r> {
             let role = self.role_of_protection();
             let (sheet, row) = self.source(role);
             let problem = "is taken for running servers in both sites, which fail over by themselves";
-            self.suspects.push(sheet.suspect(row, role, problem));
+            self.suspects.push(sheet.suspect(row, role, problem).favorable());
         }
         application.is_synchronous =
             is_replicated && copies.is_synchronous && application.lag.is_none_or(|lag| lag.0 == 0.0);
@@ -199,19 +187,32 @@ impl<'r> RowReader<'r> {
     }
 
     fn add_last_test(&mut self, application: &mut Application) {
-        let (sheet, _) = self.source(Role::TestRecovery);
-        let header = sheet.columns.first(Role::TestRecovery).map_or("", |column| &sheet.header[column]);
         let test = Test {
             result: &self.record(Role::TestResult).unwrap_or_default(),
             date: &self.record(Role::TestDate).unwrap_or_default(),
-            recovery_time: self.value(Role::TestRecovery, Cell::duration).flatten(),
-            header,
-            clock: evidence::clock(header, self.choices),
-            data_loss: self.value(Role::TestLoss, Cell::duration).flatten(),
+            recovery_time: self.time_achieved(Role::TestRecovery),
+            clock: evidence::clock(self.header(Role::TestRecovery), self.choices),
+            data_loss: self.time_achieved(Role::TestLoss),
         };
-        for (role, problem) in test.apply(application) {
-            self.doubt(role, problem);
+        if test.has_unclear_result() && !application.is_hosted() {
+            self.doubt(Role::TestResult, "is neither a pass nor a failure, and counts as no test");
         }
+        test.apply(application);
+    }
+
+    fn time_achieved(&mut self, role: Role) -> Option<Time<'r>> {
+        let value = self.value(role, Cell::duration).flatten()?;
+        Some(Time { value, header: self.header(role), is_measured: !self.is_estimate(role) })
+    }
+
+    fn is_estimate(&self, role: Role) -> bool {
+        evidence::is_estimate(role, self.header(role), self.choices)
+    }
+
+    /// Empty without such a column.
+    fn header(&self, role: Role) -> &'r str {
+        let (sheet, _) = self.source(role);
+        sheet.columns.first(role).map_or("", |column| &sheet.header[column])
     }
 
     /// Which of several backups leave the site is a question only if the RPO depends on it.
@@ -233,8 +234,9 @@ impl<'r> RowReader<'r> {
 
     /// The cells that reports show.
     fn records(&self) -> BTreeMap<String, String> {
-        let roles =
-            ROLES.iter().filter(|(role, ..)| (role.is_record() || role.is_of_test()) && *role != Role::TeamSize);
+        let is_shown =
+            |role: Role| role.is_record() && role != Role::TeamSize || role.is_of_test() && !self.is_estimate(role);
+        let roles = ROLES.iter().filter(|(role, ..)| is_shown(*role));
         roles.filter_map(|(role, word, _)| Some((word.replace('-', "_"), self.record(*role)?))).collect()
     }
 
@@ -329,12 +331,7 @@ impl<'r> RowReader<'r> {
             let is_vague =
                 is_inapplicable || application.rpo.is_none() || !self.text(role).contains(char::is_alphabetic);
             if application.protection == Some(Protection::None) && is_vague && is_denial(self.text(role)) {
-                let (sheet, row) = self.source(role);
-                self.suspects.push(sheet.suspect(
-                    row,
-                    role,
-                    "is taken for data without a copy, and not for `stateless`",
-                ));
+                self.doubt(role, "is taken for data without a copy, and not for `stateless`");
             }
             return;
         }
@@ -406,8 +403,11 @@ impl<'r> RowReader<'r> {
         }
         let (source, is_certain) = tier_targets::find(self.sheets, (tier, self.text(Role::Tier)), role)?;
         self.suspects.extend(source.1.suspects.iter().filter(|suspect| suspect.role == role).cloned());
+        // Another tier would have another target.
+        let of_tier = self.source(Role::Tier).1.suspects.iter().filter(|suspect| suspect.role == Role::Tier);
+        self.suspects.extend(of_tier.map(|suspect| Suspect { role, ..suspect.clone() }));
         if !is_certain {
-            self.doubt_in(source, role, &format!("is taken for the target of tier {tier}"));
+            self.suspects.push(source.0.suspect(source.1, role, &format!("is taken for the target of tier {tier}")));
         }
         Some(source)
     }

@@ -7,7 +7,7 @@ use super::vocabulary::headers::{TEAM_SIZES, Topic};
 use crate::cells::headings::{self, position, without_remark};
 use crate::import::Options;
 use crate::import::hints::Hints;
-use crate::import::warnings::Warnings;
+use crate::import::warnings::{Warnings, label};
 use crate::tabular::{CHECKSUM_COLUMN, Score, has_digit};
 use hadr_core::phrase::{all, instead, quote};
 use hadr_core::spelling::folded;
@@ -43,7 +43,8 @@ impl<'o> Choices<'o> {
     }
 
     pub(super) fn settle(&self, suspect: &Suspect) -> bool {
-        suspect.value.as_ref().is_some_and(|(role, text)| self.meaning(*role, text).is_some())
+        let (role, text) = &suspect.value;
+        self.meaning(*role, text).is_some()
     }
 
     /// What the user has set a value to. One that is confirmed as it is read means itself.
@@ -59,6 +60,11 @@ impl<'o> Choices<'o> {
 
     pub(super) fn ignores(&self, header: &[String], column: usize) -> bool {
         self.columns(Role::Ignored, header).contains(&column)
+    }
+
+    /// Whether an unread column or sheet is no question.
+    pub(super) fn ignores_name(&self, name: &str) -> bool {
+        self.options.ignores_rest || self.options.ignored.contains(&label(name))
     }
 
     pub(super) fn has_positions(&self) -> bool {
@@ -247,7 +253,7 @@ impl Columns {
             warnings.add(format!("these columns have the same role, and the first was read; {help}"), &all(&options));
             let doubt =
                 format!("the columns {} may each be the `{}`, and the first is read", all(&options), role.word());
-            questions.push(Suspect::new(role, doubt).asking(&options[0], "the column that is read"));
+            questions.push(Suspect::new(role, &options[0], doubt).read_as("the column that is read"));
             self.roles.retain(|(other, column)| *other != role || *column == first);
         }
     }

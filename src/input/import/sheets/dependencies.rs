@@ -57,8 +57,9 @@ pub(super) fn connect_applications(
 ) -> Result<(), String> {
     let positions = &positions(sheets, applications);
     let mut connector = Connector { applications, positions, unlisted: Unlisted::default(), choices, warnings };
+    let is_known = |name: &str| positions.contains_key(&key(name)) || other_meaning(name, choices).is_some();
     for (sheet, row) in rows(sheets) {
-        for call in calls(sheet, row, &|name| positions.contains_key(&key(name)), connector.warnings) {
+        for call in calls(sheet, row, &is_known, connector.warnings) {
             connector.connect(&call, sheet, row)?;
         }
     }
@@ -77,9 +78,8 @@ impl Connector<'_> {
         if let Some(name) = &callers.outside {
             self.warnings.add("these callers have no row, so they were left out", name);
             // `Used by` may also name groups of people.
-            if sheet.columns.role_of(call.column) != Some(Role::NeededBy) {
-                callers.question = Some(no_row(call.caller, "none"));
-            }
+            let may_be_people = sheet.columns.role_of(call.column) == Some(Role::NeededBy);
+            callers.question = (!may_be_people).then(|| no_row(call.caller, "none").favorable());
         }
         if let Some(question) = callers.question {
             self.ask(if callers.listed.is_empty() { &callees.listed } else { &callers.listed }, question);
@@ -102,9 +102,7 @@ impl Connector<'_> {
         let listed = |listed| Ok(Meant { listed, ..Meant::default() });
         if let Some(position) = find(name) {
             return listed(vec![position]);
-        } else if let Some(meaning) =
-            self.choices.meaning(Role::Needs, name).filter(|meaning| key(meaning) != key(name))
-        {
+        } else if let Some(meaning) = other_meaning(name, self.choices) {
             let meant = names(meaning, &|name| find(name).is_some()).into_iter().filter(|name| !is_none(name));
             let help =
                 || format!("{} is no meaning for {}: write `none`, or names of the list", quote(meaning), quote(name));
@@ -118,11 +116,15 @@ impl Connector<'_> {
             return listed(vec![meant]);
         }
         Ok(match self.unlisted.judge(name, self.applications)? {
-            Judgment::Outside(name) => Meant { outside: Some(name), ..Meant::default() },
+            Judgment::Outside(outside) => {
+                let question = no_row(name, "a system that is always up").favorable();
+                Meant { listed: Vec::new(), outside: Some(outside), question: Some(question) }
+            }
             Judgment::Unclear(mut near) => {
                 near.truncate(if near.len() == 1 { 1 } else { 0 });
                 let reading = near.first().map_or("none".into(), |at| quote(self.applications[*at].label()));
-                Meant { listed: near, outside: None, question: Some(no_row(name, &reading)) }
+                let question = Suspect { is_favorable: near.is_empty(), ..no_row(name, &reading) };
+                Meant { listed: near, outside: None, question: Some(question) }
             }
         })
     }
@@ -137,7 +139,7 @@ impl Connector<'_> {
             self.warnings.add("these dependencies were left out, as you chose", &edge);
         } else if let Some(back) = path(callee, caller, |at| all[at].needs.iter().copied()) {
             let doubt = format!("{}, so its first step is left out", cycle(back.iter().map(|at| all[*at].label())));
-            self.ask(&[caller], Suspect::new(Role::Needs, doubt).asking(&edge, "left out, to break a cycle"));
+            self.ask(&[caller], Suspect::new(Role::Needs, &edge, doubt).read_as("left out, to break a cycle"));
         } else {
             all[caller].needs.insert(callee);
         }
@@ -152,7 +154,12 @@ impl Connector<'_> {
 
 fn no_row(name: &str, reading: &str) -> Suspect {
     let doubt = format!("{} is not in the list of applications, and is taken for {reading}", quote(name));
-    Suspect::new(Role::Needs, doubt).asking(name, reading)
+    Suspect::new(Role::Needs, name, doubt).read_as(reading)
+}
+
+/// What the user has set a name to, unless that only confirms it.
+fn other_meaning<'c>(name: &str, choices: &Choices<'c>) -> Option<&'c str> {
+    choices.meaning(Role::Needs, name).filter(|meaning| key(meaning) != key(name))
 }
 
 fn has_unknown_relation(sheet: &Sheet, row: &Row) -> bool {

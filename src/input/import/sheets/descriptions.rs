@@ -4,10 +4,9 @@ use super::clauses::Method;
 use super::columns::Choices;
 use super::names::key;
 use super::phrases::{Phrase, has_capital_m, longest};
-use super::protections::{Clarity, Copies, Statement, subject};
-use super::remarks::{has_mark, is_denial, note};
+use super::protections::{Copies, subject};
 use super::roles::Role;
-use super::sheet::{Row, Sheet};
+use super::sheet::Sheet;
 use super::vocabulary::headers::DESCRIPTIONS;
 use crate::cells::headings::words;
 use crate::tabular::cell;
@@ -15,7 +14,7 @@ use hadr_core::spelling::folded;
 use std::collections::{HashMap, HashSet};
 
 /// Gives a list without a column of protections the only one that describes them. One that is only about backups can
-/// stand in for their frequency. What the others say is a doubt.
+/// stand in for their frequency.
 pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
     let mut describing = Vec::new();
     for (column, heading) in sheet.header.iter().enumerate() {
@@ -34,49 +33,17 @@ pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
         && (has_protections || describing.len() > 1)
     {
         let column = describing.remove(position);
-        if has_intervals {
-            doubt_unread(sheet, column);
-        } else {
+        if !has_intervals {
             sheet.columns.add(Role::BackupInterval, column);
             sheet.has_descriptions = true;
         }
     }
-    match describing[..] {
-        [column] if !has_protections => {
-            sheet.columns.add(Role::Protection, column);
-            sheet.has_descriptions = true;
-        }
-        _ => describing.into_iter().for_each(|column| doubt_unread(sheet, column)),
+    if let [column] = describing[..]
+        && !has_protections
+    {
+        sheet.columns.add(Role::Protection, column);
+        sheet.has_descriptions = true;
     }
-}
-
-fn doubt_unread(sheet: &mut Sheet, column: usize) {
-    for position in 0..sheet.rows.len() {
-        let row = &sheet.rows[position];
-        if !confirms(sheet, row, cell(&row.cells, column), subject(&sheet.header[column])) {
-            let suspect = sheet.suspect_in(row, Role::Protection, column, "is not read");
-            sheet.rows[position].suspects.push(suspect);
-        }
-    }
-}
-
-/// Whether a text only repeats what is read elsewhere in its row, and so is no doubt.
-pub(super) fn confirms(sheet: &Sheet, row: &Row, text: &str, subject: Option<Method>) -> bool {
-    let stated = sheet.cell(row, Role::Protection).and_then(|mut cell| cell.protection().ok());
-    let mut copies = stated.unwrap_or_default();
-    copies.add(sheet.cell(row, Role::BackupInterval).and_then(|mut cell| cell.schedule().ok()).unwrap_or_default());
-    let lag = sheet.cell(row, Role::Lag).and_then(|mut cell| cell.duration().ok()?);
-    copies.replica.add(lag.map_or(Statement::Unstated, Statement::every));
-    let outcome = |copies: &Copies| (copies.protection(), copies.replica.period(), copies.backups.period());
-    let before = outcome(&copies);
-    let text = if is_denial(text) && note(text).is_empty() { "no" } else { text };
-    let repeats = match Copies::read(text, subject) {
-        Some((stated @ Copies { open_intervals: None, has_local_backups: false, .. }, Clarity::Whole)) => {
-            copies.add(stated) && outcome(&copies) == before
-        }
-        _ => text.is_empty() || words(text) == ["yes"],
-    };
-    repeats && !has_mark(text)
 }
 
 /// Keeps only the schedule of a description that is not understood, and nothing where the rows of an application differ.
@@ -114,7 +81,7 @@ pub(super) fn clear_unclear(sheets: &mut [Sheet]) {
     }
 }
 
-/// `1M`, `02h00` or `4` is a question that holds back verdicts, since the whole column is probably written in that way.
+/// `1M`, `02h00` or `4` is left unreadable, since the whole column is probably written in that way.
 fn is_faulty_time(text: &str) -> bool {
     has_capital_m(text) || !Phrase::read(text).words.iter().any(|word| word.contains(char::is_alphabetic))
 }

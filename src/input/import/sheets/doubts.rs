@@ -41,7 +41,7 @@ fn header_suspects(sheet: &Sheet, choices: &Choices) -> Vec<Suspect> {
         let Some(header) = sheet.columns.first(role).map(|column| &sheet.header[column]) else { continue };
         if Heading::read(header).is_some_and(|heading| !heading.unknown.is_empty()) {
             let doubt = format!("the remark in the header {} is not read", quote(header));
-            suspects.push(Suspect::new(role, doubt));
+            suspects.push(Suspect::new(role, header, doubt).read_as("a header whose remark changes nothing"));
         }
     }
     suspects
@@ -51,10 +51,14 @@ fn suspects(sheet: &Sheet, row: &Row, names: &HashSet<String>, warnings: &mut Wa
     let mut suspects = Vec::new();
     for (role, column) in sheet.columns.iter() {
         let text = cell(&row.cells, column);
-        let doubt = if role.is_dependency() { of_dependencies(text, names) } else { of_value(sheet, row, role) };
-        let Some((doubt, problem)) = doubt.and_then(|doubt| Some((doubt, doubt.problem()?))) else { continue };
-        // `dependencies` warns of each name, and `meanings` of each value.
-        if !role.is_dependency() && !role.has_meanings() {
+        if role.is_dependency() {
+            suspects.extend(of_dependencies(text, &sheet.header[column], names));
+            continue;
+        }
+        let Some(doubt) = of_value(sheet, row, role) else { continue };
+        let Some(problem) = doubt.problem() else { continue };
+        // `meanings` says how each of the others is read.
+        if !role.has_meanings() {
             warnings.add(doubt.warning(), &format!("{} under {}", quote(text), quote(&sheet.header[column])));
         }
         if is_stateless(sheet.text(row, role)) {
@@ -67,14 +71,24 @@ fn suspects(sheet: &Sheet, row: &Row, names: &HashSet<String>, warnings: &mut Wa
     suspects
 }
 
-fn of_dependencies(text: &str, names: &HashSet<String>) -> Option<Doubt> {
+fn of_dependencies(text: &str, header: &str, names: &HashSet<String>) -> Vec<Suspect> {
     let is_known = |name: &str| names.contains(&key(name));
-    let mut others = dependencies::names(text, &is_known);
-    others.retain(|name| !name.is_empty() && !is_known(name) && !is_wholly_stateless(name));
-    if others.iter().any(|name| is_unknown(name)) {
-        return Some(Doubt::Unknown);
+    let mut suspects = Vec::new();
+    for name in dependencies::names(text, &is_known) {
+        if name.is_empty() || is_known(name) || is_wholly_stateless(name) {
+            continue;
+        }
+        let suspect = |doubt: Doubt| {
+            let problem = doubt.problem().expect("it may make passing easier");
+            Suspect::new(Role::Needs, name, format!("{} under {} {problem}", quote(name), quote(header)))
+        };
+        if is_unknown(name) {
+            suspects.push(suspect(Doubt::Unknown).read_as("none").favorable());
+        } else if without_note(name) != name {
+            suspects.push(suspect(Doubt::Remark).read_as(&quote(without_note(name))));
+        }
     }
-    others.iter().any(|name| without_note(name) != *name).then_some(Doubt::Remark)
+    suspects
 }
 
 fn of_value(sheet: &Sheet, row: &Row, role: Role) -> Option<Doubt> {

@@ -1,17 +1,17 @@
 //! Lets the last test of an application count: a measured time replaces a guess, and any better time.
 //!
 //! A measured recovery may include waits that are simulated too, and one measured loss is no worst case, so each is a doubt.
+//! An estimate counts in the same way, but is no test.
 
 use super::application::Application;
 use super::columns::Choices;
 use super::guesses::GUESSED_DELAY;
 use super::protections::Protection;
-use super::roles::Role;
+use super::roles::{Fit, Heading, Role};
 use super::suspects::Suspect;
 use super::vocabulary::cells::{TEST_RESULTS, TestResult};
 use crate::cells::headings::words;
 use hadr_core::phrase::quote;
-use hadr_core::spelling::folded;
 use hadr_core::value::Span;
 use hadr_results::estate::FAILED_TEST;
 use std::collections::HashMap;
@@ -36,55 +36,74 @@ pub(super) fn clock(header: &str, choices: &Choices) -> Option<Clock> {
     }
 }
 
+/// Whether the times of a role are estimates. Whoever chooses the column of a test has said that they are measured.
+pub(super) fn is_estimate(role: Role, header: &str, choices: &Choices) -> bool {
+    role.is_of_test() && !choices.has(role) && Heading::read(header).is_some_and(|one| one.rank.0 == Fit::Estimated)
+}
+
 /// The cells of the last test.
 pub(super) struct Test<'c> {
     pub result: &'c str,
     /// It may state the result too.
     pub date: &'c str,
-    pub recovery_time: Option<Span>,
-    /// That of `recovery_time`.
-    pub header: &'c str,
+    pub recovery_time: Option<Time<'c>>,
     pub clock: Option<Clock>,
-    pub data_loss: Option<Span>,
+    pub data_loss: Option<Time<'c>>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Time<'c> {
+    pub value: Span,
+    pub header: &'c str,
+    pub is_measured: bool,
 }
 
 impl Test<'_> {
-    /// Returns the role of each cell that puts a verdict in doubt, and what completes a sentence about it.
-    pub fn apply(&self, one: &mut Application) -> Vec<(Role, &'static str)> {
-        let mut doubts = Vec::new();
-        one.tested_recovery = one.rto.and(self.recovery_time);
-        one.tested_loss = one.rpo.and(self.data_loss);
-        let says_failed = |text: &str| TEST_RESULTS.classify(&words(text)).contains(&Some(TestResult::Failed));
+    /// Whether the result is neither a pass, nor a failure, nor no test.
+    pub fn has_unclear_result(&self) -> bool {
+        !self.result.is_empty()
+            && !says_failed(self.result)
+            && TEST_RESULTS.get(&self.result.to_lowercase()) != Some(TestResult::Harmless)
+    }
+
+    pub fn apply(&self, one: &mut Application) {
+        let measured = |time: Option<Time>| time.filter(|time| time.is_measured).map(|time| time.value);
+        one.tested_recovery = one.rto.and(measured(self.recovery_time));
+        one.tested_loss = one.rpo.and(measured(self.data_loss));
         if says_failed(self.result) || says_failed(self.date) {
             one.details.insert(FAILED_TEST.into(), "yes".into());
         }
         if one.is_hosted() {
-            return doubts;
-        }
-        if !self.result.is_empty() && TEST_RESULTS.get(&self.result.to_lowercase()) != Some(TestResult::Harmless) {
-            doubts.push((Role::TestResult, "is no passed test"));
-        } else if says_failed(self.date) {
-            doubts.push((Role::TestDate, "is no passed test"));
+            return;
         }
         if self.clock == Some(Clock::SinceDisaster) {
-            one.elapsed_in_test = self.recovery_time;
-        } else if let Some(time) = self.recovery_time.filter(|time| replaces_work(*time, one)) {
-            set_work(one, time);
-            one.suspects.extend(self.clock.is_none().then(|| self.doubt_on_clock()));
+            one.elapsed_in_test = self.recovery_time.map(|time| time.value);
+        } else if let Some(time) = self.recovery_time.filter(|time| replaces_work(time.value, one)) {
+            set_work(one, time.value);
+            if self.clock.is_none() {
+                let problem = "is taken for only the work, and not the time from the disaster";
+                one.suspects.push(time.suspect(Role::TestRecovery, problem).read_as(CLOCKS[0]));
+            }
         }
         if let Some(loss) = self.data_loss
             && set_loss(one, loss)
+            && loss.is_measured
         {
-            doubts.push((Role::TestLoss, "is taken for the age of the newest copy"));
+            let suspect = loss.suspect(Role::TestLoss, "is taken for the age of the newest copy");
+            one.suspects.push(suspect.read_as("the most that is lost").favorable());
         }
-        doubts
     }
+}
 
-    /// All rows share it, and one meaning settles it.
-    fn doubt_on_clock(&self) -> Suspect {
-        let doubt = format!("{} is taken for only the work, and not the time from the disaster", quote(self.header));
-        Suspect { value: Some((Role::TestRecovery, folded(self.header))), ..Suspect::new(Role::TestRecovery, doubt) }
+impl Time<'_> {
+    /// All rows of its column share it, and one answer settles it.
+    fn suspect(&self, role: Role, problem: &str) -> Suspect {
+        Suspect::new(role, self.header, format!("{} {problem}", quote(self.header)))
     }
+}
+
+fn says_failed(text: &str) -> bool {
+    TEST_RESULTS.classify(&words(text)).contains(&Some(TestResult::Failed))
 }
 
 /// Derives the work of each application from a time since the disaster: it begins after the guessed delay, once its
@@ -104,7 +123,7 @@ pub(super) fn remove_waits(applications: &mut [Application]) {
 
 /// A time that is too long for the work also delays the other applications of its team.
 pub(super) fn share_doubts_in_teams(applications: &mut [Application]) {
-    let is_on_clock = |suspect: &&Suspect| suspect.role == Role::TestRecovery && suspect.value.is_some();
+    let is_on_clock = |suspect: &&Suspect| suspect.reading.as_deref() == Some(CLOCKS[0]);
     let mut by_team = HashMap::new();
     for one in applications.iter().filter(|one| one.needs_people()) {
         by_team.extend(one.suspects.iter().find(is_on_clock).map(|doubt| (one.team().to_owned(), doubt.clone())));
@@ -132,7 +151,11 @@ fn counts(measured: Span, stated: Option<Span>) -> bool {
 }
 
 /// Returns whether the loss counts.
-fn set_loss(one: &mut Application, loss: Span) -> bool {
+fn set_loss(one: &mut Application, Time { value: loss, is_measured, .. }: Time) -> bool {
+    // Only a synchronous replica can promise to lose nothing, whereas one test may do so by chance.
+    if !is_measured && loss.0 == 0.0 && one.protection.is_none() && one.sites.has_recovery_site {
+        (one.protection, one.is_synchronous) = (Some(Protection::Replication), true);
+    }
     if one.protection == Some(Protection::Replication) {
         let lag = if one.is_synchronous { Some(Span(0.0)) } else { one.lag };
         if counts(loss, lag) {

@@ -86,7 +86,7 @@ pub(super) fn rename_conflicts(sheets: &mut [Sheet]) {
         let problem = name_problem(&name);
         let repeats = (rivals.len() > 1).then(|| format!("{} is the name of rows that differ", quote(&name)));
         let Some(doubt) = problem.clone().or(repeats) else { continue };
-        let question = Suspect::new(Role::Name, doubt).asking(&name, "numbered, as an application of its own");
+        let question = Suspect::new(Role::Name, &name, doubt).read_as("numbered, as an application of its own");
         for (rows, number) in rivals.iter().zip(1..) {
             for &(table, position) in rows {
                 let column = sheets[table].columns.first(Role::Name).expect("a list has names");

@@ -10,16 +10,16 @@ use super::protections::{Copies, Protection, Statement};
 use super::remarks::{is_denial, is_none, is_not_applicable, is_stateless, is_unknown};
 use super::roles::Role;
 use super::sheet::{Row, Sheet};
-use super::suspects::Question;
+use super::suspects::confirmation;
 use super::values::{Cell, NOT_UNDERSTOOD};
 use super::vocabulary::cells::Direction;
 use crate::import::hints::Hints;
-use crate::import::warnings::{Warnings, label};
+use crate::import::warnings::Warnings;
 use crate::tabular::cell;
 use hadr_core::phrase::{quote, some_of};
 use hadr_core::shell::shell_option;
 use hadr_core::spelling::folded;
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// One distinct text in the columns of a role.
 pub(super) struct Value {
@@ -29,9 +29,8 @@ pub(super) struct Value {
     pub count: usize,
     /// The meaning of a site can depend on its row.
     meanings: BTreeSet<String>,
-    pub is_question: bool,
-    /// Why it holds back verdicts, if it does.
-    problem: Option<String>,
+    /// Why it is a question, if it is one.
+    pub problem: Option<String>,
     /// Whether it names a primary site, other than that of a provider.
     pub can_be_lost: bool,
 }
@@ -39,7 +38,7 @@ pub(super) struct Value {
 impl Value {
     fn new(role: Role, text: &str) -> Self {
         let meanings = BTreeSet::new();
-        Self { role, text: text.into(), count: 0, meanings, is_question: false, problem: None, can_be_lost: false }
+        Self { role, text: text.into(), count: 0, meanings, problem: None, can_be_lost: false }
     }
 
     pub fn meaning(&self) -> String {
@@ -127,8 +126,9 @@ pub(super) fn check(
     };
     for &(role, text, meaning) in &choices.values {
         let is_of_column = role.has_meanings() || role == Role::TestRecovery;
+        let is_header = sheets.iter().flat_map(|sheet| &sheet.header).any(|header| folded(header) == folded(text));
         let is_used = if is_of_column {
-            is_listed(text, &|other| other == role)
+            is_listed(text, &|other| other == role) || is_header
         } else {
             meaning == text || is_written(role, text)
         };
@@ -164,8 +164,6 @@ pub(super) fn check(
 /// In the order of their roles, and then of their texts.
 pub(super) fn values(sheets: &[Sheet], applications: &[Application], choices: &Choices) -> Vec<Value> {
     let by_name: HashMap<String, &Application> = applications.iter().map(|one| (key(&one.name), one)).collect();
-    let suspects = applications.iter().flat_map(|one| &one.suspects);
-    let doubted: HashSet<&(Role, String)> = suspects.filter_map(|suspect| suspect.value.as_ref()).collect();
     let mut values = BTreeMap::new();
     for sheet in sheets.iter().filter(|sheet| sheet.is_list()) {
         for row in &sheet.rows {
@@ -177,12 +175,11 @@ pub(super) fn values(sheets: &[Sheet], applications: &[Application], choices: &C
                     continue;
                 }
                 let identity = (role, folded(text));
-                let is_question = doubted.contains(&identity);
                 let can_be_lost = role == Role::Site
                     && !application.is_hosted()
                     && sheet.text(row, role) == text
                     && sheet.cell(row, role).is_some();
-                let new = || Value { is_question, can_be_lost, ..Value::new(role, text) };
+                let new = || Value { can_be_lost, ..Value::new(role, text) };
                 let value = values.entry(identity).or_insert_with(new);
                 value.count += 1;
                 value.meanings.insert(meaning(sheet, row, role, application));
@@ -195,22 +192,32 @@ pub(super) fn values(sheets: &[Sheet], applications: &[Application], choices: &C
         let count = sheet.rows.iter().filter(|row| sheet.cell(row, role).is_some()).count();
         let meanings =
             BTreeSet::from([evidence::CLOCKS[evidence::clock(&text, choices).unwrap_or(Clock::Work) as usize].into()]);
-        let is_question = doubted.contains(&identity);
-        values.entry(identity).or_insert(Value { meanings, is_question, ..Value::new(role, &text) }).count += count;
+        values.entry(identity).or_insert(Value { meanings, ..Value::new(role, &text) }).count += count;
     }
     add_questions(&mut values, applications, choices);
     values.into_values().collect()
 }
 
-/// Adds the texts of the other roles that are open questions, or have been answered.
+/// Marks the open questions, and adds those of the other roles, with the texts that have been answered.
 fn add_questions(values: &mut BTreeMap<(Role, String), Value>, applications: &[Application], choices: &Choices) {
-    for suspect in applications.iter().flat_map(|one| &one.suspects) {
-        let Some(Question { text, reading }) = &suspect.question else { continue };
-        let value = values.entry((suspect.role, folded(text))).or_insert_with(|| Value::new(suspect.role, text));
-        if value.problem.replace(suspect.doubt.clone()).is_none() {
-            (value.count, value.meanings, value.is_question) = (0, BTreeSet::from([reading.clone()]), true);
+    let mut rows: HashMap<(Role, String), BTreeSet<&str>> = HashMap::new();
+    for one in applications {
+        for suspect in &one.suspects {
+            let (role, text) = &suspect.value;
+            let identity = (*role, folded(text));
+            rows.entry(identity.clone()).or_default().insert(&one.name);
+            let value = values.entry(identity).or_insert_with(|| Value::new(*role, text));
+            value.problem.get_or_insert_with(|| suspect.doubt.clone());
+            if let Some(reading) = &suspect.reading {
+                value.meanings = BTreeSet::from([reading.clone()]);
+            }
         }
-        value.count += 1;
+    }
+    for (identity, value) in values.iter_mut().filter(|(_, value)| value.count == 0) {
+        value.count = rows.get(identity).map_or(0, BTreeSet::len);
+        if value.meanings.is_empty() {
+            value.meanings.insert("unclear".into());
+        }
     }
     for &(role, text, meaning) in
         choices.values.iter().filter(|(role, ..)| !role.has_meanings() && *role != Role::TestRecovery)
@@ -226,28 +233,24 @@ pub(super) fn describe(values: &[Value], hints: &Hints, warnings: &mut Warnings)
     for of_role in values.chunk_by(|one, next| one.role == next.role) {
         lines.push(format!("Values of `{}`:", of_role[0].role.word()));
         for value in of_role {
-            let mark = if value.is_question { "?" } else { "" };
+            let mark = if value.problem.is_some() { "?" } else { "" };
             let count = if value.count > 0 { format!(" ({})", value.count) } else { String::new() };
             lines.push(format!("  {}{count}: {}{mark}", value.quoted(), value.meaning()));
             if let Some(problem) = &value.problem {
-                let option = shell_option("--value", &format!("{}:{}", value.role.word(), label(&value.text)));
+                let option = shell_option("--value", &confirmation(value.role, &value.text));
                 lines.push(format!("    {problem}{}", hints.answer.replace("{}", &option)));
             }
         }
     }
-    for value in values.iter().filter(|value| value.is_question) {
+    for value in values.iter().filter(|value| value.problem.is_some()) {
         if value.role == Role::RecoverySite && value.meaning() == "a DR site" {
             warnings.ask(format!("is each of these a DR site? {}", hints.confirm_site), &value.quoted());
-        } else if value.role == Role::TestRecovery {
-            let question = "do these measured times count only the work, or from the disaster?";
+        } else if value.meaning() == evidence::CLOCKS[0] {
+            let question = "do these times count only the work, or from the disaster?";
             warnings.ask(format!("{question} {}", hints.choose_clock), &value.quoted());
         } else {
             let subject = format!("{} ({}: {})", value.quoted(), value.role.word(), value.meaning());
-            let question = match value.problem {
-                Some(_) => "what do these mean? No pass that they could change is judged.",
-                None => "are these values read correctly?",
-            };
-            warnings.ask(format!("{question} {}", hints.set_value), &subject);
+            warnings.ask(format!("are these values read correctly? {}", hints.set_value), &subject);
         }
     }
     lines

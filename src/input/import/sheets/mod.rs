@@ -15,10 +15,9 @@
 //! | `appearance` | warns of cells that are hidden, struck through or not calculated |
 //! | `values`, `times`, `tiers`, `target_pairs`, `money`, `remarks` | read one cell |
 //! | `phrases`, `clauses`, `protections` | read the description of a protection |
-//! | `suspects` | holds a doubt or a question |
+//! | `suspects`, `questions` | hold the question on one cell, and write all of them as `doubts` |
 //! | `doubts` | puts the verdicts in doubt that rest on a cell which is not understood whole |
-//! | `statuses` | does the same where a column that is not read denies or weakens a protection |
-//! | `unread` | lists what was not read, and asks about the unread columns that may hold dependencies or times |
+//! | `unread` | lists what was not read, and asks one question about it |
 //! | `meanings` | lists the distinct values of a role, and applies the meanings that the user sets |
 //! | `evidence` | lets the last test replace a guess, or contradict the list |
 //! | `application`, `applications` | hold one application, and turn rows into them |
@@ -51,6 +50,7 @@ mod order;
 mod phrases;
 mod places;
 mod protections;
+mod questions;
 mod remarks;
 mod review;
 mod roles;
@@ -59,7 +59,6 @@ mod servers;
 mod sheet;
 mod short_names;
 mod sites;
-mod statuses;
 mod supplements;
 mod survey;
 mod suspects;
@@ -110,18 +109,25 @@ pub(super) fn import(
     let values = meanings::values(sheets, &applications, choices);
     meanings::check(sheets, &values, choices, &mut warnings)?;
     notes.extend(meanings::describe(&values, choices.hints, &mut warnings));
-    unread::check(sheets, &mut applications, choices, &mut warnings);
     evidence::share_doubts_in_teams(&mut applications);
     review::add_warnings(&applications, bandwidth, &mut warnings);
     money::check(&applications, &mut warnings);
     let order = order::Order::of(&applications, &mut warnings);
     let team_sizes = teams::sizes(sheets, &applications, &mut warnings);
-    let unread = unread::Unread::of(sheets, choices, &warnings).entry(sheets, choices, &warnings);
+    let mut open = unread::Unread::of(sheets, choices, &warnings);
+    // The scenario keeps the names, so that a new column is a question again.
+    let mut options = choices.options.clone();
+    if options.ignores_rest {
+        options.ignored.extend(open.parts.drain(..).map(|part| part.name));
+    }
+    let unread = open.entry(sheets, choices, &warnings);
     let outline = write::Outline { unread, title: titles::of_list(sheets), lost_site: geography.lost };
     Ok(Imported {
-        scenario: write::scenario(&applications, &order, &team_sizes, &outline, bandwidth, choices.options, &warnings),
+        scenario: write::scenario(&applications, &order, &team_sizes, &outline, bandwidth, &options, &warnings),
         warnings: if choices.hints.asks_questions { warnings.lines_without_questions() } else { warnings.lines() },
         notes,
+        unread: open.question(),
+        ignored: options.ignored,
         imported: applications.len(),
         ..Imported::default()
     })

@@ -81,9 +81,6 @@ pub(super) fn add_warnings(applications: &[Application], bandwidth: Option<&str>
             warnings.add("these have no memory size, so they take no room on a host", application.label());
         }
     }
-    for name in applications.iter().flat_map(|one| &one.unlisted_needs) {
-        warnings.add("these dependencies have no row, so they are assumed to be always up", name);
-    }
     if applications.iter().any(|one| one.data_size.is_some()) {
         for application in
             applications.iter().filter(|one| one.has_backups() && one.data_size.is_none() && !one.is_work_measured)

@@ -26,6 +26,8 @@ pub(super) enum Fit {
     Implied,
     /// `RTO / RPO`.
     Shared,
+    /// `Estimated RTO`, which states what is achieved, but no test.
+    Estimated,
 }
 
 #[derive(Clone)]
@@ -77,8 +79,11 @@ impl Heading {
         let (is_wish, is_fact) = (has(words, Qualifier::is_wish), has(words, Qualifier::is_fact));
         let (fit, position) = self.rank;
         match self.role {
-            Role::Rto if is_fact => Some(Self { role: Role::TestRecovery, ..self }),
-            Role::Rpo if is_fact => Some(Self { role: Role::TestLoss, ..self }),
+            Role::Rto | Role::Rpo if is_fact => {
+                let role = if self.role == Role::Rto { Role::TestRecovery } else { Role::TestLoss };
+                let fit = if includes(Qualifier::Measured) { fit } else { Fit::Estimated };
+                Some(Self { role, rank: (fit, position), ..self })
+            }
             Role::Rto | Role::Rpo if includes(Qualifier::Demand) && fit < Fit::Implied => {
                 Some(Self::new(self.role, Fit::Demanded, position))
             }

@@ -97,7 +97,9 @@ impl Search<'_> {
         }
         for part in document.parts() {
             if !sheets.iter().any(|sheet| sheet.file.title() == part.title()) {
-                warnings.add(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
+                if !self.choices.ignores_name(part.title()) {
+                    warnings.add(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
+                }
                 warnings.unread_sheets.push(unread::sheet(part));
             }
         }
@@ -177,7 +179,7 @@ impl Search<'_> {
         let mut header = rivals.swap_remove(first.unwrap_or(0));
         let title = header.file.title();
         let doubt = format!("the sheets or tables {fitting} may each be the list, and {} is read", quote(title));
-        header.questions.push(Suspect::new(Role::Name, doubt).asking(title, "the only table of applications"));
+        header.questions.push(Suspect::new(Role::Name, title, doubt).read_as("the only table of applications"));
         vec![header]
     }
 

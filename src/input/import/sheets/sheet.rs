@@ -18,7 +18,6 @@ use crate::tabular::{
 };
 use csv::StringRecord;
 use hadr_core::phrase::{instead, quote};
-use hadr_core::spelling::folded;
 use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_ROWS: usize = 10_000;
@@ -194,7 +193,7 @@ impl<'t> Header<'t> {
         let mut questions = Vec::new();
         if with_words.len() > 1 {
             let doubt = format!("the column {} is taken for the names", quote(&row.names[column]));
-            questions.push(Suspect::new(Role::Name, doubt).asking(&row.names[column], "the column of the names"));
+            questions.push(Suspect::new(Role::Name, &row.names[column], doubt).read_as("the column of the names"));
         }
         Some(Self { file, columns, row, upper_row: None, questions, is_only_input })
     }
@@ -399,15 +398,14 @@ impl<'t> Sheet<'t> {
 
     pub(super) fn suspect_in(&self, row: &Row, role: Role, column: usize, problem: &str) -> Suspect {
         let text = row.written(column);
-        let value = self.columns.role_of(column).filter(|role| role.has_meanings()).map(|role| (role, folded(text)));
-        let text = if text.is_empty() { "the empty cell".into() } else { quote(text) };
-        Suspect { value, ..Suspect::new(role, format!("{text} under {} {problem}", quote(&self.header[column]))) }
+        let shown = if text.is_empty() { "the empty cell".into() } else { quote(text) };
+        let doubt = format!("{shown} under {} {problem}", quote(&self.header[column]));
+        Suspect { role, ..Suspect::new(self.columns.role_of(column).unwrap_or(role), text, doubt) }
     }
 
-    /// The question about a cell that cannot be read.
+    /// That of a cell that cannot be read.
     pub(super) fn question(&self, row: &Row, role: Role, problem: &str) -> Suspect {
-        let column = self.columns.first(role).expect("the cell has been read");
-        self.suspect_in(row, role, column, problem).asking(row.written(column), NOT_UNDERSTOOD)
+        self.suspect(row, role, problem).read_as(NOT_UNDERSTOOD)
     }
 
     fn leave_unread(&mut self, cells: &StringRecord) {

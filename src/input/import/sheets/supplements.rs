@@ -9,12 +9,9 @@ use super::roles::{Heading, ROLES, Role, significant_words};
 use super::sheet::Sheet;
 use super::sites::is_provider;
 use super::vocabulary::headers::{FILLERS, PATTERNS, QUALIFIERS, Qualifier};
-use crate::import::warnings::Warnings;
 use crate::tabular::{cell, has_digit};
 use hadr_core::spelling::folded;
 use std::collections::{HashMap, HashSet};
-
-pub(super) const DOUBTFUL: &str = "these cells put verdicts in doubt";
 
 pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
     let headings = Vec::from_iter(sheet.header.iter().map(|name| Heading::read(name)));
@@ -72,7 +69,7 @@ fn fits(header: &str, lists: &[&str]) -> bool {
 }
 
 /// Empties the cells that cannot be read, or that differ from an earlier row of their application.
-pub(super) fn doubt_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
+pub(super) fn doubt_unclear(sheets: &mut [Sheet]) {
     let mut firsts = HashMap::new();
     for sheet in sheets {
         for column in 0..sheet.header.len() {
@@ -94,11 +91,7 @@ pub(super) fn doubt_unclear(sheets: &mut [Sheet], warnings: &mut Warnings) {
                     _ => None,
                 });
                 if let Some(problem) = unreadable.or((*first != text).then_some("differs from an earlier row")) {
-                    let mut suspect = sheet.suspect(row, role, problem);
-                    suspect.value.take_if(|_| unreadable.is_none());
-                    if suspect.value.is_none() {
-                        warnings.add(DOUBTFUL, &suspect.doubt);
-                    }
+                    let suspect = sheet.suspect(row, role, problem);
                     sheet.rows[position].set(column, "");
                     sheet.rows[position].suspects.push(suspect);
                 }

@@ -1,5 +1,6 @@
 //! Lists the tables of the inputs and the role of each column, so that a page can offer other choices.
 
+use super::appearance::check_appearance;
 use super::columns::{Choices, option_name};
 use super::roles::{ROLES, Role};
 use super::search::{Search, forget_gone_columns};
@@ -31,6 +32,7 @@ pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
     for document in &documents {
         let mut sheets = search.read(document, warnings).unwrap_or_default();
         tidy(&mut sheets, &choices, warnings);
+        check_appearance(&mut sheets, warnings);
         let mut parts = document.parts();
         if parts.is_empty() && (!sheets.is_empty() || has_suffix(document.name, &[".csv", ".tsv"])) {
             parts.push(document.whole());
@@ -77,7 +79,8 @@ fn values(sheets: &[Sheet], choices: &Choices) -> (Vec<Value>, Vec<String>) {
             "text": value.text,
             "count": value.count,
             "meaning": value.meaning(),
-            "is_question": value.is_question,
+            "is_question": value.problem.is_some(),
+            "problem": value.problem,
             "can_be_lost": value.can_be_lost,
         })
     };

@@ -1,42 +1,42 @@
-//! What may not be read as it is meant. A doubt is a condition of verdicts, and a question holds back their passes.
+//! What may not be read as it is meant. Each is a question, which one `--value` answers.
 
 use super::roles::Role;
-use hadr_core::spelling::folded;
+use hadr_core::spelling::displayed;
 
 /// A cell that may not mean what is read from it.
 #[derive(Clone, PartialEq)]
 pub(super) struct Suspect {
+    /// What it may change.
     pub role: Role,
     /// A clause that names the cell by its text, so that the rows with that text share it.
     pub doubt: String,
-    /// The role and the folded text, if it is in doubt wherever it stands, so that its meaning settles the doubt.
-    pub value: Option<(Role, String)>,
-    pub question: Option<Question>,
+    /// The role and the text by which `--value` names it. Any meaning of that text settles it.
+    pub value: (Role, String),
+    /// How it is read until then, unless that follows from its text.
+    pub reading: Option<String>,
+    /// Whether no other reading is better, so that no miss rests on it.
+    pub is_favorable: bool,
     /// Whether most rows rest on it, so that it sets none apart.
     pub is_shared: bool,
 }
 
-/// What cannot be read at all without an answer.
-#[derive(Clone, PartialEq)]
-pub(super) struct Question {
-    /// What `--value` calls it.
-    pub text: String,
-    /// How it is read until then, or once it is confirmed.
-    pub reading: String,
+impl Suspect {
+    /// `text` is what `--value` calls it.
+    pub fn new(role: Role, text: &str, doubt: String) -> Self {
+        Self { role, doubt, value: (role, text.into()), reading: None, is_favorable: false, is_shared: false }
+    }
+
+    pub fn read_as(self, reading: &str) -> Self {
+        Self { reading: Some(reading.into()), ..self }
+    }
+
+    pub fn favorable(self) -> Self {
+        Self { is_favorable: true, ..self }
+    }
 }
 
-impl Suspect {
-    pub fn new(role: Role, doubt: String) -> Self {
-        Self { role, doubt, value: None, question: None, is_shared: false }
-    }
-
-    pub fn misread(role: Role, place: &str) -> Self {
-        Self::new(role, format!("the list may be misread in {place}"))
-    }
-
-    /// Makes it the question about a text.
-    pub fn asking(self, text: &str, reading: &str) -> Self {
-        let question = Some(Question { text: text.into(), reading: reading.into() });
-        Self { value: Some((self.role, folded(text))), question, ..self }
-    }
+/// The argument of `--value` that confirms a text. A meaning follows its last `=`, so a text with one gets another.
+pub(super) fn confirmation(role: Role, text: &str) -> String {
+    let end = if text.contains('=') { "=" } else { "" };
+    format!("{}:{}{end}", role.word(), displayed(text))
 }

@@ -7,9 +7,7 @@ use super::sheet::{LEFT_OUT, Row, Sheet, row_text};
 use super::suspects::Suspect;
 use super::values::Cell;
 use super::vocabulary::names::NameWord;
-use super::{
-    appearance, descriptions, doubts, joining, meanings, protections, servers, statuses, supplements, tiers, titles,
-};
+use super::{appearance, descriptions, doubts, joining, meanings, protections, servers, supplements, tiers, titles};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::{cell, has_digit};
@@ -57,7 +55,7 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warni
         for &(role, name) in &choices.gone {
             let doubt =
                 format!("the column {}, which an earlier import read as `{}`, is gone", quote(name), role.word());
-            sheet.questions.push(Suspect::new(role, doubt).asking(name, "a column that is gone"));
+            sheet.questions.push(Suspect::new(role, name, doubt).read_as("a column that is gone"));
         }
         supplements::find_columns(sheet, choices);
         if !choices.has(Role::Protection) {
@@ -70,10 +68,9 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warni
     // Sums replace the sizes, with their remarks.
     doubts::check_cells(sheets, choices, warnings);
     for sheet in sheets.iter_mut().filter(|sheet| sheet.is_list()) {
-        statuses::check(sheet, choices, warnings);
         servers::add_sizes(sheet, warnings);
     }
-    supplements::doubt_unclear(sheets, warnings);
+    supplements::doubt_unclear(sheets);
     descriptions::clear_unclear(sheets);
     joining::rename_conflicts(sheets);
     for row in sheets.iter_mut().flat_map(|sheet| &mut sheet.rows) {
@@ -229,7 +226,7 @@ fn check_merged_targets(sheet: &mut Sheet) {
     let heading = &sheet.header[target];
     let doubt =
         format!("the cells under {} may be empty because they are merged: import the workbook itself", quote(heading));
-    let question = Suspect::new(Role::Rto, doubt).asking(heading, "an empty cell states no target");
+    let question = Suspect::new(Role::Rto, heading, doubt).read_as("an empty cell states no target");
     for row in sheet.rows.iter_mut().skip_while(|row| cell(&row.cells, target).is_empty()) {
         if (0..name).all(|column| cell(&row.cells, column).is_empty()) {
             row.suspects.push(question.clone());

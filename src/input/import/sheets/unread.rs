@@ -1,18 +1,13 @@
 //! Lists what was not read. The columns and sheets are one question, whatever they seem to hold, since `Ja` and `Nee`
 //! resemble nothing.
 
-use super::application::Application;
 use super::columns::{Choices, option_name};
-use super::dependencies;
-use super::names::key;
-use super::remarks::{is_none, is_unknown};
-use super::roles::{Heading, Role, has_topic};
+use super::roles::{Heading, Role};
 use super::sheet::{Row, Sheet, row_text};
-use super::values::Cell;
-use super::vocabulary::headers::Topic;
 use crate::import::warnings::{UnreadSheet, Warnings, label};
 use crate::tabular::{File, cell, without_header};
 use hadr_core::phrase::{cut, one_line, quote};
+use hadr_core::shell::shell_option;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::HashSet;
@@ -88,6 +83,34 @@ impl Unread {
         });
         let is_read = |role: Role| sheets.iter().any(|sheet| sheet.columns.first(role).is_some());
         Self { parts, lacking: DECISIVE.into_iter().filter(|role| !is_read(*role)).map(Role::word).collect() }
+    }
+
+    /// The question as lines for a terminal. Empty if all was read.
+    pub fn question(&self) -> Vec<String> {
+        /// The others are counted.
+        const SHOWN: usize = 30;
+        if self.parts.is_empty() {
+            return Vec::new();
+        }
+        let mut lines = vec!["These were not read, and may change any verdict:".to_owned()];
+        for Part { kind, name, cells, .. } in self.parts.iter().take(SHOWN) {
+            let kind = if *kind == Kind::Sheet { "sheet" } else { "column" };
+            lines.push(format!("  {kind} {}: {}", quote(name), cells.join(" | ")));
+        }
+        if self.parts.len() > SHOWN {
+            lines.push(format!("  and {} more", self.parts.len() - SHOWN));
+        }
+        if let Some(option) = self.parts.iter().find_map(|part| part.option.as_ref()) {
+            if !self.lacking.is_empty() {
+                lines.push(format!("The list lacks the roles {}.", self.lacking.join(", ")));
+            }
+            lines.push(format!("To read a column, add: {}", shell_option("--column", &format!("ROLE={option}"))));
+        }
+        if self.parts.iter().any(|part| part.kind == Kind::Sheet) {
+            lines.push("To choose the sheets, add for each: --sheet NAME".into());
+        }
+        lines.push("If the rest changes nothing, add: --ignore-rest".into());
+        lines
     }
 
     /// The `unread` of the scenario. Null if all was read.
@@ -166,61 +189,4 @@ fn rows_beside(tables: &[&Sheet]) -> Vec<String> {
         Ok(true)
     });
     texts
-}
-
-pub(super) fn check(sheets: &[Sheet], applications: &mut [Application], choices: &Choices, warnings: &mut Warnings) {
-    let positions = dependencies::positions(sheets, applications);
-    let find = |name: &str| positions.get(&key(name)).copied();
-    for sheet in sheets.iter().filter(|sheet| sheet.is_list()) {
-        let is_open = |column: &usize| !sheet.columns.is_read(*column) && !choices.declines(&sheet.header, *column);
-        for column in (0..sheet.header.len()).filter(is_open) {
-            let heading = &sheet.header[column];
-            // Each filled cell, with its row and its application.
-            let mut cells: Vec<(&str, &Row, usize)> = Vec::new();
-            for row in &sheet.rows {
-                let text = cell(&row.cells, column);
-                if !is_none(text) && !is_unknown(text) {
-                    cells.extend(find(sheet.text(row, Role::Name)).map(|application| (text, row, application)));
-                }
-            }
-            let others = |text, own| {
-                let named = dependencies::names(text, &|name| find(name).is_some()).into_iter().filter_map(find);
-                // Any number would fit a column that counts the rows.
-                Vec::from_iter(named.filter(|other| *other != own && text.contains(char::is_alphabetic)))
-            };
-            let is_time = |text| {
-                let mut cell = Cell { text, heading, is_comma_separated: false, doubts: Vec::new() };
-                // The unit of `Cost per hour` is not that of its cells.
-                let is_rate = heading.contains(['$', '€', '£']) || heading.to_lowercase().contains(" per ");
-                !is_rate
-                    && !has_topic(heading, Topic::Tolerance)
-                    && cell.duration().is_ok_and(|time| time.is_some_and(|time| time.0 > 0.0))
-            };
-            let is_usual = |count: usize| count > 0 && 2 * count >= cells.len();
-            let mut ask = |question: &str, application: &mut Application, row, role, problem| {
-                application.suspects.push(sheet.suspect_in(row, role, column, problem));
-                warnings.add(format!("{question} {}", choices.hints.give_or_ignore), &quote(heading));
-            };
-            if is_usual(cells.iter().filter(|(text, _, own)| !others(text, *own).is_empty()).count()) {
-                for &(text, row, own) in &cells {
-                    // Either may be the one that waits.
-                    for position in others(text, own).into_iter().flat_map(|other| [own, other]) {
-                        let problem = "is not read, but names another application";
-                        ask("are these columns dependencies?", &mut applications[position], row, Role::Needs, problem);
-                    }
-                }
-            } else if is_usual(cells.iter().filter(|(text, ..)| is_time(text)).count()) {
-                for &(_, row, own) in cells.iter().filter(|(text, ..)| is_time(text)) {
-                    let one = &mut applications[own];
-                    // Those that need it wait for its recovery too.
-                    for (role, is_guessed) in [(Role::Needs, one.lacks_work()), (Role::Rpo, one.lacks_loss())] {
-                        if is_guessed {
-                            let problem = "is not read, but could replace a guess";
-                            ask("are these columns recovery times, lags or backup intervals?", one, row, role, problem);
-                        }
-                    }
-                }
-            }
-        }
-    }
 }

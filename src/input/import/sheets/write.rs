@@ -68,7 +68,7 @@ pub(super) fn scenario(
         write_hosts(&mut draft, hosts, applications, &places);
     }
     for name in unlisted {
-        let entry = json!({"title": service_title(name), "sla": ALWAYS_UP, "guessed": ["sla"]});
+        let entry = json!({"title": service_title(name), "sla": ALWAYS_UP});
         draft.inline(1, &service_name(name), &entry, "has no row");
     }
     write_applications(&mut draft, applications, order, &places, hosts.as_deref());

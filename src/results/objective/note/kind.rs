@@ -222,6 +222,10 @@ pub enum Note {
     },
     /// Where a commit delay comes from, or why it cannot be judged.
     CommitDelay(CommitDelay),
+    /// These applications of a list meet the limit, but only with a guess or a questioned cell.
+    Unproven {
+        services: Vec<String>,
+    },
     UncertainInputs,
     PairSearchCutShort,
     PairsPartlySampled {

@@ -196,6 +196,7 @@ impl Note {
             | Self::MissedBy { .. }
             | Self::MissedInTest { .. }
             | Self::CommitDelay(_)
+            | Self::Unproven { .. }
             | Self::UncertainInputs
             | Self::PairSearchCutShort
             | Self::PairsPartlySampled { .. }

@@ -71,6 +71,9 @@ pub(super) fn clause(note: &Note, verdict: &Verdict) -> String {
             (Held::Untested, links) => format!("writes wait for a link without a `latency`: {}", some_of(links, NAMED)),
             _ => delay.round_trip().unwrap_or_else(|| "no write waits for another site".into()),
         },
+        Note::Unproven { services } => {
+            format!("it is met by {} only with guesses or open questions", some_of(services, NAMED))
+        }
         Note::UncertainInputs => "the verdict depends on uncertain inputs".into(),
         Note::PairSearchCutShort => PAIR_SEARCH_CUT_SHORT.into(),
         Note::PairsPartlySampled { sampled } => {

@@ -54,7 +54,7 @@ export function applicationTable(state) {
 function applicationRow({ name, label, byline, tier, verdict, state: color, word, rto, rpo, wait }, state) {
   const { preview, isPreliminary, selected, cell, select } = state;
   // The conditions of a verdict are not known yet.
-  const status = isPreliminary && verdict !== "untested" ? word && `${verdict === "met" ? "PASS" : "FAIL"}?` : word;
+  const status = isPreliminary && verdict !== "untested" ? word && `${verdict === "missed" ? "FAIL" : "PASS"}?` : word;
   const fixed = preview?.find((other) => other.name === name);
   /** @type {(field: Field, text?: string) => HTMLElement} */
   const input = (field, text = "") => element("td", `input of-${field}`, cell?.(name, field) ?? text);

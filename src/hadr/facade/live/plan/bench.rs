@@ -77,8 +77,9 @@ enum Action {
 }
 
 impl Bench {
-    /// None for a scenario that is no saved plan. It has no plan until `follow` is called.
-    pub fn new(file: &str, content: &[u8], is_list: bool, settings: &[Setting]) -> Option<Self> {
+    /// None for a scenario that is no saved plan. Only a list has `choices`. It has no plan until `follow` is called.
+    pub fn new(file: &str, content: &[u8], choices: Option<Choices>, settings: &[Setting]) -> Option<Self> {
+        let is_list = choices.is_some();
         let path = Path::new(file);
         let name = if is_list {
             format!("{}-plan.yaml", path.file_stem()?.to_string_lossy())
@@ -88,7 +89,7 @@ impl Bench {
         if !is_list && !Plan::is_saved_in(&decode(content)) {
             return None;
         }
-        let plan = Plan::new(&name, String::new(), is_list.then(Choices::default));
+        let plan = Plan::new(&name, String::new(), choices);
         Some(Self {
             file: file.into(),
             settings: settings.into(),

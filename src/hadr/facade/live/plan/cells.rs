@@ -141,10 +141,6 @@ pub(super) fn absent(name: &str) -> String {
     format!("the list has no application {}", quote(name))
 }
 
-pub(super) fn has_guessed_work(design: &Design, name: &str) -> bool {
-    time(design, name, Field::Work).is_some_and(|(path, _)| guess_at(design, &path).is_some())
-}
-
 fn parse_time(text: &str) -> Result<Span, String> {
     text.parse().map_err(|_| "enter a time with its unit, such as 45 min, 4 h or 2 days".into())
 }

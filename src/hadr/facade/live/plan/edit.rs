@@ -3,7 +3,6 @@
 use super::answer::{Answer, Omission};
 use super::cells::{self, Field};
 use super::guesses::guess_at;
-use super::questions;
 use super::revision::Revision;
 use super::typing::retyped;
 use hadr_core::phrase::quote;
@@ -56,16 +55,13 @@ impl Edit {
         let changed = match self {
             Self::Cell { application, field, value } => {
                 let before = revision()?;
-                let open = questions::open(&before.design);
                 from = cells::text(&before.design, application, *field);
-                questions::close(cells::set(before, application, *field, value)?, &open)?
+                cells::set(before, application, *field, value)?
             }
             Self::Answer(answer) => {
-                let before = revision()?;
-                let open = questions::open(&before.design);
                 let answered;
-                (answered, omissions) = answer.apply(before)?;
-                questions::close(answered, &open)?
+                (answered, omissions) = answer.apply(revision()?)?;
+                answered
             }
             Self::Fix { variant, settings } => {
                 let before = revision()?;

@@ -12,9 +12,16 @@ pub struct Choices {
     sheets: Vec<String>,
     columns: Vec<(String, String)>,
     values: Vec<(String, String, String)>,
+    ignored: Vec<String>,
     entries: Vec<String>,
     bandwidth: Option<String>,
     lost_site: Option<String>,
+}
+
+impl From<Options> for Choices {
+    fn from(Options { sheets, columns, values, ignored, entries, bandwidth, lost_site, .. }: Options) -> Self {
+        Self { sheets, columns, values, ignored, entries, bandwidth, lost_site }
+    }
 }
 
 impl Choices {
@@ -37,12 +44,13 @@ impl Choices {
     }
 
     fn options(&self) -> Options {
-        let Self { sheets, columns, values, entries, bandwidth, lost_site } = self.clone();
+        let Self { sheets, columns, values, ignored, entries, bandwidth, lost_site } = self.clone();
         let mut options = Options::default();
         options.sheets = sheets;
         options.kept_columns = columns.len();
         options.columns = columns;
         options.values = values;
+        options.ignored = ignored;
         options.lost_site = lost_site;
         options.entries = entries;
         options.bandwidth = bandwidth;

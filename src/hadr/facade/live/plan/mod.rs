@@ -20,7 +20,6 @@ mod guesses;
 mod importing;
 mod needs;
 mod protection;
-mod questions;
 mod record;
 mod revision;
 mod targets;

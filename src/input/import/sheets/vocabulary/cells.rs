@@ -188,21 +188,6 @@ impl Vocabulary<Part> {
     }
 }
 
-#[derive(Clone, Copy, PartialEq)]
-pub(in crate::import::sheets) enum Status {
-    Good,
-    Weak,
-}
-
-pub(in crate::import::sheets) static STATUSES: Vocabulary<Status> = Vocabulary::new(&[
-    (
-        Status::Good,
-        "yes, y, true, ok, healthy, enabled, active, good, green, success, successful, succeeded, running, working, \
-        protected, configured, complete, completed, passed, normal, on, in, place, sync, synced, synchronized, ✓, ✔, ✅",
-    ),
-    (Status::Weak, "partial, partially, degraded, lagging, behind, error, errors, failure, missing, overdue, untested"),
-]);
-
 /// How a caller relates to its callee, as a CMDB exports it.
 #[derive(Clone, Copy, PartialEq)]
 pub(in crate::import::sheets) enum Direction {

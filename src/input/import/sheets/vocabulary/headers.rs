@@ -180,16 +180,6 @@ pub(in crate::import::sheets) static DESCRIPTIONS: Vocabulary<()> = Vocabulary::
 pub(in crate::import::sheets) enum Topic {
     Replica,
     Backup,
-    Offsite,
-    Protection,
-    /// It asks whether or how often, so that any answer but a yes may weaken a protection.
-    Question,
-    /// Under it, a yes weakens a protection.
-    Fault,
-    /// People, dates or wishes.
-    Unrelated,
-    /// The downtime that the business can bear, which is no time of a recovery.
-    Tolerance,
     Loss,
     Point,
     Server,
@@ -201,16 +191,6 @@ pub(in crate::import::sheets) enum Topic {
 pub(in crate::import::sheets) static TOPICS: Vocabulary<Topic> = Vocabulary::new(&[
     (Topic::Replica, "replication, replicated, replica, replicas, mirror, mirrored, mirroring"),
     (Topic::Backup, "backup, backups"),
-    (Topic::Offsite, "backed, offsite"),
-    (Topic::Protection, "dr, disaster, protection, protected"),
-    (
-        Topic::Question,
-        "status, state, health, enabled, configured, working, active, ok, place, up, is, has, current, copy, copies, \
-        recovery, job, data, method, strategy, frequency, interval, schedule, lag, delay",
-    ),
-    (Topic::Fault, "broken, failed, failing, failures, errors, issues, problems, gaps, excluded"),
-    (Topic::Unrelated, "owner, owners, contact, lead, manager, admin, team, by, date, planned, target, required"),
-    (Topic::Tolerance, "mtd, mtpd, mao"),
     (Topic::Loss, "rpo, loss"),
     (Topic::Point, "point, pitr"),
     (
