@@ -101,7 +101,7 @@ fn a_pending_pod_an_operator_or_a_default_request_adds_no_room() {
     for name in ["full", "pending", "operator", "limit-range"] {
         assert_eq!(judged(&fixture(name)).0, Held::Missed, "{name}");
     }
-    assert_warns(&fixture("pending"), "all pods of these are Pending");
+    assert_warns(&fixture("pending"), "no pod of these is ready");
     // No other pod need be in the input.
     let pending = json!({"kind": "Pod", "spec": {"containers": [requesting("20Gi")]}, "status": {"phase": "Pending"}});
     let large = |name| workload("Deployment", name, 1, json!({"containers": [requesting("6Gi")]}));

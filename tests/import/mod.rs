@@ -27,12 +27,12 @@ mod old_results;
 mod old_scenarios;
 mod operators;
 mod order;
-mod pending;
 #[cfg(feature = "charts")]
 mod plans;
 mod protections;
 mod questions;
 mod quorums;
+mod readiness;
 mod registers;
 mod replicas;
 #[cfg(feature = "charts")]

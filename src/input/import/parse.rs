@@ -63,14 +63,16 @@ fn has_false_space(plain: &str) -> bool {
 
 /// Large values that no importer reads, by their key and their parent's.
 fn is_skipped(parent: &str, key: &str) -> bool {
-    matches!(
-        (parent, key),
-        ("", "resource_changes" | "resource_drift")
-            | ("resources", "sensitive_values" | "depends_on")
-            | ("metadata", "managedFields")
-            | ("annotations", "kubectl.kubernetes.io/last-applied-configuration")
-            | ("status", "conditions" | "containerStatuses" | "initContainerStatuses" | "images")
-    )
+    match parent {
+        "" => matches!(key, "resource_changes" | "resource_drift"),
+        "resources" => matches!(key, "sensitive_values" | "depends_on"),
+        "metadata" => key == "managedFields",
+        "annotations" => key == "kubectl.kubernetes.io/last-applied-configuration",
+        "status" => matches!(key, "initContainerStatuses" | "images"),
+        "conditions" => matches!(key, "message" | "reason") || key.ends_with("Time"),
+        "containerStatuses" => key != "ready",
+        _ => false,
+    }
 }
 
 impl<'t> Deserialize<'t> for Json<'t> {

@@ -31,8 +31,9 @@ pub(super) fn connect(services: &[Service], roles: &[Roles], topology: &mut Topo
             topology[*id].cluster = Some(number);
         }
         let voters = Vec::from_iter(members.iter().filter(|(_, roles)| roles.votes).map(|(id, _)| *id));
-        let pending: usize = services.iter().filter(|(id, _)| voters.contains(id)).map(|(_, one)| one.pending).sum();
-        let quorum = combine(&voters, "quorum", &|pods| (pods + pending) / 2 + 1, topology);
+        let not_ready: usize =
+            services.iter().filter(|(id, _)| voters.contains(id)).map(|(_, one)| one.not_ready).sum();
+        let quorum = combine(&voters, "quorum", &|pods| (pods + not_ready) / 2 + 1, topology);
         let data = data(&members, topology);
         for (id, roles) in members {
             topology[id].forwards_to = quorum.iter().chain(&data).take(MAX_NEEDS + 1).copied().collect();

@@ -99,7 +99,7 @@ impl<'a> Endpoints<'a> {
             return self.pod(pod, name.namespace);
         }
         let mut selected = Vec::from_iter(shared(selector).take(1).flat_map(|_| self.select(name.namespace, selector)));
-        // A Pending pod is no endpoint, but each store behind a Service is needed.
+        // A pod that is not ready is no endpoint, but each store behind a Service is needed.
         if selected.iter().any(|(_, workload)| !workload.is_down) {
             selected.retain(|(id, workload)| !workload.is_down || topology[*id].role == Role::Store);
         }

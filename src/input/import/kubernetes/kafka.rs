@@ -2,7 +2,7 @@
 
 use super::objects::{Kind, Name, Objects};
 use super::owners::NO_KAFKA;
-use super::pending::TOO_FEW;
+use super::readiness::TOO_FEW;
 use super::roles::Copies;
 use super::rules::{Rules, labels};
 use super::workloads::{CONTROLLERS, MAX_MEMBERS, MAX_VOTERS, Workload};
@@ -50,11 +50,11 @@ pub(super) fn add_failover(objects: &Objects, workloads: &mut [Workload], topolo
     }
 }
 
-/// Null for one broker. The partition that has a copy on each Pending broker stands for all.
+/// Null for one broker. The partition that has a copy on each broker that is down stands for all.
 pub(super) fn failover(copies: Copies, brokers: &Workload, topology: &mut Topology) -> Value {
     let running = brokers.replicas.unwrap_or(1);
-    let count = copies.count.min(running + brokers.pending).saturating_sub(brokers.pending);
-    if brokers.pending > 0 && count < copies.needed {
+    let count = copies.count.min(running + brokers.not_ready).saturating_sub(brokers.not_ready);
+    if brokers.not_ready > 0 && count < copies.needed {
         topology.ask(TOO_FEW, &brokers.source);
     }
     if running < 2 {

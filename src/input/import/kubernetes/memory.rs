@@ -2,7 +2,7 @@
 
 use super::nodes::{Node, Nodes, Pools};
 use super::objects::{Kind, Objects};
-use super::pending::is_pending;
+use super::readiness::is_not_ready;
 use super::requests::{self, Requests, amount};
 use super::services::Service;
 use super::workloads::Workload;
@@ -52,10 +52,10 @@ pub(super) fn import<'a>(
         }
         guests.push(Guest { id, workload, requests });
     }
-    // By node, the pods that take room but are no instances: those of Jobs, and Pending ones that have a node.
+    // By node, the pods that take room but are no instances: those of Jobs, and those that are not ready.
     let mut others: BTreeMap<&str, Vec<Requests>> = BTreeMap::new();
     let is_left_out =
-        |pod: &Json| is_pending(pod) && pod.at("metadata.ownerReferences.kind").text() != Some("DaemonSet");
+        |pod: &Json| is_not_ready(pod) && pod.at("metadata.ownerReferences.kind").text() != Some("DaemonSet");
     for (_, pod) in objects.all(Kind::JobPod).chain(objects.all(Kind::Pod).filter(|(_, pod)| is_left_out(pod))) {
         if let Some(node) = pod.at("spec.nodeName").text() {
             others.entry(node).or_default().push(requests::of_pod(pod, &none));
@@ -103,10 +103,10 @@ pub(super) fn import<'a>(
                 Origin::Guessed("a node states no allocatable memory, and is taken to have that of the smallest")
             }
             None if of_others("memory") > 0.0 && could_fill_a_node("memory") => {
-                Origin::Guessed("an evicted pod of a Job, or one that was Pending, may take its room first")
+                Origin::Guessed("an evicted pod of a Job, or one that was not ready, may take its room first")
             }
             None if of_others("memory") > 0.0 => {
-                Origin::Read("allocatable memory, minus that of Jobs and Pending pods")
+                Origin::Read("allocatable memory, minus that of Jobs and of pods that are not ready")
             }
             None => Origin::Read("allocatable memory"),
         };

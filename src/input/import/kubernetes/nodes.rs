@@ -1,6 +1,7 @@
 //! Nodes with their zones, and the host pools that they form.
 
 use super::objects::{Kind, Name, Objects};
+use super::readiness::is_not_ready;
 use super::selectors::taints;
 use crate::import::document::Json;
 use crate::import::topology::{Origin, Role, ServiceId, Topology, identifier, rotation};
@@ -53,13 +54,17 @@ pub(super) struct Pools {
 
 impl<'a> Nodes<'a> {
     pub fn new(objects: &Objects<'a>, topology: &mut Topology) -> Self {
+        let (down, ready): (Vec<_>, Vec<_>) = objects.all(Kind::Node).partition(|(_, object)| is_not_ready(object));
+        for (name, _) in down {
+            topology.warn("these are not ready, so they take no pods and are left out", &name.label());
+        }
         let node = |(name, object): (Name<'a>, &'a Json<'a>)| {
             let (label, replaced_after) = managed_pool(object).unzip();
             let group = label.or_else(|| taints(object).next()?.key.rsplit('/').next()).unwrap_or_default();
             let (site, zone) = zone(name.name, object, topology);
             Node { name: name.name, site, zone, object, replaced_after, group }
         };
-        let mut all: Vec<Node> = objects.all(Kind::Node).map(node).collect();
+        let mut all: Vec<Node> = ready.into_iter().map(node).collect();
         warn_of_unlabeled(&all, topology);
         let regions: HashSet<&str> = all.iter().filter_map(|node| topology_label(node.object, "region")).collect();
         if regions.len() > 1 {

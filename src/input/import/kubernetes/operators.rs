@@ -7,7 +7,7 @@ use crate::import::topology::Topology;
 use serde_json::Value;
 
 const STOPPED: &str =
-    "the operator of these is scaled to zero or Pending, so a person is assumed to order their failover";
+    "the operator of these is scaled to zero or not ready, so a person is assumed to order their failover";
 const SEVERAL: &str = "several operators could manage these; check the `witness` of their `failover`";
 const PAIR: &str = "the primary of these is assumed to stop while both its replica and the operator are down, \
     although it goes on if it reaches the Kubernetes API";

@@ -1,7 +1,7 @@
 //! Pods whose operator's object is not in the input. Only that object tells their roles, replication and failover.
 
 use super::objects::{Kind, Name, Objects};
-use super::pending;
+use super::readiness;
 use super::services::Service;
 use super::workloads::Workload;
 use crate::import::document::Json;
@@ -33,7 +33,7 @@ pub(super) fn check<'a>(objects: &Objects<'a>, services: &[Service<'a>], topolog
         let message = match workload.id.kind {
             "StrimziPodSet" if label(workload.pod, "strimzi.io/kind").is_none_or(|kind| kind == "Kafka") => {
                 if has_all_controllers(workload, services) {
-                    let majority = pending::majority(workload, 0, topology);
+                    let majority = readiness::majority(workload, 0, topology);
                     topology[id].set("min_available", majority, Origin::Read("a majority of its controllers"));
                 }
                 NO_KAFKA

@@ -19,8 +19,8 @@ pub(super) struct Pods<'s, 'n, 'a> {
     scheduler: Scheduler<'n, 'a>,
     pools: &'s Pools,
     assignments: HashMap<ServiceId, &'s Assignment>,
-    /// For the StatefulSets with Pending pods: the number of the first.
-    first_pending: HashMap<ServiceId, usize>,
+    /// For the StatefulSets with pods that are not ready: the number of the first.
+    first_down: HashMap<ServiceId, usize>,
     /// The services that stand for single pods, by StatefulSet and pod number.
     services: BTreeMap<(ServiceId, usize), ServiceId>,
 }
@@ -33,20 +33,20 @@ impl<'s, 'n, 'a> Pods<'s, 'n, 'a> {
         assignments: &'s [Assignment],
     ) -> Self {
         let assignments = services.iter().map(|(id, _)| *id).zip(assignments).collect();
-        let mut first_pending = HashMap::new();
-        for (id, set) in services.iter().filter(|(_, set)| set.pending > 0) {
+        let mut first_down = HashMap::new();
+        for (id, set) in services.iter().filter(|(_, set)| set.not_ready > 0) {
             let is_in_place = |(number, pod): &(usize, &&Json)| {
                 pod.at("metadata.name").text() == Some(&format!("{}-{number}", set.id.name))
             };
-            first_pending.insert(*id, set.pods.iter().enumerate().take_while(is_in_place).count());
+            first_down.insert(*id, set.pods.iter().enumerate().take_while(is_in_place).count());
         }
-        Self { scheduler, pools, assignments, first_pending, services: BTreeMap::new() }
+        Self { scheduler, pools, assignments, first_down, services: BTreeMap::new() }
     }
 
     /// The service that stands for a target.
     pub fn service(&mut self, Target { service: set, pod }: Target, topology: &mut Topology) -> ServiceId {
-        if pod.zip(self.first_pending.get(&set)).is_some_and(|(number, first)| number >= *first) {
-            topology.ask_about("a client names a pod of these that is Pending, or follows a Pending one", set);
+        if pod.zip(self.first_down.get(&set)).is_some_and(|(number, first)| number >= *first) {
+            topology.ask_about("a client names a pod of these that is not ready, or follows such a pod", set);
         }
         let size = topology[set].size();
         let Some(number) = pod.filter(|number| size > 1 && *number < size) else { return set };

@@ -2,7 +2,7 @@
 
 use super::cron;
 use super::objects::{Kind, Name, Objects};
-use super::pending::TOO_FEW;
+use super::readiness::TOO_FEW;
 use super::rules::{Domain, Rules, labels};
 use super::workloads::{MAX_MEMBERS, Workload};
 use crate::import::document::Json;
@@ -76,8 +76,8 @@ pub(super) fn add_failover(objects: &Objects, workloads: &mut [Workload], topolo
         workload.failover.0 = failover(cluster.get("spec"), standbys);
         let synchronous = cluster.at("spec.postgresql.synchronous");
         let stalls = required_standbys(synchronous).is_some_and(|number| number > standbys);
-        // A failover quorum counts a Pending standby as one that may have the last commits.
-        if workload.pending > 0 && (stalls || synchronous.get("failoverQuorum").is_true()) {
+        // A failover quorum counts a standby that is down as one that may have the last commits.
+        if workload.not_ready > 0 && (stalls || synchronous.get("failoverQuorum").is_true()) {
             topology.ask(TOO_FEW, &workload.source);
         }
     }

@@ -2,7 +2,7 @@
 
 use super::kafka;
 use super::objects::Objects;
-use super::pending;
+use super::readiness;
 use super::roles::{MONGODB, Roles};
 use super::services::Service;
 use super::settings::Settings;
@@ -35,7 +35,7 @@ fn require((id, workload): Service, roles: &Roles, arbiter: Option<ServiceId>, t
         _ => false,
     };
     let arbiters = arbiter.map_or(0, |arbiter| topology[arbiter].size());
-    let votes = if counts_votes { pending::majority(workload, arbiters, topology) } else { replicas / 2 + 1 };
+    let votes = if counts_votes { readiness::majority(workload, arbiters, topology) } else { replicas / 2 + 1 };
     let of_brokers = match (workload.product, roles.copies) {
         (Some(Product::Majority(Family::Kafka)), Some(copies)) => kafka::failover(copies, workload, topology),
         _ => Value::Null,
@@ -52,7 +52,7 @@ fn require((id, workload): Service, roles: &Roles, arbiter: Option<ServiceId>, t
                 None => "by its image, its pods are assumed to form one cluster",
             });
             let witness = arbiter.map(|arbiter| &topology[arbiter].name);
-            let quorum = (counts_votes && workload.pending > 0).then_some(votes);
+            let quorum = (counts_votes && workload.not_ready > 0).then_some(votes);
             let failover = match (witness, quorum) {
                 (None, None) => profile.into(),
                 _ => json!({"like": profile, "witness": witness, "quorum": quorum}),

@@ -1,8 +1,8 @@
 //! Turns workloads into services: size, probes and backups.
 
 use super::nodes::Nodes;
-use super::pending;
 use super::placement::Placer;
+use super::readiness;
 use super::scheduler::Assignment;
 use super::workloads::{CONTROLLERS, Workload};
 use crate::import::document::Json;
@@ -49,10 +49,10 @@ pub(super) fn add<'n, 'a>(
         let id = cluster[0].0;
         let (mut failover, origin) = cluster[0].1.failover.clone();
         if let Some(&(voters, controllers)) = cluster.iter().find(|(_, one)| one.suffix == CONTROLLERS) {
-            let majority = pending::majority(controllers, 0, topology);
+            let majority = readiness::majority(controllers, 0, topology);
             if !failover.is_null() {
                 failover["voters"] = topology[voters].name.clone().into();
-                failover["quorum"] = (controllers.pending > 0).then_some(majority).into();
+                failover["quorum"] = (controllers.not_ready > 0).then_some(majority).into();
                 topology[id].uses.push(voters);
             }
         }

@@ -18,9 +18,11 @@ pub(super) struct Workload<'a> {
     /// None means one on each node.
     pub replicas: Option<usize>,
     pub origin: Origin,
-    /// The replicas that are wanted beyond `replicas`, but do not run.
-    pub pending: usize,
-    /// Whether all its pods are Pending. A scenario has no service without instances, so `replicas` has them.
+    /// The replicas that are wanted beyond `replicas`, but are not ready.
+    pub not_ready: usize,
+    /// The ready pods by the status of its controller. Its pods take precedence if they are in the input.
+    pub reported_ready: Option<usize>,
+    /// Whether none of its pods is ready. A scenario has no service without instances, so `replicas` has them.
     pub is_down: bool,
     /// The pod template, or one of the pods.
     pub pod: &'a Json<'a>,
@@ -72,7 +74,8 @@ impl<'a> Workload<'a> {
             source: id.label(),
             replicas,
             origin,
-            pending: 0,
+            not_ready: 0,
+            reported_ready: None,
             is_down: false,
             pod,
             template: &Json::Null,
@@ -144,10 +147,17 @@ pub(super) fn find<'a>(objects: &Objects<'a>, topology: &mut Topology) -> Vec<Wo
             template,
             claims,
             is_hook: hook(controller).is_some(),
+            reported_ready: reported_ready(controller),
             ..Workload::new(name, template, replicas, origin)
         }
     });
     workloads.collect()
+}
+
+/// The number of its pods that a controller reports as ready, if it reports any pods. It omits a count of 0.
+fn reported_ready(controller: &Json) -> Option<usize> {
+    controller.at("status.replicas").positive()?;
+    Some(controller.at("status.readyReplicas").count().unwrap_or(0))
 }
 
 /// The Deployment of a ReplicaSet, if the input has both.

@@ -1,4 +1,4 @@
-//! Pending pods are down, but count toward quorums, replication and dependencies.
+//! Pods that are not ready are down, but count toward quorums, replication and dependencies.
 
 use super::scheduling::{NODE_REPAIR, cluster, nodes, stateful};
 use super::support::{
@@ -12,14 +12,33 @@ use serde_json::{Value, json};
 /// The time in which Kubernetes notices a failed node.
 const NOTICED: f64 = 50.0;
 
-/// A pod for each letter: `r` runs on the node of its position, `i` waits there for its image, and `p` has no node.
+/// The status of a pod. `r` runs, `i` waits for its image, `p` has no node, `c` crashes again and again, `u` is on a lost
+/// node, and `t` crashes in a dump without conditions.
+fn status(state: char) -> Value {
+    let running = |condition: &str, is_ready: bool| {
+        json!({
+            "phase": "Running",
+            "conditions": [{"type": "Initialized", "status": "True"}, {"type": "Ready", "status": condition}],
+            "containerStatuses": [{"name": "sidecar", "ready": true}, {"name": "main", "ready": is_ready}],
+        })
+    };
+    match state {
+        'r' => running("True", true),
+        'c' => running("False", false),
+        'u' => running("False", true),
+        't' => json!({"phase": "Running", "containerStatuses": running("False", false)["containerStatuses"]}),
+        _ => json!({"phase": "Pending"}),
+    }
+}
+
+/// A pod for each letter of [`status`], on the node of its position.
 fn pods(kind: &str, owner: &str, states: &str) -> Vec<Value> {
     let pod = |(number, state): (usize, char)| {
         json!({
             "kind": "Pod",
             "metadata": {"name": format!("{owner}-{number}"), "ownerReferences": [{"kind": kind, "name": owner}]},
             "spec": {"nodeName": (state != 'p').then(|| format!("m{}", number + 1))},
-            "status": {"phase": if state == 'r' { "Running" } else { "Pending" }},
+            "status": status(state),
         })
     };
     states.chars().enumerate().map(pod).collect()
@@ -41,7 +60,7 @@ fn five_members_need_three_votes_however_many_run() {
     assert_eq!(back_within("2 min", &imported("clusters/pending-quorum.yaml")), (Held::Missed, NODE_REPAIR));
     for image in ["zookeeper", "etcd", "consul", "mongo"] {
         // In the last, the StatefulSet has not created its fifth pod.
-        for states in ["rrrpp", "rrrii", "rrrp"] {
+        for states in ["rrrpp", "rrrii", "rrrcc", "rrrut", "rrrp"] {
             let (verdict, seconds) = back_within("10 min", &set(image, 5, states));
             assert!(verdict == Held::Missed && seconds >= NODE_REPAIR, "{image} {states}: {seconds}");
         }
@@ -98,7 +117,7 @@ fn a_dependency_without_a_running_pod_stays_and_allows_no_pass() {
     let input = text("clusters/pending-dependency.yaml");
     let pending = from_text(&input);
     assert_entry(&pending, "web", &["needs: api", "size_each: 1 GiB"]);
-    assert_says(&unmodeled(&pending, "api"), &["all pods of these are Pending"]);
+    assert_says(&unmodeled(&pending, "api"), &["no pod of these is ready"]);
     assert_eq!(back_within("2 min", &pending).0, Held::Missed);
     assert_eq!(back_within("10 min", &pending).0, Held::Undecided);
 
@@ -113,7 +132,7 @@ fn a_dependency_without_a_running_pod_stays_and_allows_no_pass() {
 #[test]
 fn the_further_pod_of_a_rolling_update_changes_nothing() {
     let updating = set("zookeeper", 3, "rrrp");
-    assert_omits(&updating.scenario, &["unmodeled", "Pending"]);
+    assert_omits(&updating.scenario, &["unmodeled", "not ready"]);
     assert_entry(&updating, "db", &["instances: 3", "min_available: 2"]);
 }
 
@@ -123,4 +142,48 @@ fn a_client_of_a_pending_pod_gets_no_other() {
     assert_says(&unmodeled(&named("db-1.db"), "db-1"), &["names a pod"]);
     assert_omits(&named("db-0.db").scenario, &["unmodeled"]);
     model(&named("db-2.db"));
+}
+
+/// With one of two pods in a crash loop, users wait for the eviction of the other, which takes five minutes.
+#[test]
+fn a_pod_that_crashes_takes_no_users() {
+    let app = |states: &str| {
+        let app = workload("Deployment", "app", 2, json!({}));
+        cluster(&nodes("aa"), &[vec![app], pods("Deployment", "app", states)].concat())
+    };
+    assert_eq!(back_within("2 min", &app("rr")), (Held::Met, NOTICED));
+    for states in ["rc", "cr", "rt"] {
+        let (verdict, seconds) = back_within("2 min", &app(states));
+        assert!(verdict == Held::Missed && seconds > NOTICED + 300.0, "{states}: {seconds}");
+    }
+    assert_says(&unmodeled(&app("cc"), "app"), &["no pod of these is ready"]);
+}
+
+#[test]
+fn a_controller_without_its_pods_says_how_many_are_ready() {
+    let reporting = |status: Value| {
+        let mut set = stateful("db", 3, "zookeeper", None);
+        set["status"] = status;
+        with_client("db", &[set, service("db", "ClusterIP")], &[])
+    };
+    assert_eq!(back_within("10 min", &reporting(json!({"replicas": 3, "readyReplicas": 3}))).0, Held::Met);
+    assert_eq!(back_within("10 min", &reporting(json!({"replicas": 3, "readyReplicas": 2}))).0, Held::Missed);
+    assert_says(&unmodeled(&reporting(json!({"replicas": 3})), "db"), &["no pod of these is ready"]);
+    // A generator writes this status into a manifest that has never been applied.
+    assert_eq!(back_within("10 min", &reporting(json!({"replicas": 0}))).0, Held::Met);
+}
+
+#[test]
+fn a_node_that_is_not_ready_takes_no_evicted_pod() {
+    let second_is = |ready: &str| {
+        let mut nodes = nodes("aa");
+        nodes[1]["status"]["conditions"] = json!([{"type": "Ready", "status": ready}]);
+        let app = workload("Deployment", "app", 1, json!({}));
+        cluster(&nodes, &[vec![app], pods("Deployment", "app", "r")].concat())
+    };
+    assert_eq!(back_within("10 min", &second_is("True")).0, Held::Met);
+    for ready in ["False", "Unknown"] {
+        let (verdict, seconds) = back_within("10 min", &second_is(ready));
+        assert!(verdict == Held::Missed && seconds >= NODE_REPAIR, "{ready}: {seconds}");
+    }
 }

@@ -1,0 +1,68 @@
+//! Pods that are not ready: they wait for a node or an image, crash again and again, or fail their readiness probe.
+//! They serve nobody, but a quorum still counts them.
+
+use super::workloads::Workload;
+use crate::import::document::Json;
+use crate::import::topology::{Origin, Topology};
+
+const SOME_DOWN: &str = "some pods of these are not ready, so only the others are instances";
+const ALL_DOWN: &str = "no pod of these is ready, so they are down, but are simulated as running; import again once \
+    they run";
+const ON_SOME_NODES: &str = "some pods of these are not ready, but they are simulated as running on each node";
+pub(super) const TOO_FEW: &str = "too few pods of these are ready for their quorum or their replication, but they are \
+    simulated as enough; import again once the others are ready";
+
+/// Whether the status of a pod or a node says that it is not ready. A manifest without a status is taken to be.
+pub(super) fn is_not_ready(object: &Json) -> bool {
+    let status = object.get("status");
+    if matches!(status.get("phase").text(), Some("Pending" | "Unknown")) {
+        return true;
+    }
+    // Services go by this condition. The statuses of the containers are stale once their node is lost.
+    let conditions = status.get("conditions").items();
+    if let Some(ready) = conditions.iter().find(|condition| condition.get("type").text() == Some("Ready")) {
+        return ready.get("status").text() != Some("True");
+    }
+    status.get("containerStatuses").items().iter().any(|container| *container.get("ready") == Json::Bool(false))
+}
+
+/// Reduces each workload to the pods that are ready.
+pub(super) fn leave_out(workloads: &mut [Workload], topology: &mut Topology) {
+    for workload in workloads {
+        let has_down_pods = workload.pods.iter().any(|pod| is_not_ready(pod));
+        let Some(wanted) = workload.replicas else {
+            if has_down_pods {
+                topology.ask(ON_SOME_NODES, &workload.source);
+            }
+            continue;
+        };
+        // A StatefulSet creates no further pod after one that is not ready, so those that are ready are counted.
+        let ready = match workload.reported_ready {
+            _ if has_down_pods => {
+                workload.pods.retain(|pod| !is_not_ready(pod));
+                workload.pods.len()
+            }
+            Some(reported) if workload.pods.is_empty() => reported,
+            _ => continue,
+        };
+        if ready == 0 && wanted > 0 {
+            workload.is_down = true;
+            topology.ask(ALL_DOWN, &workload.source);
+        } else if ready < wanted {
+            workload.replicas = Some(ready);
+            workload.not_ready = wanted - ready;
+            workload.origin = Origin::Read("replicas, without the pods that are not ready");
+            topology.warn(SOME_DOWN, &workload.source);
+        }
+    }
+}
+
+/// The majority of the wanted pods and of `arbiters` further votes, but at most the votes that run.
+pub(super) fn majority(workload: &Workload, arbiters: usize, topology: &mut Topology) -> usize {
+    let running = workload.replicas.unwrap_or(1) + arbiters;
+    let majority = (running + workload.not_ready) / 2 + 1;
+    if majority > running {
+        topology.ask(TOO_FEW, &workload.source);
+    }
+    majority.min(running)
+}
