@@ -91,3 +91,18 @@ fn a_synchronous_standby_that_hangs_withholds_a_pass() {
     };
     assert_eq!([verdict("synchronous"), verdict("asynchronous")], [Held::Undecided, Held::Met]);
 }
+
+/// After the first repair, all sticky sessions are on `web/2`, and `web/1` is idle but takes the retries.
+#[test]
+fn a_retry_reaches_a_server_without_sessions() {
+    let text = "
+hadr: 1
+services: {web: {instances: 2, sticky: true, retries: 1}}
+users: {staff: {count: 900, enter: web}}
+incidents: {in turn: [{at: 1 h, crash: web/1, for: 4 h}, {at: 2 days, crash: web/2, for: 4 h}]}";
+    let users_down = |retries: &str| {
+        figure(&run_mean_times(read(text, &[retries]).designs.remove(0)), "in turn", "staff", Metric::Out)
+    };
+    assert_eq!(users_down("services.web.retries=0"), 900.0);
+    assert_eq!(users_down("services.web.retries=1"), 0.0);
+}

@@ -2,8 +2,15 @@
 
 use super::Health;
 use crate::moment::order::{Clock, Provisioning};
-use crate::system::{Instance, Placement, System};
+use crate::system::{Component, Instance, Placement, System};
 use hadr_scenario::model::Locality;
+
+#[derive(Clone, Copy)]
+pub(super) struct Replacement {
+    slot: Instance,
+    /// It may have been repaired since.
+    failed: Component,
+}
 
 impl Health {
     #[inline]
@@ -51,6 +58,12 @@ impl Health {
         {
             self.move_slot(instance, zone, system);
         }
+        if state != Provisioning::Provisioned {
+            self.replacements.retain(|replacement| replacement.slot != instance);
+        }
+        if state == Provisioning::Launching {
+            self.record_replacement(instance, system);
+        }
         self.instances[instance].provisioning = state;
         self.instances[instance].is_new = true;
         self.changed.push(instance);
@@ -61,6 +74,18 @@ impl Health {
         if state == Provisioning::Unused && is_away && self.is_placement_up(home, system) {
             self.move_slot(instance, home, system);
         }
+    }
+
+    fn record_replacement(&mut self, slot: Instance, system: &System) {
+        let mut pool = system.service(system.service_of(slot)).instances.clone();
+        if let Some(missing) = pool.find(|&other| !self.up(other) && self.is_missing(other)) {
+            self.replacements.push(Replacement { slot, failed: self.cause(missing, system) });
+        }
+    }
+
+    /// The failure for which a slot was launched, if there was one.
+    pub(crate) fn replaced_by(&self, slot: Instance) -> Option<Component> {
+        Some(self.replacements.iter().find(|replacement| replacement.slot == slot)?.failed)
     }
 
     /// Moves a slot that has no server to a working zone.

@@ -97,17 +97,13 @@ fn confirmed_faults(model: &Model, returns: bool) -> Vec<String> {
 }
 
 /// A primary without a failback stays where it has moved, and a failover counts against `max_failovers` for as long as
-/// that says. So the second rule is checked on a design that has failbacks, and forgets its failovers. Guests, promoted
-/// copies and sticky sessions have no way back, and an instance that an autoscaler has added stays in a site that fails.
+/// that says. So the second rule is checked on a design that has failbacks, and forgets its failovers. Guests and
+/// promoted copies have no way back.
 fn balance(text: &str) -> Result<(), String> {
     let design = crate::support::baseline(text);
     let mut model = model(text).without_variants();
     let services = &design.scenario.services;
-    let has_sites = design.scenario.places.len() > 1;
-    let can_return = services.values().all(|service| {
-        let changes_sites = has_sites && service.autoscale.is_some();
-        service.reschedule.is_none() && service.copies.is_empty() && !service.sticky && !changes_sites
-    });
+    let can_return = services.values().all(|service| service.reschedule.is_none() && service.copies.is_empty());
     let mut settings = BTreeMap::new();
     for (name, service) in services {
         let Some(group) = &service.failover else { continue };
@@ -235,6 +231,18 @@ users: {staff: {count: 900, enter: db, fallback: other}}",
     ] {
         assert_eq!(balance(text), Ok(()));
     }
+}
+
+/// Eight servers run, four in each site, and five are needed. A site fails alone for the 91 s of one launch. Users are
+/// refused for all its 10 h only if the ninth slot already replaces one of its servers.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_failure_that_took_the_last_slot_of_an_autoscaler_is_a_cause() {
+    let text = "hadr: 1
+places: {a: {mtbf: 10 years, mttr: 10 h}, b: {mtbf: 10 years, mttr: 10 h}}
+services: {web: {in: [a, b], instances: 4, capacity_each: 500 req/s, autoscale: {delay: 1 min, max: 9}, mtbf: 990 h, mttr: 10 h}}
+users: {staff: {rate: 2500 req/s, enter: web}}";
+    assert_eq!(balance(text), Ok(()));
 }
 
 /// Two servers of 1,000 req/s refuse a fifth of 2,500 req/s. While users fail back, two pools serve them all.
