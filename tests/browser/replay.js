@@ -396,7 +396,7 @@ test("a click on a part without a replay shows an equivalent one, and says so", 
 test("the events of equal sites are merged", async () => {
   await withPage(address("retail-chain"), async (page) => {
     await choose(page, "site hq");
-    const event = "store@branch-1 stops after 4 h without router@branch-1 (and 39 like it)";
+    const event = "store@branch-1 stops after 4 h without router@branch-1 (and 39 others like it)";
     await shows(page.locator(".event .line"), event);
   });
 });

@@ -276,6 +276,6 @@ fn a_missing_failback_counts_the_equal_user_groups() {
         .must_replace("links: {", "links: {line: {between: [east, branch], failures: {}}, ")
         .must_replace("count: 100, in: east", "count: 100, in: branch");
     let report = run(&text);
-    assert_says(&view::answer(&report, false), &["which costs eastern@branch-1 (and 4 like it)"]);
+    assert_says(&view::answer(&report, false), &["which costs eastern@branch-1 (and 4 others like it)"]);
     assert_eq!(report.standing.equal_users["eastern@branch-1"], 5);
 }

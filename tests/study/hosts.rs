@@ -113,7 +113,7 @@ fn guests_count_only_on_the_hosts_that_they_may_use() {
 fn each_failure_that_fills_the_hosts_is_marked() {
     let zones = ["places.dc={zones: 2}", "services.node.instances=4"];
     let text = summary(&run_with(&fixture("host-headroom"), &zones));
-    assert_says(&text, &["FAIL “headroom” (94%)", "FAIL “headroom” (141%)"]);
+    assert_says(&text, &["It misses “headroom” (94%)", "It misses “headroom” (141%)"]);
 }
 
 #[test]

@@ -162,7 +162,7 @@ objectives: {back: {rto: {at_most: 1 h, after: site}}}";
         let verdict = verdict(&after(pool, selection));
         assert_eq!((verdict.verdict, verdict.failures.len(), verdict.when.as_deref()), (Held::Met, 1, Some(case)));
     }
-    assert_says(&note(&after(pool, "web/1")), &["instance web/2 (and 2 like it)"]);
+    assert_says(&note(&after(pool, "web/1")), &["instance web/2 (and 2 others like it)"]);
     let idle = verdict(&after(pool, "primary web"));
     assert_eq!(
         (idle.verdict, idle.note.as_deref()),
@@ -186,7 +186,7 @@ fn one_of_equal_sites_can_be_named_and_so_can_all() {
     }
     assert_says(
         &note(&after(STORES, "link line@store-4")),
-        &["link line@store-1 (and 4 like it), after which it would be met"],
+        &["link line@store-1 (and 4 others like it), after which it would be met"],
     );
 }
 

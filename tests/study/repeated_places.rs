@@ -342,8 +342,8 @@ fn views_show_equal_sites_once_and_compare_one_that_a_variant_changes() {
     let full = output("run chain.yaml --trials 1 --full -o chain.csv -o chain.json");
     let shown = output("show chain.yaml");
     let timeline = output("run chain.yaml --trials 1 --variant baseline --timeline sales");
-    assert_says(&shown, &["line@branch-1 and 39 like it", "shop@branch-1 and 39 like it → sales"]);
-    assert_says(&timeline, &["shop@branch-1: 3 users down (and 39 like it)"]);
+    assert_says(&shown, &["line@branch-1 and 39 others like it", "shop@branch-1 and 39 others like it → sales"]);
+    assert_says(&timeline, &["shop@branch-1: 3 users down (and 39 others like it)"]);
     assert!(![full, shown, timeline].iter().any(|text| text.contains("branch-3")));
 
     let report: Report = serde_json::from_str(&read_text(directory.path().join("chain.json"))).expect("a result");
@@ -455,5 +455,5 @@ users: {uploads: {in: branch, rate: 1 orders/s, enter: sync, backlog: unlimited}
         let expected = if backlog.when == "site hq" { 18_000.0 } else { 1_500.0 };
         assert!((backlog.time_to_drain - expected).abs() < 0.01, "{backlog:?}");
     }
-    assert_says(&hadr::view::full(&report, false), &["uploads@branch-1 and 11 like it"]);
+    assert_says(&hadr::view::full(&report, false), &["uploads@branch-1 and 11 others like it"]);
 }

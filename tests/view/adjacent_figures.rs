@@ -60,7 +60,7 @@ objectives: {kept: {rpo: 1 min, after: incident}}
 ",
     );
     let text = view::answer(&report, false);
-    assert_says(&text, &["data loss 60 min;"]);
+    assert_says(&text, &["“stale” 100 61 min 60 min"]);
     assert_says(&text, &["During \"stale\", 100 users move from pg/1 to pg/2"]);
     assert_omits(&text, &["after the event"]);
     assert_says(&view::timeline(&report, None, false, false).unwrap(), &["after the event at 1 h"]);
@@ -82,8 +82,8 @@ users: {branches: {count: 12000, enter: portal@london, fallback: portal@leeds}}
 objectives: {back: {rto: 1 h, after: site}, headroom: {utilization: 100%}}
 ",
     );
-    let both = "down 22 min, or 67 min out of hours (70% of the week)";
-    assert_says(&hadr_view::TextStyle::new(false).with_width(200).answer(&report), &[both]);
+    let both = "It lasts that long out of hours (70% of the week), and otherwise 22 min.";
+    assert_says(&hadr_view::TextStyle::new(false).with_width(200).answer(&report), &["12,000 67 min", both]);
     assert_says(&view::page(&report), &[both]);
 }
 
@@ -99,7 +99,7 @@ incidents:
 objectives: {back: {rto: 1 h, after: incident}}
 ",
     );
-    assert_says(&view::answer(&report, false), &["210 down 11 h, 10 of them for 30 h"]);
+    assert_says(&view::answer(&report, false), &["210 11 h It lasts 30 h for 10 users."]);
 }
 
 #[test]

@@ -29,7 +29,10 @@ incidents:
     assert_says(&timeline(&report, "mixed"), &["11,000 users down for 30 min; 400 users degraded for 12 h"]);
     assert_says(
         &hadr_view::TextStyle::new(false).with_width(200).failures(&report),
-        &["11,000 down 30 min; 400 users degraded 12 h", "11,400 degraded 30 min, 400 of them for 12 h"],
+        &[
+            "11,000 30 min The outage affects only the user group “many”. It leaves 400 users degraded for 12 h.",
+            "11,400 30 min Service is only degraded. It lasts 12 h for 400 users.",
+        ],
     );
 }
 
@@ -41,7 +44,7 @@ services: {esx: {}, mail: {runs_on: esx}, files: {runs_on: esx}, erp: {runs_on: 
 users: {a: {count: 900, enter: mail}, b: {count: 900, enter: files}, c: {count: 350, enter: erp}}
 ");
     let text = view::answer(&report, false);
-    assert_says(&text, &["user groups what they notice", "esx 1.2 a year 3 down 5.9 h"]);
+    assert_says(&text, &["user groups down for", "esx 1.2 a year 3 5.9 h"]);
     assert_omits(&text, &["2,150"]);
 }
 

@@ -1,6 +1,7 @@
 //! The table "If this fails" and the JSON's `effects`, against the events of each failure's timeline.
 
-use super::{line, report};
+use super::report;
+use super::table::{Row, table};
 use crate::support::{
     Says, assert_omits, assert_says, baseline, check_files, files, read_text, run_failures, run_with,
 };
@@ -8,7 +9,6 @@ use hadr::Report;
 use hadr_results::figure::amount::{count, time};
 use hadr_results::figure::frequency::how_often_briefly;
 use hadr_study::Asked;
-use hadr_view::TextStyle;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -76,39 +76,6 @@ fn observe(result: &Value, failure: &Value) -> Observed {
     observed
 }
 
-/// The cells of each row, by the position of the headings: name, rate, users, what they notice, and load.
-fn table(report: &Report) -> (Vec<[String; 5]>, String) {
-    let text = TextStyle::new(false).with_width(300).failures(report);
-    let mut lines = text.lines().skip_while(|line| !line.starts_with("IF THIS FAILS"));
-    let heading = lines.next().unwrap_or_else(|| panic!("no table in:\n{text}"));
-    let [rate_end, notices, load] =
-        ["how often", "what they notice", "load on the rest"].map(|name| heading.find(name));
-    let (rate_end, notices) = (rate_end.unwrap() + "how often".len(), notices.unwrap());
-    let load = load.unwrap_or(usize::MAX);
-    let (mut rows, mut notes) = (Vec::new(), String::new());
-    for line in lines {
-        if ["…", "No impact", "Harmful", "The only site", "Not covered", "Times are"]
-            .iter()
-            .any(|start| line.trim().starts_with(start))
-        {
-            notes += line;
-            continue;
-        }
-        let part = |from: usize, to: usize| line.chars().take(to).skip(from).collect::<String>().trim().to_owned();
-        // The rate is right-aligned, and has no two spaces in a row.
-        let before: Vec<char> = line.chars().take(rate_end).collect();
-        let rate_start = before.windows(2).rposition(|pair| pair == [' ', ' ']).map_or(rate_end, |gap| gap + 2);
-        let load = if line.chars().skip(load.saturating_sub(2)).take(2).all(|letter| letter == ' ') {
-            load
-        } else {
-            usize::MAX
-        };
-        let bounds = [0, rate_start, rate_end, notices, load, usize::MAX];
-        rows.push(std::array::from_fn(|column| part(bounds[column], bounds[column + 1])));
-    }
-    (rows, notes)
-}
-
 /// Whether a reader takes the name of a row, such as `zone a, b`, to include the failure.
 fn is_named(title: &str, failure: &Value) -> bool {
     let (name, kind, of) = (text(failure, "name"), text(failure, "kind"), text(failure, "of"));
@@ -153,7 +120,8 @@ fn assert_matches_timelines(report: &Report) {
 
     let (rows, notes) = table(report);
     // The outage of the only site is not among the `losses`, and has its own test.
-    for [title, rate, users, notices, load] in rows.iter().filter(|[title, ..]| title != "the only site") {
+    for row in rows.iter().filter(|row| row.name != "the only site") {
+        let Row { name: title, how_often: rate, users, load, sentences, .. } = row;
         let own: Vec<&Value> = failures.iter().filter(|failure| is_named(title, failure)).collect();
         assert!(!own.is_empty(), "`{title}` names no failure");
         // A variation at another time shares the rate of its failure, whose name it extends.
@@ -171,28 +139,30 @@ fn assert_matches_timelines(report: &Report) {
         let most = |figure: fn(&Observed) -> f64| observed.iter().map(figure).fold(0.0, f64::max);
         let (down_for, full_service_at) = (most(|one| one.down_for), most(|one| one.full_service_at));
         if down_for > 0.0 {
-            assert_eq!(*users, count(most(|one| one.users)), "{title}");
-            assert!(notices.contains(&format!("down {}", time(down_for))), "{title}: {notices}, not {down_for} s");
+            assert_eq!(users.trim_start_matches("≤ "), count(most(|one| one.users)), "{title}");
+            let is_in_cell = row.down_for.trim_start_matches("≤ ") == time(down_for);
+            assert!(is_in_cell || sentences.contains(&time(down_for)), "{row:?}, not {down_for} s");
         } else {
-            assert!(!notices.contains("down"), "{title}: {notices}");
+            assert!(row.down_for.is_empty() || sentences.contains(" only "), "{row:?}");
         }
         if time(full_service_at.max(down_for)) != time(down_for) {
-            assert!(notices.contains(&format!("full service after {}", time(full_service_at))), "{title}: {notices}");
+            assert_says(&sentences.replace("up to ", ""), &[&format!("Full service takes {}", time(full_service_at))]);
         }
         let is_within_a_fifth =
             |one: &Observed| down_for <= 1.2 * one.down_for && most(|one| one.users) <= 1.2 * one.users;
         assert!(observed.iter().all(is_within_a_fifth), "{title} merges {observed:?}");
-        if let Some((_, peak)) = load.rsplit_once("busiest host ").or(load.split_once(" → ")) {
+        if let Some((_, peak)) = sentences.split_once("busiest host reaches ").or(load.split_once("% → ")) {
             let pools = own.iter().flat_map(|one| items(entry(&result, "redistribution", text(one, "name")), "pools"));
             let mut peaks = pools.filter_map(|pool| pool["peak"]["utilization"].as_f64());
-            let shown: f64 = peak.trim_end_matches('%').parse().unwrap();
+            let shown: f64 = peak.split_once('%').unwrap().0.parse().unwrap();
             assert!(peaks.any(|peak| (100.0 * peak - shown).abs() <= 0.51), "{title}: {load}");
         }
     }
 
     // A destruction with the effect of an outage shares the row of its site.
     for failure in failures.iter().filter(|failure| failure["kind"] != "disaster") {
-        let has_row = rows.iter().any(|[title, ..]| is_named(title, failure));
+        let quoted = format!("“{}”", text(failure, "of"));
+        let has_row = rows.iter().any(|row| is_named(&row.name, failure) || row.sentences.contains(&quoted));
         assert!(has_row || observe(&result, failure).down_for == 0.0 || notes.says("more:"), "{failure} has no row");
     }
 }
@@ -217,10 +187,17 @@ fn the_failback_of_the_flagship_is_told_apart() {
 
     // The only file server takes 5.9 h to repair, and 7 front ends share the users of 8.
     let (rows, _) = table(&report);
-    assert_eq!(rows[0], ["! files", "2.4 a year", "25,000", "no conferences for 5.9 h", "no other server"]);
-    let site = "down 7.9 min; full service after 37 min, or 97 min out of hours (70% of the week); data loss up to 2.5 min; down 2.7 min more at the failback";
-    assert_eq!(rows[1], ["any site", "1 in 22 years", "25,000", site, "front-end: 47% → 94%"]);
-    assert_eq!(rows[2], ["front-end", "19 a year", "3,125", "down 82 s", "47% → 54%"]);
+    assert_eq!(rows[0].cells(), ["! files", "2.4 a year", "25,000", "5.9 h", "", ""]);
+    assert_eq!(rows[0].sentences, "Users lose only conferences. No other server can take over.");
+    assert_eq!(
+        rows[1].cells(),
+        ["any site", "1 in 22 years", "25,000", "7.9 min", "≤ 2.5 min", "47% → 94%  front-end"]
+    );
+    // Porto has a shorter runbook than Lisbon.
+    let site = "Full service takes up to 37 min, or 97 min out of hours (70% of the week). The failback costs 2.7 min \
+                more. “Lisbon is lost” is the out-of-hours case.";
+    assert_eq!(rows[1].sentences, site);
+    assert_eq!(rows[2].cells(), ["front-end", "19 a year", "3,125", "82 s", "", "47% → 54%"]);
 }
 
 #[test]
@@ -230,11 +207,10 @@ fn a_row_that_misses_an_objective_has_the_judged_figure() {
                      objectives: {quick: {rto: 6 h}}}";
     let report = run_failures(baseline(scenario), &Asked::default());
     let (rows, _) = table(&report);
-    let [title, _, _, notices, _] = &rows[0];
-    assert_eq!(title, "! web");
+    assert_eq!([&rows[0].name, &rows[0].down_for], ["! web", "4 h"]);
     let judged = report.objectives[0].value;
     assert!((9.0..15.0).contains(&(judged / 3600.0)), "{judged}");
-    assert_eq!(*notices, format!("down 4 h; FAIL “quick” (~{})", time(judged)));
+    assert_says(&rows[0].sentences, &[&format!("It misses “quick” (~{}).", time(judged))]);
 }
 
 #[test]
@@ -246,7 +222,7 @@ fn rows_that_are_left_out_are_counted_with_their_single_points() {
          users: {{staff: {{count: 10, enter: web}}}}\nobjectives: {{headroom: {{utilization: 80%}}}}"
     );
     let (rows, notes) = table(&run_with(&scenario, &[]));
-    let titles: Vec<&str> = rows.iter().map(|[title, ..]| title.as_str()).collect();
+    let titles: Vec<&str> = rows.iter().map(|row| row.name.as_str()).collect();
     assert_eq!(titles, ["! s9", "! s8", "! s7", "! s6", "! s5", "! s4", "! s3", "the only site"]);
     assert_says(&notes, &["… 3 more, including 2 single points of failure"]);
 }
@@ -260,14 +236,14 @@ fn failures_share_a_row_only_if_their_figures_are_within_a_fifth() {
             users: {{many: {{count: 6000, enter: web@west}}, few: {{count: {few}, enter: web@east}}}}}}"
         );
         let (mut rows, _) = table(&run_with(&sites, &[]));
-        rows.retain(|[title, ..]| title.contains("recs"));
-        rows.into_iter().map(|[title, rate, users, ..]| [title, rate, users]).collect::<Vec<_>>()
+        rows.retain(|row| row.name.contains("recs"));
+        rows.into_iter().map(|row| [row.name, row.how_often, row.users]).collect::<Vec<_>>()
     };
-    assert_eq!(rows_of_recs(5_100), [["recs", "2.4 a year", "6,000"]]);
+    assert_eq!(rows_of_recs(5_100), [["recs", "2.4 a year", "≤ 6,000"]]);
     assert_eq!(rows_of_recs(4_900), [["recs@east", "1.2 a year", "4,900"], ["recs@west", "1.2 a year", "6,000"]]);
 }
 
-fn rows_of(fixture: &str) -> (Vec<[String; 5]>, String) {
+fn rows_of(fixture: &str) -> (Vec<Row>, String) {
     table(&run_with(&read_text(format!("tests/fixtures/rows/{fixture}.yaml")), &[]))
 }
 
@@ -275,27 +251,31 @@ fn rows_of(fixture: &str) -> (Vec<[String; 5]>, String) {
 fn all_cells_of_a_row_belong_to_one_failure() {
     // Only the host of the database stops all users. Three of four hosts then hold the guests of 2.25.
     let (rows, _) = rows_of("vm-restart");
-    assert_eq!(rows[0], ["esxi/1", "1.2 a year", "500", "down 90 s", "56% → 75%"]);
+    assert_eq!(rows[0].cells(), ["esxi/1", "1.2 a year", "500", "90 s", "", "56% → 75%"]);
     // The other nodes with a pod of the API each cost a third of the requests.
     let (rows, _) = rows_of("zonal-volume");
-    assert_eq!(rows[2][..4], ["node/4", "1.2 a year", "100", "down 7.3 min"]);
-    assert_eq!(rows[3][..4], ["node/1 and 2 like it", "3.6 a year", "33", "down 50 s"]);
+    assert_eq!(rows[2].cells()[..4], ["node/4", "1.2 a year", "100", "7.3 min"]);
+    assert_eq!(rows[3].cells()[..4], ["node/1 and 2 others like it", "3.6 a year", "33", "50 s"]);
     let (rows, _) = rows_of("two-datacenters");
-    assert_eq!(rows[0][..4], ["site a", "1 in 43 years", "900", "down 30 s, 450 of them for 1.9 min"]);
+    assert_eq!(rows[0].cells()[..4], ["site a", "1 in 43 years", "900", "1.9 min"]);
+    assert_says(&rows[0].sentences, &["It lasts 30 s for 450 "]);
 }
 
 #[test]
 fn a_lack_of_capacity_is_no_single_point_of_failure() {
     // The survivor of two servers has room for 400 of 660 requests/s.
     let (rows, _) = rows_of("mixed-pool");
-    assert_eq!([&rows[0][0], &rows[0][4]], ["! old", "short of capacity; 83% → 165%"]);
+    assert_eq!([&rows[0].name, &rows[0].load], ["! old", "83% → 165%"]);
+    assert_says(&rows[0].sentences, &["The other servers have too little capacity."]);
 }
 
 #[test]
 fn the_only_site_has_a_row_that_no_objective_judges() {
     let report = run_with(&read_text("tests/fixtures/rows/vm-restart.yaml"), &[]);
     let (rows, _) = table(&report);
-    assert_eq!(rows[rows.len() - 1][..4], ["the only site", "1 in 43 years", "500", "down 14 h; Not covered"]);
+    let last = rows.last().unwrap();
+    assert_eq!(last.cells()[..4], ["the only site", "1 in 43 years", "500", "14 h"]);
+    assert_eq!(last.sentences, "No objective covers this.");
     assert!(report.losses.iter().all(|failure| failure.kind != hadr::results::Kind::Site));
     assert!(report.objectives.iter().all(|objective| objective.verdict == hadr::results::Held::Met));
 }
@@ -317,10 +297,9 @@ fn a_site_with_the_figures_of_its_destruction_has_each_of_its_misses() {
         services: {sql: {in: main, instances: 2, failover: patroni, copies: {far: {in: dr, lag: 30 s, promoted_by: dba}}}},
         people: {dba: {notice: 10 min, decide: 30 min}}, objectives: {dr: {rto: 30 min, rpo: 10 s, after: disaster}}}";
     let (rows, _) = table(&run_with(scenario, &[]));
-    let [title, _, _, notices, _] = &rows[0];
-    assert_eq!(title, "! site main");
-    assert_says(notices, &["FAIL “dr (rpo)” (30 s if destroyed), “dr (rto)” (40 min if destroyed)"]);
-    assert!(rows.iter().all(|[title, ..]| !title.contains("disaster")), "{rows:?}");
+    assert_eq!(rows[0].name, "! site main");
+    assert_says(&rows[0].sentences, &["It misses “dr (rpo)” (30 s if destroyed), “dr (rto)” (40 min if destroyed)"]);
+    assert!(rows.iter().all(|row| !row.name.contains("disaster")), "{rows:?}");
 }
 
 #[cfg(feature = "charts")]
@@ -354,13 +333,12 @@ fn full_service_counts_from_the_failure_if_a_feature_is_lost_later() {
     let missing_for = number(&effect["missing_features"][0], "duration");
     assert!((missing_for - 3.0 * 3600.0).abs() < 60.0, "{effect}");
     assert!((number(effect, "full_service_after") - missing_for - 2.0 * 3600.0).abs() < 0.06, "{effect}");
-    assert_says(&TextStyle::new(false).with_width(200).failures(&report), &["no search for 3 h, beginning after 2 h"]);
+    assert_says(&hadr_view::failures(&report, false), &["10 3 h Users lose only search. That begins after 2 h."]);
 }
 
 #[test]
 fn a_result_of_an_earlier_release_has_the_table() {
     let report = report("lync");
-    let text = TextStyle::new(false).with_width(300).failures(&report);
-    assert_says(line(&text, " site"), &["down"]);
+    assert_eq!(table(&report).0[0].cells()[..4], ["site lisbon", "", "2,600", "5.3 min"]);
     assert_omits(&serde_json::to_string(&report).unwrap(), &["\"effects\""]);
 }

@@ -55,8 +55,11 @@ services: {mains: {mttr: 2 h}, app: {mtbf: 4 years, needs: {mains: {tolerate: 3 
 users: {staff: {count: 1, enter: app}}
 objectives: {rto: 1 min}";
     let summary = |text: &str| view::full(&study_mean_times(&model(text)), false);
-    let phrases =
-        ["mains 1.2 a year 0 nothing if it ends within 3 h", "instance app/1 fails once in 4 years", "1 user "];
+    let phrases = [
+        "mains 1.2 a year 0 Users notice nothing if it ends within 3 h",
+        "instance app/1 fails once in 4 years",
+        "1 user ",
+    ];
     assert_says(&summary(text), &phrases);
     assert_says(&summary(&text.must_replace("2 h", "{uniform: [1 h, 2 h]}")), &["No impact: mains"]);
 }

@@ -122,7 +122,7 @@ fn the_group_that_an_objective_names_is_on_the_first_screen() {
     );
     let screen = view::answer(&report, false);
     // 0.1% of a year is the figure of the customers, and the checkout of the jobs has no objective.
-    assert_says(&screen, &["PASS slo downtime/year", "Without an objective: checkout down", "main cause worker"]);
+    assert_says(&screen, &["PASS slo downtime/year", "Not judged: checkout down", "main cause worker"]);
     assert_says(line(&screen, "slo"), &[" h "]);
 }
 

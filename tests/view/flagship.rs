@@ -63,10 +63,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
         assert!(read_text("README.md").contains(excerpt), "the README should show:\n{excerpt}");
     }
     assert!(text.lines().all(|line| !line.trim_start().trim_start_matches('…').contains('…')), "{text}");
-    assert_says(
-        &text,
-        &["Single point of failure: files.", "Without an objective: conferences down", "main cause files@"],
-    );
+    assert_says(&text, &["Single point of failure: files.", "Not judged: conferences down", "main cause files@"]);
     let sections = ["IF THIS FAILS", "OBJECTIVES", "NOT FROM YOUR FILE", "VARIANTS"];
     assert!(sections.map(|heading| text.find(heading).expect(heading)).is_sorted(), "{text}");
     assert_omits(&text, &["*", "DECIDING", "typical"]);
@@ -80,8 +77,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     assert_says(&text, &["misses “calls within 10 min”", "“pool failover in 30 min”", "misses “presence 99.99%”"]);
     // 25,000 and then 50,000 users share 8 servers.
     assert_says(&text, &["47% → 94%", "25,000 users move from front-end@lisbon to front-end@porto"]);
-    // This includes the features that each availability leaves out, and the open question of a variant.
-    assert!(text.lines().count() <= 67, "{text}");
+    assert!(text.lines().count() <= 55, "{text}");
     let full = hadr_view::TextStyle::new(false).overview(&report);
     assert_says(&full, &["meets all objectives: baseline"]);
     assert!(full.lines().count() < 1000, "{}", full.lines().count());

@@ -37,7 +37,7 @@ fn every_view_has_the_headline_the_caveats_and_the_notes() {
     let saved: Report = serde_json::from_str(&view::json(&report)).unwrap();
     for text in [&report, &saved].into_iter().flat_map(views) {
         assert_says(&text, &["PASS", "1 of 1 objective met", "the only site", "9 h"]);
-        assert_says(&text.to_lowercase(), &["not cover"]);
+        assert!(["not cover", "no objective covers"].iter().any(|words| text.to_lowercase().contains(words)), "{text}");
         assert_says(
             &text,
             &["app at 140% after instance app/1 fails; over capacity for 2 h", "no user reaches unused"],
@@ -53,7 +53,7 @@ fn an_overload_keeps_its_line_whatever_the_file_states() {
     for (stated, replacement, line) in [
         ("overload: serve", "collapses: true", "after instance app/1 fails; collapsed indefinitely"),
         // 4 of 14 requests are refused three times, so the load is 1 / (1 - (4 / 14)^(1/3)).
-        ("overload: serve", "overload: refuse", "app is offered 293% after instance app/1 fails; full for 2 h"),
+        ("overload: serve", "overload: refuse", "app is offered 293% after instance app/1 fails; at capacity for 2 h"),
         ("overload: serve", "overload: crash", "after instance app/1 fails; its servers crash"),
         ("rto: 1 day", "utilization: 100%, after: site", "over capacity for 2 h"),
     ] {
@@ -85,8 +85,8 @@ fn a_failure_that_overloads_a_pool_is_not_said_to_affect_nobody() {
         [view::timeline(&report, Some("one"), false, false).unwrap(), view::answer(&report, false)]
     };
     assert_says(&texts(POOL)[0], &["slow or failed requests, since app is overloaded (140%)"]);
+    assert_says(&texts(POOL)[1], &["140% Requests are slow or fail."]);
     for text in texts(POOL).map(|text| text.to_lowercase()) {
-        assert_says(&text, &["slow or failed requests", "140%"]);
         assert_omits(&text, &["no users"]);
     }
     assert_says(&texts(&POOL.must_replace("14 requests", "9 requests"))[0], &["no users affected"]);

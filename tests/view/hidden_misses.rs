@@ -75,7 +75,10 @@ fn a_utilization_is_inconclusive_if_the_users_who_are_down_would_miss_it() {
 fn a_partial_recovery_counts_each_user_once() {
     let report = mean_times(CAMPUS);
     let text = hadr_view::TextStyle::new(false).with_width(200).answer(&report);
-    assert_says(&text, &["9,400 down 63 min, 400 of them indefinitely", "96 GB of guests move", "to esx@colo"]);
+    assert_says(
+        &text,
+        &["9,400 63 min", "It lasts indefinitely for 400 users.", "96 GB of guests move", "to esx@colo"],
+    );
     let load = report.redistribution.iter().find(|load| load.when == "disaster campus").unwrap();
     assert_eq!(load.moves.iter().find(|moved| moved.from == "san/1").unwrap().users, ["students"]);
     let words = Svg::new(Chart::new(&report, Format::Svg).timeline(None)).words();

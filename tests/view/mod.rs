@@ -74,6 +74,7 @@ mod starts;
 mod summary;
 #[cfg(feature = "charts")]
 mod svg;
+mod table;
 #[cfg(feature = "charts")]
 mod titles;
 mod topology;
@@ -168,10 +169,7 @@ fn two_sites_are_listed_and_sixty_are_merged() {
     assert!(line(text.split_once("EACH FAILURE").unwrap().1, "  site porto").contains("1,600"));
     let summary = hadr_view::TextStyle::new(false).with_width(200).answer(&company(300));
     // The head office has 50 times the users of any branch, so it keeps its own row.
-    assert_says(
-        &summary,
-        &["site site-0 1,410,150 down 14 h", "site site-1, site-2, site-4 and 33 more 25,590 down 14 h"],
-    );
+    assert_says(&summary, &["site site-0 1,410,150 14 h", "site site-1, site-2, site-4 and 33 more ≤ 25,590 14 h"]);
 }
 
 #[test]
@@ -219,11 +217,11 @@ fn scripted_incidents_follow_the_single_failures() {
     }
     let text = view::full(&report, false);
     let (_, each) = text.split_once("\nEACH FAILURE").expect("a heading");
-    assert_says(line(each, "fire in the west"), &["40,000 down 15 min"]);
-    assert_says(line(each, "a quiet night"), &["0 nothing"]);
+    assert_says(line(each, "fire in the west"), &["40,000 15 min"]);
+    assert!(line(each, "a quiet night").ends_with(" 0"), "{each}");
     let summary = hadr_view::failures(&report, false);
     assert!(summary.find("  orders primary").expect(&summary) < summary.find("… ").expect(&summary), "{summary}");
-    assert!(!summary.contains("fire in the west"), "{summary}");
+    assert_says(&summary, &["“fire in the west” has the same effect."]);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The summary, the HTML report and the charts give the same figures for each failure.
 
 use super::svg::Svg;
+use super::table::table;
 use crate::support::{check_files, files, model, read_text};
 use hadr::view::chart::{Chart, Format};
 use hadr::view::page;
@@ -26,10 +27,7 @@ fn figures(text: &str) -> Vec<String> {
 
 /// The rows of "If this fails", each as one line.
 fn text_rows(report: &Report) -> Vec<String> {
-    let text = TextStyle::new(false).with_width(500).failures(report);
-    let mut lines: Vec<String> = text.lines().skip(1).map(String::from).collect();
-    assert!(lines.pop().is_some_and(|notes| notes.contains("Times are means")), "{text}");
-    lines
+    table(report).0.iter().map(|row| format!("{} {}", row.cells().join(" "), row.sentences)).collect()
 }
 
 fn html_rows(report: &Report) -> Vec<String> {
@@ -38,8 +36,15 @@ fn html_rows(report: &Report) -> Vec<String> {
     let (table, _) = table.split_once("</table>").expect("it ends");
     let without_tags =
         |row: &str| row.split('<').filter_map(|part| Some(part.split_once('>')?.1)).collect::<Vec<_>>().join(" ");
-    let rows = table.split("<tr").skip(1).filter(|row| !row.contains("colspan"));
-    rows.map(|row| without_tags(&format!("<tr{row}"))).collect()
+    let mut rows: Vec<String> = Vec::new();
+    for row in table.split("<tr").skip(1).filter(|row| row.contains("data-when")) {
+        let text = without_tags(&format!("<tr{row}"));
+        match rows.last_mut() {
+            Some(last) if row.contains("class=\"remark\"") => *last += &text,
+            _ => rows.push(text),
+        }
+    }
+    rows
 }
 
 fn slide_rows(report: &Report) -> Vec<String> {
@@ -81,7 +86,7 @@ fn every_view_has_the_figures_of_each_row() {
         for row in Row::all(Account::all(&report, &summarize_failures(&report))) {
             let [account] = &row.failures[..] else { continue };
             let when = Some(&*account.usual().failure.name);
-            let expected = figures(&row.impact.phrases(hadr_results::effect::Form::Cell).join("; "));
+            let expected = figures(&row.impact.phrases(hadr_results::effect::Form::Title).join("; "));
             if expected.iter().all(|figure| in_table.contains(figure)) {
                 assert_includes(
                     "the timeline",

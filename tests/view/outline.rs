@@ -94,6 +94,8 @@ fn read_markdown(markdown: &str) -> Document {
         if *line == "</details>" || label.is_some_and(|label| label.starts_with("Show")) {
             continue;
         }
+        // Only Markdown has a column for the sentences below a row.
+        let line = &line.strip_suffix(" notes |").unwrap_or(line);
         let text = spaced(&label.unwrap_or(line).trim_start_matches('#').replace("**", "").replace('\\', ""));
         if line.starts_with("### ") {
             document.parts.push(Part::Section(text.clone()));

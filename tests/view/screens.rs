@@ -51,7 +51,7 @@ fn a_crowded_result_fits_the_screen() {
         assert!(text.lines().all(|line| length(line) <= 80), "{text}");
         assert_says(
             &text,
-            &[&format!("FAIL {}", objectives - 1), "Without an objective: ", "line 1)", "Precision", "More: --full"],
+            &[&format!("FAIL {}", objectives - 1), "Not judged: ", "line 1)", "Precision", "More: --full"],
         );
     }
 }
@@ -86,7 +86,7 @@ fn a_merged_row_is_one_real_failure_and_hides_no_worse_one() {
     report.losses.retain(|failure| failure.name.starts_with("instance"));
     assert_says(
         &hadr_view::TextStyle::new(false).with_width(200).failures(&report),
-        &["and 33 more 1,200 down 10 s", "and 1 more 400 down 26 s"],
+        &["and 33 more 1,200 10 s", "and 1 more 400 26 s"],
     );
 }
 
@@ -101,7 +101,7 @@ fn a_time_has_one_unit_whatever_stands_beside_it() {
     }
     assert_says(
         &view::full(&report, false),
-        &["down 1.7 min; down 2.3 min in the worst trial", "1.7 min 50 s 1.7 min 2.2 min 2.3 min"],
+        &["In the worst trial, users are down for 2.3 min.", "1.7 min 50 s 1.7 min 2.2 min 2.3 min"],
     );
     assert_omits(&view::full(&report, false), &["103 s"]);
 }

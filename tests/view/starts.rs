@@ -38,8 +38,10 @@ fn a_manual_failover_has_both_figures_whatever_the_objectives() {
     let text = read_text(OFFICE_HOURS);
     for objectives in ["null", "{back: {rto: 4 h}}", "{back: {rto: 4 h, after: site}}", "{back: {rto: 1 h}}"] {
         let table = table(&run_with(&text, &[&format!("objectives={objectives}")]));
-        assert_eq!(table.matches(&format!("down {BOTH_FIGURES}")).count(), 2, "{objectives}:\n{table}");
-        assert_says(&table, &["Times are means, for a failure at Mon 10:00 unless stated."]);
+        assert_eq!(table.matches("  2.3 h").count(), 2, "{objectives}:\n{table}");
+        let other = "It lasts that long out of hours (70% of the week), and otherwise 20 min.";
+        assert_eq!(table.matches(other).count(), 2, "{objectives}:\n{table}");
+        assert_says(&table, &["Times are means, for a start at Mon 10:00."]);
     }
 }
 
@@ -60,10 +62,10 @@ fn a_variant_is_searched_like_its_baseline() {
 fn the_reason_is_named_only_if_the_critical_path_shows_it() {
     // Of the 4.6 h that the worst start adds, the call-in explains one. The rest are the logs of three days.
     let logs = table(&run_with(&read_text("tests/fixtures/starts/logs-and-hours.yaml"), &[]));
-    assert_says(&logs, &["down 6.9 h, or up to 11 h if it fails at Mon 02:00; data loss up to 15 min"]);
+    assert_says(&logs, &["≤ 11 h ≤ 15 min", "It lasts that long if it fails at Mon 02:00, and otherwise 6.9 h."]);
     // The peak is out of hours, so no start is worse than the usual one.
     let evening = table(&run_with(&read_text("tests/fixtures/starts/evening-peak.yaml"), &[]));
-    assert_says(&evening, &["down 2.8 h", "for a failure at Mon 19:00"]);
+    assert_says(&evening, &[" 2.8 h", "for a start at Mon 19:00"]);
     assert_omits(&(logs + &evening), &["out of hours", "typical", "Worst case"]);
 }
 

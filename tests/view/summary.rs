@@ -44,11 +44,14 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
                         let [above_limit, _] = note.unjudged();
                         assert_says(&text, &Vec::from_iter(above_limit.first().map(String::as_str)));
                     } else if let note::Note::OnlySiteNotCovered { .. } = note {
-                        assert_says(&text, &["Not covered"]);
+                        assert!(
+                            text.says("No objective covers this.") || text.says("objectives cover this."),
+                            "{text}"
+                        );
                         // The headline names it too, as a single point of failure.
                         assert_eq!(text.matches("\n  the only site  ").count(), 1, "{text}");
                     } else if let note::Note::FeaturesBelow { has_conditions: false, .. } = note {
-                        assert_says(&text, &["Without an objective: "]);
+                        assert_says(&text, &["Not judged: "]);
                     } else {
                         assert_says(&text.to_lowercase(), &[&note::clause(note, objective).to_lowercase()]);
                     }
@@ -102,7 +105,7 @@ fn variants_take_a_row_each_and_the_advice_is_in_the_full_report() {
         &[
             "FAIL baseline $200",
             "PASS three $300 meets “room” (63%)",
-            "FAIL busy $200 still misses “room” (150%); overloads web (150%, full for 5.9 h)",
+            "FAIL busy $200 still misses “room” (150%); overloads web (150%, at capacity for 5.9 h)",
         ],
     );
     for moved in ["Cheapest design", "EACH FAILURE", "2 servers"] {
@@ -132,8 +135,9 @@ fn no_figure_name_or_option_is_broken() {
         ));
         let timeline = view::timeline(&report, None, false, false).expect("a timeline");
         let summary = view::answer(&report, false);
-        assert_says(&summary, &["how often requests/s what they", "web 4.8 a year 250 down 26 s"]);
-        assert_says(super::line(&summary, "“the"), &["1,000 down"]);
+        assert_says(&summary, &["how often requests/s down for", "web 4.8 a year 250 26 s"]);
+        assert_says(&summary, &[&format!("“{name}” 1,000 1 h")]);
+        assert_says(super::line(&summary, "“the"), &[&name]);
         for text in [summary, timeline, TextStyle::new(false).full(&report)] {
             for (line, next) in text.lines().zip(text.lines().skip(1)) {
                 let unit = next.split([' ', ',', '.', ';']).find(|word| !word.is_empty());
@@ -146,7 +150,7 @@ fn no_figure_name_or_option_is_broken() {
 
 /// Four servers that each fail once in 40 years fail once in 10.
 #[test]
-fn equal_incidents_keep_their_rows_and_equal_servers_add_their_rates() {
+fn equal_incidents_are_named_in_their_row_and_equal_servers_add_their_rates() {
     let incidents: Vec<String> = (1..=8).map(|number| format!("fire {number}: {{crash: web/1, for: 1 h}}")).collect();
     let report = mean_times(&format!(
         "{{hadr: 1, places: {{dc: {{failures: {{}}}}}}, services: {{web: {{instances: 4, mtbf: 40 years}}}},
@@ -154,8 +158,7 @@ fn equal_incidents_keep_their_rows_and_equal_servers_add_their_rates() {
         incidents.join(", ")
     ));
     let text = view::answer(&report, false);
-    assert_says(&text, &["web 1 in 10 years 25 down 26 s"]);
-    assert_eq!(text.matches("\n  “fire ").count(), 8, "{text}");
+    assert_says(&text, &["web 1 in 10 years 25 26 s", "“fire 1”, “fire 2”, “fire 3” and 5 more have the same effect."]);
 }
 
 #[test]

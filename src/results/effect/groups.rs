@@ -6,6 +6,7 @@ use crate::failure::steps::{self, Part, Step};
 use crate::failure::topology::{Caller, DependencyKind};
 use crate::report::subjects::is_list;
 use crate::{Curve, Metric, Report, Row};
+use hadr_core::ordering::CollectTree;
 use hadr_scenario::without_place;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,6 +67,12 @@ impl<'a> Groups<'a> {
         self.down.retain(|impact| impact.users > 0.0);
         self.degraded.retain(|impact| impact.seconds.is_some_and(|seconds| seconds > NEGLIGIBLE_SECONDS));
         self
+    }
+
+    /// Those that are down or, if none is, degraded.
+    pub fn names(&self) -> BTreeSet<&'a str> {
+        let impacts = if self.down.is_empty() { &self.degraded } else { &self.down };
+        impacts.iter().map(|impact| impact.group).collect_tree()
     }
 
     /// By unit. Degraded users count, unless their group also has users who are down.

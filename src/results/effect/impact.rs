@@ -7,12 +7,15 @@ use super::symptom::Symptom;
 use crate::failure::failure_name::FailureName;
 use crate::failure::week::{NOTICEABLE, Week, WorstStart};
 use crate::figure::amount::reads_longer;
+use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 #[derive(Clone, Debug)]
 pub struct Impact<'a> {
     /// Those who are down or, if nobody is, degraded.
     pub users: Users<'a>,
+    /// The user groups that they belong to.
+    pub groups: BTreeSet<&'a str>,
     /// Never empty. An outage comes first.
     pub notices: Vec<Notice<'a>>,
     /// That of the usual start.
@@ -26,6 +29,8 @@ pub struct Impact<'a> {
 pub struct Notice<'a> {
     pub symptom: Symptom<'a>,
     pub starts: Starts<'a>,
+    /// Whether it stands for several failures, of which some have shorter times.
+    pub is_highest: bool,
 }
 
 /// The starts for which a symptom holds.
@@ -52,6 +57,8 @@ pub struct Start<'a> {
     pub share: Option<f64>,
     pub varies: bool,
     pub out_of_hours: bool,
+    /// In `UsualOr`: the seconds that most users wait at this start.
+    pub typical: f64,
 }
 
 /// One failure at its usual start, and at each further one that the report has.
@@ -96,7 +103,7 @@ impl<'a> Impact<'a> {
         notices.extend(sources.at_worst(most_delayed, FailureSummary::waiting_work));
         if notices.is_empty() {
             let source = if busiest.is_overloaded() { busiest } else { usual };
-            notices.push(Notice { symptom: source.last_symptom(), starts: Starts::Usual });
+            notices.push(Notice::new(source.last_symptom(), Starts::Usual));
         }
 
         // The degraded users of one start are not the users who are down at another.
@@ -107,6 +114,7 @@ impl<'a> Impact<'a> {
         };
         Self {
             users: counted.users(),
+            groups: counted.groups.clone(),
             notices,
             failback: usual.failback.clone(),
             load: Load::of(busiest),
@@ -121,12 +129,17 @@ impl<'a> Impact<'a> {
 
     /// Whether each of its times holds for all its `users`.
     pub fn is_uniform(&self) -> bool {
-        self.notices.iter().all(|notice| match &notice.symptom {
-            Symptom::Down { who, .. } | Symptom::Degraded(who) | Symptom::Lacks { who, .. } => {
-                who.is_everyone && who.recover_together()
-            }
-            _ => true,
-        })
+        let mut affected = self.notices.iter().filter_map(|notice| notice.symptom.affected());
+        affected.all(|who| who.is_everyone && who.recover_together())
+    }
+
+    /// The seconds for which most of its `users` are down or, if nobody is, degraded, at the worst start.
+    pub fn usual_wait(&self) -> f64 {
+        let Notice { symptom, starts, .. } = &self.notices[0];
+        match starts {
+            Starts::UsualOr(_, start) => start.typical.max(symptom.typical_seconds()),
+            _ => symptom.typical_seconds(),
+        }
     }
 
     /// The seconds of the longest outage at any start; 0 without one.
@@ -169,7 +182,16 @@ impl<'a> Impact<'a> {
     }
 }
 
-impl Notice<'_> {
+impl<'a> Notice<'a> {
+    fn new(symptom: Symptom<'a>, starts: Starts<'a>) -> Self {
+        Self { symptom, starts, is_highest: false }
+    }
+
+    /// Whether some of its starts or of its failures have less than the figures of its symptom.
+    pub fn is_bound(&self) -> bool {
+        self.is_highest || matches!(self.starts, Starts::Worst | Starts::Only(Start { varies: true, .. }))
+    }
+
     pub fn worst_seconds(&self) -> f64 {
         if let Starts::UsualOr(seconds, _) = self.starts { seconds } else { self.symptom.seconds() }
     }
@@ -189,27 +211,31 @@ impl<'s, 'a> Sources<'s, 'a> {
             share: named.and_then(|named| named.share),
             varies: named.is_some_and(|named| named.varies),
             out_of_hours: named.is_some_and(|named| named.out_of_hours),
+            typical: 0.0,
         };
         (figure(worst) > figure(self.usual)).then_some((worst, start))
     }
 
     /// The symptom of the usual start, with that of the worst if it is noticeably worse.
     fn at_both(&self, worst: Option<(&FailureSummary<'a>, Start<'a>)>, read: Read<'a>) -> Vec<Notice<'a>> {
-        let usual = read(self.usual).map(|symptom| Notice { symptom, starts: Starts::Usual });
+        let usual = read(self.usual).map(|symptom| Notice::new(symptom, Starts::Usual));
         let Some((symptom, start)) = worst.and_then(|(summary, start)| Some((read(summary)?, start))) else {
             return Vec::from_iter(usual);
         };
         let seconds = symptom.seconds();
         match usual {
             Some(usual) if !is_same_kind(&usual.symptom, &symptom) => {
-                vec![usual, Notice { symptom, starts: Starts::Only(start) }]
+                vec![usual, Notice::new(symptom, Starts::Only(start))]
             }
             Some(usual) if seconds > NOTICEABLE * usual.symptom.seconds() => {
-                vec![Notice { starts: Starts::UsualOr(seconds, start), ..usual }]
+                vec![Notice::new(
+                    usual.symptom,
+                    Starts::UsualOr(seconds, Start { typical: symptom.typical_seconds(), ..start }),
+                )]
             }
             Some(usual) if !reads_longer(seconds, usual.symptom.seconds()) => vec![usual],
-            Some(_) => vec![Notice { symptom, starts: Starts::Worst }],
-            None => vec![Notice { symptom, starts: Starts::Only(start) }],
+            Some(_) => vec![Notice::new(symptom, Starts::Worst)],
+            None => vec![Notice::new(symptom, Starts::Only(start))],
         }
     }
 
@@ -218,9 +244,9 @@ impl<'s, 'a> Sources<'s, 'a> {
         let usual_seconds = usual.as_ref().map_or(0.0, Symptom::seconds);
         match worst.and_then(|(summary, _)| read(summary)) {
             Some(symptom) if reads_longer(symptom.seconds(), usual_seconds) => {
-                Some(Notice { symptom, starts: Starts::Worst })
+                Some(Notice::new(symptom, Starts::Worst))
             }
-            _ => usual.map(|symptom| Notice { symptom, starts: Starts::Usual }),
+            _ => usual.map(|symptom| Notice::new(symptom, Starts::Usual)),
         }
     }
 }

@@ -1,8 +1,10 @@
 //! Where the load of a row's failures goes.
 
+use super::NEGLIGIBLE_SECONDS;
 use super::summary::FailureSummary;
-use super::takeover::Taker;
-use crate::Kind;
+use super::takeover::{Taker, pool_of};
+use crate::failure::overload::FULL;
+use crate::{Kind, LoadMove, LoadStages};
 use hadr_scenario::without_place;
 
 /// A host that is busier than its pool by less than this share of its capacity is not worth a figure of its own.
@@ -16,9 +18,14 @@ pub struct Load<'a> {
     pub has_several_places: bool,
     /// Before the failure and at the peak, as an objective judges it.
     pub utilization: Option<[f64; 2]>,
+    /// Without a utilization: the load of its busiest server, before the failure and while failed over, if that rises.
+    pub per_server: Option<[f64; 2]>,
+    /// Of `per_server`.
+    pub unit: &'a str,
     /// For a pool of hosts that share their guests unevenly: the peak of the busiest one.
     pub busiest_host: Option<f64>,
     pub is_overloaded: bool,
+    moves: &'a [LoadMove],
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -33,6 +40,10 @@ pub enum Receiver<'a> {
 impl<'a> Load<'a> {
     pub(super) fn of(summary: &FailureSummary<'a>) -> Option<Self> {
         let takeover = summary.takeover?;
+        // If all users wait for the repair, what moves is the load of some other pool, which helps nobody.
+        if takeover.utilization.is_none() && summary.is_single_point() && all_await_repair(summary) {
+            return None;
+        }
         let is_own_pool = takeover.pool == summary.failure.of;
         let receiver = match takeover.taker {
             Taker::Survivors(servers) if is_own_pool => Receiver::Others(servers),
@@ -45,9 +56,22 @@ impl<'a> Load<'a> {
             receiver,
             has_several_places: false,
             utilization: takeover.utilization,
+            per_server: None,
+            unit: "",
             busiest_host: None,
             is_overloaded: summary.is_overloaded(),
+            moves: takeover.redistribution.map_or(&[], |load| &load.moves),
         };
+        let mut pools = takeover.redistribution.iter().flat_map(|load| &load.pools);
+        if let Some(pool) = pools.find(|pool| pool.pool == takeover.pool && !pool.has_mixed_units)
+            && let LoadStages { before, during, .. } = pool.stages
+            && during.load_per_server > FULL * before.load_per_server
+            && load.utilization.is_none()
+            && !matches!(receiver, Receiver::Instance(_))
+        {
+            load.per_server = Some([before.load_per_server, during.load_per_server]);
+            load.unit = &pool.unit;
+        }
         if let (Some([_, busiest]), Some([_, whole])) = (takeover.utilization, takeover.hosts)
             && busiest > whole + ONE_POINT
         {
@@ -55,6 +79,13 @@ impl<'a> Load<'a> {
             load.busiest_host = Some(busiest);
         }
         Some(load)
+    }
+
+    /// Where the load of one pool goes, if any leaves its pool: of that whose load reaches this one, or else of the first.
+    pub fn departures(&self) -> Vec<&'a LoadMove> {
+        let leaving = || self.moves.iter().filter(|moved| pool_of(&moved.from) != pool_of(&moved.to));
+        let main = leaving().find(|moved| pool_of(&moved.to) == self.pool).or_else(|| leaving().next());
+        leaving().filter(|moved| main.is_some_and(|main| main.from == moved.from)).collect()
     }
 
     /// Whether both go to the rest of their own pools, or to one service in any of its places.
@@ -68,10 +99,18 @@ impl<'a> Load<'a> {
     /// Takes the figures of the other if its peak is higher.
     pub(super) fn raise(&mut self, other: &Self) {
         self.has_several_places |= self.pool != other.pool;
-        let peak = |load: &Self| load.utilization.map_or(0.0, |[_, peak]| peak);
+        let peak = |load: &Self| load.utilization.or(load.per_server).map_or(0.0, |[_, peak]| peak);
         if peak(other) > peak(self) {
             self.utilization = other.utilization;
+            self.per_server = other.per_server;
         }
         self.busiest_host = self.busiest_host.zip(other.busiest_host).map(|(one, other)| one.max(other));
     }
+}
+
+fn all_await_repair(summary: &FailureSummary) -> bool {
+    let outage = summary.outage();
+    let is_for_all = outage.as_ref().and_then(|outage| outage.affected()).is_some_and(|who| who.recover_together());
+    let ends_at = summary.interruption.down_at + summary.interruption.down_for;
+    is_for_all && ends_at + NEGLIGIBLE_SECONDS >= summary.failure.lasts
 }

@@ -27,8 +27,8 @@ pub use load::{Load, Receiver};
 pub use rows::{Class, Row};
 pub use summary::{Failback, FailureSummary, Shortfall, slowest, summarize_failures};
 pub use symptom::{Affected, Onset, Symptom};
-pub use takeover::{Takeover, Taker};
-pub use wording::{Form, users_text};
+pub use takeover::{Takeover, Taker, pool_of};
+pub use wording::{Form, duration_text, features_text, users_text};
 
 /// In seconds: a shorter duration, difference or data loss is rounding.
 pub const NEGLIGIBLE_SECONDS: f64 = 0.05;

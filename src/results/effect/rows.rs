@@ -5,6 +5,7 @@ use super::impact::{Impact, Notice, Starts};
 use super::load::Load;
 use super::summary::FailureSummary;
 use super::symptom::Symptom;
+use super::wording::users_text;
 use crate::Kind;
 use crate::failure::failure_name::FailureName;
 use crate::figure::amount::reads_longer;
@@ -87,6 +88,25 @@ impl<'a> Impact<'a> {
         self.is_noticed_like(other) && !self.notices.iter().zip(&other.notices).any(is_exceeded)
     }
 
+    /// Whether an incident reads the same as this failure, at its usual start or at its worst.
+    pub fn is_repeated_by(&self, incident: &Self) -> bool {
+        let repeats = |(own, other): (&Notice, &Notice)| {
+            let (kind, figures) = split(&own.symptom);
+            let (other_kind, other_figures) = split(&other.symptom);
+            let is_usual =
+                reads_same(own.symptom.seconds(), other.worst_seconds()) && are_close(&figures, &other_figures);
+            let is_worst =
+                matches!(own.starts, Starts::UsualOr(seconds, _) if reads_same(seconds, other.worst_seconds()));
+            kind == other_kind && (is_usual || is_worst)
+        };
+        users_text(&self.users) == users_text(&incident.users)
+            && self.groups == incident.groups
+            && self.notices.len() == incident.notices.len()
+            && self.notices.iter().zip(&incident.notices).all(repeats)
+            && self.has_like_failback(incident)
+            && self.has_like_load(incident, |one, other| one.pool == other.pool)
+    }
+
     fn is_noticed_like(&self, other: &Self) -> bool {
         self.users.keys().eq(other.users.keys())
             && self.users.values().zip(other.users.values()).all(|(a, b)| is_close(*a, *b))
@@ -96,17 +116,24 @@ impl<'a> Impact<'a> {
 
     /// Whether users notice the same, and each figure is within a fifth.
     fn is_like(&self, other: &Self) -> bool {
-        let failback = |impact: &Self| {
-            impact.failback.as_ref().map(|one| [one.interruption.down_for, one.interruption.restored_after()].to_vec())
-        };
-        let are_loads_alike = || match (&self.load, &other.load) {
-            (Some(one), Some(other)) => one.has_same_receiver(other) && are_close(&figures(one), &figures(other)),
-            (one, other) => one.is_none() && other.is_none(),
-        };
         self.shortfall == other.shortfall
             && self.is_noticed_like(other)
-            && are_close(&failback(self).unwrap_or_default(), &failback(other).unwrap_or_default())
-            && are_loads_alike()
+            && self.has_like_failback(other)
+            && self.has_like_load(other, |one, other| one.has_same_receiver(other))
+    }
+
+    fn has_like_failback(&self, other: &Self) -> bool {
+        let times = |impact: &Self| {
+            impact.failback.as_ref().map(|one| [one.interruption.down_for, one.interruption.restored_after()].to_vec())
+        };
+        are_close(&times(self).unwrap_or_default(), &times(other).unwrap_or_default())
+    }
+
+    fn has_like_load(&self, other: &Self, is_same_place: fn(&Load, &Load) -> bool) -> bool {
+        match (&self.load, &other.load) {
+            (Some(one), Some(other)) => is_same_place(one, other) && are_close(&figures(one), &figures(other)),
+            (one, other) => one.is_none() && other.is_none(),
+        }
     }
 
     fn raise(&mut self, other: &Self) {
@@ -114,6 +141,7 @@ impl<'a> Impact<'a> {
         for (users, others) in self.users.values_mut().zip(other.users.values()) {
             *users = users.max(*others);
         }
+        self.groups.extend(&other.groups);
         for (notice, other) in self.notices.iter_mut().zip(&other.notices) {
             notice.raise(other);
         }
@@ -147,6 +175,9 @@ impl<'a> Notice<'a> {
 
     fn raise(&mut self, other: &Self) {
         assert_eq!(discriminant(&self.symptom), discriminant(&other.symptom));
+        self.is_highest |= !reads_same(self.symptom.seconds(), other.symptom.seconds())
+            || !reads_same(self.symptom.typical_seconds(), other.symptom.typical_seconds())
+            || !reads_same(self.worst_seconds(), other.worst_seconds());
         let share = |notice: &Self| match notice.starts {
             Starts::UsualOr(_, start) | Starts::Only(start) => start.share,
             Starts::Usual | Starts::Mean | Starts::Worst => None,
@@ -173,7 +204,11 @@ fn split<'a>(symptom: &Symptom<'a>) -> (Symptom<'a>, Vec<f64>) {
 }
 
 fn figures(load: &Load) -> Vec<f64> {
-    load.utilization.into_iter().flatten().chain(load.busiest_host).collect()
+    load.utilization.or(load.per_server).into_iter().flatten().chain(load.busiest_host).collect()
+}
+
+fn reads_same(seconds: f64, other: f64) -> bool {
+    !reads_longer(seconds, other) && !reads_longer(other, seconds)
 }
 
 fn are_close(figures: &[f64], others: &[f64]) -> bool {

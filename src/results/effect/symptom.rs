@@ -3,6 +3,7 @@
 use super::groups::Users;
 use super::summary::FailureSummary;
 use crate::failure::occurrence::RecurringOutage;
+use crate::failure::overload::FULL;
 use crate::failure::steps::Step;
 use crate::figure::amount::{reads_longer, same_count};
 
@@ -81,6 +82,23 @@ impl<'a> Affected<'a> {
         self.steps.iter().rev().max_by(|a, b| a.seconds.total_cmp(&b.seconds)).expect("it has a step")
     }
 
+    /// The step with which most of them are back. Of several units, people count.
+    pub fn typical(&self) -> &Step<'a> {
+        let first = self.steps.iter().find(|step| step.unit == "users").unwrap_or(&self.steps[0]);
+        let is_reached_by_half = |step: &&Step| step.unit == first.unit && 2.0 * FULL * step.users >= first.users;
+        self.steps.iter().rfind(is_reached_by_half).unwrap_or(first)
+    }
+
+    /// The steps other than the `typical` one, each with only the users who are back with it.
+    pub fn atypical(&self) -> Vec<Step<'a>> {
+        let mut all = Vec::new();
+        for (position, step) in self.steps.iter().enumerate().filter(|(_, step)| *step != self.typical()) {
+            let next = self.steps.get(position + 1).filter(|next| next.unit == step.unit);
+            all.push(Step { users: step.users - next.map_or(0.0, |next| next.users), ..*step });
+        }
+        all
+    }
+
     /// Whether one duration holds for all of them.
     pub fn recover_together(&self) -> bool {
         !self.steps.iter().any(|step| reads_longer(self.slowest().seconds, step.seconds))
@@ -100,7 +118,20 @@ fn users_of<'a>(steps: &[Step<'a>]) -> Users<'a> {
     users
 }
 
-impl Symptom<'_> {
+impl<'a> Symptom<'a> {
+    /// Those who are down, degraded or without a feature.
+    pub fn affected(&self) -> Option<&Affected<'a>> {
+        match self {
+            Self::Down { who, .. } | Self::Degraded(who) | Self::Lacks { who, .. } => Some(who),
+            _ => None,
+        }
+    }
+
+    /// Its time for most of the `affected`; 0 without any.
+    pub fn typical_seconds(&self) -> f64 {
+        self.affected().map_or(0.0, |who| who.typical().seconds)
+    }
+
     /// Its longest time; 0 if it has none.
     pub fn seconds(&self) -> f64 {
         match self {

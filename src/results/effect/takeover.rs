@@ -13,6 +13,7 @@ pub struct Takeover<'a> {
     pub utilization: Option<[f64; 2]>,
     /// The same for a pool of hosts as a whole, which is what an objective judges.
     pub(super) hosts: Option<[f64; 2]>,
+    pub(super) redistribution: Option<&'a Redistribution>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -61,7 +62,8 @@ impl<'a> Takeover<'a> {
         if peak.utilization > 0.0 {
             let taker = load.map_or(Taker::Pool, |load| taker(load, peak.pool));
             let hosts = load.and_then(|load| hosts(load, peak.pool));
-            return Some(Self { pool: peak.pool, taker, utilization: Some([peak.normal, peak.utilization]), hosts });
+            let utilization = Some([peak.normal, peak.utilization]);
+            return Some(Self { pool: peak.pool, taker, utilization, hosts, redistribution: load });
         }
         let load = load?;
         // The guests that move to other hosts are no saved move.
@@ -79,6 +81,7 @@ impl<'a> Takeover<'a> {
             taker: taker(load, pool),
             utilization: rise.filter(|[before, after]| *after > FULL * before),
             hosts: hosts(load, pool),
+            redistribution: Some(load),
         })
     }
 }
@@ -104,6 +107,6 @@ fn stages<'a>(load: &'a Redistribution, pool: &str) -> Option<&'a LoadStages> {
 }
 
 /// `web@east` for the instances `web@east/2-4`.
-fn pool_of(instances: &str) -> &str {
+pub fn pool_of(instances: &str) -> &str {
     instances.split_once('/').map_or(instances, |(pool, _)| pool)
 }

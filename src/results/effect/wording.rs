@@ -1,4 +1,4 @@
-//! The symptoms of a failure in words. Each has one wording, which tables, sentences and titles share.
+//! The symptoms of a failure in words. Each has one wording, which sentences and titles share.
 
 use super::groups::Users;
 use super::impact::{Impact, Notice, Start, Starts};
@@ -21,8 +21,6 @@ const NAME: usize = 40;
 /// Where a phrase stands.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Form {
-    /// Beside a column of users: `down 20 min`.
-    Cell,
     /// After the name of the failure, with the users given elsewhere: `down for 20 min`.
     Title,
     /// On its own: `1,000 users down for 20 min`.
@@ -64,27 +62,28 @@ impl Impact<'_> {
 }
 
 impl Notice<'_> {
-    /// `down 20 min, or 2.3 h out of hours (70% of the week)`.
+    /// `down for 20 min, or 2.3 h out of hours (70% of the week)`.
     pub fn text(&self, form: Form) -> String {
+        self.symptom.text(form, self.is_bound()) + &self.starts_text()
+    }
+
+    /// What follows the words of its symptom: `, or 2.3 h out of hours (70% of the week)`.
+    pub fn starts_text(&self) -> String {
         match self.starts {
-            Starts::Usual => self.symptom.text(form, false),
-            Starts::Mean => self.symptom.text(form, false) + " on average",
-            Starts::Worst => self.symptom.text(form, true),
-            Starts::UsualOr(seconds, start) => {
-                let worst = match seconds {
-                    f64::INFINITY if matches!(self.symptom, Symptom::FullServiceAfter(_)) => "never".into(),
-                    _ => how_long(seconds, Form::Cell, start.varies),
-                };
-                format!("{}, or {worst}{}", self.symptom.text(form, false), start.text())
+            Starts::Usual | Starts::Worst => String::new(),
+            Starts::Mean => " on average".into(),
+            Starts::UsualOr(f64::INFINITY, start) if matches!(self.symptom, Symptom::FullServiceAfter(_)) => {
+                format!(", or never{}", start.text())
             }
-            Starts::Only(start) => self.symptom.text(form, start.varies) + &start.text(),
+            Starts::UsualOr(seconds, start) => format!(", or {}{}", duration_text(seconds, start.varies), start.text()),
+            Starts::Only(start) => start.text(),
         }
     }
 }
 
 impl Start<'_> {
     /// With a leading space. The share is that of all noticeably worse starts.
-    fn text(&self) -> String {
+    pub fn text(&self) -> String {
         let share =
             self.share.map(|share| if share < 0.01 { "under 1%".into() } else { format!("{:.0}%", 100.0 * share) });
         match (self.out_of_hours, share) {
@@ -105,10 +104,10 @@ impl Symptom<'_> {
             Self::FullServiceAfter(seconds) => format!("full service after {up_to}{}", time(*seconds)),
             Self::Degraded(who) => who.text("degraded", form, is_bound, None),
             Self::Lacks { features, who, onset } => {
-                let features = some_of(features.iter().map(|feature| cut(feature, NAME)), FEATURES);
+                let features = features_text(features);
                 let lack =
                     if who.is_named(form) { format!("{} without", users_text(&who.users())) } else { "no".into() };
-                format!("{lack} {features} {}{}", how_long(who.slowest().seconds, Form::Title, is_bound), onset.text())
+                format!("{lack} {features} {}{}", how_long(who.slowest().seconds, is_bound), onset.text())
             }
             Self::Relapse(seconds) => format!("interrupted again {}", lasting(*seconds)),
             Self::LosesWrites(f64::INFINITY) => "all data lost".into(),
@@ -118,9 +117,8 @@ impl Symptom<'_> {
             Self::Overloaded => "slow or failed requests".into(),
             Self::DownInSomeTrials => "down in some trials".into(),
             Self::Nothing { tolerated } => {
-                let nothing = if form == Form::Cell { "nothing" } else { "no users affected" };
                 let condition = tolerated.map(|seconds| format!(" if it ends within {}", time(seconds)));
-                format!("{nothing}{}", condition.unwrap_or_default())
+                format!("no users affected{}", condition.unwrap_or_default())
             }
         }
     }
@@ -139,7 +137,7 @@ impl Affected<'_> {
         if self.is_everyone && self.recover_together() {
             longest
         } else {
-            format!("{longest} ({})", who(self.slowest()))
+            format!("{longest} ({})", self.slowest().who())
         }
     }
 
@@ -147,37 +145,40 @@ impl Affected<'_> {
         !self.is_everyone || (form == Form::Clause && self.steps[0].users > 0.0)
     }
 
-    /// `down 1 min, 400 of them for 14 h`, where `state` is `down`.
+    /// `1,000 users down for 1 min, 400 of them for 14 h`, where `state` is `down`.
     fn text(&self, state: &str, form: Form, is_bound: bool, recurs: Option<RecurringOutage>) -> String {
-        let duration = |step: &Step, form: Form| match recurs {
+        let duration = |step: &Step| match recurs {
             Some(outage) if step.seconds.is_infinite() => outage.text(),
-            _ => how_long(step.seconds, form, is_bound || step.is_bound),
+            _ => how_long(step.seconds, is_bound || step.is_bound),
         };
         let has_one_unit = self.users().len() == 1;
         if self.recover_together() {
             let step = Step { is_bound: self.steps.iter().any(|step| step.is_bound), ..*self.slowest() };
-            let who = if has_one_unit { who(&self.steps[0]) } else { users_text(&self.users()) };
+            let who = if has_one_unit { self.steps[0].who() } else { users_text(&self.users()) };
             let subject = if self.is_named(form) { who + " " } else { String::new() };
-            return format!("{subject}{state} {}", duration(&step, form));
+            return format!("{subject}{state} {}", duration(&step));
         }
 
         let first = &self.steps[0];
-        // "Of them" needs the users before it, unless a column has them.
-        let is_named = self.is_named(form) || form == Form::Title || !has_one_unit;
-        let subject = if is_named { who(first) + " " } else { String::new() };
-        let mut text = format!("{subject}{state} {}", duration(first, form));
+        let mut text = format!("{} {state} {}", first.who(), duration(first));
         for (earlier, step) in self.steps.iter().zip(&self.steps[1..]) {
             let is_part = earlier.unit == step.unit && step.group.is_none();
-            let who = if is_part { format!("{} of them", count(step.users)) } else { who(step) };
-            text += &format!(", {who} {}", duration(step, Form::Title));
+            let who = if is_part { format!("{} of them", count(step.users)) } else { step.who() };
+            text += &format!(", {who} {}", duration(step));
         }
         text
     }
 }
 
-/// `400 users`, `4 user groups`, or in place of `1 user group` its name.
-fn who(step: &Step) -> String {
-    step.group.map_or_else(|| with_unit(step.users, step.unit), |group| format!("“{group}”"))
+impl Step<'_> {
+    /// `400 users`, `4 user groups`, or in place of `1 user group` its name.
+    pub fn who(&self) -> String {
+        self.group.map_or_else(|| with_unit(self.users, self.unit), |group| format!("“{group}”"))
+    }
+}
+
+pub fn features_text(features: &[&str]) -> String {
+    some_of(features.iter().map(|feature| cut(feature, NAME)), FEATURES)
 }
 
 impl Onset {
@@ -190,12 +191,17 @@ impl Onset {
     }
 }
 
-fn how_long(seconds: f64, form: Form, is_bound: bool) -> String {
+fn how_long(seconds: f64, is_bound: bool) -> String {
+    let preposition = if seconds.is_infinite() { "" } else { "for " };
+    format!("{preposition}{}", duration_text(seconds, is_bound))
+}
+
+/// `20 min`, `up to 20 min` or `indefinitely`.
+pub fn duration_text(seconds: f64, is_bound: bool) -> String {
     if seconds.is_infinite() {
         return "indefinitely".into();
     }
-    let preposition = if form == Form::Cell { "" } else { "for " };
-    format!("{preposition}{}{}", if is_bound { "up to " } else { "" }, time(seconds))
+    format!("{}{}", if is_bound { "up to " } else { "" }, time(seconds))
 }
 
 impl FailureSummary<'_> {

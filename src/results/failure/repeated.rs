@@ -1,6 +1,7 @@
 //! What a report says about places with a `count`: which figures stand for several equal sites, and the totals.
 
 use super::timeline::TimelineEntry;
+use crate::figure::amount::count;
 use crate::{Metric, Report, Row, Scope, Timeline};
 use hadr_core::ordering::CollectTree;
 use hadr_scenario::model::name_parts;
@@ -177,7 +178,12 @@ impl<'r> Counterparts<'r> {
 
 /// The name of the first of so many.
 pub fn with_others(name: &str, count: u32) -> String {
-    if count > 1 { format!("{name} (and {} like it)", count - 1) } else { name.into() }
+    if count > 1 { format!("{name} (and {} like it)", others(count - 1)) } else { name.into() }
+}
+
+/// `1 other`, `1,200 others`.
+pub fn others(number: u32) -> String {
+    if number == 1 { "1 other".into() } else { format!("{} others", count(number.into())) }
 }
 
 impl Report {

@@ -20,11 +20,14 @@ pub fn add_bases(report: &mut Report, design: &Design) {
         return;
     }
     let mut divider = Divider { design, report, known: BTreeMap::new() };
-    let of_rows = divider.of_rows(&report.rows);
+    let mut of_rows = divider.of_rows(&report.rows);
     let of_elapsed = divider.of_rows(&report.elapsed);
     let totals = report.rows.iter().zip(&of_rows).chain(report.elapsed.iter().zip(&of_elapsed));
     let totals: Vec<(&Row, &Basis)> = totals.filter_map(|(row, basis)| Some((row, basis.as_deref()?))).collect();
     let of_verdicts: Vec<_> = report.objectives.iter().map(|verdict| divider.of_verdict(verdict, &totals)).collect();
+    if let Some((position, path)) = longest_failover(report) {
+        of_rows[position] = Some(Box::new(divider.of_failover(path)));
+    }
 
     for (row, basis) in report.rows.iter_mut().zip(of_rows).chain(report.elapsed.iter_mut().zip(of_elapsed)) {
         row.basis = basis;
@@ -32,6 +35,30 @@ pub fn add_bases(report: &mut Report, design: &Design) {
     for (verdict, basis) in report.objectives.iter_mut().zip(of_verdicts) {
         verdict.basis = basis;
     }
+}
+
+/// The position of the row with the longest outage that a failover ends, and its critical path.
+fn longest_failover(report: &Report) -> Option<(usize, &Bottleneck)> {
+    use WaitKind::{Demand, Maintenance, NextEvent, Repair, Restore, SparePart};
+    let mut longest: Option<(usize, &Bottleneck)> = None;
+    for (position, row) in report.rows.iter().enumerate() {
+        let Some(path) = row.bottleneck.as_deref().filter(|_| row.feature.is_none()) else { continue };
+        if !path.duration().is_normal()
+            || longest.is_some_and(|(_, known)| known.duration() >= path.duration())
+            || [Repair, SparePart, Restore, Demand, Maintenance, NextEvent].into_iter().any(|kind| path.awaits(kind))
+        {
+            continue;
+        }
+        let is_scripted =
+            report.losses.iter().any(|failure| failure.name == row.when && failure.kind == Kind::Incident);
+        let load = report.redistribution.iter().find(|load| load.when == row.when);
+        let (start, ..) = path.waits[0];
+        let is_failback = load.and_then(|load| load.repaired_at).is_some_and(|at| at > 0.0 && start >= at);
+        if !is_scripted && !is_failback {
+            longest = Some((position, path));
+        }
+    }
+    longest
 }
 
 struct Divider<'a> {
@@ -51,7 +78,7 @@ impl<'a> Divider<'a> {
         match arithmetic {
             Arithmetic::Recovery(path) => {
                 for wait in &path.waits {
-                    self.add_wait(wait, name_of(wait), &mut basis);
+                    self.add_wait(wait, name_of(wait.kind, wait.key.as_ref().map(|key| &*key.path)), &mut basis);
                 }
             }
             Arithmetic::DataLoss(sum) => {
@@ -81,6 +108,15 @@ impl<'a> Divider<'a> {
             Arithmetic::Utilization(_) | Arithmetic::Backlog(_) => return None,
         }
         Some(completed(basis, *value))
+    }
+
+    fn of_failover(&mut self, path: &Bottleneck) -> Basis {
+        let mut basis = Basis::default();
+        for (&(from, to, kind), key) in path.waits.iter().zip(&path.keys).filter(|((from, to, _), _)| to > from) {
+            let assumed_key = self.add_time(key.as_deref(), to - from, &mut basis);
+            basis.add_term(NamedTime { text: name_of(kind, key.as_deref()).into(), value: to - from, assumed_key });
+        }
+        completed(basis, path.duration())
     }
 
     /// By row. Only the annual downtime of a user group or a feature has one.
@@ -238,9 +274,9 @@ impl<'a> Divider<'a> {
 }
 
 /// What a reader calls a wait: by its key, where the kind has several.
-fn name_of(wait: &Wait) -> &'static str {
-    let has_key = |name: &str| wait.key.iter().any(|key| key.path.split('.').skip(2).any(|step| step == name));
-    match wait.kind {
+fn name_of(kind: WaitKind, key: Option<&str>) -> &'static str {
+    let has_key = |name: &str| key.is_some_and(|key| key.split('.').skip(2).any(|step| step == name));
+    match kind {
         WaitKind::Detection if has_key("health_check") => "health check",
         WaitKind::Detection if has_key("client") => "client timeout",
         WaitKind::Response if has_key("call_in") => "call-in",

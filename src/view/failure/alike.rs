@@ -1,6 +1,6 @@
 //! Groups and names items that are alike.
 
-use hadr_results::figure::amount::count;
+use hadr_results::failure::repeated::others;
 use std::collections::BTreeMap;
 
 /// Fewer places of one service are named one by one.
@@ -41,7 +41,7 @@ pub fn fold_places(names: impl IntoIterator<Item = impl AsRef<str>>) -> Vec<Stri
     folded
 }
 
-/// `web/1 and 3 like it`, for a name that stands for `all`.
+/// `web/1 and 3 others like it`, for a name that stands for `all`.
 pub(crate) fn and_like_it(name: &str, all: u32) -> String {
-    if all > 1 { format!("{name} and {} like it", count((all - 1).into())) } else { name.into() }
+    if all > 1 { format!("{name} and {} like it", others(all - 1)) } else { name.into() }
 }

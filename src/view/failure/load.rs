@@ -80,7 +80,7 @@ fn guest_moves(report: &Report, load: &Redistribution) -> Vec<String> {
     texts
 }
 
-fn verb_of_move(amount: f64) -> &'static str {
+pub(crate) fn verb_of_move(amount: f64) -> &'static str {
     if amount == 1.0 { "moves" } else { "move" }
 }
 

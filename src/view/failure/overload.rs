@@ -52,7 +52,7 @@ pub(crate) fn duration(overload: &PoolOverload) -> Option<String> {
     let state = if overload.collapses {
         "collapsed"
     } else if overload.is_offered {
-        "full"
+        "at capacity"
     } else {
         "over capacity"
     };

@@ -27,7 +27,7 @@ pub(crate) enum Keys {
 pub(crate) fn of_verdict(report: &Report, verdict: &Verdict, keys: Keys) -> Option<String> {
     let basis = verdict.basis.as_ref()?;
     if !verdict.is_annual() {
-        return terms(report, basis, verdict, keys);
+        return terms(report, basis, Some(verdict).filter(|_| keys == Keys::Inline));
     }
     if keys == Keys::Listed || basis.other >= basis.total() {
         return None;
@@ -40,12 +40,25 @@ pub(crate) fn of_verdict(report: &Report, verdict: &Verdict, keys: Keys) -> Opti
     })
 }
 
+/// Whether it is met, and its whole time is one assumed term.
+pub(crate) fn passes_on_one_default(verdict: &Verdict) -> bool {
+    let terms = verdict.basis.as_ref().map(|basis| &basis.terms[..]);
+    verdict.verdict == Held::Met && matches!(terms, Some([NamedTime { assumed_key: Some(_), .. }]))
+}
+
 /// `row` is the annual downtime of a user group or a feature, in elapsed time.
 pub(crate) fn of_downtime(row: &Row) -> Option<String> {
     Some(annual_sum(row.basis.as_deref()?, &|value| time(value * YEAR)))
 }
 
-fn terms(report: &Report, basis: &Basis, verdict: &Verdict, keys: Keys) -> Option<String> {
+/// The row of the longest outage that a failover ends, and what it rests on. None in results saved before 0.12.
+pub(crate) fn longest_failover(report: &Report) -> Option<(&Row, &Basis)> {
+    let mut recoveries = report.rows.iter().filter(|row| row.metric == Metric::TimeToRecover);
+    recoveries.find_map(|row| Some((row, row.basis.as_deref()?)))
+}
+
+/// With a `verdict`, the defaults that matter to it have their keys.
+pub(crate) fn terms(report: &Report, basis: &Basis, verdict: Option<&Verdict>) -> Option<String> {
     // A result saved by 0.10 has only the totals.
     if basis.terms.is_empty() {
         if basis.assumed > 0.0 {
@@ -56,7 +69,7 @@ fn terms(report: &Report, basis: &Basis, verdict: &Verdict, keys: Keys) -> Optio
     }
     let mut shown: Vec<(String, f64)> = Vec::new();
     for term in &basis.terms {
-        let text = report.titled(&term.text) + &mark(term, basis, verdict, keys);
+        let text = report.titled(&term.text) + &mark(term, basis, verdict);
         match shown.iter_mut().find(|(known, _)| *known == text) {
             Some((_, value)) => *value += term.value,
             None => shown.push((text, term.value)),
@@ -76,12 +89,12 @@ fn terms(report: &Report, basis: &Basis, verdict: &Verdict, keys: Keys) -> Optio
 }
 
 /// With a leading space; empty for a stated term.
-fn mark(term: &NamedTime, basis: &Basis, verdict: &Verdict, keys: Keys) -> String {
+fn mark(term: &NamedTime, basis: &Basis, verdict: Option<&Verdict>) -> String {
     let Some(part) = basis.parts.iter().find(|part| term.assumed_key.as_ref() == Some(&part.key)) else {
         return String::new();
     };
     let word = if part.is_guess { "guessed" } else { "default" };
-    if keys == Keys::Inline && matters(part, basis, verdict) {
+    if verdict.is_some() && matters(part, basis, verdict) {
         format!(" ({word}: {})", part.key)
     } else {
         format!(" ({word})")
@@ -89,19 +102,21 @@ fn mark(term: &NamedTime, basis: &Basis, verdict: &Verdict, keys: Keys) -> Strin
 }
 
 /// Whether an assumed time makes up a tenth of its figure, or the verdict would turn if it were twice as long or gone.
-fn matters(part: &AssumedPart, basis: &Basis, verdict: &Verdict) -> bool {
-    let could_reverse = part.value > (verdict.limit - verdict.value).abs();
-    part.value >= NOTABLE * basis.total() || could_reverse || verdict.verdict == Held::Undecided
+fn matters(part: &AssumedPart, basis: &Basis, verdict: Option<&Verdict>) -> bool {
+    let could_turn =
+        |verdict: &Verdict| part.value > (verdict.limit - verdict.value).abs() || verdict.verdict == Held::Undecided;
+    part.value >= NOTABLE * basis.total() || verdict.is_some_and(could_turn)
 }
 
-/// For each assumed time that matters to one of the `objectives`, once: its words, and then its key. The times that
-/// one profile sets in one figure stand together, with the key that holds them all.
+/// For each assumed time that matters to one of the `objectives` or to the longest failover, once: its words, and then
+/// its key. The times that one profile sets in one entry stand together, with the key that holds them all.
 pub(crate) fn assumed_times(report: &Report, objectives: &[&Verdict]) -> Vec<[String; 2]> {
+    let timed = objectives.iter().filter(|verdict| !verdict.is_annual());
+    let mut figures = Vec::from_iter(timed.filter_map(|verdict| Some((verdict.basis.as_ref()?, Some(*verdict)))));
+    figures.extend(longest_failover(report).map(|(_, basis)| (basis, None)));
     let mut known: Vec<&str> = Vec::new();
-    let mut all = Vec::new();
-    for verdict in objectives.iter().filter(|verdict| !verdict.is_annual()) {
-        let Some(basis) = &verdict.basis else { continue };
-        let mut groups: Vec<(Vec<String>, &AssumedPart, Vec<&str>)> = Vec::new();
+    let mut groups: Vec<(Vec<String>, &AssumedPart, Vec<&str>)> = Vec::new();
+    for (basis, verdict) in figures {
         for part in basis.parts.iter().filter(|part| matters(part, basis, verdict)) {
             let Some(term) = basis.terms.iter().find(|term| term.assumed_key.as_ref() == Some(&part.key)) else {
                 continue;
@@ -125,9 +140,10 @@ pub(crate) fn assumed_times(report: &Report, objectives: &[&Verdict]) -> Vec<[St
                 None => groups.push((vec![words], part, steps)),
             }
         }
-        for (texts, first, path) in groups {
-            all.push([one_line(&format!("{}, {}", texts.join(" and "), origin(first))), path.join(".")]);
-        }
+    }
+    let mut all = Vec::new();
+    for (texts, first, path) in groups {
+        all.push([one_line(&format!("{}, {}", texts.join(" and "), origin(first))), path.join(".")]);
     }
     all
 }

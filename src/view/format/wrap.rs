@@ -6,17 +6,11 @@ use hadr_core::phrase::{length, one_line, prefix};
 /// Wraps a paragraph to `width` columns, and indents all lines but the first by `indent`. Only an option with a quoted
 /// value can be wider.
 pub(crate) fn wrap(text: &str, width: usize, indent: usize) -> Vec<String> {
-    wrap_within(text, &|_| width, indent)
-}
-
-/// The same with a width for each line, by its position. No line is narrower than the first.
-pub(crate) fn wrap_within(text: &str, width_of: &dyn Fn(usize) -> usize, indent: usize) -> Vec<String> {
-    let narrowest = width_of(0).saturating_sub(indent);
+    let narrowest = width.saturating_sub(indent);
     let mut lines = vec![String::new()];
     for word in words(text, narrowest) {
         let room = if quoted_value(&word).is_some() { usize::MAX } else { narrowest };
         for (number, piece) in pieces(&word, room).enumerate() {
-            let width = width_of(lines.len() - 1);
             let line = lines.last_mut().expect("there is a first line");
             if line.is_empty() {
                 line.push_str(piece);

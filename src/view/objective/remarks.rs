@@ -7,6 +7,7 @@ use super::objectives::{bad_months, violations};
 use super::reason_lines::listed;
 use super::{commit_delay, coverage, findings};
 use crate::annual::sampling::has_cut_loop;
+use crate::annual::year::worst_unjudged;
 use crate::failure::effects::judged::is_rough;
 use crate::failure::effects::omits_only_site;
 use crate::failure::{overload, scope};
@@ -22,7 +23,7 @@ use hadr_results::objective::contract::how_many;
 use hadr_results::objective::note::{self, Class, Note};
 use hadr_results::objective::reason::Arithmetic;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
-use hadr_results::{ALWAYS, Condition, Held, Kind, Loss, Metric, Report, Verdict};
+use hadr_results::{ALWAYS, Condition, Held, Kind, Loss, Metric, Report, Row, Verdict};
 use hadr_scenario::without_place;
 
 /// The most overloads with a remark each. The others share one.
@@ -113,6 +114,9 @@ fn notes(report: &Report, objective: &Verdict, selection: Selection) -> Vec<Stri
         clauses.extend(objective.explanation());
     }
     for note in notes.iter().filter(|note| !note.is_replaced_by(conditions) && !note.is_redundant()) {
+        if selection == Selection::Essential && is_said_by_summary(report, objective, note) {
+            continue;
+        }
         if note.repeats_figure() || has_contract && matches!(note, Note::WindowsMissed { .. }) {
             continue;
         }
@@ -128,6 +132,16 @@ fn notes(report: &Report, objective: &Verdict, selection: Selection) -> Vec<Stri
         clauses.extend(standard_note(report, objective, selection));
     }
     clauses
+}
+
+/// Whether an objective on one feature notes only other features whose downtime the summary has a line for.
+fn is_said_by_summary(report: &Report, objective: &Verdict, note: &Note) -> bool {
+    let Note::FeaturesBelow { features, .. } = note else { return false };
+    let feature_of = |one: &Verdict| one.figure.as_ref().and_then(|id| id.measure.feature.clone());
+    let annual = report.objectives.iter().filter(|one| one.metric == Metric::Unavailability);
+    let mut shown: Vec<String> = annual.filter_map(feature_of).collect();
+    shown.extend(worst_unjudged(report).and_then(|line| line.row.feature.clone()));
+    feature_of(objective).is_some() && features.iter().all(|(feature, _)| shown.contains(feature))
 }
 
 pub(super) fn clause(report: &Report, note: &Note, objective: &Verdict) -> String {
@@ -333,12 +347,13 @@ pub(crate) fn doubts(report: &Report, figures: Doubted, selection: Selection) ->
 fn doubted(report: &Report, weakness: &Weakness, path: &str) -> Option<Doubted> {
     let is_met_utilization = |one: &Verdict| (one.metric, one.verdict) == (Metric::Utilization, Held::Met);
     let mut conditions = report.objectives.iter().flat_map(|objective| objective.known_conditions());
+    let has_annual_basis = |row: &Row| row.metric == Metric::Unavailability && row.basis.is_some();
     match weakness.kind {
         WeaknessKind::DecisiveAssumption { .. } => None,
         WeaknessKind::IdleWait { .. } if conditions.any(|condition| condition.key == path) => None,
         WeaknessKind::TransientPeak { .. } if !report.objectives.iter().any(is_met_utilization) => None,
         // The basis of the downtime has their share.
-        WeaknessKind::ImpliedLinks { .. } if report.rows.iter().any(|row| row.basis.is_some()) => None,
+        WeaknessKind::ImpliedLinks { .. } if report.rows.iter().any(has_annual_basis) => None,
         WeaknessKind::ImpliedLinks { .. } | WeaknessKind::GuessedCause { .. } => Some(Doubted::AnnualDowntime),
         _ => Some(Doubted::All),
     }

@@ -71,7 +71,10 @@ impl<'a> Summary<'a> {
             let mut caveats = conditions.only_of(objective);
             let own_conditions = caveats.len();
             caveats.extend(remarks::of_verdict(report, objective, selection));
-            Judgment { objective, basis: basis::of_verdict(report, objective, keys), caveats, own_conditions }
+            // "Not from your file" has the same words, with the key.
+            let is_listed = selection == Selection::Essential && basis::passes_on_one_default(objective);
+            let basis = basis::of_verdict(report, objective, keys).filter(|_| !is_listed);
+            Judgment { objective, basis, caveats, own_conditions }
         };
         let failures = summarize_failures(report);
         let estate = is_estate(report).then(|| Estate::new(report, &objectives, selection));

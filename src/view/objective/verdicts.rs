@@ -10,13 +10,12 @@ use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 pub(crate) use crate::format::terms::{capitalized, sentence};
-use hadr_core::numerals::number;
 use hadr_core::phrase::length;
 use hadr_results::annual::data_risk::estimate_text;
 use hadr_results::estate::unread;
 use hadr_results::figure::amount::{availability, time, times_beside};
 use hadr_results::objective::contract::share_text;
-use hadr_results::{Held, Kind, Loss, Metric, Report, Scope, Statistic, Verdict};
+use hadr_results::{Held, Kind, Loss, Metric, Report, Scope, Verdict};
 
 /// The most remarks below a table of applications.
 const REMARKS: usize = 6;
@@ -157,21 +156,15 @@ fn shared_caveats<'a>(objectives: &'a [Judgment]) -> Vec<SharedCaveat<'a>> {
     all
 }
 
-/// The heading of the results of objectives that are all annual, or none of which is: `95 times in 100`.
+/// The heading of the results of objectives that are all annual, or none of which is: `95th percentile`.
 fn statistic(report: &Report, all: &[&Judgment]) -> String {
     if all[0].objective.is_annual() {
         let has_groups = report.rows.iter().filter(|row| row.metric == Metric::Count).nth(1).is_some();
-        return if has_groups { "worst group" } else { "annual mean" }.into();
+        return if has_groups { "worst user group" } else { "annual mean" }.into();
     }
-    let share = |one: &&Judgment| match one.objective.figure.as_ref()?.measure.statistic {
-        Statistic::Quantile(share) => Some(share),
-        _ => None,
-    };
-    let mut shares = all.iter().filter_map(share);
-    match shares.next() {
-        Some(first) if objectives::statistic(report).is_some() && shares.all(|share| share == first) => {
-            format!("{} times in 100", number(100.0 * first, 6))
-        }
+    let mut percentiles = all.iter().filter_map(|one| reason_lines::judged_percentile(one.objective));
+    match percentiles.next() {
+        Some(first) if objectives::statistic(report).is_some() && percentiles.all(|other| other == first) => first,
         _ => "result".into(),
     }
 }

@@ -137,7 +137,7 @@ fn panel(report: &Report, group: &[FailureSummary], detail: Detail) -> Panel {
     Panel { label: label(group), failures, is_severe: summary.is_severe, blocks }
 }
 
-/// `zone east-a and 2 like it`. The starts of one failure count once.
+/// `zone east-a and 2 others like it`. The starts of one failure count once.
 fn label(group: &[FailureSummary]) -> String {
     let mut counts = BTreeMap::new();
     for summary in group {

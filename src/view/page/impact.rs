@@ -16,9 +16,7 @@ pub(super) fn panels(report: &Report, summary: &Summary, backticks: Backticks) -
     let chart = when.map(|when| pictures::draw(report, &Picture::Failure(when.clone()))).unwrap_or_default();
     let has_chart = !chart.clone().into_string().is_empty();
     let effects = Effects::new(report, &summary.failures);
-    let charted_row = when
-        .filter(|_| has_chart)
-        .and_then(|when| effects.shown().position(|row| row.failures.iter().any(|account| account.includes(when))));
+    let charted_row = when.filter(|_| has_chart).and_then(|when| effects.shown().position(|row| row.includes(when)));
     html! {
         div.answers.effects {
             div {

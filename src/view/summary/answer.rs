@@ -119,9 +119,8 @@ fn takeover(report: &Report, failure: &FailureSummary) -> Option<String> {
 
 /// The annual figures that no objective shows.
 fn annual_sentences(report: &Report) -> Vec<String> {
-    let mut sentences = Vec::from_iter(
-        year::worst_unjudged(report).map(|line| format!("Without an objective: {}.", line.statement(report))),
-    );
+    let mut sentences =
+        Vec::from_iter(year::worst_unjudged(report).map(|line| format!("Not judged: {}.", line.statement(report))));
     sentences.extend(report.repeated.totals.iter().map(|total| year::total_sentence(total) + "."));
     sentences.extend(data_risk::sentence(report).map(|sentence| sentence + "."));
     sentences

@@ -419,7 +419,7 @@ users: {staff: {count: 100, enter: app}}
     let peaks = "users.staff.demand={base: 10%, periods: [{hours: Mon-Fri 09:00-11:00, level: 100%}]}";
     assert_says(&summary(&judge(text, &[])), &["over capacity all the time"]);
     assert_says(&summary(&judge(text, &[peaks])), &["over capacity for 10 h a week"]);
-    assert_says(&summary(&judge(text, &[peaks, "services.app.overload=refuse"])), &["full for 10 h a week"]);
+    assert_says(&summary(&judge(text, &[peaks, "services.app.overload=refuse"])), &["at capacity for 10 h a week"]);
 }
 
 #[test]

@@ -111,7 +111,7 @@ users: {all: {count: 1200, enter: web}}";
 #[test]
 fn a_backlog_delays_the_outage_only_if_all_users_have_one() {
     let report = simulate(BRANCHES);
-    assert_shows(&report, None, &["site hq   outage once the backlog   6 user groups", "is full"]);
+    assert_shows(&report, None, &["site hq   outage once the   6 user groups", "backlog is full"]);
     assert_says(&hadr::view::full(&report, false), &["Single points of failure: once a backlog is full, site hq"]);
     let mixed = BRANCHES.must_replace("users: {", "users: {live: {rate: 1 orders/s, enter: sync}, ");
     assert_shows(&simulate(&mixed), None, &["site hq   outage   7 user groups"]);

@@ -11,7 +11,7 @@ use super::paper::At;
 use super::request::Chart;
 use super::rows::positions;
 use super::slide::{BODY, Frame, Label, NOTE, Slide};
-use crate::failure::effects::{EffectRow, Effects, method};
+use crate::failure::effects::{EffectRow, Effects, headings};
 use crate::objective::summary::Summary;
 use hadr_core::phrase::{one_line, some_of};
 use hadr_results::effect::summarize_failures;
@@ -75,7 +75,7 @@ impl Chart<'_> {
         // A slide cannot refer to the full report, so it draws the rows that the summary only counts.
         effects.rows.append(&mut effects.hidden);
         slide.is_table = true;
-        slide.notes.insert(0, method(report));
+        slide.notes.insert(0, effects.method());
         if objectives.iter().all(|objective| !objective.is_annual()) {
             slide.explain_rates(report);
         }
@@ -134,7 +134,7 @@ fn shorten(rows: &mut Vec<Row>, hidden: &mut Vec<Row>) -> bool {
 }
 
 fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
-    let text = text(row, unit);
+    let text = row.text(unit);
     let plain = |text: &String| names::plain(report, text);
     let color = row.unmet().map(|judged| palette::of_verdict(Some(judged.verdict)));
     Row {
@@ -146,29 +146,3 @@ fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
         miss: text.miss.zip(color).map(|(text, color)| Label { text: plain(&text), color }),
     }
 }
-
-// SHIM-BEGIN
-struct RowText {
-    how_often: String,
-    users: String,
-    down_for: String,
-    data_loss: String,
-    load: String,
-    sentences: Vec<String>,
-    miss: Option<String>,
-}
-fn headings(unit: &str) -> [&str; 5] {
-    ["how often", unit, "down for", "data loss", "load on the rest"]
-}
-fn text(row: &EffectRow, unit: &str) -> RowText {
-    RowText {
-        how_often: "1 in 22 years".into(),
-        users: row.impact.users_cell(unit),
-        down_for: "7.9 min".into(),
-        data_loss: "1 s".into(),
-        load: row.load(),
-        sentences: row.notices(),
-        miss: row.miss(),
-    }
-}
-// SHIM-END

@@ -5,6 +5,7 @@ use hadr_core::phrase::some_of;
 use hadr_results::effect::{Class, FailureSummary};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label::site;
+use hadr_results::failure::repeated::others;
 use hadr_results::figure::amount::time;
 use hadr_results::{Kind, Report};
 use hadr_scenario::without_place;
@@ -17,6 +18,8 @@ const NAMED: usize = 3;
 enum Name {
     /// A kind of place, and what says which: `zone` and `b`. A list of places has their kind once.
     Place(Kind, String),
+    /// A server, and the number of others that are like it.
+    Servers(String, u32),
     Other(String),
 }
 
@@ -24,6 +27,7 @@ impl Name {
     fn text(&self) -> String {
         match self {
             Self::Place(kind, place) => format!("{kind} {place}"),
+            Self::Servers(name, others) => and_like_it(name, others + 1),
             Self::Other(text) => text.clone(),
         }
     }
@@ -47,14 +51,21 @@ impl<'a> Names<'a> {
 
     /// `zone a, b`, for the failures of one row.
     pub fn joined(&self, failures: &[&FailureSummary]) -> String {
+        let names = self.chosen(failures);
         let mut texts = Vec::new();
-        for (position, name) in self.chosen(failures).into_iter().enumerate() {
+        let mut unnamed = 0;
+        for (position, name) in names.iter().enumerate() {
             texts.push(match name {
-                Name::Place(_, place) if position > 0 => place,
+                Name::Place(_, place) if position > 0 => place.clone(),
+                Name::Servers(name, others) if (2..=NAMED).contains(&names.len()) => {
+                    unnamed += others;
+                    name.clone()
+                }
                 _ => name.text(),
             });
         }
-        some_of(texts, NAMED)
+        let list = some_of(texts, NAMED);
+        if unnamed > 0 { format!("{list} and {} like them", others(unnamed)) } else { list }
     }
 
     fn chosen(&self, failures: &[&FailureSummary]) -> Vec<Name> {
@@ -105,7 +116,7 @@ fn candidates(report: &Report, summary: &FailureSummary) -> Vec<Name> {
     let all = if let Some(kind) = place_kind(summary) {
         of_place(report, summary, kind)
     } else if Class::of(summary) == Class::Server {
-        of_server(report, summary).into_iter().map(Name::Other).collect()
+        of_server(report, summary)
     } else if failure.is_sequence() {
         vec![Name::Other(summary.label.clone())]
     } else if failure.kind == Kind::Incident {
@@ -143,7 +154,7 @@ fn of_place(report: &Report, summary: &FailureSummary, kind: Kind) -> Vec<Name> 
     names
 }
 
-fn of_server(report: &Report, summary: &FailureSummary) -> Vec<String> {
+fn of_server(report: &Report, summary: &FailureSummary) -> Vec<Name> {
     let failure = summary.failure;
     let mode = FailureName(&failure.name).mode_suffix();
     let role = match failure.kind {
@@ -162,8 +173,10 @@ fn of_server(report: &Report, summary: &FailureSummary) -> Vec<String> {
     {
         names.push(format!("{pool}{role} in {home}{mode}"));
     }
-    let alike = if component == failure.of { 1 } else { failure.any_of };
-    names.push(and_like_it(&report.titled(component), alike) + mode);
+    let mut names: Vec<Name> = names.into_iter().map(Name::Other).collect();
+    let own = report.titled(component) + mode;
+    let stands_for_others = failure.any_of > 1 && component != failure.of;
+    names.push(if stands_for_others { Name::Servers(own, failure.any_of - 1) } else { Name::Other(own) });
     names
 }
 

@@ -1,34 +1,26 @@
-//! A row with its name and its verdicts, and the words of its cells.
+//! A row with its name and its verdicts.
 
 use super::Judgments;
 use super::judged::Judged;
 use super::names::Names;
-use crate::format::terms;
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{cut, some_of};
-use hadr_results::effect::{Account, Class, Failback, FailureSummary, Form, Impact, Receiver, Row, Shortfall};
-use hadr_results::failure::overload::height;
-use hadr_results::{Held, Report};
-use hadr_scenario::without_place;
-use std::collections::BTreeSet;
+use hadr_results::effect::{Account, FailureSummary, Impact, Row, Shortfall};
+use hadr_results::{Held, Kind, Report};
 
-/// The most objectives in a cell, and the most columns of each.
-const MISSES: usize = 2;
-const NAME: usize = 40;
 const USERS: &str = "users";
 
 pub(crate) struct EffectRow<'a> {
     pub report: &'a Report,
     pub name: String,
-    /// The components that it stands for, and whether its name lists each.
+    /// The components that it stands for.
     pub components: u32,
-    #[cfg_attr(not(feature = "charts"), allow(dead_code))]
-    pub names_each: bool,
     /// How often any of them fails.
     pub per_year: Option<f64>,
     pub impact: Impact<'a>,
     /// Empty for the row of one start.
     pub failures: Vec<Account<'a>>,
+    /// The scripted incidents that have the same effect, and so no row.
+    pub incidents: Vec<Account<'a>>,
     /// The worst verdict first, and then the figure that takes most of its limit.
     pub judgments: Vec<Judged<'a>>,
     /// The failures that have the worst verdict, unless all do.
@@ -50,18 +42,17 @@ impl<'a> EffectRow<'a> {
                 unmet.push(*summary);
             }
         }
-        let components = row.components();
         Self {
             report: names.report,
             name: names.joined(&usual),
-            components,
-            names_each: components as usize <= names.of(&usual).len(),
+            components: row.components(),
             per_year: row.per_year(),
             unmet_by: (1..usual.len()).contains(&unmet.len()).then(|| names.joined(&unmet)),
             judgments,
             is_covered: true,
             impact: row.impact,
             failures: row.failures,
+            incidents: Vec::new(),
         }
     }
 
@@ -75,14 +66,41 @@ impl<'a> EffectRow<'a> {
             report,
             name,
             components: summary.components(),
-            names_each: true,
             per_year: summary.per_year(),
             impact: summary.impact(),
             failures: Vec::new(),
+            incidents: Vec::new(),
             judgments: worst_first(judgments),
             unmet_by: None,
             is_covered: true,
         }
+    }
+
+    /// Whether the other is the row of a scripted incident, and has no figure or miss that this one lacks.
+    pub(super) fn is_repeated_by(&self, other: &Self) -> bool {
+        let is_shared = |judged: &Judged| {
+            self.judgments.iter().any(|own| (own.objective, own.verdict) == (judged.objective, judged.verdict))
+        };
+        other.incident().is_some_and(|incident| incident.usual().failure.is_standard())
+            && other.per_year.is_none()
+            && self.incident().is_none()
+            && self.failures.iter().any(|account| account.impact.is_repeated_by(&other.impact))
+            && other.judgments.iter().filter(|judged| is_unmet(judged.verdict)).all(is_shared)
+    }
+
+    pub(super) fn add_incident(&mut self, other: Self) {
+        self.judgments = worst_first([std::mem::take(&mut self.judgments), other.judgments].concat());
+        self.incidents.extend(other.failures);
+    }
+
+    /// Some if it is the row of an incident.
+    pub fn incident(&self) -> Option<&Account<'a>> {
+        self.failures.first().filter(|account| account.usual().failure.kind == Kind::Incident)
+    }
+
+    /// Whether one of its failures or incidents has a start with this name.
+    pub fn includes(&self, when: &str) -> bool {
+        self.failures.iter().chain(&self.incidents).any(|account| account.includes(when))
     }
 
     /// The objective that it misses by most, or may miss.
@@ -108,68 +126,6 @@ impl<'a> EffectRow<'a> {
 
     pub fn is_harmless(&self) -> bool {
         self.unmet().is_none() && !self.failures.iter().any(Account::has_impact)
-    }
-
-    /// What users notice, in phrases. The failback is one of them only if it is worse than the failure.
-    pub fn notices(&self) -> Vec<String> {
-        let mut phrases =
-            Vec::from_iter(self.impact.phrases(Form::Cell).iter().map(|phrase| self.report.titled(phrase)));
-        phrases.extend(self.impact.worse_failback().map(Failback::labeled));
-        if self.failures.iter().any(|account| account.usual().occurrence.omits_detection) {
-            phrases.push("detection is not counted".into());
-        }
-        if !self.is_covered {
-            phrases.push("Not covered".into());
-        }
-        phrases
-    }
-
-    /// `FAIL “back in 1 min” (70 s)`. It gives each judged figure, since that with mean times can be within the limit.
-    pub fn miss(&self) -> Option<String> {
-        let verdict = self.unmet()?.verdict;
-        let mut named = BTreeSet::new();
-        let mut misses = Vec::new();
-        for judged in self.judgments.iter().filter(|judged| judged.verdict == verdict) {
-            if named.insert(&judged.objective.name) {
-                misses.push(format!("“{}” ({}{})", cut(&judged.label(), NAME), judged.figure(), judged.proviso()));
-            }
-        }
-        let only = self.unmet_by.as_ref().map(|names| format!(" for {names}")).unwrap_or_default();
-        // Once one failure misses an objective, the others get only a few trials. `--when` gives one of them all.
-        let is_cut_short = verdict == Held::Undecided && self.unmet()?.objective.verdict == Held::Missed;
-        let word = if is_cut_short { "too few trials to judge" } else { terms::verdict(verdict).0 };
-        Some(format!("{word} {}{only}", some_of(misses, MISSES)))
-    }
-
-    /// `47% → 54%`, `sql/2 takes over`, or `no other server`. Empty if no load moves.
-    pub fn load(&self) -> String {
-        let mut parts = Vec::new();
-        match self.impact.shortfall {
-            Some(Shortfall::SinglePoint) if self.is_covered => parts.push(self.lack_of_substitute().into()),
-            Some(Shortfall::Capacity) => parts.push("short of capacity".into()),
-            _ => {}
-        }
-        if let Some(load) = self.impact.load {
-            let pool = self.report.titled(if load.has_several_places { without_place(load.pool) } else { load.pool });
-            let member = if let Receiver::Instance(member) = load.receiver { member } else { "" };
-            let rise = load.utilization.map(|[before, peak]| format!("{} → {}", height(before), height(peak)));
-            parts.extend(match (load.receiver, rise) {
-                (Receiver::Others(_), Some(rise)) => Some(rise),
-                (_, Some(rise)) => Some(format!("{pool}{member}: {rise}")),
-                // What moves then is the load of some other pool, which helps nobody.
-                (_, None) if self.is_single_point() => None,
-                (Receiver::Others(1), None) => Some("1 other takes over".into()),
-                (Receiver::Others(servers), None) => Some(format!("{servers} others take over")),
-                (_, None) => Some(format!("{pool}{member} takes over")),
-            });
-            parts.extend(load.busiest_host.map(|peak| format!("busiest host {}", height(peak))));
-        }
-        parts.join("; ")
-    }
-
-    fn lack_of_substitute(&self) -> &'static str {
-        let is_server = |account: &Account| Class::of(account.usual()) == Class::Server;
-        if self.failures.iter().all(is_server) { "no other server" } else { "no way around it" }
     }
 }
 

@@ -1,24 +1,26 @@
 //! The table "If this fails", and its complete form with a row for each start of each failure.
 
 use super::row::{EffectRow, common_unit};
+use super::text::{RowText, headings};
 use super::{Effects, judged, omits_only_site};
 use crate::failure::alike::and_like_it;
+use crate::format::basis;
 use crate::format::block::REST;
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::phrase::{plural, some_of};
 use hadr_core::value::Moment;
-use hadr_results::effect::{Failback, FailureSummary, summarize_failures};
+use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label::usual_start;
 use hadr_results::figure::amount::{reads_longer, time};
-use hadr_results::figure::frequency::how_often_briefly;
 use hadr_results::objective::note::{Note, only_site_outage};
-use hadr_results::{Kind, Loss, Report};
+use hadr_results::{Metric, Report, Verdict};
 
 /// Further failures without impact are only counted.
 const NAMED: usize = 5;
+const PER_SERVER: &str = "Loads are per server.";
 
 impl TextStyle {
     /// The table of failures, which is complete before the annual estimate is.
@@ -36,17 +38,54 @@ impl Effects<'_> {
         }
         let mut table = empty("IF THIS FAILS", self.unit);
         for row in self.shown() {
-            let name = marked(&row.name, row.stands_out());
-            let mut notices = row.notices();
-            notices.extend(
-                row.impact.notable_failback().map(|seconds| format!("down {} more at the failback", time(seconds))),
-            );
-            table.row(cells(&name, self.unit, row, notices));
+            let name = Cell::new(marked(&row.name, row.stands_out()), ink(row));
+            add(&mut table, &row.failures[0].usual().failure.name, name, row, row.text(self.unit));
         }
         let mut notes = self.notes(rest);
-        notes.extend(self.shown().next().map(|_| method(self.report) + "."));
+        notes.extend(self.shown().next().map(|_| self.method() + "."));
+        if self.shown().any(|row| row.impact.load.is_some_and(|load| load.per_server.is_some())) {
+            notes.push(PER_SERVER.into());
+        }
         table.note(&notes.join(" "));
+        if let Some(sentence) = self.longest_failover() {
+            table.row(vec![format!("  {sentence}").into()]);
+        }
         Some(table)
+    }
+
+    /// Says which trial and which start the figures have. It is a sentence without its period.
+    pub fn method(&self) -> String {
+        let report = self.report;
+        if let Some(trial) = report.replay.as_ref().and_then(|replay| replay.recording.trial) {
+            return format!("Times are those of random trial {trial}");
+        }
+        let mut starts = report.losses.iter().filter_map(|failure| usual_start(report, &failure.name));
+        let Some(first) = starts.next() else { return "Times are means".into() };
+        let start =
+            if starts.all(|start| start == first) { Moment(first).time_of_week() } else { "peak demand".into() };
+        let is_scripted = |row: &EffectRow| row.incident().is_some_and(|one| !one.usual().failure.is_sequence());
+        let exception = if self.shown().any(is_scripted) { " or as scripted" } else { "" };
+        format!("Times are means, for a start at {start}{exception}")
+    }
+
+    /// The terms of the longest outage that a failover ends, unless an objective has them for the same row.
+    fn longest_failover(&self) -> Option<String> {
+        let report = self.report;
+        let (recovery, basis) = basis::longest_failover(report)?;
+        let row = self.rows.iter().chain(&self.hidden).find(|row| row.includes(&recovery.when));
+        let has_terms = |objective: &Verdict| {
+            objective.metric == Metric::TimeToRecover
+                && objective.basis.is_some()
+                && !reads_longer(basis.total(), objective.value)
+                && row.zip(objective.when.as_ref()).is_some_and(|(row, when)| row.includes(when))
+        };
+        if report.objectives.iter().any(has_terms) {
+            return None;
+        }
+        let occasion = terms::occasion(report, &recovery.when);
+        let sum = basis::terms(report, basis, None)?;
+        let verb = if basis.terms.len() > 1 { format!("takes {}:", time(basis.total())) } else { "consists of".into() };
+        Some(format!("The longest failover, {occasion}, {verb} {sum}."))
     }
 
     /// Sentences on what has no row.
@@ -65,7 +104,7 @@ impl Effects<'_> {
         // Results saved before 0.11 can lack the row of the only site.
         if self.only_site.is_empty() {
             if let Some(Note::OnlySiteNotCovered { site, duration }) = self.uncovered_site() {
-                notes.push(format!("Not covered: {}.", only_site_outage(site, *duration)));
+                notes.push(format!("No objective covers {}.", only_site_outage(site, *duration)));
             } else if omits_only_site(self.report) {
                 notes.push("The only site is a single point of failure.".into());
             }
@@ -89,19 +128,6 @@ impl Effects<'_> {
     }
 }
 
-/// Says which trial and which start the figures of failures have. It is a sentence without its period.
-pub(crate) fn method(report: &Report) -> String {
-    if let Some(trial) = report.replay.as_ref().and_then(|replay| replay.recording.trial) {
-        return format!("Times are those of random trial {trial}");
-    }
-    let mut starts = report.losses.iter().filter_map(|failure| usual_start(report, &failure.name));
-    let Some(first) = starts.next() else { return "Times are means".into() };
-    let start = if starts.all(|start| start == first) { Moment(first).time_of_week() } else { "peak demand".into() };
-    let is_incident = |failure: &Loss| failure.kind == Kind::Incident && !failure.is_sequence();
-    let exception = if report.losses.iter().any(is_incident) { " or scripted" } else { "" };
-    format!("Times are means, for a failure at {start} unless stated{exception}")
-}
-
 /// A row for each of `summaries`, with any failback, the longest outage of any trial, and what prevents a recovery.
 pub(crate) fn each_failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) -> Table {
     let mut judgments = judged::by_failure(report);
@@ -115,50 +141,43 @@ pub(crate) fn each_failure<'a>(report: &'a Report, summaries: &[FailureSummary<'
         if FailureName(&summary.failure.name).is_variation() {
             row.per_year = None;
         }
-        let mut notices = row.notices();
-        if row.impact.worse_failback().is_none() {
-            notices.extend(summary.failback.as_ref().map(Failback::labeled));
-        }
+        let mut text = row.text_of_start(unit, summary);
         if reads_longer(summary.worst_recovery_time, summary.recovery_time) {
-            notices.push(match summary.worst_recovery_time {
-                f64::INFINITY => "no recovery in the worst trial".into(),
-                seconds => format!("down {} in the worst trial", time(seconds)),
+            text.sentences.push(match summary.worst_recovery_time {
+                f64::INFINITY => "In the worst trial, users do not recover.".into(),
+                seconds => format!("In the worst trial, users are down for {}.", time(seconds)),
             });
         }
         if summary.recovery_time.is_infinite() {
-            notices.extend(summary.reason.clone());
+            text.sentences.extend(summary.reason.iter().map(|reason| format!("The cause is: {reason}.")));
         }
         let name = marked(&row.name, row.stands_out() || summary.is_severe);
-        let mut cells = cells(&name, unit, &row, notices);
-        if summary.is_severe {
-            cells[0] = Cell::new(name, Ink::Bad);
-        }
-        table.row(cells);
+        let name = Cell::new(name, if summary.is_severe { Ink::Bad } else { ink(&row) });
+        add(&mut table, &summary.failure.name, name, &row, text);
     }
     table
 }
 
 fn empty(heading: &str, unit: &str) -> Table {
-    Table::text(&[heading, "how often", unit, "what they notice", "load on the rest"]).with_figures(1..3).in_one_piece()
+    Table::new(&[&[heading][..], &headings(unit)[..]].concat()).unwrapped()
 }
 
 fn marked(name: &str, stands_out: bool) -> String {
     format!("{} {name}", if stands_out { "!" } else { " " })
 }
 
-fn cells(name: &str, unit: &str, row: &EffectRow, mut notices: Vec<String>) -> Vec<Cell> {
-    notices.extend(row.miss());
-    let ink = row.unmet().map_or(Ink::Plain, |judged| terms::verdict(judged.verdict).1);
-    let load_ink = match row.impact.shortfall {
-        Some(_) => Ink::Doubtful,
-        None if row.is_overloaded() => Ink::Bad,
+fn ink(row: &EffectRow) -> Ink {
+    match row.unmet() {
+        Some(judged) => terms::verdict(judged.verdict).1,
+        None if row.stands_out() => Ink::Doubtful,
         None => Ink::Plain,
-    };
-    vec![
-        Cell::new(name, ink),
-        row.per_year.map(how_often_briefly).unwrap_or_default().into(),
-        row.impact.users_cell(unit).into(),
-        Cell::of_phrases(&notices, ink),
-        Cell::new(row.load(), load_ink),
-    ]
+    }
+}
+
+fn add(table: &mut Table, when: &str, name: Cell, row: &EffectRow, text: RowText) {
+    let RowText { how_often, users, down_for, data_loss, load, mut sentences, miss } = text;
+    let load = Cell::new(load, if row.is_overloaded() { Ink::Bad } else { Ink::Plain });
+    sentences.extend(miss);
+    let cells = vec![name, how_often.into(), users.into(), down_for.into(), data_loss.into(), load];
+    table.failure_row(when, cells, &sentences.join(" "));
 }

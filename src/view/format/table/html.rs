@@ -1,6 +1,6 @@
 //! A table in the HTML report.
 
-use super::{Cell, Ink, Table};
+use super::{Cell, Ink, Row, Table};
 use crate::format::markup::Backticks;
 use hadr_core::phrase::one_line;
 use maud::{Html, html};
@@ -44,18 +44,29 @@ impl Table {
     /// The row with the index `current` is highlighted.
     pub fn html_with_current(&self, current: Option<usize>, backticks: Backticks) -> Html {
         let shown = self.shown_columns();
-        let is_wide = shown.len() > PHONE_COLUMNS;
-        let labels: Vec<Option<String>> = (0..self.head.len()).map(|at| self.label(at).filter(|_| is_wide)).collect();
-        let row = |index: usize, cells: &[Cell]| match cells {
-            [only] if only.text.is_empty() => html! {},
-            [only] => html! { tr { (only.html(false, Some(shown.len()), None, backticks)) } },
-            _ => {
-                html! { tr aria-current=[(current == Some(index)).then_some("true")] { @for &at in &shown { (cells.get(at).unwrap_or(&Cell::default()).html(!self.is_text(at), None, labels[at].as_deref(), backticks)) } } }
+        // Unwrapped tables have a layout of their own for narrow screens.
+        let is_wide = shown.len() > PHONE_COLUMNS && !self.is_unwrapped;
+        let has_labels = is_wide || self.is_unwrapped;
+        let labels: Vec<Option<String>> =
+            (0..self.head.len()).map(|at| self.label(at).filter(|_| has_labels)).collect();
+        let row = |index: usize, Row { cells, remark, when }: &Row| {
+            let current = (current == Some(index)).then_some("true");
+            match &cells[..] {
+                [only] if only.text.is_empty() => html! {},
+                [only] => html! { tr { (only.html(false, Some(shown.len()), None, backticks)) } },
+                _ => html! {
+                    tr aria-current=[current] data-when=[when] {
+                        @for &at in &shown { (cells.get(at).unwrap_or(&Cell::default()).html(!self.is_text(at), None, labels[at].as_deref(), backticks)) }
+                    }
+                    @if !remark.is_empty() {
+                        tr.remark aria-current=[current] data-when=[when] { td colspan=(shown.len()) { (backticks.html(remark)) } }
+                    }
+                },
             }
         };
         html! {
             div.table.wide[is_wide] {
-                table {
+                table class=[self.is_unwrapped.then_some("unwrapped")] {
                     thead {
                         @if let Some((columns, heading)) = &self.group {
                             tr {
@@ -65,7 +76,7 @@ impl Table {
                         }
                         tr { @for &at in &shown { th.figure[!self.is_text(at)] { (self.head[at].text.trim()) } } }
                     }
-                    tbody { @for (index, cells) in self.rows.iter().enumerate() { (row(index, cells)) "\n" } }
+                    tbody { @for (index, one) in self.rows.iter().enumerate() { (row(index, one)) "\n" } }
                 }
             }
         }

@@ -40,18 +40,11 @@ impl Ink {
 pub struct Cell {
     text: String,
     ink: Ink,
-    /// The parts of `text` that each begin a line in a terminal, unless they fit beside the one before. Usually empty.
-    phrases: Vec<String>,
 }
 
 impl Cell {
     pub fn new(text: impl AsRef<str>, ink: Ink) -> Self {
-        Self { text: one_line(text.as_ref()), ink, phrases: Vec::new() }
-    }
-
-    /// In a terminal, its further lines extend below the cells to its right. A table has at most one column of these.
-    pub fn of_phrases(phrases: &[String], ink: Ink) -> Self {
-        Self { phrases: phrases.iter().map(|phrase| one_line(phrase)).collect(), ..Self::new(phrases.join("; "), ink) }
+        Self { text: one_line(text.as_ref()), ink }
     }
 
     /// The text without leading spaces, and its nesting level. Each level is two spaces, after two for a marker.
@@ -74,17 +67,26 @@ impl<T: AsRef<str>> From<T> for Cell {
     }
 }
 
+struct Row {
+    cells: Vec<Cell>,
+    /// Sentences below the cells. Usually empty.
+    remark: String,
+    /// The failure that it is about, for the scripts of a page.
+    #[cfg_attr(not(feature = "charts"), allow(dead_code))]
+    when: Option<String>,
+}
+
 /// A table with headings. Text is left-aligned, and figures are right-aligned. Columns with only empty cells are
 /// omitted, except the first.
 pub struct Table {
     head: Vec<Cell>,
-    rows: Vec<Vec<Cell>>,
+    rows: Vec<Row>,
     /// The columns that hold figures.
     figures: Range<usize>,
     /// Adjacent columns, and the heading above them all.
     group: Option<(RangeInclusive<usize>, &'static str)>,
-    /// Whether the names of rows wrap like any text, so that the columns need no second band.
-    is_one_piece: bool,
+    /// Whether each cell after the name is one figure, and stays on its line. A long name then gets a line of its own.
+    is_unwrapped: bool,
 }
 
 impl Table {
@@ -96,15 +98,15 @@ impl Table {
     /// A table whose columns are all text. Empty headings take no line.
     pub fn text(head: &[&str]) -> Self {
         let head = head.iter().map(|text| Cell::new(text, Ink::Heading)).collect();
-        Self { head, rows: Vec::new(), figures: 0..0, group: None, is_one_piece: false }
+        Self { head, rows: Vec::new(), figures: 0..0, group: None, is_unwrapped: false }
     }
 
     pub fn with_figures(self, figures: Range<usize>) -> Self {
         Self { figures, ..self }
     }
 
-    pub fn in_one_piece(self) -> Self {
-        Self { is_one_piece: true, ..self }
+    pub fn unwrapped(self) -> Self {
+        Self { is_unwrapped: true, ..self }
     }
 
     pub fn group_columns(&mut self, columns: RangeInclusive<usize>, heading: &'static str) {
@@ -128,11 +130,18 @@ impl Table {
         self
     }
 
-    /// The headings, and then each row, without indentation.
+    /// The headings, and then each row, without indentation. The sentences below a row are a row of one cell.
     #[cfg(feature = "charts")]
     pub fn texts(&self) -> Vec<Vec<&str>> {
-        let rows = std::iter::once(&self.head).chain(&self.rows);
-        rows.map(|row| row.iter().map(|cell| cell.text.trim()).collect()).collect()
+        let columns = if self.is_unwrapped { self.shown_columns() } else { Vec::from_iter(0..self.head.len()) };
+        let mut all = vec![Vec::from_iter(columns.iter().map(|&at| self.head[at].text.trim()))];
+        for Row { cells, remark, .. } in &self.rows {
+            all.push(columns.iter().filter_map(|&at| Some(cells.get(at)?.text.trim())).collect());
+            if !remark.is_empty() {
+                all.push(vec![remark]);
+            }
+        }
+        all
     }
 
     /// Its first heading, and the number of its rows.
@@ -147,7 +156,12 @@ impl Table {
 
     /// Adds a row. A row with a single cell spans all columns, and wraps if necessary.
     pub fn row(&mut self, cells: Vec<Cell>) {
-        self.rows.push(cells);
+        self.rows.push(Row { cells, remark: String::new(), when: None });
+    }
+
+    /// Adds the row of the failure `when`, with sentences below it. Markdown has them in a last column.
+    pub fn failure_row(&mut self, when: &str, cells: Vec<Cell>, remark: &str) {
+        self.rows.push(Row { cells, remark: one_line(remark), when: Some(when.into()) });
     }
 
     /// Whether the column with index `at` is left-aligned.
@@ -158,27 +172,32 @@ impl Table {
     /// Renders the table in GitHub Flavored Markdown. Spanning rows other than headings become paragraphs below it.
     pub fn markdown(&self, backticks: Backticks) -> String {
         let columns = self.shown_columns();
-        let line = |cell: &dyn Fn(usize) -> String| {
-            let cells: Vec<String> = columns.iter().map(|&at| cell(at)).collect();
+        let has_remarks = self.rows.iter().any(|row| !row.remark.is_empty());
+        let line = |remark: &str, cell: &dyn Fn(usize) -> String| {
+            let mut cells: Vec<String> = columns.iter().map(|&at| cell(at)).collect();
+            cells.extend(has_remarks.then(|| backticks.markdown(remark)));
             format!("| {} |\n", cells.join(" | "))
         };
-        let mut text = line(&|at| match &self.group {
+        let mut text = line("notes", &|at| match &self.group {
             Some((grouped, heading)) if grouped.contains(&at) => {
                 backticks.markdown(&format!("{} ({heading})", self.head[at].text))
             }
             _ => backticks.markdown(&self.head[at].text),
         });
-        text += &line(&|at| if self.is_text(at) { "---".into() } else { "--:".into() });
+        text += &line("---", &|at| if self.is_text(at) { "---".into() } else { "--:".into() });
         let mut notes = String::new();
         for row in &self.rows {
-            match &row[..] {
+            match &row.cells[..] {
                 [note] if note.ink != Ink::Heading => {
                     let note = note.markdown(backticks);
                     if !note.is_empty() {
                         notes += &format!("\n{note}\n");
                     }
                 }
-                cells => text += &line(&|at| cells.get(at).map(|cell| cell.markdown(backticks)).unwrap_or_default()),
+                cells => {
+                    text +=
+                        &line(&row.remark, &|at| cells.get(at).map(|cell| cell.markdown(backticks)).unwrap_or_default())
+                }
             }
         }
         text + &notes
@@ -192,6 +211,6 @@ impl Table {
 
     /// Without the heading, and without the rows that span all columns.
     fn cells_of(&self, column: usize) -> impl Iterator<Item = &Cell> {
-        self.rows.iter().filter(|row| row.len() > 1).filter_map(move |row| row.get(column))
+        self.rows.iter().filter(|row| row.cells.len() > 1).filter_map(move |row| row.cells.get(column))
     }
 }

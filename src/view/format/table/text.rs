@@ -2,7 +2,7 @@
 //! another band below, beside a copy of the names of the rows. Figures and the names of rows stay on one line.
 
 use super::{Cell, Ink, Table};
-use crate::format::wrap::{longest_word, wrap, wrap_within};
+use crate::format::wrap::{longest_word, wrap};
 use hadr_core::phrase::length;
 
 /// The spaces between two columns.
@@ -15,9 +15,6 @@ const MARGIN: usize = 16;
 const HEADING: usize = 12;
 /// A longer cell in a column of figures is prose.
 const LONGEST_FIGURE: usize = 26;
-
-/// A column of phrases gives up its room down to this width before any other wraps.
-const PHRASES: usize = 17;
 
 /// The widths down to which cells may wrap.
 #[derive(Clone, Copy)]
@@ -35,9 +32,6 @@ const ROOMY: Floor = Floor { text: 24, figure: 18, word: 40, name: 46 };
 const TIGHT: Floor = Floor { text: 16, figure: 12, word: 20, name: 46 };
 /// Only for a table whose rows could not be told apart in a second band, and for a band of two columns.
 const CRAMPED: Floor = Floor { name: 0, ..TIGHT };
-/// Only for a table that must stay in one piece.
-const NARROW: Floor = Floor { text: 14, ..CRAMPED };
-const NARROWEST: Floor = Floor { word: 12, ..NARROW };
 
 /// The index and the width of each column of a band.
 type Band = Vec<(usize, usize)>;
@@ -45,20 +39,27 @@ type Band = Vec<(usize, usize)>;
 impl Table {
     /// Renders the table in lines of at most `width` columns.
     pub fn print(&self, width: usize, color: bool) -> String {
-        let bands = self.bands(width);
+        let unwrapped = self.unwrapped_band(width);
+        let bands = unwrapped.clone().map_or_else(|| self.bands(width), |band| vec![band]);
+        let lines_of = |cells: &[Cell], band: &Band| match unwrapped {
+            Some(_) => self.overhanging_lines(cells, band, width, color),
+            None => self.lines(cells, band, color),
+        };
         let mut text = String::new();
         for (number, band) in (1..).zip(&bands) {
             let mut lines = Vec::from_iter(self.group_line(band, color));
             if self.head.iter().any(|cell| !cell.text.is_empty()) {
-                lines.extend(self.lines(&self.head, &self.heading_band(band), width, color));
+                lines.extend(lines_of(&self.head, &self.heading_band(band)));
             }
+            let is_last = number == bands.len();
             for row in &self.rows {
-                match &row[..] {
-                    [cell] if cell.ink == Ink::Heading || number == bands.len() => {
-                        lines.extend(cell.wrapped(width, cell.hang()).iter().map(|line| cell.ink.paint(line, color)));
-                    }
+                match &row.cells[..] {
+                    [cell] if cell.ink == Ink::Heading || is_last => lines.extend(cell.paragraph(width, color)),
                     [_] => {}
-                    cells => lines.extend(self.lines(cells, band, width, color)),
+                    cells => lines.extend(lines_of(cells, band)),
+                }
+                if is_last && !row.remark.is_empty() {
+                    lines.extend(Cell::from(format!("    {}", row.remark)).paragraph(width, color));
                 }
             }
             if number > 1 {
@@ -85,7 +86,7 @@ impl Table {
     }
 
     fn clear(&mut self, column: usize) {
-        for cell in self.rows.iter_mut().filter_map(|row| row.get_mut(column)) {
+        for cell in self.rows.iter_mut().filter_map(|row| row.cells.get_mut(column)) {
             *cell = Cell::default();
         }
     }
@@ -95,12 +96,23 @@ impl Table {
         usize::from(self.head[0].text.is_empty())
     }
 
+    fn natural_width(&self, column: usize) -> usize {
+        self.cells_of(column).chain([&self.head[column]]).map(|cell| length(&cell.text)).max().unwrap_or(0)
+    }
+
+    /// The names get the room that the figures leave. None if the table may wrap, or even its figures do not fit.
+    fn unwrapped_band(&self, width: usize) -> Option<Band> {
+        if !self.is_unwrapped {
+            return None;
+        }
+        let mut band: Band = self.shown_columns().into_iter().map(|at| (at, self.natural_width(at))).collect();
+        let room = width.checked_sub(line_width(band[1..].iter().map(|(_, width)| *width)) + GAP)?;
+        band[0].1 = room.min(band[0].1);
+        Some(band)
+    }
+
     fn bands(&self, width: usize) -> Vec<Band> {
-        let floor = match self.names() {
-            _ if self.is_one_piece => NARROWEST,
-            0 => TIGHT,
-            _ => CRAMPED,
-        };
+        let floor = if self.names() == 0 { TIGHT } else { CRAMPED };
         if self.least_width(&self.shown_columns(), floor) <= width {
             return vec![self.band(&self.shown_columns(), width)];
         }
@@ -129,14 +141,8 @@ impl Table {
 
     /// Narrows the widest column that is above its floor until all fit, and lowers the floors only if it must.
     fn band(&self, columns: &[usize], width: usize) -> Band {
-        let natural = |at: usize| self.cells_of(at).chain([&self.head[at]]).map(|cell| length(&cell.text)).max();
-        let mut widths: Vec<usize> = columns.iter().map(|&at| natural(at).unwrap_or(0)).collect();
-        if let Some(position) = columns.iter().position(|&at| self.has_phrases(at)) {
-            let excess = line_width(widths.iter().copied()).saturating_sub(width);
-            widths[position] = widths[position].saturating_sub(excess).max(PHRASES.min(widths[position]));
-        }
-        let last_floors: &[Floor] = if self.is_one_piece { &[NARROW, NARROWEST] } else { &[] };
-        for floor in [ONLY_HEADINGS, ROOMY, TIGHT, CRAMPED].into_iter().chain(last_floors.iter().copied()) {
+        let mut widths: Vec<usize> = columns.iter().map(|&at| self.natural_width(at)).collect();
+        for floor in [ONLY_HEADINGS, ROOMY, TIGHT, CRAMPED] {
             if line_width(widths.iter().copied()) <= width {
                 break;
             }
@@ -147,29 +153,7 @@ impl Table {
                 widths[widest] -= 1;
             }
         }
-        let mut band: Band = columns.iter().copied().zip(widths).filter(|(_, width)| *width > 0).collect();
-        if self.is_one_piece {
-            self.share_spare_room(&mut band, width);
-        }
-        band
-    }
-
-    /// Wrapped cells seldom fill their column. This gives what they leave to the column of phrases.
-    fn share_spare_room(&self, band: &mut Band, width: usize) {
-        for (at, room) in band.iter_mut().filter(|(at, _)| self.is_text(*at) && !self.has_phrases(*at)) {
-            let cells = self.cells_of(*at).chain([&self.head[*at]]);
-            let longest = cells.flat_map(|cell| cell.wrapped(*room, HANG)).map(|text| length(&text)).max();
-            *room = longest.unwrap_or(*room).max(self.narrowest(*at, NARROW)).min(*room);
-        }
-        let spare = width.saturating_sub(line_width(band.iter().map(|(_, room)| *room)));
-        if let Some((at, room)) = band.iter_mut().find(|(at, _)| self.has_phrases(*at)) {
-            let longest = self.cells_of(*at).map(|cell| length(&cell.text)).max().unwrap_or(0);
-            *room = longest.clamp(*room, *room + spare);
-        }
-    }
-
-    fn has_phrases(&self, column: usize) -> bool {
-        self.cells_of(column).any(|cell| !cell.phrases.is_empty())
+        columns.iter().copied().zip(widths).filter(|(_, width)| *width > 0).collect()
     }
 
     fn least_width(&self, columns: &[usize], floor: Floor) -> usize {
@@ -185,7 +169,7 @@ impl Table {
         // The first heading names the table.
         let heading = narrowest(&self.head[column], if column == 0 { limit } else { HEADING });
         let unbroken = match column {
-            _ if column == self.names() && !self.is_one_piece => floor.name,
+            _ if column == self.names() => floor.name,
             _ if self.is_text(column) => 0,
             _ => LONGEST_FIGURE,
         };
@@ -193,43 +177,26 @@ impl Table {
         self.cells_of(column).map(least).fold(heading, usize::max)
     }
 
-    /// If phrases are short of room, the last column ends at the margin in each row, and leaves them what it does not need.
-    fn with_room_for_phrases(&self, cells: &[Cell], band: &Band) -> Band {
-        let mut band = band.clone();
-        if let [.., (at, room), (last, last_room)] = &mut band[..]
-            && self.has_phrases(*at)
-            && self.cells_of(*at).any(|cell| length(&cell.text) > *room)
-            && let Some(cell) = cells.get(*last)
-        {
-            let both = *room + *last_room;
-            let needed = length(&cell.text);
-            let first_phrase = cells[*at].phrases.first().map_or(0, |phrase| length(phrase) + 1);
-            if needed <= *last_room || needed + first_phrase <= both {
-                [*room, *last_room] = [both - needed, needed];
-            }
+    /// A row of an `unwrapped_band`. Its name can reach into the blank before the first figure.
+    fn overhanging_lines(&self, cells: &[Cell], band: &Band, width: usize, color: bool) -> Vec<String> {
+        let line = " ".repeat(band[0].1 + GAP) + &self.lines(cells, &band[1..], color).concat();
+        let name = &cells[0];
+        let blank = line.len() - line.trim_start().len();
+        if length(&name.text) + GAP <= blank {
+            return vec![name.ink.paint(&name.text, color) + &line[length(&name.text)..]];
         }
-        band
+        let mut lines = name.paragraph(width, color);
+        lines.extend(Some(line).filter(|line| !line.trim().is_empty()));
+        lines
     }
 
-    /// The lines of one row, of at most `whole` columns.
-    fn lines(&self, cells: &[Cell], band: &Band, whole: usize, color: bool) -> Vec<String> {
-        let band = &self.with_room_for_phrases(cells, band);
-        let wrapped = |at: usize, width| cells[at].wrapped(width, if self.is_text(at) { HANG } else { 0 });
+    /// The lines of one row.
+    fn lines(&self, cells: &[Cell], band: &[(usize, usize)], color: bool) -> Vec<String> {
         let mut lines = vec![String::new()];
         let mut start = 0;
-        for (position, &(at, width)) in band.iter().enumerate() {
+        for &(at, width) in band {
             let Some(cell) = cells.get(at) else { break };
-            let texts = if cell.phrases.is_empty() {
-                wrapped(at, width)
-            } else {
-                let to_right = band[position + 1..]
-                    .iter()
-                    .filter(|(at, _)| cells.get(*at).is_some_and(|cell| !cell.text.is_empty()));
-                let narrow_lines = to_right.map(|&(at, width)| wrapped(at, width).len()).max().unwrap_or(0);
-                cell.phrase_lines(&|line| {
-                    if line < narrow_lines { width } else { whole.saturating_sub(start).max(width) }
-                })
-            };
+            let texts = cell.wrapped(width, if self.is_text(at) { HANG } else { 0 });
             for (number, text) in texts.iter().enumerate() {
                 if number == lines.len() {
                     lines.push(" ".repeat(start));
@@ -265,23 +232,10 @@ impl Cell {
         self.text.len() - text.trim_start_matches(' ').len()
     }
 
-    /// Of a row that spans all columns. One that is indented below another row is a paragraph already.
-    fn hang(&self) -> usize {
-        if self.margin() > HANG { 0 } else { HANG }
-    }
-
-    /// `room` gives the width of each line.
-    fn phrase_lines(&self, room: &dyn Fn(usize) -> usize) -> Vec<String> {
-        let mut lines: Vec<String> = Vec::new();
-        for (number, phrase) in (1..).zip(&self.phrases) {
-            let phrase = if number < self.phrases.len() { format!("{phrase};") } else { phrase.clone() };
-            let first = lines.len();
-            match lines.last_mut() {
-                Some(last) if length(last) + 1 + length(&phrase) <= room(first - 1) => *last += &format!(" {phrase}"),
-                _ => lines.extend(wrap_within(&phrase, &|line| room(first + line), HANG)),
-            }
-        }
-        lines
+    /// Its lines across the whole table. One that is indented below another row needs no hanging indent.
+    fn paragraph(&self, width: usize, color: bool) -> Vec<String> {
+        let hang = if self.margin() > HANG { 0 } else { HANG };
+        self.wrapped(width, hang).iter().map(|line| self.ink.paint(line, color)).collect()
     }
 
     /// Every line keeps the margin.

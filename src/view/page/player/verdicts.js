@@ -211,13 +211,13 @@ function objectiveSummary({ name, verdict, word, result, caveats, is_conditional
 /** @param {string[][]} rows */
 function effectsPanel([head = [], ...rows]) {
   const table = element("table");
-  const panel = element("div", "panel effects", table);
   table.insertRow().append(...head.map((text) => element("th", "", text)));
   for (const cells of rows) {
-    if (cells.length === 1) panel.append(element("p", "dim", ...cells));
-    else table.insertRow().append(...cells.map((text) => element("td", "", text)));
+    const row = table.insertRow();
+    if (cells.length > 1) row.append(...cells.map((text) => element("td", "", text)));
+    else row.append(Object.assign(element("td", "dim", ...cells), { colSpan: head.length }));
   }
-  return panel;
+  return element("div", "panel effects", table);
 }
 
 /** @param {Hunk} hunk */

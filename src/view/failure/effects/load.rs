@@ -1,0 +1,97 @@
+//! The cell "load on the rest", and the sentences for what it has no room for.
+
+use super::row::EffectRow;
+use crate::failure::load::{amount, verb_of_move};
+use hadr_core::phrase::{length, some_of};
+use hadr_results::effect::{Load, Receiver, pool_of};
+use hadr_results::failure::overload::height;
+use hadr_results::failure::repeated::others;
+use hadr_results::figure::amount::count;
+use hadr_scenario::without_place;
+
+pub(super) const HEADING: &str = "load on the rest";
+/// The most columns of the cell and the heading of the users together, so that the names of rows keep some of a
+/// terminal's. It is less if there can be a column of data loss.
+const ROOM: usize = 36;
+const ROOM_BESIDE_DATA: usize = 25;
+/// The most pools in a sentence.
+const POOLS: usize = 3;
+
+impl EffectRow<'_> {
+    /// `47% → 94%  front-end`, `667 → 1,000` or `to sql/2`, and its sentences. `unit` is that of the table.
+    pub(super) fn load_text(&self, unit: &str) -> (String, Vec<String>) {
+        let Some(load) = self.impact.load else { return Default::default() };
+        let member = if let Receiver::Instance(member) = load.receiver { member } else { "" };
+        let service = self.report.titled(without_place(load.pool)) + member;
+        let name = if load.has_several_places { service.clone() } else { self.report.titled(load.pool) + member };
+        let destinations = self.destinations();
+        let is_only_destination = !destinations.is_empty()
+            && destinations.iter().all(|pool| {
+                *pool == load.pool || load.has_several_places && without_place(pool) == without_place(load.pool)
+            });
+
+        let own_unit = if load.unit == "instances" { "guests" } else { load.unit };
+        let stays = load.receiver == Receiver::Pool && !destinations.contains(&load.pool);
+        // The most telling first.
+        let candidates = match (rise(&load), load.receiver) {
+            (Some(rise), Receiver::Others(_)) if load.per_server.is_none() || load.unit == unit => vec![rise],
+            (Some(rise), Receiver::Others(_)) => vec![format!("{rise} {own_unit}"), rise],
+            (Some(rise), _) => vec![format!("{rise}  {name}"), format!("{rise}  {service}"), rise],
+            (None, Receiver::Others(servers)) => vec![format!("to {}", others(servers))],
+            (None, _) if stays => vec![format!("within {name}"), format!("within {service}"), String::new()],
+            (None, _) => vec![format!("to {name}"), format!("to {service}"), String::new()],
+        };
+        let room = if self.report.disasters.is_empty() { ROOM } else { ROOM_BESIDE_DATA };
+        let width = room.saturating_sub(length(unit)).max(length(HEADING));
+        let last = candidates.len() - 1;
+        let chosen = candidates.iter().position(|cell| length(cell) <= width).unwrap_or(last);
+        let is_named = chosen == 0 || matches!(load.receiver, Receiver::Others(_));
+
+        let mut sentences = Vec::new();
+        if !(destinations.is_empty() || is_named && is_only_destination) {
+            sentences.push(self.moves(&load, &destinations));
+        }
+        // Unless load leaves its place, the name of the service says enough.
+        if !is_named && !is_only_destination && (chosen == last || !destinations.is_empty()) {
+            sentences.push(format!("The load rises on {name}."));
+        }
+        sentences.extend(load.busiest_host.map(|peak| format!("The busiest host reaches {}.", height(peak))));
+        (candidates[chosen].clone(), sentences)
+    }
+
+    /// The other pools to which its failures move load, each once.
+    fn destinations(&self) -> Vec<&str> {
+        let loads = self.failures.iter().filter_map(|account| account.impact.load).chain(self.impact.load);
+        let mut pools = Vec::new();
+        for moved in loads.flat_map(|load| load.departures()) {
+            if !pools.contains(&pool_of(&moved.to)) {
+                pools.push(pool_of(&moved.to));
+            }
+        }
+        pools
+    }
+
+    /// `467 requests/s move to web@west, 233 to web@south.` Several failures have no common amounts.
+    fn moves(&self, load: &Load, destinations: &[&str]) -> String {
+        if self.failures.len() > 1 {
+            let pools = some_of(destinations.iter().map(|pool| self.report.titled(pool)), POOLS);
+            return format!("Load moves to {pools}.");
+        }
+        let mut parts = Vec::new();
+        for moved in load.departures() {
+            let to = self.report.titled(&moved.to);
+            parts.push(if parts.is_empty() {
+                format!("{} {} to {to}", amount(moved.amount, &moved.unit), verb_of_move(moved.amount))
+            } else {
+                format!("{} to {to}", count(moved.amount))
+            });
+        }
+        some_of(parts, POOLS) + "."
+    }
+}
+
+fn rise(load: &Load) -> Option<String> {
+    let [before, after] =
+        load.utilization.map(|both| both.map(height)).or(load.per_server.map(|both| both.map(count)))?;
+    Some(format!("{before} → {after}"))
+}

@@ -1,0 +1,286 @@
+//! The words of a row: one figure in each cell, and whole sentences for the rest.
+
+use super::load;
+use super::row::EffectRow;
+use crate::failure::alike::together;
+use hadr_core::numerals::with_unit;
+use hadr_core::phrase::{cut, some_of};
+use hadr_results::effect::{
+    Account, Affected, Class, Failback, FailureSummary, Form, Notice, Onset, Shortfall, Starts, Symptom, duration_text,
+    features_text, users_text,
+};
+use hadr_results::figure::amount::{count, data, lasting, reads_longer, time};
+use hadr_results::figure::frequency::how_often_briefly;
+use hadr_results::{Held, Metric};
+use hadr_scenario::without_place;
+use std::collections::BTreeSet;
+
+/// The most objectives, and the most user groups or incidents, in a sentence, and the most columns of each.
+const MISSES: usize = 2;
+const NAMED: usize = 3;
+const NAME: usize = 40;
+const UNDETECTED: &str = "The time to detect it is not counted.";
+
+/// A cell is empty if the row has no such figure.
+pub(crate) struct RowText {
+    pub how_often: String,
+    pub users: String,
+    pub down_for: String,
+    pub data_loss: String,
+    pub load: String,
+    pub sentences: Vec<String>,
+    /// The last sentence, on the objectives that the row misses or may miss.
+    pub miss: Option<String>,
+}
+
+/// Those of the cells of a `RowText`. `unit` is that of the users.
+pub(crate) fn headings(unit: &str) -> [&str; 5] {
+    ["how often", unit, "down for", "data loss", load::HEADING]
+}
+
+impl EffectRow<'_> {
+    /// For the summary, which leaves out a short failback.
+    pub fn text(&self, unit: &str) -> RowText {
+        let impact = &self.impact;
+        let mut text = self.common_text(unit, &Vec::from_iter(self.failures.iter().map(Account::usual)));
+        text.sentences.extend(impact.worse_failback().map(failback));
+        if let Some(seconds) = impact.notable_failback() {
+            let mut failbacks = self.failures.iter().filter_map(|account| account.impact.failback.as_ref());
+            let is_bound = failbacks.any(|own| reads_longer(seconds, own.interruption.down_for));
+            text.sentences.push(format!("The failback costs {} more.", duration_text(seconds, is_bound)));
+        }
+        for incidents in together(&self.incidents, |a, b| self.relation(a) == self.relation(b)) {
+            let names = some_of(incidents.iter().map(|incident| format!("“{}”", incident.usual().label)), NAMED);
+            let (of_one, of_several) = self.relation(incidents[0]);
+            text.sentences.push(format!("{names} {}.", if incidents.len() == 1 { of_one } else { of_several }));
+        }
+        if !self.is_covered {
+            let objectives = &self.report.objectives;
+            if objectives.iter().any(|objective| objective.metric == Metric::Unavailability) {
+                text.sentences.push("Only the annual objectives cover this.".into());
+            } else if !objectives.is_empty() {
+                text.sentences.push("No objective covers this.".into());
+            }
+        }
+        text
+    }
+
+    pub(super) fn text_of_start(&self, unit: &str, summary: &FailureSummary) -> RowText {
+        let mut text = self.common_text(unit, &[summary]);
+        text.sentences.extend(summary.failback.as_ref().map(failback));
+        text
+    }
+
+    fn common_text(&self, unit: &str, failures: &[&FailureSummary]) -> RowText {
+        let notices = &self.impact.notices;
+        let (mut sentences, others) = match notices[0].symptom.affected() {
+            Some(who) => (self.about_wait(&notices[0], who), &notices[1..]),
+            None => (Vec::new(), &notices[..]),
+        };
+        sentences.extend(self.groups(failures));
+        sentences.extend(others.iter().filter_map(|notice| self.sentence(notice)));
+        for sentence in &mut sentences {
+            *sentence = self.report.titled(sentence);
+        }
+        let (load, on_load) = self.load_text(unit);
+        sentences.extend(on_load);
+        sentences.extend(self.shortfall(failures).map(String::from));
+        sentences.extend(failures.iter().any(|summary| summary.occurrence.omits_detection).then(|| UNDETECTED.into()));
+
+        let lost = notices.iter().find(|notice| matches!(notice.symptom, Symptom::LosesWrites(_)));
+        RowText {
+            how_often: self.per_year.map(how_often_briefly).unwrap_or_default(),
+            users: self.users(unit),
+            down_for: self.down_for(),
+            data_loss: lost.map_or_else(String::new, |lost| match lost.symptom.seconds() {
+                f64::INFINITY => data(f64::INFINITY),
+                seconds => figure(data(seconds), lost.is_bound()),
+            }),
+            load,
+            sentences,
+            miss: self.miss(),
+        }
+    }
+
+    /// Of several units, only that of the cell "down for". A sentence has the others.
+    fn users(&self, unit: &str) -> String {
+        let impact = &self.impact;
+        let own_unit = impact.notices[0].symptom.affected().map(|who| who.typical().unit);
+        let Some((own_unit, &users)) = own_unit.and_then(|unit| impact.users.get_key_value(unit)) else {
+            return impact.users_cell(unit);
+        };
+        let mut each = self.failures.iter().filter_map(|account| account.impact.users.get(own_unit));
+        let text = if *own_unit == unit { count(users) } else { with_unit(users, own_unit) };
+        figure(text, each.any(|own| count(*own) != count(users)))
+    }
+
+    fn down_for(&self) -> String {
+        let notice = &self.impact.notices[0];
+        let Some(who) = notice.symptom.affected() else { return String::new() };
+        let varies =
+            matches!(notice.starts, Starts::UsualOr(_, start) if start.varies && start.typical > who.typical().seconds);
+        match self.impact.usual_wait() {
+            f64::INFINITY if matches!(notice.symptom, Symptom::Down { recurs: Some(_), .. }) => "each peak".into(),
+            f64::INFINITY => "indefinitely".into(),
+            seconds => figure(time(seconds), notice.is_bound() || who.typical().is_bound || varies),
+        }
+    }
+
+    /// What the cell "down for" leaves open: what users lack, when it begins, and who waits for another time.
+    fn about_wait(&self, notice: &Notice, who: &Affected) -> Vec<String> {
+        let mut sentences = Vec::new();
+        let onset = match &notice.symptom {
+            Symptom::Down { onset, recurs, .. } => {
+                sentences.extend(recurs.map(|outage| format!("The outage recurs {}.", outage.text())));
+                *onset
+            }
+            Symptom::Lacks { features, onset, .. } => {
+                sentences.push(format!("Users lose only {}.", features_text(features)));
+                *onset
+            }
+            _ => {
+                sentences.push("Service is only degraded.".into());
+                Onset::AtOnce
+            }
+        };
+        if !who.is_everyone {
+            sentences.push(format!("That applies to {}.", users_text(&who.users())));
+        }
+        match onset {
+            Onset::AtOnce => {}
+            Onset::After(seconds) => sentences.push(format!("That begins after {}.", time(seconds))),
+            Onset::BacklogFull(seconds) => {
+                sentences.push(format!("That begins once the backlog is full, after {}.", time(seconds)));
+            }
+        }
+
+        let wait = self.impact.usual_wait();
+        match notice.starts {
+            Starts::Only(start) => sentences.push(format!("That happens only{}.", start.text())),
+            Starts::UsualOr(_, start) if reads_longer(wait, who.typical().seconds) => {
+                let usual = duration_text(who.typical().seconds, notice.is_bound() || who.typical().is_bound);
+                sentences.push(format!("It lasts that long{}, and otherwise {usual}.", start.text()));
+            }
+            _ => {}
+        }
+        let mut others = Vec::new();
+        for step in who.atypical() {
+            let duration = duration_text(step.seconds, notice.is_bound() || step.is_bound);
+            others.push(format!("{duration} for {}", step.who()));
+        }
+        if !others.is_empty() {
+            sentences.push(format!("It lasts {}.", others.join(", and ")));
+        }
+        if let Starts::UsualOr(worst, start) = notice.starts
+            && reads_longer(worst, wait)
+        {
+            sentences.push(format!("For some it lasts {}{}.", duration_text(worst, start.varies), start.text()));
+        }
+        sentences
+    }
+
+    /// For a notice other than that of the cell "down for". None if a cell says it all.
+    fn sentence(&self, notice: &Notice) -> Option<String> {
+        Some(match &notice.symptom {
+            Symptom::Down { who, .. } | Symptom::Degraded(who) | Symptom::Lacks { who, .. } => {
+                let is_wider = who.users().values().sum::<f64>() > self.impact.users.values().sum::<f64>();
+                format!("{} leaves {}.", if is_wider { "In all, it" } else { "It" }, notice.text(Form::Clause))
+            }
+            Symptom::FullServiceAfter(seconds) => {
+                format!("Full service takes {}{}.", duration_text(*seconds, notice.is_bound()), notice.starts_text())
+            }
+            Symptom::Relapse(_) => format!("Users are {}.", notice.text(Form::Title)),
+            Symptom::LosesWrites(_) if matches!(notice.starts, Starts::Mean) => "The data loss is an average.".into(),
+            Symptom::Waits(seconds) => format!("Work waits {}.", duration_text(*seconds, true)),
+            Symptom::Overloaded => "Requests are slow or fail.".into(),
+            Symptom::DownInSomeTrials => "Users are down in some trials.".into(),
+            Symptom::Nothing { tolerated: Some(seconds) } => {
+                format!("Users notice nothing if it ends within {}.", time(*seconds))
+            }
+            Symptom::LosesWrites(_) | Symptom::Nothing { tolerated: None } => return None,
+        })
+    }
+
+    /// Names the user groups of the cell "users", unless they are all.
+    fn groups(&self, failures: &[&FailureSummary]) -> Option<String> {
+        let groups = &self.impact.groups;
+        let is_of_equal_sites = failures.iter().any(|summary| summary.count > 1);
+        if groups.is_empty() || groups.len() >= self.report.topology.as_ref()?.users.len() && !is_of_equal_sites {
+            return None;
+        }
+        let name = |group: &&str| match without_place(group) {
+            name if is_of_equal_sites && name != *group => format!("“{}” of one site", cut(name, NAME)),
+            _ => format!("“{}”", cut(group, NAME)),
+        };
+        let is_outage = matches!(self.impact.notices[0].symptom, Symptom::Down { .. });
+        // Other groups can be degraded, or have work that waits.
+        let is_wider =
+            |notice: &Notice| notice.symptom.affected().is_some() || matches!(notice.symptom, Symptom::Waits(_));
+        let subject = if is_outage && self.impact.notices[1..].iter().any(is_wider) { "The outage" } else { "It" };
+        let noun = if groups.len() == 1 { "user group" } else { "user groups" };
+        Some(format!("{subject} affects only the {noun} {}.", some_of(groups.iter().map(name), NAMED)))
+    }
+
+    fn shortfall(&self, failures: &[&FailureSummary]) -> Option<&'static str> {
+        let is_server = failures.iter().all(|summary| Class::of(summary) == Class::Server);
+        Some(match self.impact.shortfall.filter(|_| self.is_covered)? {
+            Shortfall::Capacity => "The other servers have too little capacity.",
+            Shortfall::SinglePoint if is_server => "No other server can take over.",
+            Shortfall::SinglePoint if self.impact.load.is_some() || !self.impact.is_uniform() => {
+                "Full service needs its repair."
+            }
+            Shortfall::SinglePoint => "Nothing can take over.",
+        })
+    }
+
+    /// What an incident is to the row, in the singular and the plural.
+    fn relation(&self, incident: &Account) -> (&'static str, &'static str) {
+        let mut both = self.impact.notices.iter().zip(&incident.impact.notices);
+        let worse_start = both.find_map(|(own, other)| match own.starts {
+            Starts::UsualOr(_, start) if reads_longer(other.worst_seconds(), own.symptom.seconds()) => Some(start),
+            _ => None,
+        });
+        match worse_start {
+            Some(start) if start.out_of_hours => ("is the out-of-hours case", "are the out-of-hours case"),
+            Some(_) => ("is the worst case", "are the worst case"),
+            None => ("has the same effect", "have the same effect"),
+        }
+    }
+
+    /// `It misses “back in 1 min” (70 s).` It gives each judged figure, since that with mean times can be within the limit.
+    fn miss(&self) -> Option<String> {
+        let worst = self.unmet()?;
+        let mut named = BTreeSet::new();
+        let mut misses = Vec::new();
+        for judged in self.judgments.iter().filter(|judged| judged.verdict == worst.verdict) {
+            if named.insert(&judged.objective.name) {
+                misses.push(format!("“{}” ({}{})", cut(&judged.label(), NAME), judged.figure(), judged.proviso()));
+            }
+        }
+        let opening = match (worst.verdict, worst.objective.verdict) {
+            (Held::Missed, _) => "It misses",
+            // Once one failure misses an objective, the others get only a few trials. `--when` gives one of them all.
+            (_, Held::Missed) => "It had too few trials to judge",
+            _ => "It may miss",
+        };
+        let only = self.unmet_by.as_ref().map(|names| format!(" for {names}")).unwrap_or_default();
+        Some(format!("{opening} {}{only}.", some_of(misses, MISSES)))
+    }
+}
+
+/// `is_bound` says that some failures, starts or users of the row have less.
+fn figure(text: String, is_bound: bool) -> String {
+    if is_bound { format!("≤ {text}") } else { text }
+}
+
+fn failback(Failback { interruption, .. }: &Failback) -> String {
+    if interruption.down_for <= 0.0 {
+        return format!("The failback degrades service {}.", lasting(interruption.impaired_for));
+    }
+    let then = match interruption.restored_after() {
+        _ if !interruption.outlasts_outage() => String::new(),
+        f64::INFINITY => ", and then degraded indefinitely".into(),
+        seconds => format!(", and full service takes {}", time(seconds)),
+    };
+    format!("At the failback, users are down {}{then}.", lasting(interruption.down_for))
+}

@@ -1,0 +1,180 @@
+//! The form of the table "If this fails": one figure in each cell, and whole sentences below a row.
+
+use crate::support::{assert_omits, assert_says, baseline, check_files, files, read_text, run_mean_times, run_with};
+use hadr::{Report, view};
+use hadr_results::estate::is_estate;
+use hadr_view::TextStyle;
+
+/// A row as a wide terminal shows it.
+#[derive(Debug, Default)]
+pub(super) struct Row {
+    pub name: String,
+    pub how_often: String,
+    pub users: String,
+    pub down_for: String,
+    pub data_loss: String,
+    pub load: String,
+    pub sentences: String,
+}
+
+impl Row {
+    pub fn cells(&self) -> [&str; 6] {
+        [&self.name, &self.how_often, &self.users, &self.down_for, &self.data_loss, &self.load].map(String::as_str)
+    }
+}
+
+/// The rows, by the positions of the headings, and the notes below them.
+pub(super) fn table(report: &Report) -> (Vec<Row>, String) {
+    let text = hadr_view::failures(report, false);
+    let mut lines = text.lines();
+    let head = lines.next().filter(|line| line.starts_with("IF THIS FAILS")).unwrap_or_else(|| panic!("{text}"));
+    let headings = Vec::from_iter(head.split("  ").map(str::trim).filter(|heading| !heading.is_empty()).skip(1));
+    let mut rows: Vec<Row> = Vec::new();
+    let mut notes = String::new();
+    for line in lines {
+        let is_note = ["…", "No impact", "Harmful", "The only site", "No objective covers", "Times are"];
+        if !notes.is_empty() || is_note.iter().any(|start| line[2..].starts_with(start)) {
+            notes += line;
+        } else if let Some(sentences) = line.strip_prefix("    ") {
+            rows.last_mut().expect("sentences follow a row").sentences = sentences.into();
+        } else {
+            let mut row = Row::default();
+            let mut rest: Vec<char> = line.chars().collect();
+            for &heading in headings.iter().rev() {
+                let start = head.find(heading).expect("it is part of the line");
+                // A figure is right-aligned, and has no two spaces in a row.
+                let start = match rest.get(..start + heading.len()) {
+                    _ if heading == "load on the rest" => start,
+                    Some(before) => before.windows(2).rposition(|pair| pair == [' ', ' ']).expect("a gap"),
+                    None => rest.len(),
+                };
+                let cell = match heading {
+                    "how often" => &mut row.how_often,
+                    "down for" => &mut row.down_for,
+                    "data loss" => &mut row.data_loss,
+                    "load on the rest" => &mut row.load,
+                    _ => &mut row.users,
+                };
+                *cell = String::from_iter(rest.split_off(start.min(rest.len()))).trim().into();
+            }
+            rows.push(Row { name: String::from_iter(rest).trim().into(), ..row });
+        }
+    }
+    (rows, notes)
+}
+
+fn row(report: &Report, name: &str) -> Row {
+    let (rows, _) = table(report);
+    let names = Vec::from_iter(rows.iter().map(|row| row.name.clone()));
+    rows.into_iter().find(|row| row.name == name).unwrap_or_else(|| panic!("no `{name}` among {names:?}"))
+}
+
+fn shipped(name: &str) -> Report {
+    run_with(&read_text(format!("scenarios/{name}.yaml")), &[])
+}
+
+fn words(text: &str) -> String {
+    Vec::from_iter(text.split_whitespace()).join(" ")
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn no_cell_wraps_at_80_columns_in_any_scenario_or_template() {
+    let paths = [files("scenarios", ".yaml"), files("src/hadr/cli/templates", ".yaml")].concat();
+    check_files(&paths, &|path| {
+        let report = run_mean_times(baseline(&read_text(path)));
+        if is_estate(&report) {
+            return;
+        }
+        let text = TextStyle::new(false).failures(&report);
+        assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+        assert_eq!(words(&text), words(&hadr_view::failures(&report, false)));
+        let has_line = |part: &str| text.lines().any(|line| words(line).contains(&words(part)));
+        for row in table(&report).0 {
+            assert!(has_line(&row.name) && has_line(&row.cells()[1..].join(" ")), "{row:?} wraps in\n{text}");
+            for cell in [&row.users, &row.down_for, &row.data_loss] {
+                let numbers = cell.split(' ').filter(|word| word.starts_with(char::is_numeric));
+                assert!(numbers.count() <= 1, "{row:?}");
+            }
+            assert!(row.sentences.is_empty() || row.sentences.ends_with('.'), "{row:?}");
+            assert!(row.sentences.chars().count() <= 3 * 72, "{row:?}");
+        }
+    });
+}
+
+#[test]
+fn down_for_is_the_time_of_most_users_and_a_sentence_has_the_others() {
+    // Of two servers with room for 1,000 users each, one is left. Its health check takes 26 s, and the repair 4 h.
+    let pool = |users: u32| {
+        let scenario = format!(
+            "{{hadr: 1, services: {{web: {{instances: 2, capacity_each: 1000 users, mttr: 4 h}}}},
+            users: {{staff: {{count: {users}, enter: web}}}}}}"
+        );
+        row(&run_with(&scenario, &[]), "! web")
+    };
+    let few_wait = pool(1_200);
+    assert_eq!(few_wait.cells()[2..], ["600", "26 s", "", "60% → 120%"]);
+    assert_eq!(few_wait.sentences, "It lasts 4 h for 200 users. The other servers have too little capacity.");
+    let most_wait = pool(1_800);
+    assert_eq!(most_wait.cells()[2..], ["900", "4 h", "", "90% → 180%"]);
+    assert_says(&most_wait.sentences, &["It lasts 26 s for 100 users."]);
+}
+
+#[test]
+fn a_row_names_its_user_groups_and_where_they_go() {
+    let report = shipped("branch-office");
+    let site = row(&report, "! site headquarters");
+    assert_eq!(site.cells()[2..4], ["2,000", "5.3 min"]);
+    assert_says(
+        &site.sentences,
+        &["The outage affects only the user group “headquarters”.", "In all, it leaves 2,100 users degraded"],
+    );
+    assert_says(&format!("{} {}", site.load, site.sentences), &["pool@backup"]);
+    assert_says(
+        &row(&report, "! appliance").sentences,
+        &["It affects only the user group “branch”.", "No other server can take over."],
+    );
+    assert_omits(&hadr_view::failures(&shipped("one-pool"), false), &["affects only"]);
+}
+
+#[test]
+fn a_pool_without_a_capacity_has_its_load_per_server() {
+    let scenario = "{hadr: 1, places: {eu: {zones: 2}}, services: {app: {instances: 4}},
+        users: {staff: {count: 1200, enter: app}}}";
+    let report = run_with(scenario, &[]);
+    assert_eq!(row(&report, "app").load, "300 → 400");
+    assert_eq!(row(&report, "any zone").load, "300 → 600  app");
+    assert_says(&table(&report).1, &["Loads are per server."]);
+}
+
+#[test]
+fn an_incident_keeps_its_row_unless_it_repeats_one() {
+    let (rows, _) = table(&shipped("front-end-pool"));
+    assert_says(&rows[0].sentences, &["“its server dies” has the same effect."]);
+    assert_eq!([&rows[0].down_for, &rows[1].name, &rows[1].down_for], ["65 s", "“its process dies”", "63 s"]);
+}
+
+#[test]
+fn the_longest_failover_has_its_terms_without_an_objective() {
+    let scenario = "{hadr: 1, users: {staff: {count: 100, enter: sql}}, services: {share: {}, sql: {instances: 2,
+        failover: {like: sql-mirroring, witness: share, promotion: 20 s}}}}";
+    let report = run_with(scenario, &[]);
+    let sentence =
+        "The longest failover, after primary sql/1 fails, takes 31 s: 11 s detection (default) + 20 s promotion.";
+    assert_says(&view::markdown(&report), &[sentence]);
+    let summary = view::answer(&report, false);
+    assert_says(&summary, &[sentence, "NOT FROM YOUR FILE 11 s detection, from", "(services.sql.failover.detect)"]);
+
+    let judged = run_with(scenario, &["objectives={back: {rto: 1 min}}"]);
+    assert_eq!(view::answer(&judged, false).matches("20 s promotion").count(), 1, "the objective has the same terms");
+}
+
+#[test]
+fn markdown_has_the_sentences_of_a_row_in_that_row() {
+    let markdown = view::markdown(&shipped("lync-paired-datacenters"));
+    assert_says(
+        &markdown,
+        &["| IF THIS FAILS | how often | users | down for | data loss | load on the rest | notes |"],
+    );
+    assert_says(&markdown, &["| gateway | 4.8 a year | 12,500 | 33 s | | 38% → 75% | Users lose only phone calls. |"]);
+}
