@@ -251,34 +251,6 @@ fn a_fix_is_not_applied_once_the_list_changes_what_it_replaces() {
 }
 
 #[test]
-fn stated_work_closes_the_question_about_its_unread_cell() {
-    let list = "Application,RTO,RPO,Protection,Backup frequency,Replication lag,Recovery time,Depends on
-orders,9 h,24 h,Backup,Daily,,ask Ann,
-stock,9 h,24 h,Backup,Daily,,ask Ann,
-payroll,24 h,24 h,Backup,Daily,,1 h,stock
-wiki,24 h,24 h,Backup,Daily,,1 h,
-rota,24 h,24 h,Replication,,5 min,ask Ann,
-";
-    let server = Server::of_file("apps.csv", list);
-    let held = || {
-        let text = server.plan()["plan"]["text"].as_str().expect("a text").to_owned();
-        let questions = String::from_iter(text.lines().filter(|line| line.starts_with("  question ")));
-        Vec::from_iter(["orders", "stock", "payroll", "wiki", "rota"].into_iter().filter(|one| questions.contains(one)))
-    };
-    let change = |edit: Value| {
-        let answer = server.act(&json!({"step": {"change": {"label": "Time", "edit": edit}}}));
-        assert_eq!(answer.status, 200, "{}", answer.body);
-        held()
-    };
-    let enter = |name| change(json!({"kind": "cell", "application": name, "field": "work", "value": "2 h"}));
-    assert_eq!(enter("payroll"), ["orders", "stock", "payroll", "rota"]);
-    assert_eq!(enter("orders"), ["stock", "payroll", "rota"]);
-    assert_eq!(enter("rota"), ["stock", "payroll"]);
-    let answer = json!({"kind": "answer", "paths": ["assume.restore.duration"], "guess": "4 h", "value": "2 h"});
-    assert_eq!(change(answer), [""; 0]);
-}
-
-#[test]
 fn a_requirement_has_the_title_of_its_application() {
     let server = Server::of_file("apps.csv", LIST.must_replace("orders", "SAP FI/CO"));
     let edit = json!({"kind": "cell", "application": "SAP FI-CO", "field": "work", "value": "2 h"});
@@ -287,25 +259,25 @@ fn a_requirement_has_the_title_of_its_application() {
 }
 
 #[test]
-fn the_delay_is_answered_in_all_its_parts_and_other_guesses_stay() {
+fn the_delay_is_answered_and_other_guesses_stay() {
     let server = Server::of_file("apps.csv", LIST);
     let guessed = || -> Vec<String> {
         let guesses = server.plan()["inputs"]["guesses"].take();
         let paths = guesses.as_array().expect("guesses").iter().filter_map(|guess| guess["path"].as_str());
         paths.map(String::from).collect()
     };
-    let is_part = |path: &String| path.ends_with(".decide") || path.ends_with(".notice") || path.contains("promotion");
+    let is_part = |path: &String| path.ends_with(".notice");
     let (parts, others): (Vec<_>, Vec<_>) = guessed().into_iter().partition(is_part);
     let answer = |value: &str| {
-        let edit = json!({"kind": "answer", "paths": parts, "guess": "90 min", "value": value, "is_sum": true});
+        let edit = json!({"kind": "answer", "paths": parts, "guess": "90 min", "value": value});
         server.act(&json!({"step": {"change": {"label": "Delay", "edit": edit}}})).status
     };
     assert_eq!([answer(""), answer("soon"), answer("20 min")], [422, 422, 200]);
     assert_eq!(guessed(), others);
     server.wait_for(|| server.get("study?scope=applications").json()["about"]["estate"].is_object());
-    // The delay, 5 h of work, and 3 min for its virtual machine to start.
+    // The delay, and 5 h of work.
     let estate = &server.get("study?scope=applications").json()["about"]["estate"];
-    assert_eq!(estate["applications"][0]["rto"]["result"], "5 h 23 min");
+    assert_eq!(estate["applications"][0]["rto"]["result"], "5 h 20 min");
 }
 
 #[test]
@@ -318,12 +290,12 @@ fn a_saved_plan_keeps_the_edits_of_its_file_and_of_the_page() {
     server.act(&new_rto("stock", "8 h"));
     server.act(&json!({"step": {"replaces": 0}}));
 
-    let edited = saved.replacen("mtbf: 10 years", "mtbf: 20 years", 1).replace('\n', "\r\n");
+    let edited = saved.replacen("notice: 90 min", "notice: 20 min", 1).replace('\n', "\r\n");
     server.save(&edited.replacen("services:", "services: [", 1));
     assert_says(&server.problem(), &["plan.yaml:"]);
     server.save(&edited);
     let view = server.plan();
-    assert_says(&view["plan"]["text"].to_string(), &["mtbf: 20 years"]);
+    assert_says(&view["plan"]["text"].to_string(), &["notice: 20 min"]);
     assert_eq!((server.rtos(), &view["is_unsaved"]), (["4 h", "8 h"].map(Value::from), &json!(true)));
     assert_eq!(read_text(server.directory.path().join("plan.yaml")), edited);
 

@@ -1,12 +1,16 @@
-//! The answers and changes of a plan, as its list changes. `browser/hosts.js` repeats the main cases in the page.
+//! The answers and changes of a plan, as its list changes. `browser/answers.js` repeats the main cases in the page.
+//!
+//! The plans in `fixtures/import/plans` were saved by 0.11, and `register.xlsx` by LibreOffice.
 
 use crate::support::{MustReplace, assert_omits, assert_says, read_text};
-use hadr::live::{Bench, Plan};
+use hadr::live::{Bench, Choices, Plan};
 use hadr::{Inquiry, Model, Study};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 const FIVE: &str = include_str!("../fixtures/import/plans/five.csv");
 const TEAM_PLAN: &str = include_str!("../fixtures/import/plans/team-plan.yaml");
+const REGISTER: &[u8] = include_bytes!("../fixtures/import/plans/register.xlsx");
 const SHARED_WORK: &str = "assume.restore.duration";
 
 /// What `hadr serve` holds for a list.
@@ -18,7 +22,7 @@ impl Served {
     }
 
     fn of_file(name: &str, content: &[u8]) -> Self {
-        let mut bench = Bench::new(name, content, true, &[]).expect("a list has a plan");
+        let mut bench = Bench::new(name, content, Some(Choices::default()), &[]).expect("a list has a plan");
         bench.follow(Ok(content));
         Self(bench)
     }
@@ -51,6 +55,21 @@ impl Served {
         self.make("Answer", &json!({"kind": "answer", "paths": paths, "guess": guess, "value": value})).unwrap();
     }
 
+    /// As "Apply a saved plan" does. Returns the labels of the changes that do not apply wholly.
+    fn apply(&mut self, record: &Value) -> Vec<String> {
+        let mut changes = record["changes"].as_array().expect("changes").clone();
+        changes.retain(|change| change["edit"]["kind"] != "text");
+        let import = json!({"choices": record["choices"], "changes": changes, "made_for": record["origin"]});
+        self.try_to(&json!({"import": import})).unwrap();
+        let mut changes = self.view()["plan"]["changes"].as_array().expect("changes").clone();
+        changes.retain(|change| ["refusal", "omissions", "conflict"].iter().any(|key| !change[key].is_null()));
+        changes.iter().map(|change| change["label"].as_str().expect("a label").into()).collect()
+    }
+
+    fn is_open(&self, path: &str) -> bool {
+        self.view()["inputs"]["open"].as_array().expect("paths").contains(&path.into())
+    }
+
     /// Its value, and a question mark for a guess.
     fn cell(&self, application: &str, field: &str) -> String {
         let cell = &self.view()["inputs"]["cells"][application][field];
@@ -68,6 +87,17 @@ impl Served {
     fn model(&self) -> Model {
         Model::parse("plan.yaml", self.text()).unwrap()
     }
+}
+
+/// The scenario of a saved plan, and its last comment.
+fn parts(saved: &str) -> (&str, Value) {
+    let (text, record) =
+        saved.split_once("# For hadr.html, the answers, changes and import choices of this plan: ").unwrap();
+    (text, serde_json::from_str(record).unwrap())
+}
+
+fn old_answer(label: &str, path: &str, guess: &str, value: &str) -> Value {
+    json!({"label": label, "edit": {"kind": "answer", "paths": [path], "guess": guess, "value": value}})
 }
 
 /// Lab joins the others in Leeds.
@@ -92,6 +122,62 @@ fn an_answer_reaches_only_the_rows_for_which_it_was_given() {
     served.save(&one_site());
     assert_eq!(["ERP", "Lab"].map(|name| served.cell(name, "work")), ["3 h", "30 min"]);
     assert_says(&served.change(0)["omissions"].to_string(), &["ERP", "no longer leaves this open"]);
+}
+
+#[test]
+fn an_answer_belongs_to_a_site_by_its_name() {
+    let [of_erp, of_lab] = ["ERP", "Lab"].map(|name| format!("services.{name}.backups.offsite.in"));
+    let mut served = Served::new(FIVE);
+    served.answer(&[&of_erp], "York", "York");
+    served.try_to(&json!({"import": {"choices": {"lost_site": "York"}}})).unwrap();
+    assert_eq!([served.is_open(&of_erp), served.is_open(&of_lab)], [false, true]);
+
+    served.try_to(&json!({"import": {"choices": {}}})).unwrap();
+    served.save(&FIVE.must_replace("York", "Hull"));
+    assert!(served.is_open(&of_erp));
+    assert_says(&served.change(0)["refusal"].to_string(), &["confirms York", "Hull"]);
+}
+
+#[test]
+fn an_entered_value_closes_the_question_on_its_cell_alone() {
+    let list =
+        "Application,RTO,Recovery time,Colour\norders,9 h,ask Ann,red\nstock,9 h,ask Ann,blue\nwiki,soon,1 h,red\n";
+    let mut served = Served::new(list);
+    let doubted = |served: &Served| {
+        let model = served.model();
+        let names = model.design().scenario.doubts.values().flat_map(|doubt| &doubt.of);
+        BTreeSet::from_iter(names.map(|name| name.0.clone())).into_iter().collect::<Vec<_>>()
+    };
+    served.enter("wiki", "work", "2 h");
+    served.enter("orders", "work", "2 h");
+    assert_eq!(doubted(&served), ["stock", "wiki"]);
+    served.enter("stock", "work", "2 h");
+    served.enter("wiki", "rto", "8 h");
+    assert_eq!(doubted(&served), [""; 0]);
+
+    served.answer(&["unread.columns.Colour"], "", "");
+    assert!(served.model().design().scenario.unread.is_empty());
+    served.save(&list.must_replace("Colour", "Floor"));
+    assert!(served.is_open("unread.columns.Floor") && served.change(4)["refusal"].is_null());
+}
+
+#[test]
+fn only_a_target_that_the_list_leaves_to_the_tier_follows_it() {
+    let mut served = Served::new(
+        "Tier,RTO,RPO\n1,4 h,1 h\n2,24 h,24 h\n3,72 h,48 h\n\n\
+         Application,Tier,RTO,RPO,Recovery time\norders,1,,,1 h\nstock,1,4 h,,1 h\nwiki,2,,,1 h\n",
+    );
+    let targets = |served: &Served, name| ["rto", "rpo"].map(|kind| served.cell(name, kind));
+    served.enter("orders", "tier", "3");
+    served.enter("stock", "tier", "2");
+    served.enter("wiki", "rto", "9 h");
+    served.enter("wiki", "tier", "1");
+    let all = ["orders", "stock", "wiki"].map(|name| targets(&served, name));
+    assert_eq!(all, [["72 h", "48 h"], ["4 h", "24 h"], ["9 h", "1 h"]]);
+    served.enter("orders", "tier", "4");
+    assert_eq!(targets(&served, "orders"), ["", ""]);
+    served.enter("orders", "tier", "1");
+    assert_eq!(targets(&served, "orders"), ["4 h", "1 h"]);
 }
 
 #[test]
@@ -193,9 +279,7 @@ fn saved_plans_open_with_their_text_and_all_their_changes() {
     ] {
         let content = read_text(path);
         let plan = json!(Plan::read("plan.yaml", &content).expect("a plan").unwrap());
-        let (text, record) =
-            content.split_once("# For hadr.html, the answers, changes and import choices of this plan: ").unwrap();
-        let record: Value = serde_json::from_str(record).unwrap();
+        let (text, record) = parts(&content);
         assert_eq!(plan["text"], text, "{path}");
         let outcomes = |plan: &Value| {
             let changes = plan["changes"].as_array().expect("changes").iter();
@@ -203,6 +287,77 @@ fn saved_plans_open_with_their_text_and_all_their_changes() {
         };
         assert_eq!((outcomes(&plan).len(), outcomes(&plan)), (count, outcomes(&record)), "{path}");
     }
+}
+
+#[test]
+fn the_stored_plans_apply_to_their_lists() {
+    for (version, list) in [("0.10", "Cellar"), ("0.11", "Daily backup")] {
+        let list = read_text(format!("tests/stored/v{version}/planned.csv")).must_replace("Cellar", list);
+        let mut served = Served::new(&list);
+        let (_, record) = parts(&read_text(format!("tests/stored/v{version}/saved-plan.yaml")));
+        assert_eq!(served.apply(&record), [""; 0], "{version}");
+        assert_eq!([served.cell("wiki", "rto"), served.cell("payroll", "interval")], ["12 h", "4 h"]);
+        assert_eq!(served.model().design().scenario.people["team"].count, Some(3));
+
+        served.save(&list.must_replace("3,3 h", "3,5 h"));
+        assert_eq!(served.change(1)["conflict"]["listed"], "5 h", "{version}");
+    }
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_plan_of_0_11_is_converted_against_its_origin() {
+    let (_, mut record) = parts(TEAM_PLAN);
+    let trial = json!({"kind": "trial", "variant": "", "settings": ["people.manager.notice=1 min"]});
+    record["changes"].as_array_mut().expect("changes").extend([
+        old_answer("Work", SHARED_WORK, "4 h", "3 h"),
+        old_answer("Lag", "services.storage.failover.replication.asynchronous.lag", "1 h", "20 min"),
+        old_answer("Hosts", "services.hosts.instances", "2", "8"),
+        old_answer("Users", "assume.users.count", "100", "40"),
+        json!({"label": "Manager", "edit": trial}),
+    ]);
+    let mut served = Served::of_file("register.xlsx", REGISTER);
+    assert_eq!(served.apply(&record), ["Hosts", "Users", "Manager"]);
+    let changes = served.view()["plan"]["changes"].take();
+    assert_eq!(changes[1]["edit"]["paths"].as_array().map(Vec::len), Some(21));
+    assert_eq!(changes[1]["edit"]["value"], "Cardiff");
+    assert_eq!(changes[2]["edit"]["paths"], json!(["people.team.notice"]));
+    assert_omits(&changes[7]["edit"].to_string(), &["assume"]);
+    let cells = [("Visitor Log", "work"), ("Telephony", "lag"), ("SAP ERP", "work"), ("Warehouse", "work")];
+    assert_eq!(cells.map(|(name, field)| served.cell(name, field)), ["3 h", "20 min", "1 h 30 min", "4 h"]);
+    assert_omits(&served.view()["inputs"]["open"].to_string(), &["offsite.in", "people."]);
+    assert_eq!(served.model().design().scenario.people["team"].notice.mean(), 45.0 * 60.0);
+
+    let converted = served.view()["plan"].take();
+    served.apply(&converted);
+    assert_eq!(served.view()["plan"], converted);
+}
+
+#[test]
+fn the_parts_of_a_delay_of_0_10_become_one_and_stay_a_guess_until_all_are_answered() {
+    let (_, mut record) = parts(&read_text("tests/stored/v0.10/saved-plan.yaml"));
+    let answers = [
+        old_answer("Notice", "people.manager.notice", "15 min", "5 min"),
+        old_answer("Decision", "people.manager.decide", "45 min", "20 min"),
+        old_answer("Storage", "services.storage.failover.promotion.duration", "30 min", "10 min"),
+    ];
+    for (count, minutes, is_guess) in [(2, 55.0, true), (3, 35.0, false)] {
+        record["changes"] = answers[..count].into();
+        let mut served = Served::new(&read_text("tests/stored/v0.10/planned.csv"));
+        assert_eq!(served.apply(&record), [""; 0]);
+        assert_eq!(served.model().design().scenario.people["team"].notice.mean(), minutes * 60.0);
+        assert_eq!(served.is_open("people.team.notice"), is_guess);
+    }
+}
+
+/// Its answer said York, and 0.11 made Leeds of it when York was chosen as the lost site.
+#[test]
+fn an_answer_that_0_11_moved_to_another_site_is_asked_again() {
+    let (_, record) = parts(&read_text("tests/fixtures/import/plans/plan-0.11.yaml"));
+    let mut served = Served::new(&FIVE.must_replace("Lab,", "Lab Files,"));
+    served.apply(&record);
+    assert_says(&served.change(0)["refusal"].to_string(), &["it names York"]);
+    assert!(served.is_open("services.Lab Files.backups.offsite.in"));
 }
 
 /// With 3, 5, 6 or 8 people, someone begins a long restore just before an urgent one is ready.

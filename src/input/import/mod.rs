@@ -34,7 +34,7 @@ use hints::Hints;
 pub use kept::add_kept_choices;
 use parse::BadLine;
 use sheets::{Choices, Mistakes, Remedy, Search};
-pub use sheets::{has_list, survey};
+pub use sheets::{TIER_TARGETS, has_list, survey};
 use std::collections::BTreeSet;
 use topology::Topology;
 use warnings::list;

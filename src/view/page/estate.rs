@@ -58,6 +58,7 @@ pub(super) fn row(application: &Application) -> Value {
         "word": verdict.map(|_| status(application).0),
         "rto": rto.as_ref().map(|rto| measure(rto, application.rto_texts())),
         "rpo": rpo.as_ref().map(|rpo| measure(rpo, application.rpo_texts())),
+        "recovery_time": application.rto_texts()[1],
         "site": application.site,
         "wait": main_wait.as_ref().map_or("", |wait| &wait.text),
         "when": main_wait.as_ref().map(|wait| &wait.when),

@@ -75,6 +75,8 @@ pub fn explained_fixes(Explanation { report, objectives, estate_fixes, .. }: &Ex
             "is_requirement": fix.is_requirement,
             "applications": fix.applications.iter().map(estate::row).collect::<Vec<_>>(),
             "verified": verified,
+            "saving": explanation::saving(report, fix),
+            "saved_loss": fix.saved_loss.map(|saved| saved.clamp(f64::MIN, f64::MAX)),
             "cost": explanation::cost(report, fix),
             "caveats": fix.caveats.iter().map(|caveat| backticks.to_quotes(&report.titled(caveat))).collect::<Vec<_>>(),
             "settings": fix.settings.iter().map(ToString::to_string).collect::<Vec<_>>(),

@@ -36,6 +36,7 @@ const SERVED_MODULES: &[&str] = &[
     include_str!("player/proposals.js"),
     include_str!("player/screen.js"),
     include_str!("player/change-list.js"),
+    include_str!("player/columns.js"),
     include_str!("player/questions.js"),
     include_str!("player/applications.js"),
     include_str!("player/gallery.js"),

@@ -30,6 +30,8 @@ pub(super) struct Application {
     pub order: Option<u32>,
     pub rto: Option<Span>,
     pub rpo: Option<Span>,
+    /// The targets that its row leaves to its tier.
+    pub open_targets: Vec<Role>,
     /// The work of one person to bring it back, once its dependencies are up.
     pub recovery: Option<Span>,
     /// Whether the work of its restore was measured, and so includes the copy of its data.

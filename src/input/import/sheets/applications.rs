@@ -96,6 +96,7 @@ impl<'r> RowReader<'r> {
             order: self.value(Role::Order, Cell::tier),
             rto: self.target(Role::Rto, tier),
             rpo: self.target(Role::Rpo, tier),
+            open_targets: [Role::Rto, Role::Rpo].into_iter().filter(|role| self.leaves_open(*role)).collect(),
             users: self.value(Role::Users, Cell::count),
             untested_targets: std::mem::take(&mut self.untested_targets),
             ..Application::default()
@@ -393,14 +394,16 @@ impl<'r> RowReader<'r> {
         None
     }
 
-    /// The row in a table of tiers, if the application leaves its target open. `n/a` says that it has none.
-    fn row_of_tier(&mut self, role: Role, tier: Option<u32>) -> Option<Source<'r>> {
-        let tier = tier?;
+    /// Whether its tier decides a target. `n/a` says that it has none.
+    fn leaves_open(&self, role: Role) -> bool {
         let (sheet, row) = self.source(role);
         let text = sheet.text(row, role);
-        if sheet.cell(row, role).is_some() || !is_unknown(text) && text.contains(char::is_alphabetic) {
-            return None;
-        }
+        sheet.cell(row, role).is_none() && (is_unknown(text) || !text.contains(char::is_alphabetic))
+    }
+
+    /// The row in a table of tiers, if the application leaves its target open.
+    fn row_of_tier(&mut self, role: Role, tier: Option<u32>) -> Option<Source<'r>> {
+        let tier = tier.filter(|_| self.leaves_open(role))?;
         let (source, is_certain) = tier_targets::find(self.sheets, (tier, self.text(Role::Tier)), role)?;
         self.suspects.extend(source.1.suspects.iter().filter(|suspect| suspect.role == role).cloned());
         // Another tier would have another target.

@@ -87,6 +87,7 @@ pub(super) use search::{Search, forget_gone_columns};
 use sheet::Sheet;
 pub(super) use sheet::check_choices;
 pub use survey::{has_list, survey};
+pub use tier_targets::TIER_TARGETS;
 
 /// The scenario for lists of applications, and any tables of their dependencies.
 pub(super) fn import(
@@ -121,7 +122,8 @@ pub(super) fn import(
         options.ignored.extend(open.parts.drain(..).map(|part| part.name));
     }
     let unread = open.entry(sheets, choices, &warnings);
-    let outline = write::Outline { unread, title: titles::of_list(sheets), lost_site: geography.lost };
+    let tier_targets = tier_targets::entry(sheets, &applications);
+    let outline = write::Outline { unread, tier_targets, title: titles::of_list(sheets), lost_site: geography.lost };
     Ok(Imported {
         scenario: write::scenario(&applications, &order, &team_sizes, &outline, bandwidth, &options, &warnings),
         warnings: if choices.hints.asks_questions { warnings.lines_without_questions() } else { warnings.lines() },

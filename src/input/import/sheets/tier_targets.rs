@@ -1,10 +1,43 @@
-//! Finds the row of a table of tiers that gives an application a target.
+//! Finds the row of a table of tiers that gives an application a target, and records those targets.
 
+use super::application::Application;
 use super::joining::Source;
 use super::roles::Role;
 use super::sheet::Sheet;
 use super::tiers;
 use crate::tabular::cell;
+use serde_json::{Map, Value, json};
+
+/// The key, left to tools, under which a scenario has the targets of its tiers and the applications that take them.
+/// The page reads it when the tier of an application is changed.
+pub const TIER_TARGETS: &str = "x-tiers";
+
+/// The value of that key. Null if no application takes a target from a table.
+pub(super) fn entry(sheets: &[Sheet], applications: &[Application]) -> Value {
+    let mut entry = Value::Null;
+    for role in [Role::Rto, Role::Rpo] {
+        let mut limits = Map::new();
+        for sheet in sheets.iter().filter(|sheet| sheet.is_lookup()) {
+            for tier in sheet.rows.iter().filter_map(|row| sheet.cell(row, Role::Tier)?.tier().ok()) {
+                let limit = find(sheets, (tier, ""), role).and_then(|((sheet, row), _)| sheet.cell(row, role));
+                if let Some(Ok(Some(limit))) = limit.map(|mut cell| cell.target()) {
+                    limits.insert(tier.to_string(), limit.to_string().into());
+                }
+            }
+        }
+        let takers = Vec::from_iter(applications.iter().filter(|one| one.open_targets.contains(&role)));
+        // The list may number its tiers otherwise than the table does.
+        for one in &takers {
+            if let Some((tier, limit)) = one.tier.zip(if role == Role::Rto { one.rto } else { one.rpo }) {
+                limits.insert(tier.to_string(), limit.to_string().into());
+            }
+        }
+        if !limits.is_empty() && !takers.is_empty() {
+            entry[role.word()] = json!({"limits": limits, "of": Vec::from_iter(takers.iter().map(|one| &one.name))});
+        }
+    }
+    entry
+}
 
 /// The row with the strictest target for a tier, and whether nothing else can be meant. `text` is how the list writes
 /// the tier.

@@ -9,6 +9,7 @@ use super::places::Places;
 use super::protections::Protection;
 use super::roles::Role;
 use super::teams;
+use super::tier_targets::TIER_TARGETS;
 use crate::import::warnings::Warnings;
 use crate::import::{Options, kept};
 use hadr_core::seconds::DAY;
@@ -31,6 +32,7 @@ type Settings = Vec<(&'static str, Value)>;
 pub(super) struct Outline {
     pub title: Option<String>,
     pub unread: Value,
+    pub tier_targets: Value,
     /// None if each primary site is lost in turn.
     pub lost_site: Option<String>,
 }
@@ -50,6 +52,7 @@ pub(super) fn scenario(
     warnings.write(&mut draft, 10);
     draft.entry(0, "hadr", &1.into());
     kept::write(&mut draft, options);
+    draft.entry(0, TIER_TARGETS, &outline.tier_targets);
     draft.entry(0, "title", &outline.title.as_deref().unwrap_or("Recovery of applications").into());
     draft.entry(0, "unread", &outline.unread);
     let unlisted: BTreeSet<&String> = applications.iter().flat_map(|one| &one.unlisted_needs).collect();

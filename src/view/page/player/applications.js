@@ -19,8 +19,7 @@ import { applicationTable } from "./rows.js";
  */
 
 const PRELIMINARY = "This is with mean times. Random trials are confirming the verdicts, and finding their conditions…";
-const AMBER =
-  "AT RISK misses only with guesses, or waiting for a team. UNPROVEN passes, but rests on a doubt or a guess.";
+const AMBER = "AT RISK may be on time with other answers. UNPROVEN passes, but rests on a question or a guess.";
 /** @type {Record<Field, string>} */
 const FIELD_LABELS = {
   tier: "Tier",
@@ -92,7 +91,7 @@ export class ApplicationPane {
     this.node.classList.toggle("preliminary", is_preliminary);
     this.isPreliminary = is_preliminary;
     this.estate = is_preliminary ? { ...estate, remarks: [] } : estate;
-    if (!is_preliminary) this.questions.offer(estate.questions);
+    if (!is_preliminary) this.questions.all = estate.questions;
     this.doubts = estate_doubts ?? doubts;
     this.warnings = warnings;
     // The whole study mostly repeats the table, and drawing it again would close an open list.
@@ -119,13 +118,9 @@ export class ApplicationPane {
 
   draw() {
     if (!this.estate) return;
-    const { applications, headings, requirements, remarks, unread } = this.estate;
-    const opening = this.questions.openingPanel();
-    // The table has verdicts from the start, and they rest on what was read.
-    const caveats = [opening && unread, this.delays(applications)].map((text) =>
-      text ? element("p", "caveat", text) : "",
-    );
-    redraw(this.headline, opening ?? this.tally(this.estate), ...caveats);
+    const { applications, headings, requirements, remarks } = this.estate;
+    const delays = this.delays(applications);
+    redraw(this.headline, this.tally(this.estate), delays && element("p", "caveat", delays));
     const { previewed } = this.proposals;
     const table = applicationTable({
       applications,

@@ -1,11 +1,12 @@
 // Shows how files were understood, and imports them again after each choice of a sheet, a column or a value.
 
+import { unreadQuestion, withRole } from "./columns.js";
 import { button, element, labeled, setText } from "./dom.js";
 import { reasonOf } from "./requests.js";
 import { problemBox, screen } from "./screen.js";
 import { valueChoices } from "./values.js";
 
-/** @import {Choices, Column, Imported, Plan, Role, Survey, Table} from "./types.js" */
+/** @import {Choices, Imported, Plan, Role, Survey, Table} from "./types.js" */
 
 /**
  * @typedef {object} ImportHost
@@ -107,6 +108,7 @@ export class ImportScreen {
       const accept = button("action", () => this.choose(remedy), "Use the likeliest sheets and columns");
       this.account.append(element("h3", "", "Or go on with this file"), element("div", "actions", accept));
     }
+    this.account.append(unreadQuestion(survey, this.choices, (changed) => this.choose(changed)));
     const caveats = warnings.map((text) => element("p", "caveat", text));
     const folded = caveats.splice(MOST_WARNINGS);
     if (caveats.length > 0) this.account.append(element("h3", "", "Warnings"), ...caveats);
@@ -186,7 +188,9 @@ export class ImportScreen {
         element("select", "", new Option("not read", ""), ...options),
         `${column.header} in ${title}`,
       );
-      select.addEventListener("change", () => this.assign(column, roles[select.selectedIndex - 1], columns));
+      select.addEventListener("change", () =>
+        this.choose({ columns: withRole(this.choices.columns, column, roles[select.selectedIndex - 1], columns) }),
+      );
       const row = node.insertRow();
       row.className = column.role ? "read" : "";
       const sample = column.cells.map((cell) => cell || "–").join(" · ");
@@ -194,32 +198,11 @@ export class ImportScreen {
     }
     return element("section", "panel sample", element("b", "", title), node);
   }
-
-  /**
-   * States all columns of the old and of the new role in this table. An empty name leaves a role without one.
-   * @param {Column} column
-   * @param {Role | undefined} role
-   * @param {Column[]} all
-   */
-  assign(column, role, all) {
-    let { columns } = this.choices;
-    /** @type {(word: string) => string[]} */
-    const others = (word) => all.filter((other) => other !== column && other.role === word).map(({ name }) => name);
-    /** @type {(word: string, names: string[]) => void} */
-    const state = (word, names) => {
-      columns = columns.filter(([known, name]) => known !== word || (name && !all.some((own) => own.name === name)));
-      for (const name of names.length > 0 ? names : [""]) columns.push([word, name]);
-    };
-    columns = columns.filter(([, name]) => name !== column.name);
-    if (column.role) state(column.role, others(column.role));
-    if (role) state(role.word, role.repeats ? [...others(role.word), column.name] : [column.name]);
-    this.choose({ columns });
-  }
 }
 
 /** @returns {Choices} */
 function noChoices() {
-  return { sheets: [], columns: [], values: [], entries: [], bandwidth: null, lost_site: null };
+  return { sheets: [], columns: [], values: [], ignored: [], entries: [], bandwidth: null, lost_site: null };
 }
 
 /**

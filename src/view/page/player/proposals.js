@@ -103,6 +103,7 @@ export class Proposals {
     if (fix.is_requirement) card.append(element("p", "caveat", "Requirement, not tested"));
     if (isPreliminary) card.append(element("p", "caveat", "Preliminary, not verified yet"));
     card.append(element("p", isPreliminary ? "dim" : "verified", tally));
+    if (fix.saving) card.append(element("p", "dim", `It ${fix.saving}.`));
     if (remaining.length > 0) card.append(element("p", "dim", `Remaining: ${someOf(remaining)}`));
     const delays = describeDelays(applications, fix.applications);
     if (delays) card.append(element("p", "caveat", delays));
@@ -158,11 +159,13 @@ function queries(application) {
 }
 
 /**
- * A change that can simply be made goes before a time that has yet to be achieved.
+ * The one that saves more money goes first. Otherwise a change that can simply be made goes before a time that has yet to
+ * be achieved.
  * @param {Fix} a
  * @param {Fix} b
  */
 function byMerit(a, b) {
   const late = failingNames(a.applications).length - failingNames(b.applications).length;
-  return Number(a.is_requirement) - Number(b.is_requirement) || late;
+  const saved = (b.saved_loss ?? 0) - (a.saved_loss ?? 0);
+  return saved || Number(a.is_requirement) - Number(b.is_requirement) || late;
 }

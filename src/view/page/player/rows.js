@@ -19,10 +19,16 @@ import { button, element, labeled } from "./dom.js";
 
 /** A bar ends at this multiple of its RTO. */
 const BAR_SCALE = 2;
+/** The columns that only some estates have. */
+const EXTRAS = /** @type {const} */ ([
+  { key: "cost", heading: "Cost" },
+  { key: "site", heading: "Worst site" },
+]);
 
 /** @param {TableState} state */
 export function applicationTable(state) {
   const [back, rto, lost, rpo, wait] = state.headings;
+  const extras = EXTRAS.filter(({ key }) => state.applications.some((one) => one[key]));
   /** @type {Record<string, (one: Application) => string | number>} */
   const sortKeys = {
     Verdict: () => 0,
@@ -34,24 +40,28 @@ export function applicationTable(state) {
   const inputs = state.cell ? ["Protection", "Work"] : [];
   const table = labeled(element("table", "rows"), "Applications");
   const head = table.createTHead().insertRow();
-  for (const text of ["Verdict", "Application", "Tier", ...inputs, rto, back, "Against RTO", rpo, lost, wait]) {
-    const cell = element("th", "", text in sortKeys ? button("", () => state.sort(text), text) : text);
-    if (text === "Against RTO") cell.className = "against";
-    if (text === wait) cell.className = "wait";
+  const figures = [rto, back, "Against RTO", rpo, lost, ...extras.map(({ heading }) => heading), wait];
+  /** @type {Record<string, string>} */
+  const classes = { "Against RTO": "against", [wait]: "wait" };
+  for (const { key, heading } of extras) classes[heading] = key;
+  for (const text of ["Verdict", "Application", "Tier", ...inputs, ...figures]) {
+    const cell = element("th", classes[text], text in sortKeys ? button("", () => state.sort(text), text) : text);
     if (text === state.order) cell.ariaSort = "ascending";
     head.append(cell);
   }
   const key = sortKeys[state.order] ?? (() => 0);
   const sorted = state.applications.toSorted((a, b) => Number(key(a) > key(b)) - Number(key(a) < key(b)));
-  table.createTBody().append(...sorted.map((application) => applicationRow(application, state)));
+  table.createTBody().append(...sorted.map((application) => applicationRow(application, state, extras)));
   return table;
 }
 
 /**
  * @param {Application} application
  * @param {TableState} state
+ * @param {(typeof EXTRAS)[number][]} extras
  */
-function applicationRow({ name, label, byline, tier, verdict, state: color, word, rto, rpo, wait }, state) {
+function applicationRow(application, state, extras) {
+  const { name, label, byline, tier, verdict, state: color, word, rto, rpo, recovery_time, wait } = application;
   const { preview, isPreliminary, selected, cell, select } = state;
   // The conditions of a verdict are not known yet.
   const status = isPreliminary && verdict !== "untested" ? word && `${verdict === "missed" ? "FAIL" : "PASS"}?` : word;
@@ -71,10 +81,11 @@ function applicationRow({ name, label, byline, tier, verdict, state: color, word
     input("tier", String(tier ?? "")),
     ...(cell ? [input("protection"), input("work")] : []),
     input("rto", rto?.limit),
-    figureCell(rto, fixed?.rto),
+    rto ? figureCell(rto, fixed?.rto) : element("td", "measured dim", recovery_time),
     element("td", "against", deadlineBar(rto, fixed?.rto)),
     input("rpo", rpo?.limit),
     figureCell(rpo, fixed?.rpo),
+    ...extras.map(({ key }) => element("td", key, application[key] ?? "")),
     element("td", "dim wait", wait),
   );
   row.ariaCurrent = String(name === selected);

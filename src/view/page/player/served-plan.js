@@ -8,7 +8,7 @@ import { onDroppedFiles, onShortcut } from "./screen.js";
 import { callServer, SERVER } from "./server.js";
 import { Workbench } from "./workbench.js";
 
-/** @import {Change, Choices, Inputs, Plan, ServedPlan, Step} from "./types.js" */
+/** @import {Change, Choices, Inputs, Plan, Reading, ServedPlan, Step} from "./types.js" */
 /** @typedef {{choices: Choices, changes?: Change[], made_for?: string}} Import */
 /** @typedef {{step: Step} | {import: Import} | "undo" | "redo" | "saved"} Action */
 
@@ -24,6 +24,8 @@ export class ServerKeeper {
     this.savedVersion = 0;
     /** @type {ImportScreen | undefined} */
     this.importing = undefined;
+    /** @type {Reading | undefined} */
+    this.reading = undefined;
     const applyPlan = (/** @type {File[]} */ files) => this.bench.enqueue(() => this.applyPlan(files));
     this.correctImport = view.list ? () => this.openImport() : undefined;
     this.otherFile = view.list ? { label: "Apply a saved plan…", open: applyPlan } : undefined;
@@ -114,11 +116,30 @@ export class ServerKeeper {
     this.showState();
     const isNew = earlier ? earlier.plan.origin !== plan.origin : plan.changes.length === 0;
     if (list && isNew) bench.announceImport();
+    if (list && (isNew || !earlier)) this.survey();
     if (notice && notice !== earlier?.notice) bench.host.frame.say(notice);
     // A corrected list ends the screen that it has opened, unless the user has made choices there.
     if (earlier?.is_refused && !is_refused && !importing?.isTouched) this.closeImport();
     else if (importing) importing.read();
     else if (is_refused || (list && !earlier && isNew && !hasTarget(inputs))) this.openImport();
+  }
+
+  /** Finds the cells of the columns and sheets that were not read. */
+  async survey() {
+    const { origin, choices } = this.plan;
+    this.reading = undefined;
+    if (!choices || !this.view.inputs?.open.some((path) => path.startsWith("unread."))) return;
+    // Without them, the question has only the names.
+    const imported = await callServer("import", choices).catch(() => undefined);
+    if (!imported || origin !== this.plan.origin) return;
+    /** @param {Partial<Choices>} changed */
+    const choose = (changed) => {
+      const change = () => this.post({ import: { choices: { ...choices, ...changed } } });
+      // After a first press, the question has other parts.
+      this.bench.enqueue(() => (origin === this.plan.origin ? change() : undefined));
+    };
+    this.reading = { survey: imported.survey, choices, choose };
+    this.bench.host.applications.draw();
   }
 
   showState() {
@@ -167,9 +188,6 @@ export class ServerKeeper {
     if (this.wouldLose(record) && !confirm(question)) return;
     await this.post({ import: { choices: record.choices, changes, made_for: record.origin } });
     this.closeImport();
-    const { applications } = this.bench.host;
-    applications.questions.begin(false);
-    applications.draw();
     const typing = changes.length < record.changes.length ? " The edits of its text are left out." : "";
     this.bench.sayOutcome(`${file.name}: ${describeOutcome("Applied", this.plan.changes)}${typing}`);
   }

@@ -169,6 +169,7 @@
  * @property {(change: Change) => Promise<string>} change Shows and returns why it is refused, if it is.
  * @property {(old: Change, replacement?: Change) => Promise<string>} replaceChange Without one, it reverts the change.
  * @property {Change[]} conflicts
+ * @property {Reading | undefined} reading
  * @property {string} text That of the plan.
  * @property {() => Promise<string[]>} prepareComparison Sets the start of "before and after"; returns the changes.
  * @property {(() => void) | undefined} correctImport Returns to the choices of the import, if there was one.
@@ -184,6 +185,7 @@
  * @property {Record<string, Partial<Record<Field, Entry>>>} cells By service.
  * @property {string | null} title
  * @property {Guess[]} guesses
+ * @property {string[]} open The paths of all guesses, doubts, and unread columns and sheets.
  */
 
 /** @typedef {{path: string, label: string}} Key */
@@ -234,9 +236,11 @@
  * @property {(line: number) => void} [showLine]
  * @property {() => void} [correctImport]
  * @property {OtherFile} [otherFile]
+ * @property {Reading} [reading] If it has the list, and some of that was not read.
  * @property {() => void} [onSave] If only "Save" makes the changes last.
  */
 
+/** @typedef {{survey: Survey, choices: Choices, choose: (changed: Partial<Choices>) => void}} Reading */
 /** @typedef {{label: string, open: (files: File[]) => void}} OtherFile Joins a plan and a corrected list. */
 
 /**
@@ -257,6 +261,7 @@
  * @property {string[]} sheets
  * @property {[role: string, name: string][]} columns
  * @property {[role: string, value: string, meaning: string][]} values
+ * @property {string[]} [ignored] The names of unread columns and sheets. A plan of 0.11 has none.
  * @property {string[]} entries
  * @property {string | null} bandwidth
  * @property {string | null} lost_site
@@ -266,9 +271,11 @@
 /** @typedef {{name: string, header: string, role: string | null, cells: string[]}} Column */
 /** @typedef {{file: string, sheet: string | null, is_read: boolean, columns: Column[]}} Table */
 /** @typedef {{word: string, label: string, repeats: boolean, meanings: string[]}} Role */
-/** @typedef {{meaning: string, is_question: boolean, can_be_lost: boolean}} Reading */
-/** @typedef {{role: string, text: string, count: number} & Reading} Value */
-/** @typedef {{tables: Table[], roles: Role[], values: Value[], names: string[]}} Survey */
+/** @typedef {{meaning: string, is_question: boolean, can_be_lost: boolean}} Meaning */
+/** @typedef {{role: string, text: string, count: number} & Meaning} Value */
+/** @typedef {{tables: Table[], roles: Role[], values: Value[], names: string[], unread?: Unread}} Survey */
+/** @typedef {{parts: UnreadPart[], lacking: string[]}} Unread `lacking` has the words of roles, the most important first. */
+/** @typedef {{kind: "column" | "sheet", name: string, option: string | null, cells: string[]}} UnreadPart */
 
 /**
  * @typedef {object} Imported
@@ -306,6 +313,9 @@
  * @property {string | null} word For its verdict and its state.
  * @property {Measure | null} rto
  * @property {Measure | null} rpo
+ * @property {string} recovery_time In words, also without an RTO.
+ * @property {string} [cost] Its loss of money.
+ * @property {string | null} site The one whose loss is worst for it, if several are lost.
  * @property {string} wait
  * @property {string | null} when
  * @property {string[]} sentences
@@ -326,10 +336,11 @@
 
 /**
  * @typedef {object} Question
+ * @property {"guess" | "cell" | "unread"} kind
  * @property {string} text
  * @property {string} value Empty for a doubt about how a list was read.
  * @property {string} answer The value in words.
- * @property {string[]} keys Empty for a question that only another import answers.
+ * @property {string[]} keys
  * @property {boolean} [is_sum] Whether the value is the sum of those of its keys.
  * @property {string | null} reason
  * @property {boolean} can_change_verdict
@@ -418,6 +429,8 @@
  * @property {boolean} is_requirement
  * @property {Application[]} applications With the fix, and without their reasons.
  * @property {string} verified
+ * @property {string | null} saving What it does to the loss of money, in words.
+ * @property {number | null} saved_loss
  * @property {string} cost
  * @property {string[]} caveats
  * @property {string[]} settings

@@ -78,6 +78,10 @@ export class Workbench {
     return this.keeper.plan.text;
   }
 
+  get reading() {
+    return this.keeper.reading;
+  }
+
   /** The edits of values that the list has changed since. */
   get conflicts() {
     return this.keeper.plan.changes.filter(({ conflict }) => conflict);
@@ -215,10 +219,9 @@ export class Workbench {
     this.enqueue(() => this.keeper.redo());
   }
 
-  /** A new plan begins with its questions, and an updated one says what it has kept. */
+  /** An updated plan says what it has kept. */
   announceImport() {
     const { changes } = this.keeper.plan;
-    this.host.applications.questions.begin(changes.length === 0);
     if (changes.length > 0) this.sayOutcome(describeOutcome("Kept", changes));
   }
 

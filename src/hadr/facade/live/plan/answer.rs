@@ -1,10 +1,9 @@
 //! Confirms or corrects guesses and doubts. An answer names its cells, and each of them applies or is refused alone.
 
+use super::doubts;
 use super::guesses::{self, Entry, guess_at};
 use super::revision::{Revision, setting};
 use hadr_core::phrase::quote;
-use hadr_results::estate::DOUBTS;
-use hadr_scenario::model::Doubt;
 use hadr_scenario::{Design, KeyPath, Setting};
 use hadr_view::format::terms;
 use serde::{Deserialize, Serialize};
@@ -56,16 +55,15 @@ impl Answer {
         let mut omissions = Vec::new();
         let mut settings = Vec::new();
         for path in &self.paths {
-            let doubts = doubts_at(&revision.design, path);
-            if guess_at(&revision.design, path).is_some() || doubts.is_empty() {
-                match self.value_at(&revision, path) {
-                    Ok(value) => settings.push(setting(path, &value)),
-                    Err(reason) => omissions.push(Omission::new(path, reason)),
-                }
+            if guess_at(&revision.design, path).is_none()
+                && let Some(confirmed) = doubts::confirm(&revision, path)
+            {
+                revision = confirmed?;
                 continue;
             }
-            for doubt in doubts {
-                revision = revision.without_doubt(&doubt)?;
+            match self.value_at(&revision, path) {
+                Ok(value) => settings.push(setting(path, &value)),
+                Err(reason) => omissions.push(Omission::new(path, reason)),
             }
         }
         match self.settle(revision.clone(), &settings) {
@@ -148,19 +146,4 @@ fn with_shared_paths(design: &Design, settings: &[Setting]) -> Vec<Setting> {
         }
     }
     all
-}
-
-/// The doubt with this path. An answer of 0.10 has the path of a limit instead, and confirms the doubts of its services.
-fn doubts_at(design: &Design, path: &str) -> Vec<String> {
-    let keys = KeyPath::new(path);
-    let name = keys.name.filter(|_| keys.section() == "objectives");
-    let subjects = name.and_then(|name| Some(design.scenario.objectives.get(name)?.subjects())).unwrap_or_default();
-    let mut doubts = Vec::new();
-    for (doubt, Doubt { of: services, .. }) in &design.scenario.doubts {
-        let concerns = |subject: &&str| services.is_empty() || services.iter().any(|service| service.0 == *subject);
-        if path.strip_prefix(DOUBTS) == Some(doubt) || subjects.iter().any(concerns) {
-            doubts.push(doubt.clone());
-        }
-    }
-    doubts
 }

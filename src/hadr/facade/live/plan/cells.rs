@@ -2,7 +2,7 @@
 
 use super::guesses::{self, guess_at};
 use super::revision::{BY_HAND, Revision, setting};
-use super::{needs, protection, targets};
+use super::{doubts, needs, protection, targets, tiers};
 use hadr_core::phrase::quote;
 use hadr_core::value::{Law, Span};
 use hadr_results::figure::amount::hours;
@@ -118,17 +118,16 @@ pub(super) fn set(revision: Revision, name: &str, field: Field, new: &str) -> Re
         return Err(absent(name));
     }
     let old = value(&revision.design, name, field).ok_or("the application no longer has this value")?;
+    let revision = doubts::settle_cell(revision, name, field)?;
     match field {
         Field::Work | Field::Lag | Field::Interval => set_time(revision, name, field, parse_time(new)?),
         _ if old == new => Ok(revision),
-        Field::Tier => {
-            let tier: u32 = new.parse().map_err(|_| "a tier is a whole number, such as 1")?;
-            revision.with_confined(vec![setting(&format!("services.{name}.tier"), &tier.to_string())])
-        }
+        Field::Tier => tiers::set(revision, name, new),
         Field::Needs => needs::set(revision, name, new),
         Field::Protection => protection::set(revision, name, new),
         Field::Rto | Field::Rpo => {
             let kind = if field == Field::Rto { "rto" } else { "rpo" };
+            let revision = tiers::detach(revision, name, kind)?;
             if new.is_empty() {
                 return targets::clear(revision, name, kind);
             }

@@ -1,9 +1,8 @@
 //! An edit of a value that the list has changed since. The edit still wins, but is a question.
 
-use super::cells;
 use super::edit::{Edit, NO_VALUE, lost_entry};
 use super::revision::Revision;
-use super::{Change, Plan};
+use super::{Change, Plan, cells, doubts};
 use hadr_results::estate::DOUBTS;
 use hadr_scenario::Design;
 use serde::{Deserialize, Serialize};
@@ -46,7 +45,7 @@ impl Plan {
                 let doubt = format!("{} is {in_plan} in the plan, but the list now has {in_list}", change.label);
                 let doubt = String::from_iter(doubt.chars().take(LONGEST_DOUBT));
                 change.conflict = Some(Conflict { listed: in_list.into(), path: Some(format!("{DOUBTS}{doubt}")) });
-                Ok(revision.with_doubt(&doubt, application)?.source.into_text())
+                Ok(doubts::add(&revision, &doubt, application, *field)?.source.into_text())
             }
             Edit::Trial { settings, .. } => {
                 let listed = change.edit.values_in(&self.name, &self.origin);
@@ -72,8 +71,9 @@ impl Plan {
         for (position, earlier) in self.changes.iter().enumerate() {
             let Some(Conflict { path: Some(path), .. }) = &earlier.conflict else { continue };
             if earlier.edit.cell() == edit.cell() {
-                let doubt = path.strip_prefix(DOUBTS).unwrap_or(path);
-                text = Revision::of(&self.name, &text)?.without_doubt(doubt)?.source.into_text();
+                if let Some(confirmed) = doubts::confirm(&Revision::of(&self.name, &text)?, path) {
+                    text = confirmed?.source.into_text();
+                }
                 positions.push(position);
             }
         }

@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 
 const DAMAGED: &str = "the plan is damaged: the scenario that its changes were made to has errors";
 const NO_CELL: &str = "it was given for no row of the list";
+const ON_DELAY: &str = "it sets a part of the delay before the work, which is now one time for each team";
 const DELAY: &str = "How long does it take until the work begins?";
 const LAG: &str = "failover.replication.asynchronous.lag";
 
@@ -27,15 +28,20 @@ impl Plan {
         let origin = Revision::of(&self.name, earlier).map_err(|_| DAMAGED)?.design;
         let sites = Sites { old: &origin.scenario, new: &new.design.scenario };
         let parts = delay_parts(&origin.scenario);
+        let is_on_delay = |path: &str| parts.iter().any(|part| path.starts_with(part));
         let mut replay = Self::new(&self.name, earlier.into(), self.choices.clone());
         let mut changes = Vec::new();
         let mut delay_position = None;
         for change in &self.changes {
+            if change.edit.settings().iter().any(|one| is_on_delay(&one.path)) {
+                changes.push(Change { obsolete: Some(ON_DELAY.into()), ..change.clone() });
+                continue;
+            }
             let before = replay.design();
             let is_applied = replay.apply(change.clone(), Some(&origin)).is_ok();
             let mut change = replay.changes.last().filter(|_| is_applied).unwrap_or(change).clone();
             if let Edit::Answer(answer) = &mut change.edit {
-                if is_applied && answer.paths.iter().any(|path| parts.iter().any(|part| path.starts_with(part))) {
+                if is_applied && answer.paths.iter().any(|path| is_on_delay(path)) {
                     delay_position.get_or_insert(changes.len());
                     continue;
                 }

@@ -105,7 +105,8 @@ impl Edit {
         matches!(&self.settings()[..], [only] if only.path == "title")
     }
 
-    fn settings(&self) -> Vec<Setting> {
+    /// Those of a fix or a trial.
+    pub fn settings(&self) -> Vec<Setting> {
         let (Self::Fix { settings, .. } | Self::Trial { settings, .. }) = self else { return Vec::new() };
         settings.iter().flat_map(|one| one.parse()).collect()
     }

@@ -15,6 +15,7 @@ mod bench;
 mod cells;
 mod conflict;
 mod conversion;
+mod doubts;
 mod edit;
 mod guesses;
 mod importing;
@@ -23,6 +24,7 @@ mod protection;
 mod record;
 mod revision;
 mod targets;
+mod tiers;
 mod typing;
 
 pub use bench::Bench;
@@ -271,5 +273,8 @@ impl Plan {
 
 /// The `Inputs` of `player/types.js`.
 pub(super) fn inputs(design: &Design) -> Value {
-    json!({"title": design.scenario.title, "cells": cells::all(design), "guesses": guesses::list(design)})
+    let guesses = guesses::list(design);
+    let mut open = doubts::paths(design);
+    open.extend(guesses.iter().filter_map(|guess| guess["path"].as_str()).map(String::from));
+    json!({"title": design.scenario.title, "cells": cells::all(design), "guesses": guesses, "open": open})
 }

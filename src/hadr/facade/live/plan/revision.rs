@@ -11,7 +11,6 @@ use hadr_scenario::{Design, Problems, Setting, Severity};
 
 pub(super) const BY_HAND: &str = "this cannot be changed here: edit the text of the scenario";
 pub(super) const GUESSED: &str = "guessed";
-const DOUBTS: &str = "doubts";
 
 #[derive(Clone)]
 pub(super) struct Revision {
@@ -86,17 +85,6 @@ impl Revision {
         let marked = self.source.with(&[GUESSED, path], mark);
         let as_setting = || self.source.with_setting("", &setting(&format!("{GUESSED}.\"{path}\""), mark));
         Self::new(marked.or_else(as_setting).ok_or(BY_HAND)?)
-    }
-
-    pub fn with_doubt(self, doubt: &str, application: &str) -> Result<Self, String> {
-        Self::new(self.source.with(&[DOUBTS, doubt], &format!("[{}]", scalar(application))).ok_or(BY_HAND)?)
-    }
-
-    pub fn without_doubt(self, doubt: &str) -> Result<Self, String> {
-        if !self.design.scenario.doubts.contains_key(doubt) {
-            return Ok(self);
-        }
-        Self::new(without_entry(&self.source, DOUBTS, doubt).ok_or(BY_HAND)?)
     }
 }
 

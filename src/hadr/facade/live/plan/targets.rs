@@ -12,7 +12,7 @@ const SECTION: &str = "objectives";
 /// One cell cannot show different limits, and a new target is for a disaster, as those of an import are.
 pub(super) fn is_editable(design: &Design, application: &str, kind: &str) -> bool {
     match &objectives(design, application, kind)[..] {
-        [] => design.scenario.objectives.values().any(is_for_disasters),
+        [] => design.scenario.is_list() || design.scenario.objectives.values().any(is_for_disasters),
         [(_, first), others @ ..] => others.iter().all(|(_, limit)| limit.0 == first.0),
     }
 }
@@ -57,7 +57,8 @@ pub(super) fn set(revision: Revision, application: &str, kind: &str, span: Span)
     let named = objectives(&design, application, kind);
     if named.is_empty() {
         let untested = if is_provided { ", untested: the recovery of a provider is not simulated" } else { "" };
-        let target = format!("{{at_most: {span}, after: disaster, of: [{}]{untested}}}", scalar(application));
+        let after = disasters(&source, &design);
+        let target = format!("{{at_most: {span}, after: {after}, of: [{}]{untested}}}", scalar(application));
         let name = unused_name(&source, format!("{kind} of {application}"));
         source = source.with(&[SECTION, &name, kind], &target).ok_or(BY_HAND)?;
     }
@@ -110,6 +111,9 @@ pub(super) fn clear(revision: Revision, application: &str, kind: &str) -> Result
         source = rest.ok_or(BY_HAND)?;
     }
     let changed = Revision::new(source)?;
+    if design.scenario.is_list() && !changed.design.scenario.is_list() {
+        return Err("this is the last target of the list, and without one nothing is simulated".into());
+    }
     // An entry may also have objectives of other kinds.
     let others = |design: &Design| {
         let all = design.scenario.objectives.values();
@@ -119,6 +123,12 @@ pub(super) fn clear(revision: Revision, application: &str, kind: &str) -> Result
         return Err(BY_HAND.into());
     }
     confined(changed, &design, application)
+}
+
+/// Those of the other targets of a list, which spare a site that holds only standbys and backups.
+fn disasters(source: &Source, design: &Design) -> String {
+    let mut stated = source.names(&[SECTION]).into_iter().filter_map(|name| source.value(&[SECTION, &name, "after"]));
+    stated.next().filter(|_| design.scenario.is_list()).unwrap_or_else(|| "disaster".into())
 }
 
 fn other_kind(kind: &str) -> &'static str {

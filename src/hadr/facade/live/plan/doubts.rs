@@ -1,0 +1,95 @@
+//! Opens and closes the questions of a list that are no guesses: its doubtful cells, and what was not read.
+
+use super::cells::Field;
+use super::revision::{BY_HAND, Revision, without_entry};
+use hadr_results::estate::{DOUBTS, UNREAD};
+use hadr_scenario::model::Doubt;
+use hadr_scenario::syntax::draft::scalar;
+use hadr_scenario::{Design, KeyPath};
+
+const SECTION: &str = "doubts";
+const UNREAD_SECTION: &str = "unread";
+
+/// The paths by which answers name them.
+pub(super) fn paths(design: &Design) -> Vec<String> {
+    let mut all = Vec::from_iter(design.scenario.doubts.keys().map(|text| format!("{DOUBTS}{text}")));
+    for (kind, names) in &design.scenario.unread {
+        all.extend(names.iter().map(|name| format!("{UNREAD}{kind}.{name}")));
+    }
+    all
+}
+
+pub(super) fn add(revision: &Revision, text: &str, application: &str, field: Field) -> Result<Revision, String> {
+    let about = match field {
+        Field::Rto => "rto",
+        Field::Rpo | Field::Lag | Field::Interval => "rpo",
+        Field::Work | Field::Needs | Field::Tier => "recovery",
+        Field::Protection => "rpo, recovery",
+    };
+    let doubt = format!("{{of: [{}], about: [{about}]}}", scalar(application));
+    Revision::new(revision.source.with(&[SECTION, text], &doubt).ok_or(BY_HAND)?)
+}
+
+/// None if the path is that of no open doubt. A column that is read or gone needs no answer, and so takes any.
+pub(super) fn confirm(revision: &Revision, path: &str) -> Option<Result<Revision, String>> {
+    let mut source = revision.source.clone();
+    if let Some((kind, name)) = path.strip_prefix(UNREAD).and_then(|rest| rest.split_once('.')) {
+        let rest = if source.names(&[UNREAD_SECTION, kind]) == [name] {
+            without_entry(&source, UNREAD_SECTION, kind)
+        } else {
+            source.without_name(&[UNREAD_SECTION, kind], name)
+        };
+        return Some(Revision::new(rest.unwrap_or(source)));
+    }
+    let texts = texts_at(&revision.design, path);
+    for text in &texts {
+        let Some(rest) = without_entry(&source, SECTION, text) else { return Some(Err(BY_HAND.into())) };
+        source = rest;
+    }
+    (!texts.is_empty()).then(|| Revision::new(source))
+}
+
+/// A value that the user has entered leaves no doubt about how the list's cell was read.
+pub(super) fn settle_cell(revision: Revision, application: &str, field: Field) -> Result<Revision, String> {
+    // The words of the columns, with which the argument of `--value` begins.
+    let roles: &[&str] = match field {
+        Field::Tier => &["tier"],
+        Field::Protection => &["protection"],
+        Field::Work => &["recovery", "failover"],
+        Field::Rto => &["rto"],
+        Field::Rpo => &["rpo"],
+        Field::Lag => &["lag"],
+        Field::Interval => &["backup-interval"],
+        // The new list may still name the dependency that has no row.
+        Field::Needs => &[],
+    };
+    let mut source = revision.source.clone();
+    for (text, Doubt { of, value, .. }) in &revision.design.scenario.doubts {
+        let role = value.as_ref().and_then(|value| value.split_once(':')).map(|(role, _)| role);
+        if !role.is_some_and(|role| roles.contains(&role)) || of.iter().all(|name| name.0 != application) {
+            continue;
+        }
+        let rest = if of.len() == 1 {
+            without_entry(&source, SECTION, text)
+        } else {
+            source.without_name(&[SECTION, text, "of"], application)
+        };
+        source = rest.ok_or(BY_HAND)?;
+    }
+    if source == revision.source { Ok(revision) } else { Revision::new(source) }
+}
+
+/// The doubt with this path. An answer of 0.10 has the path of a limit instead, and confirms the doubts of its services.
+fn texts_at(design: &Design, path: &str) -> Vec<String> {
+    let keys = KeyPath::new(path);
+    let name = keys.name.filter(|_| keys.section() == "objectives");
+    let subjects = name.and_then(|name| Some(design.scenario.objectives.get(name)?.subjects())).unwrap_or_default();
+    let mut texts = Vec::new();
+    for (text, Doubt { of, .. }) in &design.scenario.doubts {
+        let concerns = |subject: &&str| of.is_empty() || of.iter().any(|service| service.0 == *subject);
+        if path.strip_prefix(DOUBTS) == Some(text) || subjects.iter().any(concerns) {
+            texts.push(text.clone());
+        }
+    }
+    texts
+}

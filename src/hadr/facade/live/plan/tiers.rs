@@ -1,0 +1,29 @@
+//! Changes the tier of an application, and with it the targets that the list leaves to its tier.
+
+use super::revision::{Revision, setting};
+use super::targets;
+use hadr_input::import::TIER_TARGETS;
+
+pub(super) fn set(revision: Revision, application: &str, tier: &str) -> Result<Revision, String> {
+    let tier = tier.parse::<u32>().map_err(|_| "a tier is a whole number, such as 1")?.to_string();
+    let mut revision = revision.with_confined(vec![setting(&format!("services.{application}.tier"), &tier)])?;
+    for kind in ["rto", "rpo"] {
+        if revision.source.names(&[TIER_TARGETS, kind, "of"]).iter().all(|name| name != application) {
+            continue;
+        }
+        let limit = revision.source.names(&[TIER_TARGETS, kind, "limits", &tier]).pop();
+        revision = match limit.and_then(|limit| limit.parse().ok()) {
+            Some(limit) => targets::set(revision, application, kind, limit)?,
+            None => targets::clear(revision, application, kind)?,
+        };
+    }
+    Ok(revision)
+}
+
+/// A target that the user has entered no longer follows the tier.
+pub(super) fn detach(revision: Revision, application: &str, kind: &str) -> Result<Revision, String> {
+    match revision.source.without_name(&[TIER_TARGETS, kind, "of"], application) {
+        Some(source) => Revision::new(source),
+        None => Ok(revision),
+    }
+}

@@ -1,0 +1,86 @@
+// The meanings of the columns of a list, and the one question on all columns and sheets that were not read.
+
+import { button, element, labeled } from "./dom.js";
+
+/** @import {Choices, Column, Role, Survey, UnreadPart} from "./types.js" */
+/** @typedef {(changed: Partial<Choices>) => void} ChooseColumns */
+
+/**
+ * Empty if all was read or ignored.
+ * @param {Survey} survey
+ * @param {Choices} choices
+ * @param {ChooseColumns} choose
+ */
+export function unreadQuestion(survey, choices, choose) {
+  const parts = survey.unread?.parts ?? [];
+  if (parts.length === 0) return "";
+  const title = element("b", "", "These were not read, and may change any verdict.");
+  const node = labeled(element("section", "unread", title), "Not read");
+  for (const part of parts) {
+    const name = element("span", "", `${part.kind === "sheet" ? "Sheet" : "Column"} “${part.name}”`);
+    const control = (part.kind === "sheet" ? sheetButton : roleSelect)(part, survey, choices, choose);
+    node.append(element("div", "part", name, control, element("small", "dim", part.cells.join(" · "))));
+  }
+  const ignore = () => choose({ ignored: [...(choices.ignored ?? []), ...parts.map(({ name }) => name)] });
+  node.append(button("action", ignore, "Ignore the rest"));
+  return node;
+}
+
+/**
+ * It offers first the roles that the list lacks.
+ * @param {UnreadPart} part
+ * @param {Survey} survey
+ * @param {Choices} choices
+ * @param {ChooseColumns} choose
+ */
+function roleSelect({ name, option }, { tables, roles, unread }, choices, choose) {
+  const all = tables.find(({ is_read, columns }) => is_read && columns.some((one) => one.name === option))?.columns;
+  const column = all?.find((one) => one.name === option);
+  if (!all || !column) return element("span", "dim", "To read it, give it a header.");
+  const lacking = (unread?.lacking ?? []).flatMap((word) => roles.find((role) => role.word === word) ?? []);
+  const groups = { "The list lacks": lacking, Other: roles.filter((role) => !lacking.includes(role)) };
+  const select = element("select", "", new Option("Read as…", ""));
+  for (const [label, members] of Object.entries(groups).filter(([, { length }]) => length > 0)) {
+    const group = element("optgroup", "", ...members.map((role) => new Option(role.label, role.word)));
+    group.label = label;
+    select.append(group);
+  }
+  select.addEventListener("change", () => {
+    const role = roles.find(({ word }) => word === select.value);
+    choose({ columns: withRole(choices.columns, column, role, all) });
+  });
+  return labeled(select, `Read ${name} as`);
+}
+
+/**
+ * @param {UnreadPart} part
+ * @param {Survey} survey
+ * @param {Choices} _choices
+ * @param {ChooseColumns} choose
+ */
+function sheetButton({ name }, { tables }, _choices, choose) {
+  const read = tables.flatMap(({ sheet, is_read }) => (sheet !== null && is_read ? sheet : []));
+  const add = () => choose({ sheets: [...read, name] });
+  return labeled(button("action", add, "Read it"), `Read ${name}`);
+}
+
+/**
+ * States all columns of the old and of the new role in a table. An empty name leaves a role without one.
+ * @param {Choices["columns"]} chosen
+ * @param {Column} column
+ * @param {Role | undefined} role
+ * @param {Column[]} all Those of its table.
+ */
+export function withRole(chosen, column, role, all) {
+  let columns = chosen.filter(([, name]) => name !== column.name);
+  /** @type {(word: string) => string[]} */
+  const others = (word) => all.filter((other) => other !== column && other.role === word).map(({ name }) => name);
+  /** @type {(word: string, names: string[]) => void} */
+  const state = (word, names) => {
+    columns = columns.filter(([known, name]) => known !== word || (name && !all.some((own) => own.name === name)));
+    for (const name of names.length > 0 ? names : [""]) columns.push([word, name]);
+  };
+  if (column.role) state(column.role, others(column.role));
+  if (role) state(role.word, role.repeats ? [...others(role.word), column.name] : [column.name]);
+  return columns;
+}
