@@ -1,6 +1,6 @@
 //! Before and after: each application or objective in two designs, against its target.
 
-use super::estate::{self, Misses};
+use super::estate;
 use super::objectives::{Gauge, gauges};
 use super::palette;
 use super::request::Chart;
@@ -9,7 +9,7 @@ use super::slide::{BODY, Label, Slide, TEXT, is_incomplete};
 use crate::objective::applications::figure_ink;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, plural};
-use hadr_results::estate::{Application, Headline, applications, is_estate, objective_label};
+use hadr_results::estate::{Application, Headline, applications, is_estate, objective_label, saved_loss};
 use hadr_results::{Held, Report};
 
 /// The worse verdict comes first, then a verdict that changes, and then a figure that does.
@@ -110,9 +110,13 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> (String, Vec<(Ra
         }
         rows.push((rank, row));
     }
-    let misses = sides.each_ref().map(|side| Misses::of(side));
-    estate::alert_others(&Headline::of(reports[1], &sides[1]), slide);
-    slide.subtitle.extend(misses[1].detail());
-    let count = misses[1].text(sides[1].len());
-    (format!("After the change, {count} {}", earlier(misses.map(|misses| misses.certain))), rows)
+    let headline = Headline::of(reports[1], &sides[1]);
+    estate::alert_others(&headline, slide);
+    slide.subtitle.extend(estate::kinds_of_miss(headline.counts));
+    if let Some(saved) = saved_loss(&sides[0], &sides[1]).filter(|saved| *saved > 0.0) {
+        slide.subtitle.push(format!("the loss falls by {}", headline.money(saved)));
+    }
+    let misses = sides.each_ref().map(|side| estate::certain_misses(side));
+    let count = estate::count_of(misses[1], &sides[1], estate::MISS);
+    (format!("After the change, {count} {}", earlier(misses)), rows)
 }

@@ -6,13 +6,12 @@ use super::request::Chart;
 use super::slide::Slide;
 use crate::failure::alike::together;
 use crate::format::table::Ink;
-use crate::format::terms::capitalized;
 use crate::objective::applications::status;
 use crate::objective::summary::share_of;
 use hadr_core::phrase::plural;
 use hadr_core::spelling::same_name;
-use hadr_results::estate::{Application, Headline, Reservation, State, TargetResult};
-use hadr_results::{Held, Report};
+use hadr_results::Held;
+use hadr_results::estate::{Application, Counts, Headline, Reservation, State, TargetResult};
 use plotters::style::RGBColor;
 
 /// The result and the target that give an application its verdict: `5 h, RTO 4 h` or `loses 24 h, RPO 4 h`.
@@ -42,60 +41,40 @@ pub(super) fn tier_title(all: &[Application], tier: Option<u32>) -> String {
     majority.map_or_else(|| tier_name(tier), |same| same[0].clone())
 }
 
-/// The counts that all slides of an estate state. They are those of its headline.
-pub(super) struct Misses {
-    /// The applications that are late, lose too much data, or both.
-    pub certain: usize,
-    late: usize,
-    losing: usize,
-    /// Those that miss a target only on unconfirmed values.
-    at_risk: usize,
+/// The applications that are late, lose too much data, or both.
+pub(super) fn certain_misses(all: &[Application]) -> usize {
+    all.iter().filter(|one| one.counts_as_late() || one.counts_as_losing()).count()
 }
 
-impl Misses {
-    pub fn of(all: &[Application]) -> Self {
-        let count = |is_meant: fn(&Application) -> bool| all.iter().filter(|one| is_meant(one)).count();
-        Self {
-            certain: count(|one| one.counts_as_late() || one.counts_as_losing()),
-            late: count(Application::counts_as_late),
-            losing: count(Application::counts_as_losing),
-            at_risk: count(Application::is_at_risk),
-        }
-    }
+/// `9 of 34 applications miss their targets`, with the verb in the singular or the plural.
+pub(super) fn count_of(count: usize, all: &[Application], [one, several]: [&str; 2]) -> String {
+    format!("{count} of {} {}", plural(all.len(), "application"), if count == 1 { one } else { several })
+}
 
-    /// `9 of 34 applications miss their targets`.
-    pub fn text(&self, all: usize) -> String {
-        let verb = if self.certain == 1 { "misses its targets" } else { "miss their targets" };
-        format!("{} of {} {verb}", self.certain, plural(all, "application"))
-    }
+pub(super) const MISS: [&str; 2] = ["misses its targets", "miss their targets"];
 
-    /// `6 late, 4 losing too much data, 2 more at risk`. None without any.
-    pub fn detail(&self) -> Option<String> {
-        let more = if self.certain > 0 { "more at risk" } else { "at risk" };
-        let counts = [(self.late, "late"), (self.losing, "losing data"), (self.at_risk, more)];
-        let texts = counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, state)| format!("{count} {state}"));
-        texts.reduce(|all, next| all + ", " + &next)
-    }
+/// `6 late, 4 losing data, 2 more at risk`. None without any.
+pub(super) fn kinds_of_miss(Counts { late, losing_data, at_risk, .. }: Counts) -> Option<String> {
+    let more = if late + losing_data > 0 { "more at risk" } else { "at risk" };
+    let counts = [(late, "late"), (losing_data, "losing data"), (at_risk, more)];
+    let texts = counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, state)| format!("{count} {state}"));
+    texts.reduce(|all, next| all + ", " + &next)
 }
 
 impl Chart<'_> {
-    /// A slide whose title has one count of these applications. `occasion` may be empty.
-    pub(super) fn estate_slide(&self, occasion: &str, all: &[Application], about: &str) -> Slide {
-        let misses = Misses::of(all);
-        let of_all = |count: usize, [one, several]: [&str; 2]| {
-            format!("{count} of {} {}", plural(all.len(), "application"), if count == 1 { one } else { several })
+    /// A slide whose title has the occasion of the headline, and one count of its applications.
+    pub(super) fn estate_slide(&self, headline: &Headline, all: &[Application], about: &str) -> Slide {
+        let Headline { occasion, counts, .. } = headline;
+        let count = match certain_misses(all) {
+            misses @ 1.. => count_of(misses, all, MISS),
+            0 if counts.at_risk > 0 => {
+                count_of(counts.at_risk, all, ["may miss its targets", "may miss their targets"])
+            }
+            0 => count_of(counts.passing, all, ["is shown to meet its targets", "are shown to meet their targets"]),
         };
-        let count = if misses.certain > 0 {
-            misses.text(all.len())
-        } else if misses.at_risk > 0 {
-            of_all(misses.at_risk, ["may miss its targets", "may miss their targets"])
-        } else {
-            let passing = all.iter().filter(|one| one.state == State::Green).count();
-            of_all(passing, ["is shown to meet its targets", "are shown to meet their targets"])
-        };
-        let title = if occasion.is_empty() { count } else { format!("{}, {count}", capitalized(occasion)) };
-        let mut slide = self.slide(title, about);
-        slide.subtitle.extend(misses.detail());
+        let mut slide = self.slide(if occasion.is_empty() { count } else { format!("{occasion}, {count}") }, about);
+        slide.subtitle.extend(kinds_of_miss(*counts));
+        alert_others(headline, &mut slide);
         slide
     }
 }
@@ -165,7 +144,9 @@ pub(super) fn explain_amber<'a>(applications: impl IntoIterator<Item = &'a Appli
     for application in applications {
         let meaning = match application.reservation {
             None | Some(Reservation::Inconclusive) => continue,
-            Some(_) if application.verdict == Some(Held::Missed) => "misses only with guesses or a queue",
+            Some(_) if application.verdict == Some(Held::Missed) => {
+                "misses only with guesses, an open question or a queue"
+            }
             Some(_) => "passes on a doubt or a guess",
         };
         let note = format!("{}: {meaning}", status(application).0);
@@ -174,25 +155,3 @@ pub(super) fn explain_amber<'a>(applications: impl IntoIterator<Item = &'a Appli
         }
     }
 }
-
-// SHIM-BEGIN
-pub(super) fn occasion(report: &Report, _: &[Application]) -> String {
-    report.schedules.first().map(|one| super::names::occasion(report, &one.when)).unwrap_or_default()
-}
-pub(super) trait Shim {
-    fn counts_as_late(&self) -> bool;
-    fn counts_as_losing(&self) -> bool;
-    fn is_at_risk(&self) -> bool;
-}
-impl Shim for Application {
-    fn counts_as_late(&self) -> bool {
-        self.rto.as_ref().is_some_and(|one| verb(one) == "misses")
-    }
-    fn counts_as_losing(&self) -> bool {
-        self.rpo.as_ref().is_some_and(|one| verb(one) == "misses")
-    }
-    fn is_at_risk(&self) -> bool {
-        self.verdict == Some(Held::Missed) && !self.counts_as_late() && !self.counts_as_losing()
-    }
-}
-// SHIM-END

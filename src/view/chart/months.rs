@@ -111,7 +111,7 @@ fn bands(contract: &Contract, target: Share, window: f64) -> Vec<Band> {
         counted += periods;
         let (heading, downtime) = match limits.get(position + 1) {
             Some(next) => (
-                format!("{} to {}", availability(next), availability(above)),
+                format!("at {} to {}", availability(next), availability(above)),
                 format!("down {} to {}", downtime(above), downtime(next)),
             ),
             None => (format!("below {}", availability(above)), format!("down more than {}", downtime(above))),

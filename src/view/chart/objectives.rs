@@ -3,7 +3,7 @@
 use super::letters::SOFT;
 use super::limits::Limit;
 use super::names;
-use super::palette::{self, GRAY};
+use super::palette::{self, AMBER, GRAY, OCHER};
 use super::request::Chart;
 use super::rows::{Bar, Row, Rows, Unit};
 use super::slide::{Label, Slide};
@@ -168,7 +168,8 @@ impl Gauge {
     }
 
     pub fn bar(self) -> Bar {
-        let bar = Bar::new(self.used.unwrap_or(0.0), self.color, self.result);
+        let fill = if self.color == OCHER { AMBER } else { self.color };
+        let bar = Bar::new(self.used.unwrap_or(0.0), fill, self.result);
         Bar { verdict: self.verdict, color: Some(self.color), ..bar }
     }
 

@@ -69,8 +69,8 @@ impl Paper {
     pub(super) fn interrupt_lines(&mut self, color: RGBColor, bounds: [[f64; 2]; 2]) {
         for shape in std::mem::take(&mut self.shapes) {
             match shape {
-                Shape::Line(points, width, line_color) if line_color == color && points.len() == 2 => {
-                    let parts = parts_outside([points[0], points[1]], bounds);
+                Shape::Line(points, width, line_color) if line_color == color && is_straight(&points) => {
+                    let parts = parts_outside([points[0], points[points.len() - 1]], bounds);
                     self.shapes.extend(parts.into_iter().map(|part| Shape::Line(part.into(), width, color)));
                 }
                 other => self.shapes.push(other),
@@ -174,6 +174,11 @@ impl Paper {
         }
         area.present().map_err(message)
     }
+}
+
+fn is_straight(points: &[(f64, f64)]) -> bool {
+    let [(x, y), _, ..] = points else { return false };
+    points.iter().all(|point| point.0 == *x) || points.iter().all(|point| point.1 == *y)
 }
 
 /// What a box leaves of a horizontal or vertical line. Any other line stays whole.

@@ -1,13 +1,13 @@
 //! When each service is back after a failure: what it waited for, its own recovery, and its RTO.
 
-use super::estate::{self, Shim, tier_name, tier_title};
+use super::estate::{self, tier_name, tier_title};
 use super::names;
 use super::palette::{BLUE, GRAY, PHASES, PURPLE, SKY, VIOLET};
 use super::request::Chart;
-use super::rows::{Bar, Part, Row, Rows, Unit};
-use super::slide::first_brief;
+use super::rows::{Bar, Part, RANKED, Row, Rows, Unit};
 use crate::failure::which::which_drawn;
 use crate::format::terms::capitalized;
+use crate::objective::summary::share_of;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::plural;
 use hadr_results::estate::{Application, Headline, State, applications, is_estate, is_list};
@@ -17,9 +17,7 @@ use hadr_results::figure::amount::{hours, hours_beside};
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::{objective_entry, without_place};
 use plotters::style::RGBColor;
-
-/// The most applications with a row of their own.
-const ROWS: usize = 14;
+use std::cmp::Reverse;
 
 /// What the color of a bar stands for.
 const PARTS: [(Activity, RGBColor, &str); 6] = [
@@ -48,8 +46,7 @@ struct Entry<'a> {
 
 impl Chart<'_> {
     /// The recovery of each service that an RTO names, after the failure `when`. By default, that is the one that
-    /// decides among those in which such a service misses its RTO, or else among all that interrupt such services. If
-    /// there are too many for a slide, the less urgent ones of each color share a row.
+    /// decides among those in which such a service misses its RTO, or else among all that interrupt such services.
     pub fn recovery(&self, when: Option<&str>) -> Result<Vec<u8>, String> {
         let report = self.report;
         let applications = applications(report);
@@ -68,11 +65,9 @@ impl Chart<'_> {
         let mut disasters = report.schedules.iter().filter(|other| !other.services.is_empty());
         let is_only = disasters.all(|other| FailureName(&other.when).usual() == FailureName(&schedule.when).usual());
         let mut slide = if is_estate(report) && self.of.is_none() && (when.is_none() || is_only) {
-            let all_occasions = estate::occasion(report, &applications);
-            let about = if is_only { about.into() } else { format!("{about} {occasion}") };
-            let mut slide = self.estate_slide(&all_occasions, &applications, &about);
-            estate::alert_others(&Headline::of(report, &applications), &mut slide);
-            slide
+            let is_named = is_only || is_list(report);
+            let about = if is_named { about.into() } else { format!("{about} {occasion}") };
+            self.estate_slide(&Headline::of(report, &applications), &applications, &about)
         } else {
             self.slide(format!("{}, {}", capitalized(&occasion), tally(report, &entries)), about)
         };
@@ -85,8 +80,9 @@ impl Chart<'_> {
         if entries.iter().any(|entry| entry.application.is_late() && !entry.is_late()) {
             slide.notes.push("mean times; verdicts are on random trials of all covered failures".into());
         }
-        let draft = first_brief(entries.len().min(ROWS), &|named| rows(report, &entries, named).draft(&slide));
-        draft?.picture(self.format)
+        let rows = Vec::from_iter(entries.iter().map(|entry| entry.row(report)));
+        let longest = longest(&entries[..entries.len().min(RANKED)]);
+        Rows { longest, ..Rows::new(rows, Unit::Seconds) }.render(&slide, self.format)
     }
 
     /// Whether `recovery` is the chart with which this result begins.
@@ -112,7 +108,7 @@ fn schedule<'a>(report: &'a Report, applications: &[Application], when: Option<&
     drawable(name).ok_or_else(|| help.into())
 }
 
-/// The interrupted applications, and all of an estate: red before amber and green, then by tier and by recovery.
+/// The interrupted applications, and all of an estate: red before amber and green, then by tier and by how late.
 fn entries<'a>(report: &'a Report, applications: &'a [Application], schedule: &'a Schedule) -> Vec<Entry<'a>> {
     let failure = FailureName(&schedule.when).usual();
     let shows_all = is_estate(report);
@@ -133,7 +129,8 @@ fn entries<'a>(report: &'a Report, applications: &'a [Application], schedule: &'
         let mut entry = Entry { application, recovery, objective, misses_here: false, failure };
         let decides = application.main_wait.as_ref().is_some_and(|wait| wait.when == schedule.when);
         entry.misses_here = application.is_late() && (decides || entry.is_late());
-        all.push(((entry.group(), application.tier.unwrap_or(u32::MAX), recovery.is_none(), position), entry));
+        let used = entry.back_after().zip(entry.deadline()).map_or(0.0, |(back, deadline)| share_of(back, deadline));
+        all.push(((entry.group(), application.tier.unwrap_or(u32::MAX), Reverse(used.to_bits())), entry));
     }
     all.shared_sort_by_key(|(order, _)| *order);
     all.into_iter().map(|(_, entry)| entry).collect()
@@ -190,7 +187,7 @@ impl Entry<'_> {
         }
     }
 
-    /// Those of one color share a row. Amber misses do not share it with passes.
+    /// Amber misses come before amber passes.
     fn group(&self) -> (State, bool) {
         (self.application.state, self.application.verdict != Some(Held::Missed))
     }
@@ -227,7 +224,8 @@ impl Entry<'_> {
         if application.has_failed_test() {
             verdicts.push("failed its test".into());
         }
-        Row::new(names::plain(report, application.label()), Bar { verdict: verdicts.join("; "), ..self.bar() })
+        let bar = Bar { verdict: verdicts.join("; "), ..self.bar() };
+        Row { verdict: estate::concern(application), ..Row::new(names::plain(report, application.label()), bar) }
     }
 }
 
@@ -245,37 +243,6 @@ fn tally(report: &Report, entries: &[Entry]) -> String {
         (1, _) => format!("1 of {all} is late"),
         _ => format!("{late} of {all} are late"),
     }
-}
-
-/// The first `named` entries get a row each. The others share that of their color, which has the last recovery.
-fn rows(report: &Report, entries: &[Entry], named: usize) -> Rows<'static> {
-    let mut rows = Vec::from_iter(entries[..named].iter().map(|entry| entry.row(report)));
-    for same in entries[named..].chunk_by(|a, b| a.group() == b.group()) {
-        let time = |entry: &&Entry| entry.back_after().unwrap_or(0.0).to_bits();
-        let last = same.iter().max_by_key(time).expect("a group is not empty");
-        let state = match last.group() {
-            (State::Red, _) => "that miss",
-            (State::Amber, false) => "at risk",
-            (State::Amber, true) => "unconfirmed",
-            (State::Green, _) => "that meet",
-            (State::Grey, _) => "not judged",
-        };
-        let more = if entries[..named].iter().any(|entry| entry.group() == last.group()) { " more" } else { "" };
-        let mut bar = Bar { limit: None, ..last.bar() };
-        if last.recovery.is_some() {
-            bar.value = if last.back_after() == Some(f64::INFINITY) {
-                "some never".into()
-            } else {
-                format!("up to {}", bar.value)
-            };
-        }
-        rows.push(if let [only] = same {
-            only.row(report)
-        } else {
-            Row::new(format!("{}{more} {state}", same.len()), bar)
-        });
-    }
-    Rows { longest: longest(&entries[..named]), ..Rows::new(rows, Unit::Seconds) }
 }
 
 /// A recovery far beyond those of most named entries would squeeze their bars, and is broken.

@@ -18,11 +18,11 @@ use plotters::style::text_anchor::HPos;
 pub(super) const MOST: usize = 30;
 /// The most rows that have room for two lines each.
 pub(super) const RANKED: usize = 10;
-/// A line beyond so many times the longest bar would squeeze them all, and stays off the axis.
-const STRETCH: f64 = 5.0;
+/// The limit of one bar beyond so many times the longest bar would squeeze them all, and stays off the axis.
+const STRETCH: f64 = 2.0;
 /// In pixels: the widest name, which leaves 60% of the slide to the plot; the thickest bar; and the gap beside a text.
 const NAMES: f64 = 400.0;
-const THICKNESS: f64 = 80.0;
+const THICKNESS: f64 = 110.0;
 const GAP: f64 = 12.0;
 /// In pixels: the least height of two lines of text, and of a row with a remark.
 const TWO_LINES: f64 = 42.0;
@@ -102,6 +102,11 @@ impl Bar {
     fn end(&self) -> f64 {
         self.parts.iter().flat_map(|part| [part.from, part.to]).fold(0.0, f64::max)
     }
+
+    /// With its interval.
+    fn extent(&self) -> f64 {
+        self.end().max(self.interval.map_or(0.0, |(_, high)| high))
+    }
 }
 
 impl Row {
@@ -174,27 +179,16 @@ impl<'a> Rows<'a> {
         frame.left += (widths.fold(0.0, f64::max) + GAP) as i32 + 2;
 
         let reach = self.reach();
-        let mut end = 1.04 * reach;
-        for row in &self.rows {
-            for bar in &row.bars {
-                let label = layout.label_width(row, bar).min(0.45 * frame.width()) + 2.0 * GAP;
-                let farthest = bar.end().max(bar.interval.map_or(0.0, |(_, high)| high)).min(reach);
-                end = end.max(farthest / (1.0 - label / frame.width()));
-            }
-        }
+        let end = self.end(layout, frame.width(), reach);
         let mut plot = Plot::new(area, frame, self.scale(reach, end), Scale::marked("", 0.0..1.0, Vec::new()))?;
-        let painter = Painter { area, frame, layout, reach, end };
+        let painter = Painter { area, frame, layout, reach, lines: &self.lines };
         for (number, row) in positions(&self.rows) {
             painter.draw_marks(&plot, row, number)?;
         }
         // Lines cross the bars, and give way to the texts.
-        for Limit { value, label } in &self.lines {
-            if *value <= reach {
-                plot.dashed((*value, 0.0), (*value, 1.0))?;
-                plot.caption(label, *value, Letters { size: 17.0, ..BOLD })?;
-            } else {
-                plot.caption(&format!("{label} →"), end, TEXT)?;
-            }
+        for Limit { value, label } in self.lines.iter().filter(|line| line.value <= reach) {
+            plot.dashed((*value, 0.0), (*value, 1.0))?;
+            plot.caption(label, *value, Letters { size: 17.0, ..BOLD })?;
         }
         for (number, (row, name)) in positions(self.rows.iter().zip(names)) {
             let (first, last) =
@@ -205,15 +199,31 @@ impl<'a> Rows<'a> {
         Ok(())
     }
 
+    /// Where the axis ends, so that each value has room after its bar, or after a limit that it would cross.
+    fn end(&self, layout: Layout, width: f64, reach: f64) -> f64 {
+        let mut end = 1.04 * reach;
+        // A longer axis moves the limits closer to the bars.
+        for row in self.rows.iter().chain(&self.rows) {
+            for bar in &row.bars {
+                let room = (layout.label_width(row, bar) + 2.0 * GAP).min(0.6 * width) / width;
+                let start = bar.extent().min(reach);
+                let limits = self.lines.iter().map(|line| line.value).chain(bar.limit);
+                let crossed = limits.filter(|limit| *limit <= reach.min(start + room * end));
+                end = end.max(crossed.fold(start, f64::max) / (1.0 - room));
+            }
+        }
+        end
+    }
+
     /// Where the longest bar or the last limit is drawn. An endless bar is longer than any other.
     fn reach(&self) -> f64 {
         let bars = || self.rows.iter().flat_map(|row| &row.bars);
-        let ends = || bars().flat_map(|bar| [bar.end(), bar.interval.map_or(0.0, |(_, high)| high)]);
+        let ends = || bars().map(Bar::extent);
         let longest = ends().filter(|end| end.is_finite()).fold(0.0, f64::max);
         let is_endless = ends().any(f64::is_infinite);
         let shows_all = longest == 0.0 || is_endless || matches!(self.unit, Unit::Limits);
-        let limits = self.lines.iter().map(|line| line.value).chain(bars().filter_map(|bar| bar.limit));
-        let near = limits.filter(|limit| limit.is_finite() && (shows_all || *limit <= STRETCH * longest));
+        let own = bars().filter_map(|bar| bar.limit).filter(|limit| shows_all || *limit <= STRETCH * longest);
+        let near = self.lines.iter().map(|line| line.value).chain(own).filter(|limit| limit.is_finite());
         let reach = (near.fold(longest, f64::max) * if is_endless { 1.3 } else { 1.0 }).min(self.longest);
         if reach.is_normal() { reach } else { 1.0 }
     }
@@ -238,8 +248,7 @@ impl<'a> Rows<'a> {
 impl Slide {
     fn omit_rows(&mut self, hidden: &[Row]) {
         let mut unnamed = hidden.len();
-        for (held, lead) in [(Held::Missed, "missed"), (Held::Undecided, "inconclusive"), (Held::Untested, "untested")]
-        {
+        for (held, lead) in [(Held::Missed, "missed"), (Held::Undecided, "at risk"), (Held::Untested, "untested")] {
             let rows = Vec::from_iter(hidden.iter().filter(|row| row.verdict == Some(held)));
             if !rows.is_empty() {
                 let names = some_of(rows.iter().map(|row| cut(&row.name, 40)), 2);
@@ -328,9 +337,9 @@ struct Painter<'a, 'p> {
     area: &'a Area<'p>,
     frame: Frame,
     layout: Layout,
-    /// Where a bar is broken, and where the axis ends.
+    /// Where a bar is broken.
     reach: f64,
-    end: f64,
+    lines: &'a [Limit],
 }
 
 impl Painter<'_, '_> {
@@ -383,25 +392,27 @@ impl Painter<'_, '_> {
         bar.limit.filter(|limit| *limit <= self.reach).map(|limit| self.x(plot, limit))
     }
 
+    /// Where a text begins that would begin at `left`: after the limits that it would cross, if there is room.
+    fn clear_of_limits(&self, plot: &Plot, bar: &Bar, left: i32, width: i32) -> i32 {
+        let lines = self.lines.iter().map(|line| self.x(plot, line.value));
+        let crossed = lines.chain(self.limit(plot, bar)).filter(|x| (left - GAP as i32..left + width + 4).contains(x));
+        let after = crossed.max().map(|x| x + GAP as i32);
+        after.filter(|after| after + width <= self.frame.right).unwrap_or(left)
+    }
+
     fn write_values(&self, plot: &Plot, row: &Row, number: f64) -> Drawn {
         let small = self.layout.small();
         for (position, bar) in row.bars.iter().enumerate() {
             let y = self.middle(row, number, position);
             let is_first_labeled = self.write_parts(plot, row, bar, y)?;
-            let mut left = self.x(plot, bar.end().max(bar.interval.map_or(0.0, |(_, high)| high))) + GAP as i32;
             let width = self.layout.label_width(row, bar) as i32;
-            if let Some(limit) = self.limit(plot, bar)
-                && (left - GAP as i32..left + width + 4).contains(&limit)
-                && limit + GAP as i32 + width <= plot.pixel((self.end, 0.0)).0
-            {
-                left = limit + GAP as i32;
-            }
+            let mut left = self.clear_of_limits(plot, bar, self.x(plot, bar.extent()) + GAP as i32, width);
             let room = |left: i32| f64::from(self.frame.right - left);
             let mut lines = Vec::from_iter(self.layout.label(bar).into_iter().filter(|(text, _)| !text.is_empty()));
             for (text, letters) in &mut lines {
                 *text = letters.name(text, room(left));
             }
-            let next = left + width + 2 * GAP as i32;
+            let next = self.clear_of_limits(plot, bar, left + width + 2 * GAP as i32, small.width(&bar.aside) as i32);
             if self.layout.slot(row) >= TWO_LINES {
                 write_lines(self.area, &lines, (left, y), HPos::Left)?;
             } else {
@@ -430,8 +441,8 @@ impl Painter<'_, '_> {
         let mut is_first_labeled = false;
         for (position, part) in bar.parts.iter().enumerate().filter(|(_, part)| !part.label.is_empty()) {
             let letters = Letters { color: palette::text_on(part.color), ..self.layout.small() };
-            let gap = if part.to > self.reach { 34 } else { 10 };
-            let right = self.x(plot, part.to) - gap;
+            let gap = if bar.end() > self.reach { 34 } else { 10 };
+            let right = (self.x(plot, part.to) - 10).min(self.x(plot, bar.end()) - gap);
             let lines = letters.lines(&part.label, f64::from(right - self.x(plot, part.from) - 8), usize::MAX);
             if lines.len() <= most && lines.join(" ") == part.label {
                 write(self.area, &lines.join("\n"), (right, y), HPos::Right, letters)?;

@@ -1,6 +1,6 @@
 //! An estate on one slide for its owners: a square for each application by tier, and the most urgent gaps.
 
-use super::estate::{self, Shim, tier_title};
+use super::estate::{self, tier_title};
 use super::letters::Letters;
 use super::names;
 use super::palette::{self, GRID};
@@ -9,15 +9,14 @@ use super::request::Chart;
 use super::rows::positions;
 use super::slide::{BODY, BOLD, Frame, Label, NOTE};
 use crate::failure::alike::together;
+use crate::format::terms::capitalized;
 use crate::objective::applications::reason;
-use crate::objective::summary::share_of;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
-use hadr_results::estate::{Application, Headline, State, applications_of, is_estate};
+use hadr_results::estate::{Application, Headline, State, applications_of, gaps, is_estate};
 use hadr_results::failure::schedule::Activity;
 use hadr_results::figure::amount::hours;
 use hadr_results::{Held, Report};
-use std::cmp::Reverse;
 
 const HEADING: Letters = Letters { size: 20.0, ..BOLD };
 const PLAIN: Letters = Letters { size: 16.0, ..NOTE };
@@ -44,9 +43,10 @@ impl Chart<'_> {
             return Err(self.unknown(report.objectives.iter().map(|objective| &*objective.name)));
         }
         let about = if all.len() > SQUARES { "Applications by tier" } else { "One square is one application" };
-        let mut slide = self.estate_slide(&estate::occasion(report, &all), &all, about);
+        let headline = Headline::among(report, &objectives, &all);
+        let mut slide = self.estate_slide(&headline, &all, about);
         slide.is_table = true;
-        estate::alert_others(&Headline::among(report, &objectives, &all), &mut slide);
+        slide.notes.extend(headline.loss_sentence());
         if all.iter().any(|one| one.state == State::Amber) {
             slide.notes.push(
                 "unconfirmed: the result rests on a value that is not stated or in doubt, or on a failed test".into(),
@@ -59,7 +59,7 @@ impl Chart<'_> {
         let top = f64::from(body.top) + 28.0;
         draw_counts(&all, top, paper);
         draw_tiers(&all, Frame { top: top as i32 + 30, ..body }, paper);
-        draw_gaps(report, &all, Frame { left: TABLE as i32, top: top as i32, ..body }, paper);
+        draw_gaps(report, &headline, &all, Frame { left: TABLE as i32, top: top as i32, ..body }, paper);
         draft.picture(self.format)
     }
 }
@@ -82,7 +82,7 @@ fn draw_counts(all: &[Application], y: f64, paper: &mut Paper) {
         counts.map(|(state, (count, word))| Label { text: format!("{count} {word}"), color: estate::color(state) }),
     );
     let width: f64 = labels.iter().map(|label| HEADING.width(&label.text) + HEADING.size).sum();
-    let letters = HEADING.scaled(((TABLE - f64::from(BODY.left)) / width).min(1.0));
+    let letters = HEADING.scaled(((TIERS_END - f64::from(BODY.left)) / width).min(1.0));
     let mut x = f64::from(BODY.left);
     for Label { text, color } in labels {
         paper.text(&text, (x, y), At::Left, Letters { color, ..letters });
@@ -96,14 +96,14 @@ fn draw_tiers(all: &[Application], frame: Frame, paper: &mut Paper) {
     let mut tiers: Vec<(String, Vec<State>)> = Vec::new();
     for same in sorted.chunk_by(|a, b| a.tier == b.tier) {
         let name = if same.len() == all.len() && same[0].tier.is_none() {
-            "all".into()
+            "All".into()
         } else {
-            tier_title(all, same[0].tier)
+            capitalized(&tier_title(all, same[0].tier))
         };
         if tiers.len() < TIERS {
             tiers.push((name, Vec::new()));
         } else {
-            tiers[TIERS - 1].0 = "others".into();
+            tiers[TIERS - 1].0 = "Others".into();
         }
         tiers.last_mut().expect("it has just got a row").1.extend(same.iter().map(|one| one.state));
     }
@@ -115,7 +115,8 @@ fn draw_tiers(all: &[Application], frame: Frame, paper: &mut Paper) {
     // The largest squares of which the largest tier fits its row, in one line or several.
     let pitches =
         (1..=6).map(f64::from).map(|lines| ((TIERS_END - left) / (most / lines).ceil()).min((height - 12.0) / lines));
-    let pitch = pitches.fold(0.0, f64::max).min(56.0);
+    let pitch =
+        pitches.reduce(|fewer, more| if fewer >= 30.0 { fewer } else { fewer.max(more) }).unwrap_or(0.0).min(56.0);
     let columns = ((TIERS_END - left) / pitch + 1e-6) as usize;
     for (number, (name, mut states)) in positions(tiers) {
         let middle = f64::from(frame.top) + height * (number + 0.5);
@@ -164,18 +165,9 @@ fn draw_bar(states: &[State], [mut left, middle]: [f64; 2], each: f64, paper: &m
     }
 }
 
-/// The applications that miss a target or have failed their test: red before amber, and then by tier and by how much.
-fn gaps(all: &[Application]) -> Vec<&Application> {
-    let mut gaps = Vec::from_iter(all.iter().filter(|one| one.verdict == Some(Held::Missed) || one.has_failed_test()));
-    gaps.shared_sort_by_key(|one| {
-        let used = one.targets().filter_map(|target| Some(share_of(target.value?, target.limit?))).fold(0.0, f64::max);
-        (one.state, one.verdict != Some(Held::Missed), one.tier.unwrap_or(u32::MAX), Reverse(used.to_bits()))
-    });
-    gaps
-}
-
-fn draw_gaps(report: &Report, all: &[Application], frame: Frame, paper: &mut Paper) {
-    let gaps = gaps(all);
+fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: Frame, paper: &mut Paper) {
+    let mut gaps = gaps(all);
+    gaps.extend(all.iter().filter(|one| one.verdict != Some(Held::Missed) && one.has_failed_test()));
     let (shown, others) = gaps.split_at(gaps.len().min(GAPS));
     let [left, right] = [frame.left, frame.right].map(f64::from);
     let heading = match (shown.len(), others.len()) {
@@ -192,7 +184,7 @@ fn draw_gaps(report: &Report, all: &[Application], frame: Frame, paper: &mut Pap
     let byline = |one: &Application| {
         let parts =
             one.tier.map(|tier| tier_title(all, Some(tier))).into_iter().chain(one.details.get("owner").cloned());
-        Vec::from_iter(parts).join(", ")
+        Vec::from_iter(parts.chain(one.site.clone())).join(", ")
     };
     let widths = shown.iter().map(|one| bold.width(one.label()).max(PLAIN.width(&byline(one))));
     let names = widths.fold(0.0, f64::max).min(250.0);
@@ -205,7 +197,8 @@ fn draw_gaps(report: &Report, all: &[Application], frame: Frame, paper: &mut Pap
         let mut what = Vec::from_iter(
             misses(application).into_iter().map(|Label { text, color }| (text, Letters { color, ..PLAIN })),
         );
-        what.push((cause(report, application), PLAIN));
+        let loss = application.loss.filter(|loss| *loss > 0.0).map(|loss| format!("{} lost", headline.money(loss)));
+        what.push((Vec::from_iter(loss.into_iter().chain([cause(report, application)])).join(": "), PLAIN));
         for (x, width, mut lines) in [(left, names, who), (right - room, room, what)] {
             lines.retain(|(text, _)| !text.is_empty());
             let first = y + height / 2.0 - 10.5 * (lines.len() as f64 - 1.0);

@@ -112,7 +112,9 @@ fn name(report: &Report, swing: &Swing) -> String {
 fn row(report: &Report, series: &Series, swing: &Swing, amounts: &Amounts, slide: &mut Slide) -> Row {
     let baseline = series.known().next().expect("the series has a baseline");
     let mut row = Row { name: name(report, swing), ..Row::default() };
-    row.details.push(Label::plain(source(report, swing).into()));
+    if report.assumed.iter().any(|default| default.path == swing.input.path) {
+        row.details.push(Label::plain(source(report, swing).into()));
+    }
     for (end, (word, color)) in swing.ends.iter().zip([("halved", BLUE), ("doubled", AMBER)]) {
         let Some((point, _)) = end else { continue };
         let [from, to] = [baseline, point].map(|point| length(series, point.figure.value));

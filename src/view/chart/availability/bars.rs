@@ -19,6 +19,8 @@ const COLORS: [RGBColor; 5] = [BLUE, SKY, PHASES[0], PHASES[1], PHASES[2]];
 /// The least share of a cause that has its own part of a bar, and its own row.
 const LEAST_PART: f64 = 0.05;
 const LEAST_ROW: f64 = 0.005;
+/// A bar below this share of the longest is too short to be split.
+const LEAST_SPLIT: f64 = 0.025;
 const CAUSE_ROWS: usize = 6;
 
 /// What the axis measures.
@@ -114,12 +116,15 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
 pub(super) fn by_cause(report: &Report, entries: &[Entry], axis: Axis, longest: f64) -> Rows<'static> {
     let mut colored: Vec<String> = Vec::new();
     let mut rows = Vec::new();
+    let length = |entry: &Entry| axis.length(entry, entry.figure.value).min(1.001 * longest);
+    let ends = entries.iter().map(|entry| length(entry).max(axis.limit(entry).unwrap_or(0.0)));
+    let shortest_split = LEAST_SPLIT * ends.fold(0.0, f64::max);
     for entry in entries {
-        let total = axis.length(entry, entry.figure.value).min(1.001 * longest);
+        let total = length(entry);
         let mut bar = Bar { value: terms::amount(&entry.figure), ..Bar::default() };
         let causes = entry.causes(report);
         let mut from = 0.0;
-        for cause in causes.iter().take(2).filter(|cause| cause.share >= LEAST_PART) {
+        for cause in causes.iter().take(2).filter(|cause| cause.share >= LEAST_PART && total >= shortest_split) {
             if !colored.contains(&cause.name.bare) {
                 colored.push(cause.name.bare.clone());
             }
@@ -129,9 +134,9 @@ pub(super) fn by_cause(report: &Report, entries: &[Entry], axis: Axis, longest: 
             bar.parts.push(Part { from, to, color: color.map_or(SLATE, |(_, color)| color), label });
             from = to;
         }
-        bar.parts.push(Part::new(from, total, if causes.is_empty() { BLUE } else { GRAY }));
+        bar.parts.push(Part::new(from, total, if from == 0.0 { SLATE } else { GRAY }));
         if let Some(first) = causes.first().filter(|first| first.share >= LEAST_PART) {
-            bar.aside = format!("{} {}", if first.share > 0.5 { "mostly" } else { "first:" }, first.label());
+            bar.aside = format!("{} {}", if first.share > 0.5 { "mostly" } else { "largest cause:" }, first.label());
         }
         let row = Row::new(entry.name.clone(), bar);
         rows.push(Row { details: entry.details.clone(), is_bold: entry.is_bold, verdict: entry.verdict(), ..row });

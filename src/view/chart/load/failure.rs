@@ -40,7 +40,8 @@ impl Chart<'_> {
         if felt.first().is_some_and(|second| slide.extend_title(second)) {
             felt.remove(0);
         }
-        slide.subtitle.extend(felt.into_iter().chain(further).chain(summary.failback.as_ref().map(Failback::labeled)));
+        slide.subtitle.extend(felt.into_iter().chain(further));
+        slide.notes.extend(summary.failback.as_ref().map(Failback::labeled));
         slide.alert_overload(report, PoolOverload::all(report).iter().find(|overload| overload.when == *when));
         slide.notes.extend(other_starts(report, summary));
         let effects = Effects::new(report, &summarize_failures(report));

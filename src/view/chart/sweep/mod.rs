@@ -62,7 +62,7 @@ impl Chart<'_> {
             (_, Some(first)) if self.counts_applications(&all) && !first.measure.is_annual() => self.designs(),
             ([parameter], Some(first)) => {
                 let (title, boundary) = self.finding(parameter, &all, first).unwrap_or((recommendation, None));
-                let draft = first_brief(series.len().min(PANELS), &|panels| {
+                let draft = first_brief(series.len().min(PANELS - usize::from(is_of_availability)), &|panels| {
                     let (shown, hidden) = series.split_at(panels);
                     let mut slide =
                         self.sweep_slide(title.clone(), &format!("Sweep of {}", parameter.name), &all, shown);
@@ -218,9 +218,8 @@ fn plateau(designs: &[Contender], series: &Series) -> Option<String> {
     let basis = total.basis.as_deref().filter(|basis| basis.assumed > basis.total() / 2.0)?;
     let amount = |share: f64| time(series.measure.seconds(share));
     let is_time = series.measure.is_annual() && series.measure.conditions.is_empty() && !series.is_weighted();
-    let text =
-        default_rates(basis, &|part| format!("{} of the lowest downtime, {}", amount(part), amount(total.value)));
-    text.filter(|_| is_time)
+    let text = default_rates(basis, &|part| format!("{} of the lowest {}", amount(part), amount(total.value)));
+    text.filter(|_| is_time).map(|text| format!("a default sets the floor: {text}"))
 }
 
 fn has_overload(design: &Contender) -> bool {

@@ -2,7 +2,7 @@
 
 use super::style::{Span, panel};
 use super::tile::{LINE, Tile};
-use crate::chart::estate::{concern, explain_amber, occasion, tier_title};
+use crate::chart::estate::{concern, explain_amber, tier_title};
 use crate::chart::letters::Letters;
 use crate::chart::palette::{self, SHADE};
 use crate::chart::paper::At;
@@ -10,7 +10,7 @@ use crate::chart::request::Chart;
 use crate::chart::slide::{BODY, Frame, NOTE};
 use crate::topology::scene::Scene;
 use hadr_results::Held;
-use hadr_results::estate::{Application, applications};
+use hadr_results::estate::{Application, Headline, applications};
 
 /// In pixels: the least and the most room for the name of a tier, the gap between bands, and the lowest, a roomy and the highest row of tiles.
 const LABEL: [f64; 2] = [68.0, 190.0];
@@ -28,7 +28,7 @@ impl Chart<'_> {
             Some(_) => format!("{}; verdicts are on all covered failures", scene.caption()),
             None => "Applications by tier, with their verdicts".into(),
         };
-        let mut slide = self.estate_slide(&occasion(self.report, &all), &all, &about);
+        let mut slide = self.estate_slide(&Headline::of(self.report, &all), &all, &about);
         slide.is_table = true;
         explain_amber(&all, &mut slide);
         // A line stays free for an alert.
