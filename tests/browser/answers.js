@@ -169,8 +169,6 @@ test("a register is read through one question, and each press and entry counts o
       await unread.getByLabel("Read Back by as").selectOption("rto");
       await unread.getByLabel("Read Back by as").waitFor({ state: "detached" });
       await unread.getByLabel("Read Effort (hours) as").selectOption("recovery");
-      await page.getByLabel("Read Effort (hours) as").waitFor({ state: "detached" });
-      await press(unread, "Ignore the rest");
       await shows(estate(page).locator(".overall"), /of 30 applications (is|are) late/);
       await page.getByRole("region", { name: "Not read" }).waitFor({ state: "detached" });
     });

@@ -65,16 +65,16 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
       await showImport(page);
       await page.getByLabel("Parallel recoveries in Recovery Teams").selectOption("People in the team");
       await page.getByLabel("Meaning of Actual Recovery").selectOption("only the work");
+      await press(page.locator(".importing"), "Ignore the rest");
       await press(page, "Simulate");
-      await shows(estate(page), "the guesses that decide most");
       await enter(page, DELAY, "0 min");
-      await press(estate(page), "Skip");
-      await shows(estate(page).locator(".overall"), "7 of 35 applications are late");
+      await shows(estate(page).locator(".overall"), "6 of 35 applications are late");
       table = await figures(page);
       await press(page, "Charts");
       await press(page.locator(".thumbnails"), "Summary");
       // These follow from the longest chains of the register's own times, and from its intervals and lags.
-      assert.match(await chartText(page), /7 of 35 applications are late.*4 lose too much data/);
+      // Two more are late as their protection is read, which is still a question.
+      assert.match(await chartText(page), /6 of 35 applications are late.*4 lose too much data.*2 are at risk/);
       assert.match(await savedBy(page, () => press(page, "Save as PNG")), /-summary\.png$/);
       context.diagnostic(`${await actions()} clicks and entries`);
       assert.ok((await actions()) <= MOST_ACTIONS);
@@ -86,7 +86,7 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
         await press(page, "Changes (1)");
         await press(page, `Revert: ${DELAY}`);
         await press(page, "Applications");
-        await shows(estate(page), "more with hadr's guesses");
+        await shows(estate(page), "the work begins after 90 min");
       });
     }
   });
@@ -98,10 +98,9 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
         await showImport(page);
         await assertLegible(page);
         await press(page, "Simulate");
-        await shows(estate(page), "Enter what you know");
+        await shows(estate(page), "Questions");
         await assertLegible(page);
         await enter(page, DELAY, "30 min");
-        await press(estate(page), "Skip");
         await enter(page, "RTO of Core Banking", "4 h 30 min");
         await press(page, "Close the message");
         await press(estate(page), /^\d+ more/);
@@ -145,9 +144,8 @@ test("the answers outlast a saved list, a list that cannot be read, and the serv
   let saved = "";
   await inServer("list.csv", LIST, async (page, { file, stop }) => {
     const unsaved = page.getByText("Unsaved changes");
-    await shows(estate(page), "Enter what you know");
+    await shows(estate(page), "Questions");
     assert.ok(await unsaved.isHidden());
-    await press(page, "Skip");
     await enter(page, DELAY, "0 min");
     await enter(page, "RTO of Rota", "20 h");
     await unsaved.waitFor();
@@ -155,7 +153,7 @@ test("the answers outlast a saved list, a list that cannot be read, and the serv
     writeFileSync(file, "Thing,Keeper\nOrders,Ann\n");
     await shows(page.locator(".import-bar"), "This cannot be imported yet");
     writeFileSync(file, LIST.replace(/Rota.*/, "Diary,24 h,24 h,Daily,1 h").replace("Daily,3 h", "Daily,5 h"));
-    await shows(page.locator(".message"), "1 of 6 cells not applied");
+    await shows(page.locator(".message"), "1 of 2 cells not applied");
     await shows(row(page, "Orders"), /FAIL.*5 h/);
     await savedBy(page, () => press(page, "Save"));
     await unsaved.waitFor({ state: "hidden" });
@@ -194,9 +192,8 @@ test("a list without a known header opens the import screen", () =>
     await shows(page.locator(".read"), "Thing");
     await page.getByLabel("Limit in odd.csv").selectOption("RTO");
     await press(page, "Simulate");
-    await shows(page.locator('.verdicts[aria-busy="false"]'), /FAIL.*target 1 h/);
-    await press(page, "Find a fix");
-    await press(page, "Apply");
+    await shows(row(page, "mail"), /AT RISK.*5 h 30 min/);
+    await enter(page, "RTO of mail", "6 h");
     await press(page, "Changes (1)");
   }));
 
@@ -213,7 +210,7 @@ test("a list without a known target opens the import screen, which covers the re
 
 test("the first screen says what was not read, and the replay has the titles", () =>
   inServer("list.csv", LIST.replace("RPO", "Beta").replace("Orders", "SAP FI/CO"), async (page) => {
-    await shows(estate(page).locator(".tally"), /Enter what you know.*Not read: the column “Beta”/s);
+    await shows(estate(page).locator(".tally"), "Not read: the column “Beta”");
     await press(page, "Replay");
     await shows(page.locator('.card[data-service="SAP FI-CO"] .head').first(), "SAP FI/CO");
     assert.doesNotMatch((await page.locator(".card").allTextContents()).join(), /FI-CO/);

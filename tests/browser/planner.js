@@ -46,22 +46,21 @@ Archive,3,,,,York,Hull,Backup,,Weekly,
 async function importList(page, text) {
   await open(page, "list.csv", text);
   await press(page, /^(Simulate|Start a new plan)$/);
-  await press(estate(page), "Skip");
+  await estate(page).waitFor();
 }
 
 /** @type {((page: Page, ...quoted: string[]) => Promise<void>)[]} Each gets the words that its step has in quotes. */
 const STEPS = [
-  async (page, check, simulate) => {
+  async (page, check) => {
     await press(page, check);
     await shows(page.locator(".import-bar"), "Check what hadr understood");
     if (process.env.HADR_RENEW) await page.screenshot({ path: "docs/images/planner-import.png" });
-    await press(page, simulate);
   },
-  async (page, skip) => {
-    await shows(estate(page), "the guesses that decide most");
-    assert.equal(await page.locator(".question").count(), 4);
-    assert.doesNotMatch(await estate(page).innerText(), /are late/);
-    await press(page, skip);
+  async (page, ignore, value, meaning, simulate) => {
+    await press(page.locator(".importing"), ignore);
+    await page.locator(".importing .unread").waitFor({ state: "detached" });
+    await page.getByLabel(`Meaning of ${value}`).selectOption(meaning);
+    await press(page, simulate);
   },
   async (page, headline) => {
     await shows(estate(page), headline);
@@ -76,7 +75,7 @@ const STEPS = [
   },
   async (page, question, time) => {
     await enter(page, question, time);
-    await shows(row(page, "Customer web shop"), "UNPROVEN");
+    await shows(row(page, "Customer web shop"), "PASS");
   },
   async (page, application, find) => {
     await press(estate(page), application);
@@ -87,7 +86,7 @@ const STEPS = [
     await shows(row(page, "Payroll"), /FAIL.*24 h○ 4 h/);
     assert.doesNotMatch(await page.locator("#replay").innerText(), KEY_OR_LINE);
     await press(page, new RegExp(`^${apply}: ${fix}`));
-    await shows(row(page, "Payroll"), "UNPROVEN");
+    await shows(row(page, "Payroll"), "PASS");
   },
   async (page, application, find, apply) => {
     await press(estate(page), application);
@@ -141,6 +140,7 @@ test("the planner's guide leads to a slide, without a key or a line number", () 
     assert.equal(steps.length, STEPS.length);
     for (const [index, step] of steps.entries()) {
       await STEPS[index]?.(page, ...Array.from(step.matchAll(/"(.*?)"/g), ([, words = ""]) => words));
+      if (index === 0) continue;
       await page.locator("#screen").waitFor({ state: "detached" });
       assert.doesNotMatch(await page.locator("#replay").innerText(), KEY_OR_LINE, step);
       await assertFits(page);
@@ -149,7 +149,7 @@ test("the planner's guide leads to a slide, without a key or a line number", () 
 
 pageTest("edited cells give the table of the corrected list", async (page) => {
   await importList(page, LIST);
-  // Decision, storage and Directory take 2 h. One person restores Rota, and the other needs 1 h + 3 h.
+  // The delay and Directory take 2 h. One person restores Rota, and the other needs 1 h + 3 h.
   await shows(row(page, "Records"), /AT RISK.*6 h/);
   assert.equal(await page.locator("#app i").count(), 0);
   await enter(page, "RTO of Records", "7 h");
@@ -209,7 +209,6 @@ pageTest("a wrong entry changes nothing, and every question can be answered", as
   }
   assert.equal(await scenarioText(page), text);
 
-  await press(estate(page), /^\d+ more/);
   await enter(page, "Where are the backups", "York");
   await shows(row(page, "Payroll"), "all data");
   await press(page, "Changes (1)");
@@ -255,13 +254,13 @@ pageTest("each change is reverted alone after a reload, and follows a corrected 
   await importList(page, LIST);
   const original = await scenarioText(page);
   await enter(page, "How many people", "4");
-  await retype(page, (await scenarioText(page)).replace("mtbf: 10 years", "mtbf: 20 years"));
+  await retype(page, (await scenarioText(page)).replace("title: Recovery", "title: Return"));
   await enter(page, "Work of Payroll", "5 h");
   await page.reload();
   await press(page, "Changes (3)");
   await press(page, /^Revert: How many people/);
   await press(page, "Changes (2)");
-  const expected = original.replace("mtbf: 10 years", "mtbf: 20 years").replace("duration: 3 h", "duration: 5 h");
+  const expected = original.replace("title: Recovery", "title: Return").replace("duration: 3 h", "duration: 5 h");
   assert.equal(await scenarioText(page), expected);
   await press(page, "Undo");
   await press(page, "Changes (3)");
@@ -272,7 +271,7 @@ pageTest("each change is reverted alone after a reload, and follows a corrected 
   await press(page, "Update the plan");
   await shows(page.locator(".message"), "1 of 3 cells not applied");
   await shows(row(page, "Records"), "PASS");
-  assert.match(await scenarioText(page), /team: {count: 4.*mtbf: 20 years/s);
+  assert.match(await scenarioText(page), /title: Return.*team: {count: 4/s);
   await press(page, "Changes (3, 1 not applied)");
   await shows(page.locator(".changes .caveat"), /no application .Payroll/);
   await press(page, "Remove: Work of Payroll");
@@ -345,10 +344,9 @@ pageTest("a hospital's plan goes to a slide, and to a colleague who updates it",
   await open(page, "hospital.xlsx", HOSPITAL);
   await page.getByLabel("Meaning of Tape backup").selectOption("Yes, that is right");
   await shows(page.locator(".account"), /`Tape backup` \(1\): backup\n/);
+  await press(page, "Ignore the rest");
   await press(page, "Simulate");
-  await shows(estate(page), "the guesses that decide most");
-  await enter(page, "How far behind is the replica of storage", "5 min");
-  await press(page, "Skip");
+  await enter(page, "How far behind is the replica", "5 min");
   await shows(row(page, "Maternity System"), /APP-0\d\d · .* · last test: Fail, 11 h.*failed its test/);
   await enter(page, "Protection of Building Management", "Backup");
   await enter(page, "RTO of Oncology System", "24 h");
@@ -358,7 +356,7 @@ pageTest("a hospital's plan goes to a slide, and to a colleague who updates it",
   await press(page.locator(".thumbnails"), "Summary");
   assert.match(await chartText(page), /of 40 applications are late.*Gaps.*Owner/);
   await press(page, "Replay");
-  await shows(page.locator("#replay"), /\d+ user groups served/);
+  await shows(page.locator("#replay .stage"), "Main Campus DC");
   await press(page, "Applications");
   const [table, text] = [await figures(page), await scenarioText(page)];
   const saved = await savedBy(page, () => press(page, "Save"));
@@ -384,11 +382,11 @@ pageTest("a saved plan keeps what was typed into it, and opens if its comment is
   await importList(page, LIST);
   await enter(page, "Work of Payroll", "5 h");
   const saved = readFileSync(await savedBy(page, () => press(page, "Save")), "utf8");
-  await drop(page, "typed.yaml", Buffer.from(saved.replace("mtbf: 10 years", "mtbf: 20 years")));
+  await drop(page, "typed.yaml", Buffer.from(saved.replace("title: Recovery", "title: Return")));
   await press(page, "Changes (2)");
   await press(page, "Revert: Work of Payroll");
   await press(page, "Changes (1)");
-  assert.match(await scenarioText(page), /mtbf: 20 years.*duration: 3 h/s);
+  assert.match(await scenarioText(page), /title: Return.*duration: 3 h/s);
 
   const cut = saved.slice(0, -20);
   await drop(page, "cut.yaml", Buffer.from(cut));

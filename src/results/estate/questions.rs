@@ -89,7 +89,11 @@ pub fn questions(report: &Report) -> Vec<Question> {
     guesses.retain(|guess| doubts.iter().all(|doubt| !doubt.paths.contains(&guess.path)));
     let mut groups = Vec::from_iter(Group::of_delay(&mut guesses, &names));
     for guess in guesses {
-        let group = Group::new(guess, &names);
+        let mut group = Group::new(guess, &names);
+        // It is the one delay of a list, and includes the decision.
+        if !declared.applications.is_empty() && group.is_on_teams() && KeyPath::new(&guess.path).key() == "notice" {
+            group.wording = DELAY;
+        }
         match groups.iter_mut().find(|known| known.asks_the_same(&group)) {
             Some(known) => {
                 known.subjects.extend(group.subjects);

@@ -19,7 +19,7 @@ import { applicationTable } from "./rows.js";
  */
 
 const PRELIMINARY = "This is with mean times. Random trials are confirming the verdicts, and finding their conditions…";
-const AMBER = "AT RISK may be on time with other answers. UNPROVEN passes, but rests on a question or a guess.";
+const AMBER = "Amber rests on a question, a guess or a wait for people.";
 /** @type {Record<Field, string>} */
 const FIELD_LABELS = {
   tier: "Tier",

@@ -43,7 +43,7 @@ export function applicationTable(state) {
   const figures = [rto, back, "Against RTO", rpo, lost, ...extras.map(({ heading }) => heading), wait];
   /** @type {Record<string, string>} */
   const classes = { "Against RTO": "against", [wait]: "wait" };
-  for (const { key, heading } of extras) classes[heading] = key;
+  for (const { key, heading } of extras) classes[heading] = `of-${key}`;
   for (const text of ["Verdict", "Application", "Tier", ...inputs, ...figures]) {
     const cell = element("th", classes[text], text in sortKeys ? button("", () => state.sort(text), text) : text);
     if (text === state.order) cell.ariaSort = "ascending";
@@ -85,7 +85,7 @@ function applicationRow(application, state, extras) {
     element("td", "against", deadlineBar(rto, fixed?.rto)),
     input("rpo", rpo?.limit),
     figureCell(rpo, fixed?.rpo),
-    ...extras.map(({ key }) => element("td", key, application[key] ?? "")),
+    ...extras.map(({ key }) => element("td", `of-${key}`, application[key] ?? "")),
     element("td", "dim wait", wait),
   );
   row.ariaCurrent = String(name === selected);

@@ -398,7 +398,7 @@
  * @property {string} tally
  * @property {string | null} study What the program prints of a saved result with several designs, or of another study.
  * @property {ExplainedObjective[]} objectives
- * @property {string[][] | null} effects The table "If this fails": its headings, its rows, and notes of one cell.
+ * @property {string[][] | null} effects The table "If this fails": its headings, its rows, and sentences as rows of one cell.
  * @property {string[]} [awaited] The objectives that are left out, since the annual estimate is not done.
  * @property {string[]} notes
  */
