@@ -69,8 +69,14 @@ async function onFirstScreen(page, selector) {
 
 pageTest("the first screen has the verdict, the failures and the load", "payments", LAPTOP, async (page) => {
   assertHas(await onFirstScreen(page, ".conclusion"), "FAIL", "1 of 2 objectives missed");
-  assertHas(await onFirstScreen(page, "#effects [aria-current]"), "london", "12,000", "15 min", "0% → 150%");
-  assertHas(await onFirstScreen(page, "#impact"), "from portal@london to portal@leeds", "0% → 150%");
+  assertHas(
+    await onFirstScreen(page, "#effects [aria-current]:not(.remark)"),
+    "london",
+    "12,000",
+    "17 min",
+    "0% → 150%",
+  );
+  assertHas(await onFirstScreen(page, "#impact"), "move to Leeds's portal servers", "0% → 150%");
   const text = (/** @type {string} */ selector) => page.locator(selector).textContent();
   assertHas(await text("#objectives li:first-child"), "FAIL", "headroom", "150%", "london", "12,000");
   assertHas(await text("#objectives li:last-child"), "PASS", "writes");
@@ -79,7 +85,7 @@ pageTest("the first screen has the verdict, the failures and the load", "payment
 
 pageTest("the report opens on the table and the chart, under one header", FLAGSHIP, LAPTOP, async (page) => {
   assertHas(await onFirstScreen(page, "#effects"), "files", "front-end", "47% → 94%");
-  assertHas(await onFirstScreen(page, 'figure[aria-label="Failure"]'), "site lisbon", "25,000 users");
+  assertHas(await onFirstScreen(page, 'figure[aria-label="Failure"]'), "If Lisbon fails", "25,000 users");
   await onFirstScreen(page, "#impact > a");
   assert.equal(await page.locator(".brand:visible").count(), 1);
   assert.equal(await page.locator("#objectives .gauge").count(), 7);
@@ -109,8 +115,8 @@ pageTest(
     assertHas(await figure("Topology"), "after site dc1 fails", "DOWN", "0 → 1,200 users", "150%");
     await page.locator("label", { hasText: "app@dc1/1" }).click();
     assertHas(await figure("Topology"), "app@dc1/1", "100%");
-    assertHas(await figure("Timeline"), "app@dc1/1");
-    assertHas(await figure("Load"), "app@dc1/1");
+    assertHas(await figure("Timeline"), "one of the app servers in dc1");
+    assertHas(await figure("Load"), "one of the app servers in dc1");
     assertHas(await panel.locator("table").last().innerText(), "TIME", "app@dc1/1");
     await page.keyboard.press("ArrowRight");
     assert.doesNotMatch(await panel.locator("h3").innerText(), /app@dc1\/1/);
@@ -319,9 +325,8 @@ pageTest("the report, its charts and the replay have one font, and one color for
     await page.emulateMedia({ colorScheme });
     const passes = await page.locator("body").evaluate((body) => {
       const all = [...body.querySelectorAll(".word, td, text")].filter((node) => node.textContent?.trim() === "PASS");
-      const keys = [...body.querySelectorAll("figure text")].filter((node) => node.textContent?.trim() === "pass");
-      // A key is a swatch and a word.
-      const marks = [...all, ...keys.flatMap((node) => node.previousElementSibling ?? [])];
+      // A chart draws a pass in the green of its palette, without the word.
+      const marks = [...all, ...body.querySelectorAll('figure [fill="#0A7350"]')];
       return marks.map((node) => ({
         place: node.closest("header, #replay, table, svg")?.localName,
         color: getComputedStyle(node)[node instanceof SVGElement ? "fill" : "color"],
@@ -340,7 +345,7 @@ pageTest("what is down has one color in the chart and the replay", FLAGSHIP, {},
     const named = (/** @type {string} */ selector, /** @type {string} */ word) =>
       [...body.querySelectorAll(selector)].findLast((node) => node.textContent?.trim() === word);
     const marks = [
-      named("#impact text", "down"),
+      named("#impact text", "Lisbon is down"),
       body.querySelector('#replay .tile[data-state="down"]'),
       body.querySelector("#replay-down"),
     ];
