@@ -4,7 +4,7 @@ use super::charts::sizes;
 use super::examples::{pool, with_year};
 use super::row;
 use super::svg::{BLUE, GRAY, PIXELS, SKY, Svg};
-use crate::support::{MustReplace, assert_near, assert_omits, assert_says, model};
+use crate::support::{MustReplace, assert_near, assert_says, model};
 use hadr::Study;
 use hadr::results::{Metric, Report, Row};
 use hadr::view::chart::{Chart, Format};
@@ -45,7 +45,7 @@ fn total<'a>(report: &'a Report, feature: Option<&str>) -> &'a Row {
 fn end(svg: &Svg, name: &str) -> f64 {
     let y = svg.text(name).y;
     let parts = svg
-        .shapes("fill=")
+        .shapes("fill=\"#")
         .into_iter()
         .filter(|part| part[1] - 15.0 < y && y < part[3] + 15.0 && part[3] - part[1] > 12.0);
     parts.map(|part| part[2]).fold(0.0, f64::max)
@@ -211,7 +211,7 @@ study: {year: {trials: 200, sampling: plain}}
     assert!((tier.share - 0.0144).abs() <= tier.interval.1 - tier.interval.0, "{tier:?}");
     let [worst, missed] = [tier.share, contract.missed.value].map(|share| (100.0 * share).round());
     let words = exceedance(&report).words();
-    let bands = format!("{worst} below 99.8% down more than 88 min {} 99.8% to 99.9%", missed - worst);
+    let bands = format!("{worst} below 99.8% down more than 88 min {} at 99.8% to 99.9%", missed - worst);
     assert_says(
         &words,
         &["will miss the 99.9% SLA", "99.9% allows 44 min", &bands, &format!("{} SLA met", 100.0 - missed)],

@@ -113,7 +113,7 @@ fn the_availability_of_a_sweep_is_the_sweep_with_its_overload() {
         &words,
         &["Sweep of web instances", "Peak utilization", "With 2 web servers, the load is 150% even with no failure"],
     );
-    assert_says(&words, &["Site failures (", "of the lowest downtime", "use a default rate"]);
+    assert_says(&words, &["A default sets the floor: site failures (", "of the lowest ", "use a default rate"]);
 }
 
 /// The failback takes 1 s, days after an outage of 17 min.
@@ -121,7 +121,7 @@ fn the_availability_of_a_sweep_is_the_sweep_with_its_overload() {
 fn no_second_axis_stretches_a_failback() {
     let report = mean_times(&read_text("src/hadr/cli/templates/two-regions.yaml"));
     let svg = Svg::new(chart(&report).timeline(Some("site west")));
-    assert_says(&svg.words(), &["down for 17 min", "failback: down for 1 s"]);
+    assert_says(&svg.words(), &["down for 17 min", "Failback: down for 1 s"]);
     assert_eq!(svg.shapes("stroke=\"#0072B2\"").len(), 1, "one curve");
     assert_eq!(svg.texts().iter().filter(|text| text.content == "0").count(), 1, "one axis");
     assert_near!(svg.limit().0, svg.x(30.0, ["0", "10 min"], 10.0), PIXELS);

@@ -88,7 +88,7 @@ fn both_charts_of_a_failure_have_its_phases() {
     let report = mean_times(STANDBY);
     for picture in [chart(&report).timeline(EAST), chart(&report).failure(EAST)] {
         let words = Svg::new(picture).words();
-        assert_says(&words, &["3,000 users down for 8 min, 2,000 of them for 20 min", "failback: down for 2 min"]);
+        assert_says(&words, &["3,000 users down for 8 min, 2,000 of them for 20 min", "Failback: down for 2 min"]);
         assert_says(&words, &["detection 2 min", "decision 3 min", "failover 2 min", "scale-out 12 min"]);
     }
 }
@@ -153,5 +153,5 @@ fn capacity_names_a_limit_that_comes_before_its_curves() {
         .must_replace("{mtbf", "{capacity_each: 125 users, mtbf")
         .must_replace("count: 10", "count: 100");
     let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.2, 2).unwrap();
-    assert_says(&Svg::new(chart(&report).capacity()).words(), &["in month 15", "misses “back”"]);
+    assert_says(&Svg::new(chart(&report).capacity()).words(), &["in month 15", "“back” is missed today"]);
 }

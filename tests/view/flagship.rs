@@ -54,7 +54,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     assert_says(&Svg::new(chart.objectives()).words(), &["22 min from the decision", "80 min from the decision"]);
 
     let timeline = String::from_utf8(chart.timeline(Some("Lisbon is lost")).unwrap()).unwrap();
-    assert_says(&timeline, &["full service after 97 min", "failback: down for 2.7 min, full service after 80 min"]);
+    assert_says(&timeline, &["full service after 97 min", "Failback: down for 2.7 min, full service after 80 min"]);
 
     let text = view::answer(&report, false);
     let first_lines = Vec::from_iter(text.lines().take(2)).join("\n");

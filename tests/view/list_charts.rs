@@ -2,11 +2,12 @@
 
 use super::svg::{AMBER, FAIL, PASS, Svg};
 use crate::support::{MustReplace, assert_omits, assert_says, model, study_mean_times};
+use hadr::import::{Options, import_with};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Model, Report, Study};
 use hadr_results::estate::{State, applications};
 
-/// Each has its own team, so it is back 98 min after the disaster, plus its work and that of what it needs.
+/// Each has its own team, so it is back 90 min after the disaster, plus its work and that of what it needs.
 const LIST: &str =
     "Name,Tier,RTO,RPO,Recovery,Protection,Needs,Users,Team,Owner,Last test,Test result,Availability target
 ward,1,2 h,,1 h,backup,,700,a,Ann,2026-05-16,Fail,0.9999
@@ -17,7 +18,15 @@ print,2,8 h,,3 h,backup,,700,e,Ed,,,
 archive,3,30 days,,200 h,backup,,700,f,Flo,,,";
 
 fn scenario() -> String {
-    hadr::import::import(&[("a.csv", LIST.as_bytes())]).unwrap().scenario
+    let mut options = Options::default();
+    options.values.push(("protection".into(), "none".into(), "none".into()));
+    import_with(&[("a.csv", LIST.as_bytes())], &options).unwrap().scenario
+}
+
+/// As 0.11 imported it.
+fn with_users() -> String {
+    let groups = ["ward", "lab", "db", "doors", "print", "archive"];
+    scenario() + "\nusers:\n" + &groups.map(|name| format!("  {name} users: {{count: 700, enter: {name}}}\n")).concat()
 }
 
 fn report() -> Report {
@@ -67,7 +76,7 @@ fn slides_name_the_late_applications_of_the_first_tiers_and_count_the_others() {
     let [summary, recovery] = [chart(&report).summary(), chart(&report).recovery(None)].map(Svg::new);
     assert_says(&summary.words(), &["39 of 69", "Platinum", "pl08", "go01", "At risk: wires"]);
     assert_eq!(summary.shapes(FAIL).len(), 3, "above 60 applications, each tier has a bar");
-    assert_says(&recovery.words(), &["39 of 69", "pl01", "more that miss"]);
+    assert_says(&recovery.words(), &["39 of 69", "pl01", "pl08", "Also missed: go"]);
     assert_eq!(chart(&report).of("tier 1").recovery(None), chart(&report).of("Gold").recovery(None));
 }
 
@@ -110,20 +119,19 @@ fn all_slides_have_the_counts_and_colors_of_the_headline_and_both_misses_of_an_a
     assert_eq!(recovery.words().matches("misses ").count(), 2);
 }
 
-/// `lab`, `db` and `doors` miss a target in any case. `ward` needs 1 h of its 2 h, and `print` 3 h of its 8 h.
+/// `lab` and `doors` miss a target in any case. `print` needs 3 h of its 8 h.
 #[test]
 fn a_sweep_counts_the_applications_that_miss() {
     let model = model(&scenario());
     let study = Study::new(&model).trials(0).without_annual_estimate();
-    let report = study.sweep("people.manager.decide", ["1min", "6h"]).unwrap();
+    let report = study.sweep("people.e team.notice", ["1min", "6h"]).unwrap();
     let svg = Svg::new(chart(&report).sweep());
-    assert_says(&svg.words(), &["1 min 3 ", "6 h 5 also", "ward", "print"]);
+    assert_says(&svg.words(), &["1 min 4 ", "6 h 5 also", "print"]);
 }
 
 #[test]
 fn no_report_adds_up_users() {
-    let report = report();
-    let page = hadr::view::page(&report);
+    let page = hadr::view::page(&study_mean_times(&model(&with_users())));
     assert_omits(&page, &["users moved"]);
     assert_says(&page, &[r#""groups_overlap":true"#, r#""mixed_loads":{"db":[]"#]);
 }
@@ -138,9 +146,9 @@ fn the_first_tier_is_readable_and_the_lost_application_is_named() {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn availability_marks_a_stated_target_without_a_verdict() {
-    let report = Study::new(&model(&(scenario() + "\nstudy: {year: {trials: 4}}"))).run().unwrap();
+    let report = Study::new(&model(&(with_users() + "\nstudy: {year: {trials: 4}}"))).run().unwrap();
     let svg = Svg::new(chart(&report).availability(false));
-    assert_says(&svg.words(), &["Default failure rates only", "target 99.99%", "target 99.9%"]);
+    assert_says(&svg.words(), &["target 99.99%", "target 99.9%"]);
     assert_omits(&svg.words(), &["meets", "misses:", " users"]);
 }
 
@@ -157,7 +165,9 @@ fn only_a_list_with_failure_rates_has_annual_charts_in_its_report() {
     let figures = labels.map(|label| format!("aria-label=\"{label}\""));
     let figures = figures.each_ref().map(String::as_str);
 
-    let defaults = run(scenario());
+    // As in a result that 0.11 has saved.
+    let mut defaults = run(with_users());
+    defaults.declared.as_mut().unwrap().states_no_rates = true;
     assert_omits(&hadr::view::page(&defaults), &figures);
     assert_says(&hadr::view::page(&defaults), &["There are no annual charts", "assume.server.mtbf"]);
     assert_ne!(last_sheet(&defaults), "Assumptions");
@@ -165,7 +175,7 @@ fn only_a_list_with_failure_rates_has_annual_charts_in_its_report() {
         assert_says(&Svg::new(picture).words(), &["Default failure rates only"]);
     }
 
-    let stated = run(scenario().must_replace("assume:\n", "assume:\n  server: {mtbf: 3 years}\n"));
+    let stated = run(with_users().must_replace("assume:\n", "assume:\n  server: {mtbf: 3 years}\n"));
     assert_says(&hadr::view::page(&stated), &figures);
     assert_omits(&Svg::new(chart(&stated).availability(false)).words(), &["Default failure rates only"]);
     assert_eq!(last_sheet(&stated), "Assumptions");

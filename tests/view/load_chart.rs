@@ -153,8 +153,8 @@ fn the_timeline_draws_a_backlog() {
         users: {orders: {rate: 50 messages/s, enter: worker, backlog: unlimited}}
         incidents: {pause: {crash: worker, for: 200 s}}";
     let report = run_mean_times(read(scenario, &[]).designs.remove(0));
-    let texts = Svg::new(chart::timeline(&report, Some("pause"), Format::Svg)).texts();
-    assert!(texts.iter().any(|text| text.content == "orders: up to 10,000 messages wait; time to drain 67 s; longest delay 3.3 min"));
+    let words = Svg::new(chart::timeline(&report, Some("pause"), Format::Svg)).words();
+    assert_says(&words, &["work waits up to 3.3 min", "orders: up to 10,000 messages wait; time to drain 67 s"]);
 }
 
 #[test]

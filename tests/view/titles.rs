@@ -286,7 +286,7 @@ objectives: {headroom: {utilization: 90%}, quick: {rto: 1 ms}}
     let report = Study::new(&model(text)).trials(0).without_annual_estimate().capacity(0.2, 2).unwrap();
     let svg = Svg::new(chart(&report).capacity());
     assert_draws(&svg, &["app", "90%", "month 5"]);
-    assert_says(&svg.words(), &["even the proposed design misses “quick”"]);
+    assert_says(&svg.words(), &["Even the proposed design misses “quick”"]);
     assert_even_ticks(&svg);
 }
 

@@ -1,7 +1,7 @@
 //! The counts, words and colors of the charts that have one row or tile for each application.
 
 use super::objectives::Gauge;
-use super::palette::{self, AMBER};
+use super::palette;
 use super::request::Chart;
 use super::slide::Slide;
 use crate::failure::alike::together;
@@ -73,7 +73,7 @@ impl Chart<'_> {
             0 => count_of(counts.passing, all, ["is shown to meet its targets", "are shown to meet their targets"]),
         };
         let mut slide = self.slide(if occasion.is_empty() { count } else { format!("{occasion}, {count}") }, about);
-        slide.subtitle.extend(kinds_of_miss(*counts));
+        slide.subtitle.extend(kinds_of_miss(*counts).filter(|_| certain_misses(all) > 0));
         alert_others(headline, &mut slide);
         slide
     }
@@ -85,11 +85,6 @@ pub(super) fn alert_others(headline: &Headline, slide: &mut Slide) {
         let text = format!("also missed: {}", plural(headline.other_missed, "other objective"));
         slide.alert(text, palette::of_ink(Ink::Bad));
     }
-}
-
-/// The color of a mark. That of a text is darker for amber.
-pub(super) fn fill(state: State) -> RGBColor {
-    if state == State::Amber { AMBER } else { color(state) }
 }
 
 pub(super) fn color(state: State) -> RGBColor {

@@ -211,7 +211,8 @@ impl Entry<'_> {
     fn row(&self, report: &Report) -> Row {
         let application = self.application;
         let mut verdicts = Vec::new();
-        if let Some((rto, limit)) = application.rto.as_ref().zip(self.limit()) {
+        let has_only_loss = application.loses_too_much() && !application.is_late();
+        if let Some((rto, limit)) = application.rto.as_ref().zip(self.limit()).filter(|_| !has_only_loss) {
             let elsewhere = if application.is_late() && !self.misses_here { " in another failure" } else { "" };
             let start = self.recovery.map(|recovery| recovery.from).filter(|from| *from > 0.0);
             let start = start.map(|from| format!(" from {}", hours(from))).unwrap_or_default();

@@ -131,6 +131,8 @@ impl<'a> Rows<'a> {
         loop {
             let mut slide = slide.clone();
             slide.omit_rows(&hidden);
+            // A row that misses its target matters more than the name of the design.
+            slide.design.take_if(|_| hidden.iter().any(|row| !row.is_dispensable()));
             let draft = self.draft(&slide)?;
             if draft.is_brief() || !self.shorten(&mut hidden) {
                 return draft.picture(format);

@@ -92,7 +92,7 @@ pub(super) struct Slide {
     pub has_own_title: bool,
     /// Its parts, the most important first. Those without room are left out, and before them the name of the design.
     pub subtitle: Vec<String>,
-    design: Option<String>,
+    pub design: Option<String>,
     pub legend: Vec<(RGBColor, String)>,
     /// The misses, open questions and overloads that have no mark.
     alerts: Vec<Label>,

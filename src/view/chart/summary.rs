@@ -3,20 +3,20 @@
 use super::estate::{self, tier_title};
 use super::letters::Letters;
 use super::names;
-use super::palette::{self, GRID};
+use super::palette::{self, AMBER, GRAY, GRID};
 use super::paper::{At, Paper};
 use super::request::Chart;
 use super::rows::positions;
 use super::slide::{BODY, BOLD, Frame, Label, NOTE};
 use crate::failure::alike::together;
 use crate::format::terms::capitalized;
-use crate::objective::applications::reason;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
-use hadr_results::estate::{Application, Headline, State, applications_of, gaps, is_estate};
+use hadr_results::estate::{Application, Headline, Reservation, State, applications_of, gaps, is_estate};
 use hadr_results::failure::schedule::Activity;
 use hadr_results::figure::amount::hours;
 use hadr_results::{Held, Report};
+use plotters::style::RGBColor;
 
 const HEADING: Letters = Letters { size: 20.0, ..BOLD };
 const PLAIN: Letters = Letters { size: 16.0, ..NOTE };
@@ -48,9 +48,7 @@ impl Chart<'_> {
         slide.is_table = true;
         slide.notes.extend(headline.loss_sentence());
         if all.iter().any(|one| one.state == State::Amber) {
-            slide.notes.push(
-                "unconfirmed: the result rests on a value that is not stated or in doubt, or on a failed test".into(),
-            );
+            slide.notes.push("amber rests on a guess, an open question or a failed test".into());
         }
         slide.notes.push("the report has all applications and assumptions".into());
 
@@ -64,23 +62,63 @@ impl Chart<'_> {
     }
 }
 
-/// The key to the colors. A wait for a team is amber, and yet no doubt.
+/// What the color of a square stands for, the most serious first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Square {
+    Miss,
+    /// It is amber, and yet no doubt.
+    Queued,
+    AtRisk,
+    Unproven,
+    Pass,
+    NotJudged,
+}
+
+impl Square {
+    fn of(application: &Application) -> Self {
+        match application.state {
+            State::Red => Self::Miss,
+            State::Amber if application.counts_as_late() => Self::Queued,
+            State::Amber if application.verdict == Some(Held::Missed) => Self::AtRisk,
+            State::Amber => Self::Unproven,
+            State::Green => Self::Pass,
+            State::Grey => Self::NotJudged,
+        }
+    }
+
+    fn color(self) -> RGBColor {
+        match self {
+            Self::Miss => estate::color(State::Red),
+            Self::Queued | Self::AtRisk => AMBER,
+            Self::Unproven => palette::tint(AMBER, 0.4),
+            Self::Pass => estate::color(State::Green),
+            Self::NotJudged => GRAY,
+        }
+    }
+
+    /// What `count` applications do.
+    fn words(self, count: usize) -> &'static str {
+        match (self, count) {
+            (Self::Miss, 1) => "misses",
+            (Self::Miss, _) => "miss",
+            (Self::Queued, _) => "late in a queue",
+            (Self::AtRisk, _) => "at risk",
+            (Self::Unproven, _) => "unproven",
+            (Self::Pass, 1) => "meets",
+            (Self::Pass, _) => "meet",
+            (Self::NotJudged, _) => "not judged",
+        }
+    }
+}
+
+/// The key to the colors.
 fn draw_counts(all: &[Application], y: f64, paper: &mut Paper) {
-    let is_queued = |one: &&Application| one.state == State::Amber && one.counts_as_late();
-    let queued = all.iter().filter(is_queued).count();
-    let with = |state| all.iter().filter(|one| one.state == state).count();
-    let agree = |count: usize, [one, several]: [&'static str; 2]| (count, if count == 1 { one } else { several });
-    let counts = [
-        (State::Red, agree(with(State::Red), ["misses", "miss"])),
-        (State::Amber, (queued, "late in a queue")),
-        (State::Amber, (with(State::Amber) - queued, "unconfirmed")),
-        (State::Green, agree(with(State::Green), ["meets", "meet"])),
-        (State::Grey, (with(State::Grey), "not judged")),
-    ];
-    let counts = counts.into_iter().filter(|(_, (count, _))| *count > 0);
-    let labels = Vec::from_iter(
-        counts.map(|(state, (count, word))| Label { text: format!("{count} {word}"), color: estate::color(state) }),
-    );
+    let mut squares = Vec::from_iter(all.iter().map(|one| (Square::of(one), one.state)));
+    squares.shared_sort();
+    let labels = Vec::from_iter(squares.chunk_by(|a, b| a == b).map(|same| {
+        let (square, state) = same[0];
+        Label { text: format!("{} {}", same.len(), square.words(same.len())), color: estate::color(state) }
+    }));
     let width: f64 = labels.iter().map(|label| HEADING.width(&label.text) + HEADING.size).sum();
     let letters = HEADING.scaled(((TIERS_END - f64::from(BODY.left)) / width).min(1.0));
     let mut x = f64::from(BODY.left);
@@ -93,7 +131,7 @@ fn draw_counts(all: &[Application], y: f64, paper: &mut Paper) {
 fn draw_tiers(all: &[Application], frame: Frame, paper: &mut Paper) {
     let mut sorted = Vec::from_iter(all);
     sorted.shared_sort_by_key(|one| (one.tier.is_none(), one.tier));
-    let mut tiers: Vec<(String, Vec<State>)> = Vec::new();
+    let mut tiers: Vec<(String, Vec<Square>)> = Vec::new();
     for same in sorted.chunk_by(|a, b| a.tier == b.tier) {
         let name = if same.len() == all.len() && same[0].tier.is_none() {
             "All".into()
@@ -105,20 +143,22 @@ fn draw_tiers(all: &[Application], frame: Frame, paper: &mut Paper) {
         } else {
             tiers[TIERS - 1].0 = "Others".into();
         }
-        tiers.last_mut().expect("it has just got a row").1.extend(same.iter().map(|one| one.state));
+        tiers.last_mut().expect("it has just got a row").1.extend(same.iter().map(|one| Square::of(one)));
     }
     let letters = Letters { size: 19.0, ..BOLD };
     let names = tiers.iter().map(|(name, _)| letters.width(name)).fold(0.0, f64::max).min(170.0);
     let left = f64::from(frame.left) + names + 18.0;
-    let height = (frame.height() / tiers.len() as f64).min(if tiers.len() > 2 { ROW } else { 2.0 * ROW });
-    let most = tiers.iter().map(|(_, states)| states.len()).max().unwrap_or(1) as f64;
+    let height = (frame.height() / tiers.len() as f64).min(if tiers.len() > 1 { 2.0 * ROW } else { 4.0 * ROW });
+    let most = tiers.iter().map(|(_, squares)| squares.len()).max().unwrap_or(1) as f64;
     // The largest squares of which the largest tier fits its row, in one line or several.
     let pitches =
         (1..=6).map(f64::from).map(|lines| ((TIERS_END - left) / (most / lines).ceil()).min((height - 12.0) / lines));
-    let pitch =
-        pitches.reduce(|fewer, more| if fewer >= 30.0 { fewer } else { fewer.max(more) }).unwrap_or(0.0).min(56.0);
+    let pitch = pitches
+        .reduce(|fewer, more| if fewer >= 30.0 && tiers.len() > 2 { fewer } else { fewer.max(more) })
+        .unwrap_or(0.0)
+        .min(72.0);
     let columns = ((TIERS_END - left) / pitch + 1e-6) as usize;
-    for (number, (name, mut states)) in positions(tiers) {
+    for (number, (name, mut squares)) in positions(tiers) {
         let middle = f64::from(frame.top) + height * (number + 0.5);
         let lines = BOLD.lines(&name, names, 2);
         if letters.width(&name) <= names {
@@ -133,24 +173,24 @@ fn draw_tiers(all: &[Application], frame: Frame, paper: &mut Paper) {
                 );
             }
         }
-        states.shared_sort();
+        squares.shared_sort();
         if all.len() > SQUARES {
-            draw_bar(&states, [left, middle], (TIERS_END - left) / most, paper);
+            draw_bar(&squares, [left, middle], (TIERS_END - left) / most, paper);
             continue;
         }
-        let top = middle - pitch * states.len().div_ceil(columns) as f64 / 2.0;
-        for (square, state) in states.into_iter().enumerate() {
-            let [x, y] = [left + pitch * (square % columns) as f64, top + pitch * (square / columns) as f64];
-            paper.rectangle([x, x + pitch - 4.0], [y + 2.0, y + pitch - 2.0], estate::fill(state));
+        let top = middle - pitch * squares.len().div_ceil(columns) as f64 / 2.0;
+        for (position, square) in squares.into_iter().enumerate() {
+            let [x, y] = [left + pitch * (position % columns) as f64, top + pitch * (position / columns) as f64];
+            paper.rectangle([x, x + pitch - 4.0], [y + 2.0, y + pitch - 2.0], square.color());
         }
     }
 }
 
 /// Each application takes `each` pixels. A part has its number if there is room.
-fn draw_bar(states: &[State], [mut left, middle]: [f64; 2], each: f64, paper: &mut Paper) {
-    for same in states.chunk_by(|a, b| a == b) {
+fn draw_bar(squares: &[Square], [mut left, middle]: [f64; 2], each: f64, paper: &mut Paper) {
+    for same in squares.chunk_by(|a, b| a == b) {
         let right = left + each * same.len() as f64;
-        let color = estate::fill(same[0]);
+        let color = same[0].color();
         paper.rectangle([left, right], [middle - 20.0, middle + 20.0], color);
         let text = same.len().to_string();
         if BOLD.width(&text) + 4.0 <= right - left {
@@ -179,7 +219,9 @@ fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: F
     paper.text(heading, (left, frame.top.into()), At::Left, HEADING);
     let further = further_gaps(others, frame.width());
     let top = f64::from(frame.top) + 26.0;
-    let height = ((f64::from(frame.bottom) - top - 22.0 * further.len() as f64 - 8.0) / GAPS as f64).min(ROW);
+    let height = ((f64::from(frame.bottom) - top - 22.0 * further.len() as f64 - 8.0) / GAPS as f64).min(ROW)
+        * GAPS as f64
+        / shown.len().max(GAPS - 1) as f64;
     let bold = Letters { size: 17.0, ..BOLD };
     let byline = |one: &Application| {
         let parts =
@@ -197,8 +239,9 @@ fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: F
         let mut what = Vec::from_iter(
             misses(application).into_iter().map(|Label { text, color }| (text, Letters { color, ..PLAIN })),
         );
-        let loss = application.loss.filter(|loss| *loss > 0.0).map(|loss| format!("{} lost", headline.money(loss)));
-        what.push((Vec::from_iter(loss.into_iter().chain([cause(report, application)])).join(": "), PLAIN));
+        let loss =
+            application.loss.filter(|loss| loss.is_normal()).map(|loss| format!("costs {}", headline.money(loss)));
+        what.push((Vec::from_iter(loss.into_iter().chain([cause(report, application)])).join("; "), PLAIN));
         for (x, width, mut lines) in [(left, names, who), (right - room, room, what)] {
             lines.retain(|(text, _)| !text.is_empty());
             let first = y + height / 2.0 - 10.5 * (lines.len() as f64 - 1.0);
@@ -238,12 +281,12 @@ fn misses(application: &Application) -> Vec<Label> {
     labels
 }
 
-/// Why it is amber, or else what takes longest.
+/// Its test, its guesses, or else what takes longest.
 fn cause(report: &Report, application: &Application) -> String {
     if application.verdict != Some(Held::Missed) || application.targets().any(|target| target.evidence.is_some()) {
         return application.detail("last_test");
-    } else if let Some(reservation) = application.reservation.as_ref().filter(|_| application.is_at_risk()) {
-        return reason(reservation);
+    } else if application.reservation == Some(Reservation::Guesses) {
+        return "only with guessed values".into();
     }
     let Some(wait) = application.main_wait.as_ref().filter(|_| application.is_late()) else {
         let has_copy = application.rpo.as_ref().is_some_and(|rpo| rpo.value != Some(f64::INFINITY));

@@ -18,7 +18,7 @@ const LONGEST: f64 = 5.0;
 const COLORS: [RGBColor; 5] = [BLUE, SKY, PHASES[0], PHASES[1], PHASES[2]];
 /// The least share of a cause that has its own part of a bar, and its own row.
 const LEAST_PART: f64 = 0.05;
-const LEAST_ROW: f64 = 0.005;
+const LEAST_ROW: f64 = 0.01;
 /// A bar below this share of the longest is too short to be split.
 const LEAST_SPLIT: f64 = 0.025;
 const CAUSE_ROWS: usize = 6;
@@ -86,7 +86,9 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
     let axis = Axis::of(entries);
     let line = axis.shared_limit(entries);
     let allowance = entries.iter().filter_map(|entry| axis.limit(entry)).fold(0.0, f64::max);
-    let longest = if allowance > 0.0 { LONGEST * allowance } else { f64::INFINITY };
+    let is_far = |entry: &Entry| axis.length(entry, entry.figure.value) > 2.0 * LONGEST * allowance;
+    let breaks = allowance > 0.0 && (line.is_some() || entries.iter().any(is_far));
+    let longest = if breaks { LONGEST * allowance } else { f64::INFINITY };
     let mut rows = by_cause(report, entries, axis, longest);
     for (row, entry) in rows.rows.iter_mut().zip(entries) {
         let bar = &mut row.bars[0];
@@ -107,6 +109,17 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
     }
     if rows.rows.iter().any(|row| row.bars[0].limit.is_some()) {
         slide.subtitle.push("a black mark is what a target allows".into());
+    }
+    // A single bar that is too short for the names of its causes has room for them below.
+    if let [only] = entries
+        && let total = axis.length(only, only.figure.value)
+        && let causes @ [_, _, ..] = &only.causes(report)[..]
+        && total < allowance / 3.0
+    {
+        rows.rows[0].is_bold = true;
+        rows.rows[0].bars[0].aside.clear();
+        let causes = cause_rows(&causes[..causes.len().min(3)], total, &|share| amount(only, share));
+        rows.rows.extend(causes.into_iter().map(|row| Row { name: format!("from {}", row.name), ..row }));
     }
     rows.lines.extend(line);
     rows

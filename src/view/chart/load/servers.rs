@@ -13,7 +13,7 @@ use crate::failure::scope;
 use crate::format::terms::capitalized;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Share;
-use hadr_results::effect::FailureSummary;
+use hadr_results::effect::{FailureSummary, Load};
 use hadr_results::failure::overload::{PoolOverload, height};
 use hadr_results::figure::amount::count;
 use hadr_results::{Held, LoadStages, Loss, Metric, PoolRedistribution, Redistribution, Report, Verdict};
@@ -34,7 +34,7 @@ impl Chart<'_> {
     pub(super) fn servers(&self, load: &Redistribution, summary: &FailureSummary) -> Result<Vec<u8>, String> {
         let report = self.report;
         let occasion = capitalized(&names::occasion(report, &load.when));
-        let rises = rises(report, load);
+        let rises = rises(report, load, summary);
         let Some(first) = rises.first() else {
             let is_mixed = load.pools.iter().any(|pool| pool.has_mixed_units);
             let why = if is_mixed { "loads in different units have no sum" } else { "no server takes more load" };
@@ -87,8 +87,14 @@ impl Chart<'_> {
 
 /// The pools that share one axis and still carry load: those with a capacity, or else those with the same unit,
 /// preferably not hosts. Those whose load rises come first, and then the highest.
-fn rises<'a>(report: &Report, load: &'a Redistribution) -> Vec<Rise<'a>> {
+fn rises<'a>(report: &Report, load: &'a Redistribution, summary: &FailureSummary) -> Vec<Rise<'a>> {
     let mut all = Vec::from_iter(loaded(load).into_iter().map(|pool| Rise::new(report, load, pool)));
+    // The table of failures also counts the work that a backlog holds back.
+    if let Some(Load { pool, utilization: Some([_, judged]), .. }) = summary.impact().load
+        && let Some(rise) = all.iter_mut().find(|rise| rise.pool.pool == pool && judged > VISIBLE * rise.after)
+    {
+        (rise.after, rise.has_peak) = (judged, false);
+    }
     // A sum of different units counts nothing.
     all.retain(|rise| rise.after > 0.0 && (rise.has_capacity() || !rise.pool.has_mixed_units));
     if all.iter().any(Rise::has_capacity) {
