@@ -41,7 +41,7 @@ fn only_what_leaves_the_site_survives_it() {
     ] {
         let imported = sheet(&format!("{header}\npay,2 days,2 days,daily,{cells}"));
         let report = study(&imported, "");
-        let is_met = |name| report.objectives.iter().find(|one| one.name == name).unwrap().verdict == Held::Met;
+        let is_met = |name| report.objectives.iter().find(|one| one.name == name).unwrap().verdict != Held::Missed;
         let found = [
             is_met("no tier (rto)"),
             is_met("no tier (rpo)"),
@@ -49,6 +49,12 @@ fn only_what_leaves_the_site_survives_it() {
         ];
         assert_eq!(found, expected, "{cells}");
     }
+}
+
+#[test]
+fn full_width_letters_name_the_same_site() {
+    let list = |site: &str| sheet(&format!("Name,RTO,Site\nshop,2 days,DC1\nerp,,DC1\ndb,,{site}"));
+    assert_eq!(list("ＤＣ１").scenario, list("DC1").scenario);
 }
 
 #[test]

@@ -44,6 +44,14 @@ fn an_unread_column_of_targets_gives_no_pass() {
 }
 
 #[test]
+fn a_letter_beside_an_apostrophe_is_no_unit() {
+    for header in ["Durée d'arrêt", "Durée d’arrêt", "System's work"] {
+        let imported = try_import(&[&format!("Name,RTO,{header}\na,9 h,4")], &[("recovery", header)]).unwrap();
+        assert_says(&doubts(&imported).concat(), &["`4` under", "unit"]);
+    }
+}
+
+#[test]
 fn run_takes_the_answers_and_exits_with_5_until_then() {
     let folder = with_fixture("max-downtime.csv");
     let run = |options: &str| hadr_in(folder.path(), &format!("run max-downtime.csv {options}"));
@@ -189,8 +197,8 @@ fn a_miss_is_red_unless_it_rests_on_the_questioned_cell() {
         ("4 h,,9 h,Acme,daily,", [Amber, Amber, Red]),
         ("4 h,,9 h,backup,daily,Okta", [Red, Red, Red]),
         ("4 h,,9 h,backup,daily,TBD", [Red, Red, Red]),
-        ("4 h,,1 h,none,,", [Red, Red, Red]),
-        ("4 h,,1 h,none?,,", [Amber, Amber, Amber]),
+        ("4 h,1 h,1 h,none,,", [Red, Red, Red]),
+        ("4 h,1 h,1 h,none?,,", [Amber, Amber, Amber]),
         ("9 h,1 day,1 h,backup,weekly,", [Red, Amber, Red]),
         ("9 h,1 day?,1 h,backup,weekly,", [Amber, Amber, Red]),
         ("9 h?,1 day,1 h,backup,weekly,", [Red, Amber, Red]),

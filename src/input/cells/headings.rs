@@ -24,7 +24,8 @@ pub(crate) fn position(name: &str) -> Option<usize> {
 
 /// What the name of a column of durations says about its cells.
 pub(crate) fn duration_format(name: &str) -> Format {
-    let words = words(&without_plural(name));
+    // The `d` of `Durée d'arrêt` and the `s` of `System's RTO` are no units.
+    let words = words(&without_plural(name).replace(['\'', '’'], ""));
     let fields: Vec<f64> = words.iter().filter_map(|word| Unit::of_field(word)).map(|unit| unit.seconds).collect();
     let is_between_letters =
         |pair: &[&str]| pair[0].ends_with(char::is_alphabetic) && pair[1].starts_with(char::is_alphabetic);

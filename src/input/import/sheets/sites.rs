@@ -17,6 +17,7 @@ use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{instead, nearest, quote};
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
+use unicode_normalization::UnicodeNormalization;
 
 const PRIMARY: &str = "prod";
 pub(super) const RECOVERY: &str = "dr";
@@ -373,10 +374,10 @@ fn text<'s>((sheet, row): Source<'s>, role: Role) -> &'s str {
     sheet.cell(row, role).map_or("", |cell| cell.text)
 }
 
-/// `DC-1` is `dc1`, and `On site` is `onsite`.
+/// `DC-1` and `ＤＣ１` are `dc1`, and `On site` is `onsite`.
 fn name_in(text: &str) -> Name {
     let mut parts: Vec<String> = Vec::new();
-    for word in words(&text.to_lowercase()) {
+    for word in words(&text.nfkc().collect::<String>().to_lowercase()) {
         match parts.last_mut() {
             Some(last)
                 if word.starts_with(char::is_numeric) || SiteWord::of(&format!("{last}{word}")) == SiteWord::Own =>
