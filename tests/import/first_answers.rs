@@ -99,6 +99,7 @@ fn a_carrier_with_three_sites() {
             ("recovery", "2 h?", "2 h"),
             ("recovery", "a day or two", "2 days"),
             ("protection", "Nimbus", "hourly backup"),
+            ("protection", "Tape only (onsite)", "Tape only (onsite)"),
             ("rto", "4 h (tbc)", "8 h"),
             ("needs", "Telematics Hub", "Telematics Hub"),
         ],

@@ -20,7 +20,7 @@ fn a_list_with_an_unreadable_target_does_not_exit_with_0() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("s.yaml"), sheet(LIST).scenario).unwrap();
     let run = hadr_in(directory.path(), "run s.yaml -P study.year.trials=2").exits(5);
-    assert_says(&run.stdout, &["1 is not judged", "At next docking", "n/a"]);
+    assert_says(&run.stdout, &["2 of 2 applications are unproven", "At next docking", "n/a"]);
     let csv = hadr_in(directory.path(), "run s.yaml -P study.year.trials=2 --format csv").exits(5);
     assert_says(&csv.stdout, &[",,untested,"]);
     let chart = hadr_in(directory.path(), "chart s.yaml objectives -P study.year.trials=2 -o o.svg");

@@ -66,7 +66,7 @@ fn each_application_has_its_worst_verdict_and_its_own_figures() {
     let data = data(&REPORT);
     let of = |pointer| column(&data["applications"], pointer);
     assert_eq!(of("/name"), json!(["CRM", "Payroll", "Mail", "ERP", "Files", "Wiki"]));
-    assert_eq!(of("/verdict"), json!(["missed", "missed", "untested", "met", "met", null]));
+    assert_eq!(of("/verdict"), json!(["missed", "missed", "untested", "undecided", "met", null]));
     assert_eq!(of("/rto/value"), json!([10_800.0, 12_600.0, null, 3_600.0, 16_200.0, null]));
     assert_eq!(of("/rpo/limit"), json!([3_600.0, 900.0, 3_600.0, 3_600.0, null, null]));
     assert_eq!(of("/main_wait/activity"), json!(["work", "busy_team", null, "work", "busy_team", null]));
@@ -78,7 +78,7 @@ fn each_application_has_its_worst_verdict_and_its_own_figures() {
 #[ignore = "slow: run with --include-ignored"]
 fn every_document_has_the_applications_before_any_question_and_names_no_objective() {
     for text in documents(&REPORT) {
-        assert_says(&text, &[&HEADLINE[..HEADLINE.find('\'').unwrap()], "7 days", "How many people work in “team”?"]);
+        assert_says(&text, &[HEADLINE, "7 days", "How many people work in “team”?"]);
         assert_omits(&text, &["group 1", "group 2", "dependencies of Mail"]);
         assert!(text.find("Files").unwrap() < text.find("How many people").unwrap(), "{text}");
         assert_says(line(&text, "Mail"), &["NOT JUDGED"]);
@@ -137,7 +137,7 @@ fn the_summary_quotes_a_doubtful_cell() {
     }
     std::fs::write(directory.path().join("list.csv"), list).unwrap();
     hadr_in(directory.path(), "import list.csv -o estate.yaml").exits(0);
-    let text = hadr_in(directory.path(), "run estate.yaml").exits(0).stdout;
+    let text = hadr_in(directory.path(), "run estate.yaml").exits(5).stdout;
     assert_says(&text, &["Is this right for ERP? `4 h?` under `RTO`"]);
 }
 
@@ -204,12 +204,10 @@ fn a_clock_that_starts_after_the_failure_is_noted() {
 fn the_summary_of_25_imported_applications_has_at_most_60_lines_and_8_questions() {
     let directory = temp_dir();
     let list = crate::support::argument("tests/fixtures/import/estate/applications.xlsx");
-    hadr_in(directory.path(), &format!("import {list} -o estate.yaml")).exits(0);
+    hadr_in(directory.path(), &format!("import {list} --ignore-rest -o estate.yaml")).exits(0);
     let text = hadr_in(directory.path(), "run estate.yaml").exits(4).stdout;
-    assert_says(
-        &text,
-        &["If Leeds is destroyed, 2 of 25 applications are late with hadr's guesses; 1 loses too much data"],
-    );
+    assert_says(&text, &["If Leeds is destroyed, 1 of 25 applications loses too much data and 2 are at risk"]);
     assert_omits(&text, &["tier 1 group", "services.", "no host is left"]);
-    assert!(text.lines().count() <= 60 && text.matches('?').count() <= 8, "{text}");
+    let (_, questions) = text.split_once("QUESTIONS").unwrap();
+    assert!(text.lines().count() <= 60 && questions.matches('?').count() <= 8, "{text}");
 }

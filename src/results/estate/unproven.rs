@@ -1,7 +1,7 @@
 //! Makes an objective undecided if one of its applications passes only with a guess or a questioned cell.
 
 use super::application::TargetResult;
-use super::state::applications;
+use super::state::applications_of;
 use crate::objective::note::Note;
 use crate::report::subjects::is_estate;
 use crate::{Held, Metric, Report};
@@ -13,7 +13,9 @@ pub fn withhold_unproven_passes(report: &mut Report) {
         return;
     }
     let (mut by_rto, mut by_rpo) = (BTreeSet::new(), BTreeSet::new());
-    for application in applications(report) {
+    // A provider's own RTO is untested, and would hide the verdict on its wait for what it needs.
+    let judged = Vec::from_iter(report.objectives.iter().filter(|objective| objective.verdict != Held::Untested));
+    for application in applications_of(report, &judged) {
         if application.rto.as_ref().is_some_and(TargetResult::is_unproven) {
             by_rto.insert(application.name.clone());
         }

@@ -42,7 +42,7 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
         for column in sheet.unread_columns() {
             let name = sheet.column_name(column);
             if !choices.ignores(&sheet.header, column) && !choices.ignores_name(&name) {
-                warnings.add(format!("these columns were not read; {}", choices.hints.give_role), &name);
+                warnings.ask(format!("these columns were not read; {}", choices.hints.give_role), &name);
             }
             ignored.push(quote(&name));
         }

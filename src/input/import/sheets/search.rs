@@ -98,7 +98,7 @@ impl Search<'_> {
         for part in document.parts() {
             if !sheets.iter().any(|sheet| sheet.file.title() == part.title()) {
                 if !self.choices.ignores_name(part.title()) {
-                    warnings.add(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
+                    warnings.ask(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
                 }
                 warnings.unread_sheets.push(unread::sheet(part));
             }
