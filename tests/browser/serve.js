@@ -210,14 +210,15 @@ serverTest("the only site is listed, and the charts follow the replay", README_S
   await page.locator("button.failure", { hasText: /^site frankfurt.*14 h/ }).click();
   await shows(page.locator(".headline"), "site frankfurt");
   await press(page, "Charts");
-  assert.match(await chart(), /site frankfurt.*14\sh/s);
+  assert.match(await chart(), /If Frankfurt fails: 5,000\susers down for 14\sh/);
   assert.equal(await menu.inputValue(), "site frankfurt");
   // The study lists only one of the equal servers.
   await press(page, "Replay");
   await part(page, "web/4").click();
   await shows(page.locator(".headline"), "web/4");
   await press(page, "Charts");
-  assert.match(await chart(), /web\/4/);
+  assert.match(await chart(), /If one of the web servers fails/);
+  assert.match(await menu.inputValue(), /web\/4/);
 });
 
 serverTest("a default is cited without a line", README_SHOP.replace("# shop.yaml\n", ""), async (page) => {
