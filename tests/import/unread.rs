@@ -156,6 +156,7 @@ fn a_cell_that_is_understood_in_part_leaves_its_row_undecided() {
         assert_eq!(row["verdict"], if row["name"] == "Ledger" { "undecided" } else { "met" });
     }
     assert_eq!(result["objectives"][0]["verdict"], "undecided");
+    assert_omits(&hadr_in(folder.path(), "explain geen.csv Ledger").exits(0).stdout, &["PASS"]);
     assert_says(&run("--value \"protection:Geen backup=none\"").exits(4).stdout, &["FAIL Ledger 1 never"]);
     run("--value \"protection:Geen backup=daily backup\"").exits(0);
 }

@@ -26,6 +26,6 @@ pub use doubts::{UNREAD, has_open_question, unread, unread_counts};
 pub use headline::{Counts, Headline};
 pub use losses::{DisasterCost, LOSS_PER_HOUR, saved_loss};
 pub use main_wait::MainWait;
-pub use questions::{MANAGER, Question, QuestionKind, STORAGE, questions, requirements, shared_guesses};
+pub use questions::{Question, QuestionKind, questions, requirements, shared_guesses};
 pub use state::{applications, applications_of, gaps};
 pub use unproven::withhold_unproven_passes;

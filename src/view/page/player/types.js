@@ -341,7 +341,6 @@
  * @property {string} value Empty for a doubt about how a list was read.
  * @property {string} answer The value in words.
  * @property {string[]} keys
- * @property {boolean} [is_sum] Whether the value is the sum of those of its keys.
  * @property {string | null} reason
  * @property {boolean} can_change_verdict
  * @property {boolean} is_folded
