@@ -130,7 +130,7 @@ fn a_looser_rto_and_a_removed_application_are_not_hidden() {
 fn long_names_cost_a_slide_neither_its_figure_nor_a_requirement() {
     let text = estate(13, |_| 1) + "guessed: {services.app 1.restore.duration: {was: 90 min}}";
     let report = mean_times(&text.must_replace("Leeds", &"Leeds West ".repeat(12)));
-    assert_says(&Svg::new(chart(&report).recovery(None)).words(), &["12 of 13 applications", "13 h"]);
+    assert_says(&Svg::new(chart(&report).recovery(None)).words(), &["12 of 13 applications", "app 4 4 h"]);
     let chart = chart(&report);
     for picture in [chart.recovery(None), chart.diagram(None, false), chart.changes(&report, &[]), chart.timeline(None)]
     {

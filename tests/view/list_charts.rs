@@ -76,7 +76,7 @@ fn slides_name_the_late_applications_of_the_first_tiers_and_count_the_others() {
     let [summary, recovery] = [chart(&report).summary(), chart(&report).recovery(None)].map(Svg::new);
     assert_says(&summary.words(), &["39 of 69", "Platinum", "pl08", "go01", "At risk: wires"]);
     assert_eq!(summary.shapes(FAIL).len(), 3, "above 60 applications, each tier has a bar");
-    assert_says(&recovery.words(), &["39 of 69", "pl01", "pl08", "Also missed: go"]);
+    assert_says(&recovery.words(), &["39 of 69", "pl01", "pl08", " more missed."]);
     assert_eq!(chart(&report).of("tier 1").recovery(None), chart(&report).of("Gold").recovery(None));
 }
 

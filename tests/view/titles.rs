@@ -109,7 +109,7 @@ fn the_offered_load_and_the_whole_outage_are_drawn() {
     assert_draws(&Svg::new(chart(&report).load(None)), &["workers", "120%"]);
     let svg = Svg::new(chart(&report).timeline(None));
     assert_draws(&svg, &["4.6 h"]);
-    let hour = svg.x(1.0, ["0", "2 h"], 2.0) - svg.text("0").x;
+    let hour = svg.x(1.0, ["0", "2 h"], 2.0) - svg.x(0.0, ["0", "2 h"], 2.0);
     let repair = svg.shapes("fill=\"#BEA08C\"").into_iter().map(|bar| bar[2] - bar[0]).fold(0.0, f64::max);
     assert!((repair / hour - (6.0 - 5000.0 / 3600.0)).abs() < 0.05, "{repair} pixels, {hour} for an hour");
     assert_even_ticks(&svg);

@@ -66,10 +66,11 @@ impl Slide {
         for same in unmet.chunk_by(|a, b| a.verdict == b.verdict) {
             let first = &same[0];
             let verb = self.verb(first.verdict, report.is_conditional(first.objective));
-            let limit = report.target_of(first.objective);
-            let figure = format!("{}{}, target {limit}", first.figure(), scope::clock(first.objective));
-            let mut texts = Vec::from_iter(same.iter().map(|judged| quoted(report, judged.objective)));
-            texts[0] = format!("“{}” ({figure})", cut(&figure_label(report, first.objective), NAME));
+            let texts = same.iter().map(|judged @ Judged { objective, .. }| {
+                let name = cut(&figure_label(report, objective), NAME);
+                let limit = report.target_of(objective);
+                format!("“{name}” ({}{}, target {limit})", judged.figure(), scope::clock(objective))
+            });
             self.alert(format!("{verb} {}", some_of(texts, NAMED)), palette::of_verdict(Some(first.verdict)));
         }
         self.alert_questions(report, unmet.iter().map(|judged| judged.objective));

@@ -8,11 +8,14 @@ use crate::failure::alike::together;
 use crate::format::table::Ink;
 use crate::objective::applications::status;
 use crate::objective::summary::share_of;
-use hadr_core::phrase::plural;
+use hadr_core::phrase::{cut, plural};
 use hadr_core::spelling::same_name;
 use hadr_results::Held;
 use hadr_results::estate::{Application, Counts, Headline, Reservation, State, TargetResult};
 use plotters::style::RGBColor;
+
+/// The most columns of the occasion in a title, which leaves room for its count.
+const OCCASION: usize = 50;
 
 /// The result and the target that give an application its verdict: `5 h, RTO 4 h` or `loses 24 h, RPO 4 h`.
 pub(super) fn deciding_figure(application: &Application) -> String {
@@ -72,7 +75,8 @@ impl Chart<'_> {
             }
             0 => count_of(counts.passing, all, ["is shown to meet its targets", "are shown to meet their targets"]),
         };
-        let mut slide = self.slide(if occasion.is_empty() { count } else { format!("{occasion}, {count}") }, about);
+        let mut slide = self
+            .slide(if occasion.is_empty() { count } else { format!("{}, {count}", cut(occasion, OCCASION)) }, about);
         slide.subtitle.extend(kinds_of_miss(*counts).filter(|_| certain_misses(all) > 0));
         alert_others(headline, &mut slide);
         slide

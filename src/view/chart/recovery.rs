@@ -65,9 +65,14 @@ impl Chart<'_> {
         let mut disasters = report.schedules.iter().filter(|other| !other.services.is_empty());
         let is_only = disasters.all(|other| FailureName(&other.when).usual() == FailureName(&schedule.when).usual());
         let mut slide = if is_estate(report) && self.of.is_none() && (when.is_none() || is_only) {
-            let is_named = is_only || is_list(report);
-            let about = if is_named { about.into() } else { format!("{about} {occasion}") };
-            self.estate_slide(&Headline::of(report, &applications), &applications, &about)
+            let headline = Headline::of(report, &applications);
+            let about = if is_only || headline.sites.len() == 1 { about.into() } else { format!("{about} {occasion}") };
+            let mut slide = self.estate_slide(&headline, &applications, &about);
+            if entries.len() > RANKED {
+                // The rows need the words.
+                slide.subtitle.retain(|part| Some(part) != estate::kinds_of_miss(headline.counts).as_ref());
+            }
+            slide
         } else {
             self.slide(format!("{}, {}", capitalized(&occasion), tally(report, &entries)), about)
         };
@@ -76,7 +81,7 @@ impl Chart<'_> {
                 slide.legend.push((color, name.into()));
             }
         }
-        slide.notes.push("a black mark is the RTO".into());
+        slide.notes.push("black marks: RTO".into());
         if entries.iter().any(|entry| entry.application.is_late() && !entry.is_late()) {
             slide.notes.push("mean times; verdicts are on random trials of all covered failures".into());
         }

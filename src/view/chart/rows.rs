@@ -252,11 +252,14 @@ impl Slide {
         let mut unnamed = hidden.len();
         for (held, lead) in [(Held::Missed, "missed"), (Held::Undecided, "at risk"), (Held::Untested, "untested")] {
             let rows = Vec::from_iter(hidden.iter().filter(|row| row.verdict == Some(held)));
-            if !rows.is_empty() {
-                let names = some_of(rows.iter().map(|row| cut(&row.name, 40)), 2);
-                self.alert(format!("also {lead}: {names}"), palette::of_verdict(Some(held)));
-                unnamed -= rows.len();
-            }
+            let text = match rows.len() {
+                0 => continue,
+                // Two names out of many would cost the words of a row, and say little.
+                many @ 6.. => format!("{many} more {lead}"),
+                _ => format!("also {lead}: {}", some_of(rows.iter().map(|row| cut(&row.name, 40)), 2)),
+            };
+            self.alert(text, palette::of_verdict(Some(held)));
+            unnamed -= rows.len();
         }
         self.omit(unnamed);
     }
