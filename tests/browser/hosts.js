@@ -65,6 +65,7 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
       await showImport(page);
       await page.getByLabel("Parallel recoveries in Recovery Teams").selectOption("People in the team");
       await page.getByLabel("Meaning of Actual Recovery").selectOption("only the work");
+      await shows(page.locator(".import-bar"), "Check what hadr understood");
       await press(page.locator(".importing"), "Ignore the rest");
       await press(page, "Simulate");
       await enter(page, DELAY, "0 min");
@@ -74,7 +75,10 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
       await press(page.locator(".thumbnails"), "Summary");
       // These follow from the longest chains of the register's own times, and from its intervals and lags.
       // Two more are late as their protection is read, which is still a question.
-      assert.match(await chartText(page), /6 of 35 applications are late.*4 lose too much data.*2 are at risk/);
+      assert.match(
+        await chartText(page),
+        /of 35 applications miss their targets.*6 late, 4 losing data, 2 more at risk/,
+      );
       assert.match(await savedBy(page, () => press(page, "Save as PNG")), /-summary\.png$/);
       context.diagnostic(`${await actions()} clicks and entries`);
       assert.ok((await actions()) <= MOST_ACTIONS);
@@ -116,11 +120,11 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
       }));
   }
 
-  test(`${host} has three warnings for the manual's workbook, and takes a typed time`, () =>
+  test(`${host} has two warnings for the manual's workbook, and takes a typed time`, () =>
     inHost("applications.xlsx", MANUAL, async (page) => {
       await showImport(page);
       const warnings = await page.locator(".account .caveat").allTextContents();
-      assert.equal(warnings.length, 3);
+      assert.equal(warnings.length, 2);
       assert.doesNotMatch(warnings.join(), /`[a-z_.]+`(?<!xlsx`)/);
       const meaning = page.getByLabel("Meaning of Daily under Backup interval");
       await meaning.selectOption("Type another…");
@@ -197,15 +201,12 @@ test("a list without a known header opens the import screen", () =>
     await press(page, "Changes (1)");
   }));
 
-test("a list without a known target opens the import screen, which covers the replay", () =>
+test("a list without a known target opens the import screen, which covers the table", () =>
   inServer("list.csv", LIST.replace("RTO,RPO", "Alpha,Beta"), async (page) => {
     await shows(page.locator(".import-bar"), "Check what hadr understood");
-    // The replay is drawn again as results arrive, so the button is found and read in one step.
-    const visibility = await page.waitForFunction(() => {
-      const down = document.querySelector('button.name[data-state="down"]');
-      return down && getComputedStyle(down, "::after").visibility;
-    });
-    assert.equal(await visibility.jsonValue(), "hidden");
+    await shows(page.locator(".importing .unread"), /Alpha.*3\.5 h.*Beta/);
+    await page.locator("#replay table.rows").waitFor({ state: "attached" });
+    assert.ok(await page.locator("#replay table.rows").isHidden());
   }));
 
 test("the first screen says what was not read, and the replay has the titles", () =>

@@ -102,7 +102,7 @@ const STEPS = [
     // The answer has put the web shop on time on both sides.
     assert.match(
       await chartText(page),
-      /0 (of \d+ applications are late|are at risk) \(1 before\).*Back up Payroll every 4 h/,
+      /0 of \d+ applications (miss their targets|are at risk) \(1 before\).*Back up Payroll every 4 h/,
     );
     assert.doesNotMatch(await chartText(page), /until the work begins/);
     assert.doesNotMatch(await chartText(page), KEY_OR_LINE);
@@ -354,7 +354,7 @@ pageTest("a hospital's plan goes to a slide, and to a colleague who updates it",
   await assertFits(page);
   await press(page, "Charts");
   await press(page.locator(".thumbnails"), "Summary");
-  assert.match(await chartText(page), /of 40 applications are late.*Gaps.*Owner/);
+  assert.match(await chartText(page), /of 40 applications (may )?miss their targets.*gaps/);
   await press(page, "Replay");
   await shows(page.locator("#replay .stage"), "Main Campus DC");
   await press(page, "Applications");

@@ -2,26 +2,24 @@
 
 import { button, element, labeled } from "./dom.js";
 
-/** @import {Choices, Column, Role, Survey, UnreadPart} from "./types.js" */
-/** @typedef {(changed: Partial<Choices>) => void} ChooseColumns */
+/** @import {Choices, Choosing, Column, Role, Survey, UnreadPart} from "./types.js" */
 
 /**
  * Empty if all was read or ignored.
  * @param {Survey} survey
- * @param {Choices} choices
- * @param {ChooseColumns} choose
+ * @param {Choosing} choose
  */
-export function unreadQuestion(survey, choices, choose) {
+export function unreadQuestion(survey, choose) {
   const parts = survey.unread?.parts ?? [];
   if (parts.length === 0) return "";
   const title = element("b", "", "These were not read, and may change any verdict.");
   const node = labeled(element("section", "unread", title), "Not read");
   for (const part of parts) {
     const name = element("span", "", `${part.kind === "sheet" ? "Sheet" : "Column"} “${part.name}”`);
-    const control = (part.kind === "sheet" ? sheetButton : roleSelect)(part, survey, choices, choose);
+    const control = (part.kind === "sheet" ? sheetButton : roleSelect)(part, survey, choose);
     node.append(element("div", "part", name, control, element("small", "dim", part.cells.join(" · "))));
   }
-  const ignore = () => choose({ ignored: [...(choices.ignored ?? []), ...parts.map(({ name }) => name)] });
+  const ignore = () => choose(({ ignored = [] }) => ({ ignored: [...ignored, ...parts.map(({ name }) => name)] }));
   node.append(button("action", ignore, "Ignore the rest"));
   return node;
 }
@@ -30,10 +28,9 @@ export function unreadQuestion(survey, choices, choose) {
  * It offers first the roles that the list lacks.
  * @param {UnreadPart} part
  * @param {Survey} survey
- * @param {Choices} choices
- * @param {ChooseColumns} choose
+ * @param {Choosing} choose
  */
-function roleSelect({ name, option }, { tables, roles, unread }, choices, choose) {
+function roleSelect({ name, option }, { tables, roles, unread }, choose) {
   const all = tables.find(({ is_read, columns }) => is_read && columns.some((one) => one.name === option))?.columns;
   const column = all?.find((one) => one.name === option);
   if (!all || !column) return element("span", "dim", "To read it, give it a header.");
@@ -47,7 +44,7 @@ function roleSelect({ name, option }, { tables, roles, unread }, choices, choose
   }
   select.addEventListener("change", () => {
     const role = roles.find(({ word }) => word === select.value);
-    choose({ columns: withRole(choices.columns, column, role, all) });
+    choose(({ columns }) => ({ columns: withRole(columns, column, role, all) }));
   });
   return labeled(select, `Read ${name} as`);
 }
@@ -55,12 +52,11 @@ function roleSelect({ name, option }, { tables, roles, unread }, choices, choose
 /**
  * @param {UnreadPart} part
  * @param {Survey} survey
- * @param {Choices} _choices
- * @param {ChooseColumns} choose
+ * @param {Choosing} choose
  */
-function sheetButton({ name }, { tables }, _choices, choose) {
+function sheetButton({ name }, { tables }, choose) {
   const read = tables.flatMap(({ sheet, is_read }) => (sheet !== null && is_read ? sheet : []));
-  const add = () => choose({ sheets: [...read, name] });
+  const add = () => choose(({ sheets }) => ({ sheets: [...new Set([...sheets, ...read, name])] }));
   return labeled(button("action", add, "Read it"), `Read ${name}`);
 }
 

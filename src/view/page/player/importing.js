@@ -108,7 +108,7 @@ export class ImportScreen {
       const accept = button("action", () => this.choose(remedy), "Use the likeliest sheets and columns");
       this.account.append(element("h3", "", "Or go on with this file"), element("div", "actions", accept));
     }
-    this.account.append(unreadQuestion(survey, this.choices, (changed) => this.choose(changed)));
+    this.account.append(unreadQuestion(survey, (change) => this.choose(change(this.choices))));
     const caveats = warnings.map((text) => element("p", "caveat", text));
     const folded = caveats.splice(MOST_WARNINGS);
     if (caveats.length > 0) this.account.append(element("h3", "", "Warnings"), ...caveats);

@@ -61,7 +61,7 @@ export class Questions {
   withSamples({ kind }) {
     const reading = this.editing?.reading;
     if (kind !== "unread" || !reading || !this.host.inputs) return "";
-    return unreadQuestion(reading.survey, reading.choices, reading.choose);
+    return unreadQuestion(reading.survey, reading.choose);
   }
 
   /** @param {Question} question */

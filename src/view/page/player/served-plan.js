@@ -8,7 +8,7 @@ import { onDroppedFiles, onShortcut } from "./screen.js";
 import { callServer, SERVER } from "./server.js";
 import { Workbench } from "./workbench.js";
 
-/** @import {Change, Choices, Inputs, Plan, Reading, ServedPlan, Step} from "./types.js" */
+/** @import {Change, Choices, Choosing, Inputs, Plan, Reading, ServedPlan, Step} from "./types.js" */
 /** @typedef {{choices: Choices, changes?: Change[], made_for?: string}} Import */
 /** @typedef {{step: Step} | {import: Import} | "undo" | "redo" | "saved"} Action */
 
@@ -132,13 +132,13 @@ export class ServerKeeper {
     // Without them, the question has only the names.
     const imported = await callServer("import", choices).catch(() => undefined);
     if (!imported || origin !== this.plan.origin) return;
-    /** @param {Partial<Choices>} changed */
-    const choose = (changed) => {
-      const change = () => this.post({ import: { choices: { ...choices, ...changed } } });
-      // After a first press, the question has other parts.
-      this.bench.enqueue(() => (origin === this.plan.origin ? change() : undefined));
-    };
-    this.reading = { survey: imported.survey, choices, choose };
+    /** @type {Choosing} */
+    const choose = (change) =>
+      this.bench.enqueue(() => {
+        const current = this.plan.choices ?? choices;
+        return this.post({ import: { choices: { ...current, ...change(current) } } });
+      });
+    this.reading = { survey: imported.survey, choose };
     this.bench.host.applications.draw();
   }
 

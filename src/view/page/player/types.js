@@ -240,7 +240,8 @@
  * @property {() => void} [onSave] If only "Save" makes the changes last.
  */
 
-/** @typedef {{survey: Survey, choices: Choices, choose: (changed: Partial<Choices>) => void}} Reading */
+/** @typedef {(change: (current: Choices) => Partial<Choices>) => void} Choosing An earlier choice may be under way. */
+/** @typedef {{survey: Survey, choose: Choosing}} Reading */
 /** @typedef {{label: string, open: (files: File[]) => void}} OtherFile Joins a plan and a corrected list. */
 
 /**
