@@ -117,6 +117,11 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> (String, Vec<(Ra
         slide.subtitle.push(format!("the loss falls by {}", headline.money(saved)));
     }
     let misses = sides.each_ref().map(|side| estate::certain_misses(side));
-    let count = estate::count_of(misses[1], &sides[1], estate::MISS);
-    (format!("After the change, {count} {}", earlier(misses)), rows)
+    let at_risk = sides.each_ref().map(|side| side.iter().filter(|one| one.is_at_risk()).count());
+    let (counts, state) = if misses == [0, 0] && at_risk != [0, 0] {
+        (at_risk, ["is at risk", "are at risk"])
+    } else {
+        (misses, estate::MISS)
+    };
+    (format!("After the change, {} {}", estate::count_of(counts[1], &sides[1], state), earlier(counts)), rows)
 }
