@@ -53,15 +53,15 @@ fn main() -> Result<(), Box<dyn Error>> {
 /// The seconds from the request with an answer to its first table.
 fn answer() -> Result<f64, Box<dyn Error>> {
     let list = std::fs::read(format!("{FOLDER}/hospital.xlsx"))?;
-    let mut bench = Bench::new("hospital.xlsx", &list, true, &[]).ok_or("no list")?;
+    let mut bench = Bench::new("hospital.xlsx", &list, Some(Default::default()), &[]).ok_or("no list")?;
     let mut workspace = Workspace::new("hospital.xlsx");
     bench.follow(Ok(&list));
     // The delay until the work begins is the answer with the most keys.
     let view: Value = serde_json::from_slice(&bench.view().body)?;
     let guesses = view["inputs"]["guesses"].as_array().ok_or("no guesses")?;
     let mut paths = Vec::from_iter(guesses.iter().filter_map(|guess| guess["path"].as_str()));
-    paths.retain(|path| path.ends_with(".decide") || path.ends_with(".notice"));
-    let edit = json!({"kind": "answer", "paths": paths, "guess": "1 h", "value": "30 min", "is_sum": true});
+    paths.retain(|path| path.ends_with(".notice"));
+    let edit = json!({"kind": "answer", "paths": paths, "guess": "90 min", "value": "30 min"});
     let request = json!({"version": 1, "action": {"step": {"change": {"label": "Delay", "edit": edit}}}});
     let start = support::cpu_seconds();
     assert_eq!(bench.change(request.to_string().as_bytes()).status, 200);

@@ -130,10 +130,8 @@ impl List {
         for (at, (row, expected)) in self.rows.iter().zip(self.worst_times()).enumerate() {
             let Some(result) = results.iter().find(|one| one.name == row.name) else { continue };
             let found = result.recovery_time.unwrap_or(0.0);
-            // A synchronous replica in the lost site stalls its primary for some seconds.
-            let is_stall = row.site.is_none() && expected == 0.0 && found < MINUTE;
             let is_equal = found == expected || (found - expected).abs() < ROUNDING_SECONDS;
-            assert!(is_equal || is_stall, "{}: {found} s, not {expected} s", row.name);
+            assert!(is_equal, "{}: {found} s, not {expected} s", row.name);
             let Some((rto, limit)) = result.rto.as_ref().and_then(|rto| Some((rto, rto.limit?))) else { continue };
             match rto.state {
                 State::Green => assert!(expected <= limit, "{} is green", row.name),
@@ -158,7 +156,8 @@ fn generate(random: &mut Random) -> (List, String) {
     for number in 0..1 + random.below(14) {
         let (site, team) = (random.pick(sites), random.pick(&teams));
         let other = random.pick(&Vec::from_iter(SITES.into_iter().filter(|other| *other != site)));
-        let protection = random.pick(&["backup", "backup", "replication", "replication", "stateless", "active-active"]);
+        let protection =
+            random.pick(&["backup", "backup", "replication", "sync replication", "stateless", "active-active"]);
         let protection = if random.one_in(30) { "none" } else { protection };
         let is_provided = number > 0 && random.one_in(10);
         let is_manual = !is_provided && !["active-active", "none"].contains(&protection);

@@ -110,7 +110,7 @@ fn an_unclear_site_or_failover_time_is_a_doubt_and_no_mistake() {
         assert_says(&doubts(&sheet(list)).concat(), &[doubt]);
     }
     assert_entry(&sheet("Name,RPO,Backup,Replication\na,1 h,Weekly backup,Yes"), "a", &["every: 1 week"]);
-    assert_omits(&sheet("Name,RPO,Replication\na,0,Replication (manual sync)").scenario, &[": synchronous"]);
+    assert_omits(&sheet("Name,RPO,Replication\na,0,Replication (manual sync)").scenario, &["{synchronous"]);
     assert_entry(&sheet("Name,Lag,Target failover time\na,1 s,5 min"), "failover", &["manual_promotion: 4 h"]);
 }
 

@@ -1,7 +1,7 @@
 //! A slide says what its figures are of, so that it contradicts neither itself nor another slide.
 
 use super::svg::Svg;
-use crate::support::{assert_omits, assert_says, model, read_text, study_mean_times};
+use crate::support::{MustReplace, assert_omits, assert_says, model, read_text, study_mean_times};
 use hadr::view::chart::{Chart, Format};
 use hadr::{FitOptions, Model, Report, Study};
 
@@ -85,6 +85,6 @@ fn the_header_has_two_lines_and_an_unread_column_an_alert() {
 fn a_single_guest_moves() {
     let list = "Name,RTO,Recovery,Protection,RAM\nerp,1 h,2 h,backup,8 GB";
     let scenario = hadr::import::import(&[("a.csv", list.as_bytes())]).unwrap().scenario;
-    let scenario = scenario + "users: {staff: {count: 100, enter: erp}}";
+    let scenario = scenario.must_replace("    size_each: 8 GB\n", "") + "users: {staff: {count: 100, enter: erp}}";
     assert_says(&hadr::view::answer(&study_mean_times(&model(&scenario)), false), &["1 guest moves to hosts@dr"]);
 }

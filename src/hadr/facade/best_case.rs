@@ -1,8 +1,8 @@
 //! Repeats the failures with other times, to tell what each verdict on an application rests on.
 //!
-//! In the best case, every guessed or questioned time is 0 and every team unlimited. A miss that remains there is certain. A larger
-//! team can make a service later, so a team of stated size is unlimited too. A required time keeps its value, or a
-//! shorter time would turn a certain miss into a possible one.
+//! In the best case, every guessed or questioned time is 0 and every team unlimited. A miss that remains there is
+//! certain. A larger team can make a service later, so a team of stated size is unlimited too. A required time keeps its
+//! value, or a shorter time would turn a certain miss into a possible one.
 //!
 //! A pass needs a required time only if it is a miss with the former ones.
 
@@ -97,7 +97,7 @@ fn without_guessed_times(design: &Design) -> Option<Design> {
         let path = KeyPath::within(&guess.path, &design.scenario);
         let is_time = guess.value.parse::<Span>().is_ok() && path.section() != "objectives";
         let is_of_recovery = matches!(path.aspect(), Aspect::Recovery | Aspect::RestoreTime | Aspect::Repair);
-        if design.former_value(marked).is_some() || path.key() == "lag" {
+        if design.former_value(marked).is_some() {
             continue;
         }
         if !set(&mut best.scenario, &path, Value::Least) && is_time && is_of_recovery {

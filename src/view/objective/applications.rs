@@ -31,7 +31,8 @@ pub(crate) const SITE_HEADING: &str = "worst site";
 pub(crate) fn table(applications: &[Application], headline: &Headline, rows: usize, detail: Detail) -> Table {
     let [recovery, rto, loss, rpo, wait] = HEADINGS;
     let [recovery, loss] = if detail.is_screen() { ["recovery", "loss"] } else { [recovery, loss] };
-    let head = ["", "APPLICATIONS", "tier", recovery, rto, loss, rpo, COST_HEADING, SITE_HEADING, wait];
+    let site = if detail.is_screen() { "disaster" } else { SITE_HEADING };
+    let head = ["", "APPLICATIONS", "tier", recovery, rto, loss, rpo, COST_HEADING, site, wait];
     let mut table = Table::text(&head).with_figures(TIER_COLUMN..8);
     let (shown, others) = split(applications, rows);
     for application in shown {

@@ -94,7 +94,9 @@ fn answers(report: &Report, summary: &Summary, choice: &Html, backticks: Backtic
     right.extend(chart.map(|chart| html! { div.panel #picture { @if designs.is_none() { (choice) } (chart) } }));
     right.extend(designs);
     let column = if has_picture && has_room { &mut left } else { &mut right };
-    column.push(downtime(report, summary, backticks));
+    if !(report.is_list_without_rates() && report.downtime().is_empty()) {
+        column.push(downtime(report, summary, backticks));
+    }
     right.push(not_from_file(report, summary));
     let judged = html! {
         @if !has_picture { (choice) }

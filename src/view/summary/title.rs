@@ -46,7 +46,8 @@ pub fn reliability_warnings(report: &Report) -> impl Iterator<Item = (Ink, Strin
 
 /// `12 servers, $148,000 per year`.
 pub fn inventory(report: &Report) -> Option<String> {
-    let inventory = report.inventory.as_ref()?;
+    // A list states no servers.
+    let inventory = report.inventory.as_ref().filter(|one| one.cost.is_some() || !report.is_list_without_rates())?;
     let sizes = [(inventory.servers, "server"), (inventory.guests, "hosted instance")];
     let mut parts: Vec<String> =
         sizes.iter().filter(|(count, _)| *count > 0).map(|(count, noun)| plural(*count as usize, noun)).collect();

@@ -218,7 +218,8 @@ fn failover(application: &Application) -> Value {
     }
     if application.protection == Some(Protection::Replication) {
         failover["replication"] = match text(application.lag) {
-            _ if application.is_synchronous => json!("synchronous"),
+            // The loss of the replica stalls no write.
+            _ if application.is_synchronous => json!({"synchronous": {"drop_after": NO_TIME}}),
             Some(lag) => json!({"asynchronous": {"lag": lag}}),
             None => json!("asynchronous"),
         };
