@@ -47,7 +47,7 @@ impl Help {
             };
             match heading {
                 "Arguments:" => add_line(&mut help.arguments, line),
-                "Options:" => add_line(&mut help.options, line),
+                "Options:" | "Lists of applications:" => add_line(&mut help.options, line),
                 "Examples:" => help.examples.push(indented.into()),
                 // `docs/cli.md` explains them.
                 "Exit codes:" => {}
