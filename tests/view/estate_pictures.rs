@@ -98,7 +98,7 @@ fn a_late_application_does_not_hide_its_data_loss() {
 fn misses_get_rows_first_and_those_left_out_are_counted() {
     let report = mean_times(&estate(16, |number| if number <= 13 { 1 } else { 24 }));
     let losses = Svg::new(chart(&report).losses());
-    assert_says(&losses.words(), &["Also missed: "]);
+    assert_says(&losses.words(), &[" more missed."]);
     assert!(losses.shapes(PASS).is_empty());
     let timeline = Svg::new(chart(&report).timeline(None)).words();
     assert_says(&timeline, &["Misses “RTO of app 13” (13 h, target 1 h)", "and 10 more"]);

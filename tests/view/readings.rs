@@ -46,7 +46,7 @@ fn an_incident_has_its_start_and_a_failback_its_sum() {
     let report = study_mean_times(&model(&read_text(FLAGSHIP)).without_variants());
     assert_says(&words(chart(&report).losses()), &["Mon 10:00 or as scripted", "at Mon 01:00"]);
     let svg = Svg::new(chart(&report).timeline(Some("site lisbon")));
-    assert_says(&svg.words(), &["failback: down for 2.7 min"]);
+    assert_says(&svg.words(), &["Failback: down for 2.7 min"]);
     assert!(svg.texts().iter().all(|text| !text.content.starts_with('·') && !text.content.ends_with('·')));
 }
 

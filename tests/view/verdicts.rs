@@ -34,7 +34,10 @@ const SHOP: &str = "{hadr: 1, users: {staff: {count: 10, enter: web}}, features:
 fn a_pass_names_the_features_below_its_target() {
     let report = run(SHOP);
     assert_eq!(report.objectives[0].verdict, Held::Met);
-    assert_says(&view::answer(&report, false), &["Not covered: other features are below this target (checkout 99%)"]);
+    assert_says(
+        &view::answer(&report, false),
+        &["Not covered: other features are below this target (checkout 98.996%)"],
+    );
     assert_eq!(run(&SHOP.must_replace("sla: 99%", "sla: 99.99%")).objectives[0].note, None);
 }
 
