@@ -9,7 +9,7 @@ use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::overloads;
 use hadr_results::figure::cut_set::{CauseKind, CutSet};
 use hadr_results::objective::note::Note;
-use hadr_results::{Held, Kind, Loss, Metric, Redistribution, Report, Verdict};
+use hadr_results::{Held, Kind, Loss, Metric, Redistribution, Report, Row, Verdict};
 
 /// A load above this share of the peak is at its peak.
 const NEAR_PEAK: f64 = 0.999;
@@ -86,6 +86,11 @@ fn hidden_outage<'a>(report: &Report, summaries: &[FailureSummary<'a>], tightest
 /// That of the first missed objective whose worst case is this failure, or else that of its highest overload. None if
 /// the failure decides neither, or only a loss of data.
 pub(crate) fn moment(report: &Report, when: &str) -> Option<Moment> {
+    moment_among(report, when, &overloads(report))
+}
+
+/// [`moment`] for a caller that asks about many failures, since finding the `overloads` reads every row.
+pub(crate) fn moment_among(report: &Report, when: &str, overloads: &[(f64, &Row)]) -> Option<Moment> {
     let load = report.redistribution.iter().find(|load| load.when == when)?;
     for objective in missed(report).filter(|objective| objective.when.as_deref() == Some(when)) {
         let subject = objective.figure.as_ref().and_then(|id| id.of.as_deref());
@@ -103,7 +108,7 @@ pub(crate) fn moment(report: &Report, when: &str) -> Option<Moment> {
             return moment;
         }
     }
-    let (_, overload) = overloads(report).into_iter().find(|(_, row)| row.when == when)?;
+    let (_, overload) = overloads.iter().find(|(_, row)| row.when == when)?;
     peak_load(report, load, &overload.of)
 }
 

@@ -62,7 +62,7 @@ pub fn captions(report: &Report, recording: &Recording) -> Captions {
         caption.not_covered_by = scope::not_covering(summary.failure, recorded, report);
         caption.frequency = frequency(summary, recorded, effects.as_ref());
         caption.backlogs = backlog::curves(report, when);
-        caption.moment = deciding::moment(report, when).map(|moment| rounded_time(moment.at));
+        caption.moment = deciding::moment_among(report, when, &overloads).map(|moment| rounded_time(moment.at));
         if let Some(timeline) = timelines.get(when) {
             caption.lost_writes = lost_writes(summary, &timeline.events, report);
             caption.events = events(&report.folded_events(timeline));
