@@ -38,6 +38,7 @@ pub struct Study<'a> {
     is_until_decided: bool,
     weighs_failback: bool,
     skips_percentiles: bool,
+    skips_starts: bool,
     is_in_parts: bool,
     is_covered_only: bool,
     is_figures_only: bool,
@@ -67,6 +68,7 @@ impl<'a> Study<'a> {
             is_until_decided: false,
             weighs_failback: true,
             skips_percentiles: false,
+            skips_starts: false,
             is_in_parts: false,
             is_covered_only: false,
             is_figures_only: false,
@@ -139,6 +141,13 @@ impl<'a> Study<'a> {
     #[doc(hidden)]
     pub fn without_percentiles(self) -> Self {
         Self { skips_percentiles: true, ..self }
+    }
+
+    /// Skips the searches for double failures and for worst starts, for a caller that reads no verdict. Not for a work
+    /// directory, which does not record it.
+    #[doc(hidden)]
+    pub fn without_searches(self) -> Self {
+        Self { skips_starts: true, ..self.without_double_failures() }
     }
 
     /// For a result of which only the summary is shown: reports its first part as an [`Event`] when that is ready, and
@@ -460,6 +469,7 @@ impl<'a> Study<'a> {
         runner.request.replay = replay;
         runner.request.is_covered_only = self.is_covered_only;
         runner.request.skips_pairs = skips_pairs;
+        runner.request.skips_starts = self.skips_starts;
         runner.request.skips_percentiles = self.skips_percentiles && store.is_none();
         runner.request.extent = match analysis {
             _ if !self.is_until_decided || store.is_some() => Extent::Whole,
