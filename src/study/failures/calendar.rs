@@ -261,11 +261,10 @@ impl Calendar {
     }
 
     /// The times at which every user group has its lowest demand, and its highest. None if there are no such times, or
-    /// if anything but the present demand can make one start worse than another.
+    /// if the past can make one start worse than another.
     pub fn extremes_of_demand(&self) -> Option<[f64; 2]> {
         let first = *self.periods.first()?;
-        let has_varying_hours = self.periods.iter().any(|period| period.situation.hours != first.situation.hours);
-        if self.lags || self.drifts || has_varying_hours {
+        if self.lags || self.drifts {
             return None;
         }
         let mut lowest = first;

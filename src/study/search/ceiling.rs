@@ -7,27 +7,33 @@ use super::refine::are_close;
 use crate::failures::calendar::{Calendar, within_week};
 use crate::failures::case::Case;
 use crate::trial::failure_study::FailureStudy;
+use crate::trial::offered;
 use hadr_record::TrialRecord;
+use hadr_sim::system::System;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use hadr_sim::{Deviation, Injection};
 
 /// The times of the week with the lowest and the highest demand, in seconds.
 #[derive(Clone, Copy)]
-pub(super) struct Ceiling {
+pub(crate) struct Ceiling {
     trough: f64,
     peak: f64,
 }
 
 impl Ceiling {
-    /// None if demand can change the course of the case: by autoscaling, backlogs, refusals, crashes, spill-over, a
-    /// saturated link or users who cannot sign in. An autoscaled pool, for one, is smallest just before a peak.
+    /// None if demand can change the course of the case: by autoscaling, backlogs, spill-over, a saturated link or
+    /// users who cannot sign in. An autoscaled pool, for one, is smallest just before a peak.
     pub fn of(case: &Case, calendar: &Calendar, study: &FailureStudy) -> Option<Self> {
         let system = study.context.system;
-        let changes_course = study.scenario.has_overload_limits()
-            || system.has_bandwidths
+        let changes_course = system.has_bandwidths
             || system.graph.gated.iter().any(|group| system.graph.profiled.contains(group))
             || system.graph.pools.iter().any(|pool| pool.spill_over.is_some());
         if changes_course || study.baseline.is_some() || case.damages_data(system) || case.window(system).is_some() {
+            return None;
+        }
+        // A single failure needs a start in each shift, since a random trial can call an operator whom no other needs.
+        let has_hours = study.context.goals.iter().any(|goal| goal.hours().is_some());
+        if has_hours || (calendar.has_duty() && !case.disruption.is_sequence()) {
             return None;
         }
         let [trough, peak] = calendar.extremes_of_demand()?;
@@ -55,12 +61,16 @@ impl Ceiling {
 
     /// Whether no start can be worse than this `record` of a case at constant peak demand. `has_loads` says whether
     /// that must be true of the loads on pools too.
-    pub fn holds(case: &Case, record: &TrialRecord, has_loads: bool) -> bool {
+    pub fn holds(case: &Case, record: &TrialRecord, has_loads: bool, system: &System) -> bool {
         // A step that takes longer for more users can let a repair come first.
         if !record.executed_runbooks.is_empty() || !record.decisions.is_empty() {
             return false;
         }
-        if !has_loads {
+        // The time of a call matters, and a pool that reaches its capacity takes another course with less demand.
+        if record.has_called || offered::has_reached_limit(record, system) {
+            return false;
+        }
+        if !has_loads && !system.has_overload_limits() {
             return true;
         }
         if case.has_maintenance() {

@@ -3,7 +3,7 @@
 //! May use `structure`, `goal`, `execution`, `failures` and `trial`.
 
 pub mod backup_ages;
-mod ceiling;
+pub(super) mod ceiling;
 pub(super) mod coverage;
 pub(super) mod failed_attempts;
 mod line;

@@ -9,9 +9,9 @@ use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use hadr_study::Asked;
 
 /// The largest `Judge::size` of a design.
-const MAX_SIZE: usize = 100;
+pub const MAX_SIZE: usize = 100;
 
-fn run(design: &Design, seed: u64, trials: u32, shortcuts: &Shortcuts) -> Report {
+pub fn run(design: &Design, seed: u64, trials: u32, shortcuts: &Shortcuts) -> Report {
     let asked = Asked { seed: Some(seed), trials: Some(trials), threads: 1, ..Asked::default() };
     hadr_study::runner_with(shortcuts, &NEVER).run(design, &asked)
 }
@@ -57,6 +57,34 @@ fn with_profile(seed: u64) -> String {
 #[ignore = "slow: run with --include-ignored"]
 fn the_whole_search_finds_nothing_above_the_ceiling_sampled() {
     check(sample_size(6, 120), &[Shortcut::Ceiling], with_profile, compare_searches);
+}
+
+/// Pairs in pools that refuse users, some of which call an operator with office hours.
+fn with_office_hours(seed: u64) -> String {
+    let mut random = Random::new(seed);
+    let servers = random.pick(&[3, 4, 5]);
+    let members = random.pick(&[2, 3]);
+    let peak = random.pick(&["Mon-Fri 09:00-17:00", "Sat 20:00-21:00"]);
+    let queue = random.pick(&["", ", sign_in_rate_each: 2 users/s"]);
+    let decision = random.pick(&["like: patroni, forced_by: dba", "decided_by: dba"]);
+    format!(
+        "hadr: 1
+people: {{dba: {{notice: 5 min, decide: 10 min, hours: Mon-Fri 08:00-18:00, call_in: 30 min}}}}
+services:
+  web: {{instances: {servers}, capacity_each: 1000 users, needs: db{queue}}}
+  db: {{instances: {members}, failover: {{{decision}}}}}
+users: {{staff: {{count: 1900, enter: web, demand: {{base: 20%, periods: [{peak}]}}}}}}
+objectives:
+  back: {{rto: 9 days, after: instance, then: instance}}
+  room: {{utilization: 100%, after: instance, then: instance}}
+"
+    )
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_ceiling_holds_beside_refusals_and_office_hours_sampled() {
+    check(sample_size(2, 16), &[Shortcut::Ceiling], with_office_hours, compare_searches);
 }
 
 /// Several starts can be equally bad, so the two searches need not name the same one.

@@ -347,7 +347,7 @@ impl TimingSearch<'_> {
         if let Some(ceiling) = Ceiling::of(first, self.calendar, self.study) {
             let at_peak = &ceiling.at_peak(first);
             let record = self.study.mean_times(trial, at_peak);
-            if Ceiling::holds(at_peak, &record, false) && Ceiling::take(self.study) {
+            if Ceiling::holds(at_peak, &record, false, self.study.context.system) && Ceiling::take(self.study) {
                 let longest = self.delay_before_recovery(at_peak, &record)?;
                 let varies = delay_of(&ceiling.at_trough(first), trial) != Some(longest);
                 return if varies { self.over_starts(first, longest, &delay_of, trial) } else { None };
@@ -442,7 +442,7 @@ impl TimingSearch<'_> {
         let at_peak = &ceiling.at_peak(first);
         let pair = &self.possible(at_peak, delay_of(at_peak, trial)?)?;
         let record = self.study.mean_times(trial, pair);
-        if !Ceiling::holds(pair, &record, has_loads) {
+        if !Ceiling::holds(pair, &record, has_loads, self.study.context.system) {
             return None;
         }
         let highest = self.measure(pair, &record);
