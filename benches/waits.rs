@@ -31,11 +31,14 @@ fn main() -> Result<(), Error> {
     programs.extend(support::arguments());
     let folder = tempfile::tempdir().expect("a temporary folder");
     let slide = folder.path().join("summary.svg").display().to_string();
-    let commands: [(&[&str], &str); 7] = [
+    let commands: [(&[&str], &str); 10] = [
         (&["run", FLAGSHIP], "2.8"),
         (&["stress", FLAGSHIP], "1.9"),
         (&["capacity", FLAGSHIP, "--growth", "20%"], "2.5"),
         (&["run", CRASH_LOOP], "5"),
+        (&["run", "tests/fixtures/speed/shop-hourly.yaml"], "1.2"),
+        (&["run", "tests/fixtures/speed/shop-office-hours.yaml"], "6"),
+        (&["show", "tests/fixtures/speed/insurer-10.yaml"], "0.08"),
         (&["sensitivity", PAIRED_POOLS], "none"),
         (&["run", LIST], "none"),
         (&["chart", LIST, "summary", "--force", "-o", &slide], "1.5 times those of `run`"),

@@ -26,6 +26,9 @@ pub enum Shortcut {
     /// The random trials just before a batch stand for those at any age of it: `stands_for` in
     /// `study::random_trials::other_times`.
     OldestBatch,
+    /// A failure that keeps far from a limit with long durations gets no random trials for it: `Bounds::of` in
+    /// `study::random_trials::far_from_limit`.
+    FarFromLimit,
 }
 
 impl Shortcut {

@@ -4,6 +4,7 @@
 
 mod blocks;
 mod counts;
+mod far_from_limit;
 mod other_times;
 mod rounds;
 mod shared;
@@ -57,6 +58,7 @@ pub(super) fn run(
         outcome.drawn.set_normal_loads(&outcome.history, context.system);
     }
 
+    far_from_limit::drop_tests(study, outcomes);
     unchanged::mark(study, outcomes);
     let interests = Interest::of_all(outcomes, asked);
     let Quantiles { wanted, reported, stratified, sharing } =

@@ -2,6 +2,7 @@
 //!
 //! The submodules turn off each `Shortcut` in the designs of the other generated suites. A case is one design.
 
+mod far_from_limit;
 mod probes;
 mod sample;
 mod studies;

@@ -1,0 +1,93 @@
+//! Failures that keep far from a limit get no random trials, and no verdict changes.
+
+use super::sample::check;
+use super::studies::{MAX_SIZE, run};
+use crate::study::reference::designs::{Options, draw};
+use crate::support::{Random, baseline, sample_size};
+use hadr::results::{Held, Verdict};
+use hadr::scenario::Design;
+use hadr::scenario::model::Objective;
+use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
+
+fn without_year(text: &str) -> Design {
+    let mut design = baseline(text);
+    design.guesses.clear();
+    design.scenario.study.year.trials = Some(0);
+    design
+}
+
+/// The verdict on an RTO of 10 min, with a `mild` service beside eight pools that each take 4 min.
+fn beside_slower_pools(mild: &str, people: &str) -> Verdict {
+    let mut services = format!("mild: {mild}");
+    let mut users = "few: {count: 10, enter: mild}".to_owned();
+    for number in 1..=8 {
+        services += &format!(", pool{number}: {{instances: 2, health_check: {{noticed_after: 4 min}}}}");
+        users += &format!(", group{number}: {{count: 10, enter: pool{number}}}");
+    }
+    let text = format!(
+        "{{hadr: 1, services: {{{services}}}, users: {{{users}}}, objectives: {{back: {{rto: 10 min}}}},
+          people: {{{people}}}}}"
+    );
+    let shortcuts = Shortcuts::without(&[]);
+    let verdict = run(&without_year(&text), 1, 1, &shortcuts).objectives.remove(0);
+    assert!(shortcuts.has_taken(Shortcut::FarFromLimit));
+    verdict
+}
+
+#[test]
+fn only_the_worst_of_the_failures_with_a_wide_margin_get_random_trials() {
+    let verdict = beside_slower_pools("{instances: 2}", "");
+    assert_eq!((verdict.verdict, verdict.value), (Held::Met, 240.0));
+    assert_eq!(verdict.worst_case().expect("a worst case").trials, 135);
+    assert!(verdict.failures.iter().any(|failure| failure.trials == 0 && failure.value == 240.0));
+}
+
+#[test]
+fn a_mild_failure_that_misses_only_in_some_trials_is_found() {
+    for mild in [
+        // exp(-600 / 235) = 7.8% of the detections take over 10 min.
+        "{instances: 2, health_check: {noticed_after: {exponential: 235 s}}}",
+        "{instances: 2, failover: {witness: managed, promotion: {duration: 10 s, success: 90%, else: 1 h}}}",
+        // In 1 - exp(-100 / 600) = 15% of the trials, the promotion begins before the repair.
+        "{instances: 2, mttr: {uniform: [100 s, 100 s]}, failover: {decided_by: dba, promotion: 3 h}}",
+    ] {
+        let verdict = beside_slower_pools(mild, "dba: {notice: {exponential: 10 min}, decide: 0 s}");
+        assert_eq!(verdict.verdict, Held::Missed, "{mild}");
+        assert!(verdict.when.is_some_and(|when| when.contains("mild")), "{mild}");
+    }
+}
+
+/// Three more pools give even a small design enough failures.
+fn with_mild_pools(seed: u64) -> String {
+    let mut entries = "objectives: {back: {rto: {at_most: 1 h}}, load: {utilization: {at_most: 100%}}}".to_owned();
+    for name in ["one", "two", "three"] {
+        entries += &format!(
+            ", services.extra-{name}: {{instances: 3, capacity_each: 100 users}}, \
+             users.{name}: {{count: 150, enter: extra-{name}}}"
+        );
+    }
+    draw(seed, Options::Any, &[], MAX_SIZE).with(&entries).file()
+}
+
+/// The RTO is a multiple of the longest recovery time, so that failures lie on both sides of the margin.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_full_method_gives_the_same_verdicts_sampled() {
+    check(sample_size(6, 120), &[Shortcut::FarFromLimit], with_mild_pools, |seed, text| {
+        let mut design = without_year(text);
+        let all = Shortcuts::without(&[]);
+        let longest = run(&design, seed, 0, &all).objectives[0].value;
+        let Some(Objective::Rto(rto)) = design.scenario.objectives.get_mut("back") else { unreachable!() };
+        if longest.is_finite() && longest > 0.0 {
+            rto.at_most.0 = longest * Random::new(seed).pick(&[1.2, 2.0, 3.0, 10.0]);
+        }
+        let short = run(&design, seed, 1, &all);
+        if all.has_taken(Shortcut::FarFromLimit) {
+            let full = run(&design, seed, 1, &Shortcuts::without(&[Shortcut::FarFromLimit]));
+            for (short, full) in short.objectives.iter().zip(&full.objectives) {
+                assert_eq!(short.verdict, full.verdict, "`{}` after {:?}", full.name, full.when);
+            }
+        }
+        all
+    });
+}
