@@ -82,7 +82,7 @@ fn work_waits_while_its_consumer_is_down_and_drains_with_the_spare_capacity() {
 
     assert_says(
         &view::full(&report, false),
-        &["longest delay 3.3 min, target 3 min", "10,000 messages 3.3 min 67 s", "db: 10% → 40%"],
+        &["longest delay 3.3 min, target 3 min", "10,000 messages 3.3 min 67 s", "10% → 40% db"],
     );
     assert_says(
         &view::timeline(&report, Some("outage"), false, false).unwrap(),
@@ -708,6 +708,6 @@ fn an_overload_is_marked_only_where_work_waits_too_long() {
     assert!(text.contains("ledger 133%") && !text.contains("PASS, but"), "{text}");
     assert_says(
         &view::full(&run_text(OFFICE_HOURS, &[]), false),
-        &["Overload: ledger at 133% during \"maintenance patch"],
+        &["Overload: ledger at 133% during “maintenance patch"],
     );
 }

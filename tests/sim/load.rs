@@ -231,7 +231,8 @@ fn a_partial_recovery_reports_the_duration_of_each_stage() {
     assert_says(
         &view::full(&report, false),
         &[
-            "! site east 1 in 43 years 1,200 down 1 min, 400 of them for 14 h",
+            "! site east 1 in 43 years 1,200 1 min",
+            "It lasts 14 h for 400 users.",
             "site east: 400 users (staff) down until the repair",
         ],
     );
@@ -402,5 +403,8 @@ services: {db: {instances: 2, failover: {decided_by: admin, promotion: 2 min, fa
 people: {admin: {notice: 5 min, decide: 10 min}}
 users: {staff: {count: 6000, enter: db, demand: {base: 30%, periods: [Mon-Fri 09:00-17:00]}}}";
     let report = crate::support::run_mean_times(crate::support::baseline(text));
-    assert_says(&view::full(&report, false), &["primary db/1 1.2 a year 6,000 down 17 min; failback: down for 2 min"]);
+    assert_says(
+        &view::full(&report, false),
+        &["primary db/1 1.2 a year 6,000 17 min", "At the failback, users are down for 2 min."],
+    );
 }

@@ -319,10 +319,7 @@ fn the_command_shows_one_row_and_the_timeline_of_any_site() {
     std::fs::write(directory.path().join("chain.yaml"), CHAIN.must_replace("trials: 24", "trials: 4")).expect("a file");
     let output = |arguments: &str| hadr_in(directory.path(), arguments).exits_with_any(&[0, 4, 5]).stdout;
     let summary = output("run chain.yaml --trials 1");
-    assert_says(
-        &summary,
-        &["any link 350 a year 3 down 10 h", "The 40 sites of shop are down for", "and all together"],
-    );
+    assert_says(&summary, &["any link 350 a year 3 10 h", "The 40 sites of shop are down for", "and all together"]);
     let full = output("run chain.yaml --trials 1 --full");
     assert_says(&full, &["link line@branch-1 and 39", "shop, sum of 40", "shop, all 40 at"]);
     assert!(!summary.contains("branch-2"), "{summary}");

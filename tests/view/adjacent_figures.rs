@@ -61,7 +61,7 @@ objectives: {kept: {rpo: 1 min, after: incident}}
     );
     let text = view::answer(&report, false);
     assert_says(&text, &["“stale” 100 61 min 60 min"]);
-    assert_says(&text, &["During \"stale\", 100 users move from pg/1 to pg/2"]);
+    assert_says(&text, &["During “stale”, 100 users move from pg/1 to pg/2"]);
     assert_omits(&text, &["after the event"]);
     assert_says(&view::timeline(&report, None, false, false).unwrap(), &["after the event at 1 h"]);
 }

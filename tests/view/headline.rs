@@ -72,7 +72,7 @@ fn an_overload_keeps_its_line_whatever_the_file_states() {
 fn a_short_high_overload_does_not_hide_a_long_one() {
     let report = run(&format!("{POOL}incidents: {{two: {{crash: [app/1, app/2], for: 20 min}}}}"));
     let lines = [
-        "app at 280% during \"two\"; over capacity for 20 min",
+        "app at 280% during “two”; over capacity for 20 min",
         "140% after instance app/1 fails; over capacity for 2 h",
     ];
     assert_says(&view::answer(&report, false), &lines);

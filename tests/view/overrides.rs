@@ -23,7 +23,9 @@ fn each_format_names_a_setting_once() {
     let run = "run pool.yaml -P services.web.instances=5";
     hadr_in(directory.path(), &format!("{run} -o r.txt -o r.md -o r.html -o r.json -o r.xlsx")).exits(0);
 
-    let mut texts = ["r.txt", "r.md", "r.html"].map(|name| read_text(path(name))).to_vec();
+    // Each chart of the report has it too.
+    assert_says(&read_text(path("r.html")), &[&format!("id=\"overrides\">{SENTENCE}")]);
+    let mut texts = ["r.txt", "r.md"].map(|name| read_text(path(name))).to_vec();
     texts.push(archive::entry(&fs::read(path("r.xlsx")).unwrap(), "xl/sharedStrings.xml"));
     for command in [
         run,

@@ -121,6 +121,30 @@ fn down_for_is_the_time_of_most_users_and_a_sentence_has_the_others() {
 }
 
 #[test]
+fn a_fall_in_demand_is_no_recovery() {
+    let scenario = "{hadr: 1, services: {web: {mttr: 10 h}},
+        users: {staff: {count: 1000, enter: web, demand: {base: 20%, periods: [18:00-21:00]}}}}";
+    let report = run_with(scenario, &[]);
+    for (name, duration) in [("! web", "10 h"), ("the only site", "14 h")] {
+        let row = row(&report, name);
+        assert_eq!([&row.users, &row.down_for], ["1,000", duration]);
+        assert_omits(&row.sentences, &["It lasts"]);
+    }
+}
+
+#[test]
+fn a_second_unit_has_a_sentence_that_says_which_start_it_is_for() {
+    // A person promotes the copy after 15 min, or 1 h later out of hours. Only the staff must also be redirected.
+    let scenario = "{hadr: 1, places: [east, west], services: {web: {in_each: [east, west], instances: 2, needs: db},
+        db: {in: east, instances: 2, failover: patroni, copies: {dr: {in: west, promoted_by: dba}}}},
+        people: {dba: {notice: 5 min, decide: 10 min, hours: Mon-Fri 08:00-16:00, call_in: 1 h}},
+        users: {staff: {count: 1800, enter: web@east, fallback: web@west}, devices: {rate: 40 messages/s, enter: db}}}";
+    let site = row(&run_with(scenario, &[]), "site east");
+    assert_eq!([&site.users, &site.down_for], ["1,800", "77 min"]);
+    assert_says(&site.sentences, &["and otherwise 17 min. It then lasts 15 min for 40 messages/s."]);
+}
+
+#[test]
 fn a_row_names_its_user_groups_and_where_they_go() {
     let report = shipped("branch-office");
     let site = row(&report, "! site headquarters");

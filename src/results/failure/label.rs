@@ -121,7 +121,7 @@ pub fn usual_start(report: &Report, name: &str) -> Option<f64> {
     recorded.find(|replay| time_matters && replay.when == name).map(|replay| replay.starts_at)
 }
 
-/// `after site dc1 fails`, `during "fire"` or `in normal operation`.
+/// `after site dc1 fails`, `during “fire”` or `in normal operation`.
 pub fn occasion(report: &Report, name: &str) -> String {
     let found = report.losses.iter().find(|failure| failure.name == name);
     let usual = FailureName(name).usual();
@@ -136,7 +136,7 @@ pub fn occasion(report: &Report, name: &str) -> String {
             format!("after {}", with_titles(report, failure, &failure.sentence()))
         }
         None if name == ALWAYS => "in normal operation".into(),
-        _ => format!("during \"{}\"", failure(report, name)),
+        _ => format!("during “{}”", failure(report, name)),
     }
 }
 

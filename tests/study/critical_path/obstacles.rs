@@ -69,7 +69,7 @@ fn full_hosts_are_not_shown_as_a_repair() {
         report.timelines[0].moments.iter().any(|(_, text)| text == "app/1 has no host: every running host is full")
     );
     let summary = hadr::view::full(&report, false);
-    assert!(summary.lines().any(|line| line.starts_with("! disaster a") && line.contains("; no host")), "{summary}");
+    assert_says(summary.split_once("EACH FAILURE").unwrap().1, &["! disaster a", "The cause is: no host."]);
 }
 
 #[test]

@@ -155,9 +155,11 @@ impl EffectRow<'_> {
         }
 
         let wait = self.impact.usual_wait();
+        // The times in `who` are those of the usual start, and the cell can have that of another.
+        let is_other_start = reads_longer(wait, who.typical().seconds);
         match notice.starts {
             Starts::Only(start) => sentences.push(format!("That happens only{}.", start.text())),
-            Starts::UsualOr(_, start) if reads_longer(wait, who.typical().seconds) => {
+            Starts::UsualOr(_, start) if is_other_start => {
                 let usual = duration_text(who.typical().seconds, notice.is_bound() || who.typical().is_bound);
                 sentences.push(format!("It lasts that long{}, and otherwise {usual}.", start.text()));
             }
@@ -169,7 +171,8 @@ impl EffectRow<'_> {
             others.push(format!("{duration} for {}", step.who()));
         }
         if !others.is_empty() {
-            sentences.push(format!("It lasts {}.", others.join(", and ")));
+            let verb = if is_other_start { "then lasts" } else { "lasts" };
+            sentences.push(format!("It {verb} {}.", others.join(", and ")));
         }
         if let Starts::UsualOr(worst, start) = notice.starts
             && reads_longer(worst, wait)
@@ -227,7 +230,7 @@ impl EffectRow<'_> {
             Shortfall::Capacity => "The other servers have too little capacity.",
             Shortfall::SinglePoint if is_server => "No other server can take over.",
             Shortfall::SinglePoint if self.impact.load.is_some() || !self.impact.is_uniform() => {
-                "Full service needs its repair."
+                "Full service waits for the repair."
             }
             Shortfall::SinglePoint => "Nothing can take over.",
         })

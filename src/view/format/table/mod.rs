@@ -130,7 +130,7 @@ impl Table {
         self
     }
 
-    /// The headings, and then each row, without indentation. The sentences below a row are a row of one cell.
+    /// The headings, and then each row, without indentation. The sentences below a row follow an empty name.
     #[cfg(feature = "charts")]
     pub fn texts(&self) -> Vec<Vec<&str>> {
         let columns = if self.is_unwrapped { self.shown_columns() } else { Vec::from_iter(0..self.head.len()) };
@@ -138,7 +138,7 @@ impl Table {
         for Row { cells, remark, .. } in &self.rows {
             all.push(columns.iter().filter_map(|&at| Some(cells.get(at)?.text.trim())).collect());
             if !remark.is_empty() {
-                all.push(vec![remark]);
+                all.push(vec!["", remark]);
             }
         }
         all

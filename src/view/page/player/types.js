@@ -342,6 +342,7 @@
  * @property {string} value Empty for a doubt about how a list was read.
  * @property {string} answer The value in words.
  * @property {string[]} keys
+ * @property {boolean} [is_sum] Whether the value is the sum of those of its keys.
  * @property {string | null} reason
  * @property {boolean} can_change_verdict
  * @property {boolean} is_folded
@@ -398,7 +399,7 @@
  * @property {string} tally
  * @property {string | null} study What the program prints of a saved result with several designs, or of another study.
  * @property {ExplainedObjective[]} objectives
- * @property {string[][] | null} effects The table "If this fails": its headings, its rows, and sentences as rows of one cell.
+ * @property {string[][] | null} effects The table "If this fails": headings, rows, their sentences after an empty name, and notes of one cell.
  * @property {string[]} [awaited] The objectives that are left out, since the annual estimate is not done.
  * @property {string[]} notes
  */

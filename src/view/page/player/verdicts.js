@@ -211,13 +211,14 @@ function objectiveSummary({ name, verdict, word, result, caveats, is_conditional
 /** @param {string[][]} rows */
 function effectsPanel([head = [], ...rows]) {
   const table = element("table");
+  const panel = element("div", "panel effects", table);
   table.insertRow().append(...head.map((text) => element("th", "", text)));
   for (const cells of rows) {
-    const row = table.insertRow();
-    if (cells.length > 1) row.append(...cells.map((text) => element("td", "", text)));
-    else row.append(Object.assign(element("td", "dim", ...cells), { colSpan: head.length }));
+    if (cells.length === 1) panel.append(element("p", "dim", ...cells));
+    else if (cells[0]) table.insertRow().append(...cells.map((text) => element("td", "", text)));
+    else table.insertRow().append(Object.assign(element("td", "dim", ...cells), { colSpan: head.length }));
   }
-  return element("div", "panel effects", table);
+  return panel;
 }
 
 /** @param {Hunk} hunk */
