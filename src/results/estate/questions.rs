@@ -13,6 +13,7 @@ use crate::{Report, Verdict};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_core::shell::shell_option;
+use hadr_core::value::Span;
 use hadr_scenario::meaning::Effect;
 use hadr_scenario::{KeyPath, RESERVE_PEOPLE};
 use serde::Serialize;
@@ -24,6 +25,9 @@ const MOST_ASKED: usize = 8;
 /// More subjects than this are counted.
 const NAMED: usize = 2;
 const NAMED_REASONS: usize = 5;
+/// An import before 0.12 has this person declare the disaster, and this service then fail over, before any work begins.
+const MANAGER: &str = "manager";
+const STORAGE: &str = "storage";
 const DELAY: &str = "How long does it take until the work begins?";
 /// A guess that shapes a whole recovery ranks as if it took so much more of a limit.
 const STRUCTURAL_WEIGHT: f64 = 0.5;
@@ -44,9 +48,9 @@ pub struct Question {
     pub reason: Option<String>,
     /// The option that confirms it where the list is read. None for a guess.
     pub option: Option<String>,
-    /// Whether it asks for the one delay of a list.
-    #[serde(skip)]
-    pub is_delay: bool,
+    /// Whether the value is the sum of the times of its keys, and not that of each.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_sum: bool,
     pub can_change_verdict: bool,
     pub is_folded: bool,
 }
@@ -83,12 +87,12 @@ pub fn questions(report: &Report) -> Vec<Question> {
     let mut doubts = doubts(report, &declared);
     let mut guesses = Vec::from_iter(declared.guesses.iter().filter(|guess| guess.was.is_none()));
     guesses.retain(|guess| doubts.iter().all(|doubt| !doubt.paths.contains(&guess.path)));
-    let mut groups: Vec<Group> = Vec::new();
+    let mut groups = Vec::from_iter(Group::of_delay(&mut guesses, &names));
     for guess in guesses {
         let mut group = Group::new(guess, &names);
         // It is the one delay of a list, and includes the decision.
         if !declared.applications.is_empty() && group.is_on_teams() && KeyPath::new(&guess.path).key() == "notice" {
-            (group.wording, group.is_delay) = (DELAY, true);
+            group.wording = DELAY;
         }
         match groups.iter_mut().find(|known| known.asks_the_same(&group)) {
             Some(known) => {
@@ -122,7 +126,7 @@ pub fn questions(report: &Report) -> Vec<Question> {
 /// The guesses that make no application amber, since most rest on them. None without any.
 pub fn shared_guesses(questions: &[Question]) -> Option<String> {
     let mut clauses = Vec::new();
-    for Question { answer, paths, subjects, reason, is_delay, .. } in questions {
+    for Question { answer, paths, subjects, reason, is_sum, .. } in questions {
         let Some(path) = paths.first() else { continue };
         if path.starts_with(DOUBTS) && subjects.is_empty() {
             clauses.extend(reason.as_deref().map(one_line));
@@ -131,7 +135,8 @@ pub fn shared_guesses(questions: &[Question]) -> Option<String> {
         let keys = KeyPath::new(path);
         let is_team_size = (keys.section(), keys.key()) == ("people", "count");
         clauses.push(match path.as_str() {
-            _ if *is_delay => format!("the work begins after {answer}"),
+            _ if *is_sum => format!("the work begins after {answer}"),
+            _ if (keys.section(), keys.key()) == ("people", "notice") => format!("the work begins after {answer}"),
             _ if is_team_size && answer == "1" => "a team is one person".into(),
             _ if is_team_size => format!("a team has {answer} people"),
             "assume.data.throughput" => format!("a restore copies {answer}"),
@@ -226,6 +231,35 @@ impl<'a> Group<'a> {
         group
     }
 
+    /// Takes the guesses that precede all work in such an import. None once a time of its manager is confirmed, since
+    /// the others are then only a part of the delay.
+    fn of_delay(guesses: &mut Vec<&'a Guess>, applications: &BTreeSet<&str>) -> Option<Self> {
+        let is_reaction = |path: &KeyPath| path.section() == "people" && matches!(path.key(), "notice" | "decide");
+        let is_of_manager = |path: &KeyPath| is_reaction(path) && path.name == Some(MANAGER);
+        let is_of_storage = |path: &KeyPath| {
+            path.passes("promotion")
+                && path.name.is_some_and(|name| name.starts_with(STORAGE) && !applications.contains(name))
+        };
+        let (mut total, mut of_manager) = (0.0, 0);
+        for guess in guesses.iter() {
+            let path = KeyPath::new(&guess.path);
+            // The teams react meanwhile.
+            if is_of_manager(&path) || is_of_storage(&path) {
+                total += guess.value.parse::<Span>().ok()?.0;
+                of_manager += usize::from(is_of_manager(&path));
+            }
+        }
+        if of_manager < 2 {
+            return None;
+        }
+        let is_part =
+            |guess: &mut &Guess| is_reaction(&KeyPath::new(&guess.path)) || is_of_storage(&KeyPath::new(&guess.path));
+        let parts = Vec::from_iter(guesses.extract_if(.., is_part));
+        let subjects = parts.iter().filter_map(|guess| KeyPath::new(&guess.path).name).map(String::from).collect_tree();
+        let first = Self::new(parts[0], applications);
+        Some(Self { wording: DELAY, value: Span(total).to_string(), is_delay: true, subjects, guesses: parts, ..first })
+    }
+
     fn is_on_teams(&self) -> bool {
         self.guesses[0].path.starts_with("people.")
     }
@@ -281,6 +315,7 @@ impl<'a> Group<'a> {
             some_of(subjects.iter().map(|name| report.title_of(name)), NAMED)
         };
         let answer = match &self.value {
+            total if self.is_delay => total.clone(),
             place if first.path.ends_with(".in") => site(report, place).into(),
             _ => answer(first),
         };
@@ -289,7 +324,7 @@ impl<'a> Group<'a> {
         Question {
             text: one_line(&wording.replace("{}", &named)),
             value: self.value,
-            is_delay: self.is_delay,
+            is_sum: self.is_delay,
             answer: one_line(&answer),
             keys: Vec::from_iter(keys),
             paths: self.guesses.iter().map(|guess| guess.path.clone()).collect(),

@@ -36,12 +36,13 @@ pub(crate) fn folded(questions: &[Question]) -> Option<String> {
 /// All of them, each with the keys that answer it. None without any.
 pub(crate) fn with_keys(questions: &[Question]) -> Option<Table> {
     let mut table = Table::text(&[HEADING, "guess"]);
-    for Question { kind, text, answer, keys, option, .. } in questions {
+    for Question { kind, text, answer, keys, option, is_sum, .. } in questions {
         table.row(vec![format!("  {text}").into(), answer.into()]);
         let or_option = option.as_ref().map(|option| format!(", or {option}")).unwrap_or_default();
         let keys = match kind {
             QuestionKind::Unread => format!("unread{or_option}"),
             QuestionKind::Cell if keys[0].starts_with(DOUBTS) => format!("doubts{or_option}"),
+            _ if *is_sum => format!("in parts: {}", some_of(keys, 2 * NAMED_KEYS)),
             _ => some_of(keys, NAMED_KEYS),
         };
         table.row(vec![Cell::new(format!("    {keys}"), Ink::Faint), Cell::default()]);

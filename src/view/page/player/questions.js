@@ -65,7 +65,7 @@ export class Questions {
   }
 
   /** @param {Question} question */
-  row({ kind, text: label, value: guess, answer, keys: paths, reason }) {
+  row({ kind, text: label, value: guess, answer, keys: paths, reason, is_sum }) {
     const { editing } = this;
     const { inputs } = this.host;
     const row = element("div", `question ${kind}-question`, element("span", "", label));
@@ -76,7 +76,7 @@ export class Questions {
     }
     /** @type {(value: string, to: string) => Promise<string>} */
     const submit = (value, to) =>
-      editing.change({ label, from: answer, to, options, edit: { kind: "answer", paths, guess, value } });
+      editing.change({ label, from: answer, to, options, edit: { kind: "answer", paths, guess, value, is_sum } });
     const options = inputs.guesses.find(({ path }) => path === paths[0])?.options;
     const { field, send } = valueField(label, { value: guess, text: answer, options, status: "guessed" }, submit);
     if (kind === "guess") row.append(field);
