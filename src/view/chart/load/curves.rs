@@ -1,6 +1,6 @@
 //! The chart `load` for a load that peaks, and then settles lower.
 
-use super::servers::Rise;
+use super::rise::Rise;
 use super::window::{Window, last_change};
 use crate::chart::Format;
 use crate::chart::letters::Letters;

@@ -1,34 +1,22 @@
 //! The chart `load`: a bar for each pool, with its load before a failure and what the failure adds.
 
+use super::rise::{Rise, rises};
 use super::{VISIBLE, curves, movement};
 use crate::chart::alerts::{overload_state, unmet_in};
 use crate::chart::limits::Limit;
-use crate::chart::names::{self, Noun};
+use crate::chart::names;
 use crate::chart::palette::{self, BLUE, GRAY, OCHER};
 use crate::chart::request::Chart;
 use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
 use crate::chart::slide::Slide;
-use crate::failure::load::{amount, has_own_peak, is_host, loaded};
+use crate::failure::load::is_host;
 use crate::failure::scope;
 use crate::format::terms::capitalized;
-use hadr_core::ordering::SharedSort;
 use hadr_core::value::Share;
-use hadr_results::effect::{FailureSummary, Load};
-use hadr_results::failure::overload::{PoolOverload, height};
-use hadr_results::figure::amount::count;
-use hadr_results::{Held, LoadStages, Loss, Metric, PoolRedistribution, Redistribution, Report, Verdict};
+use hadr_results::effect::FailureSummary;
+use hadr_results::failure::overload::PoolOverload;
+use hadr_results::{Held, Loss, Metric, Redistribution, Report, Verdict};
 use hadr_scenario::without_place;
-
-/// The load of a pool: its utilization, or without a capacity the load of one server.
-pub(super) struct Rise<'a> {
-    pub pool: &'a PoolRedistribution,
-    pub name: Noun,
-    pub before: f64,
-    /// What objectives judge: with refused users, and without a brief peak.
-    pub after: f64,
-    /// Whether its curve has a peak of that height, and settles lower.
-    has_peak: bool,
-}
 
 impl Chart<'_> {
     pub(super) fn servers(&self, load: &Redistribution, summary: &FailureSummary) -> Result<Vec<u8>, String> {
@@ -85,30 +73,6 @@ impl Chart<'_> {
     }
 }
 
-/// The pools that share one axis and still carry load: those with a capacity, or else those with the same unit,
-/// preferably not hosts. Those whose load rises come first, and then the highest.
-fn rises<'a>(report: &Report, load: &'a Redistribution, summary: &FailureSummary) -> Vec<Rise<'a>> {
-    let mut all = Vec::from_iter(loaded(load).into_iter().map(|pool| Rise::new(report, load, pool)));
-    // The table of failures also counts the work that a backlog holds back.
-    if let Some(Load { pool, utilization: Some([_, judged]), .. }) = summary.impact().load
-        && let Some(rise) = all.iter_mut().find(|rise| rise.pool.pool == pool && judged > VISIBLE * rise.after)
-    {
-        (rise.after, rise.has_peak) = (judged, false);
-    }
-    // A sum of different units counts nothing.
-    all.retain(|rise| rise.after > 0.0 && (rise.has_capacity() || !rise.pool.has_mixed_units));
-    if all.iter().any(Rise::has_capacity) {
-        all.retain(Rise::has_capacity);
-    } else if let Some(first) = all.iter().find(|rise| !is_host(rise.pool)).or(all.first()).map(|rise| rise.pool) {
-        all.retain(|rise| rise.pool.unit == first.unit);
-    }
-    // Single precision hides the rounding errors of equal loads.
-    all.shared_sort_by_key(|rise| {
-        std::cmp::Reverse((rise.after > VISIBLE * rise.before, (rise.after as f32).to_bits()))
-    });
-    all
-}
-
 /// Whether an objective limits the utilization of one of these pools in a failure.
 fn limits(report: &Report, objective: &Verdict, failure: &Loss, rises: &[Rise]) -> bool {
     // The replay knows it exactly, and the objective only by the kind of the failure.
@@ -127,53 +91,13 @@ fn limits(report: &Report, objective: &Verdict, failure: &Loss, rises: &[Rise]) 
     objective.metric == Metric::Utilization && covers && has_subject
 }
 
-impl<'a> Rise<'a> {
-    fn new(report: &Report, load: &Redistribution, pool: &'a PoolRedistribution) -> Self {
-        let settled = |stages: &LoadStages| {
-            let has_peak = has_own_peak(stages) && !stages.peak_is_brief;
-            if has_peak { stages.peak.pressure() } else { stages.during.pressure() }
-        };
-        let stages = &pool.stages;
-        let mut rise = Self {
-            pool,
-            name: names::pool(report, &pool.pool),
-            before: stages.before.pressure(),
-            after: settled(stages),
-            has_peak: has_own_peak(stages) && !stages.peak_is_brief,
-        };
-        let offered = report.offered(&load.when, &pool.pool).filter(|offered| *offered > VISIBLE * rise.after);
-        // A standby takes over while the busiest server of its pool ends no higher than it began.
-        let takers = pool.instances.iter().filter(|one| settled(&one.stages) > VISIBLE * one.stages.before.pressure());
-        if let Some(hosts) = load.hosts.iter().find(|hosts| hosts.pool == pool.pool && rise.has_capacity()) {
-            (rise.before, rise.after, rise.has_peak) = (hosts.before, hosts.peak, false);
-        } else if let Some(offered) = offered {
-            (rise.after, rise.has_peak) = (offered, false);
-        } else if rise.after <= VISIBLE * rise.before
-            && let Some(taker) = takers.max_by(|a, b| settled(&a.stages).total_cmp(&settled(&b.stages)))
-        {
-            rise.name = names::instances(report, &taker.instances);
-            (rise.before, rise.after) = (taker.stages.before.pressure(), settled(&taker.stages));
-        }
-        rise
-    }
-
-    pub fn has_capacity(&self) -> bool {
-        self.pool.stages.peak.utilization.is_some()
-    }
-
-    pub fn text(&self, load: f64) -> String {
-        if self.has_capacity() { height(load) } else { amount(load, &self.pool.unit) }
-    }
-
-    /// Before and after. Only the second has a unit.
-    fn texts(&self) -> [String; 2] {
-        [if self.has_capacity() { height(self.before) } else { count(self.before) }, self.text(self.after)]
-    }
-
+impl Rise<'_> {
     fn row(&self, report: &Report, when: &str, overloads: &[PoolOverload], slide: &mut Slide) -> Row {
         let mut texts = Vec::from(self.texts());
         texts.dedup();
-        let mut bar = load_bar(self.before, self.after, texts.join(" → "));
+        let kept = self.before.min(self.after);
+        let parts = vec![Part::new(0.0, kept, GRAY), Part::new(kept, self.after, BLUE)];
+        let mut bar = Bar { parts, value: texts.join(" → "), ..Bar::default() };
         let is_own = |objective: &Verdict| {
             objective.metric == Metric::Utilization
                 && objective.figure.as_ref().is_some_and(|id| id.of.as_ref() == Some(&self.pool.pool))
@@ -189,10 +113,4 @@ impl<'a> Rise<'a> {
         let verdict = unmet.map(|judged| judged.verdict).or(overload.map(|_| Held::Missed));
         Row { verdict, ..Row::new(self.name.bare.clone(), bar) }
     }
-}
-
-/// Gray up to the load before, and blue for what is added.
-fn load_bar(before: f64, after: f64, value: String) -> Bar {
-    let kept = before.min(after);
-    Bar { parts: vec![Part::new(0.0, kept, GRAY), Part::new(kept, after, BLUE)], value, ..Bar::default() }
 }
