@@ -1,0 +1,89 @@
+//! The load of each pool before and after a failure.
+
+use super::VISIBLE;
+use crate::chart::names::{self, Noun};
+use crate::failure::load::{amount, has_own_peak, is_host, loaded};
+use hadr_core::ordering::SharedSort;
+use hadr_results::effect::{FailureSummary, Load};
+use hadr_results::failure::overload::height;
+use hadr_results::figure::amount::count;
+use hadr_results::{LoadStages, PoolRedistribution, Redistribution, Report};
+
+/// The load of a pool: its utilization, or without a capacity the load of one server.
+pub(super) struct Rise<'a> {
+    pub pool: &'a PoolRedistribution,
+    pub name: Noun,
+    pub before: f64,
+    /// What objectives judge: with refused users, and without a brief peak.
+    pub after: f64,
+    /// Whether its curve has a peak of that height, and settles lower.
+    pub has_peak: bool,
+}
+
+/// The pools that share one axis and still carry load: those with a capacity, or else those with the same unit,
+/// preferably not hosts. Those whose load rises come first, and then the highest.
+pub(super) fn rises<'a>(report: &Report, load: &'a Redistribution, summary: &FailureSummary) -> Vec<Rise<'a>> {
+    let mut all = Vec::from_iter(loaded(load).into_iter().map(|pool| Rise::new(report, load, pool)));
+    // The table of failures also counts the work that a backlog holds back.
+    if let Some(Load { pool, utilization: Some([_, judged]), .. }) = summary.impact().load
+        && let Some(rise) = all.iter_mut().find(|rise| rise.pool.pool == pool && judged > VISIBLE * rise.after)
+    {
+        (rise.after, rise.has_peak) = (judged, false);
+    }
+    // A sum of different units counts nothing.
+    all.retain(|rise| rise.after > 0.0 && (rise.has_capacity() || !rise.pool.has_mixed_units));
+    if all.iter().any(Rise::has_capacity) {
+        all.retain(Rise::has_capacity);
+    } else if let Some(first) = all.iter().find(|rise| !is_host(rise.pool)).or(all.first()).map(|rise| rise.pool) {
+        all.retain(|rise| rise.pool.unit == first.unit);
+    }
+    // Single precision hides the rounding errors of equal loads.
+    all.shared_sort_by_key(|rise| {
+        std::cmp::Reverse((rise.after > VISIBLE * rise.before, (rise.after as f32).to_bits()))
+    });
+    all
+}
+
+impl<'a> Rise<'a> {
+    fn new(report: &Report, load: &Redistribution, pool: &'a PoolRedistribution) -> Self {
+        let settled = |stages: &LoadStages| {
+            let has_peak = has_own_peak(stages) && !stages.peak_is_brief;
+            if has_peak { stages.peak.pressure() } else { stages.during.pressure() }
+        };
+        let stages = &pool.stages;
+        let mut rise = Self {
+            pool,
+            name: names::pool(report, &pool.pool),
+            before: stages.before.pressure(),
+            after: settled(stages),
+            has_peak: has_own_peak(stages) && !stages.peak_is_brief,
+        };
+        let offered = report.offered(&load.when, &pool.pool).filter(|offered| *offered > VISIBLE * rise.after);
+        // A standby takes over while the busiest server of its pool ends no higher than it began.
+        let takers = pool.instances.iter().filter(|one| settled(&one.stages) > VISIBLE * one.stages.before.pressure());
+        if let Some(hosts) = load.hosts.iter().find(|hosts| hosts.pool == pool.pool && rise.has_capacity()) {
+            (rise.before, rise.after, rise.has_peak) = (hosts.before, hosts.peak, false);
+        } else if let Some(offered) = offered {
+            (rise.after, rise.has_peak) = (offered, false);
+        } else if rise.after <= VISIBLE * rise.before
+            && let Some(taker) = takers.max_by(|a, b| settled(&a.stages).total_cmp(&settled(&b.stages)))
+        {
+            rise.name = names::instances(report, &taker.instances);
+            (rise.before, rise.after) = (taker.stages.before.pressure(), settled(&taker.stages));
+        }
+        rise
+    }
+
+    pub fn has_capacity(&self) -> bool {
+        self.pool.stages.peak.utilization.is_some()
+    }
+
+    pub fn text(&self, load: f64) -> String {
+        if self.has_capacity() { height(load) } else { amount(load, &self.pool.unit) }
+    }
+
+    /// Before and after. Only the second has a unit.
+    pub fn texts(&self) -> [String; 2] {
+        [if self.has_capacity() { height(self.before) } else { count(self.before) }, self.text(self.after)]
+    }
+}
