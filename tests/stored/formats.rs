@@ -129,6 +129,10 @@ fn released_json_keys_are_still_written_with_their_types() {
             // Its guests restarted in the other site, without their data. That event takes a second host in their own.
             line += " -P services.hosts.instances=2";
         }
+        if name == "doubts.json" {
+            // Its unread column is now the reason for every amber miss, in place of the queue of its team.
+            line += " -P unread=null";
+        }
         if name == "conditions.json" {
             // A variant has `baseline_objectives` only if it changes one, and this one merely adds an untested one.
             line += " -P what_if.open.objectives.back.rto.at_most=1h";

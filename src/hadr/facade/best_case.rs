@@ -7,6 +7,7 @@
 //! A pass needs a required time only if it is a miss with the former ones.
 
 use hadr_core::value::{DataRate, Law, Span};
+use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::schedule::{Activity, BestCase, BestCases, FormerMisses, Schedule, ServiceRecovery};
 use hadr_results::{Held, Kind, Metric, Report, Scope, ServiceFigure, Verdict};
 use hadr_scenario::meaning::Aspect;
@@ -209,7 +210,7 @@ fn set_of_service(service: &mut Service, path: &KeyPath, value: Value) -> Option
 /// The waits for the teams whose size is stated.
 struct Queues<'a> {
     scenario: &'a Scenario,
-    /// For each schedule, by service.
+    /// For each failure that misses an RTO, by service.
     recoveries: Vec<BTreeMap<&'a str, &'a ServiceRecovery>>,
     stated_teams: BTreeSet<&'a str>,
 }
@@ -220,9 +221,13 @@ impl<'a> Queues<'a> {
             |schedule: &'a Schedule| schedule.services.iter().map(|one| (one.service.as_str(), one)).collect();
         let guessed: BTreeSet<&str> = design.guessed().map(|guess| guess.path.as_str()).collect();
         let teams = design.scenario.people.keys().map(String::as_str);
+        // An outage that no RTO covers may last longer, without any queue.
+        let missed: BTreeSet<&str> =
+            failures_with_misses(report).into_iter().map(|when| FailureName(when).usual()).collect();
+        let schedules = report.schedules.iter().filter(|one| missed.contains(FailureName(&one.when).usual()));
         Self {
             scenario: &design.scenario,
-            recoveries: report.schedules.iter().map(by_service).collect(),
+            recoveries: schedules.map(by_service).collect(),
             stated_teams: teams.filter(|team| !guessed.contains(&*format!("people.{team}.count"))).collect(),
         }
     }
