@@ -77,7 +77,7 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
       // Two more are late as their protection is read, which is still a question.
       assert.match(
         await chartText(page),
-        /of 35 applications miss their targets.*6 late, 4 losing data, 2 more at risk/,
+        /of 35 applications miss their targets.*6 late, 4 losing data( \(\d both\))?, 2 more at risk/,
       );
       assert.match(await savedBy(page, () => press(page, "Save as PNG")), /-summary\.png$/);
       context.diagnostic(`${await actions()} clicks and entries`);

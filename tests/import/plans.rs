@@ -139,6 +139,24 @@ fn an_answer_belongs_to_a_site_by_its_name() {
 }
 
 #[test]
+fn an_answer_for_many_rows_changes_each_of_them_and_no_other() {
+    let names = Vec::from_iter((0..12).map(|number| format!("R&D{}", ".v".repeat(number))));
+    let rows = String::from_iter(names.iter().map(|name| format!("{name},48 h,Leeds,York\n")));
+    let list = format!("Application,RTO,Primary site,DR site\n{rows}");
+    let mut served = Served::new(&list);
+    served.answer(&[SHARED_WORK], "4 h", "1 h");
+    let sites = Vec::from_iter(names.iter().map(|name| format!("services.{name}.backups.offsite.in")));
+    served.answer(&Vec::from_iter(sites.iter().map(String::as_str)), "York", "Leeds");
+    served.save(&format!("{list}Wiki,48 h,Leeds,York\n"));
+    for (name, service) in &served.model().design().scenario.services {
+        let site = service.backups["offsite"].place.as_deref();
+        let is_open = served.is_open(&format!("services.{name}.backups.offsite.in"));
+        let expected = if name == "Wiki" { ("4 h?", Some("York"), true) } else { ("1 h", Some("Leeds"), false) };
+        assert_eq!((&*served.cell(name, "work"), site, is_open), expected, "{name}");
+    }
+}
+
+#[test]
 fn an_entered_value_closes_the_question_on_its_cell_alone() {
     let list =
         "Application,RTO,Recovery time,Colour\norders,9 h,ask Ann,red\nstock,9 h,ask Ann,blue\nwiki,soon,1 h,red\n";

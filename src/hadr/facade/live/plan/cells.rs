@@ -1,5 +1,6 @@
 //! The inputs of an application as a list has them, and the keys of the scenario that they stand for.
 
+use super::field::Field;
 use super::guesses::{self, guess_at};
 use super::revision::{BY_HAND, Revision, setting};
 use super::{doubts, needs, protection, targets, tiers};
@@ -8,22 +9,8 @@ use hadr_core::value::{Law, Span};
 use hadr_results::figure::amount::hours;
 use hadr_scenario::Design;
 use hadr_scenario::model::{Failover, Replication};
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(super) enum Field {
-    Tier,
-    Protection,
-    Work,
-    Rto,
-    Rpo,
-    Lag,
-    Interval,
-    Needs,
-}
 
 /// By service and field: the `Entry` of `player/types.js`. A service with `in_each` has no single row to edit.
 pub(super) fn all(design: &Design) -> Value {

@@ -1,6 +1,6 @@
 //! Opens and closes the questions of a list that are no guesses: its doubtful cells, and what was not read.
 
-use super::cells::Field;
+use super::field::Field;
 use super::revision::{BY_HAND, Revision, without_entry};
 use hadr_results::estate::{DOUBTS, UNREAD};
 use hadr_scenario::model::Doubt;

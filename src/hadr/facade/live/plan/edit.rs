@@ -1,7 +1,8 @@
 //! Writes one change into the text of a scenario. It is stated by its meaning, so it also fits a corrected import.
 
 use super::answer::{Answer, Omission};
-use super::cells::{self, Field};
+use super::cells;
+use super::field::Field;
 use super::guesses::guess_at;
 use super::revision::Revision;
 use super::typing::retyped;

@@ -1,5 +1,6 @@
 //! Lists the guessed values of a scenario, and replaces one with a confirmed value.
 
+use super::batch::edit_all;
 use super::revision::{BY_HAND, GUESSED, Revision, setting};
 use hadr_results::objective::condition::{guess_reason, titled_required_value};
 use hadr_scenario::edit::Source;
@@ -107,17 +108,24 @@ pub(super) fn settle_all(revision: Revision, answers: &[Setting]) -> Result<Revi
         if stated_at == guess.path {
             settings.retain(|one| *one != setting(&guess.path, &guess.value));
         }
-        settled.push(guess.path.clone());
+        settled.push(setting(&guess.path, &guess.value));
     }
-    let mut source = revision.with_settings("", &settings)?.source;
-    for path in &settled {
-        let in_entry = Entry::of(&source, path).and_then(|entry| {
-            let list = [entry.section, &entry.name, GUESSED];
-            source.with_aliases_written_out(&list).without_name(&list, &path[entry.prefix().len()..])
-        });
-        source = in_entry.or_else(|| source.without_name(&[GUESSED], path)).unwrap_or(source);
-    }
-    Ok(with_marks(source, "", &wanted).ok_or(BY_HAND)?)
+    let source = revision.with_settings("", &settings)?.source;
+    let unmarked = edit_all(&source, &settled, &|source, Setting { path, .. }| {
+        // The lines of a service have no section `guessed`, so a mark that is there needs the whole text.
+        let is_whole = source.value(&["hadr"]).is_some();
+        without_mark(source, path).or_else(|| is_whole.then(|| source.clone()))
+    });
+    Ok(with_marks(unmarked.ok_or(BY_HAND)?, "", &wanted).ok_or(BY_HAND)?)
+}
+
+/// None if the path has no mark of its own.
+fn without_mark(source: &Source, path: &str) -> Option<Source> {
+    let in_entry = Entry::of(source, path).and_then(|entry| {
+        let list = [entry.section, &entry.name, GUESSED];
+        source.with_aliases_written_out(&list).without_name(&list, &path[entry.prefix().len()..])
+    });
+    in_entry.or_else(|| source.without_name(&[GUESSED], path))
 }
 
 /// The entry of a section in which a path lies. Its name may have dots.

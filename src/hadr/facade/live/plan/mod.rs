@@ -11,12 +11,14 @@
 //! - A change that no longer applies stays in the plan, with the reason.
 
 mod answer;
+mod batch;
 mod bench;
 mod cells;
 mod conflict;
 mod conversion;
 mod doubts;
 mod edit;
+mod field;
 mod guesses;
 mod importing;
 mod needs;
@@ -31,9 +33,9 @@ pub use bench::Bench;
 pub use importing::Choices;
 
 use answer::Omission;
-use cells::Field;
 use conflict::Conflict;
 use edit::{Edit, Edited};
+use field::Field;
 use hadr_scenario::Design;
 use revision::Revision;
 use serde::{Deserialize, Serialize};

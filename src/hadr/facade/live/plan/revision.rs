@@ -1,5 +1,6 @@
 //! The text of a scenario with its baseline. Each step of a change gives another, so every step is checked.
 
+use super::batch::edit_all;
 use crate::facade::model::Model;
 use hadr_core::phrase::quote;
 use hadr_results::Error;
@@ -42,7 +43,11 @@ impl Revision {
         let wanted = Model::parse_variant("scenario.yaml", text.as_bytes(), variant, settings);
         let quoted: Vec<Setting> = settings.iter().map(|one| setting(&one.path, &scalar(&one.value))).collect();
         let write = |settings: &[Setting]| {
-            settings.iter().try_fold(self.source.clone(), |source, one| source.with_setting(variant, one))
+            let edit = |source: &Source, one: &Setting| source.with_setting(variant, one);
+            if variant.is_empty() {
+                return edit_all(&self.source, settings, &edit);
+            }
+            settings.iter().try_fold(self.source.clone(), |source, one| edit(&source, one))
         };
         let wanted = match wanted {
             Ok(model) => scenario_digest(&model.design().scenario),
