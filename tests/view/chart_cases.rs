@@ -63,7 +63,7 @@ fn a_monthly_sla_is_drawn_as_its_months() {
     assert_eq!(svg.title(), "One month in 12 will miss the 99.9% SLA");
     assert_says(
         &svg.words(),
-        &["4 below 99% down more than 7.3 h", "4 99% to 99.9%", "92 SLA met", "The db server causes 9"],
+        &["4 below 99% down more than 7.3 h", "4 at 99% to 99.9%", "92 SLA met", "The db server causes 9"],
     );
 }
 

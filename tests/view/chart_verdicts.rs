@@ -116,7 +116,7 @@ fn every_chart_marks_a_pass_with_conditions() {
         {
             let words = Svg::new(picture).words();
             assert_eq!(
-                ["meets*", "* Rests on unconfirmed values"].map(|mark| words.contains(mark)),
+                ["meets*", "* rests on unconfirmed values"].map(|mark| words.to_lowercase().contains(mark)),
                 [is_conditional; 2],
                 "{words}"
             );

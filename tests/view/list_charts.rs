@@ -110,7 +110,10 @@ fn all_slides_have_the_counts_and_colors_of_the_headline_and_both_misses_of_an_a
     let slides = [chart(&before).objectives(), chart(&before).failure(None), chart(&after).changes(&before, &[])];
     let [summary, recovery, changes] = slides.map(Svg::new);
     for svg in [&summary, &recovery, &changes] {
-        assert_says(&svg.words(), &["2 of 5 applications miss their targets", "2 late, 1 losing data, 2 more at risk"]);
+        assert_says(
+            &svg.words(),
+            &["2 of 5 applications miss their targets", "2 late, 1 losing data (1 both), 2 more at risk"],
+        );
         assert_says(&svg.words(), &["Blood Bank", "loses 7 days"]);
     }
     assert_says(&summary.words(), &["(target 4 h) loses 7 days (target 15 min)"]);

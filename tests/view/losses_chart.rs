@@ -39,7 +39,7 @@ fn the_flagship_has_its_effects_with_the_failback_apart() {
     let text = read_text("scenarios/lync-paired-datacenters.yaml");
     let report = mean_times(text.split_once("what_if:").unwrap().0);
     let svg = losses(&report);
-    assert_says(&svg.title(), &["The longest outage is 7.9 min, if Lisbon fails"]);
+    assert_says(&svg.title(), &["If Lisbon's files server fails, users lose conferences for 5.9 h"]);
     assert_says(&rows(&svg).join("\n"), &["25,000", "47% → 94%", "The failback costs 2.7 min more"]);
 
     let words = Svg::new(Chart::new(&report, Format::Svg).of("failback in 90 min").losses()).words();

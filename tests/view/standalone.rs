@@ -12,8 +12,9 @@ use std::path::Path;
 type Drawn = (&'static str, Result<Vec<u8>, String>);
 
 /// The refusals of a chart for which a scenario has nothing to draw. Any other error is a fault.
-const NOTHING_TO_DRAW: [(&str, &str); 3] = [
+const NOTHING_TO_DRAW: [(&str, &str); 4] = [
     ("recovery", "needs a failure that interrupts services with an RTO"),
+    ("capacity", "has no demand to grow"),
     ("capacity", "no pool has a"),
     ("capacity", "`capacity_each`"),
 ];

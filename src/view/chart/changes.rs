@@ -102,7 +102,9 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> (String, Vec<(Ra
         let (mut rank, mut row) = row(application.label(), gauges, pair[1].and_then(estate::concern));
         // A row whose verdict changes matters more than the color of a pass.
         rank.0 = pair[1].filter(|one| one.verdict == Some(Held::Missed)).map_or(usize::MAX, |one| one.state as usize);
-        if !is_of_loss && either(Application::loses_too_much) {
+        if is_of_loss {
+            row.details.push(Label::plain("bars: data loss".into()));
+        } else if either(Application::loses_too_much) {
             let mut losses = Vec::from_iter(pair.into_iter().flatten().map(|one| one.rpo_texts()[1].clone()));
             losses.dedup();
             let text = format!("loses {} (target {})", losses.join(" → "), application.rpo_texts()[0]);
@@ -112,7 +114,7 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> (String, Vec<(Ra
     }
     let headline = Headline::of(reports[1], &sides[1]);
     estate::alert_others(&headline, slide);
-    slide.subtitle.extend(estate::kinds_of_miss(headline.counts));
+    slide.subtitle.extend(estate::kinds_of_miss(headline.counts, &sides[1]));
     if let Some(saved) = saved_loss(&sides[0], &sides[1]).filter(|saved| *saved > 0.0) {
         slide.subtitle.push(format!("the loss falls by {}", headline.money(saved)));
     }

@@ -22,6 +22,9 @@ use plotters::style::RGBColor;
 pub(super) const ONE_DESIGN: &str =
     "the result has only one design: run a scenario with `what_if`, `hadr compare` or `hadr sweep`";
 
+/// The most columns of an objective that a label names.
+const NAME: usize = 30;
+
 #[derive(Clone)]
 pub(super) struct Contender<'a> {
     pub title: String,
@@ -91,11 +94,15 @@ impl<'a> Contender<'a> {
             Held::Undecided => "may miss",
             Held::Untested | Held::Met => "not tested for",
         };
-        let rest = match unmet.iter().filter(|other| other.verdict == first.verdict).count() {
-            1 => self.unmet_figure(&first.name).map(|figure| format!(" ({figure})")).unwrap_or_default(),
-            several => format!(" and {} more", several - 1),
+        let name = self.card.standing.label(first);
+        let text = match unmet.iter().filter(|other| other.verdict == first.verdict).count() {
+            count if cut(name, NAME) != *name => format!("{verb} {}", plural(count, "objective")),
+            1 => {
+                let figure = self.unmet_figure(&first.name).map(|figure| format!(" ({figure})"));
+                format!("{verb} “{name}”{}", figure.unwrap_or_default())
+            }
+            several => format!("{verb} “{name}” and {} more", several - 1),
         };
-        let text = format!("{verb} “{}”{rest}", cut(self.card.standing.label(first), 30));
         Some(Label { text, color: palette::of_verdict(Some(first.verdict)) })
     }
 

@@ -56,10 +56,14 @@ pub(super) fn count_of(count: usize, all: &[Application], [one, several]: [&str;
 
 pub(super) const MISS: [&str; 2] = ["misses its targets", "miss their targets"];
 
-/// `6 late, 4 losing data, 2 more at risk`. None without any.
-pub(super) fn kinds_of_miss(Counts { late, losing_data, at_risk, .. }: Counts) -> Option<String> {
+/// `6 late, 4 losing data (1 both), 2 more at risk`. None without any.
+pub(super) fn kinds_of_miss(Counts { late, losing_data, at_risk, .. }: Counts, all: &[Application]) -> Option<String> {
     let more = if late + losing_data > 0 { "more at risk" } else { "at risk" };
-    let counts = [(late, "late"), (losing_data, "losing data"), (at_risk, more)];
+    let losing = match (late + losing_data).saturating_sub(certain_misses(all)) {
+        0 => "losing data".into(),
+        both => format!("losing data ({both} both)"),
+    };
+    let counts = [(late, "late"), (losing_data, losing.as_str()), (at_risk, more)];
     let texts = counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, state)| format!("{count} {state}"));
     texts.reduce(|all, next| all + ", " + &next)
 }
@@ -77,7 +81,7 @@ impl Chart<'_> {
         };
         let mut slide = self
             .slide(if occasion.is_empty() { count } else { format!("{}, {count}", cut(occasion, OCCASION)) }, about);
-        slide.subtitle.extend(kinds_of_miss(*counts).filter(|_| certain_misses(all) > 0));
+        slide.subtitle.extend(kinds_of_miss(*counts, all).filter(|_| certain_misses(all) > 0));
         alert_others(headline, &mut slide);
         slide
     }

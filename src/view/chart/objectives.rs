@@ -145,7 +145,7 @@ pub(super) fn explain(report: &Report, objectives: &[&Verdict], slide: &mut Slid
 }
 
 /// With quotes in place of hadr's backticks, since a slide has no style for code.
-fn for_slide(report: &Report, text: &str) -> String {
+pub(super) fn for_slide(report: &Report, text: &str) -> String {
     names::plain(report, &Backticks::of(report).to_quotes(text))
 }
 

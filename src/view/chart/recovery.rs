@@ -70,7 +70,9 @@ impl Chart<'_> {
             let mut slide = self.estate_slide(&headline, &applications, &about);
             if entries.len() > RANKED {
                 // The rows need the words.
-                slide.subtitle.retain(|part| Some(part) != estate::kinds_of_miss(headline.counts).as_ref());
+                slide
+                    .subtitle
+                    .retain(|part| Some(part) != estate::kinds_of_miss(headline.counts, &applications).as_ref());
             }
             slide
         } else {
@@ -80,6 +82,9 @@ impl Chart<'_> {
             if entries.iter().flat_map(Entry::parts).any(|stage| stage.2 == part) {
                 slide.legend.push((color, name.into()));
             }
+        }
+        if entries.iter().any(|entry| entry.back_after() == Some(f64::INFINITY)) {
+            slide.legend.push((VIOLET, "never back".into()));
         }
         slide.notes.push("black marks: RTO".into());
         if entries.iter().any(|entry| entry.application.is_late() && !entry.is_late()) {

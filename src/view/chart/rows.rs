@@ -131,8 +131,8 @@ impl<'a> Rows<'a> {
         loop {
             let mut slide = slide.clone();
             slide.omit_rows(&hidden);
-            // A row that misses its target matters more than the name of the design.
-            slide.design.take_if(|_| hidden.iter().any(|row| !row.is_dispensable()));
+            // A row that misses its target, or is one of the last few, matters more than the name of the design.
+            slide.design.take_if(|_| hidden.iter().any(|row| !row.is_dispensable() || self.rows.len() < 4));
             let draft = self.draft(&slide)?;
             if draft.is_brief() || !self.shorten(&mut hidden) {
                 return draft.picture(format);
@@ -144,7 +144,7 @@ impl<'a> Rows<'a> {
     fn shorten(&mut self, hidden: &mut Vec<Row>) -> bool {
         /// So many rows matter more than the labels of their parts, and so few more than anything.
         const USUAL: usize = 7;
-        const FEWEST: usize = 3;
+        const FEWEST: usize = 2;
         let rows = &mut self.rows;
         let dispensable = rows.iter().rposition(Row::is_dispensable);
         let has_labels = |row: &Row| row.bars.iter().any(|bar| bar.parts.iter().any(|part| !part.label.is_empty()));
@@ -401,8 +401,8 @@ impl Painter<'_, '_> {
     fn clear_of_limits(&self, plot: &Plot, bar: &Bar, left: i32, width: i32) -> i32 {
         let lines = self.lines.iter().map(|line| self.x(plot, line.value));
         let crossed = lines.chain(self.limit(plot, bar)).filter(|x| (left - GAP as i32..left + width + 4).contains(x));
-        let after = crossed.max().map(|x| x + GAP as i32);
-        after.filter(|after| after + width <= self.frame.right).unwrap_or(left)
+        let after = crossed.max().map(|x| x + GAP as i32 + 1).filter(|after| after + width <= self.frame.right);
+        after.map_or(left, |after| self.clear_of_limits(plot, bar, after, width))
     }
 
     fn write_values(&self, plot: &Plot, row: &Row, number: f64) -> Drawn {

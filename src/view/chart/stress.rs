@@ -23,6 +23,9 @@ impl Chart<'_> {
         let effect_of = |group: &Equivalent| names::plain(self.report, &effect(self.report, main_effect(group)));
         let name_of = |group: &Equivalent| pair_name(self.report, group.pairs[0]);
         let title = match all.first() {
+            Some(group) if group.pairs.len() > 1 => {
+                format!("Riskiest double failures: {} pairs like {}", group.pairs.len(), name_of(group))
+            }
             Some(group) => format!("Riskiest double failure: {}", name_of(group)),
             None if stress.incomplete.is_empty() => "No double failure is worse than its parts".into(),
             None => "No double failure that was tried is worse than its parts".into(),

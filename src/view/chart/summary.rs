@@ -207,6 +207,7 @@ fn draw_bar(squares: &[Square], [mut left, middle]: [f64; 2], each: f64, paper: 
 
 fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: Frame, paper: &mut Paper) {
     let mut gaps = gaps(all);
+    gaps.shared_sort_by_key(|one| (one.state, one.recovery_time != Some(f64::INFINITY)));
     gaps.extend(all.iter().filter(|one| one.verdict != Some(Held::Missed) && one.has_failed_test()));
     let (shown, others) = gaps.split_at(gaps.len().min(GAPS));
     let [left, right] = [frame.left, frame.right].map(f64::from);
@@ -239,8 +240,10 @@ fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: F
         let mut what = Vec::from_iter(
             misses(application).into_iter().map(|Label { text, color }| (text, Letters { color, ..PLAIN })),
         );
-        let loss =
-            application.loss.filter(|loss| loss.is_normal()).map(|loss| format!("costs {}", headline.money(loss)));
+        let loss = application
+            .loss
+            .filter(|loss| loss.is_normal() && application.is_late())
+            .map(|loss| format!("costs {}", headline.money(loss)));
         what.push((Vec::from_iter(loss.into_iter().chain([cause(report, application)])).join("; "), PLAIN));
         for (x, width, mut lines) in [(left, names, who), (right - room, room, what)] {
             lines.retain(|(text, _)| !text.is_empty());
@@ -295,6 +298,7 @@ fn cause(report: &Report, application: &Application) -> String {
     let subject = names::plain(report, &report.titled(wait.subject.as_deref().unwrap_or_default()));
     let duration = hours(wait.duration);
     match wait.activity {
+        None if subject == "no data" => "no copy survives of data that it needs".into(),
         None => format!("cannot recover: {subject}"),
         Some(Activity::Work) => format!("its own recovery takes {duration}"),
         Some(Activity::Decision) => format!("the decision takes {duration}"),
@@ -312,7 +316,7 @@ fn further_gaps(gaps: &[&Application], width: f64) -> Vec<Label> {
     let mut lines = Vec::new();
     for same in together(gaps.iter().copied(), |a, b| (a.state == State::Red) == (b.state == State::Red)) {
         let (lead, most_lines) =
-            if same[0].state == State::Red { ("Also missing a target", 3) } else { ("At risk", 1) };
+            if same[0].state == State::Red { ("Also late or losing data", 3) } else { ("At risk", 1) };
         let sentence = |shown| format!("{lead}: {}", some_of(same.iter().map(|one| one.label()), shown));
         let mut longest_first =
             (1..=same.len().min(MOST_NAMES)).rev().map(|shown| letters.lines(&sentence(shown), width, usize::MAX));

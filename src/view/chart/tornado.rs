@@ -19,6 +19,8 @@ use hadr_results::{Held, Report};
 
 /// The most inputs that have room for two bars each.
 const ROWS: usize = 8;
+/// The most columns of each name, if a title has two.
+const TIED: usize = 28;
 
 impl Chart<'_> {
     /// The figure of an objective whose verdict some input changes; or else of the one with the least margin that some
@@ -46,11 +48,14 @@ impl Chart<'_> {
         };
         let title = match shown.first() {
             Some(first) => {
-                let tied = shown
-                    .iter()
-                    .filter(|swing| range(swing) == range(first))
-                    .map(|swing| cut(&name(self.report, swing), 40));
-                format!("{} is most sensitive to {}", subject(series), Vec::from_iter(tied.take(2)).join(" and "))
+                let mut names = cut(&name(self.report, first), 2 * TIED);
+                let tied = shown[1..].iter().find(|swing| range(swing) == range(first));
+                if let Some(other) = tied.map(|swing| name(self.report, swing))
+                    && names.len().max(other.len()) <= TIED
+                {
+                    names += &format!(" and {other}");
+                }
+                format!("{} is most sensitive to {names}", subject(series))
             }
             None => "No input has a significant effect when halved or doubled".into(),
         };
@@ -93,7 +98,7 @@ fn is_reversible(series: &Series) -> bool {
 fn subject(series: &Series) -> String {
     let name = cut(&terms::series(series), 60);
     match quantity(series) {
-        quantity if caption(series) == quantity => quantity.into(),
+        quantity if caption(series) == quantity || quantity.ends_with(&name) => quantity.into(),
         quantity if name.ends_with(')') => format!("{quantity} for {name}"),
         quantity => format!("{quantity} ({name})"),
     }

@@ -100,7 +100,9 @@ fn deadline(report: &Report, rto: &RtoMark, slide: &mut Slide) -> Label {
     if let Some(objective) = objective {
         text += scope::clock(objective).trim_start_matches(',');
         let subjects = objective.figure.iter().flat_map(|id| id.measure.feature.iter().chain(&id.measure.only));
-        text.extend(subjects.take(1).map(|subject| format!(" for {}", cut(&names::plain(report, subject), 30))));
+        text.extend(
+            subjects.take(1).map(|subject| format!(" for {}", cut(&names::plain(report, &report.titled(subject)), 30))),
+        );
         if objective.verdict == Held::Missed && rto.verdict == Held::Met {
             let text = format!("another failure misses “{}”", cut(&objective.name, 40));
             slide.alert(text, palette::of_verdict(Some(Held::Missed)));

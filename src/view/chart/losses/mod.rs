@@ -16,11 +16,12 @@ use crate::objective::summary::Summary;
 use hadr_core::phrase::{one_line, some_of};
 use hadr_results::effect::summarize_failures;
 use hadr_results::estate::{is_estate, is_list, objective_label};
-use hadr_results::{Report, Verdict};
+use hadr_results::{Held, Report, Verdict};
 use picture::Row;
 
-/// The most objectives above the table.
+/// The most objectives above the table, and the most lines on what their passes do not cover.
 const OBJECTIVES: usize = 8;
+const CAVEATS: usize = 2;
 
 impl Chart<'_> {
     /// What each failure does, in the rows of the summary. With `of`, or for an estate, the recovery time of each failure
@@ -60,6 +61,10 @@ impl Chart<'_> {
         let all = Vec::from_iter(summary.objectives.iter().map(|judgment| judgment.objective));
         let mut slide = self.slide(objectives::title(report, &all), "The objectives, and what each failure does");
         objectives::explain(report, &all, &mut slide);
+        let passes = summary.objectives.iter().filter(|judgment| judgment.objective.verdict == Held::Met);
+        for caveat in passes.flat_map(|judgment| &judgment.caveats).take(CAVEATS) {
+            slide.alert(objectives::for_slide(report, caveat), OCHER);
+        }
         let shown = &all[..all.len().min(OBJECTIVES)];
         slide.omit(all.len() - shown.len());
         self.failure_table(slide, shown, Effects::new(report, &summary.failures))

@@ -23,6 +23,14 @@ pub(super) fn of(report: &Report, effects: &Effects) -> [String; 2] {
         return [judgment(report, judged, worst.unwrap_or(&row.failures[0].usual().failure.name)), String::new()];
     }
     let longest = highest(effects, |impact| impact.longest_outage());
+    if let Some((row, seconds)) = highest(effects, impaired_for)
+        && let Some((_, outage)) = longest.filter(|(_, outage)| reads_longer(seconds, *outage))
+        && let Some(Symptom::Lacks { features, .. }) = row.impact.longest_impairment().map(|notice| &notice.symptom)
+    {
+        // The first row of the table would seem to contradict a title on the longest outage.
+        let finding = format!("{}, users lose {} {}", occasion(row), cut(features[0], NAME), lasting(seconds));
+        return [capitalized(&finding), format!("the longest full outage is {}", time(outage))];
+    }
     let but = if omits_only_site(report) { " within the site" } else { "" };
     let outage = match longest {
         Some((row, f64::INFINITY)) => format!("{}, users are down indefinitely", occasion(row)),

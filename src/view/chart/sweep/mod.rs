@@ -80,7 +80,7 @@ impl Chart<'_> {
                     Limit::shared(self.report, first).map(|limit| format!(" ({})", limit.label)).unwrap_or_default();
                 let mut slide =
                     self.sweep_slide(recommendation, &format!("{}{limit}", caption(first)), &all, &series[..1]);
-                slide.notes.insert(0, "a cell that names another objective has the figure of that".into());
+                slide.notes.insert(0, "a failing cell shows the result that misses its target".into());
                 slide.legend = legend(all.iter().map(Contender::legend_entry));
                 slide.is_table = true;
                 slide.render(self.format, |area, body| grid::draw(area, body, [across, down], &all, first))

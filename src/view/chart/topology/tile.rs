@@ -69,6 +69,9 @@ impl Tile {
         for (number, (text, letters)) in lines.iter().enumerate() {
             let middle = y.middle() + LINE * (number as f64 - (lines.len() - 1) as f64 / 2.0);
             let width = if number == word_line { beside_word } else { x.length() };
+            // `replica` says more than `replica i…eading`.
+            let is_cut_place = *text == self.place && letters.width(text) > width;
+            let text = text.split_once(" in ").filter(|_| is_cut_place).map_or(text.as_str(), |(kind, _)| kind);
             paper.text(&letters.name(text, width), (x.from, middle), At::Left, *letters);
             if number == word_line && !self.word.is_empty() {
                 paper.text(self.word, (x.to, middle), At::Right, word);
