@@ -31,7 +31,8 @@ const V0_9 = release("0.9", {
   directory: ["PASS", "2 h", "5 min"],
   stock: ["PASS", "3 h", "10 min"],
   payroll: ["PASS", "4 h", "4 h"],
-  wiki: ["UNPROVEN", "7 h", "24 h"],
+  // Since 0.12, the figures of a row with a questioned cell are marked.
+  wiki: ["UNPROVEN", "7 h?", "24 h?"],
 });
 
 const V0_10 = release("0.10", {
@@ -43,13 +44,14 @@ const V0_10 = release("0.10", {
   wiki: ["PASS", "4 h 38 min", "24 h"],
 });
 
+// Its column `Notes` was not read. Since 0.12, that is an open question, which leaves each pass unproven.
 const V0_11 = release("0.11", {
   kiosk: ["NOT JUDGED", "not judged", "not judged"],
-  directory: ["PASS", "2 h 8 min", "24 h"],
-  "SAP S/4HANA": ["PASS", "4 h 8 min", "5 min"],
-  stock: ["PASS", "3 h 38 min", "24 h"],
-  payroll: ["PASS", "4 h 38 min", "4 h"],
-  wiki: ["PASS", "4 h 38 min", "24 h"],
+  directory: ["UNPROVEN", "2 h 8 min", "24 h"],
+  "SAP S/4HANA": ["UNPROVEN", "4 h 8 min", "5 min"],
+  stock: ["UNPROVEN", "3 h 38 min", "24 h"],
+  payroll: ["UNPROVEN", "4 h 38 min", "4 h"],
+  wiki: ["UNPROVEN", "4 h 38 min", "24 h"],
 });
 
 /**

@@ -11,6 +11,8 @@ import { assertFits, drop, editor, hadr, open, pageTest, retype, scenarioText, s
 const SHOP = /```yaml\r?\n(.*?)```/s.exec(readFileSync("README.md", "utf8"))?.[1] ?? "";
 const ENDLESS = `${SHOP}study: {year: {trials: 100000000, precision: 0.0001%}}\n`;
 const WORKBOOK = "tests/stored/v0.7/plan.xlsx";
+/** Its headline once no application is late. It has no backup intervals, so none passes outright. */
+const IN_TIME = /4 of 4 applications are unproven/;
 const COMPARED = process.env.HADR_FULL
   ? readdirSync("scenarios").filter((name) => name.endsWith(".yaml"))
   : ["one-pool.yaml", "sql-mirror.yaml", "lync-two-pools.yaml", "ransomware-drill.yaml"];
@@ -36,6 +38,15 @@ async function openVerdicts(page, name, scenario) {
 }
 
 /**
+ * Accepts the import of a list, and turns from its table to its verdicts.
+ * @param {Page} page
+ */
+async function simulate(page) {
+  await press(page, "Simulate");
+  await press(page, "Verdicts");
+}
+
+/**
  * @param {Page} page
  * @param {RegExp} name
  * @param {string} value
@@ -48,41 +59,45 @@ async function settle(page, name, value) {
 
 pageTest("from a workbook to a slide, by keyboard", async (page) => {
   await open(page, "plan.xlsx", readFileSync(WORKBOOK));
-  await shows(page.locator(".account"), /assumed to be always up: DNS.*Read 4 rows of applications/s);
+  await shows(page.locator(".account"), /Sheet “Cover”.*Read 4 rows of applications/s);
   await assertFits(page);
-  await press(page, "Simulate");
-  // 15 + 45 + 30 + 3 + 5 + 180 minutes.
-  await shows(verdicts(page), /FAILtier 1 \(rto\)recovery time 4\.6 h/);
+  await press(page, "Ignore the rest");
+  await simulate(page);
+  // 90 minutes until the work begins, and 3 hours of work.
+  await shows(verdicts(page), /FAILRTO of crm, erprecovery time 4\.5 h/);
   await assertFits(page);
 
-  await press(page, "Review the guesses");
-  await settle(page, /manager.*decide/, "soon");
-  await shows(page.locator(".refusal"), "soon");
-  await settle(page, /manager.*decide/, "25 min");
-  await shows(page.locator(".message"), "25 min");
-  assert.match(await scenarioText(page), /manager: {decide: 25 min, guessed: \[notice\],/);
+  await press(page, "Applications");
+  const delay = page.locator(".estate").getByRole("textbox", { name: /until the work begins/ });
+  await delay.fill("soon");
+  await delay.press("Enter");
+  await shows(page.locator(".message"), /Not changed.*soon/);
+  await delay.fill("72 min");
+  await delay.press("Enter");
+  await shows(page.locator(".message"), "72 min");
+  assert.match(await scenarioText(page), /team: {.*guessed: \[count\], notice: 72 min}/);
   await assertFits(page);
   await press(page, "Verdicts");
-  await shows(verdicts(page), /recovery time 4\.3 h.*before: FAIL 4\.6 h/);
+  await shows(verdicts(page), /recovery time 4\.2 h.*before: FAIL 4\.5 h/);
   await press(page, "services.crm.restore.duration");
-  await shows(page.locator(".cm-activeLine"), "restore: {decided_by: team, duration: 3 h}");
+  await shows(page.locator(".cm-activeLine"), "restore: {decided_by: team, duration: 3 h,");
 
   const unfixed = await scenarioText(page);
   await press(page, "Find a fix");
   await press(page, "Apply");
   // The card of the fix has the same tally, so that alone does not show that it is applied.
   await shows(page.locator(".message :focus"), "Undo");
-  await shows(verdicts(page), "6 of 6 objectives met");
+  await shows(verdicts(page).locator(".overall"), IN_TIME);
   await page.keyboard.press("Enter");
-  await shows(verdicts(page), "1 of 6 objectives missed");
+  await shows(verdicts(page).locator(".overall"), "1 of 4 applications is late");
   assert.equal(await scenarioText(page), unfixed);
   await press(page, "Redo");
-  await shows(page.locator(".cm-activeLine"), "restore: {decided_by: team, duration: 2 h}");
+  await shows(page.locator(".cm-activeLine"), /restore: {decided_by: team, duration: (?!3 h)/);
   await page.keyboard.press("Control+z");
   assert.equal(await scenarioText(page), unfixed);
   await page.keyboard.press("Control+y");
-  await shows(verdicts(page), "6 of 6 objectives met");
-  assert.match(hadr("run", await download(page, "Scenario")), /6 of 6 objectives met/);
+  await shows(verdicts(page).locator(".overall"), IN_TIME);
+  assert.match(hadr("run", await download(page, "Scenario")), IN_TIME);
 
   const result = await download(page, "Result");
   await press(page, "Charts");
@@ -98,7 +113,7 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
       format,
     );
   }
-  assert.match(readFileSync(await download(page, "Report"), "utf8"), /6 of 6 objectives met/);
+  assert.match(readFileSync(await download(page, "Report"), "utf8"), IN_TIME);
   hadr("report", result, "-o", `${SCRATCH}/native.xlsx`);
   const workbook = await download(page, "Workbook");
   // The program's checksum is the comment of the archive, whose length is in the last 2 bytes.
@@ -178,7 +193,7 @@ pageTest("sheets and columns can be chosen", async (page) => {
   await page.getByLabel("Thing in odd.csv").selectOption("Application");
   await shows(page.locator(".read"), "Thing");
   await page.getByLabel("Limit in odd.csv").selectOption("RTO");
-  await press(page, "Simulate");
+  await simulate(page);
   await shows(verdicts(page), "target 9 h");
 });
 
@@ -187,9 +202,8 @@ pageTest("a value and the site that is lost can be chosen, as by the command", a
   await open(page, "sites.csv", list);
   await shows(page.locator(".question"), /Acme.*not understood\?/);
   await page.getByLabel("Meaning of Acme under Protection").selectOption("replication");
-  await shows(page.locator(".account"), "`Acme` (2): replication");
+  await shows(page.locator(".account"), "`Acme` (3): replication");
   await page.getByLabel("Site that is lost").selectOption("Hull");
-  await shows(page.locator(".account"), "`Acme` (1): replication");
   await press(page, "Simulate");
   assert.match(await scenarioText(page), /lose: Hull\s+values: \[\[protection, Acme, replication\]\]/);
 });
@@ -208,8 +222,13 @@ pageTest("settling a guess leaves the other guesses marked", async (page) => {
 });
 
 pageTest("one application's guess is set alone", async (page) => {
-  await open(page, "list.csv", "Name,RPO\npay,30 h\nfiles,31 h\nwiki,32 h\nmail,33 h\n");
-  await press(page, "Simulate");
+  writeFileSync(`${SCRATCH}/four.csv`, "Name,RPO\npay,30 h\nfiles,31 h\nwiki,32 h\nmail,33 h\n");
+  // With users it is no list, whose table would ask the questions instead.
+  await openVerdicts(
+    page,
+    "four.yaml",
+    `${hadr("import", `${SCRATCH}/four.csv`)}users: {staff: {count: 9, enter: pay}}\n`,
+  );
   await verdicts(page).waitFor();
   await press(page, "Review the guesses");
   await shows(page.locator(".guess").first(), /backup.*Affects/);
@@ -231,8 +250,8 @@ pageTest("a faulty list is imported whole, and its doubts name their cells", asy
   await shows(page.locator(".account"), "`vendor`");
   assert.doesNotMatch(await page.locator("#app").innerText(), /--|hadr import/);
   await press(page, "Simulate");
-  await shows(verdicts(page), /Bath annex. under .Site/);
-  assert.doesNotMatch(await verdicts(page).innerText(), /--/);
+  await shows(page.locator(".estate"), /Bath annex. under .Site/);
+  assert.doesNotMatch(await page.locator(".estate").innerText(), /--/);
 });
 
 pageTest("links follow their lines while the text has errors", async (page) => {
@@ -481,7 +500,7 @@ pageTest("names stay text", async (page) => {
   await open(page, "<u>list.csv", "Application,RTO,<i>Owner\n<img src=x>,1 h,<s>Ann\n");
   await shows(page.locator(".tables"), "<img src=x>");
   assert.equal(await markup.count(), 0);
-  await press(page, "Simulate");
+  await simulate(page);
   await shows(verdicts(page), "<img src=x>");
   await press(page, "Charts");
   await press(page, "Objectives");
