@@ -60,7 +60,7 @@ export class VerdictPane {
     }
     const design = source?.designs[0];
     const { verdict, word, tally } = overallVerdict(explanation);
-    const headline = element("h3", `overall ${verdict ?? ""}`, tally);
+    const headline = element("h3", `overall ${verdict ?? ""}`, element("span", "tally", tally));
     if (word) headline.prepend(element("span", "word", word));
     headline.append(element("small", "", design?.inventory ?? ""));
     const cards = explanation.objectives.map((objective, index) => {
