@@ -107,7 +107,12 @@ fn follow(page: &str) {
 /// Returns the block as it should read.
 fn execute(directory: &Path, block: &str) -> String {
     match block.split_once('\n') {
-        Some(("yaml" | "csv", text)) => save(directory, text),
+        Some(("yaml", text)) => save(directory, text),
+        Some(("csv", text)) => {
+            // CSV has no comments, so the line with the name is no part of the file.
+            let (label, rows) = text.split_once('\n').expect("a file name, and rows");
+            fs::write(directory.join(label.trim_start_matches("# ")), rows).expect("the list is writable");
+        }
         Some(("sh", script)) => {
             for arguments in script.lines().filter_map(|line| line.strip_prefix("hadr ")) {
                 hadr(directory, arguments);

@@ -232,7 +232,7 @@ fn a_partial_recovery_reports_the_duration_of_each_stage() {
         &view::full(&report, false),
         &[
             "! site east 1 in 43 years 1,200 1 min",
-            "It lasts 14 h for 400 users.",
+            "The outage lasts 14 h for 400 users.",
             "site east: 400 users (staff) down until the repair",
         ],
     );

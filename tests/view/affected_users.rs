@@ -31,7 +31,7 @@ incidents:
         &hadr_view::TextStyle::new(false).with_width(200).failures(&report),
         &[
             "11,000 30 min The outage affects only the user group “many”. It leaves 400 users degraded for 12 h.",
-            "11,400 30 min Service is only degraded. It lasts 12 h for 400 users.",
+            "11,400 30 min Service is only degraded. That lasts 12 h for 400 users.",
         ],
     );
 }

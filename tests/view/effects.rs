@@ -258,7 +258,7 @@ fn all_cells_of_a_row_belong_to_one_failure() {
     assert_eq!(rows[3].cells()[..4], ["node/1 and 2 others like it", "3.6 a year", "33", "50 s"]);
     let (rows, _) = rows_of("two-datacenters");
     assert_eq!(rows[0].cells()[..4], ["site a", "1 in 43 years", "900", "1.9 min"]);
-    assert_says(&rows[0].sentences, &["It lasts 30 s for 450 "]);
+    assert_says(&rows[0].sentences, &["The outage lasts 30 s for 450 "]);
 }
 
 #[test]

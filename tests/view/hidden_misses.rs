@@ -77,7 +77,7 @@ fn a_partial_recovery_counts_each_user_once() {
     let text = hadr_view::TextStyle::new(false).with_width(200).answer(&report);
     assert_says(
         &text,
-        &["9,400 63 min", "It lasts indefinitely for 400 users.", "96 GB of guests move", "to esx@colo"],
+        &["9,400 63 min", "The outage lasts indefinitely for 400 users.", "96 GB of guests move", "to esx@colo"],
     );
     let load = report.redistribution.iter().find(|load| load.when == "disaster campus").unwrap();
     assert_eq!(load.moves.iter().find(|moved| moved.from == "san/1").unwrap().users, ["students"]);

@@ -114,10 +114,27 @@ fn down_for_is_the_time_of_most_users_and_a_sentence_has_the_others() {
     };
     let few_wait = pool(1_200);
     assert_eq!(few_wait.cells()[2..], ["600", "26 s", "", "60% → 120%"]);
-    assert_eq!(few_wait.sentences, "It lasts 4 h for 200 users. The other servers have too little capacity.");
+    assert_eq!(few_wait.sentences, "The outage lasts 4 h for 200 users. The other servers have too little capacity.");
     let most_wait = pool(1_800);
     assert_eq!(most_wait.cells()[2..], ["900", "4 h", "", "90% → 180%"]);
-    assert_says(&most_wait.sentences, &["It lasts 26 s for 100 users."]);
+    assert_says(&most_wait.sentences, &["The outage lasts 26 s for 100 users."]);
+}
+
+#[test]
+fn the_wait_for_the_next_shift_is_longest_at_only_one_start() {
+    // From Friday 17:00 to Monday 08:00 are 63 h, and a weeknight has 15.
+    let scenario = "{hadr: 1, services: {db: {instances: 2, mttr: 100 h, failover: {decided_by: dba}}},
+        people: {dba: {hours: Mon-Fri 08:00-17:00}}, users: {staff: {count: 200, enter: db}}}";
+    let primary = row(&run_with(scenario, &[]), "db primary");
+    assert_eq!(primary.down_for, "≤ 2.6 days");
+    assert_says(&primary.sentences, &["that long if it fails at Fri 1", "less at other times out of hours"]);
+}
+
+#[test]
+fn no_load_is_said_to_move_while_all_users_wait_for_a_repair() {
+    let scenario = "{hadr: 1, places: {dc: {zones: [a, b]}}, services: {web: {instances: 2, needs: db}, db: {in: a}},
+        users: {staff: {count: 100, enter: web}}, objectives: {back: {rto: 1 min, after: zone}}}";
+    assert_omits(&view::answer(&run_with(scenario, &[]), false), &["users move"]);
 }
 
 #[test]
@@ -128,7 +145,7 @@ fn a_fall_in_demand_is_no_recovery() {
     for (name, duration) in [("! web", "10 h"), ("the only site", "14 h")] {
         let row = row(&report, name);
         assert_eq!([&row.users, &row.down_for], ["1,000", duration]);
-        assert_omits(&row.sentences, &["It lasts"]);
+        assert_omits(&row.sentences, &["lasts"]);
     }
 }
 

@@ -256,8 +256,12 @@ fn takeover(report: &Report, load: &Redistribution, moved: &LoadMove) -> String 
     };
     if !pool.has_mixed_units && (is_spread || is_own_pool) && during.load_per_server > VISIBLE * before.load_per_server
     {
+        // The row of the failure has the demand, which includes what the pool refuses.
+        let refuses = report.offered(&load.when, &pool.pool).is_some_and(|offered| offered > FULL);
+        let is_at_limit = refuses && during.utilization.is_some_and(|share| (1.0 / FULL..=FULL).contains(&share));
         let [before, during] = [before, during].map(|point| count(point.load_per_server));
         text += &format!(", and the load per server rises from {before} to {during}");
+        text += if is_at_limit { ", its limit" } else { "" };
     } else if let Some(hosts) = load.hosts.iter().find(|hosts| hosts.pool == pool.pool) {
         // The busiest host can keep its load while the pool fills.
         text += &format!(", and guests need {} → {} of the working hosts", percent(hosts.before), percent(hosts.peak));

@@ -109,6 +109,10 @@ fn joined(mut sections: Vec<String>) -> String {
 
 /// `After site lisbon fails, 25,000 users move from …`. None if no load moves.
 fn takeover(report: &Report, failure: &FailureSummary) -> Option<String> {
+    // While all users wait for a repair, the load that moves helps nobody.
+    if failure.is_single_point() && failure.impact().load.is_none() {
+        return None;
+    }
     let when = &*failure.failure.name;
     // The row has the load at the usual start, and another start can have other demand.
     let load = load::find(report, FailureName(when).usual()).or_else(|| load::find(report, when))?;

@@ -53,7 +53,7 @@ impl EffectRow<'_> {
         }
         // Unless load leaves its place, the name of the service says enough.
         if !is_named && !is_only_destination && (chosen == last || !destinations.is_empty()) {
-            sentences.push(format!("The load rises on {name}."));
+            sentences.push(format!("The load shown is that of {name}."));
         }
         sentences.extend(load.busiest_host.map(|peak| format!("The busiest host reaches {}.", height(peak))));
         (candidates[chosen].clone(), sentences)

@@ -161,7 +161,14 @@ impl EffectRow<'_> {
             Starts::Only(start) => sentences.push(format!("That happens only{}.", start.text())),
             Starts::UsualOr(_, start) if is_other_start => {
                 let usual = duration_text(who.typical().seconds, notice.is_bound() || who.typical().is_bound);
-                sentences.push(format!("It lasts that long{}, and otherwise {usual}.", start.text()));
+                // Where people must wait for their next shift, only one start has the longest wait.
+                let is_single = start.varies && start.out_of_hours;
+                let worst = if is_single {
+                    format!(" if it fails{}, less at other times", start.variation)
+                } else {
+                    String::new()
+                };
+                sentences.push(format!("It lasts that long{worst}{}, and otherwise {usual}.", start.text()));
             }
             _ => {}
         }
@@ -171,8 +178,12 @@ impl EffectRow<'_> {
             others.push(format!("{duration} for {}", step.who()));
         }
         if !others.is_empty() {
-            let verb = if is_other_start { "then lasts" } else { "lasts" };
-            sentences.push(format!("It {verb} {}.", others.join(", and ")));
+            let opening = match notice.symptom {
+                _ if is_other_start => "It then lasts",
+                Symptom::Down { .. } => "The outage lasts",
+                _ => "That lasts",
+            };
+            sentences.push(format!("{opening} {}.", others.join(", and ")));
         }
         if let Starts::UsualOr(worst, start) = notice.starts
             && reads_longer(worst, wait)
@@ -212,8 +223,10 @@ impl EffectRow<'_> {
             return None;
         }
         let name = |group: &&str| match without_place(group) {
-            name if is_of_equal_sites && name != *group => format!("“{}” of one site", cut(name, NAME)),
-            _ => format!("“{}”", cut(group, NAME)),
+            name if is_of_equal_sites && name != *group => {
+                format!("“{}” of one site", cut(&self.report.titled(name), NAME))
+            }
+            _ => format!("“{}”", cut(&self.report.titled(group), NAME)),
         };
         let is_outage = matches!(self.impact.notices[0].symptom, Symptom::Down { .. });
         // Other groups can be degraded, or have work that waits.
