@@ -1,6 +1,6 @@
 //! Views show `SAP S/4HANA`, and keep `SAP S-4HANA` wherever a reader may type it.
 
-use crate::support::{argument, assert_omits, assert_says, hadr_in, read_text, temp_dir};
+use crate::support::{argument, assert_omits, assert_says, hadr_in, model, read_text, temp_dir};
 use std::fs;
 use std::path::Path;
 
@@ -18,6 +18,7 @@ const RESPELLED: [[&str; 2]; 6] = [
 /// Each command writes the file at its end, or else prints.
 const VIEWS: &[&str] = &[
     "import a.csv",
+    "run a.csv --full",
     "report a.json",
     "report a.json --full",
     "run a.yaml --assumed",
@@ -133,12 +134,16 @@ fn every_view_spells_a_name_as_the_list_does() {
     let list = read_text("tests/fixtures/import/planner/names.csv");
     write("a.csv", &list);
     write("b.csv", &list.replace("3 h", "1 h"));
-    // So few applications get the views of a design, and not those of a list.
+    // With users, so few applications get the views of a design, and not those of a list.
     write("few.csv", &Vec::from_iter(list.lines().take(6)).join("\n"));
     write("drill.csv", "what,measured\nteam restores AS/400,17 h");
     for name in ["a", "b", "few"] {
         let import = hadr(&format!("import {name}.csv")).exits(0);
-        write(&format!("{name}.yaml"), &(import.stdout + "study: {year: {trials: 20}}\n"));
+        let mut scenario = import.stdout;
+        let services = Vec::from_iter(model(&scenario).design().scenario.services.keys().cloned());
+        scenario += "study: {year: {trials: 20}}\nusers:\n";
+        scenario.extend(services.iter().map(|name| format!("  '{name} users': {{count: 100, enter: '{name}'}}\n")));
+        write(&format!("{name}.yaml"), &scenario);
         hadr(&format!("run {name}.yaml -o {name}.json")).exits(4);
     }
 

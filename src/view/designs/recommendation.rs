@@ -47,12 +47,12 @@ pub fn recommendation(report: &Report) -> Vec<String> {
             lines.extend(reasons.iter().map(|reason| format!("  {reason}")));
         }
     } else if let Some(comparison) = &report.comparison {
-        lines = of_comparison(comparison);
+        lines = of_comparison(report, comparison);
     }
     lines.iter().map(|line| one_line(line)).collect()
 }
 
-pub(crate) fn of_comparison(comparison: &Comparison) -> Vec<String> {
+pub(crate) fn of_comparison(report: &Report, comparison: &Comparison) -> Vec<String> {
     let scorecards: Vec<&Scorecard> = comparison.designs.iter().flat_map(|design| &design.scorecard).collect();
     let mut lines = Vec::new();
     if let Some(best) = comparison.cheapest_passing() {
@@ -71,7 +71,7 @@ pub(crate) fn of_comparison(comparison: &Comparison) -> Vec<String> {
     }
     let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
     lines.extend(horizon_warning(best, &scorecards, &[]));
-    lines.extend(missing_failback_in(comparison));
+    lines.extend(missing_failback_in(report, comparison));
     lines.extend(caveats(comparison));
     lines
 }
@@ -108,21 +108,24 @@ fn horizon_warning(best: Option<&Scorecard>, judged: &[&Scorecard], unjudged: &[
 /// That a design is judged without a failback which would lower its downtime, and so may lose or cost more unfairly.
 pub(crate) fn missing_failback(report: &Report) -> Option<String> {
     match &report.optimization {
-        Some(search) => missing_failback_among(search),
-        None => missing_failback_in(report.comparison.as_ref()?),
+        Some(search) => missing_failback_among(report, search),
+        None => missing_failback_in(report, report.comparison.as_ref()?),
     }
 }
 
-pub(crate) fn missing_failback_in(comparison: &Comparison) -> Option<String> {
-    failback_warning(comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))))
+pub(crate) fn missing_failback_in(report: &Report, comparison: &Comparison) -> Option<String> {
+    failback_warning(
+        report,
+        comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))),
+    )
 }
 
-fn missing_failback_among(search: &Optimization) -> Option<String> {
-    failback_warning(search.candidates.iter().map(|candidate| (&candidate.title, &candidate.scorecard)))
+fn missing_failback_among(report: &Report, search: &Optimization) -> Option<String> {
+    failback_warning(report, search.candidates.iter().map(|candidate| (&candidate.title, &candidate.scorecard)))
 }
 
 /// The figures are those of the first design that lacks one.
-fn failback_warning<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
+fn failback_warning<'a>(report: &Report, designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
     let lacking: Vec<_> = designs
         .filter_map(|(title, design)| Some((title, design, design.standing.missing_failback.as_ref()?)))
         .collect();
@@ -135,7 +138,7 @@ fn failback_warning<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard
     if !lacking.iter().all(|(_, design, _)| is_ruled_out(design)) {
         text += "A failback may change this result. ";
     }
-    text += &format!("In {}, {}.", terms::design(title), missing.text(&design.standing.equal_users));
+    text += &format!("In {}, {}.", terms::design(title), report.titled(&missing.text(&design.standing.equal_users)));
     let cost = design.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
     if let Some((cost, saving)) = cost.zip(missing.saving.filter(|saving| *saving >= 1.0)) {
         text += &format!(" It would save about {} a year.", cost.rough_text(saving));
@@ -411,7 +414,7 @@ pub(crate) fn of_search(report: &Report, search: &Optimization) -> Vec<Statement
     let skipped: Vec<&Scorecard> = skipped.map(|candidate| &candidate.scorecard).collect();
     let best = search.chosen().map(|best| &best.scorecard);
     statements.extend(horizon_warning(best, &simulated, &skipped).map(Statement::from));
-    statements.extend(missing_failback_among(search).map(Statement::from));
+    statements.extend(missing_failback_among(report, search).map(Statement::from));
     let mut open = search.cheaper().filter(|candidate| candidate.is_inconclusive());
     if let Some(first) = open.next() {
         let title = terms::design(&first.title);

@@ -15,7 +15,7 @@ pub(crate) fn blocks(report: &Report, comparison: &Comparison, detail: Detail) -
         let table = scorecards::compared(report, comparison, FIRST_COLUMN, usize::MAX, detail.width());
         blocks.push(Block::Table(table.unwrap_or_else(|| beside(report, comparison))));
         blocks.extend(Block::list(
-            busiest(report, comparison, usize::MAX).into_iter().chain(of_comparison(comparison)).collect(),
+            busiest(report, comparison, usize::MAX).into_iter().chain(of_comparison(report, comparison)).collect(),
         ));
     } else {
         blocks.extend(comparison::blocks(report, comparison, FIRST_COLUMN, detail));

@@ -65,7 +65,7 @@ pub(crate) fn table(report: &Report, comparison: &Comparison) -> Option<Table> {
     table.more(hidden, REST);
     // The summary has that of the baseline already, below its objectives.
     let is_said = baseline.scorecard.as_ref().is_some_and(|scorecard| scorecard.standing.missing_failback.is_some());
-    let failback = if is_said { None } else { missing_failback_in(comparison) };
+    let failback = if is_said { None } else { missing_failback_in(report, comparison) };
     for caveat in failback.into_iter().chain(caveats(comparison)) {
         table.note(&caveat);
     }
