@@ -117,8 +117,10 @@ fn random_rows(random: &mut Random) -> Vec<(usize, String)> {
             ("none", ""),
         ]);
         let minutes = 7 + random.pick(&[20, 100, 1200]) + random.below(60);
-        let needs = Vec::from_iter((0..number).filter(|_| random.one_in(4)).map(|other| format!("app {other}")));
-        let team = random.pick(&["A", "A", "B"]);
+        // Less urgent work takes a person only while urgent work waits for a dependency, so tier 1 needs the first row.
+        let needed = (0..number).filter(|other| *other == 0 && tier == 1 || random.one_in(6));
+        let needs = Vec::from_iter(needed.map(|other| format!("app {other}")));
+        let team = if number == 0 { "B" } else { random.pick(&["A", "A", "B"]) };
         let row = format!(
             "app {number},{tier},{} h,{protection},{lag},{minutes} min,{},{team},Hull\n",
             4 * tier,
