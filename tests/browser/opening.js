@@ -114,11 +114,11 @@ pageTest("Back, Forward and a bookmark lead to their screens", async (page) => {
   await page.goBack();
   await shows(page.locator(".start"), "Last edit: first");
   await open(page, "two.yaml", QUICK_SHOP);
-  await shows(editor(page), "A web shop");
+  await shows(editor(page), "enter: web");
   await page.goBack();
   await page.locator(".start").waitFor();
   await page.goForward();
-  await shows(editor(page), "A web shop");
+  await shows(editor(page), "enter: web");
   await page.goto(bookmark);
   await shows(editor(page), "first");
   await page.goto(`${bookmark}0`);
