@@ -31,9 +31,9 @@ fn it_says_whether_the_design_passes_why_not_and_what_each_failure_does() {
     let parts = ["FAIL 1 of 3 objectives missed", "FAIL writes", "3 times the limit", "PASS back"];
     assert!(parts.map(|part| text.find(part).expect(&text)).is_sorted(), "{text}");
     let (effects, _) = text.split_once("FAIL writes").expect(&text);
-    let (table, chart) = effects.split_once("site dc1 fails:").expect(&text);
+    let (table, chart) = effects.split_once("If dc1 fails:").expect(&text);
     assert_says(table, &["IF THIS FAILS", "1,200", "15 min", "0% → 150%"]);
-    assert_says(chart, &["1,200 users", "15 min", "from app@dc1 to app@dc2", "0% → 150%"]);
+    assert_says(chart, &["1,200 users", "15 min", "move to the app servers in dc2", "0% → 150%"]);
     assert_says(&text, &["UNTESTED sla", "No year was simulated", "Overload"]);
 }
 

@@ -303,7 +303,7 @@ users: {staff: {count: 1000, enter: app}}
     bars.sort_by(|a, b| a[1].total_cmp(&b[1]));
     assert!(bars.len() > 1 && bars.is_sorted_by(|a, b| a[2] >= b[2]), "{bars:?}");
     let title = svg.title();
-    let (_, pair) = title.split_once(": ").expect("a pair");
+    let (_, pair) = title.split_once(" pairs like ").or(title.split_once(": ")).expect("a pair");
     assert_eq!(
         svg.bar(
             svg.texts()
