@@ -225,7 +225,8 @@ pageTest("a wrong entry changes nothing, and every question can be answered", as
   // With nothing left to guess, only Pharmacy stays amber: it would be back after 5 h 45 min with enough people.
   // Red rows precede amber ones, so the order can change.
   // Archive has no target, so its row begins without a verdict.
-  const rows = (/** @type {string} */ text) => `|${text}`.split(/(?=\|(?:PASS|FAIL|AT RISK|NOT JUDGED|Archive)\|)/).sort();
+  const rows = (/** @type {string} */ text) =>
+    `|${text}`.split(/(?=\|(?:PASS|FAIL|AT RISK|NOT JUDGED|Archive)\|)/).sort();
   const plain = table.replaceAll("UNPROVEN", "PASS").replace("AT RISK|Records", "FAIL|Records");
   assert.deepEqual(rows(await figures(page)), rows(plain));
   assert.equal(await page.locator(".estate .guessed").count(), 0);
