@@ -505,7 +505,7 @@ incidents: {both: [{at: 0 s, crash: dag/1, for: 1 h}, {at: 25 s, crash: dag/2, f
 objectives: {o: {rto: 2 min, after: both}}
 ";
     let answer = hadr_view::TextStyle::new(false).answer(&judge(text, &[]));
-    assert_says(&answer, &["2,000 users move from 2 servers of dag to the other 4", "down up to 51 s"]);
+    assert_says(&answer, &["2,000 users move from 2 servers of dag to the other 4", "2,000 ≤ 51 s"]);
 }
 
 #[test]
