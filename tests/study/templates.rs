@@ -139,7 +139,7 @@ fn replicated_vms_boot_tier_by_tier() {
     assert_recovery(&report, "leader storage/1", "staff", (decision + storage + tiers + ttl) * MINUTE + DNS_CHECKS);
     // Users stay in `dr` until the failback, during which their DNS record changes.
     let timeline = hadr("run src/hadr/cli/templates/replicated-vms.yaml --timeline 'site prod'").exits(0).stdout;
-    assert_says(&timeline, &[&format!("Failback: down for {} min", storage + tiers)]);
+    assert_says(&timeline, &[&format!("failback: down for {} min", storage + tiers)]);
 }
 
 #[test]

@@ -166,7 +166,7 @@ fn the_plan_has_the_tasks_of_each_person_and_the_targets_of_each_service() {
 }
 
 #[test]
-fn the_recovery_chart_names_who_misses_and_groups_the_others() {
+fn the_recovery_chart_names_who_misses_and_counts_the_others() {
     let svg = |text: &str| {
         String::from_utf8(Chart::new(&study_mean_times(&model(text)), Format::Svg).recovery(None).unwrap()).unwrap()
     };
@@ -175,8 +175,9 @@ fn the_recovery_chart_names_who_misses_and_groups_the_others() {
     let names: String = (0..30).map(|number| format!("a{number}, ")).collect();
     let large =
         ESTATE.must_replace("users:", &format!("{more}users:")).must_replace("[wiki,", &format!("[{names}wiki,"));
-    // After the 5 h of the others, four restores of 4 h end within the day.
-    assert_says(&svg(&large), &["28 of 34 applications miss their targets", "erp", "more that miss", "6 that meet"]);
+    // After the 5 h of the others, four restores of 4 h end within the day. 28 are late, and `crm` loses data.
+    let words = ["29 of 34 applications miss their targets", "erp", "17 more missed", "5 more not shown"];
+    assert_says(&svg(&large), &words);
 }
 
 /// The other host has 500 GB left, for 300 GB or 400 GB but not for both.

@@ -143,7 +143,7 @@ fn no_report_adds_up_users() {
 #[test]
 fn the_first_tier_is_readable_and_the_lost_application_is_named() {
     let svg = Svg::new(chart(&report()).recovery(None));
-    assert_says(&svg.words(), &["doors never misses 8 h", "lab 4 h"]);
+    assert_says(&svg.words(), &["doors no data never misses 8 h", "lab 4 h"]);
 }
 
 #[test]

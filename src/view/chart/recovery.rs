@@ -211,7 +211,9 @@ impl Entry<'_> {
             bar.parts.push(Part::new(run[0].0, run[run.len() - 1].1, *color));
         }
         if self.back_after() == Some(f64::INFINITY) {
-            bar.parts = vec![Part::new(0.0, f64::INFINITY, VIOLET)];
+            let obstacle = self.application.main_wait.as_ref().filter(|wait| wait.activity.is_none());
+            let label = obstacle.and_then(|wait| wait.subject.clone()).unwrap_or_default();
+            bar.parts = vec![Part { label, ..Part::new(0.0, f64::INFINITY, VIOLET) }];
         }
         bar.color = Some(estate::color(self.application.state));
         bar
