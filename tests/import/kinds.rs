@@ -52,7 +52,7 @@ fn a_name_within_a_file_does_not_change_its_kind() {
 
 #[test]
 fn a_command_that_is_given_infrastructure_names_the_import_and_quotes_nothing() {
-    for command in ["run", "report"] {
+    for command in ["run", "report", "check"] {
         for file in ["plan.json", "cluster.yaml"] {
             let path = format!("tests/fixtures/import/files/{file}");
             let outcome = hadr(&format!("{command} {path}")).exits(3);
