@@ -90,3 +90,20 @@ fn a_comparison_survives_a_json_round_trip() {
     }
     assert!(view::csv(&report).lines().all(|line| line.matches(',').count() == 20));
 }
+
+/// The 95th percentile of a repair is imprecise in the few trials that show the miss.
+#[test]
+fn a_variant_misses_by_as_much_beside_the_baseline_as_alone() {
+    let text = "
+hadr: 1
+services: {web: {instances: 2}}
+users: {staff: {count: 100, enter: web}}
+objectives: {back: {rto: 10 min}}
+what_if: {single: {services: {web: {instances: 1}}}}";
+    let run = |model: &hadr::Model| hadr::Study::new(model).without_annual_estimate().run().unwrap();
+    let alone = run(&hadr::Model::parse_variant("test", text.as_bytes(), "single", &[]).unwrap());
+    let together = run(&crate::support::model(text)).comparison.unwrap();
+    let beside = &together.designs[1].scorecard.as_ref().unwrap().objectives[0];
+    assert_eq!(alone.objectives[0].worst_case().unwrap().trials, 1_000);
+    assert_eq!(beside.value, alone.objectives[0].value);
+}

@@ -478,6 +478,7 @@ impl<'a> Study<'a> {
             _ => Extent::Whole,
         };
         let verdicts_only = self.is_figures_only || runner.request.extent == Extent::UntilDecided;
+        runner.request.refines_misses = matches!(analysis, Analysis::Run) && trials.is_none() && !verdicts_only;
         runner.request.needs_service_figures = self.is_figures_only;
         runner.request.weighs_failback =
             self.weighs_failback && !verdicts_only && !matches!(analysis, Analysis::Sensitivity);

@@ -199,8 +199,10 @@ fn decide(
             continue;
         }
 
+        let trials = if context.plan.request.refines_misses { None } else { asked.trials };
+        let refining = Asked { trials, ..asked.clone() };
         for index in cases_to_refine(study, &missed, interests, outcomes, &mut refined_by_objective) {
-            rounds[index].extend_to(Interest::Major.trials(study, &outcomes[index], asked));
+            rounds[index].extend_to(Interest::Major.trials(study, &outcomes[index], &refining));
         }
         if rounds.iter().all(Round::is_empty) {
             other_times.copy_tests(outcomes);
