@@ -7,7 +7,7 @@ use clap::Subcommand;
 
 #[derive(Subcommand)]
 pub enum Studies {
-    Run(run::Run),
+    Run(Box<run::Run>),
     Stress(stress::Stress),
     Compare(compare::Compare),
     Sweep(sweep::Sweep),

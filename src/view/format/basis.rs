@@ -27,7 +27,7 @@ pub(crate) enum Keys {
 pub(crate) fn of_verdict(report: &Report, verdict: &Verdict, keys: Keys) -> Option<String> {
     let basis = verdict.basis.as_ref()?;
     if !verdict.is_annual() {
-        return terms(report, basis, Some(verdict).filter(|_| keys == Keys::Inline));
+        return terms(report, basis, (keys == Keys::Inline).then_some(verdict));
     }
     if keys == Keys::Listed || basis.other >= basis.total() {
         return None;
