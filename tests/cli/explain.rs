@@ -202,7 +202,10 @@ fn a_list_gets_the_fixes_of_its_whole_plan_unless_one_application_is_named() {
 #[ignore = "slow: run with --include-ignored"]
 fn the_summary_of_a_list_estimates_a_year_only_for_an_objective() {
     let run = |options: &str| hadr(&format!("run {LIST} -P study.year.trials=2 {options}")).stdout;
-    assert_omits(&run(""), &["downtime/year"]);
-    assert_says(&run("-P objectives.up.availability=99%"), &["downtime/year"]);
-    assert_says(&run("--format json"), &["\"unavailability\""]);
+    assert_omits(&run("--format json"), &["\"unavailability\""]);
+    // Availability is that of users.
+    let users = "-P 'users={staff: {count: 9, enter: Maternity}}'";
+    assert_omits(&run(users), &["downtime/year"]);
+    assert_says(&run(&format!("{users} -P objectives.up.availability=99%")), &["downtime/year"]);
+    assert_says(&run(&format!("{users} --format json")), &["\"unavailability\""]);
 }
