@@ -296,7 +296,7 @@ pub(super) fn names<'r>(text: &'r str, is_known: &dyn Fn(&str) -> bool) -> Vec<&
     for value in split_outside_remarks(text, &[';', '\n', '\r']) {
         if is_known(value) || parts(value).next().is_none() {
             values.push(value);
-        } else if value.contains('(') && !value.starts_with(['[', '{', '"', '\'']) {
+        } else if value.contains(['(', '[']) && !value.starts_with(['[', '{', '"', '\'']) {
             values.extend(split_outside_remarks(value, &[',', '|', '、', '，']));
         } else {
             values.extend(parts(value));
