@@ -1,7 +1,7 @@
 //! Checks the question of a capacity study, and gives it the designs that it asks for.
 
 use super::analysis::first_error;
-use super::model::Model;
+use super::model::{Model, reported_settings};
 use hadr_core::phrase::{plural, quote};
 use hadr_core::spelling::same_name;
 use hadr_core::value::Growth;
@@ -35,7 +35,7 @@ pub(super) fn run(
     let asked = Asked { trials: asked.trials.or(Some(TRIALS)), ..asked };
     let derive = |settings: &[Setting]| read(settings).map(|(design, _)| design).map_err(|all| first_error(&all));
     let mut report = hadr_study::capacity::run(&today, &derive, years, &runner, &asked);
-    report.settings = model.settings().to_vec();
+    report.settings = reported_settings(model.settings());
     if let Some(result) = report.capacity.as_mut().filter(|result| !result.settings.is_empty()) {
         let proposed: Vec<Setting> = result.settings.drain(..).map(|(path, value)| Setting { path, value }).collect();
         for warning in read(&proposed)?.1.beyond(&known) {

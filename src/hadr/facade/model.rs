@@ -355,3 +355,10 @@ impl fmt::Debug for Model {
         to.debug_tuple("Model").field(&self.source).finish()
     }
 }
+
+/// The settings that a report names. It states its own seed and samples, which a work directory can extend.
+pub(super) fn reported_settings(settings: &[Setting]) -> Vec<Setting> {
+    const OF_SAMPLING: [&str; 4] =
+        ["study.seed", "study.year.trials", "study.year.precision", "study.incidents.trials"];
+    settings.iter().filter(|setting| !OF_SAMPLING.contains(&&*setting.path)).cloned().collect()
+}

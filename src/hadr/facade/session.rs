@@ -4,6 +4,7 @@ use super::analysis::Entry;
 use super::baseline::Baseline;
 use super::event::Event;
 use super::explain::Simulator;
+use super::model::reported_settings;
 use hadr_core::checkpoint::{Checkpoint, Role, Shard, Store};
 use hadr_results::Report;
 use hadr_results::failure::overload::PoolOverload;
@@ -102,7 +103,7 @@ impl<'a> Session<'a> {
         self.runner.kept_failures = self.kept_failures.get(design);
         self.runner.changes_limit = entry.settings.iter().any(|setting| setting.is_limit(&entry.design.scenario));
         let mut report = self.runner.run(&entry.design, asked);
-        report.settings = self.settings.to_vec();
+        report.settings = reported_settings(self.settings);
         self.runner.on_preview = None;
         if !asked.verdicts_only {
             let simulator = Simulator {

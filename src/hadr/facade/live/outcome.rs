@@ -71,9 +71,12 @@ impl Outcome {
         let mut shown = without_lines(report);
         // A recording refers to objectives by position, so the replays need all of them.
         let replays = Self::with_replays(&shown);
+        // The table says which failures only they cover.
+        let (mut with_annual, _) = hadr_view::explained_verdicts(&shown);
         let annual = shown.objectives.extract_if(.., |objective| objective.is_annual());
         let awaited: Vec<String> = annual.map(|objective| objective.name).collect();
         let (mut explanation, paths) = hadr_view::explained_verdicts(&shown);
+        explanation["effects"] = with_annual["effects"].take();
         explanation["awaited"] = json!(awaited);
         Self { explanation: Some(explanation.to_string()), paths, ..replays }
     }
