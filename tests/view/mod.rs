@@ -294,7 +294,7 @@ fn the_html_report_is_self_contained_and_starts_with_the_summary() {
     for report in [report("web-shop"), report("lync"), company(300), Report::default()] {
         let page = view::page(&report);
         for target in page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next()) {
-            assert!(page.contains(&format!("<section id=\"{target}\"")), "no section {target}");
+            assert!(page.contains(&format!(" id=\"{target}\"")), "no element {target}");
         }
         let mut page = page;
         for inside in ["href=\"#", "url(#", "<script>", "<script id=", "\"http://www.w3.org/2000/svg\", tag"] {

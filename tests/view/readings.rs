@@ -44,7 +44,7 @@ fn a_result_names_its_quantity_and_a_title_its_pairs() {
 #[ignore = "slow: run with --include-ignored"]
 fn an_incident_has_its_start_and_a_failback_its_sum() {
     let report = study_mean_times(&model(&read_text(FLAGSHIP)).without_variants());
-    assert_says(&words(chart(&report).losses()), &["Mon 10:00 or as scripted", "at Mon 01:00"]);
+    assert_says(&words(chart(&report).losses()), &["for a start at Mon 10:00", "is the out-of-hours case"]);
     let svg = Svg::new(chart(&report).timeline(Some("site lisbon")));
     assert_says(&svg.words(), &["Failback: down for 2.7 min"]);
     assert!(svg.texts().iter().all(|text| !text.content.starts_with('·') && !text.content.ends_with('·')));

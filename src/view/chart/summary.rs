@@ -212,7 +212,7 @@ fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: F
     let (shown, others) = gaps.split_at(gaps.len().min(GAPS));
     let [left, right] = [frame.left, frame.right].map(f64::from);
     let heading = match (shown.len(), others.len()) {
-        (0, _) => "No target is missed",
+        (0, _) => "No gap is known",
         (1, _) => "The gap",
         (_, 0) => "The gaps",
         _ => "The five most urgent gaps",
@@ -298,7 +298,6 @@ fn cause(report: &Report, application: &Application) -> String {
     let subject = names::plain(report, &report.titled(wait.subject.as_deref().unwrap_or_default()));
     let duration = hours(wait.duration);
     match wait.activity {
-        None if subject == "no data" => "no copy survives of data that it needs".into(),
         None => format!("cannot recover: {subject}"),
         Some(Activity::Work) => format!("its own recovery takes {duration}"),
         Some(Activity::Decision) => format!("the decision takes {duration}"),

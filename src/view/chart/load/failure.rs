@@ -14,7 +14,7 @@ use crate::failure::how_often;
 use crate::failure::phases::phases as recovery_phases;
 use crate::failure::starts::other_starts;
 use crate::format::terms::capitalized;
-use hadr_results::effect::{Failback, FailureSummary, Form, Symptom, summarize_failures};
+use hadr_results::effect::{FailureSummary, Form, Symptom, summarize_failures};
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::{Course, Redistribution};
 
@@ -41,9 +41,9 @@ impl Chart<'_> {
             felt.remove(0);
         }
         slide.subtitle.extend(felt.into_iter().chain(further));
-        slide.notes.extend(summary.failback.as_ref().map(Failback::labeled));
+        slide.subtitle.extend(summary.failback.as_ref().map(|failback| capitalized(&failback.labeled())));
         slide.alert_overload(report, PoolOverload::all(report).iter().find(|overload| overload.when == *when));
-        slide.notes.extend(other_starts(report, summary));
+        slide.cautions.extend(other_starts(report, summary));
         let effects = Effects::new(report, &summarize_failures(report));
         slide.notes.extend(how_often::of_row(&effects, summary));
         if summary.occurrence.per_year.is_some() {

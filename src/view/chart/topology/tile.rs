@@ -28,7 +28,19 @@ pub(super) struct Tile {
     word: &'static str,
     /// Empty without a target.
     figure: String,
-    place: String,
+    place: Place,
+}
+
+struct Place {
+    text: String,
+    /// The kind of the copy that the text names, such as `replica`.
+    copy: Option<&'static str>,
+}
+
+impl Place {
+    fn plain(text: String) -> Self {
+        Self { text, copy: None }
+    }
 }
 
 impl Tile {
@@ -50,11 +62,11 @@ impl Tile {
         let mut lines = vec![
             (self.name.clone(), NAME),
             (self.figure.clone(), PLAIN),
-            (self.place.clone(), Letters { color: NOTE.color, ..PLAIN }),
+            (self.place.text.clone(), Letters { color: NOTE.color, ..PLAIN }),
         ];
         lines.retain(|(text, _)| !text.is_empty());
         let room = lines_in(y.length());
-        let joined = format!("{} · {}", self.figure, self.place);
+        let joined = format!("{} · {}", self.figure, self.place.text);
         if room == 2 && lines.len() == 3 && PLAIN.width(&joined) <= x.length() {
             lines[1].0 = joined;
         }
@@ -70,8 +82,10 @@ impl Tile {
             let middle = y.middle() + LINE * (number as f64 - (lines.len() - 1) as f64 / 2.0);
             let width = if number == word_line { beside_word } else { x.length() };
             // `replica` says more than `replica i…eading`.
-            let is_cut_place = *text == self.place && letters.width(text) > width;
-            let text = text.split_once(" in ").filter(|_| is_cut_place).map_or(text.as_str(), |(kind, _)| kind);
+            let text = match self.place.copy {
+                Some(kind) if *text == self.place.text && letters.width(text) > width => kind,
+                _ => text,
+            };
             paper.text(&letters.name(text, width), (x.from, middle), At::Left, *letters);
             if number == word_line && !self.word.is_empty() {
                 paper.text(self.word, (x.to, middle), At::Right, word);
@@ -86,16 +100,16 @@ fn lines_in(height: f64) -> usize {
 }
 
 /// Its copy in another site: `replica in Reading`. Without one, and during a failure, where it runs.
-fn place(name: &str, scene: &Scene) -> String {
+fn place(name: &str, scene: &Scene) -> Place {
     let all = scene.topology.services.iter();
     let services: Vec<&Service> = all.filter(|one| one.name == name || without_place(&one.name) == name).collect();
     let states = services.iter().map(|service| scene.service(&service.name));
     let working = states.filter(|state| matches!(state.status, Status::Up | Status::Degraded));
     if working.clone().next().is_none() {
-        return "down".into();
+        return Place::plain("down".into());
     }
     if services.iter().all(|service| service.managed) {
-        return "provider".into();
+        return Place::plain("provider".into());
     }
     let site = |place: &str| scene.topology.site_of(place).map(|site| label::site(scene.report, &site.name).to_owned());
     let groups = working.flat_map(|state| &state.instances).filter(|group| group.status != Status::Down);
@@ -114,8 +128,8 @@ fn place(name: &str, scene: &Scene) -> String {
     let copies = groups.filter_map(|group| Some((copy(group)?, &group.place))).chain(backups);
     let remote = copies.filter_map(|(kind, place)| Some((kind, site(place)?))).find(|(_, site)| !active.contains(site));
     match remote {
-        Some((kind, site)) if scene.when.is_none() => format!("{kind} in {site}"),
-        _ if active.is_empty() => String::new(),
-        _ => format!("in {}", some_of(active, 2)),
+        Some((kind, site)) if scene.when.is_none() => Place { text: format!("{kind} in {site}"), copy: Some(kind) },
+        _ if active.is_empty() => Place::plain(String::new()),
+        _ => Place::plain(format!("in {}", some_of(active, 2))),
     }
 }
