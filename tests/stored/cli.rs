@@ -267,7 +267,7 @@ fn commands_of_0_9_take_their_values() {
     }
     let needs = stdout(&mut V0_9.hadr("show list.json --of payroll"), 0);
     assert!(needs.contains("directory/1") && !needs.contains("wiki/1"), "{needs}");
-    assert!(V0_9.written("import list.csv -o", "new.yaml").contains("title: Oslo"));
+    assert!(V0_9.written("import list.csv -o", "new.yaml").contains("places: [Oslo, Bergen]"));
 }
 
 #[test]

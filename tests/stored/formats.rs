@@ -129,10 +129,6 @@ fn released_json_keys_are_still_written_with_their_types() {
             // Its guests restarted in the other site, without their data. That event takes a second host in their own.
             line += " -P services.hosts.instances=2";
         }
-        if name == "doubts.json" {
-            // Its unread column is now the reason for every amber miss, in place of the queue of its team.
-            line += " -P unread=null";
-        }
         if name == "conditions.json" {
             // A variant has `baseline_objectives` only if it changes one, and this one merely adds an untested one.
             line += " -P what_if.open.objectives.back.rto.at_most=1h";
@@ -145,6 +141,10 @@ fn released_json_keys_are_still_written_with_their_types() {
             let larger = parse(&release.shared_output(&format!("{line} -P services.db.instances=3"), 0));
             keys.extend(json_keys(&larger, &path));
             current["timelines"].as_array_mut().unwrap().extend_from_slice(larger["timelines"].as_array().unwrap());
+        }
+        if name == "doubts.json" {
+            // Its unread column is now the reason for every amber miss, in place of the queue of its team.
+            keys.extend(json_keys(&parse(&release.shared_output(&format!("{line} -P unread=null"), code)), &path));
         }
         let mut expected = json_keys(&released, &path);
         // The defaults of the release gave these to most results, which now have them only if the file asks for it.
