@@ -174,14 +174,17 @@ fn each_mark_lies_on_the_side_of_its_limit_that_its_verdict_says_sampled() {
         let text = generate(seed);
         let report = run(&text);
         let chart = Chart::new(&report, Format::Svg);
+        // A slide judges only its subject, so each kind is drawn for several.
         let in_rows = [
-            chart.availability(false),
-            chart.availability(true),
-            chart.of("back").designs(),
-            chart.of("back").losses(),
+            vec![chart.availability(false), chart.of("uptime").availability(false)],
+            vec![chart.availability(true), chart.of("second").availability(true)],
+            vec![chart.of("back").designs()],
+            vec![chart.of("back").losses(), chart.of("quick").losses()],
         ];
-        for (count, svg) in checked.iter_mut().zip(in_rows) {
-            *count += check_sides_in_rows(&Svg::new(svg));
+        for (count, pictures) in checked.iter_mut().zip(in_rows) {
+            for svg in pictures {
+                *count += check_sides_in_rows(&Svg::new(svg));
+            }
         }
         let sweep = Study::new(&model(&text)).threads(1).sweep("services.web.instances", [2, 4, 6]).unwrap();
         checked[4] += check_sides_in_panels(&Svg::new(Chart::new(&sweep, Format::Svg).sweep()));
