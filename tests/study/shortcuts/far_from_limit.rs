@@ -1,6 +1,6 @@
 //! Failures that keep far from a limit get no random trials, and no verdict changes.
 
-use super::sample::check;
+use super::sample::{check, is_within};
 use super::studies::{MAX_SIZE, run};
 use crate::study::reference::designs::{Options, draw};
 use crate::support::{Random, baseline, sample_size};
@@ -59,14 +59,20 @@ fn a_mild_failure_that_misses_only_in_some_trials_is_found() {
 
 /// Three more pools give even a small design enough failures.
 fn with_mild_pools(seed: u64) -> String {
+    let design = draw(seed, Options::Any, &[], MAX_SIZE);
+    let places = baseline(&design.file()).scenario.places;
+    let place = match places.keys().next() {
+        Some(first) if places.len() > 1 => format!(", in: {first}"),
+        _ => String::new(),
+    };
     let mut entries = "objectives: {back: {rto: {at_most: 1 h}}, load: {utilization: {at_most: 100%}}}".to_owned();
     for name in ["one", "two", "three"] {
         entries += &format!(
-            ", services.extra-{name}: {{instances: 3, capacity_each: 100 users}}, \
+            ", services.extra-{name}: {{instances: 3, capacity_each: 100 users{place}}}, \
              users.{name}: {{count: 150, enter: extra-{name}}}"
         );
     }
-    draw(seed, Options::Any, &[], MAX_SIZE).with(&entries).file()
+    design.with(&entries).file()
 }
 
 /// The RTO is a multiple of the longest recovery time, so that failures lie on both sides of the margin.
@@ -88,6 +94,37 @@ fn the_full_method_gives_the_same_verdicts_sampled() {
                 assert_eq!(short.verdict, full.verdict, "`{}` after {:?}", full.name, full.when);
             }
         }
+        all
+    });
+}
+
+/// Three tiers whose loads do not depend on timing, with a short peak of demand.
+fn with_fixed_shares(seed: u64) -> String {
+    let mut random = Random::new(seed);
+    let [web, app] = [0; 2].map(|_| random.pick(&[4, 5, 6]));
+    let repair = random.pick(&["5 min", "{exponential: 6 h}"]);
+    let limit = random.pick(&["55%", "70%", "100%"]);
+    format!(
+        "hadr: 1
+services:
+  web: {{instances: {web}, capacity_each: 1000 users, mttr: {repair}, needs: app}}
+  app: {{instances: {app}, capacity_each: 1500 users, needs: db}}
+  db: {{instances: 3, failover: patroni}}
+users: {{staff: {{count: 1900, enter: web, demand: {{base: 20%, periods: [Wed 20:00-21:00]}}}}}}
+objectives: {{room: {{utilization: {limit}, after: instance, then: instance}}}}
+"
+    )
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_full_method_gives_the_same_utilization_sampled() {
+    check(sample_size(2, 12), &[Shortcut::FarFromLimit], with_fixed_shares, |seed, text| {
+        let design = without_year(text);
+        let all = Shortcuts::without(&[]);
+        let [short, full] = [&all, &Shortcuts::without(&[Shortcut::FarFromLimit])]
+            .map(|shortcuts| run(&design, seed, 1, shortcuts).objectives.remove(0));
+        assert!(short.verdict == full.verdict && is_within(1e-6, short.value, full.value), "{short:?}, {full:?}");
         all
     });
 }
