@@ -97,7 +97,7 @@ export class Player {
    * @param {number} selected
    */
   showTabs(tabs, selected) {
-    const hadFocus = this.tabs.contains(document.activeElement);
+    const focused = [...this.tabs.children].findIndex((tab) => tab.contains(document.activeElement));
     const nodes = tabs.map(({ title, tally, missed, is_overloaded, isTried }, index) => {
       const node = button("", () => this.host.selectDesign(index), title);
       if (!tally) node.append(element("small", "", "…"));
@@ -110,7 +110,8 @@ export class Player {
     });
     this.tabs.hidden = tabs.length < 2;
     this.tabs.replaceChildren(...nodes);
-    if (hadFocus) nodes[selected]?.focus();
+    // Verdicts can arrive while someone is on the way to another tab.
+    if (focused >= 0) (nodes[focused] ?? nodes[selected])?.focus();
   }
 
   /**
