@@ -180,7 +180,7 @@ pageTest("a scenario with many applications opens on their table alone", async (
 pageTest("sheets and columns can be chosen", async (page) => {
   await open(page, "plan.xlsx", readFileSync(WORKBOOK));
   await page.getByLabel("Read the sheet Dependencies").uncheck();
-  await shows(page.locator(".account"), /not read.*Dependencies/);
+  await shows(page.locator(".account"), "no dependencies are stated");
   await page.getByLabel("RPO in Applications").selectOption("not read");
   await shows(page.locator(".account"), /ignored:.*`RPO`/);
   await press(page, "Simulate");
