@@ -100,10 +100,7 @@ const STEPS = [
     assert.doesNotMatch(await page.locator("#replay").innerText(), KEY_OR_LINE);
     await press(page, chart);
     // The answer has put the web shop on time on both sides.
-    assert.match(
-      await chartText(page),
-      /0 of \d+ applications (miss their targets|are at risk) \(1 before\).*Back up Payroll every 4 h/,
-    );
+    assert.match(await chartText(page), /0 of 25 applications miss their targets \(2 before\).*Payroll every 4 h/);
     assert.doesNotMatch(await chartText(page), /until the work begins/);
     assert.doesNotMatch(await chartText(page), KEY_OR_LINE);
   },
