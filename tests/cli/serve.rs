@@ -241,13 +241,15 @@ fn a_fix_is_not_applied_once_the_list_changes_what_it_replaces() {
     let refusals = || [0, 1, 2].map(|at| server.plan()["plan"]["changes"][at]["refusal"].to_string());
     let changed = LIST.must_replace("stock,24 h,24 h,Daily", "stock,24 h,24 h,Hourly").must_replace(",5 h", ",6 h");
     server.save(&changed.must_replace("wiki", "pages"));
+    // `save` can take the new version of the last fix for that of the file.
+    server.wait_for(|| refusals() != ["null"; 3]);
     let [interval, work, renamed] = refusals();
     assert_says(&interval, &["changed from 1 day to 1 h"]);
     assert_says(&work, &["changed from 5 h to 6 h"]);
     assert_says(&renamed, &["the list has no application `wiki`"]);
     assert_eq!(server.plan()["inputs"]["cells"]["stock"]["interval"]["text"], "1 h");
     server.save(&LIST.must_replace("stock,24 h", "stock,20 h"));
-    assert_eq!(refusals(), ["null"; 3]);
+    server.wait_for(|| refusals() == ["null"; 3]);
 }
 
 #[test]
