@@ -81,6 +81,14 @@ fn an_input_without_a_workload_is_refused() {
 }
 
 #[test]
+fn an_empty_file_is_named_as_the_cause() {
+    for (name, content) in [("apps.csv", ""), ("apps.xlsx", ""), ("apps.csv", "\u{feff}\r\n")] {
+        let error = import(&[(name, content.as_bytes())]).unwrap_err().to_string();
+        assert!(error.starts_with(&format!("`{name}` cannot be imported: it is empty")), "{error}");
+    }
+}
+
+#[test]
 #[ignore = "slow: run with --include-ignored"]
 fn run_repeats_guesses_until_they_are_confirmed() {
     let folder = temp_dir();

@@ -254,6 +254,12 @@ fn working_options(
 }
 
 fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Imported, Refusal> {
+    if let [first, ..] = inputs
+        && inputs.iter().all(|input| !input.is_workbook() && input.text.trim().is_empty())
+    {
+        let help = "it is empty; check that it was saved, or that the command which wrote it succeeded";
+        return Err(Error::Format { name: first.name.into(), help }.into());
+    }
     let mut topology = Topology::default();
     let mut choices = Choices::new(options, hints).map_err(table_error)?;
     sheets::forget_gone_columns(&mut choices, inputs, &mut topology.warnings);
