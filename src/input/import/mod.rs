@@ -59,7 +59,7 @@ pub struct Options {
     /// Roles, such as `protection`, each with a value of its column and what that means. A value that means itself is
     /// confirmed as it is read.
     pub values: Vec<(String, String, String)>,
-    /// The primary site of a list of applications that the disaster destroys. By default, that of most rows.
+    /// The primary site of a list of applications that the disaster destroys. By default, each in turn.
     pub lost_site: Option<String>,
     /// The names of unread columns and sheets that change no verdict. Any other is a question.
     pub ignored: Vec<String>,
