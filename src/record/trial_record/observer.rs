@@ -54,6 +54,9 @@ impl Observer for TrialRecord {
     fn after(&mut self, trial: &Trial) {
         self.watched.after(trial);
         self.recoveries.observe(trial);
+        if trial.clock.deviation.quantile.is_some() && trial.health.changed().iter().any(|&one| trial.health.up(one)) {
+            self.returns.push(trial.clock.now);
+        }
         let stages = trial.stages();
         let knows_loads = std::mem::take(&mut self.skips_start);
         if !knows_loads && !self.skips_loads {

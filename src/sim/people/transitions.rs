@@ -169,20 +169,7 @@ impl People {
             State::Idle => None,
 
             State::Triggered(due) if conditions.is_triggered => self.try_to_begin(due, conditions, context),
-            State::Triggered(due) => {
-                // The trigger has ended before the runbook could begin.
-                if self.keeps_history && !context.stages.health.repaired.is_empty() {
-                    let runbook = context.runbook;
-                    let triggered = self.runbook_states[runbook].triggered;
-                    self.decisions.push(Decision {
-                        runbook,
-                        triggered,
-                        made: context.clock.now.min(due),
-                        execution: None,
-                    });
-                }
-                Some(State::Idle)
-            }
+            State::Triggered(due) => Some(self.end_alert(due, context)),
 
             State::Executing { step, retries, refused, until } if until <= context.clock.now => {
                 Some(context.finish_step(step, retries, refused))
@@ -243,17 +230,38 @@ impl People {
         let is_decided =
             revealed_by.is_some_and(|other| matches!(context.system.runbook(other).when, Trigger::Gray(_)));
         let is_revealed = revealed_by.is_some() && !context.has_foreseen(&self.runbook_states[context.runbook]);
+        let earlier_calls = context.clock.call_count;
+        let shortest_notice = if person.notice.is_constant() { person.notice.mean() } else { 0.0 };
         let (noticed, off_duty) = if is_revealed { (now, 0.0) } else { context.notice(person, since) };
         let last_seen = if self.has_idle_colleague(context.spec().by) { noticed.max(now) } else { noticed };
         let progress = &mut self.runbook_states[context.runbook];
         progress.triggered = now;
         progress.off_duty = off_duty;
         progress.noticed = noticed;
+        progress.noticeable = noticed.min(since + context.spec().lasts + shortest_notice);
         progress.is_admitted = false;
         if self.marks_notices && noticed > now {
             context.clock.set_timer(noticed, Event::Noticed, context.label(TaskWait::Notice));
         }
-        context.decide(person, since, last_seen, is_decided, progress)
+        let state = context.decide(person, since, last_seen, is_decided, progress);
+        progress.calls = context.clock.call_count - earlier_calls;
+        state
+    }
+
+    /// The trigger has ended before the runbook could begin. The decision would have ended at `due`.
+    fn end_alert(&mut self, due: f64, context: &mut RunbookContext) -> State {
+        let runbook = context.runbook;
+        let now = context.clock.now;
+        let RunbookState { triggered, noticeable, calls, .. } = self.runbook_states[runbook];
+        if now < noticeable {
+            context.clock.call_count -= calls;
+        } else {
+            self.has_raced = true;
+        }
+        if self.keeps_history && !context.stages.health.repaired.is_empty() {
+            self.decisions.push(Decision { runbook, triggered, made: now.min(due), execution: None });
+        }
+        State::Idle
     }
 
     /// Begins a triggered runbook whose decision ends at `due`, unless something holds it up. Like `next_state`, it

@@ -14,6 +14,8 @@ pub enum Shortcut {
     FastPath,
     /// A scripted trial copies the stages from an earlier start: `Trial::may_start_quietly` and `save_start_if_quiet`.
     QuietStart,
+    /// A later pass of an instant reacts only to the changes since the last: `Serve::update` and `People::collect_due`.
+    NewChanges,
     /// Uniform migrations and retries skip steps: `allows_ramps` in `graph::build`.
     Ramps,
     /// The probes of the annual estimate move users in one cohort: `is_linear` in `study::annual::probe`. They only

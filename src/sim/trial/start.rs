@@ -48,6 +48,7 @@ impl Trial<'_> {
         clock.events.clear();
         clock.journal = Journal::default();
         clock.calls.clear();
+        clock.call_count = 0;
         clock.admissions.clear();
         clock.checks_until = f64::NEG_INFINITY;
         clock.attempts.reset(options.random_source, !options.failures, clock.deviation.failed);

@@ -171,7 +171,8 @@ impl Bounds {
 
         let mut bounds = vec![f64::INFINITY; goals.len()];
         let is_below_ceiling = ceiling.is_none() || Ceiling::holds(&long, &record, false, system);
-        if record.has_called || races_repair(&long, &record) || !is_below_ceiling {
+        // A quicker operator could begin a runbook that does more harm than good.
+        if record.has_called || record.has_raced || races_repair(&long, &record) || !is_below_ceiling {
             return Self(bounds);
         }
         let has_highest_demand = ceiling.is_some() || !calendar.has_varying_demand();
@@ -190,9 +191,9 @@ impl Bounds {
     }
 }
 
-/// Whether a repair comes while anyone waits. In another trial, a slower remedy could begin before it.
+/// Whether a repair or a restart comes while anyone waits. In another trial, a slower remedy could begin before it.
 fn races_repair(case: &Case, record: &TrialRecord) -> bool {
     let scripted = case.script.iter().filter(|(_, action)| matches!(action, Injection::Repair(_)));
-    let mut repairs = scripted.map(|(time, _)| *time).chain(record.repaired.iter().map(|(_, time)| *time));
-    repairs.any(|time| record.has_impact_before(time))
+    let repairs = scripted.map(|(time, _)| *time).chain(record.repaired.iter().map(|(_, time)| *time));
+    repairs.chain(record.returns.iter().copied()).any(|time| record.has_impact_before(time))
 }

@@ -63,7 +63,7 @@ impl Ceiling {
     /// that must be true of the loads on pools too.
     pub fn holds(case: &Case, record: &TrialRecord, has_loads: bool, system: &System) -> bool {
         // A step that takes longer for more users can let a repair come first.
-        if !record.executed_runbooks.is_empty() || !record.decisions.is_empty() {
+        if !record.executed_runbooks.is_empty() || (record.has_raced && !record.decisions.is_empty()) {
             return false;
         }
         // The time of a call matters, and a pool that reaches its capacity takes another course with less demand.

@@ -16,8 +16,10 @@ fn without_year(text: &str) -> Design {
     design
 }
 
+const DBA: &str = "people: {dba: {notice: {exponential: 10 min}, decide: 0 s}}";
+
 /// The verdict on an RTO of 10 min, with a `mild` service beside eight pools that each take 4 min.
-fn beside_slower_pools(mild: &str, people: &str) -> Verdict {
+fn beside_slower_pools(mild: &str, further: &str) -> Verdict {
     let mut services = format!("mild: {mild}");
     let mut users = "few: {count: 10, enter: mild}".to_owned();
     for number in 1..=8 {
@@ -26,7 +28,7 @@ fn beside_slower_pools(mild: &str, people: &str) -> Verdict {
     }
     let text = format!(
         "{{hadr: 1, services: {{{services}}}, users: {{{users}}}, objectives: {{back: {{rto: 10 min}}}},
-          people: {{{people}}}}}"
+          {further}}}"
     );
     let shortcuts = Shortcuts::without(&[]);
     let verdict = run(&without_year(&text), 1, 1, &shortcuts).objectives.remove(0);
@@ -50,11 +52,27 @@ fn a_mild_failure_that_misses_only_in_some_trials_is_found() {
         "{instances: 2, failover: {witness: managed, promotion: {duration: 10 s, success: 90%, else: 1 h}}}",
         // In 1 - exp(-100 / 600) = 15% of the trials, the promotion begins before the repair.
         "{instances: 2, mttr: {uniform: [100 s, 100 s]}, failover: {decided_by: dba, promotion: 3 h}}",
+        // The same before a replacement.
+        "{instances: 3, replaced_after: 100 s,
+          failover: {like: patroni, detect: {noticed_after: {exponential: 10 min}}, promotion: 3 h}}",
     ] {
-        let verdict = beside_slower_pools(mild, "dba: {notice: {exponential: 10 min}, decide: 0 s}");
+        let verdict = beside_slower_pools(mild, DBA);
         assert_eq!(verdict.verdict, Held::Missed, "{mild}");
         assert!(verdict.when.is_some_and(|when| when.contains("mild")), "{mild}");
     }
+}
+
+/// In 1 - exp(-2 / 10) = 18% of the trials, the operator steps in before the failover ends.
+#[test]
+fn a_harmful_runbook_that_only_a_quick_operator_begins_is_found() {
+    let rescue = "runbooks: {rescue: {when: {lost: mild}, by: dba, steps: [{maintain: rebuild, duration: 0 s}]}},
+        maintenance: {rebuild: {of: mild, duration: 3 h, max_unavailable: 2}}";
+    let verdict = beside_slower_pools(
+        "{instances: 2, failover: {witness: managed, detect: {noticed_after: 2 min}}}",
+        &format!("{DBA}, {rescue}"),
+    );
+    assert_eq!(verdict.verdict, Held::Missed);
+    assert!(verdict.when.is_some_and(|when| when.contains("mild")));
 }
 
 /// Three more pools give even a small design enough failures.

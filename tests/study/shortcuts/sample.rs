@@ -10,7 +10,7 @@ use hadr_sim::system::System;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 
 /// The shortcuts that change no bit of a result.
-pub const EXACT: [Shortcut; 2] = [Shortcut::FastPath, Shortcut::QuietStart];
+pub const EXACT: [Shortcut; 3] = [Shortcut::FastPath, Shortcut::QuietStart, Shortcut::NewChanges];
 /// At least one design in so many of a full sample must take each shortcut that a test is about.
 const TAKEN_ONE_IN: usize = 8;
 const PLAIN_DRAWS: usize = 5;
