@@ -5,7 +5,7 @@ use super::names::Use;
 use super::stored_on::replicating_owners;
 use crate::grammar::path::without_places;
 use crate::model::{Automatic, Blocked, Ignored, Locality, Owner, Scenario, Service, Writers};
-use crate::query::find::{find, home};
+use crate::query::find::{find, home, members_of};
 use crate::query::stored_on::{chain, sites};
 use crate::without_place;
 use hadr_core::phrase::quote;
@@ -33,9 +33,7 @@ pub(super) fn check<'s>(checker: &mut Checker<'s>, uses: &[Use<'s>]) {
             assume_replication(checker, &path, name, message, help);
         }
         if !service.replicates() {
-            let here = service.in_each.keys().next().map(String::as_str);
-            let members = service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default());
-            let members: Vec<&str> = members.collect();
+            let members = members_of(scenario, service);
             // If every member is needed, none stands in for another.
             if members.len() > service.min_available as usize {
                 data.warn_of_separate(checker, &format!("{path}.members"), &members);
@@ -135,8 +133,7 @@ impl<'s> DataSets<'s> {
             let service = &self.scenario.services[name];
             let failover = service.failover.as_ref()?;
             let is_automatic = failover.automatic == Automatic::Anywhere && !failover.is_manual();
-            let here = service.in_each.keys().next().map(String::as_str);
-            let members = service.members.iter().flat_map(|one| find(self.scenario, one, here).unwrap_or_default());
+            let members = members_of(self.scenario, service);
             (is_automatic && service.replicates() && !service.members.is_empty()).then(|| BTreeSet::from_iter(members))
         };
         let Some(members) = automatic_members(name) else { return name };

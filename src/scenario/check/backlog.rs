@@ -2,7 +2,7 @@
 
 use super::Checker;
 use crate::model::{Backlog, Objective, Scenario, Users};
-use crate::query::find::find;
+use crate::query::find::{find, members_of};
 use crate::without_place;
 use hadr_core::phrase::{instead, quote};
 use std::collections::BTreeSet;
@@ -71,8 +71,7 @@ fn unlimited_consumer<'s>(scenario: &'s Scenario, users: &Users) -> Option<&'s s
             return Some(name);
         }
         if seen.insert(name) {
-            let here = service.in_each.keys().next().map(String::as_str);
-            open.extend(service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()));
+            open.extend(members_of(scenario, service));
         }
     }
     None

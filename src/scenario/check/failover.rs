@@ -6,7 +6,7 @@ use crate::grammar::path::without_places;
 use crate::model::{Blocked, Ignored, Owner};
 use crate::model::{Demand, Detect, Enough, Failover, Link, OrNever, Replication, Scenario, Service, Writers, by_size};
 use crate::query::cluster::{self, ClusterShape};
-use crate::query::find::{find, place_of, site};
+use crate::query::find::{find, members_of, place_of, site};
 use crate::query::listener::has_choice;
 use crate::query::stored_on::chain;
 use crate::syntax::problem::Severity;
@@ -311,7 +311,6 @@ fn votes(checker: &mut Checker<'_>, path: &str, service: &Service, failover: &Fa
     }
 }
 
-/// The sites in which a service can have instances.
 /// The sites of a service's servers and copies. Its `members` hold those servers, if it has any.
 fn sites<'s>(checker: &Checker<'s>, name: &str) -> BTreeSet<&'s str> {
     let scenario = checker.scenario;
@@ -328,8 +327,7 @@ fn sites<'s>(checker: &Checker<'s>, name: &str) -> BTreeSet<&'s str> {
             sites.extend(checker.locations[name].iter().filter_map(|spot| site(scenario, spot)));
             continue;
         }
-        let here = service.in_each.keys().next().map(String::as_str);
-        pending.extend(service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()));
+        pending.extend(members_of(scenario, service));
         let copies = service.copies.iter().map(|(name, copy)| place_of(scenario, name, copy));
         sites.extend(copies.filter_map(|place| site(scenario, place)));
     }

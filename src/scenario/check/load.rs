@@ -4,7 +4,7 @@ use super::Checker;
 use crate::model::{
     Autoscale, Demand, Instances, Map, Overload, ReadFrom, Scenario, Service, SpillOver, StandbyServes, Writers,
 };
-use crate::query::find::{carriers, find, said};
+use crate::query::find::{carriers, members_of, said};
 use hadr_core::phrase::{plural, quote};
 use hadr_core::value::Share;
 
@@ -214,9 +214,7 @@ fn spill_over(checker: &mut Checker<'_>, path: &str, rule: SpillOver, service: &
         _ => {}
     }
     let scenario = checker.scenario;
-    let here = service.in_each.keys().next().map(String::as_str);
-    let mut members: Vec<&str> =
-        service.members.iter().flat_map(|name| find(scenario, name, here).unwrap_or_default()).collect();
+    let mut members = members_of(scenario, service);
     if service.split.is_empty() {
         // The last member takes whatever is left.
         members.pop();

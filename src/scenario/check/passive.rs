@@ -3,7 +3,7 @@
 use super::Checker;
 use crate::model::{Partitions, Scenario, by_size};
 use crate::query::cluster;
-use crate::query::find::{find, grounds, home, site, stand};
+use crate::query::find::{grounds, home, members_of, site, stand};
 use crate::query::hosts::Hosting;
 use crate::without_place;
 use hadr_core::ordering::CollectTree;
@@ -63,8 +63,7 @@ fn group(checker: &mut Checker<'_>, name: &str, partitions: &Partitions) {
 fn member_sites<'s>(scenario: &'s Scenario, name: &str) -> Vec<&'s str> {
     let service = &scenario.services[name];
     if !service.members.is_empty() {
-        let here = service.in_each.keys().next().map(String::as_str);
-        let members = service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default());
+        let members = members_of(scenario, service).into_iter();
         return members.filter_map(|member| site(scenario, home(scenario, member)?)).collect();
     }
     if service.runs_on.is_some() {

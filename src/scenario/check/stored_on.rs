@@ -5,7 +5,7 @@
 use super::Checker;
 use crate::grammar::hint::code;
 use crate::model::{Replication, Scenario, Service};
-use crate::query::find::{callers, find, ground, place_of, stacks};
+use crate::query::find::{callers, find, ground, members_of, place_of, stacks};
 use crate::query::stored_on::{LOCAL, array_in, chain, has_own_volumes, possible_storage, shared_storage, sites};
 use crate::without_place;
 use hadr_core::ordering::CollectTree;
@@ -57,9 +57,7 @@ pub(super) fn replicating_owners(scenario: &Scenario) -> Owners<'_> {
     for (owner, _) in scenario.services.iter().filter(|(_, service)| service.replicates()) {
         let mut pending = vec![owner.as_str()];
         while let Some(name) = pending.pop() {
-            let service = &scenario.services[name];
-            let here = service.in_each.keys().next().map(String::as_str);
-            for member in service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()) {
+            for member in members_of(scenario, &scenario.services[name]) {
                 if owners.insert(member, owner).is_none() {
                     pending.push(member);
                 }

@@ -3,7 +3,7 @@
 //! A check that states no depth is deep where that can move traffic: where its instances, or the services between which
 //! callers choose, can lose a dependency separately. Elsewhere a deep check could only delay a recovery.
 
-use super::find::{OUTSIDE, find, site, spots};
+use super::find::{OUTSIDE, find, members_of, site, spots};
 use crate::model::{Need, Scenario, Service};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -126,8 +126,7 @@ fn with_instances<'s>(scenario: &'s Scenario, mut open: Vec<&'s str>) -> Alterna
     while let Some(name) = open.pop() {
         if all.insert(name) {
             let service = &scenario.services[name];
-            let here = service.in_each.keys().next().map(String::as_str);
-            open.extend(service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()));
+            open.extend(members_of(scenario, service));
         }
     }
     all.retain(|name| scenario.services[*name].members.is_empty());

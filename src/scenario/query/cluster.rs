@@ -1,6 +1,6 @@
 //! The shape of a failover group, and conditions on it.
 
-use super::find::{find, site, spots};
+use super::find::{find, members_of, site, spots};
 use crate::model::{Failover, Replication, Scenario, Service, WitnessRole};
 use crate::syntax::tree::Node;
 use hadr_core::ordering::CollectTree;
@@ -33,9 +33,7 @@ impl ClusterShape {
 }
 
 fn members<'s>(scenario: &'s Scenario, service: &Service) -> Vec<&'s Service> {
-    let here = service.in_each.keys().next().map(String::as_str);
-    let names = service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default());
-    names.map(|name| &scenario.services[name]).collect()
+    members_of(scenario, service).into_iter().map(|name| &scenario.services[name]).collect()
 }
 
 /// The number of instances or members. Unknown names are reported elsewhere, and still count.

@@ -49,6 +49,12 @@ pub fn find<'s>(scenario: &'s Scenario, name: &str, here: Option<&str>) -> Resul
     }
 }
 
+/// The services that the `members` of a service name, as seen from its place. Unknown names are left out.
+pub(crate) fn members_of<'s>(scenario: &'s Scenario, service: &Service) -> Vec<&'s str> {
+    let here = service.in_each.keys().next().map(String::as_str);
+    service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()).collect()
+}
+
 /// The first of these places from which a name can be resolved, or else the first.
 pub fn resolving_place<'p>(scenario: &Scenario, name: &str, places: &[Option<&'p str>]) -> Option<&'p str> {
     let mut places = places.iter().flatten().copied();

@@ -1,7 +1,7 @@
 //! The members that callers leave without a health check, as they do a power feed.
 
 use super::check_depth::has_required_needs;
-use super::find::find;
+use super::find::members_of;
 use crate::model::Scenario;
 use std::collections::BTreeSet;
 
@@ -21,9 +21,7 @@ pub fn passive_members(scenario: &Scenario) -> BTreeSet<(&str, bool)> {
         if owner.failover.is_some() || !owner.split.is_empty() || owner.spill_over.is_some() {
             continue;
         }
-        let here = owner.in_each.keys().next().map(String::as_str);
-        let members =
-            Vec::from_iter(owner.members.iter().flat_map(|name| find(scenario, name, here).unwrap_or_default()));
+        let members = members_of(scenario, owner);
         let has_spare = members.len() > owner.min_available as usize;
         for (number, &member) in (1..).zip(&members) {
             if is_passive(scenario, member) {

@@ -1,6 +1,6 @@
 //! Values derived from the keys that describe placement and automatic recovery.
 
-use super::find::{find, host_pools, place_of, site, stacks};
+use super::find::{find, host_pools, members_of, place_of, site, stacks};
 use super::stored_on::{assumed_arrays, chain, has_own_volumes, sites};
 use crate::model::{
     FailureDomain, Instances, Locality, Reschedule, ReschedulePolicy, Scenario, Service, ServiceName, Writers,
@@ -101,8 +101,7 @@ impl Scenario {
         let name = chain(self, name).last().unwrap_or(name);
         let service = &self.services[name];
         let mut all = if service.members.is_empty() { sites(self, name) } else { BTreeSet::new() };
-        let here = service.in_each.keys().next().map(String::as_str);
-        for member in service.members.iter().flat_map(|member| find(self, member, here).unwrap_or_default()) {
+        for member in members_of(self, service) {
             all.extend(self.sites_with_data(member));
         }
         all.extend(service.copies.iter().map(|(name, copy)| site(self, place_of(self, name, copy))));

@@ -1,6 +1,6 @@
 //! Which services are switched off until they are needed, and which standbys of a group must start before they serve.
 
-use super::find::{find, host_pools, said};
+use super::find::{find, host_pools, members_of, said};
 use crate::model::{Readiness, Runbook, Scenario, Service, Standby, Writers, by_size, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -140,8 +140,7 @@ pub(crate) fn members_of_group<'s>(scenario: &'s Scenario, group: &Service) -> V
     if group.failover.is_none() {
         return Vec::new();
     }
-    let here = group.in_each.keys().next().map(String::as_str);
-    group.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()).collect()
+    members_of(scenario, group)
 }
 
 /// Whether a runbook starts a service, in any of its places.
