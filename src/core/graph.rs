@@ -1,7 +1,24 @@
-//! Depth-first search of a directed graph whose nodes are numbered from 0.
+//! Searches of directed graphs.
+
+use std::collections::BTreeSet;
+
+/// The roots, and all nodes that they reach. `targets` gives the edges of a node, and is called once for each.
+pub fn reachable<N: Ord + Copy, I: IntoIterator<Item = N>>(
+    roots: impl IntoIterator<Item = N>,
+    mut targets: impl FnMut(N) -> I,
+) -> BTreeSet<N> {
+    let mut reached = BTreeSet::new();
+    let mut open = Vec::from_iter(roots);
+    while let Some(node) = open.pop() {
+        if reached.insert(node) {
+            open.extend(targets(node));
+        }
+    }
+    reached
+}
 
 /// All nodes that the roots reach, each after its targets, unless it is on a cycle with them. `targets` has the edges
-/// of each node. The search is iterative, because a chain can be longer than the stack allows.
+/// of each node, numbered from 0. The search is iterative, because a chain can be longer than the stack allows.
 pub fn postorder(targets: &[Vec<u32>], roots: &[u32]) -> Vec<u32> {
     let mut is_seen = vec![false; targets.len()];
     let mut order = Vec::new();
@@ -27,6 +44,12 @@ mod tests {
     fn each_reached_node_follows_its_targets_once() {
         let targets = [vec![1, 2], vec![3], vec![3, 0], vec![], vec![0]];
         assert_eq!(postorder(&targets, &[0, 2]), [3, 1, 2, 0]);
+    }
+
+    #[test]
+    fn a_search_includes_its_roots_and_ends_on_a_cycle() {
+        let targets = [vec![1], vec![2], vec![1], vec![0]];
+        assert_eq!(reachable([0], |node: usize| targets[node].clone()), BTreeSet::from([0, 1, 2]));
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! Makes the guessed dependencies valid, and finds what they leave out.
 
 use super::topology::{Entry, Origin, ServiceId, Topology};
+use hadr_core::graph::reachable;
 use std::collections::{BTreeMap, VecDeque};
 
 /// Stays below the language's limit of 100 layers, with room for pools and hosts.
@@ -80,14 +81,9 @@ fn drop_needs(topology: &mut Topology, by: ServiceId, why: &'static str, test: i
 
 /// The names of the services whose failure no user would notice.
 pub(super) fn unreached(topology: &Topology) -> Vec<String> {
-    let mut reached = vec![false; topology.services.len()];
-    let mut open: Vec<ServiceId> = topology.users.iter().flat_map(edges).collect();
-    while let Some(id) = open.pop() {
-        if !std::mem::replace(&mut reached[id.0], true) {
-            open.extend(edges(&topology[id]));
-        }
-    }
-    topology.services.iter().zip(reached).filter(|(_, reached)| !reached).map(|(one, _)| one.name.clone()).collect()
+    let reached = reachable(topology.users.iter().flat_map(edges), |id| edges(&topology[id]));
+    let unreached = (0..topology.services.len()).map(ServiceId).filter(|id| !reached.contains(id));
+    unreached.map(|id| topology[id].name.clone()).collect()
 }
 
 /// A shortest path, with both its ends.

@@ -5,6 +5,7 @@
 
 use super::graph::edges;
 use super::topology::{Origin, Readers, ServiceId, Topology};
+use hadr_core::graph::reachable;
 use serde_json::{Value, json};
 
 /// Call this when the users and the dependencies are complete.
@@ -24,13 +25,8 @@ pub(super) fn apply(topology: &mut Topology) {
             callers[called.0].push(ServiceId(number));
         }
     }
-    let mut reads = vec![false; topology.services.len()];
-    while let Some(id) = open.pop() {
-        if !std::mem::replace(&mut reads[id.0], true) {
-            open.extend(&callers[id.0]);
-        }
-    }
-    for group in topology.users.iter_mut().filter(|group| edges(group).any(|id| reads[id.0])) {
+    let reads = reachable(open, |id| callers[id.0].iter().copied());
+    for group in topology.users.iter_mut().filter(|group| edges(group).any(|id| reads.contains(&id))) {
         group.set("writes", "20 %", Origin::Guessed("the share of requests that do not go to a reader endpoint"));
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::objective::condition::{ConditionKind, DOUBTS, VerdictCondition};
 use crate::{Held, Metric, Report};
+use hadr_core::graph::reachable;
 use hadr_scenario::model::{Doubt, Objective};
 use hadr_scenario::{Scenario, without_place};
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,15 +53,6 @@ pub(super) fn add_conditions(report: &mut Report, scenario: &Scenario) {
 }
 
 /// Some services, and all that need them, directly or not. `callers` has those that need each service directly.
-pub(crate) fn with_callers<'a>(
-    mut unvisited: Vec<&'a str>,
-    callers: &BTreeMap<&'a str, Vec<&'a str>>,
-) -> BTreeSet<&'a str> {
-    let mut found = BTreeSet::new();
-    while let Some(name) = unvisited.pop() {
-        if found.insert(name) {
-            unvisited.extend(callers.get(name).into_iter().flatten());
-        }
-    }
-    found
+pub(crate) fn with_callers<'a>(services: Vec<&'a str>, callers: &BTreeMap<&'a str, Vec<&'a str>>) -> BTreeSet<&'a str> {
+    reachable(services, |name| callers.get(name).into_iter().flatten().copied())
 }

@@ -6,11 +6,12 @@ use crate::grammar::path::without_places;
 use crate::model::{Blocked, Ignored, Owner};
 use crate::model::{Demand, Detect, Enough, Failover, Link, OrNever, Replication, Scenario, Service, Writers, by_size};
 use crate::query::cluster::{self, ClusterShape};
-use crate::query::find::{find, members_of, place_of, site};
+use crate::query::find::{find, place_of, site, with_members};
 use crate::query::listener::has_choice;
 use crate::query::stored_on::chain;
 use crate::syntax::problem::Severity;
 use crate::without_place;
+use hadr_core::graph::reachable;
 use hadr_core::phrase::{all, plural, quote};
 use hadr_core::value::{Law, Span};
 use std::collections::{BTreeMap, BTreeSet};
@@ -114,18 +115,13 @@ fn lone_writer(checker: &mut Checker<'_>, path: &str, name: &str, failover: &Fai
 fn is_vital(scenario: &Scenario, name: &str) -> bool {
     let only = |name: &str, here: Option<&str>| find(scenario, name, here).ok().filter(|found| found.len() == 1);
     let groups = scenario.users.values().filter(|users| !has_choice(users));
-    let mut pending: Vec<&str> =
-        groups.filter_map(|users| only(&users.enter, users.place.as_deref())).flatten().collect();
-    let mut visited = BTreeSet::new();
-    while let Some(caller) = pending.pop() {
-        if visited.insert(caller) {
-            let needs = scenario.services[caller].needs.iter();
-            let required =
-                needs.filter(|(_, need)| need.only.is_none() && need.then.is_none() && need.tolerate.0 == 0.0);
-            pending.extend(required.filter_map(|(need, _)| only(need, None)).flatten());
-        }
-    }
-    visited.contains(name)
+    let entries = groups.filter_map(|users| only(&users.enter, users.place.as_deref())).flatten();
+    let vital = reachable(entries, |caller| {
+        let needs = scenario.services[caller].needs.iter();
+        let required = needs.filter(|(_, need)| need.only.is_none() && need.then.is_none() && need.tolerate.0 == 0.0);
+        required.filter_map(|(need, _)| only(need, None)).flatten()
+    });
+    vital.contains(name)
 }
 
 /// `takes` is the time of an automatic failover, with all its parts.
@@ -316,18 +312,12 @@ fn sites<'s>(checker: &Checker<'s>, name: &str) -> BTreeSet<&'s str> {
     let scenario = checker.scenario;
     let mut sites = BTreeSet::new();
     // A cycle of members may not have been ruled out yet.
-    let mut visited = BTreeSet::new();
-    let mut pending = vec![name];
-    while let Some(name) = pending.pop() {
-        if !visited.insert(name) {
-            continue;
-        }
+    for name in with_members(scenario, vec![name]) {
         let service = &scenario.services[name];
         if service.members.is_empty() {
             sites.extend(checker.locations[name].iter().filter_map(|spot| site(scenario, spot)));
             continue;
         }
-        pending.extend(members_of(scenario, service));
         let copies = service.copies.iter().map(|(name, copy)| place_of(scenario, name, copy));
         sites.extend(copies.filter_map(|place| site(scenario, place)));
     }

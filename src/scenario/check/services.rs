@@ -7,6 +7,7 @@ use crate::grammar::hint::code;
 use crate::model::{Only, Overload, Service};
 use crate::query::find::each;
 use crate::without_place;
+use hadr_core::graph::reachable;
 use hadr_core::phrase::{plural, quote};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -245,14 +246,8 @@ pub fn cold_start<'a, 's: 'a>(
         all.entry(need.by).or_default().insert(need.of);
     }
     for need in to_start {
-        let mut seen = BTreeSet::new();
-        let mut open = vec![need.of];
-        while let Some(name) = open.pop() {
-            if seen.insert(name) {
-                open.extend(all.get(name).into_iter().flatten());
-            }
-        }
-        if seen.contains(need.by) {
+        let needed = reachable([need.of], |name| all.get(name).into_iter().flatten().copied());
+        if needed.contains(need.by) {
             let [by, of] = [need.by, need.of].map(quote);
             let message =
                 format!("{by} needs {of} to start, and {of} needs {by}: once both are down, neither can start");

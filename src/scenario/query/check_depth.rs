@@ -3,7 +3,7 @@
 //! A check that states no depth is deep where that can move traffic: where its instances, or the services between which
 //! callers choose, can lose a dependency separately. Elsewhere a deep check could only delay a recovery.
 
-use super::find::{OUTSIDE, find, members_of, site, spots};
+use super::find::{OUTSIDE, find, site, spots, with_members};
 use crate::model::{Need, Scenario, Service};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -121,14 +121,8 @@ fn choices(scenario: &Scenario) -> Vec<Alternatives<'_>> {
 }
 
 /// Replaces each service that has members by those, at any depth.
-fn with_instances<'s>(scenario: &'s Scenario, mut open: Vec<&'s str>) -> Alternatives<'s> {
-    let mut all = BTreeSet::new();
-    while let Some(name) = open.pop() {
-        if all.insert(name) {
-            let service = &scenario.services[name];
-            open.extend(members_of(scenario, service));
-        }
-    }
+fn with_instances<'s>(scenario: &'s Scenario, names: Vec<&'s str>) -> Alternatives<'s> {
+    let mut all = with_members(scenario, names);
     all.retain(|name| scenario.services[*name].members.is_empty());
     all
 }

@@ -2,6 +2,7 @@
 
 use crate::model::without_place;
 use crate::model::{Copy, Locality, Place, Scenario, Service, ServiceName, Zones};
+use hadr_core::graph::reachable;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use std::collections::BTreeSet;
 
@@ -53,6 +54,11 @@ pub fn find<'s>(scenario: &'s Scenario, name: &str, here: Option<&str>) -> Resul
 pub(crate) fn members_of<'s>(scenario: &'s Scenario, service: &Service) -> Vec<&'s str> {
     let here = service.in_each.keys().next().map(String::as_str);
     service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()).collect()
+}
+
+/// These services and their members, at any depth.
+pub(crate) fn with_members<'s>(scenario: &'s Scenario, names: Vec<&'s str>) -> BTreeSet<&'s str> {
+    reachable(names, |name| members_of(scenario, &scenario.services[name]))
 }
 
 /// The first of these places from which a name can be resolved, or else the first.

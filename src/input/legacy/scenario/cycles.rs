@@ -2,6 +2,7 @@
 
 use super::context::{Source, Target, members};
 use super::layout::Part;
+use hadr_core::graph::reachable;
 use hadr_core::ordering::CollectTree;
 use hadr_scenario::without_place;
 use std::collections::BTreeSet;
@@ -28,16 +29,11 @@ pub(super) fn remove(source: &Source, target: &mut Target) {
 
 /// A service and everything that it depends on while running.
 fn below(target: &Target, name: &str) -> BTreeSet<String> {
-    let mut seen = BTreeSet::new();
-    let mut open = vec![name];
-    while let Some(name) = open.pop().map(without_place) {
-        if seen.insert(name.to_owned()) {
-            let service = &target.0["services"][name];
-            let needs = service["needs"].as_object().into_iter().flatten().filter(|(_, need)| need["only"].is_null());
-            open.extend(
-                needs.map(|(name, _)| name.as_str()).chain(members(service)).chain(service["runs_on"].as_str()),
-            );
-        }
-    }
-    seen
+    let all = reachable([without_place(name)], |name| {
+        let service = &target.0["services"][name];
+        let needs = service["needs"].as_object().into_iter().flatten().filter(|(_, need)| need["only"].is_null());
+        let needs = needs.map(|(name, _)| name.as_str());
+        needs.chain(members(service)).chain(service["runs_on"].as_str()).map(without_place)
+    });
+    all.into_iter().map(String::from).collect()
 }
