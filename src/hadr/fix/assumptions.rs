@@ -1,7 +1,7 @@
 //! What a fix rests on: values without a known source, and numbers that it keeps.
 
 use super::clues::own_path;
-use super::remedy::distinct;
+use hadr_core::lists::distinct;
 use hadr_core::phrase::some_of;
 use hadr_results::objective::reason::{Arithmetic, Reason};
 use hadr_scenario::{Design, Setting, without_place};

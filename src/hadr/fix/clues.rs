@@ -1,6 +1,7 @@
 //! What a missed objective points to: the components that fail, and the services and waits of its reason.
 
-use super::remedy::{distinct, key};
+use super::remedy::key;
+use hadr_core::lists::distinct;
 use hadr_core::ordering::SharedSort;
 use hadr_results::figure::cut_set::CutSet;
 use hadr_results::objective::reason::{Arithmetic, Factor, LoadRatio, Obstacle, ObstacleKind, Reason, Wait, WaitKind};

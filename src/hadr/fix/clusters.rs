@@ -2,8 +2,9 @@
 
 use super::clues::Clues;
 use super::new_members::copy_as_member;
-use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
+use super::remedy::{Edit, Remedy, key, list, new_name};
 use super::work::{automated, with_same_promotion};
+use hadr_core::lists::distinct;
 use hadr_results::Metric;
 use hadr_results::objective::reason::ObstacleKind;
 use hadr_scenario::model::{Automatic, Enough, Failover, Service};

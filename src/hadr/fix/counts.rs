@@ -1,7 +1,8 @@
 //! More of what a design has too few of: people, spares, hosts, and the instances of a full pool.
 
 use super::clues::Clues;
-use super::remedy::{Edit, Remedy, distinct, key, list};
+use super::remedy::{Edit, Remedy, key, list};
+use hadr_core::lists::distinct;
 use hadr_core::ordering::SharedSort;
 use hadr_results::Metric;
 use hadr_results::objective::reason::{ObstacleKind, WaitKind};

@@ -2,8 +2,9 @@
 
 use super::counts::larger_stock;
 use super::operations::other_orders;
-use super::remedy::{Edit, Remedy, distinct, key};
+use super::remedy::{Edit, Remedy, key};
 use super::requirements::{CAPACITY_FACTORS, USUAL_BACKUP_INTERVAL, USUAL_LOG_INTERVAL, required, shorter};
+use hadr_core::lists::distinct;
 use hadr_core::phrase::some_of;
 use hadr_core::value::Span;
 use hadr_results::estate::Application;

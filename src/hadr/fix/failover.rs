@@ -2,8 +2,9 @@
 
 use super::clues::Clues;
 use super::clusters::votes_alone;
-use super::remedy::{Edit, Remedy, distinct};
+use super::remedy::{Edit, Remedy};
 use super::work::operator;
+use hadr_core::lists::distinct;
 use hadr_results::objective::reason::ObstacleKind;
 use hadr_results::{Kind, Metric};
 use hadr_scenario::model::{Failback, Service};

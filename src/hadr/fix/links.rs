@@ -1,7 +1,8 @@
 //! Further links between sites.
 
 use super::clues::Clues;
-use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
+use super::remedy::{Edit, Remedy, key, list, new_name};
+use hadr_core::lists::distinct;
 use hadr_results::figure::amount::data_rate;
 use hadr_scenario::model::Link;
 use hadr_scenario::syntax::draft::scalar;

@@ -2,6 +2,8 @@
 //!
 //! No edit changes demand, failure rates, repair times, incidents or objectives, which would "fix" almost anything.
 
+use hadr_core::lists;
+
 mod assumptions;
 mod backup_times;
 mod clues;
@@ -85,12 +87,8 @@ pub(crate) fn remedies(clues: &Clues, means: &[Means]) -> Vec<Vec<Remedy>> {
     let mut groups = Vec::new();
     let mut last = Vec::new();
     for (usual, rule) in RULES {
-        let mut distinct: Vec<Remedy> = Vec::new();
-        for remedy in rule(clues) {
-            if remedy.means(usual).is_some_and(|own| means.contains(&own)) && !distinct.contains(&remedy) {
-                distinct.push(remedy);
-            }
-        }
+        let is_allowed = |remedy: &Remedy| remedy.means(usual).is_some_and(|own| means.contains(&own));
+        let mut distinct = lists::distinct(rule(clues).into_iter().filter(is_allowed));
         distinct.truncate(together);
         // An even split saves servers. The first remedy is relaxed last, so it is dropped only if it saves none.
         let support = if usual == Means::Addition { partitions::balance(clues) } else { Vec::new() };

@@ -1,7 +1,8 @@
 //! Changes in how a system is operated: duty hours, maintenance, rollouts, where users go, and the order of recovery.
 
 use super::clues::Clues;
-use super::remedy::{Edit, Remedy, distinct, key};
+use super::remedy::{Edit, Remedy, key};
+use hadr_core::lists::distinct;
 use hadr_core::phrase::some_of;
 use hadr_results::Metric;
 use hadr_results::objective::reason::WaitKind;

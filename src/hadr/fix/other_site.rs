@@ -3,7 +3,8 @@
 
 use super::clues::Clues;
 use super::counts::scales_out;
-use super::remedy::{Edit, Remedy, distinct, key, list};
+use super::remedy::{Edit, Remedy, key, list};
+use hadr_core::lists::distinct;
 use hadr_scenario::syntax::draft::scalar;
 use hadr_scenario::without_place;
 

@@ -1,5 +1,6 @@
 //! An edit, a remedy that has edits of several strengths, and a plan that combines remedies.
 
+use hadr_core::lists::distinct;
 use hadr_core::phrase::some_of;
 use hadr_scenario::syntax::draft::scalar;
 use hadr_scenario::{Assumption, Design, Setting};
@@ -236,17 +237,6 @@ fn mark_of(path: &str) -> String {
 /// Whether two paths are the same, or one lies below the other.
 pub(super) fn overlap(one: &str, other: &str) -> bool {
     one.split('.').zip(other.split('.')).all(|(key, other_key)| key == other_key)
-}
-
-/// The first of each value, in their order.
-pub(super) fn distinct<T: PartialEq>(values: impl IntoIterator<Item = T>) -> Vec<T> {
-    let mut all = Vec::new();
-    for value in values {
-        if !all.contains(&value) {
-            all.push(value);
-        }
-    }
-    all
 }
 
 /// A name as a key of a setting's path.

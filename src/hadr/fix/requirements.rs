@@ -2,7 +2,8 @@
 
 use super::clues::{Clues, own_path};
 use super::counts::{full_pools, scales_out};
-use super::remedy::{Edit, Remedy, distinct, key, overlap};
+use super::remedy::{Edit, Remedy, key, overlap};
+use hadr_core::lists::distinct;
 use hadr_core::numerals::magnitude;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;

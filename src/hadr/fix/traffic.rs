@@ -2,7 +2,8 @@
 
 use super::clues::Clues;
 use super::counts::{full_pools, scales_out};
-use super::remedy::{Edit, Remedy, distinct};
+use super::remedy::{Edit, Remedy};
+use hadr_core::lists::distinct;
 use hadr_scenario::model::Standby;
 use hadr_scenario::query::find;
 

@@ -5,6 +5,7 @@
 //! raise each peak to the sustained part of its pool's load, and open a transient if the load is higher still. Only
 //! `observe` ends transients: it keeps open only those whose load is still above the peak.
 
+use hadr_core::lists::distinct;
 use hadr_results::failure::overload::FULL;
 use hadr_sim::system::Service;
 use hadr_sim::traffic::PoolFilter;
@@ -198,13 +199,7 @@ impl Transients {
 
     /// The pools that have had a transient.
     pub fn pools(&self) -> Vec<Service> {
-        let mut pools = Vec::new();
-        for (pool, _) in &self.stretches {
-            if !pools.contains(pool) {
-                pools.push(*pool);
-            }
-        }
-        pools
+        distinct(self.stretches.iter().map(|(pool, _)| *pool))
     }
 
     /// The highest transient load of a pool; 0 if it has had none.

@@ -3,6 +3,7 @@
 use crate::Report;
 use crate::failure::failure_name::FailureName;
 use crate::failure::schedule::{Activity, ServiceRecovery};
+use hadr_core::lists::totals;
 use serde::Serialize;
 
 /// A typical recovery explains a judged time only if it is at least this share of it. Otherwise a rare event decides,
@@ -62,12 +63,6 @@ impl MainWait {
 
 /// With its total, in seconds.
 fn longest_activity(recovery: &ServiceRecovery) -> Option<(Activity, f64)> {
-    let mut totals: Vec<(Activity, f64)> = Vec::new();
-    for &(from, to, activity) in &recovery.stages {
-        match totals.iter_mut().find(|(known, _)| *known == activity) {
-            Some((_, total)) => *total += to - from,
-            None => totals.push((activity, to - from)),
-        }
-    }
+    let totals = totals(recovery.stages.iter().map(|&(from, to, activity)| (activity, to - from)));
     totals.into_iter().max_by(|a, b| a.1.total_cmp(&b.1))
 }

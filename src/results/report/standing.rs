@@ -3,6 +3,7 @@
 use crate::annual::failback::MissingFailback;
 use crate::failure::overload::PoolOverload;
 use crate::{Kind, Row, Verdict};
+use hadr_core::lists::UniqueList;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -57,11 +58,7 @@ impl Standing {
     /// Adds those that are not listed yet.
     #[doc(hidden)]
     pub fn add_left_out(&mut self, further: Vec<LeftOut>) {
-        for left_out in further {
-            if !self.leaves_out.contains(&left_out) {
-                self.leaves_out.push(left_out);
-            }
-        }
+        self.leaves_out.extend_new(further);
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::model::without_place;
 use crate::model::{Copy, Locality, Place, Scenario, Service, ServiceName, Zones};
 use hadr_core::graph::reachable;
+use hadr_core::lists;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use std::collections::BTreeSet;
 
@@ -87,13 +88,7 @@ pub fn every(name: &str) -> String {
 /// dependents of a service.
 #[doc(alias = "matching_services")]
 pub fn callers<'s>(scenario: &'s Scenario, names: &[ServiceName]) -> Vec<&'s str> {
-    let mut all = Vec::new();
-    for name in names.iter().flat_map(|name| find(scenario, &every(name), None).unwrap_or_default()) {
-        if !all.contains(&name) {
-            all.push(name);
-        }
-    }
-    all
+    lists::distinct(names.iter().flat_map(|name| find(scenario, &every(name), None).unwrap_or_default()))
 }
 
 /// The home place of a service: its `in_each` place, or else its first site. A service with `members` and no `in_each`

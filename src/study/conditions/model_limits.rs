@@ -3,6 +3,7 @@
 use super::evidence::{Evidence, promotions};
 use crate::failures::case::Case;
 use crate::goal::Goal;
+use hadr_core::lists::UniqueList;
 use hadr_core::phrase::some_of;
 use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
@@ -30,10 +31,7 @@ pub(super) fn unmodeled(goal: &Goal, evidence: &Evidence) -> Vec<VerdictConditio
     let mut by_text: SortedMap<&str, Vec<String>> = SortedMap::new();
     for service in goal.dependencies(system).services().map(|service| system.service(service)) {
         for text in evidence.study.scenario.services.get(&service.name).into_iter().flat_map(|spec| &spec.unmodeled) {
-            let subjects = by_text.entry(text).or_default();
-            if !subjects.contains(&service.base) {
-                subjects.push(service.base.clone());
-            }
+            by_text.entry(text).or_default().push_new(service.base.clone());
         }
     }
     let mut questions = Vec::new();

@@ -3,6 +3,7 @@
 use super::counterfactual::{self, Changed};
 use super::evidence::{Evidence, promotions};
 use crate::goal::Goal;
+use hadr_core::lists::UniqueList;
 use hadr_record::TrialRecord;
 use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Note;
@@ -40,10 +41,7 @@ pub(super) fn find(number: usize, goal: &Goal, evidence: &Evidence) -> (Option<V
             Some(failover) => failover.standby = Standby::Cold,
             None => service.standby = Some(Readiness::Cold),
         }
-        let name = &system.service(standby.service).base;
-        if !names.contains(name) {
-            names.push(name.clone());
-        }
+        names.push_new(system.service(standby.service).base.clone());
     }
     let key = format!("services.{}.standby", names[0]);
     let mut consequences = counterfactual::of_design(evidence, &switched_off, &failures, &[number]);

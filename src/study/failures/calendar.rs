@@ -4,6 +4,7 @@ use super::case::Case;
 use super::peaks::{self, after_start};
 use super::schedules::{Schedule, next_multiple};
 use crate::goal::Goal;
+use hadr_core::lists::UniqueList;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{MINUTE, WEEK};
 use hadr_core::sorted::SortedSet;
@@ -424,11 +425,7 @@ fn duty_hours(system: &System, has_operators: bool) -> Vec<Hours> {
     if has_operators {
         duty.extend(system.people.iter().filter_map(|person| person.hours));
     }
-    for hours in system.recovery_windows.iter().map(|window| window.0) {
-        if !duty.contains(&hours) {
-            duty.push(hours);
-        }
-    }
+    duty.extend_new(system.recovery_windows.iter().map(|window| window.0));
     duty
 }
 

@@ -2,6 +2,7 @@
 
 use super::case::Case;
 use crate::goal::Goal;
+use hadr_core::lists::UniqueList;
 use hadr_core::sorted::SortedSet;
 use hadr_sim::system::data::{Holds, SourceSpec, Timetable};
 use hadr_sim::system::{Replication, System};
@@ -32,10 +33,7 @@ impl Schedule {
             }
         }
         for time in NormalOperation::of(system).oldest_backups() {
-            let schedule = Self { first: time.first.rem_euclid(time.every), every: time.every, lasts: 0.0 };
-            if !all.contains(&schedule) {
-                all.push(schedule);
-            }
+            all.push_new(Self { first: time.first.rem_euclid(time.every), every: time.every, lasts: 0.0 });
         }
         all
     }

@@ -7,6 +7,7 @@ use crate::critical_path::{Interruption, ObstacleProbe};
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::trial::failure_study::FailureStudy;
+use hadr_core::lists::totals;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
 use hadr_record::baseline::Affected;
@@ -258,13 +259,8 @@ fn with_pauses<'a>(stage: Stage<'a>, pauses: &[Stage<'a>]) -> Vec<Stage<'a>> {
 
 /// The rollback, the dependency, the busy team or the link for which a service has waited longest in all.
 fn longest_wait_for_others<'a>(stages: &[Stage<'a>]) -> Option<&'a str> {
-    let mut totals: Vec<(&'a str, f64)> = Vec::new();
-    for stage in stages.iter().filter(|stage| !matches!(stage.activity, Activity::Decision | Activity::Work)) {
-        match totals.iter().position(|(subject, _)| *subject == stage.subject) {
-            Some(known) => totals[known].1 += stage.to - stage.from,
-            None => totals.push((stage.subject, stage.to - stage.from)),
-        }
-    }
+    let waits = stages.iter().filter(|stage| !matches!(stage.activity, Activity::Decision | Activity::Work));
+    let totals = totals(waits.map(|stage| (stage.subject, stage.to - stage.from)));
     totals.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(subject, _)| subject)
 }
 

@@ -7,6 +7,7 @@
 
 use super::failure_study::{Detail, FailureStudy};
 use crate::failures::case::Case;
+use hadr_core::lists::UniqueList;
 use hadr_record::TrialRecord;
 use hadr_sim::engine::RandomSource;
 use hadr_sim::{Trial, Unobserved};
@@ -76,11 +77,7 @@ impl<T: Copy + PartialEq> Checks<T> {
 /// Appends the items that are not `known` yet. Returns whether there were any.
 fn add_new<T: PartialEq>(known: &mut Vec<T>, items: impl Iterator<Item = T>) -> bool {
     let before = known.len();
-    for item in items {
-        if !known.contains(&item) {
-            known.push(item);
-        }
-    }
+    known.extend_new(items);
     known.len() > before
 }
 

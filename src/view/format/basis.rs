@@ -1,5 +1,6 @@
 //! What a figure rests on, in words: the terms of a time, and the values that are not in the user's file.
 
+use hadr_core::lists::totals;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{one_line, some_of};
 use hadr_core::seconds::YEAR;
@@ -67,14 +68,8 @@ pub(crate) fn terms(report: &Report, basis: &Basis, verdict: Option<&Verdict>) -
         }
         return (basis.stated > 0.0).then(|| format!("{} from your file", time(basis.stated)));
     }
-    let mut shown: Vec<(String, f64)> = Vec::new();
-    for term in &basis.terms {
-        let text = report.titled(&term.text) + &mark(term, basis, verdict);
-        match shown.iter_mut().find(|(known, _)| *known == text) {
-            Some((_, value)) => *value += term.value,
-            None => shown.push((text, term.value)),
-        }
-    }
+    let text = |term: &NamedTime| report.titled(&term.text) + &mark(term, basis, verdict);
+    let mut shown = totals(basis.terms.iter().map(|term| (text(term), term.value)));
     let mut rest = 0.0;
     let most = if shown.len() > TERMS { TERMS - 1 } else { TERMS };
     while shown.len() > most {
@@ -210,13 +205,7 @@ fn annual_sum(basis: &Basis, amount: &dyn Fn(f64) -> String) -> String {
 
 /// The largest first.
 pub(crate) fn by_kind(basis: &Basis) -> Vec<(AssumedKind, f64)> {
-    let mut all: Vec<(AssumedKind, f64)> = Vec::new();
-    for part in &basis.parts {
-        match all.iter_mut().find(|(kind, _)| *kind == part.kind) {
-            Some((_, value)) => *value += part.value,
-            None => all.push((part.kind, part.value)),
-        }
-    }
+    let mut all = totals(basis.parts.iter().map(|part| (part.kind, part.value)));
     all.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
     all
 }

@@ -9,6 +9,7 @@ use crate::failure::deciding;
 use crate::failure::effects::Effects;
 use crate::format::table::{Ink, Table};
 use crate::format::{basis, terms};
+use hadr_core::lists::distinct;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::effect::{FailureSummary, summarize_failures};
@@ -156,13 +157,8 @@ impl Headline {
         for open in [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0) {
             tally += &format!(", {} {}", count(open), terms::verdict(open).0.to_lowercase());
         }
-        let mut topics = Vec::new();
-        for question in report.objectives.iter().flat_map(Verdict::open_questions) {
-            let topic = report.titled(&question.topic());
-            if !topics.contains(&topic) {
-                topics.push(topic);
-            }
-        }
+        let questions = report.objectives.iter().flat_map(Verdict::open_questions);
+        let topics = distinct(questions.map(|question| report.titled(&question.topic())));
         if verdict == Some(Held::Undecided) && !topics.is_empty() {
             tally += &format!("; open: {}", some_of(topics, 2));
         }

@@ -7,6 +7,7 @@ use crate::objective::applications::{HEADINGS, cost, reason, status};
 use crate::objective::estate::Estate;
 use crate::objective::summary::Summary;
 use crate::objective::verdicts::sentence;
+use hadr_core::lists::totals;
 use hadr_results::estate::{self, Application, Headline, TargetResult};
 use hadr_results::failure::schedule::{Activity, ServiceRecovery};
 use hadr_results::figure::amount::hours;
@@ -125,13 +126,7 @@ fn recovery<'a>(report: &'a Report, application: &Application) -> Option<&'a Ser
 
 /// The total of each activity, in the order in which they begin.
 fn stages(report: &Report, recovery: &ServiceRecovery) -> Vec<Value> {
-    let mut totals: Vec<(Activity, f64)> = Vec::new();
-    for &(start, end, activity) in &recovery.stages {
-        match totals.iter_mut().find(|(known, _)| *known == activity) {
-            Some((_, total)) => *total += end - start,
-            None => totals.push((activity, end - start)),
-        }
-    }
+    let totals = totals(recovery.stages.iter().map(|&(start, end, activity)| (activity, end - start)));
     // The longest wait may instead be for a team or a link.
     let mut services = report.topology.iter().flat_map(|topology| &topology.services);
     let dependency = services.find(|service| Some(&service.name) == recovery.waited_for.as_ref());

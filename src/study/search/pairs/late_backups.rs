@@ -8,6 +8,7 @@ use crate::failures::case::Case;
 use crate::failures::schedules;
 use crate::search::backup_ages;
 use crate::trial::failure_study::FailureStudy;
+use hadr_core::lists::UniqueList;
 use hadr_sim::Trial;
 use hadr_sim::system::data::Timetable;
 
@@ -22,11 +23,7 @@ pub(super) fn untimed_delays(
     let mut delays = Vec::new();
     for phase in schedules::extreme_phases(system) {
         let first = backup_ages::at_phase(first, phase, system);
-        for delay in Windows::after(&first, candidates, study.scenario, study.context, trial).before_late_backups {
-            if !delays.contains(&delay) {
-                delays.push(delay);
-            }
-        }
+        delays.extend_new(Windows::after(&first, candidates, study.scenario, study.context, trial).before_late_backups);
     }
     delays
 }

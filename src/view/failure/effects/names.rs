@@ -1,6 +1,7 @@
 //! The name of a row: the most general one that is true of its failures, and of no other.
 
 use crate::failure::alike::and_like_it;
+use hadr_core::lists::distinct;
 use hadr_core::phrase::some_of;
 use hadr_results::effect::{Class, FailureSummary};
 use hadr_results::failure::failure_name::FailureName;
@@ -124,13 +125,7 @@ fn candidates(report: &Report, summary: &FailureSummary) -> Vec<Name> {
     } else {
         vec![Name::Other(FailureName(&summary.label).usual().into())]
     };
-    let mut distinct = Vec::new();
-    for name in all {
-        if !distinct.contains(&name) {
-            distinct.push(name);
-        }
-    }
-    distinct
+    distinct(all)
 }
 
 fn of_place(report: &Report, summary: &FailureSummary, kind: Kind) -> Vec<Name> {

@@ -10,6 +10,7 @@ use crate::fit::log::meaning::Meaning;
 use crate::fit::log::table::Table;
 use crate::fit::options::{FitError, FitOptions, Refusal};
 use crate::tabular::{cell, has_digit};
+use hadr_core::lists::distinct;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{either, instead, one_line, quote};
 
@@ -268,14 +269,8 @@ fn kinds(header: &Header) -> Vec<usize> {
         let is_joined = OF_THE_ROW.iter().any(|word| last.strip_prefix(word).is_some_and(|rest| KINDS.contains(&rest)));
         (is_joined || KINDS.contains(&last.as_str())) && others.iter().all(is_of_row) && !header.is_foreign(*column)
     };
-    let mut kinds = Vec::new();
     let stated = ["type", "severity"].into_iter().filter_map(|role| header.stated(role));
-    for column in stated.chain((0..header.names.len()).filter(is_kind)).chain(header.all(PLANNED_OR_NOT)) {
-        if !kinds.contains(&column) {
-            kinds.push(column);
-        }
-    }
-    kinds
+    distinct(stated.chain((0..header.names.len()).filter(is_kind)).chain(header.all(PLANNED_OR_NOT)))
 }
 
 fn of_ticket(header: &Header, start: TimeColumn, length: Option<&Length>) -> Option<usize> {

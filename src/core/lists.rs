@@ -1,0 +1,39 @@
+//! Short lists that keep the order in which their items first appear. Each addition searches the whole list.
+
+/// Additions to a list that skip the items that it has already.
+pub trait UniqueList<T> {
+    fn push_new(&mut self, item: T);
+
+    fn extend_new(&mut self, items: impl IntoIterator<Item = T>) {
+        for item in items {
+            self.push_new(item);
+        }
+    }
+}
+
+impl<T: PartialEq> UniqueList<T> for Vec<T> {
+    fn push_new(&mut self, item: T) {
+        if !self.contains(&item) {
+            self.push(item);
+        }
+    }
+}
+
+/// The first of each value.
+pub fn distinct<T: PartialEq>(values: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut all = Vec::new();
+    all.extend_new(values);
+    all
+}
+
+/// The sum of the values of each key.
+pub fn totals<K: PartialEq>(values: impl IntoIterator<Item = (K, f64)>) -> Vec<(K, f64)> {
+    let mut totals: Vec<(K, f64)> = Vec::new();
+    for (key, value) in values {
+        match totals.iter_mut().find(|(known, _)| *known == key) {
+            Some((_, total)) => *total += value,
+            None => totals.push((key, value)),
+        }
+    }
+    totals
+}
