@@ -69,10 +69,15 @@ pub fn all(words: impl IntoIterator<Item = impl AsRef<str>>) -> String {
 
 fn quoted_list(words: impl IntoIterator<Item = impl AsRef<str>>, conjunction: &str) -> String {
     let words: Vec<String> = words.into_iter().map(|word| quote(word.as_ref())).collect();
-    match words.split_last() {
-        None => String::new(),
-        Some((last, [])) => last.clone(),
-        Some((last, others)) => format!("{} {conjunction} {last}", others.join(", ")),
+    joined(&words, conjunction)
+}
+
+/// A list with a conjunction before its last part: "a, b or c".
+pub fn joined(parts: &[impl AsRef<str>], conjunction: &str) -> String {
+    match &Vec::from_iter(parts.iter().map(AsRef::as_ref))[..] {
+        [] => String::new(),
+        [only] => (*only).into(),
+        [others @ .., last] => format!("{} {conjunction} {last}", others.join(", ")),
     }
 }
 

@@ -3,6 +3,7 @@
 use super::remedy::key;
 use hadr_core::lists::distinct;
 use hadr_core::ordering::SharedSort;
+use hadr_results::effect::pool_of;
 use hadr_results::figure::cut_set::CutSet;
 use hadr_results::objective::reason::{Arithmetic, Factor, LoadRatio, Obstacle, ObstacleKind, Reason, Wait, WaitKind};
 use hadr_results::{Held, Metric, Report, Verdict};
@@ -100,7 +101,7 @@ impl<'a> Clues<'a> {
     pub(super) fn services(&self) -> Vec<(&'a str, &'a Service)> {
         let mut names: Vec<&str> = Vec::new();
         names.extend(self.obstacles.iter().filter_map(|obstacle| obstacle.chain.last()).map(String::as_str));
-        names.extend(self.waits.iter().map(|wait| service_of(&wait.subject)));
+        names.extend(self.waits.iter().map(|wait| pool_of(&wait.subject)));
         names.extend(self.verdict.figure.as_ref().and_then(|figure| figure.of.as_deref()));
         names.extend(self.subjects());
         names.extend(self.failed.iter().map(String::as_str));
@@ -229,13 +230,8 @@ pub(crate) fn obstacles(reason: Option<&Reason>) -> &[Obstacle] {
 /// The key of a wait in the entry that waits, which may inherit it through `like`.
 pub(super) fn own_path(design: &Design, wait: &Wait) -> Option<String> {
     let path = &wait.key.as_ref()?.path;
-    let own = design.sharers(path).into_iter().find(|(name, _)| *name == without_place(service_of(&wait.subject)));
+    let own = design.sharers(path).into_iter().find(|(name, _)| *name == without_place(pool_of(&wait.subject)));
     Some(own.map_or_else(|| path.clone(), |(_, path)| path))
-}
-
-/// `web` for the instance `web/2`.
-fn service_of(instance: &str) -> &str {
-    instance.split_once('/').map_or(instance, |(service, _)| service)
 }
 
 fn failed_in(scenario: &Scenario, report: &Report, cases: &[&String]) -> Vec<String> {
@@ -243,11 +239,11 @@ fn failed_in(scenario: &Scenario, report: &Report, cases: &[&String]) -> Vec<Str
     for &when in cases {
         names.extend(report.losses.iter().filter(|failure| failure.name == *when).map(|failure| &*failure.of));
         for course in report.courses.iter().filter(|course| course.when == *when) {
-            names.extend(course.down.iter().map(|(component, ..)| service_of(component)));
+            names.extend(course.down.iter().map(|(component, ..)| pool_of(component)));
         }
         for event in scenario.incidents.get(when).into_iter().flatten() {
             names.extend(event.corrupt.iter().map(|service| &**service));
-            names.extend(event.destroy.iter().map(|target| service_of(target)));
+            names.extend(event.destroy.iter().map(|target| pool_of(target)));
             names.extend(event.orders.release.iter().map(|release| &**release));
         }
     }

@@ -2,8 +2,6 @@
 //!
 //! No edit changes demand, failure rates, repair times, incidents or objectives, which would "fix" almost anything.
 
-use hadr_core::lists;
-
 mod assumptions;
 mod backup_times;
 mod clues;
@@ -30,6 +28,7 @@ pub(crate) use clues::{Clues, obstacles};
 pub(crate) use diff::hunks;
 #[cfg(feature = "charts")]
 pub(crate) use diff::{Replacement, replacements};
+use hadr_core::lists;
 pub(crate) use premises::changes_premises;
 pub(crate) use remedy::{Means, Plan, Remedy};
 

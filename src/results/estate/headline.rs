@@ -10,7 +10,7 @@ use crate::failure::label::occasion;
 use crate::report::inventory::money;
 use crate::report::subjects::{is_list, named_services};
 use crate::{Held, Metric, Report, Verdict};
-use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_core::phrase::{joined, one_line, plural, some_of};
 use serde::Serialize;
 
 /// The most applications or sites in a sentence.
@@ -210,15 +210,6 @@ fn clauses(counts: &[(usize, [String; 2])], mut total: Option<usize>) -> Vec<Str
         clauses.push(format!("{count}{of_all} {}", if *count == 1 { one } else { several }));
     }
     clauses
-}
-
-/// `a, b or c`.
-fn joined(parts: &[impl AsRef<str>], conjunction: &str) -> String {
-    match &Vec::from_iter(parts.iter().map(AsRef::as_ref))[..] {
-        [] => String::new(),
-        [only] => (*only).into(),
-        [others @ .., last] => format!("{} {conjunction} {last}", others.join(", ")),
-    }
 }
 
 /// The singular or the plural.
