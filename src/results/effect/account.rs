@@ -79,9 +79,8 @@ impl<'a> Account<'a> {
 #[derive(Clone, Copy, Debug)]
 pub struct RtoVerdict<'a> {
     pub verdict: Held,
-    /// The judged seconds, and the same with mean times.
+    /// The judged seconds.
     pub value: f64,
-    pub mean_times: f64,
     /// The start that has them.
     pub when: &'a str,
 }
@@ -96,8 +95,7 @@ impl<'a> RtoVerdict<'a> {
 
         let mut all = Vec::new();
         for judged in objective.failures.iter().filter(|judged| counts(&judged.when)) {
-            let (verdict, value, mean_times) = (judged.verdict, judged.value, judged.mean_times);
-            all.push(Self { verdict, value, mean_times, when: &judged.when });
+            all.push(Self { verdict: judged.verdict, value: judged.value, when: &judged.when });
         }
         // The worst starts of a failure are in a report even if the objective has a worse case elsewhere.
         for load in report.redistribution.iter().filter(|load| counts(&load.when)) {
@@ -106,7 +104,7 @@ impl<'a> RtoVerdict<'a> {
                 && all.iter().all(|known| known.when != load.when)
             {
                 let value = took.unwrap_or(f64::INFINITY);
-                all.push(Self { verdict: mark.verdict, value, mean_times: value, when: &load.when });
+                all.push(Self { verdict: mark.verdict, value, when: &load.when });
             }
         }
         all.into_iter().min_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(b.value.total_cmp(&a.value)))
