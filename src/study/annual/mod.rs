@@ -37,7 +37,7 @@ use hadr_sim::engine::{Law, Purpose, stream};
 use hadr_sim::system::{Detection, System};
 use rounds::Rounds;
 use sampler::Sampler;
-use screening::Screening;
+use screening::{MOVE, Screening};
 use std::sync::Arc;
 use strategy::Strategy;
 
@@ -79,9 +79,23 @@ impl Baseline {
         let has_same_classes = *fingerprint == sampler.classes.fingerprint();
         let has_same_measures = survey.totals.len() == sampler.measures.planned()
             && survey.losses.unexplored.len() == sampler.measures.losses.all.len();
+        if !has_same_classes || !has_same_measures {
+            return false;
+        }
         // Episodes for delayed harm fit only the delays and the repair times that they were planned for.
-        let fits_delays = self.difference == Difference::Failback || !survey.has_delayed_harm(sampler.classes);
-        has_same_classes && has_same_measures && fits_delays
+        self.difference == Difference::Failback
+            || (!survey.has_delayed_harm(sampler.classes) && !self.overlooks_harm(sampler))
+    }
+
+    /// Whether the design has a new cut set that its first trials would probably miss, as when a pool with half the
+    /// capacity survives fewer failures.
+    fn overlooks_harm(&self, sampler: Sampler) -> bool {
+        let screening = self.screening.as_deref();
+        let trials = screening.map_or(self.trials, |screening| screening.early.trials);
+        let increases = self.strategy.unsampled_increase(sampler, f64::from(trials) * sampler.window.to);
+        increases.into_iter().zip(&self.strategy.survey.totals).any(|(increase, total)| {
+            increase > MOVE * total || screening.is_some_and(|screening| screening.can_matter(increase))
+        })
     }
 }
 

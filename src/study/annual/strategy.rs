@@ -8,6 +8,7 @@ use super::sampler::{Sample, Sampler};
 use super::survey::{Budget, Survey};
 use hadr_core::sorted::SortedMap;
 use hadr_record::annual::Window;
+use hadr_record::sampling::classes::{Classes, FailureSet};
 use hadr_record::sampling::plan::{Plan, TRIED};
 use hadr_scenario::model::Sampling;
 use hadr_sim::engine::{Purpose, stream};
@@ -133,13 +134,31 @@ impl Strategy {
         trials.next_multiple_of(2 * self.block_size(trials))
     }
 
+    fn misses(&self, set: &FailureSet, classes: &Classes, simulated: f64) -> bool {
+        (classes.natural_rate(set) + self.plan.rate_of(set)) * simulated < TRIED
+    }
+
+    /// By measure: the guessed unavailability that the design of `sampler` adds to that of the survey, in the obvious
+    /// cut sets that so many simulated seconds probably miss.
+    pub fn unsampled_increase(&self, sampler: Sampler, simulated: f64) -> Vec<f64> {
+        let mut increase = vec![0.0; sampler.measures.planned()];
+        for (set, guesses) in &Survey::obvious(sampler).harmful {
+            if self.misses(set, sampler.classes, simulated) {
+                for (measure, guess) in guesses {
+                    let known = self.survey.harmful.get(set).and_then(|known| known.get(measure));
+                    increase[measure.0] += (guess - known.unwrap_or(&0.0)).max(0.0);
+                }
+            }
+        }
+        increase
+    }
+
     /// By measure: the guessed unavailability from the harmful sets that so many simulated seconds probably miss.
     pub fn unsampled(&self, sampler: Sampler, simulated: f64) -> Vec<f64> {
         let classes = sampler.classes;
         let mut unsampled = vec![0.0; sampler.measures.planned()];
         for (set, guesses) in &self.survey.harmful {
-            let rate = classes.natural_rate(set) + self.plan.rate_of(set);
-            if rate * simulated < TRIED {
+            if self.misses(set, classes, simulated) {
                 for (measure, guess) in guesses {
                     unsampled[measure.0] += guess;
                 }

@@ -3,8 +3,10 @@
 //! The submodules turn off each `Shortcut` in the designs of the other generated suites. A case is one design.
 
 mod far_from_limit;
+mod printed;
 mod probes;
 mod sample;
+mod screening;
 mod studies;
 mod summaries;
 mod trials;
