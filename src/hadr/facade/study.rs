@@ -150,6 +150,12 @@ impl<'a> Study<'a> {
         Self { skips_starts: true, ..self.without_double_failures() }
     }
 
+    /// Does as little as it can besides the annual estimate, for a caller that reads only that. Not for a work directory.
+    #[doc(hidden)]
+    pub fn for_annual_figures(self) -> Self {
+        self.trials(0).without_searches().without_failback_estimate()
+    }
+
     /// For a result of which only the summary is shown: reports its first part as an [`Event`] when that is ready, and
     /// leaves the passes of a variant that fails undecided. It has no effect with a work directory.
     #[doc(hidden)]
@@ -279,8 +285,9 @@ impl<'a> Study<'a> {
     pub fn fit(&self, logs: &[(&str, &[u8])], options: &FitOptions) -> Result<Fitted, Error> {
         let seed = self.options.seed.unwrap_or(self.model.design().scenario.study.seed);
         fit::fit(self.model, logs, options, seed, &|model, is_annual_only| {
-            let trials = if is_annual_only { Some(0) } else { self.options.trials };
-            let study = Study { options: Options { trials, ..self.options.clone() }, ..Study::new(model) };
+            let Self { skips_starts, weighs_failback, .. } = *self;
+            let study = Study { options: self.options.clone(), skips_starts, weighs_failback, ..Study::new(model) };
+            let study = if is_annual_only { study.for_annual_figures() } else { study };
             study.threads(self.threads).cancel_on(self.stop).on_event(&self.on_event).run()
         })
     }
@@ -479,7 +486,7 @@ impl<'a> Study<'a> {
         };
         let verdicts_only = self.is_figures_only || runner.request.extent == Extent::UntilDecided;
         runner.request.refines_misses = matches!(analysis, Analysis::Run) && trials.is_none() && !verdicts_only;
-        runner.request.needs_service_figures = self.is_figures_only;
+        runner.request.needs_service_figures = self.is_figures_only || self.model.names_applications();
         runner.request.weighs_failback =
             self.weighs_failback && !verdicts_only && !matches!(analysis, Analysis::Sensitivity);
         runner.request.needs_single_points = !self.is_figures_only && !matches!(analysis, Analysis::Optimize(_));

@@ -5,7 +5,7 @@ use hadr_core::phrase::{nearest, one_line};
 use hadr_results::drill::matching::{Matching, Measured, Sheet};
 use hadr_results::drill::steps::takes_no_time;
 use hadr_results::effect::summarize_failures;
-use hadr_results::{Held, Loss, Metric, Report, Verdict};
+use hadr_results::{Loss, Metric, Report};
 use std::cmp::Reverse;
 
 /// In seconds. A sheet has its expected times to the second.
@@ -82,8 +82,7 @@ pub(super) fn choose<'a>(
     let Some(best) = candidates.iter().min_by_key(|candidate| Reverse(candidate.fit)) else {
         return Err(no_failure_fits(report, &unknown));
     };
-    let warning = ambiguity(best, &candidates).or_else(|| open_tie(report, best, &candidates));
-    Ok(Choice { when: &best.failure.name, warning })
+    Ok(Choice { when: &best.failure.name, warning: ambiguity(best, &candidates) })
 }
 
 fn count_equal(times: &[Option<f64>], others: &[Option<f64>]) -> usize {
@@ -110,18 +109,4 @@ fn ambiguity(best: &Candidate, candidates: &[Candidate]) -> Option<String> {
     })?;
     let [taken, other] = [best, rival].map(|candidate| one_line(&candidate.failure.label()));
     Some(format!("the drill sheet is compared with “{taken}”, but also fits “{other}”, which expects other times"))
-}
-
-/// Without the annual estimate, another failure with the same steps and times may be the deciding one, for which the
-/// sheet was written. That matters if the drill then escapes an RTO.
-fn open_tie(report: &Report, best: &Candidate, candidates: &[Candidate]) -> Option<String> {
-    if !report.objectives.iter().any(|objective| objective.is_annual() && objective.verdict == Held::Untested) {
-        return None;
-    }
-    let rtos = || report.objectives.iter().filter(|objective| objective.metric == Metric::TimeToRecover);
-    let covers = |rto: &Verdict, one: &Candidate| rto.failures.iter().any(|case| case.when == one.failure.name);
-    let mut tied = candidates.iter().filter(|other| Fit { is_deciding: best.fit.is_deciding, ..other.fit } == best.fit);
-    let rival = tied.find(|other| rtos().any(|rto| covers(rto, other) && !covers(rto, best)))?;
-    let [taken, other] = [best, rival].map(|candidate| one_line(&candidate.failure.label()));
-    Some(format!("the drill sheet is compared with “{taken}”, but also fits “{other}”, which has another RTO"))
 }

@@ -197,21 +197,30 @@ fn a_shared_decision_may_have_a_row_for_each_runbook() {
     }
 }
 
-/// The warning appears only while the annual objective is untested.
+/// The site and the server have the same steps. The missed availability makes the one with more downtime decide.
 #[test]
-fn a_drill_needs_no_annual_estimate_and_names_the_tie_that_this_leaves() {
-    let scenario = "
+#[ignore = "slow: run with --include-ignored"]
+fn a_drill_is_compared_with_the_plan_that_wrote_its_sheet() {
+    for (server_mtbf, site_mtbf, deciding) in [("1 month", "100 years", "db/1"), ("100 years", "1 month", "site east")]
+    {
+        let scenario = format!(
+            "
 hadr: 1
-places: [east, west]
-services: {db: {in: [east, west], failover: {decided_by: dba}}}
-people: {dba: {notice: 2 min, decide: 3 min}}
-users: {staff: {count: 10, enter: db}}
+places: {{east: {{mtbf: {site_mtbf}}}, west: {{mtbf: 100 years}}}}
+services: {{db: {{in: [east, west], mtbf: {server_mtbf}, failover: {{decided_by: dba, failback: immediate}}}}}}
+people: {{dba: {{notice: 2 min, decide: 3 min}}}}
+users: {{staff: {{count: 10, enter: db}}}}
 objectives:
-  site: {rto: {at_most: 1 h, after: site}}
-  server: {rto: {at_most: 2 h, after: primary}}
-";
-    let sheet = "what,measured\ndba decides,0:06:00\ndba fails over db,0:09:00";
-    assert_eq!(command(scenario, sheet, "", 0).1, "");
-    let with_annual = format!("{scenario}  sla: {{availability: 99%}}");
-    assert_says(&command(&with_annual, sheet, "", 0).1, &["which has another RTO", "`--when`"]);
+  site: {{rto: {{at_most: 1 h, after: site}}}}
+  server: {{rto: {{at_most: 2 h, after: primary}}}}
+  sla: {{availability: 99.9999%}}
+"
+        );
+        let directory = temp_dir();
+        fs::write(directory.path().join("office.yaml"), &scenario).unwrap();
+        let plan = hadr_in(directory.path(), "plan office.yaml --trials 1").exits(0).stdout;
+        let (drilled, warnings) = command(&scenario, "what,measured\ndba decides,0:06:00", "", 0);
+        assert!(plan.lines().next().unwrap().contains(deciding), "{plan}");
+        assert_eq!((drilled.lines().next(), &*warnings), (plan.lines().next(), ""));
+    }
 }
