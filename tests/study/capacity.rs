@@ -194,6 +194,22 @@ fn added_guests_need_slots_after_a_failure() {
     assert_eq!([plan(&report, "web"), plan(&report, "node")], [[4, 8], [4, 8]]);
 }
 
+/// No number of servers shortens the repair of the database.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn an_rto_that_servers_cannot_meet_is_not_tried_at_every_demand() {
+    let services = "node: {instances: 4, capacity_each: 2 instances, reschedule: kubernetes}, db: {mttr: 4 h}, \
+                    web: {runs_on: node, instances: 4, capacity_each: 1000 users, needs: db}";
+    let runs = ["1 h", "1 day"].map(|rto| {
+        let model = scenario(services, &format!("{STAFF}, objectives: {{back: {{rto: {rto}, after: instance db}}}}"));
+        let runs = AtomicU32::new(0);
+        let study = Study::new(&model).trials(0).threads(1).on_progress(|_| _ = runs.fetch_add(1, Relaxed));
+        assert_fits(headroom(&study.capacity(1.0, 1).unwrap(), "node"), 2.0);
+        runs.load(Relaxed)
+    });
+    assert!(runs[0] <= runs[1], "{runs:?}");
+}
+
 #[test]
 fn counts_per_place_keep_their_places() {
     let services = "web: {instances: {a: 2, b: 2, c: 0}, capacity_each: 1000 users}";
