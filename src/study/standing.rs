@@ -13,6 +13,7 @@ impl Runner<'_> {
     /// Simulates a design that has been run before, for the verdicts of the objectives that it has now.
     pub fn judge_again(&self, design: &Design, asked: &Asked) -> Report {
         let mut runner = self.quiet();
+        runner.request.needs_service_figures = self.request.needs_service_figures;
         runner.skips_year |= !design.scenario.has_annual_objectives();
         if let Some(checkpoint) = &mut runner.checkpoint {
             checkpoint.alternative += 1 + design.guesses.len();

@@ -50,6 +50,7 @@ mod tables;
 mod teams;
 mod terraform;
 mod unmodeled;
+mod unproven;
 mod unread;
 mod untested;
 mod workbooks;

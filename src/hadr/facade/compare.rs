@@ -6,7 +6,7 @@ use super::event::Event;
 use super::replay;
 use super::session::Session;
 use hadr_core::checkpoint::{Checkpoint, Role, Shard};
-use hadr_results::estate::{is_estate, withhold_unproven_passes};
+use hadr_results::estate::is_estate;
 use hadr_results::{Comparison, Held, Report, Verdict};
 use hadr_study::Asked;
 use hadr_study::execution::plan::Request;
@@ -21,9 +21,7 @@ pub(super) fn run_in_parts(session: &mut Session, analysis: &Analysis, matters: 
         Analysis::Run if session.entries.len() > 1 => {
             let baseline = session.simulate(0, Role::Complete, &asked(session, analysis, 0))?;
             if !baseline.interrupted {
-                let mut shown = baseline.clone();
-                withhold_unproven_passes(&mut shown);
-                (session.on_event)(Event::FirstPart(&shown));
+                (session.on_event)(Event::FirstPart(&baseline));
             }
             limit_variants_to_summary(&baseline, &mut session.runner.request);
             run_after(Some(baseline), session, analysis, matters)
@@ -103,9 +101,7 @@ fn run_after(first: Option<Report>, session: &mut Session, analysis: &Analysis, 
         // The settings decide which designs can win.
         comparison.compare_costs(&reports);
     }
-    let mut report = Report { comparison, ..reports.into_iter().nth(reported)?.1 };
-    withhold_unproven_passes(&mut report);
-    Some(report)
+    Some(Report { comparison, ..reports.into_iter().nth(reported)?.1 })
 }
 
 /// Saves a shard's work. Shards start at different designs, so that few wait for the same sampling plan.

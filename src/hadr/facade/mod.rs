@@ -18,6 +18,7 @@ mod parameter;
 mod replay;
 mod saved_report;
 mod session;
+mod shared_objectives;
 mod stress;
 mod study;
 mod work_dir;

@@ -6,10 +6,12 @@ use super::event::Event;
 use super::explain::Simulator;
 use super::model::reported_settings;
 use hadr_core::checkpoint::{Checkpoint, Role, Shard, Store};
-use hadr_results::Report;
+use hadr_results::estate::withhold_unproven_passes;
 use hadr_results::failure::overload::PoolOverload;
+use hadr_results::objective::note::Note;
 use hadr_results::report::standing::Standing;
-use hadr_scenario::Setting;
+use hadr_results::{Report, Verdict};
+use hadr_scenario::{Design, Setting};
 use hadr_study::standing::unjudged_overload;
 use hadr_study::{Asked, Runner};
 use serde::{Deserialize, Serialize};
@@ -105,24 +107,14 @@ impl<'a> Session<'a> {
         let mut report = self.runner.run(&entry.design, asked);
         report.settings = reported_settings(self.settings);
         self.runner.on_preview = None;
-        if !asked.verdicts_only {
-            let simulator = Simulator {
-                asked: Asked { trial: None, ..asked.clone() },
-                covers_sites: false,
-                skips_year: true,
-                skips_percentiles: true,
-                stop: self.stop,
-                on_progress: &|_| {},
-                on_event: &|_| {},
-            };
-            simulator.add_best_cases(&mut report, &entry.design);
-        }
+        self.judge_applications(&mut report, &entry.design, asked);
         if let Some(baseline) = self.baseline {
             let overload = unjudged_overload(&entry.design.scenario, &report);
             let leaves_out = baseline.left_out_of(&entry.design.scenario);
             let missing_hazards = baseline.missing_hazards(&entry.design.scenario);
             let highest_overload = PoolOverload::all(&report).into_iter().next();
-            let conditional = report.objectives.iter().filter(|verdict| report.is_conditional(verdict));
+            let is_unproven = |verdict: &Verdict| verdict.notes.iter().any(|one| matches!(one, Note::Unproven { .. }));
+            let conditional = report.objectives.iter().filter(|one| report.is_conditional(one) || is_unproven(one));
             let conditional = conditional.map(|verdict| verdict.name.clone()).collect();
             let standing = &mut report.standing;
             *standing = Standing {
@@ -138,6 +130,26 @@ impl<'a> Session<'a> {
         report
     }
 
+    /// Tells the certain verdicts on applications from the others. Every design of every study passes through here, so
+    /// that none is compared or chosen by an unproven pass.
+    fn judge_applications(&self, report: &mut Report, design: &Design, asked: &Asked) {
+        let simulator = Simulator {
+            asked: Asked { trial: None, ..asked.clone() },
+            covers_sites: false,
+            skips_year: true,
+            skips_percentiles: true,
+            stop: self.stop,
+            on_progress: &|_| {},
+            on_event: &|_| {},
+        };
+        // This changes the verdict of no objective.
+        if !asked.verdicts_only {
+            simulator.qualify_misses(report, design);
+        }
+        simulator.add_former_misses(report, design);
+        withhold_unproven_passes(report);
+    }
+
     /// Follows `run` for the same design.
     fn hold_to_baseline(&self, design: usize, asked: &Asked, report: &mut Report) {
         let Some(baseline) = self.baseline else { return };
@@ -148,6 +160,7 @@ impl<'a> Session<'a> {
             return;
         };
         let mut judged = self.runner.judge_again(&imposed, asked);
+        self.judge_applications(&mut judged, &imposed, asked);
         let overload = unjudged_overload(&imposed.scenario, &judged);
 
         let standing = &mut report.standing;

@@ -7,7 +7,7 @@ use crate::report::subjects::is_estate;
 use crate::{Held, Metric, Report};
 use std::collections::BTreeSet;
 
-/// This is the last step of a run, since the search for a fix must still tell such a pass from a miss.
+/// A study applies it to each design. The search for a fix does so last, since it must tell such a pass from a miss.
 pub fn withhold_unproven_passes(report: &mut Report) {
     if !is_estate(report) {
         return;

@@ -335,7 +335,12 @@ pub(crate) fn cost(scorecard: &Scorecard) -> Option<&Cost> {
 
 /// The verdict on a design in a word, and its color; none without objectives.
 pub(crate) fn status(scorecard: &Scorecard) -> Option<(&'static str, Ink)> {
-    let (word, ink) = terms::verdict(scorecard.verdict()?);
+    let (word, ink) = match scorecard.verdict()? {
+        Held::Undecided if scorecard.standing.failing_applications.is_some() => {
+            terms::application_verdict(Held::Undecided)
+        }
+        held => terms::verdict(held),
+    };
     Some((word, if passes_with_overload(scorecard) { Ink::Doubtful } else { ink }))
 }
 

@@ -175,7 +175,7 @@ fn estate_block(report: &Report, fix: &Fix, opening: &str, style: TextStyle) -> 
     text.extend(saving(report, fix).map(|saving| remark(style, &saving)));
     for (heading, verdict, was_missed) in [
         ("now met", Held::Met, true),
-        ("now inconclusive", Held::Undecided, true),
+        ("now unproven", Held::Undecided, true),
         ("still missed", Held::Missed, true),
         ("newly missed", Held::Missed, false),
     ] {

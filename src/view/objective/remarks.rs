@@ -189,8 +189,12 @@ fn each_kind_first(report: &Report, labels: Vec<String>) -> Vec<String> {
 
 fn standard_note(report: &Report, objective: &Verdict, selection: Selection) -> Option<String> {
     let advice = selection.advice("change its `after`, or add an incident");
+    let has_no_users = report.topology.as_ref().is_some_and(|one| one.users.is_empty() && !one.services.is_empty());
     match objective.verdict {
         Held::Undecided if objective.open_questions().next().is_some() => None,
+        Held::Untested if objective.metric == Metric::Unavailability && has_no_users => {
+            Some(format!("availability is that of users, and there are none{}", selection.advice("add `users`")))
+        }
         Held::Untested if objective.is_annual() => Some("no year was simulated".into()),
         Held::Untested => Some(format!("it covers none of the simulated failures{advice}")),
         Held::Undecided if objective.is_annual() && report.sampling.first().is_some_and(has_cut_loop) => {
