@@ -1,4 +1,4 @@
-//! A cell is understood whole, or read so that passing is harder, or puts the verdicts of its application in doubt.
+//! A cell is understood whole, or puts the verdicts of its application in doubt.
 
 use super::support::{asks, assert_entry, assert_warns, body, doubts, questions, sheet, study, try_import, values};
 use crate::support::{Cases, Random, assert_says, sample_size};
@@ -24,7 +24,7 @@ fn a_capital_m_is_never_a_short_interval() {
         assert_entry(&sheet(&format!("Name,Backup interval\na,{time}")), "a", &[&format!("every: {meant}")]);
     }
     let target = sheet("Name,RPO\na,15M");
-    assert_eq!(body(&target), body(&sheet("Name,RPO\na,15 min")));
+    assert_eq!(values(&target), body(&sheet("Name,RPO\na,15 min")));
     assert_warns(&target, "the shortest that they can mean: `15M`");
 }
 

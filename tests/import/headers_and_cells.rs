@@ -69,7 +69,7 @@ fn a_cell_with_one_meaning_is_read_and_a_doubt_is_resolved_safely() {
         ("RTO", "Next business day", "24 h", "the shortest that they can mean"),
         ("RTO", "72+ hours", "72 h", "the shortest that they can mean"),
         ("RTO", "Best effort", "", "state no target, so none is judged"),
-        ("RPO", "0-15 min", "15 min", "at their upper end"),
+        ("RPO", "0-15 min", "15 min", ""),
         ("RPO", "0 (no data loss)", "0", ""),
         ("RPO", "Near zero", "0", "the shortest that they can mean"),
         ("RPO", "Weekly", "7 days", ""),
@@ -99,7 +99,9 @@ fn a_cell_with_one_meaning_is_read_and_a_doubt_is_resolved_safely() {
         assert_eq!(read, body(&sheet(&format!("Name,{header}\na,{meant}"))), "{written}");
         let is_doubt =
             ["4 h (weekdays)", "N/A (vendor)", "0–1", "Tier 3 to Tier 2", "Medium-High", "Critical (4 h)", "TBD"]
-                .contains(&written);
+                .contains(&written)
+                || warning.starts_with("at their")
+                || warning.starts_with("the shortest");
         assert_eq!(body(&imported) != values(&imported), is_doubt, "{written}");
         assert_warns(&imported, warning);
     }

@@ -1,6 +1,6 @@
 //! Small lists against arithmetic. Each recovery begins after 98 min of guessed decision, storage failover and start.
 
-use super::support::{Results, assert_entry, assert_warns, body, case, doubts, imported, sheet, text};
+use super::support::{Results, assert_entry, assert_warns, body, case, doubts, imported, sheet, text, values};
 use crate::support::{assert_omits, assert_says, hadr_in, read_text, temp_dir};
 use hadr::results::Held::{Met, Missed};
 use std::fs;
@@ -28,7 +28,8 @@ a;Weiß;4;1;Replikation;5 min\nb;Bauer;8;24;Backup;k. A.",
 fn usual_units_and_ranges_are_read() {
     let plain = "Name,RTO,Recovery,Data size\nLedger,72 h,7 h,1.5 TB\nBadge,72 h,2 days,500 GB\nWiki,72 h,8 h,10 GB
 Rota,72 h,7 h,10 GB\nArchive,72 h,12 h,10 GB";
-    assert_eq!(body(&case("refused")), body(&sheet(plain)));
+    assert_eq!(values(&case("refused")), body(&sheet(plain)));
+    assert_eq!(doubts(&case("refused")), ["Wiki: `4 bis 8 Stunden` under `Recovery time` is read at its upper end"]);
 }
 
 #[test]

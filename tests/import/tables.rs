@@ -1,6 +1,6 @@
 //! What planners' tables hold beside plain values: short times, and totals that no spreadsheet has calculated.
 
-use super::support::{asks, body, path, sheet};
+use super::support::{asks, body, path, sheet, values};
 use crate::support::archive::with_entry;
 use crate::support::{assert_says, hadr_in, temp_dir};
 use hadr::import::{Options, import_with};
@@ -62,7 +62,8 @@ fn nor_does_the_total_of_a_log() {
 fn the_last_unit_of_a_time_may_be_left_out() {
     let list = |time: &str| format!("Application,RTO,Recovery\nerp,{time},{time}");
     for (short, whole) in [("1h30", "90 min"), ("1 H 05", "65 min"), ("2min30", "150 s"), ("1-1h30", "60-90 min")] {
-        assert_eq!(body(&sheet(&list(short))), body(&sheet(&list(whole))), "{short}");
+        assert_eq!(values(&sheet(&list(short))), values(&sheet(&list(whole))), "{short}");
+        assert_eq!(asks(&list(short)).is_empty(), !short.contains('-'), "{short}");
     }
     for unclear in ["1h5", "1h75", "1.5h30", "1d12"] {
         assert_says(&asks(&list(unclear)), &["is not a duration"]);

@@ -195,6 +195,11 @@ fn a_miss_is_red_unless_it_rests_on_the_questioned_cell() {
         ("4 h?,,9 h,backup,daily,", [Amber, Red, Red]),
         ("4 h,2 days?,9 h,backup,daily,", [Red, Red, Red]),
         ("4 h,,9 h?,backup,daily,", [Amber, Amber, Red]),
+        ("4-12 h,,9 h,backup,daily,", [Amber, Red, Red]),
+        ("Next business day,,30 h,backup,daily,", [Amber, Red, Red]),
+        ("4 h,,1-9 h,backup,daily,", [Amber, Amber, Red]),
+        ("9 h,1-8 days,1 h,backup,weekly,", [Amber, Amber, Red]),
+        ("9 h,0-2 days,1 h,backup,weekly,", [Red, Amber, Red]),
         ("4 h,,9 h,Acme,daily,", [Amber, Amber, Red]),
         ("4 h,,9 h,backup,daily,Okta", [Red, Red, Red]),
         ("4 h,,9 h,backup,daily,TBD", [Red, Red, Red]),
@@ -208,6 +213,21 @@ fn a_miss_is_red_unless_it_rests_on_the_questioned_cell() {
         let list = format!("Name,RTO,RPO,Recovery,Protection,Backup interval,Needs\na,{cells}\n{others}");
         assert_eq!(states(&sheet(&list), ["a", "b", "c"]), expected, "{cells}");
     }
+}
+
+#[test]
+fn a_site_without_any_dr_site_may_be_a_provider_in_unknown_words() {
+    let list = "Name,RTO,Recovery,Site,DR site\na,9 h,1 h,Ulm,Kiel\nb,9 h,1 h,Ulm,none\nc,9 h,1 h,Kiel,none
+        d,9 h,1 h,Cloud (Anbieter),none";
+    let states_if = |meaning: Option<&str>| {
+        let mut options = Options::default();
+        options.values.extend(meaning.map(|meaning| ("site".into(), "Cloud (Anbieter)".into(), meaning.into())));
+        states(&import_with(&[("a.csv", list.as_bytes())], &options).unwrap(), ["a", "b", "c", "d"])
+    };
+    assert_eq!(states_if(None), [Green, Red, Red, Amber]);
+    assert_eq!(states_if(Some("Cloud (Anbieter)")), [Green, Red, Red, Red]);
+    assert_eq!(states_if(Some("provider")), [Green, Red, Red, Grey]);
+    assert_eq!(states_if(Some("SaaS")), [Green, Red, Red, Grey]);
 }
 
 #[test]

@@ -159,9 +159,13 @@ impl Question {
             0 => "all applications".into(),
             count => named(&subjects, report).unwrap_or_else(|| plural(count, "application")),
         };
+        let mut sentence = text.clone();
+        if let Some(initial) = sentence.get_mut(..1) {
+            initial.make_ascii_uppercase();
+        }
         Self {
             kind: QuestionKind::Cell,
-            text: one_line(&format!("Is this right for {named}? {text}")),
+            text: one_line(&format!("Is this right for {named}? {sentence}")),
             answer: "yes".into(),
             keys: paths.clone(),
             paths,

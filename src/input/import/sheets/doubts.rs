@@ -1,5 +1,5 @@
-//! Enforces one rule for every cell that is read: it is understood whole, or it is read so that passing is harder, or
-//! it puts the verdicts of its application in doubt.
+//! Enforces one rule for every cell that is read: it is understood whole, or it puts the verdicts of its application in
+//! doubt.
 //!
 //! The reader of a value says how it departs from the text, with a `Doubt`. This also covers the cells without a value.
 //!
@@ -79,7 +79,7 @@ fn of_dependencies(text: &str, header: &str, names: &HashSet<String>) -> Vec<Sus
             continue;
         }
         let suspect = |doubt: Doubt| {
-            let problem = doubt.problem().expect("it may make passing easier");
+            let problem = doubt.problem().expect("it may change a verdict");
             Suspect::new(Role::Needs, name, format!("{} under {} {problem}", quote(name), quote(header)))
         };
         if is_unknown(name) {

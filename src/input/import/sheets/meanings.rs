@@ -10,6 +10,7 @@ use super::protections::{Copies, Protection, Statement};
 use super::remarks::{is_denial, is_none, is_not_applicable, is_stateless, is_unknown};
 use super::roles::Role;
 use super::sheet::{Row, Sheet};
+use super::sites::is_provider;
 use super::suspects::confirmation;
 use super::values::{Cell, NOT_UNDERSTOOD};
 use super::vocabulary::cells::Direction;
@@ -146,6 +147,7 @@ pub(super) fn check(
             Role::Relation => !matches!(Direction::of(meaning), Direction::Unknown | Direction::Unstated),
             // `dependencies` checks the names.
             Role::Needs => true,
+            Role::Site if is_provider(meaning) => true,
             _ => role.is_site() && is_listed(meaning, &Role::is_site),
         };
         let is_whole = is_read && cell.doubts.iter().all(|doubt| doubt.problem().is_none());

@@ -83,6 +83,8 @@ pub(super) struct Geography {
     recovery_sites: Vec<Site>,
     /// The one that more than half of the rows in the most common site name.
     usual_recovery_site: Option<Name>,
+    /// The primary sites of the rows that name a DR site.
+    protected_sites: BTreeSet<Name>,
     /// The only site to lose, if the user has chosen one.
     pub lost: Option<String>,
 }
@@ -112,6 +114,9 @@ impl Geography {
             let primary = geography.primary(stated);
             let recovery = recovery_site(row, &primary.name);
             of_all.extend(recovery);
+            if recovery.is_some() {
+                geography.protected_sites.insert(primary.name.clone());
+            }
             if primary.name == usual.name {
                 of_usual.extend(recovery.map(name_in));
                 usual_rows += 1;
@@ -157,6 +162,13 @@ impl Geography {
         more_common.filter(|other| !is_recovery_site(site) && !is_recovery_site(other)).find(resembles)
     }
 
+    /// A site that neither has a DR site nor is one, in a list that has some, may be a provider in unknown words.
+    fn may_be_provider(&self, site: &Site) -> bool {
+        let is_usual = self.primary("").name == site.name;
+        let is_recovery_site = self.recovery_sites.iter().any(|other| other.name == site.name);
+        !(is_usual || is_recovery_site || self.recovery_sites.is_empty() || self.protected_sites.contains(&site.name))
+    }
+
     /// A DR site in which nothing runs may be any remark, such as `Out of scope`.
     fn doubt_recovery_site(&self, (sheet, row): Source, text: &str) -> Option<Suspect> {
         let name = name_in(text);
@@ -186,6 +198,8 @@ impl Geography {
             doubt(Role::Site, &format!("is taken for the site {}", quote(&site.label)));
         } else if let Some(other) = self.lookalike(&site) {
             doubt(Role::Site, &format!("is taken for another site than {}", quote(&other.label)));
+        } else if stated.second.is_none() && self.may_be_provider(&site) {
+            doubt(Role::Site, "is taken for a site that can be destroyed, and not for a `provider`");
         }
         let (sheet, row) = source(Role::RecoverySite);
         let is_blank =

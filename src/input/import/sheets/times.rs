@@ -1,4 +1,5 @@
-//! Reads a time as planners write it: with a bound, as a range, or in words. Doubt is resolved on the safe side.
+//! Reads a time as planners write it: with a bound, as a range, or in words. Doubt is resolved on the safe side, and
+//! is a question, since a miss may then be none.
 //!
 //! A range is its lower end as an RTO or RPO, unless that is 0, and its upper end as a recovery time, lag or interval.
 //! As a target, `3 business days` or `near zero` is the shortest time that it can mean, and `best effort` is none.
@@ -137,7 +138,11 @@ impl Cell<'_> {
         } else if is_target && in_words == Some(TimeInWords::NoTarget) {
             (None, Doubt::NoTarget)
         } else if let Some([low, high]) = self.range(text) {
-            if is_target && low.0 > 0.0 { (Some(low), Doubt::LowerEnd) } else { (Some(high), Doubt::UpperEnd) }
+            if is_target && low.0 == 0.0 {
+                // It says "at most".
+                return Ok(Some(high));
+            }
+            if is_target { (Some(low), Doubt::LowerEnd) } else { (Some(high), Doubt::UpperEnd) }
         } else if let Some(unit) = self.one_unit(text) {
             return Ok(Some(unit));
         } else if is_target && let Some(least) = self.least(text) {

@@ -62,7 +62,7 @@ impl Doubt {
         }
     }
 
-    /// Completes a sentence about the cell. None if the reading cannot make passing easier than the cell means.
+    /// Completes a sentence about the cell. None if no verdict can be wrong because of the reading.
     pub fn problem(self) -> Option<&'static str> {
         match self {
             Self::Remark => Some("has a remark that is not read"),
@@ -73,7 +73,10 @@ impl Doubt {
             Self::BothTargets => Some("is taken for both targets"),
             Self::Years => Some("is longer than a year, and may be a date"),
             Self::MoreUrgent => Some("is read as the more urgent tier"),
-            Self::LowerEnd | Self::UpperEnd | Self::Strictest | Self::NoTarget | Self::NoFigure => None,
+            Self::LowerEnd => Some("is read at its lower end"),
+            Self::UpperEnd => Some("is read at its upper end"),
+            Self::Strictest => Some("is read as the shortest time that it can mean"),
+            Self::NoTarget | Self::NoFigure => None,
         }
     }
 }
