@@ -73,8 +73,9 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
       table = await figures(page);
       await press(page, "Charts");
       await press(page.locator(".thumbnails"), "Summary");
-      // These follow from the longest chains of the register's own times, and from its intervals and lags.
-      // Two more are late as their protection is read, which is still a question.
+      // By the longest chains of the register's own times, APP-010 and 018 take 4.5 h of 4, 011 takes 5, 015 takes 5.5,
+      // 030 takes 37 of 24, and 035 has no DR site. The copies of 012, 023, 034 and 035 are too old or lost.
+      // 027 (15 h of 12) and 033 (no DR site) are late as their protection is read, which is still a question.
       assert.match(
         await chartText(page),
         /of 35 applications miss their targets.*6 late, 4 losing data( \(\d both\))?, 2 more at risk/,

@@ -560,7 +560,7 @@ pub fn titled_required_value<'t>(
         (".data.throughput", "be copied at"),
         (".reschedule.start", "restart a guest in"),
         (".start", "start in"),
-        (".notice", "notice a failure in"),
+        (".notice", "react in"),
         (".decide", "decide in"),
         (".act", "act in"),
         (".call_in", "come in within"),

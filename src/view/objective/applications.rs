@@ -4,7 +4,7 @@ use crate::format::block::{Detail, REST};
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
-use hadr_core::phrase::{one_line, some_of};
+use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_core::seconds::DAY;
 use hadr_results::estate::{
     Application, BYLINE, FAILED_TEST, Headline, Reservation, State, TEST_DETAILS, TargetResult,
@@ -49,10 +49,23 @@ pub(crate) fn table(applications: &[Application], headline: &Headline, rows: usi
     if !others.is_empty() {
         table.note(&format!("… {}: {REST}", omitted(others)));
     }
-    for line in legend(applications) {
+    for line in legend(applications).into_iter().chain(how_counted(applications)) {
         table.note(&line);
     }
     table.narrowed(detail.width(), &[WAIT_COLUMN, TIER_COLUMN])
+}
+
+/// None if each count of the headline has rows of its own, with the word that it suggests.
+fn how_counted(applications: &[Application]) -> Option<String> {
+    let late = || applications.iter().filter(|one| one.counts_as_late());
+    let mut clauses = Vec::new();
+    if let count @ 1.. = late().filter(|one| one.state == State::Amber).count() {
+        clauses.push(format!("{} as late", plural(count, "amber row")));
+    }
+    if let count @ 1.. = late().filter(|one| one.counts_as_losing()).count() {
+        clauses.push(format!("{} as both late and losing data", plural(count, "row")));
+    }
+    (!clauses.is_empty()).then(|| format!("The headline counts {}.", clauses.join(", and ")))
 }
 
 /// The `details` of the applications, in their order. None if there are none.
