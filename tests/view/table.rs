@@ -121,6 +121,44 @@ fn down_for_is_the_time_of_most_users_and_a_sentence_has_the_others() {
 }
 
 #[test]
+fn a_row_names_the_other_pools_that_get_nearly_full() {
+    // Half of the servers are left for 900 users: room for 750 in `web`, 1,000 in `api` and 2,000 in `cache`.
+    let scenario = "{hadr: 1, places: {dc: {zones: 2}}, users: {staff: {count: 900, enter: web}}, services: {
+        web: {instances: 6, capacity_each: 250 users, needs: [api, cache]},
+        api: {instances: 4, capacity_each: 500 users}, cache: {instances: 4, capacity_each: 1000 users}}}";
+    let report = run_with(scenario, &[]);
+    let zone = row(&report, "! any zone");
+    assert_eq!(zone.load, "60% → 120%  web");
+    assert_says(&zone.sentences, &["The load also reaches 90% on api."]);
+    assert_omits(&row(&report, "web").sentences, &["also"]);
+}
+
+#[test]
+fn a_row_says_that_a_quorum_is_lost() {
+    // A majority of two members is both.
+    let cluster = |members: u32| {
+        let scenario = format!(
+            "{{hadr: 1, services: {{app: {{instances: 2, needs: store}}, store: {{instances: {members}, failover: etcd}}}},
+            users: {{staff: {{count: 100, enter: app}}}}}}"
+        );
+        hadr_view::failures(&run_with(&scenario, &[]), false)
+    };
+    assert_says(&cluster(2), &["The quorum of store is lost."]);
+    assert_omits(&cluster(3), &["quorum"]);
+}
+
+#[test]
+fn the_load_of_hosts_is_not_taken_for_that_of_users() {
+    // Six guests of 16 GB take half of three hosts, and three quarters of two.
+    let scenario = "{hadr: 1, users: {staff: {count: 100, enter: app}}, services: {
+        esx: {instances: 3, capacity_each: 64 GB, reschedule: vmware-ha},
+        app: {instances: 6, runs_on: esx, size_each: 16 GB}}}";
+    let report = run_with(scenario, &[]);
+    assert_eq!(row(&report, "esx").load, "50% → 75%");
+    assert_says(&table(&report).1, &["The load of esx is the size of its guests, in GB."]);
+}
+
+#[test]
 fn the_wait_for_the_next_shift_is_longest_at_only_one_start() {
     // From Friday 17:00 to Monday 08:00 are 63 h, and a weeknight has 15.
     let scenario = "{hadr: 1, services: {db: {instances: 2, mttr: 100 h, failover: {decided_by: dba}}},

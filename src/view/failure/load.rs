@@ -18,7 +18,7 @@ const MOVES: usize = 2;
 /// The least factor between two loads that are shown as different.
 const VISIBLE: f64 = 1.005;
 /// From this utilization on, a pool has so little headroom that a summary shows its rise.
-const NEARLY_FULL: f64 = 0.8;
+pub(super) const NEARLY_FULL: f64 = 0.8;
 /// The column that a narrow table can do without.
 const SERVERS_UP: usize = 1;
 
@@ -261,6 +261,9 @@ fn takeover(report: &Report, load: &Redistribution, moved: &LoadMove) -> String 
         let is_at_limit = refuses && during.utilization.is_some_and(|share| (1.0 / FULL..=FULL).contains(&share));
         let [before, during] = [before, during].map(|point| count(point.load_per_server));
         text += &format!(", and the load per server rises from {before} to {during}");
+        if pool.has_sized_guests {
+            text += &format!(" {}", pool.unit);
+        }
         text += if is_at_limit { ", its limit" } else { "" };
     } else if let Some(hosts) = load.hosts.iter().find(|hosts| hosts.pool == pool.pool) {
         // The busiest host can keep its load while the pool fills.

@@ -1,13 +1,15 @@
 //! The cell "load on the rest", and the sentences for what it has no room for.
 
 use super::row::EffectRow;
-use crate::failure::load::{amount, verb_of_move};
+use crate::failure::load::{NEARLY_FULL, amount, is_host, verb_of_move};
 use hadr_core::phrase::{length, some_of};
-use hadr_results::effect::{Load, Receiver, pool_of};
-use hadr_results::failure::overload::height;
+use hadr_results::LoadStages;
+use hadr_results::effect::{FailureSummary, Load, Receiver, pool_of};
+use hadr_results::failure::overload::{FULL, height};
 use hadr_results::failure::repeated::others;
 use hadr_results::figure::amount::count;
 use hadr_scenario::without_place;
+use std::collections::BTreeMap;
 
 pub(super) const HEADING: &str = "load on the rest";
 /// The most columns of the cell and the heading of the users together, so that the names of rows keep some of a
@@ -57,6 +59,25 @@ impl EffectRow<'_> {
         }
         sentences.extend(load.busiest_host.map(|peak| format!("The busiest host reaches {}.", height(peak))));
         (candidates[chosen].clone(), sentences)
+    }
+
+    /// The cell has only the busiest pool, so this names other services that get nearly full.
+    pub(super) fn other_busy_pools(&self, failures: &[&FailureSummary]) -> Option<String> {
+        let shown = without_place(self.impact.load?.pool);
+        let is_of_row = |when: &str| self.includes(when) || failures.iter().any(|one| one.failure.name == when);
+        let mut peaks: BTreeMap<&str, f64> = BTreeMap::new();
+        for load in self.report.redistribution.iter().filter(|load| is_of_row(&load.when)) {
+            for pool in load.pools.iter().filter(|pool| !is_host(pool) && without_place(&pool.pool) != shown) {
+                let LoadStages { before, during, .. } = &pool.stages;
+                let Some(peak) = self.report.offered(&load.when, &pool.pool).or(during.utilization) else { continue };
+                if peak >= NEARLY_FULL && before.utilization.is_none_or(|before| peak > FULL * before) {
+                    let highest = peaks.entry(without_place(&pool.pool)).or_default();
+                    *highest = highest.max(peak);
+                }
+            }
+        }
+        let parts = peaks.iter().map(|(pool, peak)| format!("{} on {}", height(*peak), self.report.titled(pool)));
+        (!peaks.is_empty()).then(|| format!("The load also reaches {}.", some_of(parts, POOLS)))
     }
 
     /// The other pools to which its failures move load, each once.

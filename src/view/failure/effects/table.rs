@@ -17,6 +17,7 @@ use hadr_results::failure::label::usual_start;
 use hadr_results::figure::amount::{reads_longer, time};
 use hadr_results::objective::note::{Note, only_site_outage};
 use hadr_results::{Metric, Report, Verdict};
+use hadr_scenario::without_place;
 
 /// Further failures without impact are only counted.
 const NAMED: usize = 5;
@@ -46,11 +47,21 @@ impl Effects<'_> {
         if self.shown().any(|row| row.impact.load.is_some_and(|load| load.per_server.is_some())) {
             notes.push(PER_SERVER.into());
         }
+        notes.extend(self.load_of_hosts());
         table.note(&notes.join(" "));
         if let Some(sentence) = self.longest_failover() {
             table.row(vec![format!("  {sentence}").into()]);
         }
         Some(table)
+    }
+
+    /// Beside a column of users, the utilization of hosts would read as their traffic.
+    fn load_of_hosts(&self) -> Option<String> {
+        let mut pools = self.report.redistribution.iter().flat_map(|load| &load.pools);
+        let is_shown = |pool: &str| self.shown().any(|row| row.impact.load.is_some_and(|load| load.pool == pool));
+        let hosts = pools.find(|pool| pool.has_sized_guests && is_shown(&pool.pool))?;
+        let name = self.report.titled(without_place(&hosts.pool));
+        Some(format!("The load of {name} is the size of its guests, in {}.", hosts.unit))
     }
 
     /// Says which trial and which start the figures have. It is a sentence without its period.

@@ -7,10 +7,11 @@ use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{cut, some_of};
 use hadr_results::effect::{
     Account, Affected, Class, Failback, FailureSummary, Form, Notice, Onset, Shortfall, Starts, Symptom, duration_text,
-    features_text, users_text,
+    features_text, slowest, users_text,
 };
 use hadr_results::figure::amount::{count, data, lasting, reads_longer, time};
 use hadr_results::figure::frequency::how_often_briefly;
+use hadr_results::objective::reason::ObstacleKind;
 use hadr_results::{Held, Metric};
 use hadr_scenario::without_place;
 use std::collections::BTreeSet;
@@ -84,7 +85,8 @@ impl EffectRow<'_> {
         }
         let (load, on_load) = self.load_text(unit);
         sentences.extend(on_load);
-        sentences.extend(self.shortfall(failures).map(String::from));
+        sentences.extend(self.shortfall(failures));
+        sentences.extend(self.other_busy_pools(failures));
         sentences.extend(failures.iter().any(|summary| summary.occurrence.omits_detection).then(|| UNDETECTED.into()));
 
         let lost = notices.iter().find(|notice| matches!(notice.symptom, Symptom::LosesWrites(_)));
@@ -237,16 +239,31 @@ impl EffectRow<'_> {
         Some(format!("{subject} affects only the {noun} {}.", some_of(groups.iter().map(name), NAMED)))
     }
 
-    fn shortfall(&self, failures: &[&FailureSummary]) -> Option<&'static str> {
+    fn shortfall(&self, failures: &[&FailureSummary]) -> Option<String> {
+        if !self.is_covered {
+            return None;
+        }
+        let shortfall = self.impact.shortfall?;
+        let cluster = self.without_quorum(failures[0]);
+        if cluster.is_some() && failures.iter().all(|summary| self.without_quorum(summary) == cluster) {
+            return cluster.map(|cluster| format!("The quorum of {} is lost.", self.report.titled(cluster)));
+        }
         let is_server = failures.iter().all(|summary| Class::of(summary) == Class::Server);
-        Some(match self.impact.shortfall.filter(|_| self.is_covered)? {
+        let sentence = match shortfall {
             Shortfall::Capacity => "The other servers have too little capacity.",
             Shortfall::SinglePoint if is_server => "No other server can take over.",
             Shortfall::SinglePoint if self.impact.load.is_some() || !self.impact.is_uniform() => {
                 "Full service waits for the repair."
             }
             Shortfall::SinglePoint => "Nothing can take over.",
-        })
+        };
+        Some(sentence.into())
+    }
+
+    /// The cluster for whose votes users wait.
+    fn without_quorum(&self, summary: &FailureSummary) -> Option<&str> {
+        let obstacle = slowest(self.report, &summary.failure.name)?.obstacle.as_ref()?;
+        if obstacle.kind == ObstacleKind::Quorum { obstacle.chain.last().map(|name| without_place(name)) } else { None }
     }
 
     /// What an incident is to the row, in the singular and the plural.
