@@ -87,7 +87,10 @@ impl Gallery {
     }
 
     fn report_for(&self, kind: &str) -> &Report {
-        self.of_failure.as_ref().filter(|_| OF_ONE_FAILURE.contains(&kind)).unwrap_or(&self.report)
+        match &self.of_failure {
+            Some(report) if OF_ONE_FAILURE.contains(&kind) => report,
+            _ => &self.report,
+        }
     }
 }
 

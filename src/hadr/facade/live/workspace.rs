@@ -195,7 +195,7 @@ impl Workspace {
     }
 
     fn next_study(&self) -> Option<&Job> {
-        let planned = self.next_planned().filter(|_| !self.is_stopped).map(|(_, job)| job);
+        let planned = if self.is_stopped { None } else { self.next_planned().map(|(_, job)| job) };
         self.requested_jobs().find(|job| !job.is_replay()).or(planned)
     }
 

@@ -49,7 +49,7 @@ pub(super) fn value(design: &Design, name: &str, field: Field) -> Option<String>
 
 /// Its value, unless that is a guess.
 pub(super) fn stated(design: &Design, name: &str, field: Field) -> Option<String> {
-    value(design, name, field).filter(|_| cell(design, name, field).is_some_and(|cell| cell["status"].is_null()))
+    if cell(design, name, field)?["status"].is_null() { value(design, name, field) } else { None }
 }
 
 /// Its value in words.

@@ -39,7 +39,7 @@ impl Plan {
             }
             let before = replay.design();
             let is_applied = replay.apply(change.clone(), Some(&origin)).is_ok();
-            let mut change = replay.changes.last().filter(|_| is_applied).unwrap_or(change).clone();
+            let mut change = if is_applied { replay.changes.last().unwrap_or(change) } else { change }.clone();
             if let Edit::Answer(answer) = &mut change.edit {
                 if is_applied && answer.paths.iter().any(|path| is_on_delay(path)) {
                     delay_position.get_or_insert(changes.len());

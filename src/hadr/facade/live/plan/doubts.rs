@@ -82,7 +82,7 @@ pub(super) fn settle_cell(revision: Revision, application: &str, field: Field) -
 /// The doubt with this path. An answer of 0.10 has the path of a limit instead, and confirms the doubts of its services.
 fn texts_at(design: &Design, path: &str) -> Vec<String> {
     let keys = KeyPath::new(path);
-    let name = keys.name.filter(|_| keys.section() == "objectives");
+    let name = if keys.section() == "objectives" { keys.name } else { None };
     let subjects = name.and_then(|name| Some(design.scenario.objectives.get(name)?.subjects())).unwrap_or_default();
     let mut texts = Vec::new();
     for (text, Doubt { of, .. }) in &design.scenario.doubts {

@@ -128,7 +128,10 @@ pub(super) fn clear(revision: Revision, application: &str, kind: &str) -> Result
 /// Those of the other targets of a list, which spare a site that holds only standbys and backups.
 fn disasters(source: &Source, design: &Design) -> String {
     let mut stated = source.names(&[SECTION]).into_iter().filter_map(|name| source.value(&[SECTION, &name, "after"]));
-    stated.next().filter(|_| design.scenario.is_list()).unwrap_or_else(|| "disaster".into())
+    match stated.next() {
+        Some(after) if design.scenario.is_list() => after,
+        _ => "disaster".into(),
+    }
 }
 
 fn other_kind(kind: &str) -> &'static str {
