@@ -2,10 +2,9 @@
 //!
 //! An estate has no row for each objective, so all its conditions count as shared, and it asks its guesses as questions.
 
-use super::reason_lines::listed;
 use crate::failure::alike::together;
 use crate::format::terms;
-use hadr_core::phrase::{one_line, some_of};
+use hadr_core::phrase::{joined, one_line, some_of};
 use hadr_results::estate::{is_estate, named_services, objective_label, requirements};
 use hadr_results::objective::condition::{self, ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Class;
@@ -79,7 +78,7 @@ impl<'a> Conditions<'a> {
         for group in self.groups.iter().filter(|group| self.is_estate || group.objectives.len() > 1) {
             let names: Vec<String> =
                 group.objectives.iter().map(|name| format!("“{}”", one_line(&self.label(name)))).collect();
-            let names = if names.len() > NAMED { some_of(&names, NAMED) } else { listed(&names).unwrap_or_default() };
+            let names = if names.len() > NAMED { some_of(&names, NAMED) } else { joined(&names, "and") };
             let lead = match group.class() {
                 Class::OpenQuestion => "Open question for",
                 Class::Condition => "Condition of",

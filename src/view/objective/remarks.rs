@@ -4,7 +4,6 @@
 
 use super::conditions::{self, Conditions};
 use super::objectives::{bad_months, violations};
-use super::reason_lines::listed;
 use super::{commit_delay, coverage, findings};
 use crate::annual::sampling::has_cut_loop;
 use crate::annual::year::worst_unjudged;
@@ -12,7 +11,7 @@ use crate::failure::effects::judged::is_rough;
 use crate::failure::effects::omits_only_site;
 use crate::failure::{overload, scope};
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{one_line, quote, some_of};
+use hadr_core::phrase::{joined, one_line, quote, some_of};
 use hadr_results::estate::is_estate;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::{FULL, PoolOverload};
@@ -265,7 +264,7 @@ fn decisive_assumptions(report: &Report, objective: &Verdict, selection: Selecti
             values.push(format!("{value} ({name})"));
         }
     }
-    Some(format!("the verdict depends on an assumed {}", listed(&values)?))
+    (!values.is_empty()).then(|| format!("the verdict depends on an assumed {}", joined(&values, "and")))
 }
 
 /// `it is estimated from 1,000 trials (95% CI: 19 h to 29 h)`, for a rough percentile.

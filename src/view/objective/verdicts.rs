@@ -10,7 +10,7 @@ use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 pub(crate) use crate::format::terms::{capitalized, sentence};
-use hadr_core::phrase::length;
+use hadr_core::phrase::{joined, length};
 use hadr_results::annual::data_risk::estimate_text;
 use hadr_results::estate::unread;
 use hadr_results::figure::amount::{availability, time, times_beside};
@@ -129,7 +129,7 @@ fn table(report: &Report, all: &[Judgment]) -> Table {
     }
     for SharedCaveat { clause, passes } in &shared {
         let names: Vec<String> = passes.iter().map(|pass| format!("“{}”", report.titled(&pass.name))).collect();
-        let names = reason_lines::listed(&names).unwrap_or_default();
+        let names = joined(&names, "and");
         table.note(&format!("{} That holds for {names}.", sentence(clause)));
     }
     table
