@@ -73,7 +73,12 @@ export class ChangePane {
       after.replaceChildren(field);
     }
     const verb = refusal ? "Remove" : "Revert";
-    const revert = button("action", () => this.host.replaceChange(change), verb);
+    /** @param {MouseEvent} event */
+    const press = (event) => {
+      // By the second click of a double click, the next change may have moved under the pointer.
+      if (event.detail <= 1) this.host.replaceChange(change);
+    };
+    const revert = button("action", press, verb);
     return [subject, element("td", "dim", from), after, element("td", "", labeled(revert, `${verb}: ${label}`))];
   }
 }

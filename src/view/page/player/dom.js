@@ -17,7 +17,7 @@ export function element(tag, classes = "", ...children) {
 
 /**
  * @param {string} classes
- * @param {() => void} action
+ * @param {(event: MouseEvent) => void} action
  * @param {Child[]} children
  */
 export function button(classes, action, ...children) {
