@@ -46,6 +46,23 @@ fn normal_operation_has_placement_load_and_cross_site_traffic() {
     assert_shows(&simulate(TWO_SITES), None, &lines);
 }
 
+/// The runbook moves `configuration`, which has no users, and Lisbon's `registrar`. Porto's stays.
+#[test]
+#[cfg(feature = "charts")]
+#[ignore = "slow: run with --include-ignored"]
+fn a_group_of_services_in_a_lost_site_says_where_it_runs_now() {
+    let report = simulate(&read_text("scenarios/lync-paired-datacenters.yaml"));
+    let words = |when| {
+        let svg = view::chart::topology(&report, when, view::chart::Format::Svg);
+        super::svg::Svg(String::from_utf8(svg.unwrap()).unwrap()).words()
+    };
+    let after = words(Some("site lisbon"));
+    let moved = ["configuration group of services now in porto", "registrar group of services now in porto"];
+    crate::support::assert_says(&after, &moved);
+    assert_eq!(after.matches("now in").count(), 2);
+    crate::support::assert_omits(&words(None), &["now in"]);
+}
+
 #[test]
 fn a_failure_shows_what_is_down_and_where_the_load_went() {
     let report = simulate(TWO_SITES);
