@@ -1,7 +1,8 @@
 //! A person takes a server that fails requests out of service, once they know of it.
 
-use crate::support::{assert_omits, assert_says, figure, read, run_mean_times};
+use crate::support::{assert_omits, assert_says, figure, read, run_failures, run_mean_times};
 use hadr::results::{Held, Metric, Report};
+use hadr_study::Asked;
 
 const PAIR: &str = "
 hadr: 1
@@ -43,6 +44,20 @@ fn a_person_takes_such_a_server_out_of_a_pool() {
     let checked = [&POOL[..], &["services.lb.health_check={noticed_after: 10 s}"]].concat();
     let seconds = recovery(&checked);
     assert!((KNOWN_AND_DECIDED..=KNOWN_AND_DECIDED + 30.0).contains(&seconds), "{seconds}");
+}
+
+/// The 95th percentile of an exponential time is 3 times its mean, so 12 h. Each step of demand affects the users anew.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_varying_demand_brings_no_earlier_report() {
+    let settings = [
+        "services.lb.reported_after={exponential: 4 h}",
+        "users.visitors.demand={base: 50%, periods: [01:00-04:00, 07:00-10:00, 13:00-16:00, 19:00-22:00]}",
+        "objectives={back: {rto: 9 h}}",
+    ];
+    let verdict = run_failures(read(PAIR, &settings).designs.remove(0), &Asked::default()).objectives.remove(0);
+    assert_eq!(verdict.verdict, Held::Missed);
+    assert!((10.5..13.5).contains(&(verdict.value / 3600.0)), "{}", verdict.value);
 }
 
 #[test]
