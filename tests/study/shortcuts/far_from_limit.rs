@@ -62,6 +62,17 @@ fn a_mild_failure_that_misses_only_in_some_trials_is_found() {
     }
 }
 
+/// The failover takes under a minute, so only the quicker operator could ever be involved.
+#[test]
+fn office_hours_call_for_trials_only_if_an_alert_lasts_until_it_is_noticed() {
+    for (notice, is_sampled) in [("5 min", false), ("10 s", true)] {
+        let people = format!("people: {{dba: {{notice: {notice}, decide: 10 min, hours: Mon-Fri 08:00-18:00}}}}");
+        let verdict = beside_slower_pools("{instances: 3, failover: {like: patroni, forced_by: dba}}", &people);
+        let primary = verdict.failures.iter().find(|failure| failure.when.ends_with(" mild/1")).expect("it is covered");
+        assert_eq!(primary.trials > 0, is_sampled, "{notice}");
+    }
+}
+
 /// In 1 - exp(-2 / 10) = 18% of the trials, the operator steps in before the failover ends.
 #[test]
 fn a_harmful_runbook_that_only_a_quick_operator_begins_is_found() {
