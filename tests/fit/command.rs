@@ -26,7 +26,7 @@ fn the_command_writes_new_files_and_keeps_its_inputs() {
         hadr("chart fit.json -o backtest.svg").exits(0);
         assert_says(
             &read_text(path("backtest.svg")),
-            &["of downtime a year since 2022-12-28; the scenario predicted", "90% prediction interval", "next year: "],
+            &[" a year; the scenario predicted", "log from 2022-12-28", "90% prediction interval", "next year"],
         );
     }
 
@@ -61,7 +61,7 @@ fn the_table_and_the_chart_say_whose_downtime_they_show() {
     check(
         "--map a=web --affected 50%",
         &["4.0 h inside", "Next year is of the logged outages only: add"],
-        &["4.0 h of downtime a year per user", "1 of 1 year inside"],
+        &["Downtime was 4.0 h a year per user", "within its forecast of"],
     );
     // The MTBF is (8 × 731 × 24 h − 16 h) / 2.5 = 56,134 h, which the scenario has with four digits.
     check(

@@ -63,7 +63,7 @@ fn every_feature_has_a_bar_with_its_cause_and_the_worst_comes_first() {
     assert!(["search", "pay", "browse"].map(|name| svg.text(name).y).is_sorted());
     let [[target, ..]] = svg.shapes("stroke-width=\"3\"")[..] else { panic!("one row has a target") };
     assert_near!(target, x(0.005 * YEAR / 3600.0), PIXELS);
-    assert_says(&svg.words(), &["search index ", "meets 99.5%: "]);
+    assert_says(&svg.words(), &["search index ", " h, meets 99.5%"]);
     assert_says(&svg.title(), &["Availability of search is 9", "of downtime a year"]);
 }
 
@@ -102,7 +102,10 @@ fn designs_are_to_scale_against_one_line_and_say_what_else_rules_them_out() {
     assert_near!(end(&svg, "4 servers"), x(52.6), PIXELS);
     assert_near!(end(&svg, "3 servers"), x(5.0 * 52.6), PIXELS);
     assert_eq!(svg.title(), "3 of 4 designs meet 99.99%; “5 servers” is enough");
-    assert_says(&svg.words(), &["99.99% allows 53 min", "4 servers misses “headroom” (100%)", "99.9% misses: 8.8 h"]);
+    assert_says(
+        &svg.words(),
+        &["99.99% allows 53 min", "4 servers misses “headroom” (100% load, limit 80%)", "99.9% misses: 8.8 h"],
+    );
 }
 
 #[test]

@@ -23,7 +23,7 @@ fn a_dot_marks_the_month_in_which_a_pool_reaches_its_limit() {
     let [(x, y)] = svg.dots(6.0)[..] else { panic!("equal pools share a curve") };
     assert_near!(x, svg.text("12").x, PIXELS);
     assert_near!(y, svg.limit().1, PIXELS);
-    assert_says(&svg.words(), &["web, api 200%: 4 → 7 servers", "cache 80%: keep 4"]);
+    assert_says(&svg.words(), &["web servers, api servers 200%; needs 7 servers, has 4", "cache servers 80%; keep 4"]);
 }
 
 #[test]
@@ -32,6 +32,6 @@ fn labels_of_many_pools_with_long_names_stay_apart() {
     let pools: Vec<_> =
         (0..13).map(|number| (format!("{}{number}", "a-long-name-".repeat(8)), 300 + 5 * number)).collect();
     for growth in [0.0, 0.4] {
-        assert_says(&chart(&pools, growth).words(), &["more not shown"]);
+        assert_says(&chart(&pools, growth).words(), &["more pools not shown"]);
     }
 }

@@ -96,7 +96,7 @@ objectives: {calls: {rto: {at_most: 10 min, after: instance}}, logs: {rto: {at_m
     let single =
         paired.must_replace("instances: 2, mttr: 38 h, failover: {voters: managed, promotion: 8 min}", "mttr: 38 h");
     let svg = Svg::new(chart(&mean_times(&single)).changes(&mean_times(paired), &[]));
-    assert_eq!(svg.title(), "After the change, 1 of 2 objectives is missed (0 before)");
+    assert_eq!(svg.title(), "1 of 2 objectives is missed (0 before)");
     assert_says(&svg.words(), &["calls before: 8", "38 h misses target 10 min"]);
     assert!(svg.bar("calls", GRAY)[2] < svg.limit().0 && svg.limit().0 < svg.bar("calls", FAIL)[2]);
 }
@@ -111,9 +111,9 @@ fn the_availability_of_a_sweep_is_the_sweep_with_its_overload() {
     let words = Svg::new(chart(&report).availability(false)).words();
     assert_says(
         &words,
-        &["Sweep of web instances", "Peak utilization", "With 2 web servers, the load is 150% even with no failure"],
+        &["Results by web instances", "Peak utilization", "With 2 web servers, the load is 150% even with no failure"],
     );
-    assert_says(&words, &["A default sets the floor: site failures (", "of the lowest ", "use a default rate"]);
+    assert_says(&words, &["Site failures (", " min a year) use a default rate"]);
 }
 
 /// The failback takes 1 s, days after an outage of 17 min.
@@ -122,7 +122,40 @@ fn no_second_axis_stretches_a_failback() {
     let report = mean_times(&read_text("src/hadr/cli/templates/two-regions.yaml"));
     let svg = Svg::new(chart(&report).timeline(Some("site west")));
     assert_says(&svg.words(), &["down for 17 min", "Failback: down for 1 s"]);
-    assert_eq!(svg.shapes("stroke=\"#0072B2\"").len(), 1, "one curve");
+    let [[left, _, right, _]] = svg.shapes("fill=\"#7446A3\"")[..] else { panic!("one outage") };
+    assert!((17.0..17.5).contains(&(30.0 * (right - left) / (svg.limit().0 - left))));
     assert_eq!(svg.texts().iter().filter(|text| text.content == "0").count(), 1, "one axis");
     assert_near!(svg.limit().0, svg.x(30.0, ["0", "10 min"], 10.0), PIXELS);
+}
+
+/// 75% is just below the limit of 80%, where its label has no room.
+#[test]
+fn a_value_within_its_limit_stands_before_the_line() {
+    let report = super::examples::pool(5);
+    for (picture, label) in [(chart(&report).load(None), "60% → 75%"), (chart(&report).objectives(), "75% load")] {
+        let svg = Svg::new(picture);
+        assert!(svg.text(label).bounds[2] < svg.limit().0, "{label}");
+    }
+}
+
+/// The mirror fails at 0, and the witness from 1 h to 2 h, which takes the quorum.
+#[test]
+fn the_timeline_of_an_incident_shows_what_fails_and_when() {
+    let report = mean_times(&read_text("src/hadr/cli/templates/database.yaml"));
+    let svg = Svg::new(chart(&report).timeline(Some("mirror then witness")));
+    assert_eq!(svg.title(), "In the incident “mirror then witness”: 200 writes/s down for 60 min");
+    assert_says(&svg.words(), &["outage of sql server 2 8 h", "service down 10 s, then 60 min"]);
+    let [from, _, to, _] = svg.bar("outage of witness server 1", GRAY);
+    for (edge, minutes) in [(from, 60.0), (to, 120.0)] {
+        assert_near!(edge, svg.x(minutes, ["0", "100 min"], 100.0), PIXELS);
+    }
+}
+
+/// The downtime of the database is its repair time over its time between failures, so both count alike.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_tornado_names_both_inputs_of_a_tie() {
+    let model = model(&format!("{SHOP}objectives: {{uptime: {{availability: 99.95%}}}}"));
+    let svg = Svg::new(chart(&Study::new(&model).trials(0).sensitivity().unwrap()).tornado());
+    assert_says(&svg.title(), &["time between db failures", "db repair time"]);
 }

@@ -78,7 +78,7 @@ fn load_is_about_servers_and_the_timeline_about_users() {
     assert_says(&timeline, &["1,200 users down for 15 min", "meets RTO 1 h"]);
     assert_omits(&timeline, &["share of capacity"]);
 
-    for (name, axis) in [("app", "Load as a share of capacity"), ("back", "Share of users served")] {
+    for (name, axis) in [("app", "Load as a share of capacity"), ("back", "Outage and recovery phases")] {
         let chart = chart(&report).of(name);
         assert_eq!(chart.load(when), chart.timeline(when));
         assert_says(&Svg::new(chart.load(when)).words(), &[axis]);
@@ -93,7 +93,10 @@ fn a_collapsed_pool_is_offered_load_but_carries_none() {
     assert_says(&words, &["→ 330%", "collapsed indefinitely"]);
     assert_omits(&words, &["carried"]);
     // The outage outlasts both the repair and the RTO.
-    assert_says(&Svg::new(chart(&report).timeline(Some("restart"))).words(), &["Misses “back” (never, target 3 min)"]);
+    assert_says(
+        &Svg::new(chart(&report).timeline(Some("restart"))).words(),
+        &["Misses the objective “back” (no recovery, target 3 min)"],
+    );
 }
 
 #[test]
@@ -107,7 +110,7 @@ incidents: {twice: [{at: 0 s, crash: web, for: 20 min}, {at: 21 min, crash: web,
 ",
     );
     Svg::new(chart(&report).timeline(Some("twice")))
-        .text("In “twice”: 10 users down for 20 min; interrupted again for 5 min");
+        .text("In the incident “twice”: 10 users down for 20 min; interrupted again for 5 min");
 }
 
 #[test]
@@ -117,7 +120,8 @@ fn no_label_is_a_key() {
             assert_omits(&svg.words(), &["services.", "assume.", "users.", "_", "="]);
         }
     }
-    Svg::new(chart(&saved("tests/stored/v0.7/sensitivity.json")).designs()).text("web crash MTTR 20 h");
+    let sensitivity = saved("tests/stored/v0.7/sensitivity.json");
+    assert_says(&Svg::new(chart(&sensitivity).designs()).words(), &["web repair time halved: 5 h doubled: 20 h"]);
 }
 
 #[test]
@@ -143,5 +147,5 @@ fn a_percentile_of_a_small_sample_is_marked_in_every_view() {
 fn the_timeline_of_an_estate_shows_its_outage() {
     let report = mean_times(&read_text("scenarios/application-estate.yaml"));
     let words = Svg::new(chart(&report).timeline(None)).words();
-    assert_says(&words, &["user groups down", "Share of users served"]);
+    assert_says(&words, &["user groups down", "service down"]);
 }

@@ -53,7 +53,7 @@ what_if: {slow: {services: {db: {mttr: 3 h}}}, small: {services: {web: {instance
         let svg = Svg::new(chart(&report).of(of).designs());
         let green = svg.shapes(&format!("fill=\"{PASS}\""));
         assert_eq!(green.len(), 1);
-        assert_near!((green[0][1] + green[0][3]) / 2.0, svg.text("baseline").y, PIXELS);
+        assert_near!((green[0][1] + green[0][3]) / 2.0, svg.text("current design").y, PIXELS);
     }
 }
 
@@ -84,20 +84,21 @@ fn the_load_has_the_limits_that_cover_its_failure_and_its_pools() {
 }
 
 #[test]
-fn both_charts_of_a_failure_have_its_phases() {
+fn both_charts_of_a_failure_have_its_outage_and_the_timeline_its_phases() {
     let report = mean_times(STANDBY);
     for picture in [chart(&report).timeline(EAST), chart(&report).failure(EAST)] {
         let words = Svg::new(picture).words();
         assert_says(&words, &["3,000 users down for 8 min, 2,000 of them for 20 min", "Failback: down for 2 min"]);
-        assert_says(&words, &["detection 2 min", "decision 3 min", "failover 2 min", "scale-out 12 min"]);
     }
+    let words = Svg::new(chart(&report).timeline(EAST)).words();
+    assert_says(&words, &["detection 2 min", "decision 3 min", "failover 2 min", "scale-out 12 min"]);
 }
 
 #[test]
 fn a_timeline_within_its_rto_states_the_figure_that_misses_it() {
     let model = model(SERVER);
     let report = Study::new(&model).without_annual_estimate().run().unwrap();
-    let alert = format!("Misses “back” ({}, target 90 min)", time(report.objectives[0].value));
+    let alert = format!("Misses the objective “back” ({}, target 90 min)", time(report.objectives[0].value));
     assert_says(
         &Svg::new(chart(&report).timeline(None)).words().replace('~', ""),
         &["down for 1 h", "misses RTO 90 min", &alert],
@@ -141,7 +142,7 @@ objectives: {room: {utilization: 100%}}
     ];
     let report = Study::new(&model).trials(0).without_annual_estimate().optimize(&parameters).unwrap();
     let words = Svg::new(chart(&report).cost()).words();
-    assert_says(&words, &["7 app servers in west, app MTTR in west 1 h"]);
+    assert_says(&words, &["7 app servers in west, app in west repair time 1 h"]);
     assert_omits(&words, &["="]);
 }
 
@@ -153,5 +154,5 @@ fn capacity_names_a_limit_that_comes_before_its_curves() {
         .must_replace("{mtbf", "{capacity_each: 125 users, mtbf")
         .must_replace("count: 10", "count: 100");
     let report = Study::new(&model(&text)).without_annual_estimate().capacity(0.2, 2).unwrap();
-    assert_says(&Svg::new(chart(&report).capacity()).words(), &["in month 15", "“back” is missed today"]);
+    assert_says(&Svg::new(chart(&report).capacity()).words(), &["in 15 months", "“back” is missed today"]);
 }

@@ -75,8 +75,8 @@ fn two_parameters_make_a_grid_with_the_best_cell_outlined() {
     let [left, top, right, bottom] = svg.shapes("stroke-width=\"3\"")[0];
     assert_near!((left + right) / 2.0, svg.text("5").x, PIXELS);
     assert_near!((top + bottom) / 2.0, svg.text("1 h").y, PIXELS);
-    assert_near!(svg.text("FAIL: headroom").x, svg.text("4").x, PIXELS);
-    svg.text("Smallest design that meets all objectives: 5 web servers, server MTTR 1 h");
+    assert_near!(svg.text("misses: headroom").x, svg.text("4").x, PIXELS);
+    svg.text("Smallest design that meets all objectives: 5 web servers, server repair time 1 h");
 }
 
 #[test]
@@ -104,7 +104,10 @@ fn the_best_of_two_thousand_candidates_is_marked() {
     let svg = Svg::new(chart::cost(&report, Format::Svg));
     assert_says(&svg.title(), &["meets all objectives: n=500"]);
     assert_near!(svg.bar("n=500", BLUE)[2], svg.x(5.0, ["$0", "$20,000"], 2.0), PIXELS);
-    assert_says(&svg.words(), &["n=499", "n=500 $50,000 meets all", "640 more not shown", "1,350 not simulated"]);
+    assert_says(
+        &svg.words(),
+        &["n=499", "n=500 $50,000 meets all", "640 more designs not shown", "1,350 not simulated"],
+    );
 }
 
 #[test]
@@ -117,7 +120,10 @@ fn recovery_times_and_the_rto_share_an_axis() {
 
     let svg = Svg::new(chart::timeline(&report, Some("dc1"), Format::Svg));
     assert_near!(svg.limit().0, svg.x(60.0, ["0", "20 min"], 20.0), PIXELS);
-    assert_near!(svg.text("decision 10 min").x, svg.x(10.0, ["0", "20 min"], 20.0), PIXELS);
+    let [from, _, to, _] = svg.bar("decision", SKY);
+    for (edge, minutes) in [(from, 5.0), (to, 15.0)] {
+        assert_near!(edge, svg.x(minutes, ["0", "20 min"], 20.0), PIXELS);
+    }
 }
 
 #[test]
@@ -176,7 +182,7 @@ fn a_tornado_shows_which_end_is_doubled() {
         assert_near!(edge, svg.x(minutes, ["0", "40 min"], 40.0), PIXELS);
     }
     assert_says(&svg.words(), &["99.99% allows 53 min", "halved: 80 min misses doubled: 20 min"]);
-    svg.text("Downtime per year is most sensitive to server MTBF");
+    svg.text("Downtime per year is most sensitive to time between server failures");
 }
 
 #[test]
@@ -202,7 +208,7 @@ fn extreme_results_stay_readable() {
     assert_eq!(charts.len(), 10);
     // All designs miss their RPO, so none is green.
     assert!(charts[0].shapes(PASS).is_empty());
-    assert_says(&charts[0].words(), &["more not shown"]);
+    assert_says(&charts[0].words(), &["more designs not shown"]);
     let losses = Svg::new(chart::Chart::new(&report, Format::Svg).of("back").losses());
     assert!(losses.bar("never", PASS)[2] > losses.limit().0);
 }

@@ -117,7 +117,8 @@ fn text_and_charts_draw_the_same_conclusion() {
         let statement = view::recommendation(&report).remove(0);
         assert_eq!(statement.split(['(', '.']).next().map(str::trim_end), Some(conclusion));
         #[cfg(feature = "charts")]
-        super::svg::Svg::new(view::chart::designs(&report, view::chart::Format::Svg)).text(conclusion);
+        super::svg::Svg::new(view::chart::designs(&report, view::chart::Format::Svg))
+            .text(&conclusion.replace("baseline", "current design"));
     }
 }
 

@@ -314,7 +314,7 @@ fn the_slide_of_a_failure_has_each_miss_with_its_judged_figure() {
     // 3 servers have room for 3,000 of 3,600 users.
     let pool = "{hadr: 1, services: {web: {instances: 4, capacity_each: 1000 users}},
         users: {staff: {count: 3600, enter: web}}, objectives: {room: {utilization: 100%}, back: {rto: 1 min}}}";
-    assert_says(&slide(pool, "instance web/1").0, &["Misses “back” (", "“room” (120%, target 100%)"]);
+    assert_says(&slide(pool, "instance web/1").0, &["Misses the objectives “back” (", "“room” (120%, target 100%)"]);
 
     let single = "{hadr: 1, services: {web: {mtbf: 1 y, mttr: 4 h}}, users: {staff: {count: 10, enter: web}},
         objectives: {back: {rto: 1 h}}}";

@@ -49,7 +49,7 @@ fn every_picture_of_25_imported_applications_has_letters_of_10_points() {
     );
     assert_says(&needs.words(), &["ERP needs 2 other services", "SQL Server cluster", "Active Directory"]);
     assert_omits(&needs.words(), &["Payroll", "Warehouse"]);
-    assert_says(&recovery.words(), &["Payroll", "may lose 24 h", "more not shown"]);
+    assert_says(&recovery.words(), &["Payroll", "may lose 24 h", "more applications not shown"]);
 
     let mut all = vec![map, recovery];
     let others = [chart.changes(&report, &[]), chart.objectives(), chart.losses(), chart.timeline(None)];
@@ -82,7 +82,7 @@ fn the_last_of_too_many_applications_is_drawn_if_it_is_late() {
     let report = mean_times(&estate(140, |_| 139));
     let map = Svg::new(chart(&report).diagram(None, false));
     let tiles = map.texts().iter().filter(|text| text.content.starts_with("app ")).count();
-    assert_says(&map.words(), &["app 140 FAIL", &format!("{} more not shown", 140 - tiles)]);
+    assert_says(&map.words(), &["app 140 FAIL", &format!("{} more applications not shown", 140 - tiles)]);
     for svg in [chart(&report).recovery(None), chart(&report).changes(&report, &[])].map(Svg::new) {
         assert_says(&svg.words(), &["app 140", "misses 5 days 19 h"]);
     }
@@ -93,18 +93,18 @@ fn the_last_of_too_many_applications_is_drawn_if_it_is_late() {
 fn a_late_application_does_not_hide_its_data_loss() {
     let scenario = estate(5, |_| 3).must_replace("of: app 5", "rpo: 1 h, of: app 5");
     let svg = Svg::new(chart(&mean_times(&scenario)).recovery(None));
-    assert_says(&svg.words(), &["app 5 5 h misses 3 h; loses 24 h", "app 4 4 h misses 3 h app 5"]);
+    assert_says(&svg.words(), &["app 5 5 h target 3 h; loses 24 h of data", "app 4 4 h target 3 h app 5"]);
 }
 
-/// Those from 2 to 13 miss their RTO of 1 h, and the longer ones pass.
+/// Applications 2 to 13 miss their RTO of 1 h, and the longer ones pass.
 #[test]
 fn misses_get_rows_first_and_those_left_out_are_counted() {
     let report = mean_times(&estate(16, |number| if number <= 13 { 1 } else { 24 }));
     let losses = Svg::new(chart(&report).losses());
-    assert_says(&losses.words(), &[" more missed."]);
+    assert_says(&losses.words(), &["Not shown: 5 missed, 4 others."]);
     assert!(losses.shapes(PASS).is_empty());
     let timeline = Svg::new(chart(&report).timeline(None)).words();
-    assert_says(&timeline, &["Misses “RTO of app 13” (13 h, target 1 h)", "and 10 more"]);
+    assert_says(&timeline, &["Misses the objectives “RTO of app 13” (13 h, target 1 h)", "and 10 more"]);
 }
 
 /// With two people, `app 8` is back after 4 h instead of 8 h.
@@ -115,9 +115,10 @@ fn before_and_after_are_to_scale_against_the_rto() {
     std::fs::write(directory.path().join("a.yaml"), estate(8, |_| 4)).unwrap();
     hadr_in(directory.path(), "chart a.yaml changes -P people.team.count=2 -o a.svg").exits(0);
     let svg = Svg::new(Ok(read_text(directory.path().join("a.svg")).into_bytes()));
-    assert_eq!(svg.title(), "After the change, 0 of 8 applications miss their targets (4 before)");
-    assert_says(&svg.words(), &["app 8 before: 8 h misses 4 h 4 h meets 4 h"]);
-    assert_near!(svg.bar("app 8", GRAY)[2], svg.x(2.0, ["0%", "100%"], 1.0), PIXELS);
+    assert_eq!(svg.title(), "0 of 8 applications miss their targets with a team of 2 (4 before)");
+    assert_says(&svg.words(), &["app 8 before: 8 h 4 h meets target 4 h"]);
+    let [zero, _, before, _] = svg.bar("app 8", GRAY);
+    assert_near!(before - zero, 2.0 * (svg.limit().0 - zero), PIXELS);
     assert_near!(svg.bar("app 8", PASS)[2], svg.limit().0, PIXELS);
     hadr_in(directory.path(), "chart a.yaml losses --before a.yaml -o b.svg").exits(2);
 }
@@ -126,7 +127,10 @@ fn before_and_after_are_to_scale_against_the_rto() {
 fn a_looser_rto_and_a_removed_application_are_not_hidden() {
     let [before, after] = [estate(6, |_| 4), estate(5, |_| 5)].map(|text| mean_times(&text));
     let svg = Svg::new(chart(&after).changes(&before, &[]));
-    assert_says(&svg.words(), &["app 5 before: 5 h misses 4 h 5 h meets 5 h", "app 6 removed before: 6 h misses 4 h"]);
+    assert_says(
+        &svg.words(),
+        &["app 5 before: 5 h misses target 4 h 5 h meets target 5 h", "app 6 removed before: 6 h misses target 4 h"],
+    );
 }
 
 #[test]

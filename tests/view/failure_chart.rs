@@ -141,7 +141,10 @@ fn the_flagship_tells_its_failback_apart() {
     let [down, degraded] = [DOWN, DEGRADED].map(|fill| svg.shapes(fill)[0]);
     assert_near!(degraded[0] - down[0], (degraded[2] - down[0]) * 471.25 / 2230.0, PIXELS);
     assert_eq!(count(&svg, "no conferences, no presence"), 1);
-    assert_says(&svg.words(), &["Failback: down for 2.7 min, full service after 80 min"]);
+    assert_says(&svg.words(), &["or 97 min out of hours"]);
+    let timeline = Svg::new(Chart::new(&report, Format::Svg).timeline(Some("site lisbon")));
+    assert_says(&timeline.words(), &["Failback: down for 2.7 min, full service after 80 min"]);
+    assert_eq!(svg.row("gateway"), "gateway | 38% → 75%");
     assert_omits(&svg.words(), &["1.9 h"]);
     assert_eq!(svg.row("front-end"), "front-end | 47% → 94%");
 }

@@ -48,10 +48,18 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
 
     let availability = Svg::new(chart.availability(false));
     assert_says(&availability.title(), &["Availability of conferences is 99.92", "6.8 h of downtime a year"]);
-    assert_says(&availability.words(), &["meets 99.999%: 2.6 min", "meets 99.99%: 7.3 min"]);
+    assert_says(&availability.words(), &["2.6 min, meets 99.999%", "7.3 min, meets 99.99%"]);
     assert_eq!(Svg::new(chart.causes()).title(), "Lisbon's files server stops conferences for 6.7 h a year");
     assert_eq!(Svg::new(chart.load(None)).title(), "If Lisbon fails, Porto's front ends go from 47% to 94%");
-    assert_says(&Svg::new(chart.objectives()).words(), &["22 min from the decision", "80 min from the decision"]);
+    assert_says(
+        &Svg::new(chart.objectives()).words(),
+        &[
+            "22 min from the decision",
+            "80 min from the decision",
+            "13 s meets target 5 min",
+            "No target covers conferences",
+        ],
+    );
 
     let timeline = String::from_utf8(chart.timeline(Some("Lisbon is lost")).unwrap()).unwrap();
     assert_says(&timeline, &["full service after 97 min", "Failback: down for 2.7 min, full service after 80 min"]);

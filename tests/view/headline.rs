@@ -108,5 +108,5 @@ incidents: {both: [{at: 0 s, crash: db/1, for: 5 h}, {at: 1 min, crash: app/1, f
     assert_says(&slide, &["to 125%", "over capacity for 20 min"]);
     let timeline = Svg::new(Chart::new(&report, Format::Svg).timeline(Some("both")));
     assert_omits(&timeline.title(), &["app"]);
-    assert_says(&timeline.words(), &["app servers at 125% in “both”; over capacity for 20 min"]);
+    assert_says(&timeline.words(), &["app servers at 125% in the incident “both”; over capacity for 20 min"]);
 }

@@ -76,7 +76,7 @@ fn slides_name_the_late_applications_of_the_first_tiers_and_count_the_others() {
     let [summary, recovery] = [chart(&report).summary(), chart(&report).recovery(None)].map(Svg::new);
     assert_says(&summary.words(), &["39 of 69", "Platinum", "pl08", "go01", "At risk: wires"]);
     assert_eq!(summary.shapes(FAIL).len(), 3, "above 60 applications, each tier has a bar");
-    assert_says(&recovery.words(), &["39 of 69", "pl01", "pl08", " more missed."]);
+    assert_says(&recovery.words(), &["39 of 69", "pl01", "pl08", "Not shown: 28 missed, 30 others."]);
     assert_eq!(chart(&report).of("tier 1").recovery(None), chart(&report).of("Gold").recovery(None));
 }
 
@@ -110,16 +110,19 @@ fn all_slides_have_the_counts_and_colors_of_the_headline_and_both_misses_of_an_a
     let slides = [chart(&before).objectives(), chart(&before).failure(None), chart(&after).changes(&before, &[])];
     let [summary, recovery, changes] = slides.map(Svg::new);
     for svg in [&summary, &recovery, &changes] {
-        assert_says(
-            &svg.words(),
-            &["2 of 5 applications miss their targets", "2 late, 1 losing data (1 both), 2 more at risk"],
-        );
-        assert_says(&svg.words(), &["Blood Bank", "loses 7 days"]);
+        assert_says(&svg.title(), &["2 of 5 applications miss their targets"]);
+        assert_says(&svg.words(), &["Blood Bank", "loses 7 days of data", "may lose 24 h of data"]);
+        assert_omits(&svg.words(), &["prod"]);
     }
-    assert_says(&summary.words(), &["(target 4 h) loses 7 days (target 15 min)"]);
+    assert_says(&summary.words(), &["2 late, 1 losing data (1 both), 2 more at risk"]);
+    assert_says(&summary.words(), &["(target 4 h) loses 7 days of data (target 15 min)"]);
     assert_eq!([FAIL, AMBER].map(|color| summary.shapes(color).len()), [2, 2]);
     assert_eq!(changes.shapes(FAIL).len(), 2);
-    assert_eq!(recovery.words().matches("misses ").count(), 2);
+    assert_eq!(recovery.0.matches(&format!("{FAIL} font-weight")).count(), 2, "two times are red");
+    assert_says(
+        &changes.words(),
+        &["Recovery time against each target", "Mail may lose 24 h of data before: 9 h 30 min"],
+    );
 }
 
 /// `lab` and `doors` miss a target in any case. `print` needs 3 h of its 8 h.
@@ -143,7 +146,7 @@ fn no_report_adds_up_users() {
 #[test]
 fn the_first_tier_is_readable_and_the_lost_application_is_named() {
     let svg = Svg::new(chart(&report()).recovery(None));
-    assert_says(&svg.words(), &["doors no data never misses 8 h", "lab 4 h"]);
+    assert_says(&svg.words(), &["doors no copy survives never back target 8 h", "lab 4 h"]);
 }
 
 #[test]
@@ -152,7 +155,7 @@ fn availability_marks_a_stated_target_without_a_verdict() {
     let report = Study::new(&model(&(with_users() + "\nstudy: {year: {trials: 4}}"))).run().unwrap();
     let svg = Svg::new(chart(&report).availability(false));
     assert_says(&svg.words(), &["target 99.99%", "target 99.9%"]);
-    assert_omits(&svg.words(), &["meets", "misses:", " users"]);
+    assert_omits(&svg.words(), &["meets", "misses 99", "misses:", " users"]);
 }
 
 #[test]

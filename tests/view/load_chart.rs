@@ -76,7 +76,7 @@ fn an_rto_shows_the_recovery_that_it_judges() {
     ]));
     assert_says(
         &svg.words(),
-        &["meets RTO 2 min", "misses RTO 3 min for search", "Misses “found” (14 h, target 3 min)"],
+        &["meets RTO 2 min", "misses RTO 3 min for search", "Misses the objective “found” (14 h, target 3 min)"],
     );
 }
 
@@ -90,7 +90,7 @@ fn a_verdict_that_the_plotted_trial_contradicts_says_so() {
     let asked = Asked { only: Some("site east".into()), trials: Some(20), ..Asked::default() };
     let report = run_failures(read(TIERS, &settings).designs.remove(0), &asked);
     let judged = hadr_results::figure::amount::time(report.objectives[0].value);
-    let alert = format!("Misses “quick” ({judged}, target 80 s)");
+    let alert = format!("Misses the objective “quick” ({judged}, target 80 s)");
     assert_says(&timeline(&report).words().replace('~', ""), &["down for 1 min", &alert]);
 }
 
@@ -129,7 +129,8 @@ fn an_outage_that_begins_later_has_the_title_and_the_rto() {
         objectives: {back: {rto: 5 min}}";
     let report = run_mean_times(read(text, &[]).designs.remove(0));
     let svg = Svg::new(chart::timeline(&report, Some("early"), Format::Svg));
-    assert_says(&svg.title(), &["In “early”", "down for 3 h, beginning after 3 h"]);
+    assert_says(&svg.title(), &["In the incident “early”", "down for 3 h"]);
+    assert_says(&svg.words(), &["service down 20 s, then 3 h"]);
     assert_near!(svg.limit().0, svg.x(3.0 + 5.0 / 60.0, ["0", "2 h"], 2.0), PIXELS);
 }
 
@@ -141,7 +142,7 @@ fn a_pass_for_one_failure_does_not_hide_that_the_objective_fails() {
         let report = report(&["services={index: {in: west}}", "users={clerks: {count: 5, enter: index}}", &objective]);
         timeline(&report).words()
     };
-    assert_says(&caption("2 min"), &["meets RTO 2 min", "Another failure misses “back”"]);
+    assert_says(&caption("2 min"), &["meets RTO 2 min", "Another failure misses the objective “back”"]);
     assert_omits(&caption("9 days"), &["misses"]);
 }
 

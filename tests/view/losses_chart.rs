@@ -64,7 +64,10 @@ fn each_shipped_design_has_the_rows_of_its_summary() {
         for row in &shared {
             // The terminal breaks a long name.
             let name: String = row.split(' ').next().unwrap().chars().take(8).collect();
-            let is_its_line = |line: &&str| line.trim_start_matches(['!', ' ']).starts_with(&name);
+            let is_its_line = |line: &&str| {
+                let line = line.trim_start_matches(['!', ' ']).to_lowercase();
+                [&*line, line.trim_start_matches("site ")].iter().any(|text| text.starts_with(&name.to_lowercase()))
+            };
             assert!(lines.find(is_its_line).is_some(), "{path:?}: {row} in\n{table}");
         }
         let stripes = svg.shapes("fill=").into_iter().filter(|[left, ..]| *left == 26.0).count();
@@ -77,7 +80,7 @@ fn each_shipped_design_has_the_rows_of_its_summary() {
 fn a_miss_is_in_the_title_and_in_its_row() {
     let svg = losses(&mean_times(ERP));
     assert_says(&svg.title(), &["If dc1 fails, “writes” is missed: 30 s"]);
-    assert_says(&rows(&svg)[0], &["site dc1", "1,200", "15 min", "30 s", "misses “writes”", "150%"]);
+    assert_says(&rows(&svg)[0], &["dc1 1 in 43 years", "1,200", "15 min", "30 s", "misses “writes”", "150%"]);
     assert_omits(&svg.words(), &["PASS"]);
     let svg = losses(&mean_times(&ERP.must_replace("rpo: 10 s", "rpo: 1 h")));
     assert_says(&svg.title(), &["15 min, if dc1 fails; load reaches 150%"]);
@@ -85,7 +88,7 @@ fn a_miss_is_in_the_title_and_in_its_row() {
 
 #[test]
 fn a_miss_of_no_single_failure_is_named() {
-    assert_says(&losses(&with_year(pool(5), 1e-2)).words(), &["The design misses “sla”."]);
+    assert_says(&losses(&with_year(pool(5), 1e-2)).words(), &["The design misses the objective “sla”."]);
 }
 
 /// Each of nine services is a single point of failure, and those with a repair of over 90 min miss the RTO. Their users

@@ -294,7 +294,11 @@ fn the_html_report_is_self_contained_and_starts_with_the_summary() {
     for report in [report("web-shop"), report("lync"), company(300), Report::default()] {
         let page = view::page(&report);
         for target in page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next()) {
-            assert!(page.contains(&format!(" id=\"{target}\"")), "no element {target}");
+            // A link to the content of a section opens it.
+            let section = target.strip_suffix("-content").unwrap_or(target);
+            let (_, rest) = page.split_once(&format!("<section id=\"{section}\"")).expect(target);
+            let (content, _) = rest.split_once("</section>").expect(target);
+            assert!(section == target || content.contains(&format!(" id=\"{target}\"")), "no {target} in its section");
         }
         let mut page = page;
         for inside in ["href=\"#", "url(#", "<script>", "<script id=", "\"http://www.w3.org/2000/svg\", tag"] {

@@ -35,16 +35,16 @@ fn guests_are_no_servers() {
 fn a_result_names_its_quantity_and_a_title_its_pairs() {
     let model = template("web");
     let report = Study::new(&model).run().unwrap();
-    assert_says(&words(chart(&report).summary()), &["headroom: 75% load", "uptime: down "]);
+    assert_says(&words(chart(&report).summary()), &["headroom 75% load", "uptime down "]);
     let stress = Study::new(&model).trials(0).stress().unwrap();
-    assert_says(&words(chart(&stress).stress()), &["Riskiest double failures: ", " pairs like zone"]);
+    assert_says(&words(chart(&stress).stress()), &["Riskiest double failure: two zones down together; once in "]);
 }
 
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn an_incident_has_its_start_and_a_failback_its_sum() {
     let report = study_mean_times(&model(&read_text(FLAGSHIP)).without_variants());
-    assert_says(&words(chart(&report).losses()), &["for a start at Mon 10:00", "is the out-of-hours case"]);
+    assert_says(&words(chart(&report).losses()), &["for a start at Mon 10:00", "or 97 min out of hours"]);
     let svg = Svg::new(chart(&report).timeline(Some("site lisbon")));
     assert_says(&svg.words(), &["Failback: down for 2.7 min"]);
     assert!(svg.texts().iter().all(|text| !text.content.starts_with('·') && !text.content.ends_with('·')));
@@ -60,7 +60,7 @@ fn the_outages_of_one_feature_are_not_compared_with_the_downtime_of_users() {
     let log = read_text("docs/synthetic-incidents.csv");
     let fitted = Study::new(&model).trials(0).fit(&[("log.csv", log.as_bytes())], &options).unwrap();
     let words = words(chart(&fitted.report).backtest());
-    assert_says(&words, &["inside what the earlier log predicts, not the scenario"]);
+    assert_says(&words, &["90% prediction interval from the earlier years of the log"]);
     assert_omits(&words, &["the scenario predicted"]);
 }
 
@@ -77,7 +77,7 @@ fn the_header_has_two_lines_and_an_unread_column_an_alert() {
     let texts = Svg::new(chart(&report).summary()).texts();
     let header = Vec::from_iter(texts.iter().filter(|text| text.bounds[3] < 96.0));
     assert!(header.len() == 2 && header[0].bounds[1] >= 7.0, "{header:?}");
-    assert!(texts.iter().any(|text| text.content.starts_with("Not read")));
+    assert!(texts.iter().any(|text| text.content.starts_with("Preliminary: parts of the list are not included")));
     assert_says(&Svg::new(chart(&report).recovery(Some("disaster prod"))).words(), &["1 of 5 applications"]);
 }
 

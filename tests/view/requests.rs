@@ -64,17 +64,17 @@ fn different_targets_are_not_lent_to_a_design_without_one() {
 fn a_sweep_of_repair_times_names_the_longest_that_passes() {
     let report = swept(SERVER, "services.web.mttr", &["24h", "2h", "6h", "48h"]);
     let svg = Svg::new(chart(&report).sweep());
-    assert_eq!(svg.title(), "The target of 99% is met up to 6 h (web MTTR), but not at 24 h");
+    assert_eq!(svg.title(), "The target of 99% is met up to 6 h (web repair time), but not at 24 h");
     let [passes, misses] = ["fill=\"#0A7350\"", "fill=\"#A51C30\""].map(|color| svg.dots_in(color));
     assert_near!(svg.text("met up to 6 h").x, passes[1].0, PIXELS);
     assert!(passes[0].1 < passes[1].1 && passes[1].1 < svg.limit().1 && svg.limit().1 < misses[0].1);
-    assert_says(&hadr::view::full(&report, false), &["All objectives are met up to 6 h (web MTTR)"]);
+    assert_says(&hadr::view::full(&report, false), &["All objectives are met up to 6 h (web repair time)"]);
 }
 
 #[test]
 fn a_sweep_without_a_pass_says_so() {
     let svg = Svg::new(chart(&swept(SERVER, "services.web.mttr", &["24h", "48h"])).sweep());
-    assert_says(&svg.title(), &["No value of web MTTR is shown to meet 99%"]);
+    assert_says(&svg.title(), &["No value of web repair time is shown to meet 99%"]);
     assert_omits(&svg.words(), &["recovery"]);
 }
 
@@ -109,7 +109,7 @@ fn a_swept_repair_time_draws_the_availability_without_an_objective_on_it() {
     );
     assert_says(
         &Svg::new(chart(&report).sweep()).title(),
-        &["Availability is 99.", "with web MTTR 2 h", "and 97.", "with 24 h"],
+        &["Availability is 99.", "with web repair time 2 h", "and 97.", "with 24 h"],
     );
     assert_omits(&Svg::new(chart(&report).of("back").sweep()).words(), &["Availability"]);
 }

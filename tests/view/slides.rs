@@ -2,7 +2,7 @@
 
 use super::examples::mean_times;
 use super::svg::{BLUE, GRAY, PIXELS, Svg};
-use crate::support::{MustReplace, Says, assert_near, assert_says, hadr_in, model, read_text, temp_dir};
+use crate::support::{MustReplace, Says, assert_near, assert_omits, assert_says, hadr_in, model, read_text, temp_dir};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Analysis, Parameter, Report, Study};
 
@@ -95,7 +95,7 @@ fn a_failing_cell_has_the_figure_that_fails() {
         .without_annual_estimate()
         .analyze(&Analysis::Sweep(parameters.into()))
         .unwrap();
-    assert_says(&Svg::new(chart(&report).of("headroom").sweep()).words(), &["PASS 75%", "FAIL: back 5 min", "150%"]);
+    assert_says(&Svg::new(chart(&report).of("headroom").sweep()).words(), &["meets 75%", "misses: back 5 min", "150%"]);
 }
 
 #[test]
@@ -103,7 +103,10 @@ fn the_cost_chart_counts_servers_without_prices_and_has_the_figure_asked_for() {
     let report =
         Study::new(&model(POOL)).trials(0).without_annual_estimate().sweep("services.web.instances", 2..=14).unwrap();
     let svg = Svg::new(chart(&report).of("headroom").cost());
-    assert_says(&svg.words(), &["3 web servers headroom: 75% 3 servers meets all", "misses “headroom” (150%)"]);
+    assert_says(
+        &svg.words(),
+        &["3 web servers headroom: 75% 3 servers meets all", "misses “headroom” (150% load, limit 80%)"],
+    );
     assert_near!(svg.bar("4 web servers", BLUE)[2], svg.x(4.0, ["0", "6"], 6.0), PIXELS);
 }
 
@@ -126,7 +129,10 @@ fn long_names_keep_the_part_that_differs() {
 fn the_summary_of_a_scenario_has_its_objectives_and_failures() {
     let svg = Svg::new(chart(&mean_times(POOL)).summary());
     assert_eq!(svg.title(), "“headroom” is missed: 150% load, against 80%");
-    assert_says(&svg.words(), &["headroom: 150% load, misses target 80%", "If this fails", "75% → 150%"]);
+    assert_says(
+        &svg.words(),
+        &["150% load misses target 80%", "If one of the web servers fails, “headroom” is missed"],
+    );
     assert!(!svg.words().says("application"));
 }
 
@@ -135,7 +141,7 @@ fn the_timeline_names_the_misses_of_its_failure() {
     let text = POOL.must_replace("80%}", "80%}, back: {rto: 1 day}, loose: {utilization: 90%}");
     let report = mean_times(&text.must_replace("count: 900", "count: 510"));
     let svg = Svg::new(chart(&report).timeline(None));
-    assert_says(&svg.words(), &["Misses “headroom” (85%, target 80%).", "RTO 24 h"]);
+    assert_says(&svg.words(), &["Misses the objective “headroom” (85%, target 80%).", "RTO 24 h"]);
     assert!(!svg.words().says("loose"));
 }
 
@@ -156,7 +162,8 @@ fn a_variant_that_repeats_a_candidate_shares_its_row() {
     let study = Study::new(&model).trials(0).without_annual_estimate();
     let report = study.optimize(&[Parameter::new("services.web.instances", [2, 3])]).unwrap();
     let svg = Svg::new(chart(&report).cost());
-    assert_says(&svg.words(), &["3 web servers, or “three” 3 servers meets all", "no prices to compare"]);
+    assert_says(&svg.words(), &["3 web servers 3 servers meets all", "no prices to compare"]);
+    assert_omits(&svg.words(), &["three"]);
     assert_eq!(svg.words().matches("meets all ").count(), 2, "the title, and one row");
 }
 

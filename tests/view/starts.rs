@@ -95,7 +95,12 @@ fn a_chart_names_its_start_and_has_the_verdict_of_its_row() {
         let words = Svg::new(picture).words();
         assert_says(
             &words,
-            &["If Main fails: ", "down for 20 min", "for a failure at Mon 10:00", "Misses “back” (2.3 h, target 1 h)"],
+            &[
+                "If Main fails: ",
+                "down for 20 min",
+                "for a failure at Mon 10:00",
+                "Misses the objective “back” (2.3 h, target 1 h)",
+            ],
         );
         assert_omits(&words, &["meets"]);
     }

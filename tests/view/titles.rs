@@ -1,7 +1,7 @@
 //! The title of each kind of chart states what the chart draws, and its ticks are evenly spaced.
 
 use super::examples::{ERP, compared, mean_times, pool, with_year};
-use super::svg::{BLUE, FAIL, PASS, PIXELS, Svg};
+use super::svg::{BLUE, FAIL, PASS, PIXELS, SKY, Svg};
 use super::{row, saved};
 use crate::support::{MustReplace, SHIPPED_BASELINES, Says, assert_near, assert_omits, assert_says, model};
 use hadr::Study;
@@ -110,7 +110,7 @@ fn the_offered_load_and_the_whole_outage_are_drawn() {
     let svg = Svg::new(chart(&report).timeline(None));
     assert_draws(&svg, &["4.6 h"]);
     let hour = svg.x(1.0, ["0", "2 h"], 2.0) - svg.x(0.0, ["0", "2 h"], 2.0);
-    let repair = svg.shapes("fill=\"#BEA08C\"").into_iter().map(|bar| bar[2] - bar[0]).fold(0.0, f64::max);
+    let repair = svg.shapes(SKY).into_iter().map(|bar| bar[2] - bar[0]).fold(0.0, f64::max);
     assert!((repair / hour - (6.0 - 5000.0 / 3600.0)).abs() < 0.05, "{repair} pixels, {hour} for an hour");
     assert_even_ticks(&svg);
 }
@@ -193,7 +193,7 @@ fn the_recovery_chart_names_its_late_rows() {
     let report = mean_times(&ERP.must_replace("{rto: 1 h}", "{rto: 10 min, of: [app, sql]}"));
     let svg = Svg::new(chart(&report).recovery(Some("site dc1")));
     assert_eq!(svg.title(), "If dc1 fails, 3 of 3 services are late");
-    assert_eq!(svg.words().matches("misses 10 min").count(), 3);
+    assert_eq!(svg.words().matches("target 10 min").count(), 3);
     assert_says(&svg.words(), &["app in dc1", "app in dc2", "sql"]);
 }
 
@@ -285,8 +285,8 @@ objectives: {headroom: {utilization: 90%}, quick: {rto: 1 ms}}
 ";
     let report = Study::new(&model(text)).trials(0).without_annual_estimate().capacity(0.2, 2).unwrap();
     let svg = Svg::new(chart(&report).capacity());
-    assert_draws(&svg, &["app", "90%", "month 5"]);
-    assert_says(&svg.words(), &["Even the proposed design misses “quick”"]);
+    assert_draws(&svg, &["app", "90%", "in 5 months"]);
+    assert_says(&svg.words(), &["Even the proposed design misses the objective “quick”"]);
     assert_even_ticks(&svg);
 }
 
@@ -299,11 +299,11 @@ services: {app: {instances: 3, capacity_each: 600 users}}
 users: {staff: {count: 1000, enter: app}}
 ";
     let svg = Svg::new(chart(&Study::new(&model(text)).trials(0).threads(1).stress().unwrap()).stress());
-    let mut bars = ["#7446A3", "#E69F00"].map(|color| svg.shapes(&format!("fill=\"{color}\""))).concat();
+    let mut bars = [BLUE, SKY].map(|color| svg.shapes(color)).concat();
     bars.sort_by(|a, b| a[1].total_cmp(&b[1]));
     assert!(bars.len() > 1 && bars.is_sorted_by(|a, b| a[2] >= b[2]), "{bars:?}");
     let title = svg.title();
-    let (_, pair) = title.split_once(" pairs like ").or(title.split_once(": ")).expect("a pair");
+    let (_, pair) = title.split_once(": ").expect("a pair");
     assert_eq!(
         svg.bar(
             svg.texts()

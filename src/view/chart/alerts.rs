@@ -1,7 +1,7 @@
 //! What a slide must say even without a mark for it: misses, open questions and overloads.
 
 use super::names;
-use super::palette::{self, OCHER};
+use super::palette::OCHER;
 use super::slide::Slide;
 use crate::failure::effects::judged::{Judged, by_failure};
 use crate::failure::{overload, scope};
@@ -11,10 +11,9 @@ use hadr_core::phrase::{cut, some_of};
 use hadr_results::estate::{figure_label, objective_label};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::{PoolOverload, height};
-use hadr_results::{ALWAYS, Held, Report, Verdict};
+use hadr_results::{ALWAYS, Held, Metric, Report, Verdict};
 
-/// The most objectives that an alert names, and the most columns of each.
-const NAMED: usize = 2;
+/// The most columns of the name of an objective.
 const NAME: usize = 40;
 
 impl Slide {
@@ -30,10 +29,8 @@ impl Slide {
     pub fn alert_objectives(&mut self, report: &Report, shown: &[&str]) {
         for (held, verb) in [(Held::Missed, "misses"), (Held::Undecided, "may miss")] {
             let unmet = report.objectives.iter().filter(|one| one.verdict == held && !shown.contains(&&*one.name));
-            let names = some_of(unmet.map(|one| quoted(report, one)), NAMED);
-            if !names.is_empty() {
-                self.alert(format!("the design {verb} {names}"), palette::of_verdict(Some(held)));
-            }
+            let names = Vec::from_iter(unmet.map(|one| format!("“{}”", cut(&objective_label(report, one), NAME))));
+            self.alert_named(&format!("the design {verb}"), &names, held);
         }
         self.alert_questions(report, report.objectives.iter());
     }
@@ -69,9 +66,11 @@ impl Slide {
             let texts = same.iter().map(|judged @ Judged { objective, .. }| {
                 let name = cut(&figure_label(report, objective), NAME);
                 let limit = report.target_of(objective);
-                format!("“{name}” ({}{}, target {limit})", judged.figure(), scope::clock(objective))
+                let is_endless = objective.metric == Metric::TimeToRecover && judged.value.is_infinite();
+                let figure = if is_endless { "no recovery".into() } else { judged.figure() + scope::clock(objective) };
+                format!("“{name}” ({figure}, target {limit})")
             });
-            self.alert(format!("{verb} {}", some_of(texts, NAMED)), palette::of_verdict(Some(first.verdict)));
+            self.alert_named(verb, &Vec::from_iter(texts), first.verdict);
         }
         self.alert_questions(report, unmet.iter().map(|judged| judged.objective));
     }
@@ -91,13 +90,4 @@ pub(super) fn unmet_in<'a>(report: &'a Report, when: &str) -> Vec<Judged<'a>> {
         }
     }
     unmet
-}
-
-/// `over capacity for 14 h`, or less if the result does not say.
-pub(super) fn overload_state(overload: &PoolOverload) -> String {
-    overload::duration(overload).unwrap_or_else(|| "over capacity".into())
-}
-
-fn quoted(report: &Report, objective: &Verdict) -> String {
-    format!("“{}”", cut(&objective_label(report, objective), NAME))
 }

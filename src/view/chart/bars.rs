@@ -31,8 +31,11 @@ pub(super) fn of_series(report: &Report, designs: &[Contender], series: &Series,
             bar.verdict = slide.verb(held, is_conditional).into();
             // A design that something else rules out must not look like a pass.
             let is_ruled_out = held == Held::Met && design.obstacle(report, objective).is_some();
-            bar.color = Some(palette::of_verdict((!is_ruled_out).then_some(held)));
+            if is_ruled_out {
+                bar.verdict += " this one";
+            }
             bar.parts[0].color = palette::of_verdict((!is_ruled_out).then_some(held));
+            bar.color = Some(bar.parts[0].color);
         }
         let row = Row::new(design.title.clone(), bar);
         rows.push(Row { details: design.details(report, objective), is_bold: design.is_best, ..row });

@@ -45,7 +45,8 @@ fn points(path: impl IntoIterator<Item = BackendCoord>) -> Vec<(f64, f64)> {
 
 /// The ranges of x and y that a horizontal text needs to be legible.
 fn bounds(text: &str, (x, y): (f64, f64), anchor: At, letters: Letters) -> Option<[[f64; 2]; 2]> {
-    const PADDING: f64 = 2.0;
+    /// In pixels: enough that no dash of a line remains between two lines of text.
+    const PADDING: f64 = 5.0;
     let width = letters.width(text);
     let left = match anchor {
         At::Left => x,

@@ -2,26 +2,25 @@
 
 use super::letters::Letters;
 use super::names;
-use super::palette::{self, BLUE, OCHER, PURPLE, SHADE, SKY, SLATE, VIOLET};
-use super::plot::{LINE, Plot, axis_height};
+use super::palette::{BLUE, OCHER, PURPLE, SHADE, SKY, SLATE, VIOLET};
+use super::plot::{Plot, axis_height};
 use super::request::Chart;
 use super::rows::keep_first;
 use super::scale::Scale;
-use super::slide::{Area, Drawn, Frame, TEXT, first_brief, write};
-use crate::studies::capacity::{Line, change, growth, lines, months};
+use super::slide::{Area, Drawn, Frame, TEXT, first_brief, widest};
+use crate::studies::capacity::{Line, change, growth, lines};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line, plural, some_of};
 use hadr_core::value::Share;
 use hadr_results::figure::amount::{count, percent};
 use hadr_results::{Capacity, Headroom, Held, Report};
 use plotters::style::RGBColor;
-use plotters::style::text_anchor::HPos;
 
 const CURVES: usize = 10;
 /// The colors of the pools that run out, in that order. The others are gray.
 const COLORS: [RGBColor; 5] = [VIOLET, BLUE, PURPLE, OCHER, SKY];
 /// The most pixels for the labels at the end of the curves.
-const LABELS: f64 = 330.0;
+const LABELS: f64 = 360.0;
 
 /// Pools with equal figures share a curve.
 struct Curve<'a> {
@@ -41,6 +40,11 @@ impl Curve<'_> {
         Some(if month > 0.0 { (month, self.headroom.limit) } else { self.headroom.curve[0] })
     }
 
+    /// Its two lines at the end of the curve.
+    fn label(&self) -> String {
+        [&self.names, &self.figures].map(|text| self.letters().name(text, LABELS)).join("\n")
+    }
+
     fn letters(&self) -> Letters {
         Letters { color: self.color, bold: true, ..TEXT }
     }
@@ -54,18 +58,17 @@ impl Chart<'_> {
         let end = result.months();
         let mut curves = curves(self.report, &self.wanted_lines(&all)?, end);
         let hidden = keep_first(&mut curves, CURVES, |_, curve| curve.runs_out.is_none()).len();
-        let mut slide = self.slide(title(result, &curves), "Highest utilization in a failure, with today's servers");
+        let mut slide = self.slide(title(result, &curves), "Load in the worst failure, with today's servers");
+        slide.noun = "pool";
+        slide.source += " of failures at the grown demand";
         slide.omit(hidden);
         let others = other_limits(result, &all);
         if !others.is_empty() {
             slide.alert(some_of(others.iter().map(|(_, text)| names::plain(self.report, &cut(text, 70))), 2), OCHER);
         }
         let missed = self.report.objectives.iter().filter(|objective| objective.verdict == Held::Missed);
-        let missed: Vec<String> = missed.map(|objective| format!("“{}”", cut(&objective.name, 40))).collect();
-        if !missed.is_empty() {
-            let text = format!("even the proposed design misses {}", some_of(missed, 2));
-            slide.alert(text, palette::of_verdict(Some(Held::Missed)));
-        }
+        let missed = Vec::from_iter(missed.map(|objective| format!("“{}”", cut(&objective.name, 40))));
+        slide.alert_named("even the proposed design misses", &missed, Held::Missed);
         let draft = first_brief(curves.len(), &|shown| {
             let mut slide = slide.clone();
             slide.omit(curves.len() - shown);
@@ -95,13 +98,26 @@ fn title(result: &Capacity, curves: &[Curve]) -> String {
     let years = plural(result.years as usize, "year");
     let outcome = match (curves.iter().find_map(|curve| Some((curve, curve.runs_out?))), curves) {
         (Some((curve, month)), _) => {
-            let when = if month > 0.0 { format!("in month {}", months(month)) } else { "today".into() };
-            format!("the load of {} reaches {} {when}", cut(&curve.names, 40), Share(curve.headroom.limit))
+            format!(
+                "a failure takes {} past {} load {}",
+                cut(&curve.names, 40),
+                Share(curve.headroom.limit),
+                when(month)
+            )
         }
         (None, [only]) => format!("the limit of {} is not reached in {years}", cut(&only.names, 30)),
         (None, _) => format!("none of these pools reaches its limit in {years}"),
     };
     format!("At {} growth a year, {outcome}", growth(result))
+}
+
+/// `in 3 months`, to the nearest month.
+fn when(month: f64) -> String {
+    match month {
+        ..=0.0 => "today".into(),
+        ..1.0 => "within a month".into(),
+        _ => format!("in {}", plural(month.round() as usize, "month")),
+    }
 }
 
 /// `end` is the last month.
@@ -113,15 +129,14 @@ fn draw(area: &Area, body: Frame, curves: &[Curve], end: f64) -> Drawn {
     let values = curves.iter().flat_map(|curve| &curve.headroom.curve).map(|(_, value)| *value);
     let top = 1.08 * values.fold(highest_limit.max(0.01), f64::max);
     let x = month_scale(end);
-    let width_of = |curve: &Curve| curve.letters().width(&curve.names).max(TEXT.width(&curve.figures));
-    let labels = (curves.iter().map(width_of).fold(0.0, f64::max) + 20.0).min(LABELS);
+    let labels = curves.iter().map(|curve| widest(&curve.label(), curve.letters())).fold(0.0, f64::max) + 20.0;
     let frame = Frame {
         left: body.left + 90,
         top: body.top + 10,
         right: body.right - labels as i32,
         bottom: body.bottom - axis_height(&x),
     };
-    let mut plot = Plot::new(area, frame, x, Scale::linear("Utilization", 0.0..top, percent))?;
+    let mut plot = Plot::new(area, frame, x, Scale::linear("Share of capacity", 0.0..top, percent))?;
     plot.bar([(0.0, highest_limit), (end, top)], SHADE)?;
     for &limit in &limits {
         plot.dashed((0.0, limit), (end, limit))?;
@@ -134,7 +149,11 @@ fn draw(area: &Area, body: Frame, curves: &[Curve], end: f64) -> Drawn {
     for limit in limits {
         plot.main_label(&format!("limit {}", Share(limit)), (0.92 * end, limit), TEXT)?;
     }
-    label_ends(area, &plot, frame, curves)
+    for curve in curves {
+        let (_, last) = curve.headroom.curve.last().expect("a curve has a point");
+        plot.side_label(&curve.label(), *last, curve.letters())?;
+    }
+    Ok(())
 }
 
 /// An axis of months, with at most ten steps.
@@ -157,28 +176,12 @@ fn mark_crossings(plot: &mut Plot, curves: &[Curve]) -> Drawn {
     }
     for (rank, curve) in curves.iter().enumerate() {
         let Some((month, point)) = curve.runs_out.zip(curve.crossing()) else { continue };
-        let text = if month > 0.0 { format!("month {}", months(month)) } else { "now".into() };
+        let text = when(month);
         if rank == 0 {
             plot.main_label(&text, point, curve.letters())?;
         } else {
             plot.label(&text, point, curve.letters())?;
         }
-    }
-    Ok(())
-}
-
-fn label_ends(area: &Area, plot: &Plot, frame: Frame, curves: &[Curve]) -> Drawn {
-    let mut heights = Vec::new();
-    for curve in curves {
-        let last = curve.headroom.curve.last().expect("a curve has a point");
-        heights.push(plot.pixel(*last).1);
-    }
-    for (index, height) in spread(heights, frame) {
-        let curve = &curves[index];
-        let letters = curve.letters();
-        let x = frame.right + 10;
-        write(area, &letters.name(&curve.names, LABELS - 10.0), (x, height - LINE / 2), HPos::Left, letters)?;
-        write(area, &TEXT.fit(&curve.figures, LABELS - 10.0), (x, height + LINE / 2), HPos::Left, TEXT)?;
     }
     Ok(())
 }
@@ -190,13 +193,15 @@ fn curves<'a>(report: &Report, lines: &[&Line<'a>], end: f64) -> Vec<Curve<'a>> 
         let today = line.pool.today;
         let each = line.each();
         let advice = match line.pool.plan.last() {
-            _ if headroom.shortfall.is_some() => ": servers do not fix it".into(),
-            Some(&last) if last != today => format!(": {} servers{each}", change(today, last)),
-            Some(_) => format!(": keep {}{each}", change(today, today)),
+            _ if headroom.shortfall.is_some() => "; servers do not fix it".into(),
+            Some(&last) if last != today => {
+                format!("; needs {} servers{each}, has {}", change(last, last), change(today, today))
+            }
+            Some(_) => format!("; keep {}{each}", change(today, today)),
             None => String::new(),
         };
         let figures = format!("{}{advice}", percent(headroom.curve[headroom.curve.len() - 1].1));
-        let name = one_line(&names::plain(report, &report.titled(line.name)));
+        let name = one_line(&names::pool(report, line.name).bare);
         let is_same = |other: &&mut Curve| {
             let mut points = other.headroom.curve.iter().zip(&headroom.curve);
             other.figures == figures
@@ -219,33 +224,14 @@ fn other_limits(result: &Capacity, lines: &[Line]) -> Vec<(f64, String)> {
     let hosts = lines.iter().filter(|line| line.pool.is_host);
     let hosts = hosts.filter_map(|line| Some((format!("{} is full", line.name), line.pool.headroom.as_ref()?)));
     let links = result.links.iter().map(|link| (format!("{} is too slow", link.name), &link.headroom));
-    let all = hosts
-        .chain(links)
-        .chain(result.objectives.iter().map(|(name, headroom)| (format!("“{name}” is missed"), headroom)));
+    let all = hosts.chain(links).chain(
+        result.objectives.iter().map(|(name, headroom)| (format!("the objective “{name}” is missed"), headroom)),
+    );
     let mut limits = Vec::new();
     for (what, headroom) in all {
         let Some(month) = headroom.month.filter(|month| *month < result.months()) else { continue };
-        let when = if month > 0.0 { format!("from month {}", months(month)) } else { "today".into() };
-        limits.push((month, one_line(&format!("{what} {when}"))));
+        limits.push((month, one_line(&format!("{what} {}", when(month)))));
     }
     limits.shared_sort_by(|(a, _), (b, _)| a.total_cmp(b));
     limits
-}
-
-/// The (index, height) of labels near the wanted heights, two lines apart and within the frame.
-fn spread(wanted: Vec<i32>, frame: Frame) -> Vec<(usize, i32)> {
-    let mut all: Vec<(usize, i32)> = wanted.into_iter().enumerate().collect();
-    all.shared_sort_by_key(|(_, height)| *height);
-    let pitch = 2 * LINE + 2;
-    let mut above = frame.top - LINE;
-    let mut below = frame.bottom + LINE;
-    for (_, height) in &mut all {
-        above = (*height).max(above + pitch);
-        *height = above;
-    }
-    for (_, height) in all.iter_mut().rev() {
-        below = (*height).min(below - pitch);
-        *height = below;
-    }
-    all
 }

@@ -11,6 +11,7 @@ use crate::objective::objectives::rough_mark;
 use crate::objective::reason_lines;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line, plural};
+use hadr_core::value::Share;
 use hadr_results::comparison::series::{Point, Series};
 use hadr_results::estate::{guests, objective_label};
 use hadr_results::failure::overload::{FULL, height};
@@ -22,12 +23,16 @@ use plotters::style::RGBColor;
 pub(super) const ONE_DESIGN: &str =
     "the result has only one design: run a scenario with `what_if`, `hadr compare` or `hadr sweep`";
 
-/// The most columns of an objective that a label names.
-const NAME: usize = 30;
+/// What a slide calls the scenario as written.
+pub(super) const BASELINE: &str = "current design";
+/// The most columns of the objectives that a label names.
+const NAME: usize = 32;
 
 #[derive(Clone)]
 pub(super) struct Contender<'a> {
     pub title: String,
+    /// Whether it is the scenario as written, beside its variants.
+    pub is_baseline: bool,
     pub settings: &'a [(String, String)],
     pub card: Scorecard,
     pub verdict: Option<Held>,
@@ -39,8 +44,10 @@ pub(super) struct Contender<'a> {
 
 impl<'a> Contender<'a> {
     pub fn new(title: &str, settings: &'a [(String, String)], card: Scorecard, is_best: bool) -> Self {
+        let is_baseline = terms::is_baseline(title);
         Self {
-            title: one_line(&in_words(terms::design(title), settings)),
+            title: if is_baseline { BASELINE.into() } else { one_line(&in_words(title, settings)) },
+            is_baseline,
             settings,
             verdict: card.verdict(),
             card,
@@ -51,10 +58,10 @@ impl<'a> Contender<'a> {
 
     pub fn all(report: &Report, comparison: &'a Comparison) -> Vec<Self> {
         let best = comparison.cheapest_passing();
-        let swept = comparison.varies();
+        let (swept, topology) = (comparison.varies(), report.topology.as_ref());
         let contender = |(design, card): (&'a Summary, Scorecard)| {
             let contender = Self::new(
-                &terms::swept_design(report.topology.as_ref(), design, &swept),
+                &terms::named_by_settings(design, &swept, &|path, value| names::setting(topology, path, value)),
                 &design.settings,
                 card,
                 best.is_some_and(|best| std::ptr::eq(best, design)),
@@ -94,14 +101,17 @@ impl<'a> Contender<'a> {
             Held::Undecided => "may miss",
             Held::Untested | Held::Met => "not tested for",
         };
-        let name = self.card.standing.label(first);
-        let text = match unmet.iter().filter(|other| other.verdict == first.verdict).count() {
-            count if cut(name, NAME) != *name => format!("{verb} {}", plural(count, "objective")),
-            1 => {
-                let figure = self.unmet_figure(&first.name).map(|figure| format!(" ({figure})"));
-                format!("{verb} “{name}”{}", figure.unwrap_or_default())
-            }
-            several => format!("{verb} “{name}” and {} more", several - 1),
+        let same = unmet.iter().filter(|other| other.verdict == first.verdict);
+        let names = Vec::from_iter(same.map(|objective| format!("“{}”", self.card.standing.label(objective))));
+        let quoted = names.join(" and ");
+        let text = if cut(&quoted, NAME) != quoted {
+            format!("{verb} {}", plural(names.len(), if drawn.is_some() { "other objective" } else { "objective" }))
+        } else if let Some(figure) = self.unmet_figure(&first.name).filter(|_| names.len() == 1) {
+            let is_load = first.metric == Metric::Utilization;
+            let limit = if is_load { format!(" load, limit {}", Share(first.limit)) } else { String::new() };
+            format!("{verb} {quoted} ({figure}{limit})")
+        } else {
+            format!("{verb} {quoted}")
         };
         Some(Label { text, color: palette::of_verdict(Some(first.verdict)) })
     }
@@ -149,7 +159,7 @@ fn in_words(title: &str, settings: &[(String, String)]) -> String {
     let part_in_words = |part: &str| match part.split_once('=') {
         Some((key, value)) if settings.iter().any(|(_, set)| set.starts_with(value)) => {
             let mut paths = settings.iter().map(|(path, _)| path.as_str());
-            terms::setting(paths.find(|path| is_short_for(key, path)).unwrap_or(key), value)
+            names::setting(None, paths.find(|path| is_short_for(key, path)).unwrap_or(key), value)
         }
         _ => part.to_owned(),
     };
@@ -289,17 +299,22 @@ fn percentile(series: &Series) -> String {
     }
 }
 
-/// The recommendation as a title, or else the range of the first series that is `shown`. `name` says what a design is
-/// called.
-pub(super) fn headline(designs: &[Contender], shown: &[Series], name: impl Fn(&Contender) -> String) -> String {
+/// The recommendation as a title, or else the range of the first series that is `shown`.
+pub(super) fn headline(designs: &[Contender], shown: &[Series]) -> String {
     let cards = cards(designs);
     if let Some(best) = designs.iter().find(|design| design.is_best) {
         let settings = Vec::from_iter(designs.iter().map(|design| design.settings));
         if let Some(text) = boundary::conclusion_of_tie(&settings, &cards) {
             return text;
         }
-        let tied = designs.iter().filter(|design| design.is_cheapest() && !design.is_best).map(&name);
-        return recommendation::choice(&best.card, &cards, &name(best), &tied.collect::<Vec<_>>());
+        let mut others = designs.iter().filter(|design| !design.is_best);
+        if others.all(|other| other.verdict == Some(Held::Missed)) && best.card.standing.leaves_out.is_empty() {
+            let only = if best.is_baseline { format!("the {BASELINE}") } else { format!("“{}”", best.title) };
+            return format!("Only {only} meets all objectives");
+        }
+        let tied =
+            designs.iter().filter(|design| design.is_cheapest() && !design.is_best).map(|tied| tied.title.clone());
+        return recommendation::choice(&best.card, &cards, &best.title, &tied.collect::<Vec<_>>());
     }
     if designs.iter().all(|design| design.verdict.is_some()) {
         return recommendation::none_passes(&cards).into();
@@ -322,7 +337,7 @@ pub(super) fn shared_objective(series: &Series) -> Option<&Verdict> {
     series.known().all(|point| point.limit().is_none_or(|limit| limit == first.limit)).then_some(first)
 }
 
-/// `1 of 4 designs`: those that meet the objective of a series.
+/// `1 of 4 designs`: how many meet the objective of a series.
 pub(super) fn passing(series: &Series) -> String {
     let verdicts = Vec::from_iter(series.known().filter_map(|point| against_target(series, point)));
     let met = verdicts.iter().filter(|verdict| **verdict == Held::Met).count();
@@ -330,7 +345,7 @@ pub(super) fn passing(series: &Series) -> String {
 }
 
 /// `Recovery time ranges from 26 s to 14 h`.
-pub(super) fn range_of(series: &Series) -> String {
+fn range_of(series: &Series) -> String {
     let mut points: Vec<&Point> = series.known().collect();
     points.shared_sort_by(|a, b| a.figure.value.total_cmp(&b.figure.value));
     let [least, most] =

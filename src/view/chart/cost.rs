@@ -1,11 +1,11 @@
 //! What each design costs, as a stacked bar beside its verdict.
 
-use super::contender::{Contender, cards, headline, marked, per_place};
+use super::contender::{Contender, cards, headline, marked};
 use super::palette::{self, AMBER, BLUE, PURPLE, SKY};
 use super::request::Chart;
 use super::rows::{Bar, Part, RANKED, Row, Rows, Unit};
 use super::slide::Label;
-use crate::designs::recommendation::{tradeoff, unpriced};
+use crate::designs::recommendation::unpriced;
 use crate::designs::scorecards::{self, SMALL_SAMPLE, mark_meaning};
 use crate::format::terms;
 use crate::objective::commit_delay;
@@ -16,7 +16,7 @@ use hadr_results::figure::amount::count;
 use hadr_results::{Cost, Evaluation, Held, Report, Scorecard, Verdict};
 use plotters::style::RGBColor;
 
-/// If not all designs fit, so many rows are for those that cost more than the best.
+/// If not all designs fit, so many rows are for designs that cost more than the best.
 const DEARER: usize = 3;
 
 impl Chart<'_> {
@@ -47,13 +47,14 @@ impl Chart<'_> {
         let currency = shared_currency(all);
         let is_priced = currency.is_some();
         let is_judged = all.iter().any(|design| design.is_best) || all.iter().all(|design| design.verdict.is_some());
-        let title = if is_judged { headline(all, &[], |design| design.title.clone()) } else { lowest(all, is_priced) };
-        let about = if is_priced { "Cost per year" } else { "Servers of each design; there are no prices to compare" };
-        let mut slide = self.slide(title, about);
-        slide.omit_title(all.first().map_or("", |first| &first.title));
-        slide.omit(all.len() - shown.len());
+        let title = if is_judged { headline(all, &[]) } else { lowest(all, is_priced) };
+        let about = if is_priced {
+            "Cost per year of each design"
+        } else {
+            "Servers of each design; there are no prices to compare"
+        };
+        let mut slide = self.designs_slide(title, about, all, shown.len());
         slide.notes.extend(unpriced(cards(shown).into_iter()).map(|_| "servers without a price count as free".into()));
-        slide.notes.extend(per_place(self.report, all));
         if skipped > 0 {
             slide.notes.push(format!("{} not simulated", count(skipped as f64)));
         }
@@ -62,7 +63,9 @@ impl Chart<'_> {
         if has_estimates || all.iter().any(|design| design.card.objectives.iter().any(Verdict::is_annual)) {
             slide.explain_rates(self.report);
         }
-        slide.notes.extend(tradeoff(self.report));
+        if is_priced {
+            slide.source += ", at the prices in the scenario";
+        }
         // Without verdicts, a figure says what the money buys.
         let series = if self.of.is_some() || !is_judged { self.figure_beside(all, shown)? } else { None };
         let of_verdicts = shown.iter().any(Contender::has_rough_obstacle).then_some(SMALL_SAMPLE);
@@ -84,7 +87,8 @@ impl Chart<'_> {
                 None => plural(size(design, false) as usize, "server"),
             };
             if let Some(Label { text, color }) = design.obstacle(self.report, None) {
-                (bar.verdict, bar.color) = (text, Some(color));
+                let lead = if design.verdict == Some(Held::Met) { "meets all, but " } else { "" };
+                (bar.verdict, bar.color) = (format!("{lead}{text}"), Some(color));
             } else if design.verdict == Some(Held::Met) {
                 bar.verdict = format!("{} all", slide.verb(Held::Met, !design.card.standing.conditional.is_empty()));
                 bar.color = Some(palette::of_verdict(design.verdict));
@@ -133,12 +137,11 @@ fn contenders(report: &Report) -> Option<(Vec<Contender<'_>>, usize)> {
     // A variant can be a point of the grid under another name.
     let results = |card: &Scorecard| Vec::from_iter(card.objectives.iter().map(|one| (one.verdict, one.value)));
     for variant in variants {
-        let is_same = |other: &&mut Contender| {
+        let is_same = |other: &Contender| {
             other.card.inventory == variant.card.inventory && results(&other.card) == results(&variant.card)
         };
-        match simulated.iter_mut().find(is_same).filter(|_| variant.settings.is_empty()) {
-            Some(same) => same.title += &format!(", or “{}”", variant.title),
-            None => simulated.push(variant),
+        if !variant.settings.is_empty() || !simulated.iter().any(is_same) {
+            simulated.push(variant);
         }
     }
     Some((simulated, skipped))

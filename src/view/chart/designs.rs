@@ -1,29 +1,27 @@
 //! Designs side by side with their verdicts: what each costs, or else the figure that decides between them.
 
 use super::bars;
-use super::contender::{Contender, ONE_DESIGN, caption, cards, headline, per_place, range_of, shortlist, with_label};
+use super::contender::{BASELINE, Contender, ONE_DESIGN, caption, cards, headline, per_place, shortlist, with_label};
 use super::cost::shared_currency;
 use super::palette::BLUE;
 use super::request::Chart;
 use super::rows::{self, Bar, Row, Rows, Unit};
 use super::slide::Slide;
-use crate::designs::recommendation::tradeoff;
+use crate::designs::recommendation::tradeoff_against;
 use crate::outline::sensitivity_of;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
-use hadr_results::Metric;
+use hadr_results::Held;
 use hadr_results::comparison::series::Series;
 
-/// The least factor by which an input must change a figure to get a row.
-const VISIBLE: f64 = 1.05;
-
 impl Chart<'_> {
-    /// One bar for each compared design: its cost, or without prices or with `of`, one of its figures.
+    /// One bar for each compared design: its cost, or without prices or with `of`, one of its figures. For a sensitivity
+    /// analysis, whose designs are none to choose from, its [`tornado`](Self::tornado).
     pub fn designs(&self) -> Result<Vec<u8>, String> {
         let comparison = self.report.comparison.as_ref().ok_or(ONE_DESIGN)?;
         let all = Contender::all(self.report, comparison);
         if sensitivity_of(comparison).is_some() {
-            return self.changed_inputs(&all);
+            return self.tornado();
         }
         let designs = shortlist(all.clone(), rows::MOST);
         if self.of.is_none() && shared_currency(&all).is_some() {
@@ -35,10 +33,23 @@ impl Chart<'_> {
         let series = self.deciding_series(&designs)?;
         let Some(first) = series.first() else { return self.cost_bars(&all, &designs, 0) };
         let about = caption(&with_label(self.report, first));
-        let mut slide = self.slide(headline(&all, &series, |design| design.title.clone()), &about);
-        slide.notes.extend(tradeoff(self.report));
-        slide.omit(all.len() - designs.len());
-        self.figure_bars(slide, &designs, first)
+        let title = headline(&all, &series);
+        let mut slide = self.designs_slide(title, &about, &all, designs.len());
+        if first.measure.is_estimated() {
+            slide.explain_rates(self.report);
+        }
+        bars::of_series(self.report, &designs, first, &mut slide).render(&slide, self.format)
+    }
+
+    /// A slide with a row for `shown` of `all` designs, which says what the best one costs and gives up.
+    pub(super) fn designs_slide(&self, title: String, about: &str, all: &[Contender], shown: usize) -> Slide {
+        let mut slide = self.slide(title, about);
+        slide.noun = "design";
+        slide.omit_title(all.first().map_or("", |first| &first.title));
+        slide.omit(all.len() - shown);
+        slide.notes.extend(tradeoff_against(self.report, &format!("the {BASELINE}")));
+        slide.notes.extend(per_place(self.report, all));
+        slide
     }
 
     /// Whether the designs are estates that fail, and `of` asks for no single figure.
@@ -55,12 +66,12 @@ impl Chart<'_> {
         let worst = all.iter().max_by_key(number).expect("a design fails");
         let lead = format!("Applications that miss a target: {}", number(&best));
         let title = match number(&worst) {
-            _ if all.iter().any(|design| design.is_best) => headline(all, &[], |design| design.title.clone()),
+            _ if all.iter().any(|design| design.is_best) => headline(all, &[]),
             most if most == number(&best) => format!("{lead} in every design"),
             most => format!("{lead} with {}, against up to {most}", best.title),
         };
-        let mut slide = self.slide(title, "Applications that are late, lose too much data, or are at risk of either");
-        slide.omit(all.len() - shown.len());
+        let about = "Applications that are late, lose too much data, or are at risk of either";
+        let slide = self.designs_slide(title, about, all, shown.len());
         let mut rows = Vec::new();
         for design in shown {
             let mut bar = Bar::new(number(&design) as f64, BLUE, number(&design).to_string());
@@ -68,6 +79,8 @@ impl Chart<'_> {
             let further = some_of(further.map(|name| self.report.title_of(name)), 2);
             if !further.is_empty() {
                 bar.verdict = format!("also {further}");
+            } else if failing(design).is_empty() && design.verdict == Some(Held::Undecided) {
+                bar.verdict = "unproven".into();
             }
             rows.push(Row { is_bold: design.is_best, ..Row::new(design.title.clone(), bar) });
         }
@@ -78,63 +91,14 @@ impl Chart<'_> {
     fn deciding_series(&self, designs: &[Contender]) -> Result<Vec<Series>, String> {
         let cards = cards(designs);
         let mut all = self.select(Series::all(&cards), &cards)?;
-        drop_repeated_losses(&mut all);
         all.shared_sort_by_key(|series| {
             let measure = &series.measure;
             (series.objective().is_none(), !measure.is_frequency(), !measure.counts_misses(), !measure.is_annual())
         });
         Ok(Series::most_relevant(all, usize::MAX))
     }
-
-    /// The baseline of a sensitivity analysis, and the changes with the largest effect. None is a design to recommend.
-    fn changed_inputs(&self, all: &[Contender]) -> Result<Vec<u8>, String> {
-        let Some(mut series) = self.deciding_series(all)?.into_iter().next() else {
-            return self.cost_bars(all, &all[..1], 0);
-        };
-        let value = |at: usize| series.points[at].as_ref().map_or(0.0, |point| point.figure.value);
-        let mut shown: Vec<usize> =
-            (0..all.len()).filter(|&at| at == 0 || series.points[at].is_some() && series.ratio(at) > VISIBLE).collect();
-        shown[1..].shared_sort_by(|&a, &b| series.ratio(b).total_cmp(&series.ratio(a)));
-        shown.truncate(rows::RANKED);
-        shown[1..].shared_sort_by(|&a, &b| value(b).total_cmp(&value(a)));
-        series.points = shown.iter().map(|&at| series.points[at].clone()).collect();
-        let designs: Vec<_> = shown.iter().map(|&at| Contender { is_best: false, ..all[at].clone() }).collect();
-        let mut slide = self.slide(range_of(&series), "The inputs with the largest effect when halved or doubled");
-        slide.omit(all.len() - designs.len());
-        self.figure_bars(slide, &designs, &series)
-    }
-
-    fn figure_bars(&self, mut slide: Slide, designs: &[Contender], series: &Series) -> Result<Vec<u8>, String> {
-        slide.omit_title(&designs[0].title);
-        if series.measure.is_estimated() {
-            slide.explain_rates(self.report);
-        }
-        slide.notes.extend(per_place(self.report, designs));
-        bars::of_series(self.report, designs, series, &mut slide).render(&slide, self.format)
-    }
 }
 
 fn failing<'a>(design: &'a Contender) -> &'a [String] {
     design.card.standing.failing_applications.as_deref().unwrap_or_default()
-}
-
-/// Removes each loss of data that no objective judges, unless it exceeds all those before it in some design.
-fn drop_repeated_losses(all: &mut Vec<Series>) {
-    let is_loss = |series: &Series| {
-        matches!(series.measure.metric, Metric::DataLost | Metric::DisasterDataLoss) && !series.measure.is_frequency()
-    };
-    let mut highest: Vec<f64> = Vec::new();
-    all.retain(|series| {
-        if !is_loss(series) {
-            return true;
-        }
-        let mut is_news = highest.is_empty() || series.objective().is_some();
-        highest.resize(series.points.len(), 0.0);
-        for (highest, point) in highest.iter_mut().zip(&series.points) {
-            let value = point.as_ref().map_or(0.0, |point| point.figure.value);
-            is_news |= value > 1.01 * *highest;
-            *highest = highest.max(value);
-        }
-        is_news
-    });
 }

@@ -1,17 +1,21 @@
 //! The counts, words and colors of the charts that have one row or tile for each application.
 
+use super::names;
 use super::objectives::Gauge;
 use super::palette;
 use super::request::Chart;
 use super::slide::Slide;
 use crate::failure::alike::together;
 use crate::format::table::Ink;
-use crate::objective::applications::status;
 use crate::objective::summary::share_of;
-use hadr_core::phrase::{cut, plural};
+use crate::topology::needs::needed_by;
+use hadr_core::phrase::{cut, plural, some_of};
 use hadr_core::spelling::same_name;
-use hadr_results::Held;
 use hadr_results::estate::{Application, Counts, Headline, Reservation, State, TargetResult};
+use hadr_results::failure::topology::Caller;
+use hadr_results::figure::amount::hours_beside;
+use hadr_results::objective::reason::ObstacleKind;
+use hadr_results::{Held, Report, obstacle_label};
 use plotters::style::RGBColor;
 
 /// The most columns of the occasion in a title, which leaves room for its count.
@@ -56,22 +60,21 @@ pub(super) fn count_of(count: usize, all: &[Application], [one, several]: [&str;
 
 pub(super) const MISS: [&str; 2] = ["misses its targets", "miss their targets"];
 
-/// `6 late, 4 losing data (1 both), 2 more at risk`. None without any.
+/// `6 late, 4 losing data (1 both), 2 more at risk`. None without a certain miss.
 pub(super) fn kinds_of_miss(Counts { late, losing_data, at_risk, .. }: Counts, all: &[Application]) -> Option<String> {
-    let more = if late + losing_data > 0 { "more at risk" } else { "at risk" };
     let losing = match (late + losing_data).saturating_sub(certain_misses(all)) {
         0 => "losing data".into(),
         both => format!("losing data ({both} both)"),
     };
-    let counts = [(late, "late"), (losing_data, losing.as_str()), (at_risk, more)];
+    let counts = [(late, "late"), (losing_data, losing.as_str()), (at_risk, "more at risk")];
     let texts = counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, state)| format!("{count} {state}"));
-    texts.reduce(|all, next| all + ", " + &next)
+    texts.reduce(|all, next| all + ", " + &next).filter(|_| late + losing_data > 0)
 }
 
 impl Chart<'_> {
     /// A slide whose title has the occasion of the headline, and one count of its applications.
     pub(super) fn estate_slide(&self, headline: &Headline, all: &[Application], about: &str) -> Slide {
-        let Headline { occasion, counts, .. } = headline;
+        let counts = headline.counts;
         let count = match certain_misses(all) {
             misses @ 1.. => count_of(misses, all, MISS),
             0 if counts.at_risk > 0 => {
@@ -79,9 +82,20 @@ impl Chart<'_> {
             }
             0 => count_of(counts.passing, all, ["is shown to meet its targets", "are shown to meet their targets"]),
         };
-        let mut slide = self
-            .slide(if occasion.is_empty() { count } else { format!("{}, {count}", cut(occasion, OCCASION)) }, about);
-        slide.subtitle.extend(kinds_of_miss(*counts, all).filter(|_| certain_misses(all) > 0));
+        let title = match &headline.sites[..] {
+            [only] => format!("If {} is destroyed, {count}", cut(&names::place(self.report, only), OCCASION)),
+            [_, _, ..] => format!("{count} if their own site is destroyed"),
+            [] if headline.occasion.is_empty() => count,
+            [] => format!("{}, {count}", cut(&headline.occasion, OCCASION)),
+        };
+        let mut slide = self.slide(title, about);
+        let misses = all.iter().filter(|one| one.counts_as_late() || one.counts_as_losing());
+        let by_site = together(misses.filter_map(|one| one.site.as_ref()), |a, b| a == b);
+        if !by_site.is_empty() {
+            let counts = by_site.iter().map(|same| format!("{} in {}", same.len(), same[0]));
+            slide.subtitle.push(format!("misses: {}", some_of(counts, 2)));
+        }
+        slide.noun = "application";
         alert_others(headline, &mut slide);
         slide
     }
@@ -113,15 +127,38 @@ pub(super) fn concern(application: &Application) -> Option<Held> {
     }
 }
 
-/// `misses`, or the word for a target that is amber or not judged.
+/// `misses target`, or the words for a target that is amber or not judged.
 pub(super) fn verb(target: &TargetResult) -> &'static str {
     match (target.verdict, &target.reservation) {
-        (Held::Missed, None | Some(Reservation::Queue { .. })) => "misses",
-        (Held::Missed, _) => "may miss",
-        (Held::Met, None) => "meets",
-        (Held::Met | Held::Undecided, _) => "may meet",
+        (Held::Missed, None | Some(Reservation::Queue { .. })) => "misses target",
+        (Held::Missed, _) => "may miss target",
+        (Held::Met, None) => "meets target",
+        (Held::Met | Held::Undecided, _) => "may meet target",
         (Held::Untested, _) => "target",
     }
+}
+
+/// `loses 24 h of data`, or `may lose all data` if that is amber.
+pub(super) fn loss(rpo: &TargetResult) -> String {
+    let verb = if rpo.state == State::Red { "loses" } else { "may lose" };
+    match rpo.value.unwrap_or(0.0) {
+        f64::INFINITY if rpo.is_unbounded_lag => format!("{verb} ever more data"),
+        f64::INFINITY => format!("{verb} all data"),
+        seconds => format!("{verb} {} of data", hours_beside(seconds, rpo.limit.unwrap_or(f64::INFINITY))),
+    }
+}
+
+/// Why an application never recovers. None if it does.
+pub(super) fn obstacle(report: &Report, application: &Application, all: &[Application]) -> Option<String> {
+    let missing = application.main_wait.as_ref().filter(|wait| wait.activity.is_none())?.subject.as_ref()?;
+    let is_lost = |one: &&Application| one.recovery_time == Some(f64::INFINITY) && one.name != application.name;
+    let has_copy = application.rpo.as_ref().is_none_or(|rpo| rpo.value != Some(f64::INFINITY));
+    let needed = needed_by(report.topology.as_ref()?, vec![Caller::Service(application.name.clone())]);
+    Some(match all.iter().filter(is_lost).find(|other| has_copy && needed.contains(&*other.name)) {
+        Some(other) => format!("needs {}, which is lost", other.label()),
+        None if missing == obstacle_label(ObstacleKind::Data) => "no copy survives".into(),
+        None => format!("cannot recover: {missing}"),
+    })
 }
 
 /// The recovery time of an application against its RTO, or its loss of data against its RPO.
@@ -132,29 +169,24 @@ pub(super) fn gauge(application: &Application, is_of_loss: bool) -> Gauge {
         (&application.rto, application.rto_texts())
     };
     let Some(target) = target else {
-        return Gauge { used: None, result, verdict: "no target".into(), color: color(State::Grey) };
+        return Gauge { used: None, result, verb: "no target".into(), limit, color: color(State::Grey) };
     };
     Gauge {
         used: target.value.zip(target.limit).map(|(value, limit)| share_of(value, limit)),
         result: if is_of_loss && target.value.is_some() { format!("loses {result}") } else { result },
-        verdict: format!("{} {limit}", verb(target)),
+        verb: verb(target).into(),
+        limit,
         color: color(target.state),
     }
 }
 
-/// Notes what the words for amber on the tiles of a diagram mean.
+/// Notes what the words for amber and gray mean.
 pub(super) fn explain_amber<'a>(applications: impl IntoIterator<Item = &'a Application>, slide: &mut Slide) {
-    for application in applications {
-        let meaning = match application.reservation {
-            None | Some(Reservation::Inconclusive) => continue,
-            Some(_) if application.verdict == Some(Held::Missed) => {
-                "misses only with guesses, an open question or a queue"
-            }
-            Some(_) => "passes on a doubt or a guess",
-        };
-        let note = format!("{}: {meaning}", status(application).0);
-        if !slide.notes.contains(&note) {
-            slide.notes.push(note);
-        }
+    let states = Vec::from_iter(applications.into_iter().map(|one| one.state));
+    if states.contains(&State::Amber) {
+        slide.notes.push("amber: a miss (at risk) or a pass (unproven) on unconfirmed values".into());
+    }
+    if states.contains(&State::Grey) {
+        slide.notes.push("not judged: at a provider, or without a target".into());
     }
 }

@@ -41,7 +41,7 @@ impl Letters {
         self.cut(text, max_width, |kept| kept * 2 / 5)
     }
 
-    /// Truncates each name. Those that would then look the same keep the part in which they begin to differ.
+    /// Truncates each name. Names that would then look the same keep the part in which they begin to differ.
     pub(super) fn names(&self, all: &[impl AsRef<str>], max_width: f64) -> Vec<String> {
         let pairs: Vec<(&str, String)> =
             all.iter().map(|name| (name.as_ref(), self.name(name.as_ref(), max_width))).collect();
@@ -83,6 +83,11 @@ impl Letters {
             }
         }
         lines.iter().map(|line| self.fit(line, max_width)).collect()
+    }
+
+    /// The same [`lines`](Self::lines), each with this style. An empty text has none.
+    pub(super) fn styled_lines(self, text: &str, max_width: f64, most: usize) -> Vec<(String, Self)> {
+        self.lines(text, max_width, most).into_iter().filter(|line| !line.is_empty()).map(|line| (line, self)).collect()
     }
 
     /// Replaces characters with `…` until the text fits. `end(kept)` is how many of the kept characters follow the `…`.

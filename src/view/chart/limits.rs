@@ -2,7 +2,7 @@
 
 use hadr_core::phrase::one_line;
 use hadr_core::value::Share;
-use hadr_results::comparison::series::{Point, Series};
+use hadr_results::comparison::series::Series;
 use hadr_results::figure::amount::time;
 use hadr_results::{Measure, Metric, Report, Verdict};
 
@@ -23,18 +23,13 @@ impl Limit {
         Self { value: objective.limit, label: one_line(&format!("{kind} {}", report.target_of(objective))) }
     }
 
-    /// The limit of all designs that state one; none if none does, or they state different ones.
+    /// The objective or capacity of all designs that state one; none if none does, or they state different ones.
     pub fn shared(report: &Report, series: &Series) -> Option<Self> {
-        let first = series.known().find_map(|point| Self::of_point(report, point))?;
-        series.known().all(|point| point.limit().is_none_or(|limit| limit == first.value)).then_some(first)
-    }
-
-    /// That of its objective, or else the capacity.
-    pub fn of_point(report: &Report, point: &Point) -> Option<Self> {
-        match &point.objective {
+        let first = series.known().find_map(|point| match &point.objective {
             Some(objective) => Some(Self::of(report, objective)),
             None => point.limit().map(|value| Self { value, label: "Capacity".into() }),
-        }
+        })?;
+        series.known().all(|point| point.limit().is_none_or(|limit| limit == first.value)).then_some(first)
     }
 
     /// An availability target, as the seconds of downtime that it allows in a year.

@@ -67,7 +67,7 @@ impl Chart<'_> {
                 slide.alert(verdict, palette::of_verdict(Some(objective.verdict)));
             }
         } else if objective.verdict == Held::Missed {
-            slide.notes.push("the mean misses it too".into());
+            slide.notes.push("the annual average misses it too".into());
         }
         let shown = [&*objective.name];
         slide.alert_design(report, if objective.verdict == Held::Undecided { &[] } else { &shown });

@@ -2,9 +2,10 @@
 
 use crate::format::terms::{self, capitalized};
 use hadr_core::spelling::{Piece, pieces};
-use hadr_results::estate::{guests, is_estate};
+use hadr_results::estate::{guests, is_estate, is_list};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label::site;
+use hadr_results::failure::topology::Topology;
 use hadr_results::figure::cut_set::{Cause, CauseKind, CutSet};
 use hadr_results::{ALWAYS, Kind, Report};
 
@@ -57,7 +58,32 @@ impl Noun {
 /// The title of a place, or else its key, which is capitalized if it is a word.
 pub(super) fn place(report: &Report, key: &str) -> String {
     let title = site(report, key);
-    if title == key && is_word(key) { capitalized(key) } else { title.into() }
+    match title {
+        // The only site of a scenario without places, and that of a list which names none.
+        "site" => "the site".into(),
+        "prod" if is_list(report) => "the main site".into(),
+        _ if title == key && is_word(key) => capitalized(key),
+        _ => title.into(),
+    }
+}
+
+/// An input, without abbreviations: `db repair time`.
+pub(super) fn parameter(path: &str) -> String {
+    let subject = |path: &str| terms::parameter(path.trim_end_matches(".failures.crash"));
+    match path.rsplit_once('.') {
+        Some((of, "mttr")) => format!("{} repair time", subject(of)),
+        Some((of, "mtbf")) => format!("time between {} failures", subject(of)),
+        _ => terms::parameter(path),
+    }
+}
+
+/// An input with its value: `5 web servers`, or `db repair time 4 h`.
+pub(super) fn setting(topology: Option<&Topology>, path: &str, value: &str) -> String {
+    match Vec::from_iter(path.split('.'))[..] {
+        [.., "instances"] => terms::setting_in(topology, path, value),
+        ["people", "team", "count"] => format!("a team of {value}"),
+        _ => format!("{} {}", parameter(path), terms::spaced(value)),
+    }
 }
 
 fn is_word(text: &str) -> bool {
@@ -107,6 +133,11 @@ pub(super) fn instances(report: &Report, id: &str) -> Noun {
     Noun::proper(format!("{} {noun} {numbers}{home}", report.title_of(name)), is_plural)
 }
 
+/// A server, place or link that is down.
+pub(super) fn failed(report: &Report, id: &str) -> String {
+    if id.contains('/') { instances(report, id).bare } else { place(report, &plain(report, &report.titled(id))) }
+}
+
 /// What fails together in a cause of downtime.
 pub(super) fn cause(report: &Report, CutSet(causes): &CutSet) -> Noun {
     match &causes[..] {
@@ -127,6 +158,8 @@ pub(super) fn stored_cause(report: &Report, text: &str) -> Noun {
 fn component(report: &Report, cause: &Cause) -> Noun {
     let Cause { kind, subject, count } = cause;
     let outages = |of: String| Noun::proper(format!("outages of {of}"), true);
+    let sites = report.topology.iter().flat_map(|topology| &topology.sites);
+    let has_one_site = sites.filter(|site| !site.external).count() == 1;
     match (kind, count) {
         (CauseKind::Instance, 1) => pool(report, subject),
         (CauseKind::Instance, _) => Noun::proper(format!("{count} of {}", pool(report, subject).definite()), true),
@@ -134,13 +167,14 @@ fn component(report: &Report, cause: &Cause) -> Noun {
             Noun::proper(format!("maintenance of {}", pool(report, subject).definite()), false)
         }
         (CauseKind::OnlySite, _) => Noun::proper("site outages".into(), true),
+        (CauseKind::Site, 1) if has_one_site => Noun::proper("site outages".into(), true),
         (CauseKind::Site, 1) => outages(place(report, subject)),
         (CauseKind::Zone, 1) => outages(format!("zone {subject}")),
         _ => stored_cause(report, &report.titled(&CutSet(vec![cause.clone()]).label())),
     }
 }
 
-/// `if Lisbon fails`, `in “drill”` or `with no failure`, without the time of the failure.
+/// `if Lisbon fails`, `in the incident “drill”` or `with no failure`, without the time of the failure.
 pub(super) fn occasion(report: &Report, when: &str) -> String {
     let label = terms::failure(report, when);
     let label = plain(report, FailureName(&label).usual());
@@ -149,11 +183,9 @@ pub(super) fn occasion(report: &Report, when: &str) -> String {
     };
     let subject = match failure.kind {
         _ if failure.is_sequence() => return format!("after {label}"),
-        Kind::Incident => return format!("in “{label}”"),
-        Kind::Disaster if failure.of == "site" => return "if the site is destroyed".into(),
+        Kind::Incident => return format!("in the incident “{label}”"),
         Kind::Disaster => return format!("if {} is destroyed", place(report, &failure.of)),
         _ if !failure.names_component() => return format!("after {label}"),
-        Kind::Site if failure.of == "site" => "the site".into(),
         Kind::Site => place(report, &failure.of),
         Kind::Zone => format!("zone {}", failure.of),
         Kind::Leader => format!("the primary of {}", plain(report, &report.titled(&failure.of))),
@@ -161,6 +193,21 @@ pub(super) fn occasion(report: &Report, when: &str) -> String {
         _ => return format!("if {label} fails"),
     };
     format!("if {subject} fails{}", FailureName(when).mode_suffix())
+}
+
+/// A clause of ours, with the names of the sites as [`place`] gives them.
+pub(super) fn with_places(report: &Report, clause: &str) -> String {
+    let sites =
+        Vec::from_iter(report.topology.iter().flat_map(|topology| &topology.sites).filter(|one| one.name != "site"));
+    let zones = sites.iter().flat_map(|site| &site.zones);
+    let named = |piece| match piece {
+        Piece::Name(key) => place(report, key),
+        Piece::Other(character) => character.into(),
+    };
+    pieces(clause, zones.chain(sites.iter().map(|site| &site.name)).map(String::as_str))
+        .into_iter()
+        .map(named)
+        .collect()
 }
 
 /// A text of another view, with `web/2 in West` for the identifier `web@west/2`.

@@ -1,14 +1,13 @@
 //! Each objective as a bar against its limit, with the reason for the worst miss.
 
-use super::letters::SOFT;
+use super::letters::{INK, SOFT};
 use super::limits::Limit;
 use super::names;
 use super::palette::{self, AMBER, GRAY, OCHER};
 use super::request::Chart;
 use super::rows::{Bar, Row, Rows, Unit};
-use super::slide::{Label, Slide};
-use crate::annual::data_risk;
-use crate::designs::recommendation::recommendation;
+use super::slide::{BODY, Label, NOTE, Slide};
+use crate::annual::{data_risk, year};
 use crate::designs::scorecards::SMALL_SAMPLE;
 use crate::failure::effects::judged::is_rough;
 use crate::failure::{how_often, scope};
@@ -20,6 +19,7 @@ use crate::objective::remarks::Selection;
 use crate::objective::summary::{Judgment, Summary, used};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line, plural};
+use hadr_core::seconds::YEAR;
 use hadr_core::value::Share;
 use hadr_results::estate::{is_list, objective_label};
 use hadr_results::figure::amount::{availability, time, times_beside};
@@ -29,25 +29,30 @@ use plotters::style::RGBColor;
 
 /// A bar beyond so many times its limit is broken.
 const LONGEST: f64 = 3.0;
+/// The most alerts on what the passes do not cover.
+const CAVEATS: usize = 2;
+pub(super) const ABOUT: &str = "Each result against its target; shorter is better";
 
 /// A result against its limit.
-#[derive(Clone)]
 pub(super) struct Gauge {
     /// As a multiple of the limit; none if nothing was measured.
     pub used: Option<f64>,
     pub result: String,
-    /// `misses target 4 h`.
-    pub verdict: String,
+    /// `misses target`, and what follows it.
+    pub verb: String,
+    pub limit: String,
     pub color: RGBColor,
 }
 
 impl Chart<'_> {
     /// Each objective as a bar against its limit, the least margin first. For a list, its [`summary`](Self::summary).
     pub fn objectives(&self) -> Result<Vec<u8>, String> {
+        if is_list(self.report) { self.summary() } else { self.objective_bars(None) }
+    }
+
+    /// With the `finding` of the failures below the bars.
+    pub(super) fn objective_bars(&self, finding: Option<String>) -> Result<Vec<u8>, String> {
         let report = self.report;
-        if is_list(report) {
-            return self.summary();
-        }
         let summary = Summary::with(report, Selection::Slide);
         if summary.objectives.is_empty() {
             return Err("the scenario has no `objectives`: draw `availability` or `losses` instead".into());
@@ -58,16 +63,41 @@ impl Chart<'_> {
             return Err(self.unknown(report.objectives.iter().map(|objective| &*objective.name)));
         }
         let verdicts = Vec::from_iter(shown.iter().map(|judgment| judgment.objective));
-        let mut slide = self.slide(title(report, &verdicts), "Each result as a share of its target");
+        let mut slide = self.slide(title(report, &verdicts), ABOUT);
+        slide.noun = "objective";
+        if let Some(finding) = finding {
+            slide.is_table = true;
+            slide.alert(finding, INK);
+        }
         slide.alert_design(report, &Vec::from_iter(verdicts.iter().map(|objective| &*objective.name)));
-        // What a pass does not cover matters more than how it was judged.
-        let passes = shown.iter().filter(|judgment| judgment.objective.verdict == Held::Met);
+        if let Some(row) = year::worst_unjudged(report).map(|line| line.row)
+            && let Some(feature) = row.feature.as_deref().filter(|_| verdicts.iter().any(|one| one.is_annual()))
+        {
+            let downtime = time(report.elapsed(row).value * YEAR);
+            slide.notes.push(format!("no target covers {}: down {downtime} a year", terms::feature(feature)));
+        }
+        // What a pass after a failure does not cover matters more than how it was judged.
+        let mut uncovered = Vec::new();
+        for Judgment { objective, caveats, .. } in shown.iter().filter(|one| one.objective.verdict == Held::Met) {
+            let most = if objective.is_annual() { 1 } else { CAVEATS };
+            for caveat in caveats.iter().take(most).map(|caveat| names::with_places(report, &for_slide(report, caveat)))
+            {
+                let fits = NOTE.width(&caveat) < 0.9 * BODY.width() && uncovered.len() < CAVEATS;
+                if objective.is_annual() || !fits {
+                    slide.notes.push(format!(
+                        "{} (“{}”)",
+                        caveat.trim_end_matches('.'),
+                        objective_label(report, objective)
+                    ));
+                } else if !uncovered.contains(&caveat) {
+                    slide.alert(caveat.clone(), OCHER);
+                    uncovered.push(caveat);
+                }
+            }
+        }
         let notes = summary.notes.iter().filter(|note| note.overload.is_none()).map(|note| note.text.clone());
-        let notes = passes.flat_map(|judgment| judgment.caveats.iter().cloned()).chain(notes);
-        let notes = notes.chain(data_risk::sentences(report));
-        slide.notes.extend(notes.map(|note| for_slide(report, &note)));
+        slide.notes.extend(notes.chain(data_risk::sentences(report)).map(|note| for_slide(report, &note)));
         explain(report, &verdicts, &mut slide);
-        slide.notes.extend(recommendation(report).into_iter().take(1));
 
         let mut rows = Vec::new();
         for &Judgment { objective, ref caveats, .. } in shown {
@@ -97,14 +127,14 @@ impl Chart<'_> {
 /// Rows of gauges, with the line of their targets.
 pub(super) fn gauges(rows: Vec<Row>) -> Rows<'static> {
     Rows {
-        lines: vec![Limit { value: 1.0, label: "target = 100%".into() }],
+        lines: vec![Limit { value: 1.0, label: "target".into() }],
         longest: LONGEST,
-        ..Rows::new(rows, Unit::Limits)
+        ..Rows::new(rows, Unit::Targets)
     }
 }
 
 /// The worst verdict comes first among the `objectives`.
-pub(super) fn title(report: &Report, objectives: &[&Verdict]) -> String {
+fn title(report: &Report, objectives: &[&Verdict]) -> String {
     let worst = objectives[0];
     let same = objectives.iter().filter(|other| other.verdict == worst.verdict).count();
     let state = match worst.verdict {
@@ -126,7 +156,7 @@ pub(super) fn title(report: &Report, objectives: &[&Verdict]) -> String {
 }
 
 /// How the objectives are judged, and how often the misses occur.
-pub(super) fn explain(report: &Report, objectives: &[&Verdict], slide: &mut Slide) {
+fn explain(report: &Report, objectives: &[&Verdict], slide: &mut Slide) {
     slide.cautions.extend(objectives.iter().any(|objective| is_rough(objective)).then(|| SMALL_SAMPLE.into()));
     let mut percentiles = Vec::from_iter(objectives.iter().filter_map(|one| reason_lines::judged_percentile(one)));
     percentiles.shared_sort();
@@ -145,7 +175,7 @@ pub(super) fn explain(report: &Report, objectives: &[&Verdict], slide: &mut Slid
 }
 
 /// With quotes in place of hadr's backticks, since a slide has no style for code.
-pub(super) fn for_slide(report: &Report, text: &str) -> String {
+fn for_slide(report: &Report, text: &str) -> String {
     names::plain(report, &Backticks::of(report).to_quotes(text))
 }
 
@@ -159,10 +189,13 @@ fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
 impl Gauge {
     pub fn new(report: &Report, objective: &Verdict, slide: &mut Slide) -> Self {
         let [result, limit] = amounts(report, objective);
+        // A zero would look like a perfect result, although the failures that decide are not counted.
+        let is_open = objective.verdict == Held::Undecided && objective.value == 0.0 && !objective.is_annual();
         Self {
             used: objectives::has_figure(objective).then_some(used(objective)),
-            result,
-            verdict: format!("{} target {limit}", slide.verb(objective.verdict, report.is_conditional(objective))),
+            result: if is_open { "unknown".into() } else { result },
+            verb: format!("{} target", slide.verb(objective.verdict, report.is_conditional(objective))),
+            limit,
             color: palette::of_verdict(Some(objective.verdict)),
         }
     }
@@ -170,14 +203,15 @@ impl Gauge {
     pub fn bar(self) -> Bar {
         let fill = if self.color == OCHER { AMBER } else { self.color };
         let bar = Bar::new(self.used.unwrap_or(0.0), fill, self.result);
-        Bar { verdict: self.verdict, color: Some(self.color), ..bar }
+        Bar { verdict: format!("{} {}", self.verb, self.limit).trim_end().into(), color: Some(self.color), ..bar }
     }
 
-    /// As the state before a change.
-    pub fn earlier_bar(self) -> Bar {
+    /// As the state before a change. It repeats its target only if that is not the `later` one.
+    pub fn earlier_bar(&self, later: Option<&Self>) -> Bar {
         let result = if self.result.is_empty() { "not judged" } else { &self.result };
-        let bar = Bar::new(self.used.unwrap_or(0.0), GRAY, format!("before: {result}"));
-        Bar { verdict: self.verdict, color: Some(SOFT), ..bar }
+        let is_same = later.is_some_and(|later| later.limit == self.limit);
+        let verdict = if is_same { String::new() } else { format!("{} {}", self.verb, self.limit) };
+        Bar { verdict, color: Some(SOFT), ..Bar::new(self.used.unwrap_or(0.0), GRAY, format!("before: {result}")) }
     }
 }
 

@@ -1,6 +1,6 @@
 //! The colors of Okabe and Ito, which stay distinct with color blindness.
 //!
-//! Those of a pass and a miss are private, so that a chart can get them only from a verdict.
+//! The colors of a pass and a miss are private, so that a chart can get them only from a verdict.
 
 use super::letters::INK;
 use crate::format::table::Ink;
@@ -23,17 +23,8 @@ const PASS: RGBColor = RGBColor(10, 115, 80);
 const FAIL: RGBColor = RGBColor(165, 28, 48);
 /// Harm that is no verdict, such as users who are down.
 pub(super) const VIOLET: RGBColor = RGBColor(116, 70, 163);
-/// For the phases of a recovery. None is that of a verdict, or of users who are down or degraded.
-pub(super) const PHASES: [RGBColor; 8] = [
-    RGBColor(190, 160, 140),
-    RGBColor(240, 170, 200),
-    RGBColor(150, 225, 235),
-    RGBColor(110, 170, 220),
-    RGBColor(135, 145, 165),
-    RGBColor(205, 110, 165),
-    RGBColor(50, 175, 195),
-    RGBColor(130, 140, 245),
-];
+/// For further causes and waits. None is the color of a verdict, or of users who are down or degraded.
+pub(super) const MUTED: [RGBColor; 3] = [RGBColor(190, 160, 140), RGBColor(240, 170, 200), RGBColor(150, 225, 235)];
 /// The part of a bar that is not its subject, such as the load before a failure, or the smaller causes.
 pub(super) const GRAY: RGBColor = RGBColor(195, 201, 211);
 /// Users with full service.

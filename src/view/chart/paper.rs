@@ -60,6 +60,13 @@ impl Paper {
         self.shapes.push(Shape::Text(one_line(text), at, end, letters));
     }
 
+    /// Adds lines of text, `pitch` pixels apart, that are vertically centered on `middle` together.
+    pub(super) fn lines(&mut self, lines: &[(String, Letters)], (x, middle): (f64, f64), end: At, pitch: f64) {
+        for (number, (text, letters)) in lines.iter().enumerate() {
+            self.text(text, (x, middle + pitch * (number as f64 - (lines.len() - 1) as f64 / 2.0)), end, *letters);
+        }
+    }
+
     /// The number of its words and figures.
     pub(super) fn words(&self) -> usize {
         self.shapes.iter().map(|shape| if let Shape::Text(text, ..) = shape { words(text) } else { 0 }).sum()

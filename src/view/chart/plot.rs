@@ -80,12 +80,10 @@ impl<'a, 'p> Plot<'a, 'p> {
         Ok(())
     }
 
-    /// A line with a cap at each end: an interval.
+    /// A vertical line with a cap at each end: an interval.
     pub fn whisker(&mut self, from: Point, to: Point, color: RGBColor) -> Drawn {
-        let a = self.pixel(from);
-        let b = self.pixel(to);
         let style = color.stroke_width(2);
-        let cap = if a.1 == b.1 { [(0, -5), (0, 5)] } else { [(-5, 0), (5, 0)] };
+        let cap = [(-5, 0), (5, 0)];
         self.reserve(from, to, 5);
         self.chart.draw_series(LineSeries::new([from, to], style))?;
         self.chart.draw_series([from, to].map(|end| EmptyElement::at(end) + PathElement::new(cap, style))).map(drop)
@@ -108,33 +106,20 @@ impl<'a, 'p> Plot<'a, 'p> {
         self.chart.draw_series(DashedLineSeries::new([from, to], 7, 4, INK.stroke_width(2))).map(drop)
     }
 
-    /// Horizontal lines, labeled to the right of the plot.
-    fn y_limits(&mut self, limits: &[Limit]) -> Drawn {
+    /// A horizontal line, labeled to the right of the plot.
+    pub fn y_line(&mut self, limit: &Limit) -> Drawn {
         let x = self.chart.x_range();
-        let y = self.chart.y_range();
-        let end = y.start.max(y.end);
-        if let Some(loosest) = limits.iter().map(|limit| limit.value).reduce(f64::max) {
-            self.bar([(x.start, loosest), (x.end, end)], SHADE)?;
-        }
-        self.y_lines(limits)
+        self.dashed((x.start, limit.value), (x.end, limit.value))?;
+        let lines = TEXT.lines(&limit.label, (BODY.right - self.frame.right - 14).into(), 5);
+        self.side_label(&lines.join("\n"), limit.value, TEXT)
     }
 
-    /// Horizontal limit lines without the tint above them.
-    pub fn y_lines(&mut self, limits: &[Limit]) -> Drawn {
-        let x = self.chart.x_range();
-        for limit in limits {
-            self.dashed((x.start, limit.value), (x.end, limit.value))?;
-            let text = TEXT.lines(&limit.label, (BODY.right - self.frame.right - 14).into(), 5).join("\n");
-            let (_, y) = self.pixel((x.end, limit.value));
-            let x = self.frame.right + 8 + widest(&text, TEXT) as i32 / 2;
-            self.place(&text, [0, -1, 1, -2, 2, -3, 3].map(|lines| (x, y + lines * LINE)), BODY, TEXT)?;
-        }
-        Ok(())
-    }
-
-    /// Names a panel, above its left end.
-    pub fn heading(&mut self, text: &str) -> Drawn {
-        self.caption(text, f64::MIN, Letters { bold: true, ..TEXT })
+    /// A text to the right of the plot, at the free height that is nearest to a value.
+    pub fn side_label(&mut self, text: &str, value: f64, letters: Letters) -> Drawn {
+        let (_, y) = self.pixel((0.0, value));
+        let x = self.frame.right + 8 + widest(text, letters) as i32 / 2;
+        let shifts = (0..self.frame.height() as i32).step_by(4).flat_map(|shift| [-shift, shift]);
+        self.place(text, shifts.map(|shift| (x, y + shift)), BODY, letters)
     }
 
     /// A text above the plot.
@@ -146,35 +131,23 @@ impl<'a, 'p> Plot<'a, 'p> {
         self.place(&text, centers, Frame { top: BODY.top - LINE / 2, ..BODY }, letters)
     }
 
-    /// A text next to a point that must appear, even if all places around it are taken. Call it before `label`.
+    /// A text next to a point, or above the plot if all places around it are taken. Call it before `label`.
     pub fn main_label(&mut self, text: &str, point: Point, letters: Letters) -> Drawn {
         let taken = self.occupied.len();
         self.label(text, point, letters)?;
         if self.occupied.len() > taken {
             return Ok(());
         }
-        let (x, y) = self.pixel(point);
-        let half = letters.width(text) as i32 / 2 + 4;
-        let x = x.max(self.frame.left + half).min(self.frame.right - half);
-        let top = self.limit.filter(|limit| *limit <= y).unwrap_or(self.frame.top);
-        let center = if y - 32 >= top {
-            (x, y - 22)
-        } else if y + 29 <= self.frame.bottom {
-            (x, y + 19)
-        } else {
-            (x, top - 16)
-        };
-        let frame = text_frame(text, center, letters);
-        self.occupied.push(frame);
-        self.leader(self.pixel(point), frame)?;
-        write(self.area, text, center, HPos::Center, letters)
+        self.caption(text, point.0, letters)
     }
 
     /// The limit of a series over an axis of designs: one line, or a dash at each of `xs` if their limits differ.
     pub fn y_limits_of(&mut self, series: &Series, xs: &[Option<f64>], report: &Report) -> Drawn {
         if let Some(limit) = Limit::shared(report, series) {
             self.limit = Some(self.pixel((0.0, limit.value)).1);
-            return self.y_limits(&[limit]);
+            let [x, y] = [self.chart.x_range(), self.chart.y_range()];
+            self.bar([(x.start, limit.value), (x.end, y.start.max(y.end))], SHADE)?;
+            return self.y_line(&limit);
         }
         let half = (self.chart.x_range().end - self.chart.x_range().start) / 60.0;
         let limits = xs.iter().zip(&series.points).filter_map(|(x, point)| x.zip(point.as_ref()?.limit()));
@@ -264,7 +237,7 @@ impl<'a, 'p> Plot<'a, 'p> {
 }
 
 fn text_frame(text: &str, center: (i32, i32), letters: Letters) -> Frame {
-    Frame::around(center, widest(text, letters) + 4.0, (letters.size + 3.0) * text.lines().count() as f64)
+    Frame::around(center, widest(text, letters) + 4.0, (letters.size + 4.0) * text.lines().count() as f64 - 1.0)
 }
 
 /// Evenly spaced pixels between two others.

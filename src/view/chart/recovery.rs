@@ -2,7 +2,7 @@
 
 use super::estate::{self, tier_name, tier_title};
 use super::names;
-use super::palette::{BLUE, GRAY, PHASES, PURPLE, SKY, VIOLET};
+use super::palette::{BLUE, GRAY, MUTED, PURPLE, SKY, VIOLET};
 use super::request::Chart;
 use super::rows::{Bar, Part, RANKED, Row, Rows, Unit};
 use crate::failure::which::which_drawn;
@@ -24,8 +24,8 @@ const PARTS: [(Activity, RGBColor, &str); 6] = [
     (Activity::Decision, GRAY, "decision"),
     (Activity::Repair, PURPLE, "repair"),
     (Activity::Dependency, SKY, "dependency"),
-    (Activity::BusyTeam, PHASES[0], "busy team"),
-    (Activity::BusyLink, PHASES[1], "busy link"),
+    (Activity::BusyTeam, MUTED[0], "waiting for staff"),
+    (Activity::BusyLink, MUTED[1], "busy link"),
     (Activity::Work, BLUE, "own recovery"),
 ];
 
@@ -51,7 +51,11 @@ impl Chart<'_> {
         let report = self.report;
         let applications = applications(report);
         let schedule = schedule(report, &applications, when)?;
-        let all = entries(report, &applications, schedule);
+        let headline = Headline::of(report, &applications);
+        // The headline of several sites counts each application in the loss of its own.
+        let is_by_site = is_estate(report) && when.is_none() && self.of.is_none() && headline.sites.len() > 1;
+        let own_schedule = |one: &Application| report.schedule(one.disaster.as_ref().filter(|_| is_by_site)?);
+        let all = entries(report, &applications, &|one| own_schedule(one).unwrap_or(schedule));
         let is_chosen = |entry: &Entry| {
             self.of.is_none() || self.is_of(&entry.tier()) || self.is_of(&entry.tier_title(&applications))
         };
@@ -59,38 +63,28 @@ impl Chart<'_> {
         if entries.is_empty() {
             return Err(self.unknown(all.iter().map(Entry::tier).collect::<Vec<_>>().iter().map(String::as_str)));
         }
-        let about = "Time until each is back";
+        let about = "Recovery time; black marks are targets";
         let occasion = names::occasion(report, &schedule.when);
         // The headline of an estate covers all failures, and a slide of one of several has its own counts.
         let mut disasters = report.schedules.iter().filter(|other| !other.services.is_empty());
         let is_only = disasters.all(|other| FailureName(&other.when).usual() == FailureName(&schedule.when).usual());
         let mut slide = if is_estate(report) && self.of.is_none() && (when.is_none() || is_only) {
-            let headline = Headline::of(report, &applications);
-            let about = if is_only || headline.sites.len() == 1 { about.into() } else { format!("{about} {occasion}") };
-            let mut slide = self.estate_slide(&headline, &applications, &about);
-            if entries.len() > RANKED {
-                // The rows need the words.
-                slide
-                    .subtitle
-                    .retain(|part| Some(part) != estate::kinds_of_miss(headline.counts, &applications).as_ref());
+            let mut slide = self.estate_slide(&headline, &applications, about);
+            if !is_only && headline.sites.is_empty() {
+                slide.subtitle.push(occasion);
             }
             slide
         } else {
             self.slide(format!("{}, {}", capitalized(&occasion), tally(report, &entries)), about)
         };
-        for (part, color, name) in PARTS {
-            if entries.iter().flat_map(Entry::parts).any(|stage| stage.2 == part) {
-                slide.legend.push((color, name.into()));
-            }
+        slide.legend = PARTS.iter().map(|(_, color, name)| (*color, (*name).into())).collect();
+        if entries.iter().any(|entry| entry.application.state == State::Amber) {
+            slide.notes.push("amber rests on unconfirmed values".into());
         }
-        if entries.iter().any(|entry| entry.back_after() == Some(f64::INFINITY)) {
-            slide.legend.push((VIOLET, "never back".into()));
-        }
-        slide.notes.push("black marks: RTO".into());
         if entries.iter().any(|entry| entry.application.is_late() && !entry.is_late()) {
             slide.notes.push("mean times; verdicts are on random trials of all covered failures".into());
         }
-        let rows = Vec::from_iter(entries.iter().map(|entry| entry.row(report)));
+        let rows = Vec::from_iter(entries.iter().map(|entry| entry.row(report, &applications)));
         let longest = longest(&entries[..entries.len().min(RANKED)]);
         Rows { longest, ..Rows::new(rows, Unit::Seconds) }.render(&slide, self.format)
     }
@@ -106,7 +100,7 @@ fn schedule<'a>(report: &'a Report, applications: &[Application], when: Option<&
     let drawable = |name: &str| report.schedule(name).filter(|schedule| !schedule.services.is_empty());
     let shows_miss = |name: &str| {
         let Some(schedule) = drawable(name) else { return false };
-        entries(report, applications, schedule).iter().any(|entry| entry.misses_here)
+        entries(report, applications, &|_| schedule).iter().any(|entry| entry.misses_here)
     };
     // Services that are all back in time would reassure a reader, although another failure misses their RTO.
     let name = if report.losses.iter().any(|failure| shows_miss(&failure.name)) {
@@ -118,12 +112,18 @@ fn schedule<'a>(report: &'a Report, applications: &[Application], when: Option<&
     drawable(name).ok_or_else(|| help.into())
 }
 
-/// The interrupted applications, and all of an estate: red before amber and green, then by tier and by how late.
-fn entries<'a>(report: &'a Report, applications: &'a [Application], schedule: &'a Schedule) -> Vec<Entry<'a>> {
-    let failure = FailureName(&schedule.when).usual();
+/// The interrupted applications, and all of an estate: red before amber and green, misses and then endless
+/// outages first, and then by tier and by how late.
+fn entries<'a>(
+    report: &'a Report,
+    applications: &'a [Application],
+    schedule_of: &dyn Fn(&Application) -> &'a Schedule,
+) -> Vec<Entry<'a>> {
     let shows_all = is_estate(report);
     let mut all = Vec::new();
     for application in applications {
+        let schedule = schedule_of(application);
+        let failure = FailureName(&schedule.when).usual();
         let position = schedule
             .services
             .iter()
@@ -140,7 +140,9 @@ fn entries<'a>(report: &'a Report, applications: &'a [Application], schedule: &'
         let decides = application.main_wait.as_ref().is_some_and(|wait| wait.when == schedule.when);
         entry.misses_here = application.is_late() && (decides || entry.is_late());
         let used = entry.back_after().zip(entry.deadline()).map_or(0.0, |(back, deadline)| share_of(back, deadline));
-        all.push(((entry.group(), application.tier.unwrap_or(u32::MAX), Reverse(used.to_bits())), entry));
+        let group =
+            (application.state, application.verdict != Some(Held::Missed), entry.back_after() != Some(f64::INFINITY));
+        all.push(((group, application.tier.unwrap_or(u32::MAX), Reverse(used.to_bits())), entry));
     }
     all.shared_sort_by_key(|(order, _)| *order);
     all.into_iter().map(|(_, entry)| entry).collect()
@@ -191,18 +193,14 @@ impl Entry<'_> {
 
     fn time_text(&self) -> String {
         match (self.back_after(), &self.application.rto) {
+            (Some(f64::INFINITY), _) => "never back".into(),
             (Some(seconds), _) => hours_beside(seconds, self.deadline().unwrap_or(f64::INFINITY)),
             (None, Some(rto)) if rto.value.is_some() => "stays up".into(),
             (None, _) => "not judged".into(),
         }
     }
 
-    /// Amber misses come before amber passes.
-    fn group(&self) -> (State, bool) {
-        (self.application.state, self.application.verdict != Some(Held::Missed))
-    }
-
-    fn bar(&self) -> Bar {
+    fn bar(&self, report: &Report, all: &[Application]) -> Bar {
         let mut bar = Bar { value: self.time_text(), limit: self.deadline(), ..Bar::default() };
         let parts = self.parts();
         // Adjacent bars of one color would show a seam.
@@ -211,8 +209,9 @@ impl Entry<'_> {
             bar.parts.push(Part::new(run[0].0, run[run.len() - 1].1, *color));
         }
         if self.back_after() == Some(f64::INFINITY) {
-            let obstacle = self.application.main_wait.as_ref().filter(|wait| wait.activity.is_none());
-            let label = obstacle.and_then(|wait| wait.subject.clone()).unwrap_or_default();
+            // The loss of all data follows the bar, and is reason enough.
+            let has_lost_data = self.application.rpo.as_ref().is_some_and(|rpo| rpo.value == Some(f64::INFINITY));
+            let label = estate::obstacle(report, self.application, all).filter(|_| !has_lost_data).unwrap_or_default();
             bar.parts = vec![Part { label, ..Part::new(0.0, f64::INFINITY, VIOLET) }];
         }
         bar.color = Some(estate::color(self.application.state));
@@ -220,24 +219,22 @@ impl Entry<'_> {
     }
 
     /// With each target that it misses.
-    fn row(&self, report: &Report) -> Row {
+    fn row(&self, report: &Report, all: &[Application]) -> Row {
         let application = self.application;
         let mut verdicts = Vec::new();
-        let has_only_loss = application.loses_too_much() && !application.is_late();
-        if let Some((rto, limit)) = application.rto.as_ref().zip(self.limit()).filter(|_| !has_only_loss) {
+        if let Some((rto, limit)) = application.rto.as_ref().zip(self.limit()) {
             let elsewhere = if application.is_late() && !self.misses_here { " in another failure" } else { "" };
             let start = self.recovery.map(|recovery| recovery.from).filter(|from| *from > 0.0);
             let start = start.map(|from| format!(" from {}", hours(from))).unwrap_or_default();
-            verdicts.push(format!("{} {}{start}{elsewhere}", estate::verb(rto), hours(limit)));
+            // A bar that passes its mark needs no verb.
+            let verb = if self.is_late() { "target" } else { estate::verb(rto) };
+            verdicts.push(format!("{verb} {}{start}{elsewhere}", hours(limit)));
         }
-        if let Some(rpo) = application.rpo.as_ref().filter(|_| application.loses_too_much()) {
-            let verb = if rpo.state == State::Red { "loses" } else { "may lose" };
-            verdicts.push(format!("{verb} {}", application.rpo_texts()[1]));
-        }
+        verdicts.extend(application.rpo.as_ref().filter(|_| application.loses_too_much()).map(estate::loss));
         if application.has_failed_test() {
             verdicts.push("failed its test".into());
         }
-        let bar = Bar { verdict: verdicts.join("; "), ..self.bar() };
+        let bar = Bar { verdict: verdicts.join("; "), ..self.bar(report, all) };
         Row { verdict: estate::concern(application), ..Row::new(names::plain(report, application.label()), bar) }
     }
 }

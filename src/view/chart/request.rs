@@ -51,13 +51,6 @@ impl<'a> Chart<'a> {
         slide
     }
 
-    /// A slide with figures that follow from failure rates. It is read without the list of assumptions.
-    pub(super) fn rated_slide(&self, title: String, about: &str) -> Slide {
-        let mut slide = self.slide(title, about);
-        slide.explain_rates(self.report);
-        slide
-    }
-
     /// The error for an `of` that is none of these names.
     pub(super) fn unknown<'n>(&self, names: impl IntoIterator<Item = &'n str>) -> String {
         let name = self.of.unwrap_or_default();

@@ -6,9 +6,9 @@ use super::limits::Limit;
 use super::palette;
 use super::plot::{LINE, Plot, axis_height};
 use super::scale::Scale;
-use super::slide::{Area, BOLD, Draft, Drawn, Frame, Label, NOTE, Slide, TEXT, write};
+use super::slide::{Area, BOLD, Drawn, Frame, Label, NOTE, Slide, TEXT, write};
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{cut, one_line, some_of};
+use hadr_core::phrase::{cut, one_line, plural, some_of};
 use hadr_results::figure::amount::{count, frequency, percent};
 use hadr_results::{Cost, Held};
 use plotters::prelude::{BLACK, Color, PathElement, RGBColor, Rectangle, WHITE};
@@ -37,6 +37,8 @@ pub(super) enum Unit<'a> {
     PerYear,
     /// Multiples of a limit or a capacity, which is at 1.
     Limits,
+    /// The same without ticks, for bars whose values have other units.
+    Targets,
     Money(&'a Cost),
 }
 
@@ -126,15 +128,22 @@ impl<'a> Rows<'a> {
 
     /// With as much as the words of a slide allow, or with all that can be read if the slide is a table.
     pub fn render(mut self, slide: &Slide, format: Format) -> Result<Vec<u8>, String> {
+        let mut design = slide.design.clone();
         let most = if slide.is_table { MOST } else { RANKED + 2 };
         let mut hidden = keep_first(&mut self.rows, most, |_, row| (!row.is_bold, row.is_dispensable()));
         loop {
             let mut slide = slide.clone();
             slide.omit_rows(&hidden);
-            // A row that misses its target, or is one of the last few, matters more than the name of the design.
-            slide.design.take_if(|_| hidden.iter().any(|row| !row.is_dispensable() || self.rows.len() < 4));
-            let draft = self.draft(&slide)?;
-            if draft.is_brief() || !self.shorten(&mut hidden) {
+            let parts = Vec::from_iter(self.rows.iter().flat_map(|row| &row.bars).flat_map(|bar| &bar.parts));
+            slide.legend.retain(|(color, _)| parts.iter().any(|part| part.color == *color && part.from != part.to));
+            // A single color needs no key.
+            if slide.legend.len() == 1 {
+                slide.legend.clear();
+            }
+            slide.design.clone_from(&design);
+            let draft = slide.draft(|area, body| self.draw(area, body))?;
+            // The name of the design is the first to go.
+            if draft.is_brief() || design.take().is_none() && !self.shorten(&mut hidden) {
                 return draft.picture(format);
             }
         }
@@ -168,10 +177,6 @@ impl<'a> Rows<'a> {
         true
     }
 
-    pub fn draft(&self, slide: &Slide) -> Result<Draft, String> {
-        slide.draft(|area, body| self.draw(area, body))
-    }
-
     fn draw(&self, area: &Area, body: Frame) -> Drawn {
         let top = body.top + 6 + (LINE + 4) * self.lines.len().min(2) as i32;
         let mut frame = Frame { top, bottom: body.bottom - axis_height(&self.scale(1.0, 1.0)), ..body };
@@ -201,7 +206,7 @@ impl<'a> Rows<'a> {
         Ok(())
     }
 
-    /// Where the axis ends, so that each value has room after its bar, or after a limit that it would cross.
+    /// Where the axis ends, so that each value has room after its bar, or after its own limit if it would cross that.
     fn end(&self, layout: Layout, width: f64, reach: f64) -> f64 {
         let mut end = 1.04 * reach;
         // A longer axis moves the limits closer to the bars.
@@ -209,9 +214,8 @@ impl<'a> Rows<'a> {
             for bar in &row.bars {
                 let room = (layout.label_width(row, bar) + 2.0 * GAP).min(0.6 * width) / width;
                 let start = bar.extent().min(reach);
-                let limits = self.lines.iter().map(|line| line.value).chain(bar.limit);
-                let crossed = limits.filter(|limit| *limit <= reach.min(start + room * end));
-                end = end.max(crossed.fold(start, f64::max) / (1.0 - room));
+                let crossed = bar.limit.filter(|limit| *limit <= reach.min(start + room * end));
+                end = end.max(start.max(crossed.unwrap_or(0.0)) / (1.0 - room));
             }
         }
         end
@@ -223,7 +227,7 @@ impl<'a> Rows<'a> {
         let ends = || bars().map(Bar::extent);
         let longest = ends().filter(|end| end.is_finite()).fold(0.0, f64::max);
         let is_endless = ends().any(f64::is_infinite);
-        let shows_all = longest == 0.0 || is_endless || matches!(self.unit, Unit::Limits);
+        let shows_all = longest == 0.0 || matches!(self.unit, Unit::Limits | Unit::Targets);
         let own = bars().filter_map(|bar| bar.limit).filter(|limit| shows_all || *limit <= STRETCH * longest);
         let near = self.lines.iter().map(|line| line.value).chain(own).filter(|limit| limit.is_finite());
         let reach = (near.fold(longest, f64::max) * if is_endless { 1.3 } else { 1.0 }).min(self.longest);
@@ -235,6 +239,7 @@ impl<'a> Rows<'a> {
         let mut scale = match self.unit {
             Unit::Seconds => Scale::times(0.0..end),
             Unit::Share | Unit::Limits => Scale::linear("", 0.0..end, percent),
+            Unit::Targets => Scale::marked("", 0.0..end, Vec::new()),
             Unit::Count => Scale::linear("", 0.0..end, count),
             Unit::PerYear => Scale::linear("", 0.0..end, frequency),
             Unit::Money(cost) => Scale::linear("", 0.0..end, |amount| cost.format(amount)),
@@ -250,18 +255,22 @@ impl<'a> Rows<'a> {
 impl Slide {
     fn omit_rows(&mut self, hidden: &[Row]) {
         let mut unnamed = hidden.len();
-        for (held, lead) in [(Held::Missed, "missed"), (Held::Undecided, "at risk"), (Held::Untested, "untested")] {
-            let rows = Vec::from_iter(hidden.iter().filter(|row| row.verdict == Some(held)));
-            let text = match rows.len() {
-                0 => continue,
-                // Two names out of many would cost the words of a row, and say little.
-                many @ 6.. => format!("{many} more {lead}"),
-                _ => format!("also {lead}: {}", some_of(rows.iter().map(|row| cut(&row.name, 40)), 2)),
-            };
-            self.alert(text, palette::of_verdict(Some(held)));
-            unnamed -= rows.len();
+        let mut counts = Vec::new();
+        for (held, word) in [(Held::Missed, "missed"), (Held::Undecided, "at risk"), (Held::Untested, "untested")] {
+            let names = hidden.iter().filter(|row| row.verdict == Some(held)).map(|row| cut(&row.name, 40));
+            let color = palette::of_verdict(Some(held));
+            match names.clone().count() {
+                0 => {}
+                // More names would cost the words of a row.
+                many @ 5.. => counts.push(Label { text: format!("{many} {word}"), color }),
+                few => self.alert(format!("also {word}: {}", some_of(names.clone(), few)), color),
+            }
+            unnamed -= names.count();
         }
-        self.omit(unnamed);
+        let Some(worst) = counts.first() else { return self.omit(unnamed) };
+        let others = (unnamed > 0).then(|| plural(unnamed, "other"));
+        let texts = Vec::from_iter(counts.iter().map(|count| count.text.clone()).chain(others));
+        self.alert(format!("not shown: {}", texts.join(", ")), worst.color);
     }
 }
 
@@ -325,17 +334,24 @@ impl Layout {
     }
 
     /// The value and the verdict. They are side by side in a low row.
-    fn label(self, bar: &Bar) -> [Line; 2] {
+    fn label(self, bar: &Bar) -> Vec<Line> {
         let color = bar.color.unwrap_or(INK);
         let value = Letters { bold: bar.color != Some(SOFT), color, ..self.letters };
         let verdict = Letters { color: bar.color.unwrap_or(SOFT), ..self.small() };
         [(bar.value.clone(), value), (bar.verdict.clone(), verdict)]
+            .into_iter()
+            .filter(|(text, _)| !text.is_empty())
+            .collect()
     }
 
     fn label_width(self, row: &Row, bar: &Bar) -> f64 {
-        let [value, verdict] = self.label(bar).map(|(text, letters)| letters.width(&text));
-        if self.slot(row) >= TWO_LINES { value.max(verdict) } else { value + GAP + verdict }
+        label_width(&self.label(bar), self.slot(row) >= TWO_LINES)
     }
+}
+
+fn label_width(lines: &[Line], is_stacked: bool) -> f64 {
+    let widths = lines.iter().map(|(text, letters)| letters.width(text));
+    widths.reduce(|first, second| if is_stacked { first.max(second) } else { first + GAP + second }).unwrap_or(0.0)
 }
 
 struct Painter<'a, 'p> {
@@ -397,36 +413,66 @@ impl Painter<'_, '_> {
         bar.limit.filter(|limit| *limit <= self.reach).map(|limit| self.x(plot, limit))
     }
 
-    /// Where a text begins that would begin at `left`: after the limits that it would cross, if there is room.
-    fn clear_of_limits(&self, plot: &Plot, bar: &Bar, left: i32, width: i32) -> i32 {
-        let lines = self.lines.iter().map(|line| self.x(plot, line.value));
-        let crossed = lines.chain(self.limit(plot, bar)).filter(|x| (left - GAP as i32..left + width + 4).contains(x));
-        let after = crossed.max().map(|x| x + GAP as i32 + 1).filter(|after| after + width <= self.frame.right);
-        after.map_or(left, |after| self.clear_of_limits(plot, bar, after, width))
+    /// The last of the lines of all rows that stand between two pixels.
+    fn line_within(&self, plot: &Plot, from: i32, to: i32) -> Option<i32> {
+        self.lines.iter().map(|line| self.x(plot, line.value)).filter(|x| (from..to).contains(x)).max()
     }
 
+    /// Writes the label within the last part, if it has room there and no line crosses it. Returns whether it does.
+    fn write_inside(&self, plot: &Plot, row: &Row, bar: &Bar, y: i32) -> Drawn<bool> {
+        let Some(part) = bar.parts.last().filter(|part| part.label.is_empty() && bar.extent() == bar.end()) else {
+            return Ok(false);
+        };
+        let thickness = f64::from(2 * self.half_thickness(row));
+        let is_stacked = thickness >= TWO_LINES;
+        let mut lines = self.layout.label(bar);
+        for (_, letters) in &mut lines {
+            letters.color = palette::text_on(part.color);
+        }
+        let width = (label_width(&lines, is_stacked) + 2.0 * GAP) as i32;
+        let [from, to] = [part.from, part.to].map(|value| self.x(plot, value));
+        let left = if to < from { to } else { to - width };
+        let fits = width <= (to - from).abs() && thickness > self.layout.letters.size && bar.end() <= self.reach;
+        if !fits || self.line_within(plot, left + 4, left + width - 4).is_some() {
+            return Ok(false);
+        }
+        self.write_label(lines, (left + GAP as i32, y), is_stacked)?;
+        Ok(true)
+    }
+
+    fn write_label(&self, mut lines: Vec<Line>, (mut left, y): (i32, i32), is_stacked: bool) -> Drawn {
+        for (text, letters) in &mut lines {
+            *text = letters.name(text, f64::from(self.frame.right - left));
+            if !is_stacked {
+                write(self.area, text, (left, y), HPos::Left, *letters)?;
+                left += (letters.width(text) + GAP) as i32;
+            }
+        }
+        if is_stacked { write_lines(self.area, &lines, (left, y), HPos::Left) } else { Ok(()) }
+    }
+
+    /// A value beyond a line would seem to exceed it. It stands inside its bar instead, or else in a gap of the line.
     fn write_values(&self, plot: &Plot, row: &Row, number: f64) -> Drawn {
         let small = self.layout.small();
+        let gap = GAP as i32;
         for (position, bar) in row.bars.iter().enumerate() {
             let y = self.middle(row, number, position);
             let is_first_labeled = self.write_parts(plot, row, bar, y)?;
             let width = self.layout.label_width(row, bar) as i32;
-            let mut left = self.clear_of_limits(plot, bar, self.x(plot, bar.extent()) + GAP as i32, width);
-            let room = |left: i32| f64::from(self.frame.right - left);
-            let mut lines = Vec::from_iter(self.layout.label(bar).into_iter().filter(|(text, _)| !text.is_empty()));
-            for (text, letters) in &mut lines {
-                *text = letters.name(text, room(left));
+            let end = self.x(plot, bar.extent());
+            let limit = self.limit(plot, bar).filter(|x| (end..end + width + 2 * gap).contains(x));
+            let left = limit.unwrap_or(end) + gap;
+            let is_leftward = bar.parts.iter().any(|part| part.to < part.from);
+            let is_crossed = self.line_within(plot, end + 1, left + width + 4).is_some();
+            let mut next = left;
+            if !((is_leftward || is_crossed) && self.write_inside(plot, row, bar, y)?) {
+                self.write_label(self.layout.label(bar), (left, y), self.layout.slot(row) >= TWO_LINES)?;
+                next += width + 2 * gap;
             }
-            let next = self.clear_of_limits(plot, bar, left + width + 2 * GAP as i32, small.width(&bar.aside) as i32);
-            if self.layout.slot(row) >= TWO_LINES {
-                write_lines(self.area, &lines, (left, y), HPos::Left)?;
-            } else {
-                for (text, letters) in lines {
-                    write(self.area, &letters.name(&text, room(left)), (left, y), HPos::Left, letters)?;
-                    left += (letters.width(&text) + GAP) as i32;
-                }
-            }
-            if !is_first_labeled && small.width(&bar.aside) <= room(next) {
+            let aside = small.width(&bar.aside) as i32;
+            let mut limits = self.limit(plot, bar).into_iter().chain(self.line_within(plot, next - gap, next + aside));
+            next = limits.rfind(|x| (next - gap..next + aside).contains(x)).map_or(next, |x| x + gap);
+            if !is_first_labeled && next + aside <= self.frame.right {
                 write(self.area, &bar.aside, (next, y), HPos::Left, small)?;
             }
         }
@@ -448,7 +494,9 @@ impl Painter<'_, '_> {
             let letters = Letters { color: palette::text_on(part.color), ..self.layout.small() };
             let gap = if bar.end() > self.reach { 34 } else { 10 };
             let right = (self.x(plot, part.to) - 10).min(self.x(plot, bar.end()) - gap);
-            let lines = letters.lines(&part.label, f64::from(right - self.x(plot, part.from) - 8), usize::MAX);
+            let from = self.x(plot, part.from);
+            let left = self.line_within(plot, from, right).unwrap_or(from);
+            let lines = letters.lines(&part.label, f64::from(right - left - 8), usize::MAX);
             if lines.len() <= most && lines.join(" ") == part.label {
                 write(self.area, &lines.join("\n"), (right, y), HPos::Right, letters)?;
                 is_first_labeled |= position == 0;

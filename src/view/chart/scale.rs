@@ -4,7 +4,7 @@ use hadr_core::phrase::one_line;
 use hadr_core::seconds::{DAY, HOUR, YEAR};
 use hadr_results::figure::amount::{availability, count, frequency, time, unit};
 use plotters::coord::combinators::{IntoLogRange, LogCoord};
-use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
+use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
 use plotters::coord::types::RangedCoordf64;
 use std::ops::Range;
 
@@ -40,7 +40,9 @@ impl Scale {
     }
 
     pub fn linear(title: &str, range: Range<f64>, label: impl Fn(f64) -> String) -> Self {
-        let ticks = Clamped(range.clone()).key_points(7_usize);
+        // Plotters needs a finite range for its ticks.
+        let is_finite = (range.end - range.start).is_finite();
+        let ticks = if is_finite { RangedCoordf64::from(range.clone()).key_points(7_usize) } else { Vec::new() };
         Self::marked(title, range, ticks.into_iter().map(|value| (value, label(value.abs()))).collect())
     }
 
@@ -54,12 +56,6 @@ impl Scale {
         };
         let ticks = Self::linear("", 0.0..range.end / size, label).ticks;
         Self::marked("", range, ticks.into_iter().map(|(value, label)| (value * size, label)).collect())
-    }
-
-    /// Labeled in a unit of `size` seconds.
-    pub fn seconds_in(title: &str, range: Range<f64>, (size, name): (f64, &str)) -> Self {
-        let ticks = Self::linear(title, range.start / size..range.end / size, count).ticks.into_iter();
-        Self::marked(&with_note(title, name), range, ticks.map(|(value, label)| (value * size, label)).collect())
     }
 
     /// Names at 0, 1, 2 and so on.
@@ -128,7 +124,8 @@ impl Scale {
             ticks.push((extremes[1], label(f64::INFINITY)));
         }
         let range = extremes[0] / padding..extremes[1] * padding;
-        let title = with_note(title, "log scale");
+        // A title may end in parentheses of its own.
+        let title = if title.ends_with(')') { format!("{title}, log scale") } else { format!("{title} (log scale)") };
         let has_extreme_ticks = [0.0, f64::INFINITY].map(|extreme| values.contains(&extreme));
         Self { title, ticks, range, is_log: true, extremes, has_extreme_ticks }
     }
@@ -158,11 +155,6 @@ impl Scale {
     }
 }
 
-/// `Recovery time (days)`. A title may end in parentheses of its own.
-fn with_note(title: &str, note: &str) -> String {
-    if title.ends_with(')') { format!("{title}, {note}") } else { format!("{title} ({note})") }
-}
-
 impl Ranged for Scale {
     type FormatOption = NoDefaultFormatting;
     type ValueType = f64;
@@ -172,12 +164,14 @@ impl Ranged for Scale {
         let value = match *value {
             0.0 => self.extremes[0],
             f64::INFINITY => self.extremes[1],
-            value => value.max(start.min(end)).min(start.max(end)),
+            value => value,
         };
+        // Plotters overflows far outside its range.
+        let value = value.max(start.min(end)).min(start.max(end));
         if self.is_log {
             LogCoord::from((start..end).log_scale()).map(&value, limit)
         } else {
-            Clamped(start..end).map(&value, limit)
+            RangedCoordf64::from(start..end).map(&value, limit)
         }
     }
 
@@ -196,28 +190,5 @@ impl Ranged for Scale {
 impl ValueFormatter<f64> for Scale {
     fn format_ext(&self, value: &f64) -> String {
         self.ticks.iter().find(|(tick, _)| tick == value).map(|(_, label)| label.clone()).unwrap_or_default()
-    }
-}
-
-/// A linear axis for any values. Plotters' own overflows far outside its range, and needs a finite range for its ticks.
-#[derive(Clone)]
-pub(super) struct Clamped(pub Range<f64>);
-
-impl Ranged for Clamped {
-    type FormatOption = DefaultFormatting;
-    type ValueType = f64;
-
-    fn map(&self, value: &f64, limit: (i32, i32)) -> i32 {
-        let Range { start, end } = self.0;
-        RangedCoordf64::from(start..end).map(&value.max(start.min(end)).min(start.max(end)), limit)
-    }
-
-    fn key_points<Hint: KeyPointHint>(&self, hint: Hint) -> Vec<f64> {
-        let is_finite = (self.0.end - self.0.start).is_finite();
-        if is_finite { RangedCoordf64::from(self.range()).key_points(hint) } else { Vec::new() }
-    }
-
-    fn range(&self) -> Range<f64> {
-        self.0.clone()
     }
 }

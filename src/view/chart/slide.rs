@@ -4,10 +4,10 @@
 use super::Format;
 use super::canvas::{Canvas, SLIDE, font};
 use super::letters::{INK, Letters, SOFT, words};
-use super::palette::OCHER;
+use super::palette::{self, OCHER};
 use super::paper::{At, Paper};
 use crate::format::terms;
-use hadr_core::phrase::{one_line, plural};
+use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_results::estate::{questions, requirements, unread_counts};
 use hadr_results::{Held, Report};
 use plotters::coord::Shift;
@@ -90,13 +90,14 @@ pub(super) struct Slide {
     pub title: String,
     /// Whether the user has chosen the title.
     pub has_own_title: bool,
-    /// Its parts, the most important first. Those without room are left out, and before them the name of the design.
+    /// Its parts, the most important first. Parts without room are left out, as is the name of the design.
     pub subtitle: Vec<String>,
     pub design: Option<String>,
     pub legend: Vec<(RGBColor, String)>,
     /// The misses, open questions and overloads that have no mark.
     alerts: Vec<Label>,
-    /// What the line of the source always has.
+    /// The line of the source begins with this, and always has the `cautions`.
+    pub source: String,
     pub cautions: Vec<String>,
     /// What follows there as far as it has room, the most important first.
     pub notes: Vec<String>,
@@ -104,6 +105,10 @@ pub(super) struct Slide {
     pub is_table: bool,
     /// In pixels, for a diagram that no slide can hold.
     pub extra_height: i32,
+    /// What a row is, for the count of those that are left out.
+    pub noun: &'static str,
+    /// The last of the notes.
+    unread: Option<String>,
     hidden: usize,
     has_conditions: bool,
 }
@@ -127,18 +132,23 @@ impl Slide {
             title,
             subtitle: parts.into_iter().flatten().filter(|part| !part.is_empty()).map(one_line).collect(),
             design: Some(one_line(&report.title)).filter(|title| !title.is_empty()),
+            source: "simulation".into(),
             cautions: Vec::from_iter(terms::overrides(report)),
+            noun: "row",
             ..Self::default()
         };
         let untested = requirements(report);
         if !untested.is_empty() {
             slide.alert(NOTE.list(&untested, 0.9 * BODY.width()), OCHER);
         }
-        if let Some(unread) = unread_counts(report) {
-            slide.alert(unread, OCHER);
+        let mut unread = report.declared.iter().flat_map(|declared| &declared.unread);
+        // Rows that are left out, such as totals, raise no question.
+        if unread.any(|(kind, texts)| kind != "rows" && !texts.is_empty()) {
+            slide.alert("preliminary: parts of the list are not included".into(), OCHER);
         }
+        slide.unread = unread_counts(report);
         if let guesses @ 1.. = questions(report).len() {
-            slide.cautions.push(format!("{} to confirm", plural(guesses, "value")));
+            slide.source += &format!(", with {} to confirm", plural(guesses, "value"));
         }
         slide
     }
@@ -155,6 +165,14 @@ impl Slide {
 
     pub fn alert(&mut self, text: String, color: RGBColor) {
         self.alerts.push(Label { text: one_line(&as_sentence(&text)), color });
+    }
+
+    /// Names the first of these objectives, in the color of their verdict. Does nothing without any.
+    pub fn alert_named(&mut self, lead: &str, names: &[String], held: Held) {
+        let noun = if names.len() == 1 { "objective" } else { "objectives" };
+        if !names.is_empty() {
+            self.alert(format!("{lead} the {noun} {}", some_of(names, 2)), palette::of_verdict(Some(held)));
+        }
     }
 
     /// Counts rows or series that did not fit.
@@ -182,9 +200,8 @@ impl Slide {
 
     /// Notes it if a failure rate is a default.
     pub fn explain_rates(&mut self, report: &Report) {
-        let is_default_rate = |path: &str| path.starts_with("assume.") && path.ends_with(".mtbf");
-        if report.assumed.iter().any(|one| is_default_rate(&one.path)) {
-            self.notes.push("uses default failure rates".into());
+        if has_default_rates(report) {
+            self.cautions.push("uses default failure rates".into());
         }
     }
 
@@ -195,7 +212,7 @@ impl Slide {
     /// With a body that plotters draws.
     pub fn draft(&self, body: impl FnOnce(&Area, Frame) -> Drawn) -> Result<Draft, String> {
         let (mut draft, frame) = self.blank();
-        body(&draft.area(), frame).map_err(|error| error.to_string())?;
+        body(&Canvas(&mut draft.paper).into_drawing_area(), frame).map_err(|error| error.to_string())?;
         Ok(draft)
     }
 
@@ -205,16 +222,18 @@ impl Slide {
         self.draw_header(&mut paper);
         let top = self.draw_legend(&mut paper);
         let bottom = self.draw_alerts(&mut paper);
-        let mut cautions = self.cautions.clone();
+        let mut cautions = vec![format!("source: {}", self.source)];
         if self.has_conditions {
             cautions.push("* Rests on unconfirmed values".into());
         }
         if self.hidden > 0 {
-            cautions.push(format!("{} more not shown", self.hidden));
+            cautions.push(format!("{} not shown", plural(self.hidden, &format!("more {}", self.noun))));
         }
+        cautions.extend(self.cautions.iter().cloned());
         let most_words = if self.is_table { usize::MAX } else { WORDS };
         let size = (SLIDE.0.into(), f64::from(SLIDE.1) + f64::from(self.extra_height));
-        (Draft { paper, cautions, notes: self.notes.clone(), most_words, size }, Frame { top, bottom, ..BODY })
+        let notes = self.notes.iter().chain(&self.unread).cloned().collect();
+        (Draft { paper, cautions, notes, most_words, size }, Frame { top, bottom, ..BODY })
     }
 
     fn draw_header(&self, paper: &mut Paper) {
@@ -256,7 +275,7 @@ impl Slide {
         let mut used = f64::INFINITY;
         for Label { text, color } in &self.alerts {
             let text = letters.fit(text, BODY.width());
-            if used + letters.width(&text) > BODY.width() {
+            if used + letters.width(&text) > 0.75 * BODY.width() {
                 lines += 1;
                 used = 0.0;
             }
@@ -277,13 +296,9 @@ impl Draft {
         &mut self.paper
     }
 
-    pub fn area(&mut self) -> Area<'_> {
-        Canvas(&mut self.paper).into_drawing_area()
-    }
-
-    /// Whether its words leave room for the cautions, and for the first note.
+    /// Whether its words leave room for the source and the cautions.
     pub fn is_brief(&self) -> bool {
-        let source: usize = self.cautions.iter().chain(self.notes.first()).map(|text| words(text)).sum();
+        let source: usize = self.cautions.iter().map(|text| words(text)).sum();
         self.paper.words() + source <= self.most_words
     }
 
@@ -296,14 +311,7 @@ impl Draft {
                 source = longer;
             }
         }
-        if !source.is_empty() {
-            self.paper.text(
-                &NOTE.fit(source.trim_start(), BODY.width()),
-                (BODY.left.into(), self.size.1 - 22.0),
-                At::Left,
-                NOTE,
-            );
-        }
+        self.paper.text(&NOTE.fit(&source, BODY.width()), (BODY.left.into(), self.size.1 - 22.0), At::Left, NOTE);
         self.paper.picture(self.size, format)
     }
 }
@@ -321,6 +329,10 @@ pub(super) fn first_brief(most: usize, draft: &dyn Fn(usize) -> Result<Draft, St
 
 fn as_sentence(text: &str) -> String {
     terms::sentence(text.trim_end_matches('.'))
+}
+
+pub(super) fn has_default_rates(report: &Report) -> bool {
+    report.assumed.iter().any(|one| one.path.starts_with("assume.") && one.path.ends_with(".mtbf"))
 }
 
 pub(super) fn is_incomplete(report: &Report) -> bool {

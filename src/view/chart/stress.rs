@@ -1,57 +1,60 @@
 //! The double failures that are worse than their parts, ranked by risk.
 
 use super::names;
-use super::palette::{AMBER, BLUE, SKY, VIOLET};
+use super::palette::{BLUE, SKY};
 use super::request::Chart;
-use super::rows::{Bar, RANKED, Row, Rows, Unit};
+use super::rows::{Bar, Row, Rows, Unit};
 use super::slide::Label;
+use crate::failure::alike::together;
 use crate::format::terms;
-use crate::studies::stress::{effect, once_in};
-use hadr_results::failure::stress::{DoubleFailure, Effect, Equivalent, Step};
+use crate::studies::stress::{effect, figure, once_in};
+use hadr_core::ordering::SharedSort;
+use hadr_results::failure::stress::{DoubleFailure, Step};
+use hadr_results::figure::amount::percent;
 use hadr_results::{Kind, Metric, Report};
-use plotters::style::RGBColor;
 
 impl Chart<'_> {
     /// The double failures that are worse than their parts, each with the effect that has the greatest risk.
     pub fn stress(&self) -> Result<Vec<u8>, String> {
-        let stress = self.report.stress.as_ref().ok_or("this chart needs a result of `hadr stress`")?;
+        let report = self.report;
+        let stress = report.stress.as_ref().ok_or("this chart needs a result of `hadr stress`")?;
         if self.of.is_some() {
             return Err(self.unknown([]));
         }
-        let all = stress.merged();
-        let shown = &all[..all.len().min(RANKED)];
-        let effect_of = |group: &Equivalent| names::plain(self.report, &effect(self.report, main_effect(group)));
-        let name_of = |group: &Equivalent| pair_name(self.report, group.pairs[0]);
-        let title = match all.first() {
-            Some(group) if group.pairs.len() > 1 => {
-                format!("Riskiest double failures: {} pairs like {}", group.pairs.len(), name_of(group))
-            }
-            Some(group) => format!("Riskiest double failure: {}", name_of(group)),
+        let has_rates = stress.pairs.iter().any(|pair| pair.effects[0].per_year > 0.0);
+        let risk = |pairs: &[&DoubleFailure]| -> f64 {
+            let effects = pairs.iter().flat_map(|pair| &pair.effects);
+            effects.map(|effect| effect.harm * if has_rates { effect.per_year } else { 1.0 }).sum()
+        };
+        // Pairs that differ only in a lesser effect would look like different risks.
+        let alike = together(stress.merged(), |a, b| category(a.pairs[0]) == category(b.pairs[0]));
+        let mut groups: Vec<Vec<&DoubleFailure>> =
+            alike.into_iter().map(|same| same.into_iter().flat_map(|group| group.pairs).collect()).collect();
+        groups.shared_sort_by(|a, b| risk(b).total_cmp(&risk(a)));
+
+        let title = match groups.first() {
+            Some(pairs) => format!("Riskiest double failure: {}", pair_name(report, pairs)),
             None if stress.incomplete.is_empty() => "No double failure is worse than its parts".into(),
             None => "No double failure that was tried is worse than its parts".into(),
         };
-        let has_rates = all.iter().any(|group| group.per_year > 0.0);
-        let (about, shares) = if has_rates {
-            ("Share of the risk (frequency × harm) of all harmful pairs", shares(&all, |one| one.per_year * one.harm))
-        } else {
-            ("Share of the harm of all harmful pairs", shares(&all, |effect| effect.harm))
-        };
         let doubt = if stress.incomplete.is_empty() { "" } else { "SEARCH CUT SHORT · " };
-        let mut slide = self.rated_slide(title, &format!("{doubt}{about}"));
-        if all.is_empty() {
-            return slide.render(self.format, |_, _| Ok(()));
-        }
-        slide.omit(all.len() - shown.len());
-        slide.notes.push("a bar counts all pairs of its kind".into());
+        let measure = if has_rates { "risk (frequency × harm)" } else { "harm" };
+        let mut slide = self.slide(title, &format!("{doubt}Share of the {measure} of all double failures"));
+        slide.explain_rates(report);
+        slide.noun = "kind";
+        let total = groups.iter().map(|pairs| risk(pairs)).sum::<f64>().max(f64::MIN_POSITIVE);
         let mut rows = Vec::new();
-        for (group, share) in shown.iter().zip(shares) {
-            let mut bar = Bar::new(share, color_of(group), effect_of(group));
-            if group.per_year > 0.0 {
-                bar.verdict = format!("once in {}", once_in(group.per_year));
-            }
-            let mut row = Row { is_bold: rows.is_empty(), ..Row::new(name_of(group), bar) };
-            if group.pairs.len() > 1 {
-                row.details.push(Label::plain(format!("{} pairs", group.pairs.len())));
+        for pairs in &groups {
+            let share = risk(pairs) / total;
+            let bar = Bar::new(share, if rows.is_empty() { BLUE } else { SKY }, percent(share));
+            let bar = Bar { verdict: main_effect(report, pairs[0]), ..bar };
+            let mut row = Row { is_bold: rows.is_empty(), ..Row::new(pair_name(report, pairs), bar) };
+            let per_year: f64 = pairs.iter().map(|pair| pair.effects[0].per_year).sum();
+            if per_year > 0.0 {
+                row.details.push(Label::plain(format!("once in {}", once_in(per_year))));
+                if rows.is_empty() {
+                    slide.extend_title(&row.details[0].text);
+                }
             }
             rows.push(row);
         }
@@ -59,10 +62,29 @@ impl Chart<'_> {
     }
 }
 
-/// `one of the web servers, then another`.
-fn pair_name(report: &Report, DoubleFailure { first, second, .. }: &DoubleFailure) -> String {
+/// Equal for pairs that differ only in their places, their instances or their order, and have the same main effect.
+fn category(pair: &DoubleFailure) -> impl PartialEq {
+    let mut steps = [&pair.first, &pair.second].map(Step::category);
+    steps.shared_sort();
+    (steps, pair.effects[0].category())
+}
+
+fn main_effect(report: &Report, pair: &DoubleFailure) -> String {
+    let main = &pair.effects[0];
+    match main.metric {
+        Metric::Utilization => format!("{} at {} load", names::pool(report, &main.of).bare, figure(main, main.value)),
+        _ => names::plain(report, &effect(report, main)),
+    }
+}
+
+/// `one of the web servers, then another`, or `two zones down together`.
+fn pair_name(report: &Report, pairs: &[&DoubleFailure]) -> String {
+    let DoubleFailure { first, second, .. } = pairs[0];
     let [earlier, later] = [first, second].map(|step| step_name(report, step));
     match second.kind {
+        Kind::Zone | Kind::Site | Kind::Link if first.kind == second.kind && pairs.len() > 2 => {
+            format!("two {}s down together", second.kind)
+        }
         _ if earlier != later || first.name == second.name => format!("{earlier}, then {later}"),
         Kind::Leader => format!("{earlier}, then its successor"),
         _ => format!("{earlier}, then another"),
@@ -77,7 +99,7 @@ fn step_name(report: &Report, step: &Step) -> String {
         class.split_once('/').filter(|(_, number)| number.parse::<u32>().is_ok()).map_or(class, |(pool, _)| pool);
     if matches!(step.kind, Kind::Instance | Kind::Leader) && topology.services.iter().any(|one| one.name == pool) {
         return match step.kind {
-            Kind::Leader => format!("the primary of {}", names::plain(report, &report.titled(pool))),
+            Kind::Leader => format!("the {} primary", names::plain(report, &report.titled(pool))),
             _ => names::pool(report, pool).one(),
         };
     }
@@ -87,25 +109,4 @@ fn step_name(report: &Report, step: &Step) -> String {
         }
         None => names::plain(report, &terms::failure(report, &step.class)),
     }
-}
-
-fn main_effect<'a>(group: &Equivalent<'a>) -> &'a Effect {
-    &group.pairs[0].effects[0]
-}
-
-fn color_of(group: &Equivalent) -> RGBColor {
-    let effect = main_effect(group);
-    match (effect.metric, &effect.feature) {
-        (Metric::TimeToRecover, None) => VIOLET,
-        (Metric::DataLost, _) => BLUE,
-        (Metric::Utilization, _) => AMBER,
-        _ => SKY,
-    }
-}
-
-/// The part that each group has of the `weight` of all effects.
-fn shares(all: &[Equivalent], weight: fn(&Effect) -> f64) -> Vec<f64> {
-    let sum = |group: &Equivalent| group.pairs.iter().flat_map(|pair| &pair.effects).map(weight).sum::<f64>();
-    let total = all.iter().map(sum).sum::<f64>().max(f64::MIN_POSITIVE);
-    all.iter().map(|group| sum(group) / total).collect()
 }

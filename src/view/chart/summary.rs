@@ -12,9 +12,9 @@ use crate::failure::alike::together;
 use crate::format::terms::capitalized;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
-use hadr_results::estate::{Application, Headline, Reservation, State, applications_of, gaps, is_estate};
+use hadr_results::estate::{Application, Headline, Reservation, State, TargetResult, applications_of, gaps, is_estate};
 use hadr_results::failure::schedule::Activity;
-use hadr_results::figure::amount::hours;
+use hadr_results::figure::amount::{hours, hours_beside};
 use hadr_results::{Held, Report};
 use plotters::style::RGBColor;
 
@@ -25,13 +25,13 @@ const TIERS: usize = 7;
 const SQUARES: usize = 60;
 const GAPS: usize = 5;
 /// In pixels: the right edge of the tiers, the left edge of the gaps, and the highest row of either.
-const TIERS_END: f64 = 560.0;
-const TABLE: f64 = 600.0;
+const TIERS_END: f64 = 510.0;
+const TABLE: f64 = 540.0;
 const ROW: f64 = 92.0;
 
 impl Chart<'_> {
     /// The applications of each tier by their color, and the most urgent gaps with their owners and reasons; with
-    /// [`of`](Self::of), by one objective. For a scenario that is no list, its objectives and failures.
+    /// [`of`](Self::of), by one objective. For a scenario that is no list, its objectives and its worst failure.
     pub fn summary(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
         let mut objectives = Vec::from_iter(&report.objectives);
@@ -46,11 +46,9 @@ impl Chart<'_> {
         let headline = Headline::among(report, &objectives, &all);
         let mut slide = self.estate_slide(&headline, &all, about);
         slide.is_table = true;
+        slide.subtitle.extend(estate::kinds_of_miss(headline.counts, &all));
         slide.notes.extend(headline.loss_sentence());
-        if all.iter().any(|one| one.state == State::Amber) {
-            slide.notes.push("amber rests on a guess, an open question or a failed test".into());
-        }
-        slide.notes.push("the report has all applications and assumptions".into());
+        estate::explain_amber(&all, &mut slide);
 
         let (mut draft, body) = slide.blank();
         let paper = draft.paper();
@@ -86,45 +84,40 @@ impl Square {
         }
     }
 
-    fn color(self) -> RGBColor {
+    /// Its color, and what one and several such applications do.
+    fn look(self) -> (RGBColor, [&'static str; 2]) {
         match self {
-            Self::Miss => estate::color(State::Red),
-            Self::Queued | Self::AtRisk => AMBER,
-            Self::Unproven => palette::tint(AMBER, 0.4),
-            Self::Pass => estate::color(State::Green),
-            Self::NotJudged => GRAY,
+            Self::Miss => (estate::color(State::Red), ["misses", "miss"]),
+            Self::Queued => (AMBER, ["late in a queue"; 2]),
+            Self::AtRisk => (AMBER, ["at risk"; 2]),
+            Self::Unproven => (palette::tint(AMBER, 0.4), ["unproven"; 2]),
+            Self::Pass => (estate::color(State::Green), ["meets", "meet"]),
+            Self::NotJudged => (GRAY, ["not judged"; 2]),
         }
     }
 
-    /// What `count` applications do.
-    fn words(self, count: usize) -> &'static str {
-        match (self, count) {
-            (Self::Miss, 1) => "misses",
-            (Self::Miss, _) => "miss",
-            (Self::Queued, _) => "late in a queue",
-            (Self::AtRisk, _) => "at risk",
-            (Self::Unproven, _) => "unproven",
-            (Self::Pass, 1) => "meets",
-            (Self::Pass, _) => "meet",
-            (Self::NotJudged, _) => "not judged",
-        }
+    fn color(self) -> RGBColor {
+        self.look().0
     }
 }
 
 /// The key to the colors.
 fn draw_counts(all: &[Application], y: f64, paper: &mut Paper) {
-    let mut squares = Vec::from_iter(all.iter().map(|one| (Square::of(one), one.state)));
+    /// In pixels: a key, and a key with the gaps beside it.
+    const KEY: [f64; 2] = [14.0, 34.0];
+    let mut squares = Vec::from_iter(all.iter().map(Square::of));
     squares.shared_sort();
-    let labels = Vec::from_iter(squares.chunk_by(|a, b| a == b).map(|same| {
-        let (square, state) = same[0];
-        Label { text: format!("{} {}", same.len(), square.words(same.len())), color: estate::color(state) }
-    }));
-    let width: f64 = labels.iter().map(|label| HEADING.width(&label.text) + HEADING.size).sum();
-    let letters = HEADING.scaled(((TIERS_END - f64::from(BODY.left)) / width).min(1.0));
+    let groups = squares.chunk_by(|a, b| a == b);
+    let labels = Vec::from_iter(
+        groups.map(|same| (same[0], format!("{} {}", same.len(), same[0].look().1[usize::from(same.len() > 1)]))),
+    );
+    let width: f64 = labels.iter().map(|(_, text)| HEADING.width(text)).sum();
     let mut x = f64::from(BODY.left);
-    for Label { text, color } in labels {
-        paper.text(&text, (x, y), At::Left, Letters { color, ..letters });
-        x += letters.width(&text) + letters.size;
+    let letters = HEADING.scaled(((TIERS_END - x - KEY[1] * labels.len() as f64) / width).clamp(0.6, 1.0));
+    for (square, text) in labels {
+        paper.rectangle([x, x + KEY[0]], [y - KEY[0] / 2.0, y + KEY[0] / 2.0], square.color());
+        paper.text(&text, (x + KEY[0] + 5.0, y), At::Left, letters);
+        x += letters.width(&text) + KEY[1];
     }
 }
 
@@ -160,19 +153,8 @@ fn draw_tiers(all: &[Application], frame: Frame, paper: &mut Paper) {
     let columns = ((TIERS_END - left) / pitch + 1e-6) as usize;
     for (number, (name, mut squares)) in positions(tiers) {
         let middle = f64::from(frame.top) + height * (number + 0.5);
-        let lines = BOLD.lines(&name, names, 2);
-        if letters.width(&name) <= names {
-            paper.text(&name, (frame.left.into(), middle), At::Left, letters);
-        } else {
-            for (line, text) in positions(&lines) {
-                paper.text(
-                    text,
-                    (frame.left.into(), middle + 20.0 * (line + 0.5 - lines.len() as f64 / 2.0)),
-                    At::Left,
-                    BOLD,
-                );
-            }
-        }
+        let style = if letters.width(&name) <= names { letters } else { BOLD };
+        paper.lines(&style.styled_lines(&name, names, 2), (frame.left.into(), middle), At::Left, 20.0);
         squares.shared_sort();
         if all.len() > SQUARES {
             draw_bar(&squares, [left, middle], (TIERS_END - left) / most, paper);
@@ -193,13 +175,9 @@ fn draw_bar(squares: &[Square], [mut left, middle]: [f64; 2], each: f64, paper: 
         let color = same[0].color();
         paper.rectangle([left, right], [middle - 20.0, middle + 20.0], color);
         let text = same.len().to_string();
-        if BOLD.width(&text) + 4.0 <= right - left {
-            paper.text(
-                &text,
-                (left.midpoint(right), middle),
-                At::Middle,
-                Letters { color: palette::text_on(color), ..BOLD },
-            );
+        let letters = Letters { color: palette::text_on(color), ..BOLD };
+        if letters.width(&text) + 4.0 <= right - left {
+            paper.text(&text, (left.midpoint(right), middle), At::Middle, letters);
         }
         left = right;
     }
@@ -208,7 +186,8 @@ fn draw_bar(squares: &[Square], [mut left, middle]: [f64; 2], each: f64, paper: 
 fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: Frame, paper: &mut Paper) {
     let mut gaps = gaps(all);
     gaps.shared_sort_by_key(|one| (one.state, one.recovery_time != Some(f64::INFINITY)));
-    gaps.extend(all.iter().filter(|one| one.verdict != Some(Held::Missed) && one.has_failed_test()));
+    let is_doubtful = |one: &Application| one.has_failed_test() || one.targets().any(|target| target.limit.is_none());
+    gaps.extend(all.iter().filter(|one| one.verdict != Some(Held::Missed) && is_doubtful(one)));
     let (shown, others) = gaps.split_at(gaps.len().min(GAPS));
     let [left, right] = [frame.left, frame.right].map(f64::from);
     let heading = match (shown.len(), others.len()) {
@@ -227,31 +206,31 @@ fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: F
     let byline = |one: &Application| {
         let parts =
             one.tier.map(|tier| tier_title(all, Some(tier))).into_iter().chain(one.details.get("owner").cloned());
-        Vec::from_iter(parts.chain(one.site.clone())).join(", ")
+        Vec::from_iter(parts).join(", ")
     };
     let widths = shown.iter().map(|one| bold.width(one.label()).max(PLAIN.width(&byline(one))));
-    let names = widths.fold(0.0, f64::max).min(250.0);
+    let sites = shown.iter().filter_map(|one| Some(PLAIN.width(&format!("in {}", one.site.as_ref()?))));
+    let names = widths.chain(sites).fold(0.0, f64::max).min(250.0);
     for (number, application) in positions(shown) {
         let y = top + height * number;
         paper.line(vec![(left, y), (right, y)], 1.0, GRID);
-        let mut who = Vec::from_iter(bold.lines(application.label(), names, 2).into_iter().map(|line| (line, bold)));
-        who.push((PLAIN.fit(&byline(application), names), PLAIN));
-        let room = right - left - names - 20.0;
-        let mut what = Vec::from_iter(
-            misses(application).into_iter().map(|Label { text, color }| (text, Letters { color, ..PLAIN })),
-        );
-        let loss = application
-            .loss
-            .filter(|loss| loss.is_normal() && application.is_late())
-            .map(|loss| format!("costs {}", headline.money(loss)));
-        what.push((Vec::from_iter(loss.into_iter().chain([cause(report, application)])).join("; "), PLAIN));
-        for (x, width, mut lines) in [(left, names, who), (right - room, room, what)] {
-            lines.retain(|(text, _)| !text.is_empty());
-            let first = y + height / 2.0 - 10.5 * (lines.len() as f64 - 1.0);
-            for (line, (text, letters)) in positions(&lines) {
-                paper.text(&letters.fit(text, width), (x, first + 21.0 * line), At::Left, *letters);
-            }
+        let mut who = bold.styled_lines(application.label(), names, 2);
+        who.extend(PLAIN.styled_lines(&byline(application), names, 3 - who.len()));
+        if let Some(site) = application.site.as_ref().filter(|_| who.len() < 3) {
+            who.extend(PLAIN.styled_lines(&format!("in {site}"), names, 1));
         }
+        paper.lines(&who, (left, y + height / 2.0), At::Left, 21.0);
+
+        let room = right - left - names - 20.0;
+        let mut what = Vec::new();
+        for Label { text, color } in misses(application) {
+            what.extend(Letters { color, ..PLAIN }.styled_lines(&text, room, 1));
+        }
+        let loss = application.loss.filter(|loss| loss.is_normal() && application.is_late());
+        let reasons = [cause(report, application, all)].into_iter().filter(|cause| !cause.is_empty());
+        let reasons = Vec::from_iter(reasons.chain(loss.map(|loss| format!("costs {}", headline.money(loss)))));
+        what.extend(PLAIN.styled_lines(&reasons.join("; "), room, 3 - what.len()));
+        paper.lines(&what, (right - room, y + height / 2.0), At::Left, 21.0);
     }
     for (line, Label { text, color }) in positions(further) {
         let y = top + height * shown.len() as f64 + 22.0 * (line + 0.7);
@@ -259,24 +238,28 @@ fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: F
     }
 }
 
-/// A line for each target that it misses: `back in 9 h, target 4 h`.
+/// A line for each target that it misses, or that could not be read: `back in 9 h, target 4 h`.
 fn misses(application: &Application) -> Vec<Label> {
     let mut labels = Vec::new();
+    let mut add = |target: &TargetResult, result: String| {
+        let limit = target.limit.map_or("n/a".into(), hours);
+        labels.push(Label { text: format!("{result} (target {limit})"), color: estate::color(target.state) });
+    };
     if let Some(rto) = application.rto.as_ref().filter(|_| application.is_late()) {
-        let [limit, result] = application.rto_texts();
-        let result = match rto.evidence.or(rto.value) {
-            Some(f64::INFINITY) => "never back".into(),
-            _ => rto
-                .evidence
-                .map_or(format!("back in {result}"), |measured| format!("took {} in its test", hours(measured))),
+        let result = match (rto.evidence, rto.value.unwrap_or(0.0)) {
+            (Some(f64::INFINITY), _) | (None, f64::INFINITY) => "never back".into(),
+            (Some(measured), _) => format!("took {} in its test", hours(measured)),
+            (None, seconds) => format!("back in {}", hours_beside(seconds, rto.limit.unwrap_or(f64::INFINITY))),
         };
-        labels.push(Label { text: format!("{result} (target {limit})"), color: estate::color(rto.state) });
+        add(rto, result);
     }
     if let Some(rpo) = application.rpo.as_ref().filter(|_| application.loses_too_much()) {
-        let [limit, result] = application.rpo_texts();
-        let result =
-            rpo.evidence.map_or(format!("loses {result}"), |measured| format!("lost {} in its test", hours(measured)));
-        labels.push(Label { text: format!("{result} (target {limit})"), color: estate::color(rpo.state) });
+        add(rpo, rpo.evidence.map_or(estate::loss(rpo), |measured| format!("lost {} in its test", hours(measured))));
+    }
+    for (name, target) in [("recovery time", &application.rto), ("data loss", &application.rpo)] {
+        if let Some(target) = target.as_ref().filter(|target| target.limit.is_none()) {
+            add(target, format!("{name} not judged"));
+        }
     }
     if labels.is_empty() {
         labels.push(Label { text: "failed its last test".into(), color: estate::color(application.state) });
@@ -285,11 +268,11 @@ fn misses(application: &Application) -> Vec<Label> {
 }
 
 /// Its test, its guesses, or else what takes longest.
-fn cause(report: &Report, application: &Application) -> String {
+fn cause(report: &Report, application: &Application, all: &[Application]) -> String {
     if application.verdict != Some(Held::Missed) || application.targets().any(|target| target.evidence.is_some()) {
         return application.detail("last_test");
     } else if application.reservation == Some(Reservation::Guesses) {
-        return "only with guessed values".into();
+        return "rests on a value that the list does not state".into();
     }
     let Some(wait) = application.main_wait.as_ref().filter(|_| application.is_late()) else {
         let has_copy = application.rpo.as_ref().is_some_and(|rpo| rpo.value != Some(f64::INFINITY));
@@ -298,7 +281,7 @@ fn cause(report: &Report, application: &Application) -> String {
     let subject = names::plain(report, &report.titled(wait.subject.as_deref().unwrap_or_default()));
     let duration = hours(wait.duration);
     match wait.activity {
-        None => format!("cannot recover: {subject}"),
+        None => estate::obstacle(report, application, all).unwrap_or_default(),
         Some(Activity::Work) => format!("its own recovery takes {duration}"),
         Some(Activity::Decision) => format!("the decision takes {duration}"),
         Some(Activity::Repair) => format!("the repair takes {duration}"),

@@ -3,6 +3,7 @@
 use super::bars::{length, limit, unit};
 use super::contender::{caption, quantity, with_label};
 use super::limits::Limit;
+use super::names;
 use super::palette::{self, AMBER, BLUE, OCHER};
 use super::request::Chart;
 use super::rows::{Bar, Part, Row, Rows, keep_first};
@@ -18,9 +19,12 @@ use hadr_results::studies::sensitivity::{Sensitivity, Swing};
 use hadr_results::{Held, Report};
 
 /// The most inputs that have room for two bars each.
-const ROWS: usize = 8;
-/// The most columns of each name, if a title has two.
-const TIED: usize = 28;
+const ROWS: usize = 6;
+/// The most columns of the names in a title.
+const NAME: usize = 56;
+/// As shares of the widest swing: the least that ties with it, and the least that gets a row.
+const TIED: f64 = 0.9;
+const VISIBLE: f64 = 0.05;
 
 impl Chart<'_> {
     /// The figure of an objective whose verdict some input changes; or else of the one with the least margin that some
@@ -38,28 +42,29 @@ impl Chart<'_> {
         let mut swings = study.swings(series);
         let baseline = series.known().next().ok_or(help)?;
         let reverses = |swing: &Swing| swing.ends.iter().flatten().any(|(end, _)| held(end) != held(baseline));
+        let span = |swing: &Swing| {
+            let values = swing.ends.iter().flatten().map(|(end, _)| end.figure.value).chain([baseline.figure.value]);
+            values.clone().fold(0.0, f64::max) - values.fold(f64::INFINITY, f64::min)
+        };
+        let widest = swings.first().map_or(0.0, span);
+        swings.retain(|swing| reverses(swing) || widest.is_infinite() || span(swing) >= VISIBLE * widest);
         let hidden = keep_first(&mut swings, ROWS, |position, swing| position > 0 && !reverses(swing));
         let shown = &swings[..];
-        // Single precision hides the rounding errors of equal effects.
-        let range = |swing: &Swing| {
-            let mut values = swing.ends.map(|end| end.map(|(point, _)| (point.figure.value as f32).to_bits()));
-            values.sort_unstable();
-            values
-        };
-        let title = match shown.first() {
-            Some(first) => {
-                let mut names = cut(&name(self.report, first), 2 * TIED);
-                let tied = shown[1..].iter().find(|swing| range(swing) == range(first));
-                if let Some(other) = tied.map(|swing| name(self.report, swing))
-                    && names.len().max(other.len()) <= TIED
-                {
-                    names += &format!(" and {other}");
-                }
-                format!("{} is most sensitive to {names}", subject(series))
+        let tied = shown.iter().filter(|swing| span(swing) >= TIED * widest);
+        let tied = Vec::from_iter(tied.map(|swing| cut(&name(self.report, swing), NAME)));
+        let title = match &tied[..] {
+            [] => "No input has a significant effect when halved or doubled".into(),
+            [only] => format!("{} is most sensitive to {only}", subject(series)),
+            [one, other] if one.len() + other.len() <= NAME => {
+                format!("{} is most sensitive to {one} and {other}", subject(series))
             }
-            None => "No input has a significant effect when halved or doubled".into(),
+            _ => format!("{} is about equally sensitive to {} inputs", subject(series), tied.len()),
         };
         let mut slide = self.slide(title, &format!("{}, with each input halved and doubled", caption(series)));
+        if held(baseline) == Some(Held::Missed) && !is_reversible(series) {
+            slide.subtitle.push("none alone reaches the target".into());
+        }
+        slide.noun = "input";
         slide.omit(hidden.len());
         let reversible = study.series.iter().filter(|other| is_reversible(other)).filter_map(Series::objective);
         let others = reversible.filter(|other| drawn != Some(&other.name));
@@ -109,7 +114,7 @@ fn name(report: &Report, swing: &Swing) -> String {
     report.titled(&match path.rsplit_once('.') {
         Some((action, "success")) => format!("{} failure rate", terms::parameter(action)),
         _ if is_complement(path) => format!("{} downtime", terms::parameter(path)),
-        _ => terms::parameter(path),
+        _ => names::parameter(path),
     })
 }
 

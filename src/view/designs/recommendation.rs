@@ -64,7 +64,7 @@ pub(crate) fn of_comparison(report: &Report, comparison: &Comparison) -> Vec<Str
             lines.push(boundary);
         } else {
             lines.push(choice(scorecard, &scorecards, &describe(&best.title, scorecard), &tied));
-            lines.extend(tradeoff_in(None, comparison));
+            lines.extend(tradeoff_in(None, comparison, "the baseline"));
         }
     } else if scorecards.iter().any(|scorecard| scorecard.verdict().is_some()) {
         lines.push(format!("{}.", none_passes(&scorecards)));
@@ -228,8 +228,13 @@ pub(crate) fn none_passes(all: &[&Scorecard]) -> &'static str {
 
 /// How the recommended design differs from the baseline; none if it is the baseline.
 pub(crate) fn tradeoff(report: &Report) -> Option<String> {
+    tradeoff_against(report, "the baseline")
+}
+
+/// The same, with another name for the baseline of a comparison.
+pub(crate) fn tradeoff_against(report: &Report, baseline_name: &str) -> Option<String> {
     let Some(search) = &report.optimization else {
-        return tradeoff_in(report.topology.as_ref(), report.comparison.as_ref()?);
+        return tradeoff_in(report.topology.as_ref(), report.comparison.as_ref()?, baseline_name);
     };
     let baseline = search.baseline.as_ref()?;
     let best = &search.chosen()?.scorecard;
@@ -239,7 +244,7 @@ pub(crate) fn tradeoff(report: &Report) -> Option<String> {
     Some(against("the scenario as written", baseline, best, &given_up(baseline, best, SEARCH_MATTERS)))
 }
 
-fn tradeoff_in(topology: Option<&Topology>, comparison: &Comparison) -> Option<String> {
+fn tradeoff_in(topology: Option<&Topology>, comparison: &Comparison, baseline_name: &str) -> Option<String> {
     let best = comparison.cheapest_passing()?;
     let position = comparison.designs.iter().position(|design| std::ptr::eq(design, best)).filter(|at| *at > 0)?;
     let scorecards = comparison.scorecards();
@@ -264,7 +269,7 @@ fn tradeoff_in(topology: Option<&Topology>, comparison: &Comparison) -> Option<S
         given_up.extend(worse.map(|change| with_occasion(change, comparison.is_weighted())));
     }
     let first = &terms::swept_design(topology, &comparison.designs[0], &comparison.varies());
-    let name = if terms::is_baseline(first) { "the baseline" } else { first };
+    let name = if terms::is_baseline(first) { baseline_name } else { first };
     Some(against(name, baseline, design, &given_up))
 }
 

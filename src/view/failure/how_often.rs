@@ -11,7 +11,7 @@ use hadr_results::figure::frequency::how_often;
 use hadr_results::{ALWAYS, Condition, Held, Loss, Metric, Report, Verdict};
 use std::collections::BTreeMap;
 
-/// How often a failure occurs, as its row says: `any of 5: 6 times a year`. None for a sequence.
+/// How often a failure occurs, as its row says: `6 times a year (any of 5)`. None for a sequence.
 #[cfg_attr(not(feature = "charts"), allow(dead_code))]
 pub(crate) fn of_row(effects: &Effects, summary: &FailureSummary) -> Option<String> {
     let name = &summary.failure.name;
@@ -19,9 +19,9 @@ pub(crate) fn of_row(effects: &Effects, summary: &FailureSummary) -> Option<Stri
         Some(row) => (row.components, row.per_year?),
         None => (summary.components(), summary.per_year()?),
     };
-    let any_of = if components > 1 { format!("any of {}: ", count(components.into())) } else { String::new() };
+    let any_of = if components > 1 { format!(" (any of {})", count(components.into())) } else { String::new() };
     let any_time = if FailureName(name).is_variation() { ", at any time" } else { "" };
-    Some(format!("{any_of}{}{any_time}", how_often(per_year, 2)))
+    Some(format!("{}{any_of}{any_time}", how_often(per_year, 2)))
 }
 
 /// The rates of the first two objectives that differ in them.

@@ -13,12 +13,15 @@ pub(crate) fn timed_sentence(report: &Report, summary: &FailureSummary) -> Strin
     }
 }
 
-/// `over all starts: down for 20 min, or 2.3 h out of hours (70% of the week)`, in the words of the failure's row. None
-/// if the name of the failure states its start, or no other is worse.
+/// `over all starts: down for 20 min, or 2.3 h out of hours (70% of the week)`.
 pub(crate) fn other_starts(report: &Report, summary: &FailureSummary) -> Option<String> {
+    Some(format!("over all starts: {}", at_other_starts(report, summary)?))
+}
+
+/// In the words of the failure's row. None if the name of the failure states its start, or no other is worse.
+pub(crate) fn at_other_starts(report: &Report, summary: &FailureSummary) -> Option<String> {
     if FailureName(&summary.failure.name).is_variation() {
         return None;
     }
-    let phrases = Account::find(report, &summary.failure.name)?.impact.at_other_starts()?;
-    Some(format!("over all starts: {}", report.titled(&phrases)))
+    Some(report.titled(&Account::find(report, &summary.failure.name)?.impact.at_other_starts()?))
 }

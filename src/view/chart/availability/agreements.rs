@@ -14,8 +14,7 @@ impl Chart<'_> {
             Some(comparison) => Contender::all(self.report, comparison),
             None => vec![Contender::new("", &[], Scorecard::of(self.report), false)],
         };
-        let count = all.len();
-        let designs = shortlist(all, rows::MOST);
+        let designs = shortlist(all.clone(), rows::MOST);
         let cards = cards(&designs);
         let mut judged = self.select(Series::all(&cards), &cards).ok()?;
         judged.retain(|series| series.objective().is_some());
@@ -28,16 +27,16 @@ impl Chart<'_> {
         if !fails(series) && judged.iter().any(fails) {
             return None;
         }
-        if count == 1 {
+        if all.len() == 1 {
             return self.missed_periods(self.report.contract(objective)?);
         }
 
         let (_, target) = series.measure.window()?;
         let periods = series.measure.periods();
         let title = format!("{} reach {target} in all but {} of {periods}", passing(series), Share(objective.limit));
-        let mut slide = self.rated_slide(title, &format!("Share of {periods} below {target} availability"));
-        slide.omit_title(&designs[0].title);
-        slide.omit(count - designs.len());
+        let about = format!("Share of {periods} below {target} availability");
+        let mut slide = self.designs_slide(title, &about, &all, designs.len());
+        slide.explain_rates(self.report);
         Some(bars::of_series(self.report, &designs, series, &mut slide).render(&slide, self.format))
     }
 }

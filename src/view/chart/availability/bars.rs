@@ -2,9 +2,9 @@
 
 use super::entry::{Cause, Entry};
 use crate::chart::limits::Limit;
-use crate::chart::palette::{self, BLUE, GRAY, PHASES, SKY, SLATE};
+use crate::chart::palette::{self, BLUE, GRAY, MUTED, SKY, SLATE};
 use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
-use crate::chart::slide::Slide;
+use crate::chart::slide::{Label, Slide};
 use crate::chart::subject::default_rates;
 use crate::format::terms;
 use hadr_core::value::Share;
@@ -15,7 +15,7 @@ use plotters::style::RGBColor;
 /// A bar beyond so many times the largest allowance is broken.
 const LONGEST: f64 = 5.0;
 /// Each cause keeps its color in all bars. Further causes are slate.
-const COLORS: [RGBColor; 5] = [BLUE, SKY, PHASES[0], PHASES[1], PHASES[2]];
+const COLORS: [RGBColor; 5] = [BLUE, SKY, MUTED[0], MUTED[1], MUTED[2]];
 /// The least share of a cause that has its own part of a bar, and its own row.
 const LEAST_PART: f64 = 0.05;
 const LEAST_ROW: f64 = 0.01;
@@ -96,10 +96,17 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
         let target = target.map(|limit| format!(" {}", Share(1.0 - limit))).unwrap_or_default();
         let verdict = match entry.verdict() {
             Some(held) => Some(format!("{}{target}", slide.verb(held, entry.is_conditional))),
-            None => (!target.is_empty()).then(|| format!("target{target}")),
+            None if target.is_empty() => (allowance > 0.0).then(|| "no target".into()),
+            None => Some(format!("target{target}")),
         };
         bar.value = entry.availability();
-        bar.verdict = Vec::from_iter(verdict.into_iter().chain(entry.downtime())).join(": ");
+        let words = verdict.into_iter().chain(entry.downtime());
+        // After a target, a time would read as what that allows.
+        bar.verdict = if line.is_some() && target.is_empty() {
+            Vec::from_iter(words).join(": ")
+        } else {
+            Vec::from_iter(words.rev()).join(", ")
+        };
         bar.color = entry.verdict().map(|held| palette::of_verdict(Some(held)));
         bar.limit = axis.limit(entry).filter(|_| line.is_none());
         let [_, low, high] = entry.figure.extent();
@@ -108,7 +115,7 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
         }
     }
     if rows.rows.iter().any(|row| row.bars[0].limit.is_some()) {
-        slide.subtitle.push("a black mark is what a target allows".into());
+        slide.subtitle.push("black marks are targets".into());
     }
     // A single bar that is too short for the names of its causes has room for them below.
     if let [only] = entries
@@ -117,6 +124,7 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
         && total < allowance / 3.0
     {
         rows.rows[0].is_bold = true;
+        rows.rows[0].details.push(Label::plain("all causes".into()));
         rows.rows[0].bars[0].aside.clear();
         let causes = cause_rows(&causes[..causes.len().min(3)], total, &|share| amount(only, share));
         rows.rows.extend(causes.into_iter().map(|row| Row { name: format!("from {}", row.name), ..row }));
@@ -165,7 +173,7 @@ pub(super) fn amount(entry: &Entry, share: f64) -> String {
 /// A row for each of the largest causes of `total`, and one for the others. `text` words a share of it.
 pub(in crate::chart) fn cause_rows(causes: &[Cause], total: f64, text: &dyn Fn(f64) -> String) -> Vec<Row> {
     let row = |name: String, share: f64, color| {
-        let bar = Bar { verdict: percent(share), ..Bar::new(share * total, color, text(share)) };
+        let bar = Bar { verdict: format!("{} of all", percent(share)), ..Bar::new(share * total, color, text(share)) };
         Row::new(name, bar)
     };
     let mut rows = Vec::new();
@@ -184,7 +192,7 @@ pub(in crate::chart) fn cause_rows(causes: &[Cause], total: f64, text: &dyn Fn(f
 pub(in crate::chart) fn explain(report: &Report, entries: &[Entry], slide: &mut Slide) {
     let Some(first) = entries.first() else { return };
     match first.basis() {
-        Some(basis) => slide.notes.extend(default_rates(basis, &|part| amount(first, part / basis.total()))),
+        Some(basis) => slide.cautions.extend(default_rates(basis, &|part| amount(first, part / basis.total()))),
         None => slide.explain_rates(report),
     }
     let error = |entry: &Entry| {
@@ -192,7 +200,7 @@ pub(in crate::chart) fn explain(report: &Report, entries: &[Entry], slide: &mut 
         if value > 0.0 { (high - low) / 2.0 / value } else { 0.0 }
     };
     if let widest @ 1e-6.. = entries.iter().map(error).fold(0.0, f64::max) {
-        slide.notes.push(format!("simulated means, within ±{}%", (100.0 * widest).ceil()));
+        slide.source += &format!(", means within ±{}%", (100.0 * widest).ceil());
     }
     slide.notes.extend(terms::omitted_causes(report));
 }

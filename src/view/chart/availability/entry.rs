@@ -267,7 +267,7 @@ pub(super) fn by_feature<'a>(all: Vec<Entry<'a>>) -> Vec<Entry<'a>> {
     kept
 }
 
-/// A row for each design that has the figure. Those without a target are held to that of the others.
+/// A row for each design that has the figure. Designs without a target are held to that of the others.
 pub(super) fn of_designs<'a>(report: &Report, designs: &'a [Contender], series: &Series) -> Vec<Entry<'a>> {
     let mut entries = Vec::new();
     for (design, point) in designs.iter().zip(&series.points) {

@@ -74,7 +74,10 @@ impl<'a> Chart<'a> {
         let mut entries = entry::by_feature(all);
         entries.dedup_by(|next, first| next.feature() == first.feature());
         let worst = &entries[0];
-        let causes = worst.causes(report);
+        let mut causes = worst.causes(report);
+        for cause in &mut causes {
+            cause.is_default |= worst.basis().is_some_and(|basis| basis.stated == 0.0);
+        }
         let title = title::of_causes(worst, causes.first());
         let about = match entries.len() {
             1 => format!("Expected downtime per year{whose}, by cause"),
@@ -126,6 +129,9 @@ impl<'a> Chart<'a> {
         let id = &entry.figure.id;
         let has_others = self.report.downtime().iter().any(|other| other.id.of != id.of);
         let is_narrowed = entry.feature().is_some() || !id.measure.conditions.is_empty();
+        if has_others && entry.feature().is_some() && self.of.is_none() {
+            return " (worst user group)".into();
+        }
         if has_others || is_narrowed { format!(" ({})", entry.name) } else { String::new() }
     }
 
@@ -141,7 +147,7 @@ impl<'a> Chart<'a> {
             return Ok(None);
         }
         if sensitivity_of(comparison).is_none() && self.is_sweep(comparison) {
-            return self.sweep_of_availability().map(Some);
+            return self.swept(true).map(Some);
         }
         // One figure that all designs have, and of those a judged one that tells them apart.
         all_series.shared_sort_by_key(|series| {
@@ -157,6 +163,7 @@ impl<'a> Chart<'a> {
         }
         let mut slide =
             self.annual_slide(String::new(), &format!("{about}{}, by cause", entry::scope(measure)), &first.figure);
+        slide.noun = "design";
         slide.omit_title(&designs[0].title);
         slide.omit(count - designs.len());
         if are_peers {
@@ -191,7 +198,7 @@ impl<'a> Chart<'a> {
 /// Whether no design is more the user's than another, as in a sweep or in `compare`.
 fn has_peers(report: &Report, comparison: &Comparison) -> bool {
     let designs = Contender::all(report, comparison);
-    designs.len() > 1 && own_design(report, &designs) == 0 && !terms::is_baseline(&designs[0].title)
+    designs.len() > 1 && own_design(report, &designs) == 0 && !designs[0].is_baseline
 }
 
 /// The position of the design that the report describes. It is the first, except that a change follows the design

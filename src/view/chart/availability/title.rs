@@ -36,7 +36,6 @@ pub(super) fn of_design(entries: &[Entry], worst: &Entry, slide: &mut Slide) {
     }
     let others = Vec::from_iter(entries.iter().skip(1).filter_map(Entry::verdict));
     match others.iter().filter(|held| **held == Held::Missed).count() {
-        0 if worst.verdict().is_none() && !others.is_empty() => slide.extend_title("it has no target"),
         0 => false,
         1 => slide.extend_title("1 more misses"),
         missed => slide.extend_title(&format!("{missed} more miss")),

@@ -1,22 +1,22 @@
-//! The chart `failure`: the interruption and its phases on a strip of time, and below it the servers of each place.
+//! The chart `failure`: the interruption on a strip of time, and below it the servers of each place.
 
-use super::phases;
 use super::places::{Places, SERVICES, Servers};
 use super::strip::Strip;
 use super::tiles::Tiles;
 use crate::chart::names;
-use crate::chart::palette::{GRAY, SKY};
+use crate::chart::palette::{GRAY, OCHER, SKY};
 use crate::chart::request::Chart;
-use crate::chart::slide::{BODY, Slide, first_brief};
+use crate::chart::slide::{BODY, Slide, first_brief, has_default_rates};
 use crate::chart::topology::style::Span;
 use crate::failure::effects::Effects;
 use crate::failure::how_often;
-use crate::failure::phases::phases as recovery_phases;
-use crate::failure::starts::other_starts;
+use crate::failure::starts::at_other_starts;
 use crate::format::terms::capitalized;
-use hadr_results::effect::{FailureSummary, Form, Symptom, summarize_failures};
+use hadr_core::phrase::plural;
+use hadr_results::effect::{Account, Failback, FailureSummary, Form, Onset, Starts, Symptom, summarize_failures};
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::{Course, Redistribution};
+use std::mem::discriminant;
 
 /// In pixels: the times above the strip, and the strip.
 const TIMES: f64 = 26.0;
@@ -27,10 +27,24 @@ impl Chart<'_> {
     pub(super) fn impact_slide(&self, about: &str, summary: &FailureSummary) -> Slide {
         let report = self.report;
         let when = &summary.failure.name;
-        let impact = summary.impact();
+        let mut impact = summary.impact();
+        // The picture shows when an outage begins.
+        if let Symptom::Down { onset: onset @ Onset::After(_), .. } = &mut impact.notices[0].symptom {
+            *onset = Onset::AtOnce;
+        }
+        let other_starts = at_other_starts(report, summary);
+        let account = Account::find(report, when).filter(|_| other_starts.is_some());
+        let mut varying = Vec::from_iter(account.iter().flat_map(|account| &account.impact.notices));
+        varying.retain(|notice| !matches!(notice.starts, Starts::Usual));
         let mut felt = Vec::new();
         let mut further = Vec::new();
         for (notice, phrase) in impact.notices.iter().zip(impact.phrases(Form::Clause)) {
+            // The alert on the other starts has this figure too, and alone it would mislead.
+            if !felt.is_empty()
+                && varying.iter().any(|other| discriminant(&other.symptom) == discriminant(&notice.symptom))
+            {
+                continue;
+            }
             let phrase = names::plain(report, &report.titled(&phrase));
             if matches!(notice.symptom, Symptom::LosesWrites(_)) { further.push(phrase) } else { felt.push(phrase) }
         }
@@ -41,13 +55,15 @@ impl Chart<'_> {
             felt.remove(0);
         }
         slide.subtitle.extend(felt.into_iter().chain(further));
-        slide.subtitle.extend(summary.failback.as_ref().map(|failback| capitalized(&failback.labeled())));
         slide.alert_overload(report, PoolOverload::all(report).iter().find(|overload| overload.when == *when));
-        slide.cautions.extend(other_starts(report, summary));
+        if let Some(phrases) = other_starts {
+            slide.alert(format!("by time of failure: {phrases}"), OCHER);
+        }
+        slide.notes.extend(summary.failback.as_ref().map(Failback::labeled));
         let effects = Effects::new(report, &summarize_failures(report));
-        slide.notes.extend(how_often::of_row(&effects, summary));
-        if summary.occurrence.per_year.is_some() {
-            slide.explain_rates(report);
+        if let Some(how_often) = how_often::of_row(&effects, summary) {
+            let rates = if has_default_rates(report) { ", with default failure rates" } else { "" };
+            slide.notes.push(format!("expected {how_often}{rates}"));
         }
         if report.has_outages_without_failure() {
             slide.cautions.push("not shown: outages without any failure".into());
@@ -63,14 +79,14 @@ impl Chart<'_> {
     ) -> Result<Vec<u8>, String> {
         let report = self.report;
         let strip = Strip::new(report, summary, &course.users);
-        let mut waits = recovery_phases(report, load);
-        waits.retain(|phase| summary.failback.as_ref().is_none_or(|failback| phase.from < failback.at));
-        let slide = self.impact_slide("Service and servers", summary);
+        let mut slide = self.impact_slide("Outage and load per server", summary);
+        slide.noun = "service";
         let services = Places::new(report, load, SERVICES).rows.len();
         let draft = first_brief(services, &|services| {
             let tiles = Tiles { report, load, places: Places::new(report, load, services) };
             let mut slide = slide.clone();
             explain(&tiles.places, &mut slide);
+            slide.design.take_if(|_| !tiles.places.hidden_rows.is_empty());
             if !strip.is_to_scale(BODY.width()) {
                 slide.cautions.push("the strip is not to scale".into());
             }
@@ -78,9 +94,7 @@ impl Chart<'_> {
             let x = Span::new(body.left.into(), body.width());
             let y = Span::new(f64::from(body.top) + TIMES, STRIP);
             strip.draw(x, y, draft.paper());
-            phases::draw(&waits, &|at| strip.x(at, x), y.to + 3.0, draft.paper());
-            let top = y.to + if waits.is_empty() { 12.0 } else { phases::HEIGHT };
-            tiles.draw(top, body.bottom.into(), draft.paper());
+            tiles.draw(y.to + 12.0, body.bottom.into(), draft.paper());
             Ok(draft)
         });
         draft?.picture(self.format)
@@ -94,11 +108,14 @@ fn explain(places: &Places, slide: &mut Slide) {
         slide.cautions.push("the result has no load of this failure".into());
     }
     let has_capacity = |servers: &Servers| servers.after.as_ref().is_some_and(|group| group.utilization.is_some());
-    if all().any(|servers| has_capacity(servers) && servers.loads()[0] > 0.0) {
+    if all().any(|servers| has_capacity(servers) && servers.is_up() && servers.loads()[0] > 0.0) {
         slide.legend.push((GRAY, "load before".into()));
     }
     if all().any(Servers::gains_load) {
         slide.legend.push((SKY, "added load".into()));
     }
-    slide.omit(places.hidden_rows.len() + places.hidden_columns.len());
+    slide.omit(places.hidden_rows.len());
+    if !places.hidden_columns.is_empty() {
+        slide.cautions.push(format!("{} not shown", plural(places.hidden_columns.len(), "more place")));
+    }
 }

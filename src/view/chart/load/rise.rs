@@ -21,7 +21,7 @@ pub(super) struct Rise<'a> {
 }
 
 /// The pools that share one axis and still carry load: those with a capacity, or else those with the same unit,
-/// preferably not hosts. Those whose load rises come first, and then the highest.
+/// preferably not hosts. Rising loads come first, and then the highest.
 pub(super) fn rises<'a>(report: &Report, load: &'a Redistribution, summary: &FailureSummary) -> Vec<Rise<'a>> {
     let mut all = Vec::from_iter(loaded(load).into_iter().map(|pool| Rise::new(report, load, pool)));
     // The table of failures also counts the work that a backlog holds back.

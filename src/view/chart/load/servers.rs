@@ -2,7 +2,7 @@
 
 use super::rise::{Rise, rises};
 use super::{VISIBLE, curves, movement};
-use crate::chart::alerts::{overload_state, unmet_in};
+use crate::chart::alerts::unmet_in;
 use crate::chart::limits::Limit;
 use crate::chart::names;
 use crate::chart::palette::{self, BLUE, GRAY, OCHER};
@@ -10,7 +10,7 @@ use crate::chart::request::Chart;
 use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
 use crate::chart::slide::Slide;
 use crate::failure::load::is_host;
-use crate::failure::scope;
+use crate::failure::{overload, scope};
 use crate::format::terms::capitalized;
 use hadr_core::value::Share;
 use hadr_results::effect::FailureSummary;
@@ -41,31 +41,35 @@ impl Chart<'_> {
             (false, false) => "Load per server",
         };
         let mut slide = self.failure_slide(title, about, &load.when);
-        let inflow = load.moves.iter().find(|moved| moved.to.split('/').next() == Some(&first.pool.pool));
-        slide.subtitle.extend(inflow.map(|moved| movement(report, moved)));
-        let mut lines = Vec::new();
-        if first.has_capacity() {
-            let mut limits =
-                report.objectives.iter().filter(|objective| limits(report, objective, summary.failure, &rises));
-            let lowest = limits.next().map(|first| limits.fold(first.limit, |lowest, next| lowest.min(next.limit)));
-            lines.extend(
-                lowest
-                    .filter(|limit| *limit != 1.0)
-                    .map(|value| Limit { value, label: format!("limit {}", Share(value)) }),
-            );
-            lines.push(Limit { value: 1.0, label: "capacity".into() });
-        }
+        slide.noun = "pool";
         let mut overloads = PoolOverload::all(report);
         overloads.retain(|overload| overload.when == load.when);
+        if let Some(collapse) = overloads.iter().find(|overload| overload.collapses && overload.pool == first.pool.pool)
+        {
+            slide.subtitle.push("the overload sustains itself".into());
+            if collapse.duration.is_infinite() {
+                slide.extend_title("no recovery");
+            }
+        } else {
+            let inflow = load.moves.iter().find(|moved| moved.to.split('/').next() == Some(&first.pool.pool));
+            slide.subtitle.extend(inflow.map(|moved| movement(report, moved)));
+        }
+        let mut lines = Vec::new();
+        if first.has_capacity() {
+            let limits =
+                report.objectives.iter().filter(|objective| limits(report, objective, summary.failure, &rises));
+            let lowest = limits.map(|objective| objective.limit).reduce(f64::min).filter(|limit| *limit != 1.0);
+            lines.extend(lowest.map(|value| Limit { value, label: format!("limit {}", Share(value)) }));
+            lines.push(Limit { value: 1.0, label: "capacity".into() });
+        }
         if first.has_peak {
             slide.alert_overload(report, overloads.first());
             return curves::render(slide, &rises, load.repaired_at, &lines, self.format);
         }
         slide.legend = vec![(GRAY, "before".into()), (BLUE, "added".into())];
         if first.pool.stages.peak_is_brief {
-            slide
-                .notes
-                .push(format!("a brief peak of {} does not count", first.text(first.pool.stages.peak.pressure())));
+            let peak = first.text(first.pool.stages.peak.pressure());
+            slide.notes.push(format!("a brief peak of {peak} does not count"));
         }
         let rows = rises.iter().map(|rise| rise.row(report, &load.when, &overloads, &mut slide)).collect();
         Rows { lines, ..Rows::new(rows, if first.has_capacity() { Unit::Limits } else { Unit::Count }) }
@@ -105,11 +109,14 @@ impl Rise<'_> {
         let unmet = unmet_in(report, when).into_iter().find(|judged| is_own(judged.objective));
         let overload = overloads.iter().find(|overload| overload.pool == self.pool.pool);
         if let Some(overload) = overload {
-            (bar.verdict, bar.color) = (overload_state(overload), Some(OCHER));
+            (bar.verdict, bar.color) = (overload::duration(overload).unwrap_or("over capacity".into()), Some(OCHER));
         } else if let Some(judged) = &unmet {
             bar.verdict = format!("{} the limit", slide.verb(judged.verdict, report.is_conditional(judged.objective)));
         }
-        bar.color = unmet.map(|judged| palette::of_verdict(Some(judged.verdict))).or(bar.color);
+        // A collapse is the cause of whatever its failure misses.
+        let worst =
+            unmet.or(unmet_in(report, when).first().copied().filter(|_| overload.is_some_and(|one| one.collapses)));
+        bar.color = worst.map(|judged| palette::of_verdict(Some(judged.verdict))).or(bar.color);
         let verdict = unmet.map(|judged| judged.verdict).or(overload.map(|_| Held::Missed));
         Row { verdict, ..Row::new(self.name.bare.clone(), bar) }
     }

@@ -1,11 +1,14 @@
-//! The upper half of the chart `failure`: what users notice, on a strip of time.
+//! What users notice, in stages: a strip of time for the chart `failure`, and rows for `timeline`.
 
 use super::tiles::SMALL;
+use super::timeline::row;
 use crate::chart::letters::{INK, Letters};
 use crate::chart::palette::{AMBER, GRID, PALE_BLUE, VIOLET};
 use crate::chart::paper::{At, Paper};
-use crate::chart::slide::TEXT;
+use crate::chart::rows::Row;
+use crate::chart::slide::{Label, TEXT};
 use crate::chart::topology::style::{Span, panel};
+use crate::failure::alike::together;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
 use hadr_results::effect::interruption::{Interruption, Stretch};
@@ -111,23 +114,6 @@ impl<'a> Strip<'a> {
         widths
     }
 
-    /// Where a time lies on a strip from `x.from` to `x.to`. Full service at its end takes no time.
-    pub fn x(&self, at: f64, x: Span) -> f64 {
-        let mut left = x.from;
-        for (position, (stage, width)) in self.stages.iter().zip(self.widths(x.length())).enumerate() {
-            let end = match self.stages.get(position + 1) {
-                Some(next) => next.from,
-                None if stage.level == Level::Full => return left,
-                None => stage.from + stage.from.max(1.0),
-            };
-            if at < end {
-                return left + width * (at - stage.from) / (end - stage.from);
-            }
-            left += width;
-        }
-        left
-    }
-
     /// The times are above `y`.
     pub fn draw(&self, x: Span, y: Span, paper: &mut Paper) {
         let bold = Letters { bold: true, ..TEXT };
@@ -142,13 +128,8 @@ impl<'a> Strip<'a> {
             let color = if stage.level == Level::Down { WHITE } else { INK };
             panel(Span::new(left, width - 2.0), y, fill, paper);
             let mut lines = vec![(word.to_owned(), Letters { color, ..bold })];
-            for line in detail.iter().flat_map(|detail| SMALL.lines(detail, width - 20.0, 2)) {
-                lines.push((line, Letters { color, ..SMALL }));
-            }
-            for (index, (text, letters)) in lines.iter().enumerate() {
-                let offset = 17.0 * (index as f64 - (lines.len() - 1) as f64 / 2.0);
-                paper.text(text, (left + 10.0, y.middle() + offset), At::Left, *letters);
-            }
+            lines.extend(Letters { color, ..SMALL }.styled_lines(&detail, width - 20.0, 2));
+            paper.lines(&lines, (left + 10.0, y.middle()), At::Left, 17.0);
             left += width;
         }
         if self.stages.last().is_some_and(|last| last.level != Level::Full) {
@@ -156,16 +137,37 @@ impl<'a> Strip<'a> {
         }
     }
 
+    /// A row for each kind of stage without full service, or else one for that.
+    pub fn rows(&self) -> Vec<Row> {
+        let ends = self.stages.iter().skip(1).map(|next| next.from).chain([f64::INFINITY]);
+        let stages =
+            self.stages.iter().zip(ends).filter(|(stage, _)| stage.level != Level::Full || self.stages.len() == 1);
+        let mut rows = Vec::new();
+        for same in together(stages, |a, b| self.look(a.0) == self.look(b.0)) {
+            let (word, detail, color) = self.look(same[0].0);
+            let name = if same[0].0.level == Level::Full { word.into() } else { format!("service {word}") };
+            let times = Vec::from_iter(same.iter().map(|(stage, end)| [stage.from, *end]));
+            let mut row = Row { is_bold: true, ..row(name, &times, color) };
+            row.details.extend((!detail.is_empty()).then(|| Label::plain(detail)));
+            match times[..] {
+                _ if same[0].0.level == Level::Full => row.bars[0].value = "throughout".into(),
+                [[from, to]] if from > 0.0 && to.is_finite() => row.bars[0].verdict = format!("until {}", time(to)),
+                _ => {}
+            }
+            rows.push(row);
+        }
+        rows
+    }
+
     /// The word, the detail and the color of a stage.
-    fn look(&self, stage: &Stage) -> (&str, Option<String>, RGBColor) {
+    fn look(&self, stage: &Stage) -> (&str, String, RGBColor) {
         let missing = some_of(stage.missing.iter().map(|feature| format!("no {feature}")), 3);
-        let missing = (!stage.missing.is_empty()).then_some(missing);
         match stage.level {
-            Level::Down => ("down", None, VIOLET),
+            Level::Down => ("down", String::new(), VIOLET),
             Level::Degraded => ("degraded", missing, AMBER),
             Level::WithoutFeature => ("degraded", missing, PALE_AMBER),
-            Level::Full => (self.served, None, PALE_BLUE),
-            Level::Varying => ("intermittent", None, GRID),
+            Level::Full => (self.served, String::new(), PALE_BLUE),
+            Level::Varying => ("intermittent", String::new(), GRID),
         }
     }
 }

@@ -29,7 +29,7 @@ const LABELED_TILE: f64 = 56.0;
 /// In pixels: the heights of the arrow, of the columns' names and of the highest row.
 const ARROW: f64 = 44.0;
 const HEAD: f64 = 30.0;
-const ROW: f64 = 150.0;
+const ROW: f64 = 200.0;
 const GAP: f64 = 10.0;
 const UP: &str = "up";
 
@@ -50,26 +50,17 @@ impl Tiles<'_> {
         let pitch = ((bottom - top - HEAD) / rows).min(ROW);
         let row = |index: usize| Span::new(top + HEAD + index as f64 * pitch, pitch - 6.0);
         for (index, (name, _)) in self.places.rows.iter().enumerate() {
-            paper.text(
-                &TEXT.name(&names::plain(self.report, &self.report.titled(name)), NAMES - GAP),
-                (BODY.left.into(), row(index).middle()),
-                At::Left,
-                TEXT,
-            );
+            let name = TEXT.name(&names::plain(self.report, &self.report.titled(name)), NAMES - GAP);
+            paper.text(&name, (BODY.left.into(), row(index).middle()), At::Left, TEXT);
         }
         for (place, x) in self.columns() {
             panel(x, Span::new(top, HEAD + rows * pitch), SHADE, paper);
             let (state, color) = if self.places.down.contains(place) { (" is down", VIOLET) } else { ("", INK) };
             let letters = Letters { bold: true, color, ..TEXT };
-            let name = letters.name(&self.heading(place), x.length() - 2.0 * GAP - letters.width(state));
+            let name = letters.name(&names::place(self.report, place), x.length() - 2.0 * GAP - letters.width(state));
             paper.text(&(name + state), (x.from + GAP, top + HEAD / 2.0), At::Left, letters);
             self.draw_column(place, x.inset(GAP), &row, paper);
         }
-    }
-
-    /// The only site of a scenario without places is named `site`.
-    fn heading(&self, place: &str) -> String {
-        if place == "site" { "The site".into() } else { names::place(self.report, place) }
     }
 
     /// The figures of all cells get the same width, so that the tiles line up.
@@ -82,15 +73,9 @@ impl Tiles<'_> {
         let widths = cells.iter().flat_map(|(lines, _)| lines).map(|(text, letters)| letters.width(text) + GAP);
         let width = widths.fold(0.0, f64::max).min(FIGURES);
         for (index, (lines, cell)) in cells.iter().enumerate() {
-            for (number, (text, letters)) in lines.iter().enumerate() {
-                let offset = 16.0 * (number as f64 - (lines.len() - 1) as f64 / 2.0);
-                paper.text(
-                    &letters.fit(text, FIGURES - GAP),
-                    (x.to, row(index).middle() + offset),
-                    At::Right,
-                    *letters,
-                );
-            }
+            let lines =
+                Vec::from_iter(lines.iter().map(|(text, letters)| (letters.fit(text, FIGURES - GAP), *letters)));
+            paper.lines(&lines, (x.to, row(index).middle()), At::Right, 16.0);
             draw_cell(cell, self.places.down.contains(place), Span { to: x.to - width, ..x }, row(index), paper);
         }
     }
@@ -249,8 +234,6 @@ fn draw_tile(servers: &Servers, words: &str, x: Span, y: Span, paper: &mut Paper
     if lines.join(" ") != words {
         lines = Vec::from_iter(is_down.then(|| "×".to_owned()));
     }
-    for (index, line) in lines.iter().enumerate().filter(|(_, line)| !line.is_empty()) {
-        let offset = 15.0 * (index as f64 - (lines.len() - 1) as f64 / 2.0);
-        paper.text(line, (x.middle(), y.middle() + offset), At::Middle, letters);
-    }
+    let lines = Vec::from_iter(lines.into_iter().filter(|line| !line.is_empty()).map(|line| (line, letters)));
+    paper.lines(&lines, (x.middle(), y.middle()), At::Middle, 15.0);
 }

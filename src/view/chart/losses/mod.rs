@@ -1,27 +1,25 @@
-//! The table "If this fails" as a slide: the charts `losses`, and `summary` of a scenario that is no list.
+//! The table "If this fails" as a slide: the chart `losses`. Its finding is part of the `summary` of a scenario.
 
 mod picture;
 mod rtos;
 mod title;
 
 use super::names;
-use super::objectives::{self, Gauge};
 use super::palette::{self, BLUE, GRAY, OCHER};
 use super::paper::At;
 use super::request::Chart;
 use super::rows::positions;
 use super::slide::{BODY, Frame, Label, NOTE, Slide};
 use crate::failure::effects::{EffectRow, Effects, headings};
-use crate::objective::summary::Summary;
-use hadr_core::phrase::{one_line, some_of};
-use hadr_results::effect::summarize_failures;
-use hadr_results::estate::{is_estate, is_list, objective_label};
-use hadr_results::{Held, Report, Verdict};
+use hadr_core::phrase::some_of;
+use hadr_results::effect::{Load, Receiver, summarize_failures};
+use hadr_results::estate::{is_estate, is_list};
+use hadr_results::failure::failure_name::FailureName;
+use hadr_results::{Kind, Metric, Report};
 use picture::Row;
 
-/// The most objectives above the table, and the most lines on what their passes do not cover.
-const OBJECTIVES: usize = 8;
-const CAVEATS: usize = 2;
+/// The most sentences below a row.
+const SENTENCES: usize = 2;
 
 impl Chart<'_> {
     /// What each failure does, in the rows of the summary. With `of`, or for an estate, the recovery time of each failure
@@ -42,55 +40,43 @@ impl Chart<'_> {
         }
         let effects = Effects::new(report, &summaries);
         let [finding, other] = title::of(report, &effects);
-        let mut slide = self.slide(finding, "What each failure does");
+        let mut slide = self.slide(finding, "What each failure does, and how often it occurs");
         if !other.is_empty() {
             slide.extend_title(&other);
         }
-        self.failure_table(slide, &[], effects)
+        self.failure_table(slide, effects)
     }
 
-    /// The `summary` of a scenario that is no list: its objectives, and below them what each failure does.
+    /// The `summary` of a scenario that is no list: its objectives, and below them the finding of `losses`.
     pub(super) fn objectives_and_failures(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let summary = Summary::of(report);
-        if summary.failures.is_empty() {
+        let summaries = summarize_failures(report);
+        if summaries.is_empty() {
             return self.objectives();
-        } else if summary.objectives.is_empty() {
+        } else if report.objectives.is_empty() {
             return self.losses();
         }
-        let all = Vec::from_iter(summary.objectives.iter().map(|judgment| judgment.objective));
-        let mut slide = self.slide(objectives::title(report, &all), "The objectives, and what each failure does");
-        objectives::explain(report, &all, &mut slide);
-        let passes = summary.objectives.iter().filter(|judgment| judgment.objective.verdict == Held::Met);
-        for caveat in passes.flat_map(|judgment| &judgment.caveats).take(CAVEATS) {
-            slide.alert(objectives::for_slide(report, caveat), OCHER);
+        let effects = Effects::new(report, &summaries);
+        let [finding, _] = title::of(report, &effects);
+        if effects.rows.iter().any(|row| row.unmet().is_some()) {
+            return self.objective_bars(Some(finding));
         }
-        let shown = &all[..all.len().min(OBJECTIVES)];
-        slide.omit(all.len() - shown.len());
-        self.failure_table(slide, shown, Effects::new(report, &summary.failures))
+        // The bar of an RTO already has the longest outage, with another statistic.
+        let has_rto = report.objectives.iter().any(|objective| objective.metric == Metric::TimeToRecover);
+        let is_news = !has_rto || effects.rows.iter().any(EffectRow::stands_out);
+        self.objective_bars(is_news.then(|| finding + " (with mean times)"))
     }
 
-    fn failure_table(
-        &self,
-        mut slide: Slide,
-        objectives: &[&Verdict],
-        mut effects: Effects,
-    ) -> Result<Vec<u8>, String> {
+    fn failure_table(&self, mut slide: Slide, mut effects: Effects) -> Result<Vec<u8>, String> {
         let report = self.report;
         // A slide cannot refer to the full report, so it draws the rows that the summary only counts.
         effects.rows.append(&mut effects.hidden);
         slide.is_table = true;
-        slide.notes.insert(0, effects.method());
-        if objectives.iter().all(|objective| !objective.is_annual()) {
-            slide.explain_rates(report);
-        }
-        let judged = effects.rows.iter().flat_map(|row| &row.judgments).map(|judged| judged.objective);
-        let named = Vec::from_iter(judged.chain(objectives.iter().copied()).map(|objective| &*objective.name));
-        slide.alert_objectives(report, &named);
-        let gauge = |objective: &&Verdict| {
-            (one_line(&objective_label(report, objective)), Gauge::new(report, objective, &mut slide))
-        };
-        let gauges = Vec::from_iter(objectives.iter().map(gauge));
+        slide.noun = "failure";
+        slide.cautions.push(effects.method());
+        slide.explain_rates(report);
+        let judged = effects.rows.iter().flat_map(|row| &row.judgments);
+        slide.alert_objectives(report, &Vec::from_iter(judged.map(|judged| &*judged.objective.name)));
         let mut rows = Vec::from_iter(effects.shown().map(|row| cells(report, row, effects.unit)));
         if rows.iter().any(|row| row.utilization.is_some()) {
             slide.legend = vec![(GRAY, "load before".into()), (BLUE, "added load; the black mark is 100%".into())];
@@ -107,16 +93,11 @@ impl Chart<'_> {
                 slide.alert(format!("also critical: {}", some_of(marked.iter().map(|row| &row.name), 4)), color);
             }
             let (mut draft, body) = slide.blank();
-            let top = picture::draw_objectives(&gauges, body.top.into(), draft.paper());
-            let frame = Frame { top: top as i32, bottom: body.bottom - 22 * notes.len() as i32, ..body };
+            let frame = Frame { bottom: body.bottom - 22 * notes.len() as i32, ..body };
             if picture::height(&rows) > frame.height() && shorten(&mut rows, &mut hidden) {
                 continue;
             }
-            let bottom = if rows.is_empty() {
-                top
-            } else {
-                picture::draw_table(&rows, headings(effects.unit), frame, draft.paper())
-            };
+            let bottom = picture::draw_table(&rows, headings(effects.unit), frame, draft.paper());
             for (line, text) in positions(&notes) {
                 draft.paper().text(text, (body.left.into(), bottom + 22.0 * (line + 0.7)), At::Left, NOTE);
             }
@@ -139,15 +120,33 @@ fn shorten(rows: &mut Vec<Row>, hidden: &mut Vec<Row>) -> bool {
 }
 
 fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
-    let text = row.text(unit);
+    let mut text = row.text(unit);
+    let is_takeover = |load: &Load| matches!(load.receiver, Receiver::Instance(_)) && load.per_server.is_none();
+    if row.impact.load.as_ref().is_some_and(|load| is_takeover(load) && load.utilization.is_none()) {
+        text.load = "another server takes over".into();
+    }
+    let failures = Vec::from_iter(row.failures.iter().map(|account| account.usual().failure));
+    let name = match failures[..] {
+        [site] if site.kind == Kind::Site && row.is_covered && row.components == 1 => {
+            names::place(report, &site.of) + FailureName(&site.name).mode_suffix()
+        }
+        [one, other] if [one.kind, other.kind] == [Kind::Zone; 2] && row.components == 2 => {
+            format!("zone {} or {}", one.of, other.of)
+        }
+        // The rate is that of all these servers together.
+        [one, ..] if one.kind == Kind::Instance && row.components > 1 => {
+            format!("{} (any of {})", names::plain(report, &row.name), row.components)
+        }
+        _ => names::plain(report, &row.name),
+    };
     let plain = |text: &String| names::plain(report, text);
     let color = row.unmet().map(|judged| palette::of_verdict(Some(judged.verdict)));
     Row {
         mark: color.or((row.stands_out() || row.is_overloaded()).then_some(OCHER)),
-        name: plain(&row.name),
+        name,
         cells: [&text.how_often, &text.users, &text.down_for, &text.data_loss, &text.load].map(plain),
         utilization: row.impact.load.and_then(|load| load.utilization),
-        sentences: text.sentences.iter().map(plain).collect(),
+        sentences: text.sentences.iter().take(SENTENCES).map(plain).collect(),
         miss: text.miss.zip(color).map(|(text, color)| Label { text: plain(&text), color }),
     }
 }

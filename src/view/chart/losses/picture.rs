@@ -1,7 +1,6 @@
 //! Lays out the table of failures: one figure in each cell, a bar for the load, and sentences below each row.
 
 use crate::chart::letters::{INK, Letters};
-use crate::chart::objectives::Gauge;
 use crate::chart::palette::{BLUE, GRAY, GRID, SHADE};
 use crate::chart::paper::{At, Paper};
 use crate::chart::rows::positions;
@@ -13,7 +12,7 @@ use plotters::style::RGBColor;
 const HEADINGS: f64 = 30.0;
 const ROW: f64 = 32.0;
 const LINE: f64 = 20.0;
-const PADDING: f64 = 30.0;
+const PADDING: f64 = 56.0;
 /// In pixels: the widest name, the bar of a load, and the least gap between columns.
 const NAMES: f64 = 330.0;
 const BAR: f64 = 130.0;
@@ -33,12 +32,10 @@ pub(super) struct Row {
 }
 
 impl Row {
-    fn lines(&self) -> Vec<Label> {
-        let wrapped =
-            |text: &str| SENTENCE.lines(text, BODY.width() - GAP, 3).into_iter().filter(|line| !line.is_empty());
-        let mut lines = Vec::from_iter(wrapped(&self.sentences.join(" ")).map(Label::plain));
+    fn lines(&self) -> Vec<(String, Letters)> {
+        let mut lines = SENTENCE.styled_lines(&self.sentences.join(" "), BODY.width() - GAP, 3);
         if let Some(Label { text, color }) = &self.miss {
-            lines.extend(wrapped(text).map(|text| Label { text, color: *color }));
+            lines.extend(Letters { color: *color, ..SENTENCE }.styled_lines(text, BODY.width() - GAP, 3));
         }
         lines
     }
@@ -51,29 +48,6 @@ impl Row {
 /// The least height of a table, in pixels.
 pub(super) fn height(rows: &[Row]) -> f64 {
     HEADINGS + rows.iter().map(Row::height).sum::<f64>()
-}
-
-/// In two columns, from `top`. Returns where they end.
-pub(super) fn draw_objectives(objectives: &[(String, Gauge)], top: f64, paper: &mut Paper) -> f64 {
-    const PITCH: f64 = 26.0;
-    let lines = objectives.len().div_ceil(2);
-    let width = BODY.width() / 2.0;
-    for (position, (name, gauge)) in objectives.iter().enumerate() {
-        let x = f64::from(BODY.left) + width * (position / lines) as f64;
-        let y = top + PITCH * ((position % lines) as f64 + 0.5);
-        let letters = Letters { color: gauge.color, ..SENTENCE };
-        let figures = if gauge.result.is_empty() {
-            gauge.verdict.clone()
-        } else {
-            format!("{}, {}", gauge.result, gauge.verdict)
-        };
-        let figures = letters.fit(&figures, 0.7 * width);
-        let plain = Letters { color: INK, ..SENTENCE };
-        let name = plain.name(name, width - letters.width(&figures) - GAP) + ":";
-        paper.text(&name, (x, y), At::Left, plain);
-        paper.text(&figures, (x + plain.width(&name) + 6.0, y), At::Left, letters);
-    }
-    top + PITCH * lines as f64 + if lines > 0 { 14.0 } else { 0.0 }
 }
 
 /// Returns where it ends. A column without figures is left out.
@@ -91,7 +65,7 @@ pub(super) fn draw_table(rows: &[Row], headings: [&str; 5], frame: Frame, paper:
     let gap = GAP + (frame.width() - names - figures) / columns.len().max(1) as f64;
     let padding = ((frame.height() - height(rows)) / rows.len() as f64).clamp(0.0, PADDING);
     let peaks = rows.iter().filter_map(|row| Some(row.utilization?[1])).filter(|peak| peak.is_finite());
-    let fullest = peaks.fold(1.0, f64::max);
+    let axis_end = peaks.fold(1.0, f64::max);
 
     let mut top = f64::from(frame.top) + HEADINGS;
     let write_row = |name: (&str, Letters), cells: &[String; 5], letters: Letters, y: f64, paper: &mut Paper| {
@@ -112,14 +86,14 @@ pub(super) fn draw_table(rows: &[Row], headings: [&str; 5], frame: Frame, paper:
         let y = top + (padding + ROW) / 2.0;
         write_row((&row.name, BOLD), &row.cells, TEXT, y, paper);
         if let Some([before, peak]) = row.utilization {
-            let x = |share: f64| right - BAR + BAR * (share / fullest).min(1.0);
-            for (share, color) in [(fullest, SHADE), (peak, BLUE), (before.min(peak), GRAY)] {
+            let x = |share: f64| right - BAR + BAR * (share / axis_end).min(1.0);
+            for (share, color) in [(axis_end, SHADE), (peak, BLUE), (before.min(peak), GRAY)] {
                 paper.rectangle([x(0.0), x(share)], [y - 8.0, y + 8.0], color);
             }
             paper.line(vec![(x(1.0), y - 12.0), (x(1.0), y + 12.0)], 2.0, INK);
         }
-        for (line, Label { text, color }) in positions(row.lines()) {
-            paper.text(&text, (left + GAP, y + 3.0 + LINE * (line + 1.0)), At::Left, Letters { color, ..SENTENCE });
+        for (line, (text, letters)) in positions(row.lines()) {
+            paper.text(&text, (left + GAP, y + 3.0 + LINE * (line + 1.0)), At::Left, letters);
         }
         let bottom = top + row.height() + padding;
         if let Some(color) = row.mark {

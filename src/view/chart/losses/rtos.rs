@@ -33,6 +33,7 @@ impl Chart<'_> {
             title::judgment(report, worst, &first.failure.name),
             &format!("{measure} of each failure, as its RTO counts it"),
         );
+        slide.noun = "failure";
         slide.cautions.extend(entries.iter().any(|(_, judged)| judged.is_rough()).then(|| SMALL_SAMPLE.into()));
         slide.notes.extend(longest_unjudged(report, summaries, &objectives).filter(|_| self.of.is_none()));
         slide.alert_questions(report, objectives.iter().copied());

@@ -6,12 +6,12 @@ use crate::chart::letters::{INK, Letters};
 use crate::chart::palette::{self, SLATE};
 use crate::chart::plot::{Plot, axis_height};
 use crate::chart::scale::Scale;
-use crate::chart::slide::{Area, Drawn, Frame, NOTE, TEXT};
+use crate::chart::slide::{Area, BOLD, Drawn, Frame, NOTE, TEXT};
 use crate::designs::boundary::{Boundary, magnitude};
 use crate::format::terms::spaced;
 use hadr_core::ordering::SharedSort;
 use hadr_results::comparison::series::Series;
-use hadr_results::figure::amount::{count, unit};
+use hadr_results::figure::amount::count;
 use hadr_results::{Held, Report};
 use plotters::prelude::{Color, LineSeries};
 
@@ -45,7 +45,7 @@ pub(super) fn draw(
         let (heading, y) = contender::panel_axis(&contender::with_label(report, curve));
         let y = y.thinned(frame.height(), |_| 1.5 * TEXT.size);
         let mut plot = Plot::new(area, frame, x, y)?;
-        plot.heading(&heading)?;
+        plot.caption(&heading, f64::MIN, BOLD)?;
         plot.y_limits_of(curve, &xs.iter().copied().map(Some).collect::<Vec<_>>(), report)?;
         if let Some(best) = best {
             let color = palette::of_verdict(Some(Held::Met));
@@ -88,14 +88,12 @@ fn axis(parameter: &Parameter) -> (Scale, Vec<f64>) {
     }
     // Values at uneven distances would make uneven ticks.
     let are_durations = parameter.values.iter().any(|text| text.parse::<f64>().is_err());
-    let mut scale = if are_durations {
-        // A sweep up to 72 h is read in hours.
-        Scale::seconds_in(&parameter.name, range, unit(most / 3.0))
-    } else {
-        Scale::linear(&parameter.name, range, count)
-    };
+    let mut scale = if are_durations { Scale::times(range) } else { Scale::linear(&parameter.name, range, count) };
+    scale.title.clone_from(&parameter.name);
     let are_whole = !are_durations && xs.iter().all(|x| x.fract() == 0.0);
-    scale.ticks.retain(|(x, _)| *x >= least.min(0.0) && (!are_whole || (x - x.round()).abs() < 1e-6));
+    scale
+        .ticks
+        .retain(|(x, _)| *x >= (least - padding).max(least.min(0.0)) && (!are_whole || (x - x.round()).abs() < 1e-6));
     (scale, xs)
 }
 

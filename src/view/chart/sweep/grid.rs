@@ -10,6 +10,7 @@ use crate::designs::scorecards;
 use crate::failure::alike::together;
 use crate::format::terms::spaced;
 use hadr_core::phrase::some_of;
+use hadr_results::Held;
 use hadr_results::comparison::series::{Point, Series};
 use plotters::prelude::{Color, Rectangle, WHITE};
 use plotters::style::text_anchor::HPos;
@@ -52,16 +53,27 @@ fn cell(
     width: f64,
     most: usize,
 ) -> Vec<String> {
-    let (word, _) = design.status();
+    let word = match design.verdict {
+        Some(Held::Met) => "meets",
+        Some(Held::Missed) => "misses",
+        _ => design.status().0,
+    };
     let mut obstacles = scorecards::obstacles(&design.card);
     let plotted = point.and_then(|point| point.objective.as_ref()).map(|objective| &objective.name);
     let mut figure = point.map(|point| marked(series, point));
+    if series.measure.is_annual() && !series.is_weighted() {
+        figure = figure.map(|downtime| format!("down {downtime} a year"));
+    }
     if let Some(position) = obstacles.iter().position(|name| Some(name) == plotted) {
         obstacles.swap(0, position);
     } else if let Some(name) = obstacles.first() {
         figure = design.unmet_figure(name);
     }
-    let status = scorecards::status_text(word, &some_of(obstacles, 1), &design.card);
+    // The subtitle names the only objective.
+    obstacles.retain(|_| design.card.objectives.len() > 1);
+    let is_plain_miss = obstacles.is_empty() && design.verdict != Some(Held::Met);
+    let status =
+        if is_plain_miss { word.into() } else { scorecards::status_text(word, &some_of(obstacles, 1), &design.card) };
     let mut lines = letters.lines(&status, width, most.clamp(1, 2));
     lines.extend(figure.into_iter().chain(design.size()));
     lines.retain(|line| !line.is_empty() && letters.width(line) <= width);

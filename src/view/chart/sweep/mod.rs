@@ -11,9 +11,8 @@ use super::request::Chart;
 use super::slide::{Slide, first_brief};
 use super::subject::default_rates;
 use crate::designs::boundary::Boundary;
-use crate::designs::scorecards;
+use crate::designs::scorecards::{mark_meaning, passes_with_overload};
 use crate::format::terms::{self, spaced};
-use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
 use hadr_results::comparison::series::Series;
 use hadr_results::estate::objective_label;
@@ -31,32 +30,18 @@ impl Chart<'_> {
         self.swept(false)
     }
 
-    /// With the annual downtime first.
-    pub(super) fn sweep_of_availability(&self) -> Result<Vec<u8>, String> {
-        self.swept(true)
-    }
-
     /// Whether the designs differ in one or two parameters.
     pub(super) fn is_sweep(&self, comparison: &Comparison) -> bool {
         matches!(parameters(comparison, &Contender::all(self.report, comparison)).len(), 1 | 2)
     }
 
-    fn swept(&self, is_of_availability: bool) -> Result<Vec<u8>, String> {
+    /// `is_of_availability` puts the annual downtime first.
+    pub(super) fn swept(&self, is_of_availability: bool) -> Result<Vec<u8>, String> {
         let comparison = self.report.comparison.as_ref().ok_or(ONE_DESIGN)?;
         let all = Contender::all(self.report, comparison);
         let parameters = parameters(comparison, &all);
-        let settings = |design: &Contender| {
-            let each = parameters.iter().filter_map(|parameter| {
-                Some(terms::setting_in(
-                    self.report.topology.as_ref(),
-                    parameter.path,
-                    value_in(design, parameter.path)?,
-                ))
-            });
-            each.collect::<Vec<_>>().join(", ")
-        };
         let series = &self.swept_series(&all, &parameters, is_of_availability)?;
-        let recommendation = headline(&all, series, settings);
+        let recommendation = headline(&all, series);
         match (&parameters[..], series.first()) {
             // A few of the many objectives of an estate would not say how it fares.
             (_, Some(first)) if self.counts_applications(&all) && !first.measure.is_annual() => self.designs(),
@@ -64,11 +49,12 @@ impl Chart<'_> {
                 let (title, boundary) = self.finding(parameter, &all, first).unwrap_or((recommendation, None));
                 let draft = first_brief(series.len().min(PANELS - usize::from(is_of_availability)), &|panels| {
                     let (shown, hidden) = series.split_at(panels);
-                    let mut slide =
-                        self.sweep_slide(title.clone(), &format!("Sweep of {}", parameter.name), &all, shown);
+                    let about = format!("Results by {}", parameter.name);
+                    let mut slide = self.sweep_slide(title.clone(), &about, &all, shown);
                     let points = shown.iter().flat_map(Series::known);
                     slide.legend = legend(points.map(|point| (terms::status(point).0, palette::of_point(point))));
                     self.alert_hidden(&all, shown, hidden, &mut slide);
+                    slide.design.take_if(|_| !hidden.is_empty());
                     slide.draft(|area, body| {
                         curves::draw(area, body, parameter, &all, boundary.as_ref(), shown, self.report)
                     })
@@ -80,7 +66,6 @@ impl Chart<'_> {
                     Limit::shared(self.report, first).map(|limit| format!(" ({})", limit.label)).unwrap_or_default();
                 let mut slide =
                     self.sweep_slide(recommendation, &format!("{}{limit}", caption(first)), &all, &series[..1]);
-                slide.notes.insert(0, "a failing cell shows the result that misses its target".into());
                 slide.legend = legend(all.iter().map(Contender::legend_entry));
                 slide.is_table = true;
                 slide.render(self.format, |area, body| grid::draw(area, body, [across, down], &all, first))
@@ -91,16 +76,14 @@ impl Chart<'_> {
 
     fn sweep_slide(&self, title: String, about: &str, designs: &[Contender], shown: &[Series]) -> Slide {
         let mut slide = self.slide(title, about);
-        slide.cautions.extend(scorecards::mark_meaning(shown).map(String::from));
+        slide.noun = "figure";
+        slide.cautions.extend(mark_meaning(shown).map(String::from));
         if let Some(plateau) = shown.iter().find_map(|series| plateau(designs, series)) {
-            slide.notes.push(plateau);
+            slide.cautions.push(plateau);
         } else if shown.iter().any(|series| series.measure.is_estimated()) {
             slide.explain_rates(self.report);
         }
         slide.notes.extend(per_place(self.report, designs));
-        if shown.iter().any(|series| series.measure.metric == Metric::Utilization) {
-            slide.notes.extend(busiest(designs).map(|pools| names::plain(self.report, &pools)));
-        }
         slide
     }
 
@@ -110,17 +93,15 @@ impl Chart<'_> {
             hidden.iter().partition(|series| series.objective().is_some() && series.relevance()[1]);
         slide.omit(others.len());
         let unmet = unmet.into_iter().filter_map(Series::objective);
-        let unmet = some_of(unmet.map(|objective| format!("“{}”", objective_label(self.report, objective))), 2);
-        if !unmet.is_empty() {
-            slide.alert(format!("some values do not meet {unmet}"), palette::of_verdict(Some(Held::Missed)));
-        }
+        let unmet = Vec::from_iter(unmet.map(|objective| format!("“{}”", objective_label(self.report, objective))));
+        slide.alert_named("some values also miss", &unmet, Held::Missed);
         // The report describes the first design.
-        let constant = PoolOverload::all(self.report).into_iter().find(|overload| overload.when == ALWAYS);
-        if let Some(PoolOverload { utilization, .. }) = constant {
-            slide.alert(
-                format!("with {}, the load is {} even with no failure", designs[0].title, height(utilization)),
-                OCHER,
-            );
+        if let Some(constant) = PoolOverload::all(self.report).into_iter().find(|overload| overload.when == ALWAYS) {
+            let load = height(constant.utilization);
+            slide.alert(format!("with {}, the load is {load} even with no failure", designs[0].title), OCHER);
+            if !constant.is_offered {
+                slide.subtitle.push("overload does not count as downtime".into());
+            }
         }
         let overloaded = designs.iter().filter(|design| design.overload(self.report).is_some());
         let overloaded = some_of(overloaded.map(|design| &design.title), 2);
@@ -169,7 +150,9 @@ impl Chart<'_> {
     ) -> Option<(String, Option<Boundary>)> {
         let is_only = designs.iter().all(|design| design.card.objectives.len() == 1);
         let boundary = match shared_objective(first) {
-            Some(objective) if self.of.is_some() || is_only && !designs.iter().any(has_overload) => {
+            Some(objective)
+                if self.of.is_some() || is_only && !designs.iter().any(|one| passes_with_overload(&one.card)) =>
+            {
                 let verdicts = parameter.values.iter().zip(&first.points);
                 let verdicts = verdicts.map(|(value, point)| Some((*value, point.as_ref()?.verdict()?)));
                 let target = self.report.target_of(objective);
@@ -190,7 +173,7 @@ impl Chart<'_> {
         let ends = [0, designs.len() - 1].map(|at| Some((first.points[at].as_ref()?, spaced(parameter.values[at]))));
         let [Some((from, start)), Some((to, end))] = ends else { return None };
         let [from, to] = [from, to].map(|point| label(first, point));
-        let start = terms::setting(parameter.path, &start);
+        let start = names::setting(None, parameter.path, &start);
         let trend = format!("Availability is {from} with {start}, and {to} with {end}");
         let is_never_met = first.measure.is_annual() && first.known().all(|point| point.verdict() != Some(Held::Met));
         match shared_objective(first).filter(|_| is_never_met) {
@@ -210,7 +193,7 @@ fn parameters<'a>(comparison: &'a Comparison, designs: &[Contender<'a>]) -> Vec<
     all.unwrap_or_default()
 }
 
-/// Says so if default rates cause most of the lowest downtime, which the parameter therefore cannot lower.
+/// Names the default rates if they cause most of the lowest downtime, which the parameter therefore cannot lower.
 fn plateau(designs: &[Contender], series: &Series) -> Option<String> {
     let points = designs.iter().zip(&series.points).filter_map(|(design, point)| Some((design, point.as_ref()?)));
     let (design, best) = points.min_by(|a, b| a.1.figure.value.total_cmp(&b.1.figure.value))?;
@@ -218,12 +201,7 @@ fn plateau(designs: &[Contender], series: &Series) -> Option<String> {
     let basis = total.basis.as_deref().filter(|basis| basis.assumed > basis.total() / 2.0)?;
     let amount = |share: f64| time(series.measure.seconds(share));
     let is_time = series.measure.is_annual() && series.measure.conditions.is_empty() && !series.is_weighted();
-    let text = default_rates(basis, &|part| format!("{} of the lowest {}", amount(part), amount(total.value)));
-    text.filter(|_| is_time).map(|text| format!("a default sets the floor: {text}"))
-}
-
-fn has_overload(design: &Contender) -> bool {
-    scorecards::passes_with_overload(&design.card)
+    default_rates(basis, &|part| format!("{} a year", amount(part))).filter(|_| is_time)
 }
 
 struct Parameter<'a> {
@@ -235,19 +213,8 @@ struct Parameter<'a> {
 
 impl<'a> Parameter<'a> {
     fn new(path: &'a str, designs: &[Contender<'a>]) -> Option<Self> {
-        let values = designs.iter().map(|design| value_in(design, path)).collect::<Option<_>>()?;
-        Some(Self { path, name: terms::parameter(path), values })
+        let settings = designs.iter().map(|design| design.settings.iter().find(|(key, _)| key == path));
+        let values = settings.map(|setting| Some(&*setting?.1)).collect::<Option<_>>()?;
+        Some(Self { path, name: names::parameter(path), values })
     }
-}
-
-fn value_in<'a>(design: &Contender<'a>, path: &str) -> Option<&'a str> {
-    design.settings.iter().find(|(key, _)| key == path).map(|(_, value)| &**value)
-}
-
-fn busiest(designs: &[Contender]) -> Option<String> {
-    let mut pools: Vec<&str> =
-        designs.iter().filter_map(|design| Some(&*design.card.utilization.as_ref()?.of)).collect();
-    pools.shared_sort();
-    pools.dedup();
-    (!pools.is_empty()).then(|| format!("Busiest pool: {}", pools.join(" or ")))
 }

@@ -2,7 +2,7 @@
 
 use super::style::{Span, panel};
 use super::tile::{LINE, Tile};
-use crate::chart::estate::{concern, explain_amber, tier_title};
+use crate::chart::estate::{concern, explain_amber, kinds_of_miss, tier_title};
 use crate::chart::letters::Letters;
 use crate::chart::palette::{self, SHADE};
 use crate::chart::paper::At;
@@ -28,7 +28,9 @@ impl Chart<'_> {
             Some(_) => format!("{}; verdicts are on all covered failures", scene.caption()),
             None => "Applications by tier, with their verdicts".into(),
         };
-        let mut slide = self.estate_slide(&Headline::of(self.report, &all), &all, &about);
+        let headline = Headline::of(self.report, &all);
+        let mut slide = self.estate_slide(&headline, &all, &about);
+        slide.subtitle.extend(kinds_of_miss(headline.counts, &all));
         slide.is_table = true;
         explain_amber(&all, &mut slide);
         // A line stays free for an alert.

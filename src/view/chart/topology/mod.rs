@@ -111,7 +111,7 @@ pub(crate) fn draw(scene: &Scene, title: &str, format: Format) -> Result<Vec<u8>
     paper.picture((width, bottom + MARGIN / 2.0), format).map_err(TopologyError::Drawing)
 }
 
-/// Those of the last state come first. Most failures change no arrow, and need no routes of their own.
+/// The routes of the last state come first. Most failures change no arrow, and need no routes of their own.
 fn distinct_routes(states: &[Content], grids: &[Grid]) -> Vec<Routes> {
     let mut known = Vec::new();
     let mut routes = Vec::new();

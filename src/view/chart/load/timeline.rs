@@ -1,0 +1,120 @@
+//! The chart `timeline`: a row for each stage that users notice and for each phase of the recovery, with the RTOs.
+
+use super::strip::Strip;
+use crate::chart::letters::INK;
+use crate::chart::limits::Limit;
+use crate::chart::names;
+use crate::chart::palette::{GRAY, PURPLE, SKY};
+use crate::chart::request::Chart;
+use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
+use crate::chart::slide::Slide;
+use crate::failure::alike::together;
+use crate::failure::phases::phases;
+use crate::failure::{backlog, scope};
+use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::{cut, some_of};
+use hadr_results::effect::FailureSummary;
+use hadr_results::figure::amount::time;
+use hadr_results::{Course, Held, Kind, Redistribution, Report, RtoMark};
+use plotters::style::RGBColor;
+
+/// The most RTOs with a line, and the most rows of the components of an incident.
+const DEADLINES: usize = 2;
+const COMPONENTS: usize = 3;
+/// A phase below this share of the recovery would be a line.
+const SHORTEST: f64 = 0.004;
+/// A deadline beyond this many times the recovery would squeeze it into a few pixels, and stays off the axis.
+const STRETCH: f64 = 8.0;
+
+impl Chart<'_> {
+    pub(super) fn stages(&self, load: &Redistribution, summary: &FailureSummary) -> Result<Vec<u8>, String> {
+        let report = self.report;
+        let course = report.courses.iter().find(|course| course.when == load.when);
+        let mut slide = self.impact_slide("Outage and recovery phases over time", summary);
+        slide.noun = "phase";
+
+        let mut rows = Strip::new(report, summary, course.map_or(&[], |course| &course.users)).rows();
+        if let Some(curve) = backlog::worst_curve(report, &load.when)
+            && let (Some((from, _)), Some((last, _))) = (curve.points.first(), curve.points.last())
+        {
+            let to = if curve.keeps_growing { f64::INFINITY } else { *last };
+            rows.push(Row { is_bold: true, ..row("backlog".into(), &[[*from, to]], PURPLE) });
+            slide.alert(format!("backlog of {}", names::plain(report, &curve.label)), INK);
+        }
+        let times = rows.iter().flat_map(|row| &row.bars[0].parts).flat_map(|part| [part.from, part.to]);
+        let is_endless = summary.interruption.down_for.is_infinite();
+        let end = times.filter(|at| at.is_finite()).fold(if is_endless { 60.0 } else { 0.0 }, f64::max);
+        let mut waits = phases(report, load);
+        waits.retain(|phase| phase.from < end && phase.to - phase.from >= SHORTEST * end);
+        for same in together(waits, |a, b| a.name == b.name) {
+            rows.push(row(same[0].name.into(), &Vec::from_iter(same.iter().map(|phase| [phase.from, phase.to])), SKY));
+        }
+        rows.shared_sort_by(|a, b| a.bars[0].parts[0].from.total_cmp(&b.bars[0].parts[0].from));
+        if let Some(course) = course.filter(|_| summary.failure.kind == Kind::Incident) {
+            rows.splice(0..0, components(report, course));
+        }
+
+        let end = if end > 0.0 { end } else { 60.0 };
+        let lines = deadlines(report, load, if is_endless { f64::MAX } else { STRETCH * end }, &mut slide);
+        let longest = 1.15 * lines.iter().map(|line| line.value).fold(end, f64::max);
+        Rows { lines, longest, ..Rows::new(rows, Unit::Seconds) }.render(&slide, self.format)
+    }
+}
+
+/// A bar between each pair of times, with their durations.
+pub(super) fn row(name: String, times: &[[f64; 2]], color: RGBColor) -> Row {
+    let durations = times.iter().map(|[from, to]| if to.is_finite() { time(to - from) } else { "no end".into() });
+    let value = if times.len() == 2 { Vec::from_iter(durations).join(", then ") } else { some_of(durations, 3) };
+    let parts = times.iter().map(|&[from, to]| Part::new(from, to, color)).collect();
+    Row::new(name, Bar { parts, value, ..Bar::default() })
+}
+
+/// What fails in an incident. Components with the same times share a row.
+fn components(report: &Report, course: &Course) -> Vec<Row> {
+    let mut rows = Vec::new();
+    for same in together(&course.down, |a, b| (a.1, a.2) == (b.1, b.2)).into_iter().take(COMPONENTS) {
+        let names = some_of(same.iter().map(|(id, ..)| names::failed(report, id)), 1);
+        rows.push(row(format!("outage of {names}"), &[[same[0].1, same[0].2]], GRAY));
+    }
+    rows
+}
+
+/// The lines of the RTOs that end by `latest`. The slide notes the others.
+fn deadlines(report: &Report, load: &Redistribution, latest: f64, slide: &mut Slide) -> Vec<Limit> {
+    // An RTO on something that this failure does not interrupt would only reassure.
+    let is_touched =
+        |rto: &&RtoMark| rto.verdict != Held::Met || load.recovery_times.get(&rto.objective) != Some(&Some(0.0));
+    let mut rtos = Vec::from_iter(load.rto.iter().filter(is_touched));
+    rtos.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(a.limit.total_cmp(&b.limit)));
+    let mut lines = Vec::new();
+    for rto in rtos.into_iter().take(DEADLINES) {
+        let line = Limit { value: rto.from + rto.limit, label: deadline(report, rto, slide) };
+        if line.value <= latest {
+            lines.push(line);
+        } else {
+            slide.cautions.push(line.label);
+        }
+    }
+    lines
+}
+
+/// `meets RTO 45 min (30 min from the decision)`. The verdict is that on all trials and starts of the failure.
+fn deadline(report: &Report, rto: &RtoMark, slide: &mut Slide) -> String {
+    let objective = report.objective(&rto.objective);
+    let verb = slide.verb(rto.verdict, objective.is_some_and(|objective| report.is_conditional(objective)));
+    let mut text = format!("{verb} RTO {}", time(rto.limit));
+    let Some(objective) = objective else { return text };
+    let clock = scope::clock(objective).trim_start_matches(',');
+    if !clock.is_empty() {
+        text = format!("{verb} RTO {} ({}{clock})", time(rto.from + rto.limit), time(rto.limit));
+    }
+    if let Some(subject) =
+        objective.figure.as_ref().and_then(|id| id.measure.feature.as_ref().or(id.measure.only.as_ref()))
+    {
+        text += &format!(" for {}", cut(&names::plain(report, &report.titled(subject)), 30));
+    }
+    if objective.verdict == Held::Missed && rto.verdict == Held::Met {
+        slide.alert_named("another failure misses", &[format!("“{}”", cut(&objective.name, 40))], Held::Missed);
+    }
+    text
+}
