@@ -125,6 +125,19 @@ fn all_slides_have_the_counts_and_colors_of_the_headline_and_both_misses_of_an_a
     );
 }
 
+/// A shorter wait speeds up all recoveries, but only the backups of the last application change a verdict.
+#[test]
+fn the_changes_begin_with_an_application_whose_data_loss_is_fixed() {
+    let list = |interval: &str, work: u32| {
+        let others =
+            String::from_iter((1..=20).map(|number| format!("app {number},9 days,24 h,{work} h,backup,daily\n")));
+        let head = "Application,RTO,RPO,Recovery time,Protection,Backup interval";
+        study_mean_times(&imported(&format!("{head}\n{others}payroll,30 days,4 h,2 h,backup,{interval}")))
+    };
+    let svg = Svg::new(chart(&list("hourly", 1)).changes(&list("daily", 2), &[]));
+    assert_says(&svg.words(), &["Recovery time against each target", "payroll no longer loses too much data"]);
+}
+
 /// `lab` and `doors` miss a target in any case. `print` needs 3 h of its 8 h.
 #[test]
 fn a_sweep_counts_the_applications_that_miss() {

@@ -39,8 +39,9 @@ impl Chart<'_> {
         } else {
             of_objectives([before, self.report], &mut slide)
         };
-        let about = if changes.is_empty() { about.into() } else { TEXT.list(changes, 0.8 * BODY.width()) };
-        slide.subtitle.insert(usize::from(!doubt.is_empty()), about);
+        let at = usize::from(!doubt.is_empty());
+        let listed = (!changes.is_empty()).then(|| TEXT.list(changes, 0.8 * BODY.width()));
+        slide.subtitle.splice(at..at, listed.into_iter().chain([about.into()]));
         if rows.iter().all(|(_, row)| row.bars.len() < 2) {
             return Err("this chart needs an objective or an application that both designs have".into());
         }
@@ -124,6 +125,7 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> Changes {
         // A row whose verdict changes matters more than the color of a pass.
         rank.0 = pair[1].filter(|one| one.verdict == Some(Held::Missed)).map_or(usize::MAX, |one| one.state as usize);
         let [earlier, later] = pair.map(|one| one.filter(|one| one.loses_too_much()).and_then(|one| one.rpo.as_ref()));
+        rank.1 &= earlier.is_some() == later.is_some();
         if is_of_loss {
             let late = application.rto.as_ref().filter(|_| application.is_late());
             row.details.extend(late.map(|rto| Label { text: "also late".into(), color: estate::color(rto.state) }));

@@ -82,16 +82,18 @@ impl Chart<'_> {
             }
             0 => count_of(counts.passing, all, ["is shown to meet its targets", "are shown to meet their targets"]),
         };
-        let title = match &headline.sites[..] {
+        let misses = all.iter().filter(|one| one.counts_as_late() || one.counts_as_losing());
+        let by_site = together(misses.filter_map(|one| one.site.as_ref()), |a, b| a == b);
+        // The title names one of several sites only if all misses are there.
+        let sites = if let [same] = &by_site[..] { std::slice::from_ref(same[0]) } else { &headline.sites[..] };
+        let title = match sites {
             [only] => format!("If {} is destroyed, {count}", cut(&names::place(self.report, only), OCCASION)),
             [_, _, ..] => format!("{count} if their own site is destroyed"),
             [] if headline.occasion.is_empty() => count,
             [] => format!("{}, {count}", cut(&headline.occasion, OCCASION)),
         };
         let mut slide = self.slide(title, about);
-        let misses = all.iter().filter(|one| one.counts_as_late() || one.counts_as_losing());
-        let by_site = together(misses.filter_map(|one| one.site.as_ref()), |a, b| a == b);
-        if !by_site.is_empty() {
+        if by_site.len() > 1 {
             let counts = by_site.iter().map(|same| format!("{} in {}", same.len(), same[0]));
             slide.subtitle.push(format!("misses: {}", some_of(counts, 2)));
         }

@@ -463,7 +463,7 @@ impl Painter<'_, '_> {
             let limit = self.limit(plot, bar).filter(|x| (end..end + width + 2 * gap).contains(x));
             let left = limit.unwrap_or(end) + gap;
             let is_leftward = bar.parts.iter().any(|part| part.to < part.from);
-            let is_crossed = self.line_within(plot, end + 1, left + width + 4).is_some();
+            let is_crossed = self.line_within(plot, end, left + width + 4).is_some();
             let mut next = left;
             if !((is_leftward || is_crossed) && self.write_inside(plot, row, bar, y)?) {
                 self.write_label(self.layout.label(bar), (left, y), self.layout.slot(row) >= TWO_LINES)?;
