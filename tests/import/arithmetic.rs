@@ -6,7 +6,7 @@
 use super::support::{self, model, path};
 use crate::support::{Cases, Random, sample_size, study_mean_times};
 use hadr::Model;
-use hadr::import::{Options, import_with};
+use hadr::import::{Imported, Options, import_with};
 use hadr::results::Held;
 use hadr::scenario::{Scenario, Setting};
 use hadr_results::estate::{Application, Headline, State, applications};
@@ -199,12 +199,18 @@ fn generate(random: &mut Random) -> (List, String) {
 }
 
 /// With every cell confirmed that could raise a question.
-fn confirmed(text: &str) -> Model {
+fn confirmed(text: &str) -> Imported {
     let mut options = Options::default();
     let sites = SITES.iter().flat_map(|site| [("site", *site), ("dr-site", *site)]);
     let cells = sites.chain([("protection", "active-active"), ("protection", "none")]);
     options.values = cells.map(|(role, text)| (role.into(), text.into(), text.into())).collect();
-    model(&import_with(&[("a.csv", text.as_bytes())], &options).unwrap())
+    import_with(&[("a.csv", text.as_bytes())], &options).unwrap()
+}
+
+/// The scenario of a generated list.
+pub fn imported_list(seed: u64) -> String {
+    let (_, text) = generate(&mut Random::new(seed));
+    confirmed(&text).scenario
 }
 
 /// Halves the stated work of a row, as a requirement.
@@ -245,7 +251,7 @@ fn check_generated(seed: u64) -> Result<(), String> {
     let random = &mut Random::new(seed);
     let (mut list, text) = generate(random);
     println!("{text}");
-    let model = confirmed(&text);
+    let model = model(&confirmed(&text));
     let before = checked_results(&list, &model);
 
     let stated =

@@ -3,7 +3,7 @@
 
 mod addresses;
 mod appearance;
-mod arithmetic;
+pub mod arithmetic;
 mod attributes;
 mod aws;
 mod cells;

@@ -31,6 +31,8 @@ pub enum Shortcut {
     /// A failure that keeps far from a limit with long durations gets no random trials for it: `Bounds::of` in
     /// `study::random_trials::far_from_limit`.
     FarFromLimit,
+    /// A list of applications whose times are fixed gets no random trials: `study::random_trials::fixed_times`.
+    FixedTimes,
 }
 
 impl Shortcut {

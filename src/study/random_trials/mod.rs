@@ -5,6 +5,7 @@
 mod blocks;
 mod counts;
 mod far_from_limit;
+pub(super) mod fixed_times;
 mod other_times;
 mod rounds;
 mod shared;

@@ -3,6 +3,7 @@
 //! The submodules turn off each `Shortcut` in the designs of the other generated suites. A case is one design.
 
 mod far_from_limit;
+mod fixed_times;
 mod printed;
 mod probes;
 mod sample;

@@ -18,7 +18,7 @@ import { applicationTable } from "./rows.js";
  * @property {string} text The scenario that it gave.
  */
 
-const PRELIMINARY = "This is with mean times. Random trials are confirming the verdicts, and finding their conditions…";
+const PRELIMINARY = "This is with mean times. A full run is confirming the verdicts, and finding their conditions…";
 const AMBER = "Amber rests on a question, a guess or a wait for people.";
 /** @type {Record<Field, string>} */
 const FIELD_LABELS = {

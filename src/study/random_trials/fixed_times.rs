@@ -1,0 +1,51 @@
+//! Spares a list of applications its random trials, if its times are fixed.
+//!
+//! Such trials would differ only in the ages of backups and batches, and the search has found the worst of those. A
+//! list has no users, and so no percentiles to report.
+
+use crate::failures::case::Case;
+use crate::trial::failure_study::FailureStudy;
+use hadr_record::TrialRecord;
+use hadr_sim::system::Service;
+use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
+use hadr_sim::{Deviation, Trial};
+
+/// The probability of a duration beyond each of the two trials that are compared with mean times.
+const TAIL: f64 = 0.001;
+
+/// Whether every application has the same figures in each of these cases, with short, mean and long durations.
+pub(crate) fn hold<'c>(cases: impl Iterator<Item = &'c Case> + Send, study: &FailureStudy) -> bool {
+    assert!(study.scenario.is_list());
+    let context = study.context;
+    if !context.goals.iter().all(|goal| goal.test().is_none() || goal.limits_recovery() || goal.limits_data_loss()) {
+        return false;
+    }
+    let mut are_fixed = true;
+    study.map_trials(cases, has_fixed_figures, |is_fixed| are_fixed &= is_fixed);
+    are_fixed && Shortcuts::of(context.system).take(Shortcut::FixedTimes)
+}
+
+fn has_fixed_figures(study: &FailureStudy, trial: &mut Trial, case: &Case) -> bool {
+    let usual = study.mean_times(trial, case);
+    // The worst start of a call, and the worst delay of a second failure, may have to be searched with other durations.
+    if usual.attempt_risk > 0.0 || usual.has_called || case.disruption.is_sequence() {
+        return false;
+    }
+    let expected = figures(&usual, study);
+    [TAIL, 1.0 - TAIL].into_iter().all(|tail| {
+        let record = study.mean_times(trial, &case.clone().with_deviation(Deviation::at_tail(tail, None)));
+        record.attempt_risk == 0.0 && figures(&record, study) == expected
+    })
+}
+
+/// What a trial has done to one service, in seconds.
+#[derive(PartialEq)]
+struct Figures {
+    outages: Vec<(f64, f64)>,
+    lost: f64,
+}
+
+fn figures(record: &TrialRecord, study: &FailureStudy) -> Vec<Figures> {
+    let of = |service| Figures { outages: record.service_outages(service, true), lost: record.seconds_lost(service) };
+    (0..study.context.system.services.len() as Service).map(of).collect()
+}
