@@ -19,9 +19,9 @@ const NAME: usize = 28;
 struct Changes {
     /// What the bars measure.
     about: &'static str,
-    /// `2 of 5 objectives are missed`, and that number before and after.
+    /// `2 of 5 objectives are missed`, and that number before.
     count: String,
-    counts: [usize; 2],
+    count_before: usize,
     rows: Vec<(Rank, Row)>,
 }
 
@@ -34,7 +34,7 @@ impl Chart<'_> {
         }
         let doubt = if is_incomplete(before) { "INCOMPLETE RUN BEFORE" } else { "" };
         let mut slide = self.slide(String::new(), doubt);
-        let Changes { about, count, counts, mut rows } = if is_estate(before) || is_estate(self.report) {
+        let Changes { about, count, count_before, mut rows } = if is_estate(before) || is_estate(self.report) {
             of_applications([before, self.report], &mut slide)
         } else {
             of_objectives([before, self.report], &mut slide)
@@ -46,7 +46,7 @@ impl Chart<'_> {
             return Err("this chart needs an objective or an application that both designs have".into());
         }
         if !slide.has_own_title {
-            slide.title = format!("{count}{} {}", change(before, self.report), earlier(counts));
+            slide.title = format!("{count}{} ({count_before} before)", change(before, self.report));
         }
         rows.shared_sort_by_key(|(rank, _)| *rank);
         gauges(rows.into_iter().map(|(_, row)| row).collect()).render(&slide, self.format)
@@ -64,11 +64,6 @@ fn change(before: &Report, after: &Report) -> String {
         _ => String::new(),
     };
     if (1..=NAME).contains(&name.chars().count()) { format!(" with {name}") } else { String::new() }
-}
-
-/// `(3 before)`.
-fn earlier([before, after]: [usize; 2]) -> String {
-    if before == after { "(as before)".into() } else { format!("({before} before)") }
 }
 
 /// At least one of the designs has the subject.
@@ -103,7 +98,7 @@ fn of_objectives(reports: [&Report; 2], slide: &mut Slide) -> Changes {
     let (counts, state) = if is_any_missed { (count(Held::Missed), "missed") } else { (count(Held::Met), "met") };
     let all = plural(after.objectives.len(), "objective");
     let verb = if counts[1] == 1 { "is" } else { "are" };
-    Changes { about: ABOUT, count: format!("{} of {all} {verb} {state}", counts[1]), counts, rows }
+    Changes { about: ABOUT, count: format!("{} of {all} {verb} {state}", counts[1]), count_before: counts[0], rows }
 }
 
 fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> Changes {
@@ -149,5 +144,5 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> Changes {
         (misses, estate::MISS)
     };
     let about = if is_of_loss { "Data loss against each target" } else { "Recovery time against each target" };
-    Changes { about, count: estate::count_of(counts[1], &sides[1], state), counts, rows }
+    Changes { about, count: estate::count_of(counts[1], &sides[1], state), count_before: counts[0], rows }
 }

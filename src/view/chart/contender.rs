@@ -25,7 +25,7 @@ pub(super) const ONE_DESIGN: &str =
 
 /// What a slide calls the scenario as written.
 pub(super) const BASELINE: &str = "current design";
-/// The most columns of the objectives that a label names.
+/// The most columns of the objectives that a label below a name has. Beside a bar, it has twice as many.
 const NAME: usize = 32;
 
 #[derive(Clone)]
@@ -104,7 +104,7 @@ impl<'a> Contender<'a> {
         let same = unmet.iter().filter(|other| other.verdict == first.verdict);
         let names = Vec::from_iter(same.map(|objective| format!("“{}”", self.card.standing.label(objective))));
         let quoted = names.join(" and ");
-        let text = if cut(&quoted, NAME) != quoted {
+        let text = if cut(&quoted, if drawn.is_some() { NAME } else { 2 * NAME }) != quoted {
             format!("{verb} {}", plural(names.len(), if drawn.is_some() { "other objective" } else { "objective" }))
         } else if let Some(figure) = self.unmet_figure(&first.name).filter(|_| names.len() == 1) {
             let is_load = first.metric == Metric::Utilization;

@@ -24,6 +24,7 @@ use hadr_core::value::Share;
 use hadr_results::estate::{is_list, objective_label};
 use hadr_results::figure::amount::{availability, time, times_beside};
 use hadr_results::figure::frequency;
+use hadr_results::objective::note::Note;
 use hadr_results::{Held, Metric, Report, Verdict};
 use plotters::style::RGBColor;
 
@@ -94,6 +95,10 @@ impl Chart<'_> {
                     uncovered.push(caveat);
                 }
             }
+        }
+        let mut notes = verdicts.iter().flat_map(|objective| &objective.notes);
+        if verdicts[0].verdict == Held::Met && notes.any(|note| matches!(note, Note::OnlySiteNotCovered { .. })) {
+            slide.extend_title("the loss of the only site is not covered");
         }
         let notes = summary.notes.iter().filter(|note| note.overload.is_none()).map(|note| note.text.clone());
         slide.notes.extend(notes.chain(data_risk::sentences(report)).map(|note| for_slide(report, &note)));

@@ -226,8 +226,8 @@ impl Entry<'_> {
             let elsewhere = if application.is_late() && !self.misses_here { " in another failure" } else { "" };
             let start = self.recovery.map(|recovery| recovery.from).filter(|from| *from > 0.0);
             let start = start.map(|from| format!(" from {}", hours(from))).unwrap_or_default();
-            // A bar that passes its mark needs no verb.
-            let verb = if self.is_late() { "target" } else { estate::verb(rto) };
+            // A red bar that passes its mark needs no verb.
+            let verb = if self.is_late() && application.counts_as_late() { "target" } else { estate::verb(rto) };
             verdicts.push(format!("{verb} {}{start}{elsewhere}", hours(limit)));
         }
         verdicts.extend(application.rpo.as_ref().filter(|_| application.loses_too_much()).map(estate::loss));

@@ -39,8 +39,10 @@ impl Chart<'_> {
         };
         let doubt = if stress.incomplete.is_empty() { "" } else { "SEARCH CUT SHORT · " };
         let measure = if has_rates { "risk (frequency × harm)" } else { "harm" };
-        let mut slide = self.slide(title, &format!("{doubt}Share of the {measure} of all double failures"));
+        let mut slide =
+            self.slide(title, &format!("{doubt}Share of the {measure} of independent failures that coincide"));
         slide.explain_rates(report);
+        slide.cautions.push("one event that takes down both is not counted here, and may be far more likely".into());
         slide.noun = "kind";
         let total = groups.iter().map(|pairs| risk(pairs)).sum::<f64>().max(f64::MIN_POSITIVE);
         let mut rows = Vec::new();

@@ -228,7 +228,7 @@ fn draw_gaps(report: &Report, headline: &Headline, all: &[Application], frame: F
         }
         let loss = application.loss.filter(|loss| loss.is_normal() && application.is_late());
         let reasons = [cause(report, application, all)].into_iter().filter(|cause| !cause.is_empty());
-        let reasons = Vec::from_iter(reasons.chain(loss.map(|loss| format!("costs {}", headline.money(loss)))));
+        let reasons = Vec::from_iter(reasons.chain(loss.map(|loss| format!("loss of {}", headline.money(loss)))));
         what.extend(PLAIN.styled_lines(&reasons.join("; "), room, 3 - what.len()));
         paper.lines(&what, (right - room, y + height / 2.0), At::Left, 21.0);
     }
@@ -272,7 +272,7 @@ fn cause(report: &Report, application: &Application, all: &[Application]) -> Str
     if application.verdict != Some(Held::Missed) || application.targets().any(|target| target.evidence.is_some()) {
         return application.detail("last_test");
     } else if application.reservation == Some(Reservation::Guesses) {
-        return "rests on a value that the list does not state".into();
+        return "an estimate, to be confirmed".into();
     }
     let Some(wait) = application.main_wait.as_ref().filter(|_| application.is_late()) else {
         let has_copy = application.rpo.as_ref().is_some_and(|rpo| rpo.value != Some(f64::INFINITY));

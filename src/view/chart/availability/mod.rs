@@ -84,6 +84,12 @@ impl<'a> Chart<'a> {
             _ => "Expected downtime per year of each feature, by cause".into(),
         };
         let mut slide = self.annual_slide(title, &about, &worst.figure);
+        // A near tie has no winner.
+        if let [first, second, ..] = &causes[..]
+            && second.share >= 0.9 * first.share
+        {
+            slide.extend_title(&format!("{} {}", second.name.definite(), bars::amount(worst, second.share)));
+        }
         for entry in entries.iter().filter(|entry| entry.verdict().is_some_and(|held| held != Held::Met)) {
             title::alert_unmet(entry, entries.len() > 1, &mut slide);
         }
