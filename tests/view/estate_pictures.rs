@@ -84,7 +84,7 @@ fn the_last_of_too_many_applications_is_drawn_if_it_is_late() {
     let tiles = map.texts().iter().filter(|text| text.content.starts_with("app ")).count();
     assert_says(&map.words(), &["app 140 FAIL", &format!("{} more applications not shown", 140 - tiles)]);
     for svg in [chart(&report).recovery(None), chart(&report).changes(&report, &[])].map(Svg::new) {
-        assert_says(&svg.words(), &["app 140", "misses 5 days 19 h"]);
+        assert_says(&svg.words(), &["app 140", "5 days 20 h", "target 5 days 19 h"]);
     }
 }
 
