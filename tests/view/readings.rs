@@ -37,7 +37,7 @@ fn a_result_names_its_quantity_and_a_title_its_pairs() {
     let report = Study::new(&model).run().unwrap();
     assert_says(&words(chart(&report).summary()), &["headroom 75% load", "uptime down "]);
     let stress = Study::new(&model).trials(0).stress().unwrap();
-    assert_says(&words(chart(&stress).stress()), &["Riskiest double failure: two zones down together; once in "]);
+    assert_says(&words(chart(&stress).stress()), &["Riskiest double failure: two zones down by coincidence; once in "]);
 }
 
 #[test]

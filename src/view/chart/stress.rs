@@ -42,7 +42,7 @@ impl Chart<'_> {
         let mut slide =
             self.slide(title, &format!("{doubt}Share of the {measure} of independent failures that coincide"));
         slide.explain_rates(report);
-        slide.cautions.push("one event that takes down both is not counted here, and may be far more likely".into());
+        slide.notes.push("one event that takes down both is not counted here, and may be far more likely".into());
         slide.noun = "kind";
         let total = groups.iter().map(|pairs| risk(pairs)).sum::<f64>().max(f64::MIN_POSITIVE);
         let mut rows = Vec::new();
@@ -79,13 +79,13 @@ fn main_effect(report: &Report, pair: &DoubleFailure) -> String {
     }
 }
 
-/// `one of the web servers, then another`, or `two zones down together`.
+/// `one of the web servers, then another`, or `two zones down by coincidence`.
 fn pair_name(report: &Report, pairs: &[&DoubleFailure]) -> String {
     let DoubleFailure { first, second, .. } = pairs[0];
     let [earlier, later] = [first, second].map(|step| step_name(report, step));
     match second.kind {
         Kind::Zone | Kind::Site | Kind::Link if first.kind == second.kind && pairs.len() > 2 => {
-            format!("two {}s down together", second.kind)
+            format!("two {}s down by coincidence", second.kind)
         }
         _ if earlier != later || first.name == second.name => format!("{earlier}, then {later}"),
         Kind::Leader => format!("{earlier}, then its successor"),
