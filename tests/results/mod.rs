@@ -5,4 +5,3 @@ mod data;
 mod reasons;
 mod replay;
 mod spread;
-mod stages;

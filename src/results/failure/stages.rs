@@ -39,21 +39,6 @@ pub fn total(curves: &[&Curve]) -> Vec<[f64; 3]> {
     points
 }
 
-/// The points of `total`, as shares of the users who are active at that time. `demand` has the time and the number of
-/// active users at each of its steps.
-pub fn shares(curves: &[&Curve], demand: &[(f64, f64)]) -> Vec<[f64; 3]> {
-    let points = demand.iter().map(|&(at, _)| [at, 0.0, 0.0]).collect();
-    let steps = Curve { of: String::new(), all: 0.0, unit: String::new(), points };
-    let total = total(&[curves, &[&steps]].concat());
-    // `total` has two points for each time: just before it, and just after.
-    let share = |([at, down, degraded], is_after): ([f64; 3], bool)| {
-        let step = demand.partition_point(|(from, _)| *from < at || is_after && *from == at).max(1) - 1;
-        let active = demand.get(step).map_or(0.0, |(_, level)| *level).max(down + degraded).max(f64::MIN_POSITIVE);
-        [at, down / active, degraded / active]
-    };
-    total.into_iter().zip([false, true].into_iter().cycle()).map(share).collect()
-}
-
 /// [users down, users degraded] at a time. The first and the last point also hold beyond the curve.
 fn interpolate(points: &[[f64; 3]], time: f64, is_after_step: bool) -> [f64; 2] {
     debug_check!(!points.is_empty());

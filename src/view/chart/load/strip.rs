@@ -1,11 +1,10 @@
 //! What users notice, in stages: a strip of time for the chart `failure`, and rows for `timeline`.
 
 use super::tiles::SMALL;
-use super::timeline::row;
 use crate::chart::letters::{INK, Letters};
 use crate::chart::palette::{AMBER, GRID, PALE_BLUE, VIOLET};
 use crate::chart::paper::{At, Paper};
-use crate::chart::rows::Row;
+use crate::chart::rows::{Bar, Part, Row};
 use crate::chart::slide::{Label, TEXT};
 use crate::chart::topology::style::{Span, panel};
 use crate::failure::alike::together;
@@ -216,4 +215,12 @@ fn times_without(feature: &MissingFeature, report: &Report, summary: &FailureSum
         gaps.iter().any(|[from, _]| contains([NEGLIGIBLE_SECONDS, end], *from)).then_some(gaps)
     };
     recorded().unwrap_or_else(|| vec![[0.0, feature.seconds]])
+}
+
+/// A bar between each pair of times, with their durations.
+pub(super) fn row(name: String, times: &[[f64; 2]], color: RGBColor) -> Row {
+    let durations = times.iter().map(|[from, to]| if to.is_finite() { time(to - from) } else { "no end".into() });
+    let value = if times.len() == 2 { Vec::from_iter(durations).join(", then ") } else { some_of(durations, 3) };
+    let parts = times.iter().map(|&[from, to]| Part::new(from, to, color)).collect();
+    Row::new(name, Bar { parts, value, ..Bar::default() })
 }

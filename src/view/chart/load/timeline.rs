@@ -1,12 +1,12 @@
 //! The chart `timeline`: a row for each stage that users notice and for each phase of the recovery, with the RTOs.
 
-use super::strip::Strip;
+use super::strip::{Strip, row};
 use crate::chart::letters::INK;
 use crate::chart::limits::Limit;
 use crate::chart::names;
 use crate::chart::palette::{GRAY, PURPLE, SKY};
 use crate::chart::request::Chart;
-use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
+use crate::chart::rows::{Row, Rows, Unit};
 use crate::chart::slide::Slide;
 use crate::failure::alike::together;
 use crate::failure::phases::phases;
@@ -16,7 +16,6 @@ use hadr_core::phrase::{cut, some_of};
 use hadr_results::effect::FailureSummary;
 use hadr_results::figure::amount::time;
 use hadr_results::{Course, Held, Kind, Redistribution, Report, RtoMark};
-use plotters::style::RGBColor;
 
 /// The most RTOs with a line, and the most rows of the components of an incident.
 const DEADLINES: usize = 2;
@@ -59,14 +58,6 @@ impl Chart<'_> {
         let longest = 1.15 * lines.iter().map(|line| line.value).fold(end, f64::max);
         Rows { lines, longest, ..Rows::new(rows, Unit::Seconds) }.render(&slide, self.format)
     }
-}
-
-/// A bar between each pair of times, with their durations.
-pub(super) fn row(name: String, times: &[[f64; 2]], color: RGBColor) -> Row {
-    let durations = times.iter().map(|[from, to]| if to.is_finite() { time(to - from) } else { "no end".into() });
-    let value = if times.len() == 2 { Vec::from_iter(durations).join(", then ") } else { some_of(durations, 3) };
-    let parts = times.iter().map(|&[from, to]| Part::new(from, to, color)).collect();
-    Row::new(name, Bar { parts, value, ..Bar::default() })
 }
 
 /// What fails in an incident. Components with the same times share a row.
