@@ -106,7 +106,7 @@ fn unsupported_files_get_advice() {
         ("apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization", "kubectl kustomize"),
         ("apiVersion: v2\nname: shop\nversion: 1.0.0", "helm template"),
         ("hadr: 1", "already"),
-        ("", "no servers"),
+        ("", "it is empty"),
         (&format!("a0: &a0 x\n{bomb}"), "nests too deeply"),
     ] {
         let error = import(&[("input", input.as_bytes())]).unwrap_err().to_string();
