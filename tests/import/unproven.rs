@@ -94,3 +94,13 @@ fn a_pass_keeps_its_open_question_beside_a_miss_of_the_same_objective() {
 fn an_availability_without_users_names_its_remedy() {
     assert_says(&hadr("  up: {availability: 99%}", "run a.yaml").exits(5).stdout, &["there are none; add `users`"]);
 }
+
+/// `wiki` takes the notice and 1 h, so it is late in the 15% of trials with a notice above 7 h. Mean times take 5.1 h.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_miss_that_only_random_trials_have_is_certain() {
+    let late = model(LIST).set("people.team.notice", "{uniform: [0 h, 8.25 h]}").unwrap();
+    let report = hadr::Study::new(&late.set("people.team.count", "9").unwrap()).run().unwrap();
+    let wiki = applications(&report).into_iter().find(|one| one.name == "wiki").unwrap();
+    assert_eq!(wiki.state, State::Red);
+}
