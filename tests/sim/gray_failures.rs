@@ -2,6 +2,7 @@
 
 use crate::support::{assert_omits, assert_says, figure, read, run_failures, run_mean_times};
 use hadr::results::{Held, Metric, Report};
+use hadr_results::effect::summarize_failures;
 use hadr_study::Asked;
 
 const PAIR: &str = "
@@ -58,6 +59,14 @@ fn a_varying_demand_brings_no_earlier_report() {
     let verdict = run_failures(read(PAIR, &settings).designs.remove(0), &Asked::default()).objectives.remove(0);
     assert_eq!(verdict.verdict, Held::Missed);
     assert!((10.5..13.5).contains(&(verdict.value / 3600.0)), "{}", verdict.value);
+}
+
+/// Each of four servers hangs once a year.
+#[test]
+fn the_rate_of_a_hang_counts_every_server() {
+    let report = report(&[&POOL[..], &["services.lb.instances=4"]].concat());
+    let hangs = summarize_failures(&report).into_iter().find(|summary| summary.failure.name == HANG).expect("a row");
+    assert_eq!(hangs.per_year(), Some(4.0));
 }
 
 #[test]

@@ -39,12 +39,27 @@ pub struct Loss {
     #[doc(hidden)]
     #[serde(skip)]
     pub mtbf: Option<f64>,
+    /// See `Occurrence::servers`, where a report has it.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub gray_servers: u32,
 }
 
 impl Loss {
     #[doc(hidden)]
     pub fn new(name: String, kind: Kind, classes: Vec<Kind>, of: String, any_of: u32, lasts: f64) -> Self {
-        Self { name, kind, classes, of, any_of, lasts, sequence: Vec::new(), components: Vec::new(), mtbf: None }
+        Self {
+            name,
+            kind,
+            classes,
+            of,
+            any_of,
+            lasts,
+            sequence: Vec::new(),
+            components: Vec::new(),
+            mtbf: None,
+            gray_servers: 0,
+        }
     }
 
     /// An incident of the scenario, or a sequence of failures.
@@ -62,7 +77,7 @@ impl Loss {
     /// A copy for a report, which has only what is saved.
     #[doc(hidden)]
     pub fn listed(&self) -> Self {
-        Self { components: Vec::new(), mtbf: None, ..self.clone() }
+        Self { components: Vec::new(), mtbf: None, gray_servers: 0, ..self.clone() }
     }
 
     /// A copy of the entry of a report, with the `components` that its names give.
@@ -83,12 +98,13 @@ impl Loss {
         self.any_of.max(1)
     }
 
-    /// Makes a failure stand for the components of an equivalent one too. Gray failures are not counted.
+    /// Makes a failure stand for the components of an equivalent one too.
     #[doc(hidden)]
     pub fn include(&mut self, equivalent: &Self) {
         if self.takes_component_down() && equivalent.takes_component_down() {
             self.any_of += equivalent.any_of;
         }
+        self.gray_servers += equivalent.gray_servers;
     }
 
     fn takes_component_down(&self) -> bool {

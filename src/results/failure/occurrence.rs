@@ -10,6 +10,9 @@ pub struct Occurrence {
     /// How often one component fails in this way, at any time of the week. None if the scenario gives no rate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_year: Option<f64>,
+    /// For a gray failure, whose `any_of` is 0: the equivalent servers that it stands for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub servers: Option<u32>,
     /// For a failure without impact with mean times: the seconds after which a longer one affects users.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub harmless_for: Option<f64>,

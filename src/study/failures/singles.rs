@@ -182,7 +182,9 @@ impl<'a> Singles<'a> {
             Effect::Gray if matches!(component, Component::Release(_)) => {
                 Loss::new(subject.clone(), kind, classes, owner, 0, lasts)
             }
-            Effect::Gray => Loss::new(name, kind, classes, mode.describe("", &owner), 0, lasts),
+            Effect::Gray => {
+                Loss { gray_servers: count, ..Loss::new(name, kind, classes, mode.describe("", &owner), 0, lasts) }
+            }
             Effect::Outage | Effect::Destruction => Loss::new(name, kind, classes, owner, count, lasts),
         };
         Loss { components: vec![subject], ..disruption }

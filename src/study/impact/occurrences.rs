@@ -43,6 +43,7 @@ fn occurrence_of(
 ) -> Occurrence {
     let system = study.context.system;
     let mut occurrence = Occurrence { per_year: per_year(case, system), ..Occurrence::default() };
+    occurrence.servers = Some(case.disruption.gray_servers).filter(|&servers| servers > 1);
     occurrence.first_event_at = first_event_at(study, case);
     let severity = record.severity();
     if severity == 0.0 && has_tolerance && case.single_component(system).is_some() {

@@ -122,6 +122,8 @@ fn candidates(report: &Report, summary: &FailureSummary) -> Vec<Name> {
         vec![Name::Other(summary.label.clone())]
     } else if failure.kind == Kind::Incident {
         vec![Name::Other(format!("“{}”", summary.label))]
+    } else if let Some(servers) = summary.occurrence.servers {
+        vec![Name::Servers(FailureName(&summary.label).usual().into(), servers - 1)]
     } else {
         vec![Name::Other(FailureName(&summary.label).usual().into())]
     };
