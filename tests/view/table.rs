@@ -257,3 +257,16 @@ fn markdown_has_the_sentences_of_a_row_in_that_row() {
     );
     assert_says(&markdown, &["| gateway | 4.8 a year | 12,500 | 33 s | | 38% → 75% | Users lose only phone calls. |"]);
 }
+
+#[test]
+fn the_load_of_a_second_failure_goes_to_a_server_that_is_up() {
+    let text = "
+hadr: 1
+services: {db: {instances: 5, mttr: 1 day, failover: {promotion: 40 s}}}
+users: {clerks: {count: 300, enter: db}}
+incidents: {both: [{crash: db/1, for: 1 day}, {at: 1 h, crash: db/2, for: 1 day}]}
+";
+    let (rows, _) = table(&run_with(text, &[]));
+    let row = rows.iter().find(|row| row.name.contains("both")).expect("the incident has a row");
+    assert_eq!(row.load, "to db/3");
+}

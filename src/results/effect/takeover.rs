@@ -88,7 +88,11 @@ impl<'a> Takeover<'a> {
 
 fn taker<'a>(load: &'a Redistribution, pool: &str) -> Taker<'a> {
     let Some(LoadStages { before, during, .. }) = stages(load, pool) else { return Taker::Pool };
-    let received = load.moves.iter().find(|moved| pool_of(&moved.to) == pool);
+    let mut into_pool = load.moves.iter().filter(|moved| pool_of(&moved.to) == pool);
+    // The first server to take the load can be the next to fail.
+    let instances = load.pools.iter().flat_map(|pool| &pool.instances);
+    let is_down = |name: &str| instances.clone().any(|one| one.instances == name && one.stages.during.servers_up == 0);
+    let received = into_pool.clone().find(|moved| !is_down(&moved.to)).or_else(|| into_pool.next());
     // Where one server carries all of the load, the others only stand by.
     let is_single = during.load <= FULL * during.load_per_server;
     match received {
