@@ -63,7 +63,11 @@ impl Chart<'_> {
         if entries.is_empty() {
             return Err(self.unknown(all.iter().map(Entry::tier).collect::<Vec<_>>().iter().map(String::as_str)));
         }
-        let about = "Recovery time; black marks are targets";
+        let about = if is_by_site {
+            "Recovery time if its own site is lost; black marks are targets"
+        } else {
+            "Recovery time; black marks are targets"
+        };
         let occasion = names::occasion(report, &schedule.when);
         // The headline of an estate covers all failures, and a slide of one of several has its own counts.
         let mut disasters = report.schedules.iter().filter(|other| !other.services.is_empty());

@@ -247,6 +247,7 @@ fn misses(application: &Application) -> Vec<Label> {
     };
     if let Some(rto) = application.rto.as_ref().filter(|_| application.is_late()) {
         let result = match (rto.evidence, rto.value.unwrap_or(0.0)) {
+            (None, f64::INFINITY) if rto.state != State::Red => "may never be back".into(),
             (Some(f64::INFINITY), _) | (None, f64::INFINITY) => "never back".into(),
             (Some(measured), _) => format!("took {} in its test", hours(measured)),
             (None, seconds) => format!("back in {}", hours_beside(seconds, rto.limit.unwrap_or(f64::INFINITY))),
