@@ -8,7 +8,7 @@ use super::plot::{LINE, Plot, axis_height};
 use super::scale::Scale;
 use super::slide::{Area, BOLD, Drawn, Frame, Label, NOTE, Slide, TEXT, write};
 use hadr_core::ordering::SharedSort;
-use hadr_core::phrase::{cut, one_line, plural, some_of};
+use hadr_core::phrase::{cut, length, one_line, plural, some_of};
 use hadr_results::figure::amount::{count, frequency, percent};
 use hadr_results::{Cost, Held};
 use plotters::prelude::{BLACK, Color, PathElement, RGBColor, Rectangle, WHITE};
@@ -257,15 +257,16 @@ impl Slide {
         let mut unnamed = hidden.len();
         let mut counts = Vec::new();
         for (held, word) in [(Held::Missed, "missed"), (Held::Undecided, "at risk"), (Held::Untested, "untested")] {
-            let names = hidden.iter().filter(|row| row.verdict == Some(held)).map(|row| cut(&row.name, 40));
+            let rows = hidden.iter().filter(|row| row.verdict == Some(held));
+            let names = Vec::from_iter(rows.map(|row| cut(&row.name, 40)));
             let color = palette::of_verdict(Some(held));
-            match names.clone().count() {
-                0 => {}
-                // More names would cost the words of a row.
-                many @ 5.. => counts.push(Label { text: format!("{many} {word}"), color }),
-                few => self.alert(format!("also {word}: {}", some_of(names.clone(), few)), color),
+            // More names would cost the words of a row, and longer ones would not fit a line.
+            if names.len() > 4 || names.iter().map(|name| length(name)).sum::<usize>() > 100 {
+                counts.push(Label { text: format!("{} {word}", names.len()), color });
+            } else if !names.is_empty() {
+                self.alert(format!("also {word}: {}", some_of(&names, names.len())), color);
             }
-            unnamed -= names.count();
+            unnamed -= names.len();
         }
         let Some(worst) = counts.first() else { return self.omit(unnamed) };
         let others = (unnamed > 0).then(|| plural(unnamed, "other"));
