@@ -5,6 +5,7 @@
 use super::sample::{check, judged_design, with_uniform_retries};
 use crate::support::{NEVER, sample_size};
 use hadr::scenario::Scenario;
+use hadr::scenario::model::Overload;
 use hadr_core::seconds::YEAR;
 use hadr_record::annual::{Measures, Window};
 use hadr_record::sampling::classes::Classes;
@@ -18,7 +19,13 @@ use hadr_study::goal::Goal;
 #[test]
 fn merged_cohorts_hide_no_harm_sampled() {
     check(sample_size(8, 120), &[Shortcut::MergedCohorts], judged_design, |seed, text| {
-        let scenario = with_uniform_retries(text, seed);
+        let mut scenario = with_uniform_retries(text, seed);
+        // Every design has a pool with a capacity, which by default refuses users and so forbids the shortcut.
+        for service in scenario.services.values_mut() {
+            if service.overload == Overload::Refuse && seed % 8 != 0 {
+                service.overload = Overload::Serve;
+            }
+        }
         let all = Shortcuts::without(&[]);
         let merged = survey(&scenario, &all);
         if all.has_taken(Shortcut::MergedCohorts) {

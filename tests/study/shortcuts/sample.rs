@@ -9,7 +9,7 @@ use hadr_core::value::{Law, Span};
 use hadr_sim::system::System;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 
-/// The shortcuts that change no bit of a result.
+/// The shortcuts that change no bit of a trial.
 pub const EXACT: [Shortcut; 3] = [Shortcut::FastPath, Shortcut::QuietStart, Shortcut::NewChanges];
 /// At least one design in so many of a full sample must take each shortcut that a test is about.
 const TAKEN_ONE_IN: usize = 8;

@@ -5,6 +5,7 @@ use crate::study::reference::designs::{Options, draw};
 use crate::support::{NEVER, Random, baseline, check_regressions, sample_size, stated_seed};
 use hadr::Report;
 use hadr::scenario::Design;
+use hadr::scenario::model::Sampling;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use hadr_study::Asked;
 
@@ -32,11 +33,20 @@ fn rare_reports_are_the_same_without_each_exact_shortcut() {
 
 fn compare_reports(seed: u64, text: &str) -> Shortcuts {
     let design = baseline(text);
-    let json = |shortcuts: &Shortcuts| hadr_results::to_json(&run(&design, seed, 3, shortcuts));
+    let json = |design: &Design, shortcuts: &Shortcuts| hadr_results::to_json(&run(design, seed, 3, shortcuts));
     let all = Shortcuts::without(&[]);
-    let with = json(&all);
+    let with = json(&design, &all);
     for shortcut in EXACT.into_iter().filter(|&shortcut| all.has_taken(shortcut)) {
-        assert_same(&with, &json(&Shortcuts::without(&[shortcut])), &format!("{shortcut:?} changes the report"));
+        let without = Shortcuts::without(&[shortcut]);
+        let label = format!("{shortcut:?} changes the report");
+        if shortcut == Shortcut::NewChanges {
+            // Importance sampling is planned by the work of each instant, which counts the updates that this one saves.
+            let mut plain = design.clone();
+            plain.scenario.study.year.sampling = Sampling::Plain;
+            assert_same(&json(&plain, &all), &json(&plain, &without), &label);
+        } else {
+            assert_same(&with, &json(&design, &without), &label);
+        }
     }
     all
 }
