@@ -122,10 +122,9 @@ fn check_sides_in_rows(svg: &Svg) -> usize {
     let lines = [svg.shapes(DASH), svg.shapes("stroke=\"#222222\" stroke-width=\"3\"")].concat();
     let mut checked = 0;
     for text in svg.texts().into_iter().filter(|text| text.y > 112.0 && text.x > 300.0) {
-        let word = text.content.split([' ', ':']).next().unwrap();
-        if !["meets", "misses"].contains(&word) {
-            continue;
-        }
+        // The verdict comes first, or follows the downtime.
+        let mut first_words = text.content.split(", ").filter_map(|part| part.split([' ', ':']).next());
+        let Some(word) = first_words.find(|word| ["meets", "misses"].contains(word)) else { continue };
         let distance = |shape: &[f64; 4]| (shape[1].midpoint(shape[3]) - text.y).abs();
         let bars = svg.shapes("fill=\"#").into_iter();
         let mut parts = Vec::from_iter(bars.filter(|shape| shape[3] - shape[1] > 8.0 && shape[1] > 112.0));
