@@ -59,9 +59,11 @@ fn split(text: &str) -> Vec<Part> {
     }
     for position in services {
         let Part { lines, prefix } = &mut parts[position];
-        // An anchor passes an edit on to its aliases, which only the whole text has.
-        if !lines.contains(": &") {
-            *prefix = alone(lines).names(&["services"]).pop().map(|name| format!("services.{name}."));
+        let service = alone(lines);
+        let Some(name) = service.names(&["services"]).pop() else { continue };
+        // Only the whole text has the aliases of an anchor, and the values that a service inherits.
+        if !lines.contains(": &") && service.value(&["services", &name, "like"]).is_none() {
+            *prefix = Some(format!("services.{name}."));
         }
     }
     parts
