@@ -142,6 +142,11 @@ fn released_json_keys_are_still_written_with_their_types() {
             keys.extend(json_keys(&larger, &path));
             current["timelines"].as_array_mut().unwrap().extend_from_slice(larger["timelines"].as_array().unwrap());
         }
+        if name == "list.json" {
+            // The caption of its variant counts servers, which a list now shows only if it states a failure rate.
+            let with_rate = format!("{line} -P assume.server.mtbf=3years");
+            keys.extend(json_keys(&parse(&release.shared_output(&with_rate, code)), &path));
+        }
         if name == "doubts.json" {
             // Its unread column is now the reason for every amber miss, in place of the queue of its team.
             keys.extend(json_keys(&parse(&release.shared_output(&format!("{line} -P unread=null"), code)), &path));
