@@ -306,7 +306,10 @@ pageTest("dark mode covers the report, its charts and the replay, but not print"
   // The contrast that WCAG asks of text.
   const contrast = (Math.min(...(await inks())) + 0.05) / (ground + 0.05);
   assert.ok(contrast >= 4.5, String(contrast));
-  // Text in the color of the paper stands on a bar.
+  // Text in the color of the paper stands on a bar. The panel of a failure has a layout only while it is shown.
+  await page.locator(".chooser > article").evaluateAll((panels) => {
+    for (const panel of panels) panel.style.display = "block";
+  });
   const labels = await page.locator('.chart text[fill="#FFFFFF"]').all();
   assert.ok(labels.length > 0);
   for (const label of labels) {
