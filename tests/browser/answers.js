@@ -216,7 +216,7 @@ test("a register is read through one question, and each press and entry counts o
     await context.test("three quick presses revert three changes", async () => {
       await page.getByRole("button", { name: /^Revert: / }).evaluateAll((buttons) => {
         // The second click of a slow double click lands on the change that has moved up.
-        buttons[3].dispatchEvent(new MouseEvent("click", { detail: 2 }));
+        /** @type {HTMLElement} */ (buttons[3]).dispatchEvent(new MouseEvent("click", { detail: 2 }));
         // The first is pressed twice.
         for (const at of [0, 0, 1, 2]) /** @type {HTMLElement} */ (buttons[at]).click();
       });
