@@ -230,8 +230,8 @@ pub(crate) fn obstacles(reason: Option<&Reason>) -> &[Obstacle] {
 /// The key of a wait in the entry that waits, which may inherit it through `like`.
 pub(super) fn own_path(design: &Design, wait: &Wait) -> Option<String> {
     let path = &wait.key.as_ref()?.path;
-    let own = design.sharers(path).into_iter().find(|(name, _)| *name == without_place(pool_of(&wait.subject)));
-    Some(own.map_or_else(|| path.clone(), |(_, path)| path))
+    let sharer = design.sharers(path).into_iter().find(|(name, _)| *name == without_place(pool_of(&wait.subject)));
+    Some(sharer.map_or_else(|| path.clone(), |(_, path)| path))
 }
 
 fn failed_in(scenario: &Scenario, report: &Report, cases: &[&String]) -> Vec<String> {

@@ -86,7 +86,7 @@ pub(crate) fn remedies(clues: &Clues, means: &[Means]) -> Vec<Vec<Remedy>> {
     let mut groups = Vec::new();
     let mut last = Vec::new();
     for (usual, rule) in RULES {
-        let is_allowed = |remedy: &Remedy| remedy.means(usual).is_some_and(|own| means.contains(&own));
+        let is_allowed = |remedy: &Remedy| remedy.means(usual).is_some_and(|kind| means.contains(&kind));
         let mut distinct = lists::distinct(rule(clues).into_iter().filter(is_allowed));
         distinct.truncate(together);
         // An even split saves servers. The first remedy is relaxed last, so it is dropped only if it saves none.

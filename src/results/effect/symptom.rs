@@ -119,7 +119,7 @@ fn users_of<'a>(steps: &[Step<'a>]) -> Users<'a> {
 }
 
 impl<'a> Symptom<'a> {
-    /// Those who are down, degraded or without a feature.
+    /// The affected users.
     pub fn affected(&self) -> Option<&Affected<'a>> {
         match self {
             Self::Down { who, .. } | Self::Degraded(who) | Self::Lacks { who, .. } => Some(who),

@@ -42,8 +42,9 @@ fn longest_failover(report: &Report) -> Option<(usize, &Bottleneck)> {
     use WaitKind::{Demand, Maintenance, NextEvent, Repair, Restore, SparePart};
     let mut longest: Option<(usize, &Bottleneck)> = None;
     for (position, row) in report.rows.iter().enumerate() {
-        let Some(path) = row.bottleneck.as_deref().filter(|_| row.feature.is_none()) else { continue };
-        if !path.duration().is_normal()
+        let Some(path) = row.bottleneck.as_deref() else { continue };
+        if row.feature.is_some()
+            || !path.duration().is_normal()
             || longest.is_some_and(|(_, known)| known.duration() >= path.duration())
             || [Repair, SparePart, Restore, Demand, Maintenance, NextEvent].into_iter().any(|kind| path.awaits(kind))
         {

@@ -56,7 +56,8 @@ impl Chart<'_> {
 /// ` with “no pairing”`, if the change is a variant or a single value, and otherwise nothing.
 fn change(before: &Report, after: &Report) -> String {
     let settings = Vec::from_iter(after.settings.iter().filter(|setting| !before.settings.contains(setting)));
-    let name = match (after.variant.as_ref().filter(|_| after.variant != before.variant), &settings[..]) {
+    let new_variant = if after.variant == before.variant { None } else { after.variant.as_ref() };
+    let name = match (new_variant, &settings[..]) {
         (Some(variant), []) => format!("“{variant}”"),
         (None, [only]) if !only.value.starts_with(['{', '[']) => {
             after.titled(&names::setting(None, &only.path, &only.value))
@@ -122,8 +123,11 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> Changes {
         let [earlier, later] = pair.map(|one| one.filter(|one| one.loses_too_much()).and_then(|one| one.rpo.as_ref()));
         rank.1 &= earlier.is_some() == later.is_some();
         if is_of_loss {
-            let late = application.rto.as_ref().filter(|_| application.is_late());
-            row.details.extend(late.map(|rto| Label { text: "also late".into(), color: estate::color(rto.state) }));
+            if let Some(rto) = &application.rto
+                && application.is_late()
+            {
+                row.details.push(Label { text: "also late".into(), color: estate::color(rto.state) });
+            }
         } else if let Some(rpo) = later {
             row.details.push(Label { text: estate::loss(rpo), color: estate::color(rpo.state) });
         } else if earlier.is_some() {

@@ -106,7 +106,9 @@ impl<'a> Contender<'a> {
         let quoted = names.join(" and ");
         let text = if cut(&quoted, if drawn.is_some() { NAME } else { 2 * NAME }) != quoted {
             format!("{verb} {}", plural(names.len(), if drawn.is_some() { "other objective" } else { "objective" }))
-        } else if let Some(figure) = self.unmet_figure(&first.name).filter(|_| names.len() == 1) {
+        } else if names.len() == 1
+            && let Some(figure) = self.unmet_figure(&first.name)
+        {
             let is_load = first.metric == Metric::Utilization;
             let limit = if is_load { format!(" load, limit {}", Share(first.limit)) } else { String::new() };
             format!("{verb} {quoted} ({figure}{limit})")

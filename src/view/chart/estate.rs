@@ -68,7 +68,10 @@ pub(super) fn kinds_of_miss(Counts { late, losing_data, at_risk, .. }: Counts, a
     };
     let counts = [(late, "late"), (losing_data, losing.as_str()), (at_risk, "more at risk")];
     let texts = counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, state)| format!("{count} {state}"));
-    texts.reduce(|all, next| all + ", " + &next).filter(|_| late + losing_data > 0)
+    if late + losing_data == 0 {
+        return None;
+    }
+    Some(Vec::from_iter(texts).join(", "))
 }
 
 impl Chart<'_> {

@@ -403,7 +403,10 @@ impl<'r> RowReader<'r> {
 
     /// The row in a table of tiers, if the application leaves its target open.
     fn row_of_tier(&mut self, role: Role, tier: Option<u32>) -> Option<Source<'r>> {
-        let tier = tier.filter(|_| self.leaves_open(role))?;
+        let tier = tier?;
+        if !self.leaves_open(role) {
+            return None;
+        }
         let (source, is_certain) = tier_targets::find(self.sheets, (tier, self.text(Role::Tier)), role)?;
         self.suspects.extend(source.1.suspects.iter().filter(|suspect| suspect.role == role).cloned());
         // Another tier would have another target.
