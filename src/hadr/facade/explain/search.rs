@@ -78,12 +78,12 @@ impl<'a> Search<'a> {
         self.probes.values().any(|report| has_question(self.verdict(report)))
     }
 
-    /// Whether the trial with mean times misses the objective too, and by about as much. False for a pair, whose
-    /// probes mean times decide anyway.
+    /// Whether the trial with mean times misses the objective too. False for a pair, whose probes mean times decide
+    /// anyway.
     pub fn is_missed_with_mean_times(&self) -> bool {
         let Some(worst) = self.missed.worst_case() else { return false };
         let is_pair = self.report.losses.iter().any(|failure| failure.name == worst.when && failure.is_sequence());
-        !is_pair && worst.mean_times > self.missed.limit && worst.mean_times >= PROGRESS * worst.value
+        !is_pair && worst.mean_times > self.missed.limit
     }
 
     pub fn is_annual(&self) -> bool {
