@@ -4,7 +4,6 @@
 //! ending together, so a trial with mean times never has a partly admitted cohort.
 
 use crate::memory::refill::clone_in_place;
-use hadr_core::ordering::SharedSort;
 use smallvec::SmallVec;
 
 /// Times are in seconds.
@@ -69,7 +68,7 @@ impl Admissions {
     pub fn stragglers(&self, now: f64) -> Stragglers {
         let begun = self.cohorts.iter().filter(|cohort| cohort.first <= now && cohort.first < cohort.last);
         let mut due: Vec<f64> = begun.flat_map(|cohort| &cohort.due).copied().collect();
-        due.shared_sort_by(f64::total_cmp);
+        due.sort_unstable_by(f64::total_cmp);
         Stragglers { due }
     }
 }
