@@ -34,11 +34,14 @@ fn copies_of(name: &str, system: &System) -> Vec<String> {
 }
 
 impl EventEffects {
-    pub fn new(events: &[Event], scenario: &Scenario, system: &System) -> Self {
+    /// `moved_to` is the time of the first event, in seconds, if the incident does not begin as it is written.
+    pub fn new(events: &[Event], moved_to: Option<f64>, scenario: &Scenario, system: &System) -> Self {
+        let first = events.iter().map(|event| event.at.0).fold(f64::INFINITY, f64::min);
         let mut targets = Vec::new();
         for event in events {
-            let from = on_grid(event.at.0);
-            let to = event.lasts.map_or(f64::INFINITY, |lasts| on_grid(event.at.0 + lasts.0));
+            let at = moved_to.map_or(event.at.0, |start| event.at.0 - first + start);
+            let from = on_grid(at);
+            let to = event.lasts.map_or(f64::INFINITY, |lasts| on_grid(at + lasts.0));
             let mut add = |key: FailureKey, name: &str, failed, copies| {
                 targets.push(Target { key, name: name.into(), copies, failed, from, to });
             };
