@@ -84,6 +84,33 @@ objectives: {own: {rto: {at_most: 45 min, after: instance, then: primary}}}",
     assert!(verdict.verdict == Held::Missed && worst.mean_times < 45.0 * 60.0 && worst.violations > 0, "{verdict:?}");
 }
 
+/// Each failure is noticed within 100 s. At a delay of 75 s, the two outages join and exceed the limit in 0.25² = 6.25% of
+/// the trials. At 60 s, which mean times suggest, they do so in only 0.4 × 0.1 = 4%.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_delays_of_a_pair_lie_within_the_tail_of_its_detection() {
+    let text = "hadr: 1
+services: {web: {instances: 5, health_check: {noticed_after: {uniform: [0 s, 100 s]}}}}
+users: {staff: {count: 2000, enter: web}}
+objectives: {back: {rto: {at_most: 150 s, failures: 2}}}";
+    assert_eq!(verdict(text).verdict, Held::Missed);
+}
+
+#[test]
+fn an_incident_at_its_worst_start_has_the_same_effects() {
+    let text = "hadr: 1
+services: {web: {instances: 5, capacity_each: 1000 users}}
+users: {staff: {count: 2000, enter: web, demand: {base: 30%, periods: [Mon-Fri 09:00-17:00]}}}
+objectives: {room: {utilization: 90%}}
+incidents: {both: [{crash: web/1, for: 4 h}, {at: 72 s, crash: web/2, for: 4 h}, {at: 2 min, crash: web/2, for: 1 h}]}";
+    let report = Study::new(&model(text)).trials(1).without_annual_estimate().run().unwrap();
+    let when = report.objectives[0].when.as_deref().unwrap();
+    assert!(when.starts_with("both at "), "{when}");
+    let text = hadr::view::full(&report, false);
+    assert_says(&text, &["`crash: web/2` has no effect"]);
+    assert!(!text.contains("`crash: web/1` has no effect"), "{text}");
+}
+
 #[test]
 fn during_maintenance_adds_one_failure_to_a_round() {
     let objective = "objectives: {own: {utilization: {at_most: 100%, during: maintenance}}}";

@@ -175,9 +175,8 @@ impl LongPair<'_> {
         let Some(earliest) = violating().min_by(by_delay) else { return Vec::new() };
         let latest = violating().max_by(by_delay).unwrap_or(earliest);
 
-        let start = self.first_violation(earliest.delay, trial);
-        let last_window = self.first.windows.spans().find(|span| span.contains(&latest.delay));
-        let end = last_window.map_or(latest.delay, |span| span.end);
+        let start = self.outermost_violation(earliest.delay, 0.0, trial);
+        let end = self.end_of_violations(latest.delay, trial);
         let mut delays = vec![start, earliest.delay];
         delays.extend(POSITIONS.map(|position| between(start, end, position)));
         delays.extend(self.times_of_week().into_iter().filter(|&delay| self.violates(delay, trial)));
@@ -196,10 +195,20 @@ impl LongPair<'_> {
         delays.filter(|delay| windows.spans().any(|span| span.contains(delay))).collect()
     }
 
-    /// Bisects for the shortest delay with a violation.
-    fn first_violation(&self, mut violating: f64, trial: &mut Trial) -> f64 {
-        let mut holding = 0.0;
-        while violating - holding > (4.0 * PRECISION * violating).max(1.0) {
+    /// The end of the window of the `latest` delay with a violation, unless a later delay in it holds. A window can last
+    /// for hours and violate the limit only in its first second.
+    fn end_of_violations(&self, latest: f64, trial: &mut Trial) -> f64 {
+        let Some(window) = self.first.windows.spans().find(|span| span.contains(&latest)) else { return latest };
+        let tried = self.pair.values(self.objective).map(|worst| worst.delay);
+        match tried.filter(|delay| *delay > latest && window.contains(delay)).reduce(f64::min) {
+            Some(holding) => self.outermost_violation(latest, holding, trial),
+            None => window.end,
+        }
+    }
+
+    /// Bisects for the delay with a violation that is nearest to one without.
+    fn outermost_violation(&self, mut violating: f64, mut holding: f64, trial: &mut Trial) -> f64 {
+        while (violating - holding).abs() > (4.0 * PRECISION * violating).max(1.0) {
             let middle = between(holding, violating, 0.5);
             if self.violates(middle, trial) {
                 violating = middle;
