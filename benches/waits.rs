@@ -4,16 +4,19 @@
 //!     cargo bench --bench waits -- PROGRAM     also another build, such as the last release, in the same run
 //!     cargo bench --bench waits -- explain     only the commands that contain this
 //!
+//! The answers of the page follow, as `hadr serve` computes them in this build. `page` selects only those.
 //! The generated inputs have a usual size and ten times that. The target of a usual size is twice the time of the
 //! flagship's baseline, which comes first.
 
 mod support;
 
+use hadr::live::{Live, Workspace};
 use hadr::{Analysis, Error, Event, Model, Study};
 use hadr_sim::simulated_instants;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::OnceLock;
+use std::sync::atomic::AtomicBool;
 
 const FLAGSHIP: &str = "scenarios/lync-paired-datacenters.yaml";
 const PAIRED_POOLS: &str = "src/hadr/cli/templates/paired-pools.yaml";
@@ -65,6 +68,17 @@ const ON_LISTS: [&str; 6] = [
     "plan list-N.csv",
     "explain list-N.csv",
 ];
+/// The routes of the page with their queries, in the order in which a user might ask for them.
+const ON_PAGE: [(&str, &str); 8] = [
+    ("controls", ""),
+    ("replay", "when=site+east"),
+    ("study", ""),
+    ("charts", ""),
+    ("report", ""),
+    ("workbook", ""),
+    ("result", ""),
+    ("fixes", "objective=back"),
+];
 const USUAL_TEAMS: u32 = 3;
 const USUAL_ROWS: u32 = 40;
 
@@ -107,6 +121,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
             }
         }
         println!();
+    }
+    if "page".contains(&filter) {
+        for count in [USUAL_TEAMS, 10 * USUAL_TEAMS] {
+            time_page(count)?;
+        }
     }
     if filter.is_empty() {
         for (file, analysis, target) in [(FLAGSHIP, Analysis::Run, 1.0), (PAIRED_POOLS, Analysis::Sensitivity, 0.8)] {
@@ -222,6 +241,25 @@ fn cpu_seconds_of(process: u32) -> f64 {
     let (_, fields) = status.rsplit_once(')').expect("the name of the process");
     let ticks = fields.split_whitespace().skip(11).take(2).map(|field| field.parse::<f64>().expect("a number"));
     ticks.sum::<f64>() / TICKS_PER_SECOND
+}
+
+/// Each answer may use the results of those before it.
+fn time_page(team_count: u32) -> Result<(), Box<dyn std::error::Error>> {
+    let mut workspace = Workspace::new("teams.yaml");
+    workspace.replace(Live::open("teams.yaml", teams(team_count).as_bytes(), &[])?);
+    // The search for fixes of the large input is that of `explain`, and cannot be stopped here.
+    for (route, query) in ON_PAGE.into_iter().filter(|(route, _)| team_count == USUAL_TEAMS || *route != "fixes") {
+        let start = support::cpu_seconds();
+        let reply = workspace.answer(route, query);
+        while let Some(lane) = workspace.jobs().iter().position(Option::is_some) {
+            let job = workspace.jobs()[lane].expect("the lane has a job").clone();
+            workspace.finish(lane, &job.key(), job.run(1, &AtomicBool::new(false), &|_| {}));
+            println!("| page, {team_count} teams: a result for `{route}` | {:.2} s |", support::cpu_seconds() - start);
+        }
+        assert_eq!(reply.render().status, 200, "`{route}` has failed");
+        println!("| page, {team_count} teams: `{route}` | {:.2} s |", support::cpu_seconds() - start);
+    }
+    Ok(())
 }
 
 /// The million instants before the first part of a summary is ready.
