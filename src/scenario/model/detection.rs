@@ -65,7 +65,7 @@ pub enum Detect {
     Advertisement(Advertisement),
     /// Checks like those of a load balancer.
     HealthCheck(HealthCheck),
-    /// A stated detection time.
+    /// A stated detection time. Each member draws its own from a distribution.
     NoticedAfter(Law),
 }
 
