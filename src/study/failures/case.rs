@@ -352,24 +352,24 @@ impl Case {
     }
 
     /// The time at which a trial with this script ends.
-    pub fn end(&self, script: &Script, scenario: &Scenario) -> f64 {
+    pub fn end(&self, script: &Script, scenario: &Scenario, system: &System) -> f64 {
         if self.has_maintenance() {
-            return self.end_without_horizon(script, scenario);
+            return self.end_without_horizon(script, system);
         }
         match scenario.study.incidents.horizon {
             Some(horizon) if self.disruption.is_sequence() => self.last_failure() + horizon.0,
             Some(horizon) => self.at + horizon.0,
-            None => self.end_without_horizon(script, scenario),
+            None => self.end_without_horizon(script, system),
         }
     }
 
     /// A time by which all repairs of this script, and the recovery after them, are over.
-    pub fn end_without_horizon(&self, script: &Script, scenario: &Scenario) -> f64 {
+    pub fn end_without_horizon(&self, script: &Script, system: &System) -> f64 {
         let last = script.last().map_or(self.at, |last| last.0);
         let waits = |(_, action): &(f64, Injection)| {
             matches!(action, Injection::QueueRepair(_) | Injection::Command(Command::Fail(_)))
         };
-        let has_windows = scenario.recovery_windows().next().is_some();
+        let has_windows = !system.recovery_windows.is_empty();
         let may_wait = self.has_maintenance() || has_windows || script.iter().any(waits);
         last + if may_wait { LONG_FOLLOW_UP } else { FOLLOW_UP }
     }

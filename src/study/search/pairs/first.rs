@@ -297,7 +297,7 @@ impl First {
     fn simulated(self, study: &FailureStudy, candidates: &Candidates, normal: &Harm, trial: &mut Trial) -> Self {
         let system = study.context.system;
         let goals = study.context.goals;
-        let mut windows = Windows::after(&self.case, candidates, study.scenario, study.context, trial);
+        let mut windows = Windows::after(&self.case, candidates, study.context, trial);
         let record = study.mean_times(trial, &self.case);
         let mut values = vec![0.0; goals.len()];
         let mut recoveries = Vec::new();

@@ -23,7 +23,7 @@ pub(super) fn untimed_delays(
     let mut delays = Vec::new();
     for phase in schedules::extreme_phases(system) {
         let first = backup_ages::at_phase(first, phase, system);
-        delays.extend_new(Windows::after(&first, candidates, study.scenario, study.context, trial).before_late_backups);
+        delays.extend_new(Windows::after(&first, candidates, study.context, trial).before_late_backups);
     }
     delays
 }

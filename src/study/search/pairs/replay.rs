@@ -344,7 +344,7 @@ impl Replay<'_> {
             return vec![Moment { delay, window_length: 0.0 }];
         }
         let mut moments = Vec::new();
-        for window in Windows::after(earlier, self.candidates, self.study.scenario, self.study.context, trial).all {
+        for window in Windows::after(earlier, self.candidates, self.study.context, trial).all {
             if matches!(timing, Timing::In(phases) if !phases.contains(&window.phase)) {
                 continue;
             }

@@ -251,12 +251,12 @@ impl TimingSearch<'_> {
     /// Tries the first delay of the window that holds `delay` at every start. A replica that catches up is then furthest
     /// behind, so a recent backup is most likely to be restored in its place.
     fn early_in_window(&self, first: &Case, delay: f64, trial: &mut Trial) -> Option<Timed> {
-        let FailureStudy { scenario, context, .. } = *self.study;
+        let context = self.study.context;
         let pair = self.candidates.extend(first, self.second, delay);
         if !self.calendar.has_backups() || !pair.damages_data(context.system) {
             return None;
         }
-        let windows = Windows::after(first, self.candidates, scenario, context, trial);
+        let windows = Windows::after(first, self.candidates, context, trial);
         // A failure at the very end of a window comes before the change that ends it.
         let window = windows.all.iter().find(|window| window.span.start < delay && delay <= window.span.end)?;
         let early = window.delays.iter().copied().filter(|&other| other < delay).reduce(f64::min)?;
@@ -329,8 +329,8 @@ impl TimingSearch<'_> {
 
     /// The phase of the first failure in which the second one occurs.
     pub fn phase_of(&self, timed: &Timed, trial: &mut Trial) -> Option<Phase> {
-        let FailureStudy { scenario, context, .. } = *self.study;
-        Windows::after(&timed.first, self.candidates, scenario, context, trial).phase_at(timed.delay)
+        let context = self.study.context;
+        Windows::after(&timed.first, self.candidates, context, trial).phase_at(timed.delay)
     }
 
     /// The worst *chain*: a pair whose second failure comes just before users have recovered from the first. None unless
@@ -471,7 +471,7 @@ impl TimingSearch<'_> {
             return Vec::new();
         }
         let study = self.study;
-        let mut windows = Windows::after(first, self.candidates, study.scenario, study.context, trial);
+        let mut windows = Windows::after(first, self.candidates, study.context, trial);
         let recovery = self.recovery(&study.mean_times(trial, first));
         windows.add_ends(recovery.into_iter().map(|end| end - first.last_failure()));
         if !windows.is_complete {

@@ -17,7 +17,6 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{HOUR, WEEK};
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_results::failure::stress::Phase;
-use hadr_scenario::Scenario;
 use hadr_sim::system::repeats::Standing;
 use hadr_sim::system::{Command, Component, FailoverGroup, Instance};
 use hadr_sim::{Deviation, Injection, Observer, SchedulePhase, Trial, TrialSetup};
@@ -97,15 +96,9 @@ pub(super) struct Windows {
 
 impl Windows {
     /// The windows after the last failure of a sequence, until the system has settled.
-    pub fn after(
-        case: &Case,
-        candidates: &Candidates,
-        scenario: &Scenario,
-        context: &Context,
-        trial: &mut Trial,
-    ) -> Self {
+    pub fn after(case: &Case, candidates: &Candidates, context: &Context, trial: &mut Trial) -> Self {
         // A stated horizon limits how long a failure is followed, and not when the next one can occur.
-        let end = case.end_without_horizon(&case.script, scenario);
+        let end = case.end_without_horizon(&case.script, context.system);
         let options = TrialSetup { has_timeline: true, ..TrialSetup::mean_times(&case.script, context.stop) };
         // Any other case is moved through the week. This one is not, so its windows differ by their time.
         let calendar = case.window(context.system).map(|_| Calendar::new(context.system, context.goals, true));
