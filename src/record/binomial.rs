@@ -92,6 +92,10 @@ impl BinomialTest {
         self.confidence >= 1.0
     }
 
+    pub fn limit(&self) -> f64 {
+        self.limit
+    }
+
     pub fn confidence(&self) -> f64 {
         self.confidence
     }
@@ -124,13 +128,28 @@ impl BinomialTest {
 
     /// Whether these trials would decide a reading, were it an objective.
     fn decides(&self, exceeded: &[(f64, Stratum)]) -> bool {
+        self.of_reading(exceeded).holds().is_some()
+    }
+
+    /// The counts of these trials for a reading, without their values.
+    fn of_reading(&self, exceeded: &[(f64, Stratum)]) -> Self {
         let sample = |stratum, trials| {
             let violations = exceeded.iter().filter(|(_, of)| *of == stratum).count() as u32;
             Sample { trials, violations, ..Sample::default() }
         };
         let common = sample(Stratum::Common, self.common.trials);
         let rare = sample(Stratum::Rare, self.rare.trials);
-        Self { common, rare, ..self.without_trials() }.holds().is_some()
+        Self { common, rare, ..self.without_trials() }
+    }
+
+    /// Whether further violations in the rare stratum could change its verdict, or that of a reading.
+    pub fn depends_on_rare_trials(&self) -> bool {
+        let turns = |test: &Self| {
+            let common = Sample { values: Spread::default(), ..test.common };
+            let rare = Sample { trials: test.rare.trials, violations: test.rare.trials, values: Spread::default() };
+            Self { common, rare, ..test.without_trials() }.holds() != test.holds()
+        };
+        turns(self) || self.readings.values().any(|exceeded| turns(&self.of_reading(exceeded)))
     }
 
     pub fn without_trials(&self) -> Self {
@@ -338,6 +357,15 @@ mod tests {
         assert_eq!(verdicts, [None, Some(true), None, Some(false)]);
         assert_eq!(after(0.95, 50, 0).next_look(), Some(135));
         assert_eq!(after(1.0, 20_000, 1).holds(), Some(false));
+    }
+
+    /// A rare 2 % that all violate need 223 common trials, as above.
+    #[test]
+    fn enough_common_trials_make_the_rare_ones_irrelevant() {
+        let rare = with(BinomialTest::new(1.0, 0.95).stratified(0.02), Stratum::Rare, 16, 8);
+        let [fewer, enough] = [222, 223].map(|trials| with(rare.clone(), Stratum::Common, trials, 0));
+        assert_eq!((fewer.holds(), enough.holds()), (Some(true), Some(true)));
+        assert!(fewer.depends_on_rare_trials() && !enough.depends_on_rare_trials());
     }
 
     #[test]

@@ -3,8 +3,9 @@
 //! `before` stores the state that sign-ins and ramps have reached just before an instant. `after` draws the curves in
 //! a line to that state, accrues the totals of that period, and steps to the new state.
 
-use super::users::Impact;
+use super::users::{Impact, UserGroupRecord};
 use super::{MANY_GROUPS, TrialRecord};
+use crate::periods::NEGLIGIBLE_SHARE;
 use hadr_core::debug_check;
 use hadr_sim::engine::on_grid;
 use hadr_sim::system::UserGroup;
@@ -57,7 +58,6 @@ impl Observer for TrialRecord {
         if trial.clock.deviation.quantile.is_some() && trial.health.changed().iter().any(|&one| trial.health.up(one)) {
             self.returns.push(trial.clock.now);
         }
-        let stages = trial.stages();
         let knows_loads = std::mem::take(&mut self.skips_start);
         if !knows_loads && !self.skips_loads {
             self.judged_loads.advance(trial.clock.now, trial, [self.transients.loads(); 2], &self.peaks);
@@ -67,15 +67,19 @@ impl Observer for TrialRecord {
             self.hosts.observe(trial);
         }
         // The first instant precedes the failure, so the peaks after it are the normal loads.
-        if self.normal.is_empty() {
+        let is_start = self.normal.is_empty();
+        if is_start {
             self.normal.clone_from(&self.peaks);
         }
-        let phases = Phases::new(trial);
-        let unchanged = self.groups_with_new_reasons(trial, &phases);
-        for &user_group in unchanged.iter().chain(trial.traffic.changed()) {
-            if self.observes(user_group) {
-                self.observe_users(user_group, &phases, &stages, trial);
-            }
+        // Objectives need no curve of a group that nothing affects, so a trial observes only what its failure touches.
+        let knows_users = knows_loads && self.has_full_start && self.scope.is_some();
+        if knows_users {
+            debug_check!(serves_all_users(trial), "the trials of a failure start alike");
+        } else {
+            self.observe_changed_users(trial);
+        }
+        if is_start && self.scope.is_none() {
+            self.has_full_start = self.user_groups.iter().all(UserGroupRecord::has_everything);
         }
         self.observe_overlap(trial);
         for (service, undetected) in &mut self.corruptions {
@@ -96,6 +100,18 @@ impl TrialRecord {
         let from = self.transients.loads().to_vec();
         self.transients.follow_ramps(trial, &mut self.peaks);
         self.judged_loads.advance(trial.clock.now, trial, [&from, self.transients.loads()], &self.peaks);
+    }
+
+    fn observe_changed_users(&mut self, trial: &Trial) {
+        let stages = trial.stages();
+        let phases = Phases::new(trial);
+        let unchanged = self.groups_with_new_reasons(trial, &phases);
+        for &user_group in unchanged.iter().chain(trial.traffic.changed()) {
+            if self.observes(user_group) {
+                self.observed.insert(user_group);
+                self.observe_users(user_group, &phases, &stages, trial);
+            }
+        }
     }
 
     /// The user groups that are down, and may have changed their wait reasons without any change in traffic.
@@ -166,6 +182,11 @@ impl TrialRecord {
             self.has_overlap = Some(!self.down.is_empty() || !trial.is_fully_in_service());
         }
     }
+}
+
+fn serves_all_users(trial: &Trial) -> bool {
+    let mut groups = 0..trial.system.user_groups.len() as UserGroup;
+    groups.all(|group| trial.traffic.served(group, trial.system, &trial.stages()).full > 1.0 - NEGLIGIBLE_SHARE)
 }
 
 /// A storage that has started empty works again for the services on it, but its own users stay down.

@@ -24,13 +24,19 @@ pub enum Distribution {
 }
 
 impl RandomSource {
-    /// Samples a duration like `span`. The mean-time trial takes `quantile`, if given, in place of the mean.
+    /// `sample`, unless the trial deviates to a `quantile`.
     #[inline]
     pub fn span_at(self, quantile: Option<f64>, distribution: &Law, key: u64, now: f64) -> f64 {
-        match (self, quantile) {
-            (Self::Expected, Some(share)) => Distribution::from(distribution).quantile(share),
-            _ => self.sample(distribution, key, now),
+        match quantile {
+            Some(share) => Distribution::from(distribution).quantile(self.either_tail(share, key, now)),
+            None => self.sample(distribution, key, now),
         }
+    }
+
+    /// The quantile of one duration: see `Deviation::quantile`.
+    pub(crate) fn either_tail(self, quantile: f64, key: u64, now: f64) -> f64 {
+        let is_mirrored = self != Self::Expected && self.uniform(key, now) < 0.5;
+        if is_mirrored { 1.0 - quantile } else { quantile }
     }
 }
 

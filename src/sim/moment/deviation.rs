@@ -29,12 +29,11 @@ impl SchedulePhase {
     }
 }
 
-/// For a trial without random numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Deviation {
-    /// The quantile that replaces the mean of every duration.
+    /// The quantile that replaces every duration. A random trial takes it from either tail, with equal probability.
     pub quantile: Option<f64>,
-    /// The only attempts that fail. Without it, each has its likelier outcome.
+    /// The only attempts that fail. Without it, a trial with mean times gives each its likelier outcome.
     pub failed: Option<AttemptSet>,
     /// Demand keeps the level that it has at this time of the week, in seconds.
     pub demand_at: Option<f64>,

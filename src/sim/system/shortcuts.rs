@@ -28,9 +28,12 @@ pub enum Shortcut {
     /// The random trials just before a batch stand for those at any age of it: `stands_for` in
     /// `study::random_trials::other_times`.
     OldestBatch,
-    /// A failure that keeps far from a limit with long durations gets no random trials for it: `Bounds::of` in
+    /// A failure that keeps far from a limit with long and short durations gets no random trials for it: `Bounds::of` in
     /// `study::random_trials::far_from_limit`.
     FarFromLimit,
+    /// A failure whose repair comes too late to matter needs no second sample with the mean repair time: `spare_tests` in
+    /// `study::random_trials::mean_repairs`.
+    LateRepairs,
     /// A list of applications whose times are fixed gets no random trials: `study::random_trials::fixed_times`.
     FixedTimes,
 }

@@ -3,6 +3,7 @@
 use super::Trial;
 use super::backlogs::Past;
 use super::crash_loop::CrashLoops;
+use super::first_repair::FirstRepair;
 use super::limits::EventCount;
 use super::long_loop::LongLoops;
 use super::setup::TrialSetup;
@@ -56,6 +57,7 @@ impl Trial<'_> {
         self.events = EventCount::default();
         self.crash_loops = CrashLoops::default();
         self.long_loops = LongLoops::default();
+        self.first_repair = FirstRepair::Awaited;
         clock.now = now;
         clock.random_source = options.random_source;
         clock.has_random_failures = options.failures;

@@ -268,6 +268,11 @@ impl Case {
         (&self.name, self.has_mean_repairs, self.phase)
     }
 
+    /// Equal for a case with random repair times and the one with their means.
+    pub(crate) fn apart_from_repairs(&self) -> impl Ord {
+        (&self.name, self.phase, self.at.to_bits(), self.states_time)
+    }
+
     /// Whether the two scripts differ at most in the components that they concern.
     pub fn has_actions_like(&self, other: &Self, system: &System) -> bool {
         let mut pairs = self.actions.iter().zip(&other.actions);

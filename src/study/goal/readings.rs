@@ -73,9 +73,9 @@ impl Goal<'_> {
         };
         match reading {
             Reading::Feature(feature) => {
-                for (group, spec) in system.user_groups.iter().enumerate() {
+                for group in record.observed_groups() {
                     // Users who are down lack every feature, and the objective itself says how many of them may be.
-                    if let Some(position) = spec.features.iter().position(|&one| one == feature)
+                    if let Some(position) = system.user_groups[group].features.iter().position(|&one| one == feature)
                         && self.covers_group(group as u32)
                         && record.user_groups[group].features[position].served > 0.0
                     {
@@ -83,7 +83,10 @@ impl Goal<'_> {
                     }
                 }
             }
-            Reading::FullService => self.visit_subjects(&Rto { level: ServedAt::Full, ..rto.clone() }, system, add),
+            Reading::FullService => {
+                let in_full = Rto { level: ServedAt::Full, ..rto.clone() };
+                self.visit_subjects_among(record.observed_groups(), &in_full, system, add);
+            }
             Reading::SinceCorruption => return self.since_corruption(rto, record, system),
         }
         all

@@ -1,8 +1,11 @@
 //! Spares a failure the random trials of an objective whose limit it keeps by far, even with long durations.
 //!
-//! The *long trial* of a case has every duration far in its tail. That is no strict bound, since a short duration can be
-//! worse than a long one. So a recovery time must keep a wide margin, a load must not depend on timing, and the worst
-//! cases are tested anyway. A loss of data and a delay are always tested: the long trial stretches neither the age of a
+//! The *long trial* of a case has every duration far in its tail. A short duration can be worse, though, if it wins a
+//! race and begins something slow. So no remedy may be overtaken in that trial, nor in the *mixed trials*, in which each
+//! duration but a repair is short or long at random. Those also vary what is no duration, such as an election.
+//!
+//! That is still no strict bound: a recovery time must keep a wide margin, a load must not depend on timing, and the worst
+//! cases are tested anyway. A loss of data and a delay are always tested, since these trials stretch neither the age of a
 //! backup nor a peak of demand.
 
 use crate::execution::context::Context;
@@ -10,19 +13,21 @@ use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::search::ceiling::Ceiling;
-use crate::trial::failure_study::FailureStudy;
+use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
 use hadr_record::{Key, Outcome, TrialRecord};
-use hadr_sim::engine::Law;
+use hadr_sim::engine::{Law, RandomSource};
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 use hadr_sim::system::{Component, Instance, System};
-use hadr_sim::{Deviation, Injection, Trial};
+use hadr_sim::{AttemptSet, Deviation, Trial};
 
 /// The probability that a duration is longer than in the long trial.
 const TAIL: f64 = 0.001;
+/// With a probability of 1 - 0.75^16 = 99%, one of so many has a given duration short, and another long.
+const MIXED_TRIALS: u32 = 16;
 /// An objective with a higher confidence depends on durations that are about as rare.
-const MAX_CONFIDENCE: f64 = 0.99;
+pub(super) const MAX_CONFIDENCE: f64 = 0.99;
 /// The share of an RTO that the long trial may take. Sampled values have exceeded that trial by up to 16%.
 const RECOVERY_MARGIN: f64 = 0.5;
 /// The share of the allowed violations that failed attempts may use up.
@@ -36,7 +41,7 @@ struct Candidate {
     /// An index into the study's cases.
     case: usize,
     mean_times: f64,
-    /// Its value in the long trial.
+    /// Its highest value in the long and the mixed trials.
     bound: f64,
 }
 
@@ -130,9 +135,7 @@ fn long_trials(mut wanted: Vec<usize>, study: &FailureStudy) -> Option<SortedMap
     wanted.dedup();
     let mut sharing: SortedMap<_, Vec<usize>> = SortedMap::new();
     for index in wanted {
-        let case = &study.cases[index];
-        let (name, _, phase) = case.apart_from_time();
-        sharing.entry((name, phase, case.at.to_bits(), case.states_time)).or_default().push(index);
+        sharing.entry(study.cases[index].apart_from_repairs()).or_default().push(index);
     }
 
     let Context { system, goals, .. } = *study.context;
@@ -155,45 +158,55 @@ fn long_trials(mut wanted: Vec<usize>, study: &FailureStudy) -> Option<SortedMap
     (!study.context.is_stopped()).then_some(all)
 }
 
-/// By objective: its value in the long trial of a case; infinite if that trial bounds nothing.
+/// By objective: its highest value in the long and the mixed trials of a case; infinite if they bound nothing.
 #[derive(Clone)]
 struct Bounds(Vec<f64>);
 
 impl Bounds {
     fn of(case: &Case, calendar: &Calendar, study: &FailureStudy, trial: &mut Trial) -> Self {
-        let Context { system, goals, .. } = *study.context;
-        let mut long = case.clone().with_deviation(Deviation::at_tail(TAIL, None));
+        let Context { system, goals, seed, .. } = *study.context;
+        let mut long = case.clone().with_deviation(Deviation::at_tail(TAIL, Some(AttemptSet::default())));
         let ceiling = if calendar.has_varying_demand() { Ceiling::of(&long, calendar, study) } else { None };
         if let Some(ceiling) = ceiling {
             long = ceiling.at_peak(&long);
         }
-        let record = study.mean_times(trial, &long);
-
-        let mut bounds = vec![f64::INFINITY; goals.len()];
-        let is_below_ceiling = ceiling.is_none() || Ceiling::holds(&long, &record, false, system);
-        // A quicker operator could begin a runbook that does more harm than good.
-        if record.has_called || record.has_raced || races_repair(&long, &record) || !is_below_ceiling {
-            return Self(bounds);
+        let long_record = study.mean_times(trial, &long);
+        if ceiling.is_some() && !Ceiling::holds(&long, &long_record, false, system) {
+            return Self(vec![f64::INFINITY; goals.len()]);
         }
+
         let has_highest_demand = ceiling.is_some() || !calendar.has_varying_demand();
-        for (number, goal) in goals.iter().enumerate() {
-            let Some(test) = goal.test() else { continue };
-            if record.attempt_risk > ATTEMPT_MARGIN * test.allowed() || (goal.limits_load() && !has_highest_demand) {
-                continue;
+        let least = |goal: &Goal| if goal.limits_load() && !has_highest_demand { f64::INFINITY } else { 0.0 };
+        let mut bounds = Self(goals.iter().map(least).collect());
+        bounds.raise(&long, &long_record, trial, study);
+        // The repairs of its script stay long, and any other takes its mean time.
+        long.has_mean_repairs = true;
+        for number in 1..=MIXED_TRIALS {
+            if goals.iter().zip(&bounds.0).all(|(goal, &bound)| bound > highest_value(goal)) {
+                break;
             }
-            // A stricter reading can withhold a pass, so it must keep the margin too.
-            if let Some(value) = study.objective_value(number, &long, &record) {
-                let readings = goal.readings.iter().map(|&reading| goal.measure_reading(reading, &record, system));
-                bounds[number] = readings.fold(value, f64::max);
+            let record =
+                study.simulate(trial, &long, RandomSource::trial(seed, number), Detail::Verdicts(&long_record));
+            bounds.raise(&long, &record, trial, study);
+        }
+        bounds
+    }
+
+    /// `trial` has just produced the `record`.
+    fn raise(&mut self, case: &Case, record: &TrialRecord, trial: &Trial, study: &FailureStudy) {
+        let Context { system, goals, .. } = *study.context;
+        let may_take_other_course = record.has_called || record.has_overtaken_remedy(trial);
+        for (number, (goal, bound)) in goals.iter().zip(&mut self.0).enumerate() {
+            let has_few_failed_attempts =
+                goal.test().is_some_and(|test| record.attempt_risk <= ATTEMPT_MARGIN * test.allowed());
+            match study.objective_value(number, case, record) {
+                Some(value) if has_few_failed_attempts && !may_take_other_course => {
+                    // A stricter reading can withhold a pass, so it must keep the margin too.
+                    let readings = goal.readings.iter().map(|&reading| goal.measure_reading(reading, record, system));
+                    *bound = readings.fold(bound.max(value), f64::max);
+                }
+                _ => *bound = f64::INFINITY,
             }
         }
-        Self(bounds)
     }
-}
-
-/// Whether a repair or a restart comes while anyone waits. In another trial, a slower remedy could begin before it.
-fn races_repair(case: &Case, record: &TrialRecord) -> bool {
-    let scripted = case.script.iter().filter(|(_, action)| matches!(action, Injection::Repair(_)));
-    let repairs = scripted.map(|(time, _)| *time).chain(record.repaired.iter().map(|(_, time)| *time));
-    repairs.chain(record.returns.iter().copied()).any(|time| record.has_impact_before(time))
 }

@@ -6,6 +6,7 @@ mod blocks;
 mod counts;
 mod far_from_limit;
 pub(super) mod fixed_times;
+mod mean_repairs;
 mod other_times;
 mod rounds;
 mod shared;
@@ -24,6 +25,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Key, Outcome};
 use hadr_sim::system::Component;
+use mean_repairs::MeanRepairs;
 use other_times::OtherTimes;
 use rounds::{Look, Round};
 use shared::Sharing;
@@ -151,7 +153,8 @@ impl Quantiles {
 /// 1. The next looks of the open tests, and the first trials of the cases that `OtherTimes` releases.
 /// 2. The same with the milder pairs, which are deferred until then. An empty round leads to their first looks.
 /// 3. The same with the proofs of optional passes, unless the design misses an objective. They stay undecided then.
-/// 4. More trials for the worst case of each objective whose value is imprecise.
+/// 4. The same with the cases that `MeanRepairs` releases.
+/// 5. More trials for the worst case of each objective whose value is imprecise.
 fn decide(
     study: &FailureStudy,
     mut rounds: Vec<Round>,
@@ -166,6 +169,8 @@ fn decide(
     let mut deferred =
         if context.plan.request.extent == Extent::Whole { SortedSet::new() } else { milder_pairs(study, outcomes) };
     let mut optional = optional_passes(study);
+    let mut mean_repairs = MeanRepairs::new(study, outcomes, reported);
+    mean_repairs.hold_back(&mut rounds);
     loop {
         let is_whole = run_round(study, &rounds, reported, outcomes, true);
         if !is_whole || context.is_stopped() {
@@ -186,6 +191,7 @@ fn decide(
             rounds[index].advance(&looks);
         }
         let has_released = other_times.release(outcomes, &mut rounds);
+        mean_repairs.hold_back(&mut rounds);
         if has_released || !rounds.iter().all(Round::is_empty) {
             continue;
         }
@@ -197,6 +203,10 @@ fn decide(
 
         if !optional.is_empty() && missed.all.is_empty() && !context.plan.misses_annual {
             optional.clear();
+            continue;
+        }
+
+        if mean_repairs.release(&other_times, study, outcomes, &mut rounds) {
             continue;
         }
 

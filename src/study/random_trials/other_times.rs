@@ -14,7 +14,7 @@ use crate::failures::schedules::has_backup_phases;
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use crate::trial::failure_study::FailureStudy;
-use hadr_core::sorted::SortedMap;
+use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Key, Outcome};
 use hadr_sim::system::System;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
@@ -87,6 +87,10 @@ impl OtherTimes {
             true
         });
         has_released
+    }
+
+    pub fn waiting_cases(&self) -> SortedSet<usize> {
+        self.waiting.iter().map(|waiting| waiting.case).collect()
     }
 
     /// A case that loses less data than its source needs no test of that, since the source decides the objective.

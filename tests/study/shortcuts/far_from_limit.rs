@@ -1,37 +1,32 @@
 //! Failures that keep far from a limit get no random trials, and no verdict changes.
 
 use super::sample::{check, is_within};
-use super::studies::{MAX_SIZE, run};
+use super::studies::{MAX_SIZE, run, without_year};
 use crate::study::reference::designs::{Options, draw};
 use crate::support::{Random, baseline, sample_size};
 use hadr::results::{Held, Verdict};
-use hadr::scenario::Design;
 use hadr::scenario::model::Objective;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
 
-fn without_year(text: &str) -> Design {
-    let mut design = baseline(text);
-    design.guesses.clear();
-    design.scenario.study.year.trials = Some(0);
-    design
-}
-
 const DBA: &str = "people: {dba: {notice: {exponential: 10 min}, decide: 0 s}}";
 
-/// The verdict on an RTO of 10 min, with a `mild` service beside eight pools that each take 4 min.
-fn beside_slower_pools(mild: &str, further: &str) -> Verdict {
+/// An RTO of 10 min, with a `mild` service beside eight pools that each take 4 min.
+fn with_slower_pools(mild: &str, further: &str) -> String {
     let mut services = format!("mild: {mild}");
     let mut users = "few: {count: 10, enter: mild}".to_owned();
     for number in 1..=8 {
         services += &format!(", pool{number}: {{instances: 2, health_check: {{noticed_after: 4 min}}}}");
         users += &format!(", group{number}: {{count: 10, enter: pool{number}}}");
     }
-    let text = format!(
+    format!(
         "{{hadr: 1, services: {{{services}}}, users: {{{users}}}, objectives: {{back: {{rto: 10 min}}}},
           {further}}}"
-    );
+    )
+}
+
+fn beside_slower_pools(mild: &str, further: &str) -> Verdict {
     let shortcuts = Shortcuts::without(&[]);
-    let verdict = run(&without_year(&text), 1, 1, &shortcuts).objectives.remove(0);
+    let verdict = run(&without_year(&with_slower_pools(mild, further)), 1, 1, &shortcuts).objectives.remove(0);
     assert!(shortcuts.has_taken(Shortcut::FarFromLimit));
     verdict
 }
@@ -73,17 +68,61 @@ fn office_hours_call_for_trials_only_if_an_alert_lasts_until_it_is_noticed() {
     }
 }
 
+const RESCUE: &str = "
+    runbooks: {rescue: {when: {lost: mild}, by: dba, steps: [{maintain: rebuild, duration: 0 s}]}},
+    maintenance: {rebuild: {of: mild, duration: 3 h, max_unavailable: 2}}";
+
 /// In 1 - exp(-2 / 10) = 18% of the trials, the operator steps in before the failover ends.
 #[test]
 fn a_harmful_runbook_that_only_a_quick_operator_begins_is_found() {
-    let rescue = "runbooks: {rescue: {when: {lost: mild}, by: dba, steps: [{maintain: rebuild, duration: 0 s}]}},
-        maintenance: {rebuild: {of: mild, duration: 3 h, max_unavailable: 2}}";
     let verdict = beside_slower_pools(
         "{instances: 2, failover: {witness: managed, detect: {noticed_after: 2 min}}}",
-        &format!("{DBA}, {rescue}"),
+        &format!("{DBA}, {RESCUE}"),
     );
     assert_eq!(verdict.verdict, Held::Missed);
     assert!(verdict.when.is_some_and(|when| when.contains("mild")));
+}
+
+/// Something harmful, which is usually too slow, races whatever ends the outage.
+fn with_race(seed: u64) -> String {
+    let mut random = Random::new(seed);
+    let slow = random.pick(&[
+        "{exponential: 3 min}",
+        "{exponential: 10 min}",
+        "{uniform: [0 s, 5 min]}",
+        "{uniform: [30 s, 8 min]}",
+        "{lognormal: {median: 3 min, p95: 20 min}}",
+    ]);
+    let quick = random.pick(&["{uniform: [100 s, 100 s]}", "{uniform: [10 s, 3 min]}", "{exponential: 30 s}"]);
+    let ending = format!("{}: {quick}", random.pick(&["mttr", "replaced_after", "restart"]));
+    let mut further = format!("people: {{dba: {{notice: {slow}, decide: 0 s}}}}");
+    let promotion = format!("promotion: {}", random.pick(&["3 h", "{exponential: 1 h}"]));
+    let failover = match random.below(5) {
+        0 => format!("decided_by: dba, {promotion}"),
+        1 => format!("like: patroni, detect: {{noticed_after: {slow}}}, {promotion}"),
+        2 => format!("witness: managed, detect: {{noticed_after: {slow}}}, {promotion}"),
+        3 => format!(
+            "witness: managed, detect: {{health_check: {{interval: 8 min, unhealthy_threshold: 1}}}}, {promotion}"
+        ),
+        _ => {
+            further += &format!(", {RESCUE}");
+            format!("witness: managed, detect: {{noticed_after: {quick}}}")
+        }
+    };
+    with_slower_pools(&format!("{{instances: 3, {ending}, failover: {{{failover}}}}}"), &further)
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_full_method_gives_the_same_verdict_on_a_race_sampled() {
+    check(sample_size(10, 200), &[Shortcut::FarFromLimit], with_race, |seed, text| {
+        let design = without_year(text);
+        let all = Shortcuts::without(&[]);
+        let [short, full] = [&all, &Shortcuts::without(&[Shortcut::FarFromLimit])]
+            .map(|shortcuts| run(&design, seed, 1, shortcuts).objectives.remove(0));
+        assert_eq!(short.verdict, full.verdict, "after {:?}", full.when);
+        all
+    });
 }
 
 /// Three more pools give even a small design enough failures.
@@ -108,7 +147,8 @@ fn with_mild_pools(seed: u64) -> String {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn the_full_method_gives_the_same_verdicts_sampled() {
-    check(sample_size(6, 120), &[Shortcut::FarFromLimit], with_mild_pools, |seed, text| {
+    const TESTED: [Shortcut; 2] = [Shortcut::FarFromLimit, Shortcut::LateRepairs];
+    check(sample_size(6, 120), &TESTED, with_mild_pools, |seed, text| {
         let mut design = without_year(text);
         let all = Shortcuts::without(&[]);
         let longest = run(&design, seed, 0, &all).objectives[0].value;
@@ -117,8 +157,8 @@ fn the_full_method_gives_the_same_verdicts_sampled() {
             rto.at_most.0 = longest * Random::new(seed).pick(&[1.2, 2.0, 3.0, 10.0]);
         }
         let short = run(&design, seed, 1, &all);
-        if all.has_taken(Shortcut::FarFromLimit) {
-            let full = run(&design, seed, 1, &Shortcuts::without(&[Shortcut::FarFromLimit]));
+        if TESTED.into_iter().any(|shortcut| all.has_taken(shortcut)) {
+            let full = run(&design, seed, 1, &Shortcuts::without(&TESTED));
             for (short, full) in short.objectives.iter().zip(&full.objectives) {
                 assert_eq!(short.verdict, full.verdict, "`{}` after {:?}", full.name, full.when);
             }

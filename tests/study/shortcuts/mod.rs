@@ -4,6 +4,7 @@
 
 mod far_from_limit;
 mod fixed_times;
+mod late_repairs;
 mod printed;
 mod probes;
 mod sample;

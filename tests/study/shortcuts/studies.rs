@@ -17,6 +17,13 @@ pub fn run(design: &Design, seed: u64, trials: u32, shortcuts: &Shortcuts) -> Re
     hadr_study::runner_with(shortcuts, &NEVER).run(design, &asked)
 }
 
+pub fn without_year(text: &str) -> Design {
+    let mut design = baseline(text);
+    design.guesses.clear();
+    design.scenario.study.year.trials = Some(0);
+    design
+}
+
 #[test]
 fn a_report_is_the_same_without_each_exact_shortcut_sampled() {
     let design = |seed| {
@@ -99,9 +106,7 @@ fn the_ceiling_holds_beside_refusals_and_office_hours_sampled() {
 
 /// Several starts can be equally bad, so the two searches need not name the same one.
 pub fn compare_searches(seed: u64, text: &str) -> Shortcuts {
-    let mut design = baseline(text);
-    design.guesses.clear();
-    design.scenario.study.year.trials = Some(0);
+    let design = without_year(text);
     let all = Shortcuts::without(&[]);
     let bounded = run(&design, seed, 0, &all);
     if all.has_taken(Shortcut::Ceiling) {

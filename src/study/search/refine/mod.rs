@@ -305,6 +305,6 @@ pub(crate) fn exceeds(value: f64, other: f64) -> bool {
 }
 
 /// Whether two values differ only by rounding error.
-pub(super) fn are_close(one: f64, other: f64) -> bool {
+pub(crate) fn are_close(one: f64, other: f64) -> bool {
     !exceeds(one, other) && !exceeds(other, one)
 }

@@ -1,0 +1,34 @@
+//! Whether a trial had come to rest before its first repair. Up to then, it would be the same with any later repair.
+
+use super::{Injection, Trial};
+use crate::moment::order::Event;
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum FirstRepair {
+    Awaited,
+    /// Something else was under way.
+    Early,
+    /// With its time, in seconds on the trial's clock.
+    AtRest(f64),
+}
+
+impl Trial<'_> {
+    /// Precedes the delivery of the events of an instant.
+    pub(super) fn note_first_repair(&mut self, script: &[(f64, Injection)]) {
+        let is_repair = |event: &Event| match *event {
+            Event::Script(index) => matches!(script.get(index as usize), Some((_, Injection::Repair(_)))),
+            Event::Repaired(_) | Event::RepairTimer => true,
+            _ => false,
+        };
+        if !self.due.iter().any(is_repair) {
+            return;
+        }
+        let awaits_only_repairs =
+            self.due.iter().all(is_repair) && self.clock.calendar.events().iter().all(|(_, event)| is_repair(event));
+        // A backlog grows without events.
+        let is_moving =
+            self.traffic.flows() || !self.clock.ramps.active.is_empty() || !self.system.graph.backlogs.is_empty();
+        self.first_repair =
+            if awaits_only_repairs && !is_moving { FirstRepair::AtRest(self.clock.now) } else { FirstRepair::Early };
+    }
+}

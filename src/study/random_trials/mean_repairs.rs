@@ -1,0 +1,129 @@
+//! Lets the trials of a failure with random repair times stand for its second sample, which has their means.
+//!
+//! The two trials with one number are the same until the first repair. If the system is at rest by then, and serves all
+//! users, that repair has hidden no failover. So the second sample waits for the first, and repeats only the other trials.
+//! The violations are repeated too, since one that follows the repair may be likelier after a mean one.
+
+use super::blocks::{Use, run_or_reuse};
+use super::far_from_limit::MAX_CONFIDENCE;
+use super::other_times::OtherTimes;
+use super::rounds::{Round, stratum};
+use crate::search::refine::{are_close, exceeds};
+use crate::trial::failure_study::FailureStudy;
+use hadr_core::sorted::SortedMap;
+use hadr_record::binomial::Stratum;
+use hadr_record::{Key, Outcome};
+use hadr_sim::Trial;
+use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
+
+/// At most one trial in so many may need a repeat. With more, short repairs would lower the objective's value.
+const REPEATED_ONE_IN: usize = 4;
+
+pub(super) struct MeanRepairs {
+    /// For each case that waits: the one with random repair times. Both are indices into the study's cases.
+    sources: SortedMap<usize, usize>,
+}
+
+impl MeanRepairs {
+    /// `reported` has the trials for the quantiles of each case.
+    pub fn new(study: &FailureStudy, outcomes: &[Outcome], reported: &[u32]) -> Self {
+        let tested = || study.cases.iter().enumerate().filter(|(index, _)| !outcomes[*index].drawn.tests.is_empty());
+        let with_random_repairs: SortedMap<_, usize> = tested()
+            .filter(|(_, case)| !case.has_mean_repairs)
+            .map(|(index, case)| (case.apart_from_repairs(), index))
+            .collect();
+        let mut sources = SortedMap::new();
+        for (index, case) in tested() {
+            if case.has_mean_repairs
+                && reported[index] == 0
+                && let Some(&source) = with_random_repairs.get(&case.apart_from_repairs())
+            {
+                sources.insert(index, source);
+            }
+        }
+        Self { sources }
+    }
+
+    /// Empties the rounds of the cases that wait.
+    pub fn hold_back(&self, rounds: &mut [Round]) {
+        for &case in self.sources.keys() {
+            rounds[case].take();
+        }
+    }
+
+    /// Ends the wait of each case that does not await `other_times` too. It loses the tests that it can spare, and gets a
+    /// first round for the rest. Returns whether there was such a case.
+    pub fn release(
+        &mut self,
+        other_times: &OtherTimes,
+        study: &FailureStudy,
+        outcomes: &mut [Outcome],
+        rounds: &mut [Round],
+    ) -> bool {
+        let still_waiting = other_times.waiting_cases();
+        let ready = self.sources.iter().filter(|(case, _)| !still_waiting.contains(*case));
+        let work = |study: &FailureStudy, trial: &mut Trial, (&case, &source): (&usize, &usize)| {
+            (case, spare_tests(case, &outcomes[case], &outcomes[source], study, trial))
+        };
+        let mut released = Vec::new();
+        study.map_trials(ready, work, |spared| released.push(spared));
+
+        let has_released = !released.is_empty();
+        for (case, spared) in released {
+            let source = self.sources.remove(&case).expect("it has waited");
+            if !spared.is_empty() && Shortcuts::of(study.context.system).take(Shortcut::LateRepairs) {
+                outcomes[case].drawn.tests.retain(|key, _| !spared.contains(key));
+                outcomes[case].drawn.has_called = outcomes[source].drawn.has_called;
+            }
+            rounds[case] = Round::first(study.context.seed, 0, outcomes[case].drawn.tests.values());
+        }
+        has_released
+    }
+}
+
+/// The objectives that the `source` meets with the same violations as the case with this index and outcome would.
+fn spare_tests(index: usize, own: &Outcome, source: &Outcome, study: &FailureStudy, trial: &mut Trial) -> Vec<Key> {
+    let to_repeat = &source.drawn.to_repeat;
+    let mut spared = Vec::new();
+    for &key in own.drawn.tests.keys() {
+        // Without its test, a case has its value with mean times, which must not become that of the objective.
+        if let Some(test) = source.drawn.tests.get(&key)
+            && test.holds() == Some(true)
+            && test.confidence() <= MAX_CONFIDENCE
+            && to_repeat.len() * REPEATED_ONE_IN <= test.trials() as usize
+            && !exceeds(own.expected[&key], test.quantile())
+        {
+            spared.push(key);
+        }
+    }
+    for (&number, expected) in to_repeat {
+        let can_change = |objective: &Key| {
+            let test = &source.drawn.tests[objective];
+            stratum(study.context.seed, number, test) == Stratum::Common || test.depends_on_rare_trials()
+        };
+        let open: Vec<Key> = spared.iter().copied().filter(can_change).collect();
+        if open.is_empty() {
+            continue;
+        }
+        let Some(repeated) = run_or_reuse(index, number, Use::Verdicts, study, &own.history, trial) else {
+            return Vec::new();
+        };
+        // `OtherTimes` must learn of that call from trials of the case itself.
+        if repeated.has_called && !source.drawn.has_called {
+            return Vec::new();
+        }
+        let found = repeated.violations(&source.drawn.tests);
+        for objective in open {
+            if !has_all(&found, expected, objective) || !has_all(expected, &found, objective) {
+                spared.retain(|&other| other != objective);
+            }
+        }
+    }
+    spared
+}
+
+/// Whether some violations include those of `others` that concern an objective or its readings.
+fn has_all(violations: &[(Key, f64)], others: &[(Key, f64)], objective: Key) -> bool {
+    let mut of_objective = others.iter().filter(|(key, _)| key.of == objective.of);
+    of_objective.all(|&(key, value)| violations.iter().any(|&(own, found)| own == key && are_close(found, value)))
+}
