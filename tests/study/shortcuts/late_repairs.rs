@@ -33,9 +33,11 @@ fn a_failover_that_ends_long_before_the_repair_needs_one_sample() {
 #[test]
 fn a_short_repair_hides_no_failed_start() {
     let text = database("2 h, start: 1 s, fails_to_start: 8%", "standby: cold", "100 min");
-    let found = verdict(&text, 1, Shortcuts::ALL);
-    assert_eq!(found.verdict, Held::Missed);
-    assert!(found.when.is_some_and(|when| when.ends_with("with mean repair time")));
+    let report = run(&without_year(&text), 1, 1, Shortcuts::ALL);
+    let found = &report.objectives[0];
+    assert_eq!((found.verdict, found.when.as_deref()), (Held::Missed, Some("leader db/1 with mean repair time")));
+    let text = hadr::view::full(&report, false);
+    assert!(!text.contains("Repair times vary"), "{text}");
 }
 
 /// exp(-60 / 24) = 8.2% of the detections exceed the limit, but 1 - exp(-60 / 70) = 58% of the repairs come before it.
