@@ -36,6 +36,8 @@ pub struct FullLink {
 
 impl LinkHistory {
     pub(crate) fn add(&mut self, now: f64, users: Vec<LinkUser>) {
+        // Of the passes of one instant, only the last has a division that holds for any time.
+        self.0.pop_if(|(time, _)| *time == now);
         self.0.push((now, users));
     }
 
