@@ -47,9 +47,9 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     }
 
     let availability = Svg::new(chart.availability(false));
-    assert_says(&availability.title(), &["Availability of conferences is 99.92", "6.8 h of downtime a year"]);
-    assert_says(&availability.words(), &["2.6 min, meets 99.999%", "7.3 min, meets 99.99%"]);
-    assert_eq!(Svg::new(chart.causes()).title(), "Lisbon's files server stops conferences for 6.7 h a year");
+    assert_says(&availability.title(), &["Availability of conferences is 99.919%", "7.1 h of downtime a year"]);
+    assert_says(&availability.words(), &["2.7 min, meets 99.999%", "7.6 min, meets 99.99%"]);
+    assert_eq!(Svg::new(chart.causes()).title(), "Lisbon's files server stops conferences for 7 h a year");
     assert_eq!(Svg::new(chart.load(None)).title(), "If Lisbon fails, Porto's front ends go from 47% to 94%");
     assert_says(
         &Svg::new(chart.objectives()).words(),
