@@ -14,7 +14,8 @@ use support::replace::MustReplace;
 
 const FLAGSHIP: &str = "scenarios/lync-paired-datacenters.yaml";
 const SAVES: u32 = 20;
-const TARGET_BYTES: usize = 1_000_000;
+/// 1 MB for the failures, and a tenth for their worst starts.
+const TARGET_BYTES: usize = 1_100_000;
 const TARGET_SECONDS: f64 = 0.3;
 
 fn main() {
