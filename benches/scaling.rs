@@ -13,6 +13,8 @@
 //!   again over all of them.
 //! - Applications, also with `plan`: each needs a chain of others, so ten times as many have 18 times the paths of
 //!   requests. Their state also outgrows the processor's cache, and each episode copies much of it.
+//! - Branches with a backlog: they share a pool that refuses overload, so a change in the pull of one admits the work
+//!   of all again. With `overload: serve`, it takes under half the time.
 //! - Branches with maintenance: branches with different turns are not equal, so each needs its own episodes, 13 times
 //!   the instants in all. Each episode also simulates all other branches. Copying their state takes 9% of the time, and
 //!   no single function over 5%.
