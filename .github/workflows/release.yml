@@ -1,4 +1,4 @@
-# For a tag such as `v0.12.0`: builds and tries the program and the wheel on each system, and attaches them, the page and
+# For a tag such as `v0.13.0`: builds and tries the program and the wheel on each system, and attaches them, the page and
 # the manual to a draft release. `.ci/RELEASING.md` has the steps that follow.
 name: Release
 
