@@ -4,10 +4,10 @@
 //! Some kinds occur only in results of those releases.
 
 use super::answer::{self, Answer};
+use super::otherwise::Otherwise;
 use crate::Assumption;
 use crate::Metric;
-use crate::figure::amount::{beside, percent, time};
-use hadr_core::numerals::endless;
+use crate::figure::amount::{beside, time};
 use hadr_core::phrase::{cut, one_line, some_of};
 use hadr_scenario::model::Accepted;
 use serde::{Deserialize, Serialize};
@@ -138,22 +138,6 @@ pub enum ConditionKind {
     ModelLimit {
         message: String,
     },
-}
-
-/// The figure of an objective if a condition does not hold.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Otherwise {
-    pub metric: Metric,
-    #[serde(deserialize_with = "endless")]
-    pub value: f64,
-    /// What `value` exceeds.
-    pub limit: f64,
-    /// The label of the failure. None for an annual figure, and for normal operation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub when: Option<String>,
-    /// Whether it comes from mean times, which miss the limit already. The judged figure can be higher.
-    #[serde(default)]
-    pub is_typical: bool,
 }
 
 impl ConditionKind {
@@ -461,26 +445,6 @@ impl VerdictCondition {
         match &self.subjects[..] {
             [first, others @ ..] if !others.is_empty() => format!("{first} (likewise {})", some_of(others, NAMED)),
             subjects => subjects.concat(),
-        }
-    }
-}
-
-impl Otherwise {
-    pub(super) fn clause(&self) -> String {
-        let &Self { metric, value, limit, .. } = self;
-        let result = match metric {
-            Metric::Unavailability => format!("availability is about {}", beside(metric, "1", value, limit)),
-            Metric::Breach => format!("about {} of the periods miss the target", percent(value)),
-            Metric::Utilization => format!("would be at {}", beside(metric, "1", value, limit)),
-            Metric::DataLost if value.is_infinite() => "all data is lost".into(),
-            Metric::DataLost => format!("{} of data is lost", beside(metric, "s", value, limit)),
-            _ if value.is_infinite() => "there is no recovery".into(),
-            _ if self.is_typical => format!("recovery typically takes {}", beside(metric, "s", value, limit)),
-            _ => format!("recovery takes {}", beside(metric, "s", value, limit)),
-        };
-        match &self.when {
-            Some(when) => format!("{result} ({when})"),
-            None => result,
         }
     }
 }

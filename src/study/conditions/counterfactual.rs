@@ -15,7 +15,7 @@ use hadr_core::seconds::{WEEK, YEAR};
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Baseline;
-use hadr_results::objective::condition::Otherwise;
+use hadr_results::objective::otherwise::Otherwise;
 use hadr_scenario::Scenario;
 use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::{Deviation, Trial};

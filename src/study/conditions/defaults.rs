@@ -3,7 +3,8 @@
 use super::counterfactual::{self, Changed, Consequences};
 use super::evidence::Evidence;
 use hadr_core::sorted::SortedMap;
-use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::otherwise::Otherwise;
 use hadr_scenario::model::Accepted;
 use hadr_scenario::query::check_depth::CheckDepths;
 use hadr_scenario::query::find::{OUTSIDE, spots};

@@ -4,7 +4,8 @@ use super::evidence::Evidence;
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use hadr_record::TrialRecord;
-use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::otherwise::Otherwise;
 use hadr_sim::system::graph::{PoolId, PoolKind};
 use hadr_sim::system::{Instance, Service, System};
 

@@ -5,7 +5,8 @@ use crate::goal::Goal;
 use hadr_core::seconds::YEAR;
 use hadr_record::TrialRecord;
 use hadr_results::Verdict;
-use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::otherwise::Otherwise;
 use hadr_scenario::model::{Blocked, Ignored, Owner};
 use hadr_scenario::without_place;
 

@@ -16,7 +16,8 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
 use hadr_record::binomial::BinomialTest;
 use hadr_record::{Key, Outcome, TrialRecord};
-use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::otherwise::Otherwise;
 use hadr_scenario::model::Accepted;
 use hadr_sim::system::Component;
 

@@ -7,8 +7,9 @@ use hadr_core::event::EventKind;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_core::value::{Law, Span};
 use hadr_record::TrialRecord;
-use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Note;
+use hadr_results::objective::otherwise::Otherwise;
 use hadr_sim::system::{Service, System};
 
 /// By guest that restarts beside a dependency: the seconds until it would be up, if it started after those.

@@ -8,7 +8,8 @@
 use super::evidence::{Evidence, promotions};
 use crate::goal::Goal;
 use hadr_core::sorted::SortedSet;
-use hadr_results::objective::condition::{ConditionKind, Otherwise, VerdictCondition};
+use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::otherwise::Otherwise;
 use hadr_scenario::query::find::{site, spots};
 use hadr_sim::system::{Component, Service};
 

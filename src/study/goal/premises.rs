@@ -5,7 +5,7 @@ use crate::critical_path::Interruption;
 use hadr_record::baseline::Affected;
 use hadr_record::dependencies::Dependencies;
 use hadr_record::{Counted, TrialRecord};
-use hadr_results::objective::condition::Otherwise;
+use hadr_results::objective::otherwise::Otherwise;
 use hadr_scenario::model::Objective;
 use hadr_sim::system::System;
 use std::ops::Range;

@@ -2,7 +2,7 @@
 
 use crate::figure::amount::time;
 use crate::figure::commit::CommitDelay;
-use crate::objective::condition::Otherwise;
+use crate::objective::otherwise::Otherwise;
 use crate::objective::saturation::Saturation;
 use hadr_core::numerals::endless;
 use serde::{Deserialize, Serialize};
