@@ -1,6 +1,7 @@
 //! Released commands, flags and exit codes.
 
-use crate::{LATEST, Release, V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, scratch, stdout};
+use crate::formats::parse;
+use crate::{LATEST, Release, V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12, scratch, stdout};
 use std::fs;
 
 const STUDIES: [&str; 4] = [
@@ -281,14 +282,25 @@ fn commands_of_0_10_take_their_values() {
 }
 
 #[test]
+fn commands_of_0_12_take_their_values() {
+    // A list is run without an import, with the answers to its questions.
+    let line = "run planned.csv --lose Derby --value protection:Cellar=backup --ignore-rest --format json";
+    let result = parse(&stdout(&mut V0_12.hadr(line), 4));
+    let applications = result["applications"].as_array().expect("a list");
+    assert!(applications.iter().any(|one| one["name"] == "payroll"), "{applications:?}");
+}
+
+#[test]
 fn saved_plans_keep_their_figures() {
     // In minutes. All are sums of fixed durations.
-    for (release, payroll) in [(V0_10, 218), (V0_11, 278)] {
+    for (release, [directory, payroll, wiki]) in [(V0_10, [128, 218, 278]), (V0_11, [128, 278, 278])] {
         let output =
             release.hadr("run saved-plan.yaml --format json -P study.year.trials=2").output().expect("a result");
         let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("valid JSON");
         let applications = result["applications"].as_array().expect("a list");
-        for (name, recovery, data_loss) in [("directory", 128, 1440), ("payroll", payroll, 240), ("wiki", 278, 1440)] {
+        for (name, recovery, data_loss) in
+            [("directory", directory, 1440), ("payroll", payroll, 240), ("wiki", wiki, 1440)]
+        {
             let application = applications.iter().find(|one| one["name"] == name).expect(name);
             let minutes = |target: &str| (application[target]["value"].as_f64().expect(name) / 60.0).round() as u32;
             assert_eq!([minutes("rto"), minutes("rpo")], [recovery, data_loss], "{name}");
@@ -299,7 +311,7 @@ fn saved_plans_keep_their_figures() {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn an_unedited_plan_is_replaced_without_force() {
-    for release in [V0_9, V0_10, V0_11] {
+    for release in [V0_9, V0_10, V0_11, V0_12] {
         assert_replaced(release, "plan.md", "plan estate.yaml -o");
     }
 }
@@ -315,7 +327,16 @@ fn unedited_pages_and_pictures_are_replaced_without_force() {
         ("diagram.mmd", "show single.yaml -o"),
         ("diagram.svg", "show single.yaml -o"),
     ] {
-        assert_replaced(V0_11, &format!("outputs/{name}"), line);
+        for release in [V0_11, V0_12] {
+            assert_replaced(release, &format!("outputs/{name}"), line);
+        }
+    }
+}
+
+#[test]
+fn unedited_results_are_replaced_without_force() {
+    for name in ["result.txt", "result.csv", "result.json"] {
+        assert_replaced(V0_12, &format!("outputs/{name}"), "report branches.json -o");
     }
 }
 

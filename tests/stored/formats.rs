@@ -1,6 +1,6 @@
 //! Saved results, JSON keys, CSV columns and the scenario schema.
 
-use crate::{LATEST, RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11};
+use crate::{LATEST, RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12};
 use crate::{scratch, serving_overload, stdout};
 use hadr::results::reason::WaitKind;
 use hadr::results::stress::{Phase, Shortfall};
@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 /// As `results`, for the JSON that is not a report.
-const OTHER_JSON: [(Release, &str, &str, i32); 26] = [
+const OTHER_JSON: [(Release, &str, &str, i32); 31] = [
     (V0_2, "check.json", "check invalid.yaml", 3),
     (V0_6, "explain-fixes.json", "explain agreement.yaml", 0),
     (V0_6, "explain-when.json", "explain single.yaml --when web/1", 0),
@@ -41,6 +41,11 @@ const OTHER_JSON: [(Release, &str, &str, i32); 26] = [
     (V0_11, "explain-saved.json", "explain estate.json", 0),
     (V0_11, "explain-conditions.json", "explain conditions.json back", 0),
     (V0_11, "explain-list.json", "explain list.yaml", 0),
+    (V0_12, "explain-fixes.json", "explain agreement.yaml", 0),
+    (V0_12, "explain-when.json", "explain single.yaml --when web/1", 0),
+    (V0_12, "explain-saved.json", "explain estate.json", 0),
+    (V0_12, "explain-conditions.json", "explain conditions.json back", 0),
+    (V0_12, "explain-list.json", "explain list.yaml", 0),
 ];
 
 /// Each saved result: its release, its name, the command that wrote it, and its exit code.
@@ -65,9 +70,9 @@ fn saved_results_render_as_charts() {
     for (release, name, ..) in results() {
         let specific: &[&str] = match (release.folder, name) {
             ("v0.2", "run.json") | (_, "orders.json" | "branches.json") => &[],
-            ("v0.10" | "v0.11", "run.json") => &["load", "failure"],
+            ("v0.10" | "v0.11" | "v0.12", "run.json") => &["load", "failure"],
             (_, "run.json") => &["load"],
-            ("v0.10" | "v0.11", "list.json" | "doubts.json") => &["objectives", "recovery", "summary"],
+            ("v0.10" | "v0.11" | "v0.12", "list.json" | "doubts.json") => &["objectives", "recovery", "summary"],
             (_, "estate.json" | "list.json") => &["objectives", "recovery"],
             (_, "cold.json" | "tested.json" | "office.json") => &["objectives"],
             (_, "agreement.json" | "passive.json" | "conditions.json" | "storm.json") => &["objectives", "designs"],
@@ -105,6 +110,7 @@ fn each_time_in_a_drill_in_csv_is_shown_with_its_step() {
         (V0_7, "plan estate.yaml -P services.hosts.reschedule.noticed_after=15s", "drill.csv", 8),
         (V0_7, "plan passive.yaml --when ransomware", "drill-restore.csv", 3),
         (V0_11, "plan estate.yaml -P services.hosts.reschedule.noticed_after=18s", "drill.csv", 8),
+        (V0_12, "plan estate.yaml", "drill.csv", 8),
     ] {
         let plan = stdout(release.hadr(line).args(["--measured", name]), 0);
         let sheet = csv::Reader::from_path(release.path(name)).expect("the fixture exists");
@@ -124,7 +130,8 @@ fn released_json_keys_are_still_written_with_their_types() {
     let stated = keys_of_stated_conditions();
     for (release, name, line, code) in results().into_iter().chain(OTHER_JSON) {
         let released = parse(&release.fixture(name));
-        let mut line = format!("{} --format json", serving_overload(line));
+        let line = if release.folder == V0_12.folder { line.into() } else { serving_overload(line) };
+        let mut line = format!("{line} --format json");
         if name == "estate.json" && [V0_6, V0_7].iter().any(|one| one.folder == release.folder) {
             // Its guests restarted in the other site, without their data. That event takes a second host in their own.
             line += " -P services.hosts.instances=2";
@@ -265,7 +272,9 @@ fn released_scenario_keys_and_values_are_kept() {
 #[ignore = "slow: run with --include-ignored"]
 fn released_csv_columns_come_first() {
     let assert_prefix = |released: String, current: String| {
-        let [released, current] = [released, current].map(|csv| format!("{},", csv.lines().next().expect("a header")));
+        // Since 0.12, the last column of a file has its checksum.
+        let header = |csv: String| format!("{},", csv.lines().next().expect("a header").trim_end_matches(",checksum"));
+        let [released, current] = [released, current].map(header);
         assert!(current.starts_with(&released), "`{current}` does not start with `{released}`");
     };
     // The commands of 0.10 include every study of the earlier releases. `fit` writes no CSV.
@@ -285,11 +294,11 @@ fn released_csv_columns_come_first() {
     }
     stdout(&mut plan, 0);
     let written = |name| fs::read_to_string(folder.path().join(name)).expect("the file is written");
-    for release in [V0_7, V0_11] {
+    for release in [V0_7, V0_11, V0_12] {
         assert_prefix(release.fixture("drill.csv"), written("drill.csv"));
     }
     for name in ["schedule.csv", "targets.csv"] {
-        for release in [V0_6, V0_7, V0_8, V0_9, V0_10, V0_11] {
+        for release in [V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12] {
             assert_prefix(release.fixture(name), written(name));
         }
     }
@@ -339,6 +348,7 @@ fn csv_metrics_since_0_5_are_still_written() {
         (V0_10, "agreement", 4),
         (V0_10, "passive", 4),
         (V0_11, "agreement", 4),
+        (V0_12, "agreement", 4),
     ] {
         let current = release.shared_output(&format!("run {name}.yaml --format csv"), code);
         assert_subset(&metrics(release.fixture(&format!("{name}.csv"))), &metrics(current));

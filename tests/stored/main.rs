@@ -8,15 +8,17 @@
 //! the import of the invented `list.csv`, with a requirement, a short study and a variant added. `plan.md` is from
 //! `plan estate.yaml` since 0.9. `tests/browser/drafts.js` describes `local-storage.json` and `saved-plan.yaml`.
 //! `doubts.yaml` is the import of the invented `doubts.csv`, with a team of one and a short study. `outputs/` has a file
-//! with a checksum in each further format, from the commands in `cli.rs`. `round_trips.rs` describes `conditions/`.
+//! with a checksum in each further format, from the commands in `cli.rs`. `round_trips.rs` describes `conditions/`,
+//! and `remarks.rs` describes `remarks/`. The `list.yaml` of 0.12 has no requirement.
 //!
-//! Only the latest release has the three files that list names, since each includes those of the earlier ones.
+//! Only one release has each of the three files that list names, since each includes those of the earlier ones.
 //! `schema.json` is the output of `schema`, reduced to keys and enumerated values, without the copies for variants.
 //! `flags.txt` lists the flags in the `--help` of each command. `python/tests/test_stored.py` reads `python.json`.
 
 mod cli;
 mod facade;
 mod formats;
+mod remarks;
 mod round_trips;
 mod work_dirs;
 mod workbooks;
@@ -245,7 +247,36 @@ const V0_11: Release = Release {
     ],
 };
 
-const RELEASES: [Release; 10] = [V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11];
+const V0_12: Release = Release {
+    folder: "v0.12",
+    results: &[
+        ("run.json", "run shop.yaml", 4),
+        ("variants.json", "run standing.yaml", 4),
+        ("against.json", "run pool.yaml --against single.yaml", 4),
+        ("compare.json", "compare single.yaml pool.yaml", 0),
+        ("sweep.json", "sweep pool.yaml -P services.web.instances=2,3", 0),
+        ("sensitivity.json", "sensitivity single.yaml", 0),
+        ("optimize.json", "optimize pool.yaml -P services.web.instances=2,3", 0),
+        ("stress.json", "stress pool.yaml", 0),
+        ("capacity.json", "capacity mirror.yaml --growth 20% --years 2", 0),
+        ("fit.json", "fit pool.yaml incidents.csv --map Store=web", 0),
+        ("orders.json", "run orders.yaml", 4),
+        ("branches.json", "run branches.yaml", 0),
+        ("estate.json", "run estate.yaml", 4),
+        ("agreement.json", "run agreement.yaml", 4),
+        ("passive.json", "run passive.yaml", 4),
+        ("failback.json", "run failback.yaml", 0),
+        ("conditions.json", "run conditions.yaml", 0),
+        ("storm.json", "run storm.yaml", 4),
+        ("standby.json", "capacity standby.yaml --growth 20% --years 1", 0),
+        ("list.json", "run list.yaml", 4),
+        ("tested.json", "run tested.yaml", 4),
+        ("office.json", "run office.yaml", 4),
+        ("doubts.json", "run doubts.yaml", 4),
+    ],
+};
+
+const RELEASES: [Release; 11] = [V0_2, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12];
 const LATEST: Release = RELEASES[RELEASES.len() - 1];
 
 impl Release {

@@ -8,7 +8,7 @@
 //! beside it, and is named after a kind of condition that it has.
 
 use crate::formats::parse;
-use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11};
+use crate::{RELEASES, Release, V0_2, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12};
 use serde_json::{Value, json};
 
 /// Every kind of condition in 0.11.
@@ -69,7 +69,7 @@ fn rare_entries_are_written_back_whole() {
 
 #[test]
 fn the_result_of_a_work_directory_is_written_back_whole() {
-    for release in [V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11] {
+    for release in [V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12] {
         assert_written_back(release, "finished/study-result.json");
     }
 }
@@ -90,9 +90,14 @@ fn every_kind_of_condition_is_written_back_whole() {
 fn summaries_are_written_back_as_stored_and_not_derived_again() {
     let of_estate = ["/headline/text", "/questions/0/text", "/applications/0/main_wait/text"];
     let of_effects = ["/effects/0/load/taken_by"];
-    for (release, pointers) in
-        [(V0_9, &of_estate[..]), (V0_10, &of_estate), (V0_10, &of_effects), (V0_11, &of_estate), (V0_11, &of_effects)]
-    {
+    for (release, pointers) in [
+        (V0_9, &of_estate[..]),
+        (V0_10, &of_estate),
+        (V0_10, &of_effects),
+        (V0_11, &of_estate),
+        (V0_11, &of_effects),
+        (V0_12, &of_estate),
+    ] {
         let mut stored = parse(&release.fixture("list.json"));
         for pointer in pointers {
             *stored.pointer_mut(pointer).expect(pointer) = json!("in the words of its release");
@@ -102,7 +107,7 @@ fn summaries_are_written_back_as_stored_and_not_derived_again() {
     }
 }
 
-fn assert_written_back(release: Release, name: &str) {
+pub fn assert_written_back(release: Release, name: &str) {
     let text = release.fixture(name);
     let path = format!("{}/{name}", release.folder);
     let mut written = written_back(&path, &text);

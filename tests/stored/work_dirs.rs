@@ -1,12 +1,12 @@
-//! Work directories of 0.3 to 0.11. `finished` is that of one process, `interrupted` lacks its second design, and
+//! Work directories of 0.3 to 0.12. `finished` is that of one process, `interrupted` lacks its second design, and
 //! `failback` only its result. `second-round` has a planned round and only its first blocks. The others lack their
 //! second shard. `continued` is a study of 0.3 that 0.4 extended to six trials, and each later release by two more.
 
-use crate::{Release, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, scratch};
+use crate::{Release, V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12, scratch};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const STUDIES: [(Release, &str, &str); 48] = [
+const STUDIES: [(Release, &str, &str); 54] = [
     (V0_3, "finished", "run pool.yaml"),
     (V0_3, "one-shard", "sweep pool.yaml -P services.web.instances=2,3"),
     (V0_3, "second-round", "run rounds.yaml"),
@@ -55,6 +55,12 @@ const STUDIES: [(Release, &str, &str); 48] = [
     (V0_11, "stress", "stress pool.yaml"),
     (V0_11, "variant", "run pool.yaml --variant larger -P services.web.instances=4"),
     (V0_11, "interrupted", "run pool.yaml"),
+    (V0_12, "finished", "run pool.yaml"),
+    (V0_12, "one-shard", "sweep pool.yaml -P services.web.instances=2,3"),
+    (V0_12, "second-round", "run rounds.yaml"),
+    (V0_12, "stress", "stress pool.yaml"),
+    (V0_12, "variant", "run pool.yaml --variant larger -P services.web.instances=4"),
+    (V0_12, "interrupted", "run pool.yaml"),
 ];
 
 /// Where this version continues the study of an earlier one.
@@ -146,6 +152,7 @@ fn released_trials_are_not_mixed_with_new_ones() {
         (V0_9, "finished", "run pool.yaml"),
         (V0_10, "finished", "run pool.yaml"),
         (V0_11, "finished", "run pool.yaml"),
+        (V0_12, "finished", "run pool.yaml"),
     ] {
         let work_dir = WorkDir::new(release, name);
         let design = work_dir.folder.path().join(SUBDIRECTORY).join("design-0000");
@@ -161,7 +168,7 @@ fn released_trials_are_not_mixed_with_new_ones() {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn a_released_shard_does_not_complete_a_new_one() {
-    for release in [V0_7, V0_8, V0_9, V0_10, V0_11] {
+    for release in [V0_7, V0_8, V0_9, V0_10, V0_11, V0_12] {
         let work_dir = WorkDir::new(release, "one-shard");
         work_dir.run("resume --shard 1/2", 0);
         let [_, messages] = work_dir.run("merge", 1);
@@ -174,7 +181,7 @@ fn a_released_shard_does_not_complete_a_new_one() {
 
 #[test]
 fn a_finished_result_stays_and_opens() {
-    for release in [V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11] {
+    for release in [V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12] {
         let saved = release.fixture(&format!("finished/{}", hadr::SavedStudy::RESULT));
         assert_eq!(hadr::read_report("result", saved.as_bytes()).unwrap().hadr, version(release));
         assert!(release.written("report finished/study-result.json -o", "finished.html").contains("staff"));
@@ -189,8 +196,8 @@ fn the_commands_that_a_release_printed_still_finish_the_study() {
     continued.copy(&V0_3.path("second-round/study.json"), Path::new("study.json"));
     continued.copy(&V0_4.path("second-round"), Path::new("hadr-0.4.0"));
 
-    let released =
-        [V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11].map(|release| WorkDir::new(release, "second-round"));
+    let released = [V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12]
+        .map(|release| WorkDir::new(release, "second-round"));
     for work_dir in released.into_iter().chain([continued]) {
         work_dir.run("resume --round 2 --shard 0/2", 0);
         assert!(work_dir.run("merge", 1)[1].contains("--shard 1/2"));
@@ -204,7 +211,7 @@ fn the_commands_that_a_release_printed_still_finish_the_study() {
 #[ignore = "slow: run with --include-ignored"]
 fn a_study_continues_as_the_latest_release_left_it() {
     for (release, trials) in
-        [(V0_4, 6), (V0_5, 8), (V0_6, 10), (V0_7, 12), (V0_8, 14), (V0_9, 16), (V0_10, 18), (V0_11, 20)]
+        [(V0_4, 6), (V0_5, 8), (V0_6, 10), (V0_7, 12), (V0_8, 14), (V0_9, 16), (V0_10, 18), (V0_11, 20), (V0_12, 22)]
     {
         let expected = direct(release, &format!("run pool.yaml -P study.year.trials={trials}"));
         let writer = format!("hadr {}", version(release));
@@ -217,7 +224,7 @@ fn a_study_continues_as_the_latest_release_left_it() {
 
 #[test]
 fn another_study_is_still_refused() {
-    for release in [V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11] {
+    for release in [V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V0_10, V0_11, V0_12] {
         let work_dir = WorkDir::new(release, "finished");
         assert!(work_dir.run("run single.yaml --work-dir", 1)[1].contains("another scenario"));
         assert!(work_dir.run("run pool.yaml --seed 2 --work-dir", 1)[1].contains("another seed"));

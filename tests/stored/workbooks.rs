@@ -4,7 +4,7 @@
 //! text such as `247 min` in `drill-restore.xlsx`. `judged.xlsx` is from `plan estate.yaml --measured drill.xlsx`.
 
 use crate::formats::assert_subset;
-use crate::{Release, V0_8, V0_9, V0_10, V0_11, scratch, stdout};
+use crate::{Release, V0_8, V0_9, V0_10, V0_11, V0_12, scratch, stdout};
 use calamine::{Reader, Xlsx};
 use hadr::view;
 use hadr_input::drill::DrillSheet;
@@ -12,13 +12,14 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io::Cursor;
 
-const RELEASES: [Release; 4] = [V0_8, V0_9, V0_10, V0_11];
+const RELEASES: [Release; 5] = [V0_8, V0_9, V0_10, V0_11, V0_12];
 
-const RESULTS: [(Release, &[&str]); 4] = [
+const RESULTS: [(Release, &[&str]); 5] = [
     (V0_8, &["agreement", "capacity", "conditions", "estate", "orders", "run", "standby", "storm"]),
     (V0_9, &["agreement", "capacity", "conditions", "estate", "list", "orders", "run", "standby", "storm"]),
     (V0_10, &["agreement", "capacity", "conditions", "estate", "list", "orders", "run", "standby", "storm", "tested"]),
     (V0_11, &["estate", "list", "run"]),
+    (V0_12, &["estate", "list", "run"]),
 ];
 
 /// Each drill, the command that wrote its sheet, and the measured minutes.
@@ -72,7 +73,11 @@ fn each_time_in_a_drill_is_shown_with_its_step() {
     for release in RELEASES {
         for (name, line, minutes) in DRILLS {
             // The sheets have the time in which their release let vSphere HA detect a failure.
-            let seconds = if [V0_8.folder, V0_9.folder].contains(&release.folder) { 15 } else { 18 };
+            let seconds = match release.folder {
+                "v0.8" | "v0.9" => 15,
+                "v0.10" | "v0.11" => 18,
+                _ => 50,
+            };
             let detection = match name {
                 "drill.xlsx" => format!(" -P services.hosts.reschedule.noticed_after={seconds}s"),
                 _ => String::new(),
