@@ -1,7 +1,9 @@
 // The drafts that `hadr.html` of a release kept must open whole. `local-storage.json` is its whole `localStorage`, with
 // an imported list that has a changed cell, an answer, a fix and an edit of its text. That of 0.9 also has an edited
 // scenario. That of 0.10 is for `planned.csv`, with choices for its import; that of 0.11 for the same list with a daily
-// backup in place of `Cellar`. `saved-plan.yaml` is what "Save" wrote.
+// backup in place of `Cellar`. `saved-plan.yaml` is what "Save" wrote. The plan of 0.12 is for `planned.csv` again. It
+// was made in the workbench of `hadr serve`, and the functions of the page then added the edit of its text, and stored
+// it.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -54,6 +56,15 @@ const V0_11 = release("0.11", {
   wiki: ["UNPROVEN", "4 h 38 min", "24 h"],
 });
 
+const V0_12 = release("0.12", {
+  directory: ["UNPROVEN", "2 h", "24 h"],
+  "SAP S/4HANA": ["PASS", "4 h", "5 min"],
+  kiosk: ["PASS", "0 s", "0 s"],
+  stock: ["PASS", "3 h 30 min", "24 h"],
+  payroll: ["PASS", "4 h 30 min", "4 h"],
+  wiki: ["PASS", "4 h 30 min", "24 h"],
+});
+
 /**
  * Loads the page anew, with the stored drafts.
  * @param {Page} page
@@ -94,7 +105,7 @@ async function assertOpen(page, { text, changes }) {
   for (const { label } of changes) await page.getByRole("button", { name: `Revert: ${label}` }).waitFor();
 }
 
-for (const { version, applications, stored, drafts, list } of [V0_9, V0_10, V0_11]) {
+for (const { version, applications, stored, drafts, list } of [V0_9, V0_10, V0_11, V0_12]) {
   pageTest(`each draft of ${version} is on the first screen, and opens with its text and its changes`, async (page) => {
     await restore(page, stored);
     for (const draft of drafts) {
@@ -111,7 +122,7 @@ for (const { version, applications, stored, drafts, list } of [V0_9, V0_10, V0_1
   });
 }
 
-for (const { version, applications, list } of [V0_10, V0_11]) {
+for (const { version, applications, list } of [V0_10, V0_11, V0_12]) {
   pageTest(`a saved plan of ${version} opens with its table and its changes`, async (page) => {
     await page.locator(".start").waitFor();
     await open(page, "saved-plan.yaml", readFileSync(`tests/stored/v${version}/saved-plan.yaml`));

@@ -293,7 +293,9 @@ fn commands_of_0_12_take_their_values() {
 #[test]
 fn saved_plans_keep_their_figures() {
     // In minutes. All are sums of fixed durations.
-    for (release, [directory, payroll, wiki]) in [(V0_10, [128, 218, 278]), (V0_11, [128, 278, 278])] {
+    for (release, [directory, payroll, wiki]) in
+        [(V0_10, [128, 218, 278]), (V0_11, [128, 278, 278]), (V0_12, [120, 270, 270])]
+    {
         let output =
             release.hadr("run saved-plan.yaml --format json -P study.year.trials=2").output().expect("a result");
         let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("valid JSON");

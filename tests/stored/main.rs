@@ -16,6 +16,8 @@
 //! `flags.txt` lists the flags in the `--help` of each command. `python/tests/test_stored.py` reads `python.json`.
 
 mod cli;
+#[cfg(feature = "charts")]
+mod drafts;
 mod facade;
 mod formats;
 mod remarks;
