@@ -6,7 +6,6 @@ use crate::goal::Goal;
 use crate::runner::Runner;
 use crate::{conditions, impact};
 use hadr_record::annual::{Estimates, LossMeasures};
-use hadr_results::objective::note::Note;
 use hadr_results::{Held, OmittedCause, Report};
 use hadr_scenario::Scenario;
 
@@ -86,8 +85,6 @@ fn judge_annual_objectives(
             conditions::complete_annual(number, goal.missed_at_full_service(estimates, system), report);
         }
         if !notes.is_empty() {
-            let earlier = &report.objectives[number].notes;
-            notes.extend(earlier.iter().filter(|note| matches!(note, Note::ProfileLimit { .. })).cloned());
             report.objectives[number].set_notes(notes);
         }
         let of_losses = goal.loss_reason(&estimates.losses, losses, system);

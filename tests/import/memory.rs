@@ -5,7 +5,7 @@ use super::support::{assert_entry, assert_warns, from_text, imported, model, stu
 use crate::support::{MustReplace, assert_omits, assert_says};
 use hadr::import::Imported;
 use hadr::results::Held;
-use hadr_results::objective::condition::ConditionKind;
+use hadr_results::objective::condition::ProductLimit;
 use serde_json::{Value, json};
 
 fn sized(memory: &[&str]) -> Vec<Value> {
@@ -76,9 +76,9 @@ const BACK: &str = "objectives: {back: {rto: 10 min, after: instance}}";
 fn judged(imported: &Imported) -> (Held, Option<(String, String)>) {
     let report = study(imported, BACK);
     let verdict = &report.objectives[0];
-    let on_room = verdict.conditions.as_deref().into_iter().flatten().find_map(|condition| match &condition.kind {
-        ConditionKind::ProfileLimit { message, .. } => Some((condition.key.clone(), message.clone())),
-        _ => None,
+    let on_room = verdict.known_conditions().iter().find_map(|condition| {
+        let limit = condition.read::<ProductLimit>()?;
+        Some((condition.key.clone(), limit.message))
     });
     (verdict.verdict, on_room)
 }

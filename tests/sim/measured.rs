@@ -7,7 +7,6 @@
 
 use crate::support::{Tolerance, assert_near, figure, read, read_text, run_mean_times};
 use hadr::results::{Metric, Report};
-use hadr_results::objective::note::Note;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -179,8 +178,8 @@ fn a_pass_that_a_measured_cluster_contradicts_names_a_limit_of_its_profile() {
         let limit = median(&cases[*case], "outage_s") - 1.0;
         let objective = format!("objectives.back={{rto: {limit} s, after: test}}");
         let report = simulate(&format!("clusters/{case}"), "", &[&objective]);
-        let notes = &report.objectives[0].notes;
-        assert!(notes.iter().any(|note| matches!(note, Note::ProfileLimit { .. })), "{case}: {notes:?}");
+        let kinds = Vec::from_iter(report.objectives[0].open_questions().map(|question| &*question.kind));
+        assert!(kinds.contains(&"model_limit"), "{case}: {kinds:?}");
     }
 }
 

@@ -3,7 +3,6 @@
 use crate::support::Tolerance::Absolute;
 use crate::support::{assert_near, assert_no_note, assert_says, figure, read, run_mean_times, try_read};
 use hadr::results::{Held, Metric, Report};
-use hadr_results::objective::condition::ConditionKind;
 use hadr_results::objective::note::Note;
 
 const MINUTE: f64 = 60.0;
@@ -126,7 +125,7 @@ fn a_verdict_names_an_undeclared_on_call() {
     assert_eq!(noted.objectives[0].verdict, Held::Undecided);
     let operator_key = |report: &Report| {
         let mut conditions = report.objectives[0].conditions.as_deref().unwrap().iter();
-        conditions.find(|one| matches!(one.kind, ConditionKind::BuiltInOperator { .. })).map(|one| one.key.clone())
+        conditions.find(|one| one.kind == "built_in_operator").map(|one| one.key.clone())
     };
     assert_eq!(operator_key(&noted).unwrap(), "services.db.copies.dr.promoted_by");
     for setting in

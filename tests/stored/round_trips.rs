@@ -85,6 +85,23 @@ fn every_kind_of_condition_is_written_back_whole() {
     }
 }
 
+/// A stored condition has no text of its own.
+#[test]
+fn every_kind_of_condition_is_shown_in_its_stored_words() {
+    for kind in CONDITIONS {
+        let name = format!("conditions/{kind}.json");
+        let report = hadr::read_report(&name, V0_11.fixture(&name).as_bytes()).expect("a result");
+        let note = report.objectives[0].note.as_ref().expect("a note");
+        let shown = hadr::view::answer(&report, false);
+        assert!(letters(&shown).contains(&letters(note)), "{name}: `{note}` is not in\n{shown}");
+    }
+}
+
+/// Removes what wrapping and capitals change in a text.
+fn letters(text: &str) -> String {
+    text.to_lowercase().chars().filter(|letter| letter.is_alphanumeric()).collect()
+}
+
 /// The rules that derive these members change between releases. No rule gives the text that is put into them here.
 #[test]
 fn summaries_are_written_back_as_stored_and_not_derived_again() {

@@ -136,7 +136,7 @@ fn hosts_without_a_scheduler_pass_only_with_a_note_on_their_guests() {
     let report = run_with(&fixture("host-headroom").must_replace(", reschedule: vmware-ha", ""), &[]);
     assert_verdict(&report, Held::Met, 360.0 / 512.0);
     let notes = serde_json::to_string(&report.objectives[0].notes).unwrap();
-    assert_says(&notes, &["users_stay_down"]);
+    assert_says(&notes, &["guests_without_host"]);
 }
 
 #[test]

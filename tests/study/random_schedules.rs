@@ -4,7 +4,6 @@ use crate::support::{Cases, baseline, run_mean_times, run_with, sample_size};
 use hadr::results::{Held, Report};
 use hadr_core::seconds::{HOUR, YEAR};
 use hadr_record::TrialRecord;
-use hadr_results::objective::condition::ConditionKind;
 use hadr_sim::system::data::Timetable;
 use hadr_sim::system::{Service, System};
 use hadr_sim::{DataStage, Observer, SchedulePhase, Trial, TrialSetup};
@@ -252,7 +251,7 @@ fn estate(random: &mut Random) -> Value {
 
 fn has_untried_ages(report: &Report, objective: usize) -> bool {
     let conditions = report.objectives[objective].conditions.as_deref().expect("they are checked");
-    conditions.iter().any(|condition| matches!(condition.kind, ConditionKind::BackupAges { .. }))
+    conditions.iter().any(|condition| condition.kind == "backup_ages")
 }
 
 /// Gives each service an RTO and an RPO just below the worst of 200 random schedules.

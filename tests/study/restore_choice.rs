@@ -667,7 +667,7 @@ fn a_volume_can_come_from_a_source_that_the_storage_leaves_at_its_oldest() {
 fn an_rpo_that_depends_on_other_restores_says_so() {
     let note = |settings: &[&str]| {
         let report = report(SHARED_LINK, &[&["objectives.kept.rpo=20 h"], settings].concat());
-        let is_open = view::json(&report).contains("ages_partly_searched");
+        let is_open = view::json(&report).contains("backup_ages");
         assert_eq!(report.objectives[0].verdict, if is_open { Held::Undecided } else { Held::Met });
         is_open.then(|| report.objectives[0].note.clone().unwrap())
     };

@@ -35,7 +35,7 @@ fn verdict(text: &str) -> Verdict {
 }
 
 fn is_about_users(note: &Note) -> bool {
-    matches!(note, Note::UsersDownLonger { .. } | Note::UsersStayDown { .. } | Note::OwnPlace { .. })
+    matches!(note, Note::UsersDownLonger { .. } | Note::OwnPlace { .. })
 }
 
 /// Rounded down to 0.01 h, which is more than a default health check takes.

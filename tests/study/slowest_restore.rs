@@ -97,7 +97,7 @@ fn an_rto_says_if_restores_share_a_link_however_few_they_are() {
             text = text.must_replace("users:", &format!("  app{number}: {{like: erp}}\nusers:"));
             text = text.must_replace("corrupt: [", &format!("corrupt: [app{number}, "));
         }
-        view::json(&report(&text, &[])).contains("ages_partly_searched")
+        view::json(&report(&text, &[])).contains("backup_ages")
     };
     assert!(has_note(1));
     assert!(has_note(11));
@@ -115,7 +115,7 @@ fn an_rpo_says_if_the_restore_of_a_dependency_could_raise_the_loss() {
         ];
         let report = report(TWO_SERVICES, &settings);
         assert_near!(report.objectives[0].value / 3600.0, 24.0 + 2.0 - 0.5, TOLERANCE_HOURS);
-        view::json(&report).contains("ages_partly_searched")
+        view::json(&report).contains("backup_ages")
     };
     // At worst, it makes no backup in those 2 h.
     assert!(has_note("25.9 h"));

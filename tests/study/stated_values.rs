@@ -3,7 +3,6 @@
 use crate::support::{assert_says, read, run, run_failures};
 use hadr::Report;
 use hadr::results::Held;
-use hadr_results::objective::condition::ConditionKind;
 use hadr_study::Asked;
 
 const BETA: &str = "
@@ -108,7 +107,7 @@ fn warnings(text: &str, settings: &[&str]) -> String {
 /// The keys of the ignored values that any objective asks about, once for each objective.
 fn ignored_keys(report: &Report) -> Vec<&str> {
     let conditions = report.objectives.iter().flat_map(|verdict| verdict.conditions.as_deref().unwrap_or_default());
-    let ignored = conditions.filter(|condition| matches!(condition.kind, ConditionKind::Ignored { .. }));
+    let ignored = conditions.filter(|condition| condition.kind == "ignored");
     ignored.map(|condition| condition.key.as_str()).collect()
 }
 

@@ -2,11 +2,10 @@
 
 use super::examples::mean_times;
 use super::svg::Svg;
-use crate::support::{MustReplace, assert_no_note, assert_says};
+use crate::support::{MustReplace, assert_says};
 use hadr::results::Held;
 use hadr::view;
 use hadr::view::chart::{Chart, Format};
-use hadr_results::objective::note::Note;
 
 /// Without `prod`, three of seven votes remain, so nobody is served until its repair after 14 h.
 const PASSIVE: &str = "
@@ -68,7 +67,7 @@ fn a_utilization_is_inconclusive_if_the_users_who_are_down_would_miss_it() {
     assert_says(&view::answer(&report, false), &[caveat, "--timeline \"site prod\""]);
 
     let uncovered = mean_times(&PASSIVE.must_replace("after: site", "after: site arb"));
-    assert_no_note(&uncovered, |note| matches!(note, Note::UsersStayDown { .. }));
+    assert_eq!(uncovered.objectives[0].known_conditions(), []);
 }
 
 #[test]

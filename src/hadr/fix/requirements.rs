@@ -9,7 +9,7 @@ use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
 use hadr_results::Metric;
 use hadr_results::figure::amount::data_rate;
-use hadr_results::objective::condition::required_value;
+use hadr_results::objective::guess::required_value;
 use hadr_results::objective::reason::WaitKind;
 use hadr_scenario::meaning::Trait;
 use hadr_scenario::{Assumption, Design, KeyPath, Setting, without_place};

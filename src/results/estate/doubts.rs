@@ -2,7 +2,7 @@
 
 use super::topics::limited_objective;
 use crate::Report;
-use crate::objective::condition::DOUBTS;
+use crate::objective::guess::DOUBTS;
 use crate::report::declared::Declared;
 use crate::report::subjects::named_services;
 use hadr_core::phrase::{cut, one_line, plural, some_of};

@@ -16,7 +16,7 @@ mod state;
 mod topics;
 mod unproven;
 
-pub use crate::objective::condition::DOUBTS;
+pub use crate::objective::guess::DOUBTS;
 pub use crate::report::subjects::{
     LEAST_APPLICATIONS, entered_by, figure_label, guests, is_estate, is_list, named_services, objective_label,
 };

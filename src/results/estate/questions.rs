@@ -6,7 +6,7 @@ use super::state::{applications, blocker};
 use super::topics::{Topic, answer, may_affect};
 use crate::failure::label::site;
 use crate::figure::parameter::parameter;
-use crate::objective::condition::{DOUBTS, requirement};
+use crate::objective::guess::{DOUBTS, requirement};
 use crate::objective::reason::{Arithmetic, ScenarioKey, WaitKind};
 use crate::report::declared::{Declared, Guess};
 use crate::{Report, Verdict};

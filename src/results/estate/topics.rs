@@ -1,6 +1,6 @@
 //! What a guessed value is about, in words.
 
-use crate::objective::condition::short_form;
+use crate::objective::guess::short_form;
 use crate::report::declared::Guess;
 use crate::{Metric, Verdict};
 use hadr_scenario::meaning::{Effect, Trait};

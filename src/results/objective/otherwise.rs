@@ -22,6 +22,12 @@ pub struct Otherwise {
 }
 
 impl Otherwise {
+    /// Returns what precedes [`Otherwise::clause`] in a sentence that does not name the pool of a utilization.
+    #[doc(hidden)]
+    pub fn unnamed_pool(&self) -> &'static str {
+        if self.metric == Metric::Utilization { "a pool " } else { "" }
+    }
+
     /// Words the figure with its failure: `recovery takes 2 h (site east)`.
     #[doc(hidden)]
     pub fn clause(&self) -> String {

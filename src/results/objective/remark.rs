@@ -27,6 +27,9 @@ pub struct Remark {
     /// The remark for a reader who does not have the scenario, if that differs from `text`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub without_advice: Option<String>,
+    /// An open question in a few words: `who recovers db`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub topic: Option<String>,
     /// The services or features that the remark is about, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub subjects: Vec<String>,

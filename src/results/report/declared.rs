@@ -1,6 +1,6 @@
 //! What a scenario states and no trial measures, as far as views need it to speak in the words of its author.
 
-use crate::objective::condition::guess_reason;
+use crate::objective::guess::guess_reason;
 use crate::objective::note::Note;
 use crate::{Held, Metric, Report, Verdict};
 use hadr_core::phrase::one_line;

@@ -9,9 +9,9 @@ use crate::failure::label::site;
 use crate::failure::timeline::TimelineEntry;
 use crate::figure::cut_set::{CauseKind, CutSet};
 use crate::figure::lost_data::LostData;
-use crate::objective::condition::VerdictCondition;
 use crate::objective::note;
 use crate::objective::reason::Reason;
+use crate::objective::remark::Remark;
 use crate::objective::target::Target;
 use crate::{Finding, Held, Metric, PLANNED, Report, Row, Timeline, Verdict};
 use std::borrow::Cow;
@@ -27,7 +27,7 @@ impl Report {
     /// `verdict` may also be the copy in the scorecard of this design, which has no conditions itself.
     pub fn is_conditional(&self, verdict: &Verdict) -> bool {
         let conditions = self.objective(&verdict.name).map(Verdict::known_conditions);
-        conditions.unwrap_or_default().iter().any(VerdictCondition::is_decisive)
+        conditions.unwrap_or_default().iter().any(Remark::is_decisive)
     }
 
     /// The verdict on the objective with this name.
@@ -165,7 +165,7 @@ impl Row {
 impl Verdict {
     /// What the file leaves open, and what makes it inconclusive.
     #[doc(hidden)]
-    pub fn open_questions(&self) -> impl Iterator<Item = &VerdictCondition> {
+    pub fn open_questions(&self) -> impl Iterator<Item = &Remark> {
         self.known_conditions().iter().filter(|condition| self.verdict == Held::Undecided && !condition.is_guess())
     }
 
@@ -174,11 +174,11 @@ impl Verdict {
     pub fn explanation(&self) -> Option<String> {
         let mut notes = self.notes.clone();
         let conditions = self.known_conditions();
-        if notes.is_empty() && conditions.is_empty() {
+        if (notes.is_empty() && conditions.is_empty()) || self.has_unworded_questions() {
             let text = self.note.as_ref()?;
             return earlier::stated_figure(self).is_none().then(|| text.clone());
         }
         notes.retain(|note| !note.repeats_figure());
-        note::with_conditions(&notes, conditions, self)
+        note::with_conditions(&notes, &self.worded_conditions(), self)
     }
 }

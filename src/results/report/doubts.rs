@@ -1,6 +1,6 @@
 //! Makes each doubt about a list a condition of the verdicts that it concerns.
 
-use crate::objective::condition::{ConditionKind, DOUBTS, VerdictCondition};
+use crate::objective::guess::{DOUBTS, Guessed};
 use crate::{Held, Metric, Report};
 use hadr_core::graph::reachable;
 use hadr_scenario::model::{Doubt, Objective};
@@ -42,9 +42,9 @@ pub(super) fn add_conditions(report: &mut Report, scenario: &Scenario) {
                 _ => reach.contains(without_place(name)),
             };
             if conditions.len() < MOST && subjects.iter().any(is_concerned) {
-                let kind =
-                    ConditionKind::Guessed { value: String::new(), is_decisive: true, doubt: Some((*doubt).clone()) };
-                conditions.push(VerdictCondition::new(kind, Vec::new(), format!("{DOUBTS}{doubt}"), None));
+                let guess =
+                    Guessed { value: String::new(), is_decisive: true, doubt: Some((*doubt).clone()), was: None };
+                conditions.push(guess.remark(format!("{DOUBTS}{doubt}"), None));
             }
         }
         conditions.extend_from_slice(known);

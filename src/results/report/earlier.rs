@@ -5,7 +5,7 @@ use super::declared::{Declared, Guess, is_untested_target};
 use crate::failure::label;
 use crate::figure::cut_set::{Cause, CauseKind, CutSet};
 use crate::figure::identity::{Figure, FigureId, Measure, Statistic};
-use crate::objective::condition::guess_reason;
+use crate::objective::guess::guess_reason;
 use crate::{Held, Metric, PLANNED, Report, Row, Scope, Verdict};
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -1,24 +1,32 @@
 //! An RPO that is met only because no covered failure destroys anything.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::evidence::{Evidence, promotions};
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use hadr_record::TrialRecord;
 use hadr_record::dependencies::Dependencies;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::figure::amount::time;
+use hadr_results::objective::question::OpenQuestion;
+use hadr_scenario::model::Accepted;
 use hadr_sim::Exposure;
 use hadr_sim::system::{Component, Service, System};
 
-pub(super) fn condition(goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
-    if !goal.limits_data_loss() {
-        return None;
-    }
-    let exposure = Exposure::new(evidence.study.scenario, evidence.system())?;
-    untested(goal, &exposure, evidence).or_else(|| intact_site(goal, &exposure, evidence))
+/// The RPO may be meant for disasters too.
+pub(super) const CHALLENGE: Challenge =
+    Challenge { concerns: |goal| goal.limits_data_loss(), test: Test::Each(examine) };
+
+const TOPIC: &str = "whether disasters count";
+const ADVICE: &str = ", or else cover them with `after: disaster`";
+
+fn examine(pass: &mut Pass, evidence: &Evidence) {
+    let Some(exposure) = Exposure::new(evidence.study.scenario, evidence.system()) else { return };
+    let question = untested(pass.goal, &exposure, evidence).or_else(|| intact_site(pass.goal, &exposure, evidence));
+    pass.found.questions.extend(question);
 }
 
-/// It covers the outage of a site, whose destruction would miss it.
-fn intact_site(goal: &Goal, exposure: &Exposure, evidence: &Evidence) -> Option<VerdictCondition> {
+/// Asks if the RPO covers the outage of a site whose destruction would miss it.
+fn intact_site(goal: &Goal, exposure: &Exposure, evidence: &Evidence) -> Option<OpenQuestion> {
     let system = evidence.system();
     let mut sites = Vec::new();
     for (case, _) in evidence.covered_by(goal) {
@@ -34,9 +42,16 @@ fn intact_site(goal: &Goal, exposure: &Exposure, evidence: &Evidence) -> Option<
         sites.contains(&component) && !(is_only_site && backup_interval(service, evidence).is_infinite())
     };
     let destruction = goal.worst_destruction_among(exposure, &is_open)?;
-    let kind = ConditionKind::IntactSite { site: destruction.destroyed };
+    let (site, subject) = (destruction.destroyed, destruction.subject);
     let otherwise = goal.otherwise(destruction.loss, None);
-    Some(VerdictCondition::new(kind, vec![destruction.subject], goal.key("accepts"), Some(otherwise)))
+    let result = otherwise.clause();
+    Some(OpenQuestion {
+        topic: TOPIC.into(),
+        statement: format!("the disks of {site} are assumed to come back; if it is destroyed, {result} ({subject})"),
+        accepted_as: Some(Accepted::UntestedBackups),
+        advice: ADVICE.into(),
+        ..OpenQuestion::new("intact_site", vec![subject], goal.key("accepts"), Some(otherwise)).with("site", site)
+    })
 }
 
 /// The shortest between the backups of a service, in seconds. Infinite without any.
@@ -51,8 +66,8 @@ fn backup_interval(service: Service, evidence: &Evidence) -> f64 {
     interval
 }
 
-/// It covers no failure that could lose the data of a service with backups, and a destruction would miss it.
-fn untested(goal: &Goal, exposure: &Exposure, evidence: &Evidence) -> Option<VerdictCondition> {
+/// Asks if the RPO covers no failure that could lose the data of a service with backups, and a destruction would miss it.
+fn untested(goal: &Goal, exposure: &Exposure, evidence: &Evidence) -> Option<OpenQuestion> {
     let system = evidence.system();
     let covered = evidence.covered_by(goal);
     let mut untested = goal.data_services(system);
@@ -62,10 +77,19 @@ fn untested(goal: &Goal, exposure: &Exposure, evidence: &Evidence) -> Option<Ver
     });
     let destruction = goal.worst_destruction_among(exposure, &|service, _| untested.contains(&service))?;
     let service = *untested.iter().find(|&&service| system.service(service).name == destruction.subject)?;
-    let kind = ConditionKind::UntestedBackups { interval: backup_interval(service, evidence) };
-    let when = format!("{}, if {} is destroyed", destruction.subject, destruction.destroyed);
-    let otherwise = goal.otherwise(destruction.loss, Some(when));
-    Some(VerdictCondition::new(kind, vec![destruction.subject], goal.key("accepts"), Some(otherwise)))
+    let interval = backup_interval(service, evidence);
+    let subject = destruction.subject;
+    let otherwise =
+        goal.otherwise(destruction.loss, Some(format!("{subject}, if {} is destroyed", destruction.destroyed)));
+    Some(OpenQuestion {
+        topic: TOPIC.into(),
+        statement: format!("no covered failure can lose data of {subject}, whose backups are {} apart", time(interval)),
+        before_figure: Some(", but in a disaster ".into()),
+        accepted_as: Some(Accepted::UntestedBackups),
+        advice: ADVICE.into(),
+        ..OpenQuestion::new("untested_backups", vec![subject], goal.key("accepts"), Some(otherwise))
+            .with("interval", interval)
+    })
 }
 
 /// Whether a failure loses or damages data of a service, or has a replica take over.

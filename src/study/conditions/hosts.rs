@@ -1,31 +1,31 @@
 //! A utilization that is met only if guests do not share the capacity of a host.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::evidence::Evidence;
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
+use hadr_core::phrase::some_of;
 use hadr_record::TrialRecord;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::{NAMED, OpenQuestion};
 use hadr_sim::system::graph::{PoolId, PoolKind};
 use hadr_sim::system::{Instance, Service, System};
 
-pub(super) fn conditions(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
+/// The primaries on one host may share its capacity.
+pub(super) const CHALLENGE: Challenge = Challenge { concerns: |goal| goal.limits_load(), test: Test::Each(examine) };
+
+fn examine(pass: &mut Pass, evidence: &Evidence) {
     let system = evidence.system();
-    let mut conditions = Vec::new();
-    if !goal.limits_load() {
-        return conditions;
-    }
-    for pool in goal.hosts_below(system) {
+    for pool in pass.goal.hosts_below(system) {
         if !system.has_capacity_for_guests(pool) {
-            conditions.extend(shared_host(pool, goal, evidence));
+            pass.found.questions.extend(shared_host(pool, pass.goal, evidence));
         }
     }
-    conditions
 }
 
 /// The primaries that can meet on a host of a pool without a capacity. Each keeps its whole `capacity_each` there, which
 /// may be meant as that of the host.
-fn shared_host(pool: Service, goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
+fn shared_host(pool: Service, goal: &Goal, evidence: &Evidence) -> Option<OpenQuestion> {
     let system = evidence.system();
     let mut guests = goal.loaded_pools(system);
     guests.retain(|&guest| {
@@ -42,8 +42,16 @@ fn shared_host(pool: Service, goal: &Goal, evidence: &Evidence) -> Option<Verdic
     let otherwise = highest_above_limit(&utilization, goal, evidence)?;
     let hosts = system.service(pool).base.clone();
     let key = format!("services.{hosts}.capacity_each");
-    let subjects = sharing.iter().map(|&guest| system.service(guest).name.clone()).collect();
-    Some(VerdictCondition::new(ConditionKind::SharedHost { hosts }, subjects, key, Some(otherwise)))
+    let subjects = Vec::from_iter(sharing.iter().map(|&guest| system.service(guest).name.clone()));
+    Some(OpenQuestion {
+        topic: format!("the capacity of {hosts}"),
+        statement: format!("the primaries of {} can meet on a host of {hosts}", some_of(&subjects, NAMED)),
+        before_figure: Some("; if they share its capacity, it ".into()),
+        advice: format!(
+            "; make each host a service with that capacity and list these as `members`, or else state `{key}`"
+        ),
+        ..OpenQuestion::new("shared_host", subjects, key, Some(otherwise)).with("hosts", hosts)
+    })
 }
 
 /// Whether two services have instances on the same host of a pool, or its scheduler may put them there.

@@ -1,10 +1,11 @@
 //! Finds the stated waits that delay no recovery, by making each much longer and repeating the failures.
 //!
 //! A wait on a critical path needs no trial. Nor is one tried that no failure concerns, such as that of a person who
-//! acts only after a second failure. A variant can make a wait of the baseline needless, so it reports that only as a
-//! condition.
+//! acts only after a second failure.
 
+use super::challenge::{Challenge, Inquiry, Pass, Test};
 use super::evidence::{Evidence, counts_for};
+use super::ignored::{self, Warning};
 use crate::execution::context::Context;
 use crate::failures::case::Case;
 use crate::failures::script::Action;
@@ -12,16 +13,15 @@ use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use crate::structure::independence::{Influence, Reach};
 use crate::trial::failure_study::{Detail, FailureStudy};
-use hadr_core::event::{EventKind, Subject, SubjectKind};
+use hadr_core::event::EventKind;
 use hadr_core::seconds::YEAR;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::baseline::Affected;
 use hadr_record::dependencies::Dependencies;
 use hadr_record::{Key, figures};
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::reason::Arithmetic;
-use hadr_results::report::weakness::WeaknessKind;
-use hadr_results::{Kind, Loss, Metric, Report, Verdict};
+use hadr_results::{Kind, Loss, Metric, Verdict};
 use hadr_scenario::waits::{self, StatedWait, Waiter};
 use hadr_sim::engine::RandomSource;
 use hadr_sim::system::dependencies::TriggerSubject;
@@ -29,21 +29,36 @@ use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::system::{Component, Runbook, System, Trigger};
 use hadr_sim::{Injection, Observer, Trial};
 
+/// A stated wait that delays no recovery may be meant to.
+pub(super) const CHALLENGE: Challenge =
+    Challenge { concerns: |goal| goal.limits_outages(), test: Test::Together(examine) };
+
 /// The most trials with a lengthened wait in one design.
 const MAX_TRIALS: usize = 200;
 /// A trial takes longer with more services, so their product is bounded too.
 const MAX_SERVICE_TRIALS: usize = 10_000;
 
 /// A wait that delays no recovery.
-pub(super) struct IdleWait<'a> {
+struct IdleWait<'a> {
     wait: &'a StatedWait,
     path: String,
     /// By failure: the services and user groups in whose recovery its author may expect it.
     concerns: Vec<Vec<TriggerSubject>>,
 }
 
-/// Also adds their findings. `awaited` has the keys on the critical paths of the failures.
-pub(super) fn find<'a>(evidence: &Evidence<'a>, awaited: &SortedSet<String>, report: &mut Report) -> Vec<IdleWait<'a>> {
+fn examine(passes: &mut [Pass], inquiry: &Inquiry) {
+    let idle = find(inquiry);
+    if idle.is_empty() {
+        return;
+    }
+    for pass in passes {
+        pass.found.questions.extend(question(&idle, pass.goal, pass.verdict, inquiry.evidence));
+    }
+}
+
+/// Finds the idle waits of a design.
+fn find<'a>(inquiry: &Inquiry<'a>) -> Vec<IdleWait<'a>> {
+    let Inquiry { evidence, awaited, verdicts, .. } = *inquiry;
     let plan = evidence.study.context.plan;
     let is_narrowed = plan.request.is_covered_only || evidence.study.scenario.is_list_without_rates();
     let has_all_failures = plan.asked.only.is_none() && !is_narrowed;
@@ -51,7 +66,7 @@ pub(super) fn find<'a>(evidence: &Evidence<'a>, awaited: &SortedSet<String>, rep
         return Vec::new();
     }
     let mut open = waits::of(evidence.design);
-    let deciding = keys_of_reasons(report);
+    let deciding = keys_of_reasons(verdicts);
     open.retain(|wait| wait.copies.iter().all(|(_, path)| !awaited.contains(path) && !deciding.contains(path)));
     if open.is_empty() {
         return Vec::new();
@@ -59,38 +74,22 @@ pub(super) fn find<'a>(evidence: &Evidence<'a>, awaited: &SortedSet<String>, rep
 
     let mut trials = Trials::new(evidence);
     let mut idle = Vec::new();
-    let mut untried = Vec::new();
     for wait in open {
         let concerns = trials.concerns(wait);
-        if concerns.iter().all(Vec::is_empty) {
-            continue;
+        if concerns.iter().any(|subjects| !subjects.is_empty())
+            && trials.changes_a_figure(wait, &concerns) == Some(false)
+        {
+            let (_, path) = &wait.copies[0];
+            idle.push(IdleWait { wait, path: evidence.design.locate(path).path, concerns });
         }
-        let (waiter, path) = &wait.copies[0];
-        let path = evidence.design.locate(path).path;
-        match trials.changes_a_figure(wait, &concerns) {
-            Some(true) => {}
-            Some(false) => {
-                let help = wait.help(evidence.study.scenario).into();
-                let kind = WeaknessKind::IdleWait { delay: wait.seconds, help };
-                if !wait.is_inherited {
-                    report.add_finding(kind.of(subject(waiter), path.clone()), None);
-                }
-                idle.push(IdleWait { wait, path, concerns });
-            }
-            None => untried.push((waiter, path)),
-        }
-    }
-    if let Some((waiter, path)) = untried.first() {
-        let kind = WeaknessKind::UntriedWaits { count: untried.len() };
-        report.add_finding(kind.of(subject(waiter), path.clone()), None);
     }
     idle
 }
 
 /// The keys on the critical paths of the verdicts. A random trial can reach a wait that a repair forestalls on average.
-fn keys_of_reasons(report: &Report) -> SortedSet<String> {
+fn keys_of_reasons(verdicts: &[Verdict]) -> SortedSet<String> {
     let mut keys = SortedSet::new();
-    for reason in report.objectives.iter().filter_map(|verdict| verdict.reason.as_ref()) {
+    for reason in verdicts.iter().filter_map(|verdict| verdict.reason.as_ref()) {
         if let Arithmetic::Recovery(path) = &reason.arithmetic {
             keys.extend(path.waits.iter().filter_map(|wait| Some(wait.key.as_ref()?.path.clone())));
         }
@@ -98,26 +97,9 @@ fn keys_of_reasons(report: &Report) -> SortedSet<String> {
     keys
 }
 
-fn subject(waiter: &Waiter) -> Subject {
-    match waiter {
-        Waiter::Service(name) | Waiter::Restore(name) => Subject::service(name),
-        Waiter::Users(name) => Subject::users(name),
-        Waiter::Person(name) => Subject::new(SubjectKind::Person, name),
-        Waiter::Runbook(name) => Subject::new(SubjectKind::Runbook, name),
-    }
-}
-
-/// The condition of a pass that the idle waits would reverse, if each covered failure had those that it concerns. Its
-/// figure is an upper bound. For an availability, it is what the estimate would gain.
-pub(super) fn condition(
-    idle: &[IdleWait],
-    goal: &Goal,
-    verdict: &Verdict,
-    evidence: &Evidence,
-) -> Option<VerdictCondition> {
-    if idle.is_empty() || !(goal.limits_recovery() || goal.limits_downtime()) {
-        return None;
-    }
+/// Asks if the idle waits would reverse a pass, were they part of each covered failure that they concern. The figure is
+/// an upper bound. For an availability, it is what the estimate would gain.
+fn question(idle: &[IdleWait], goal: &Goal, verdict: &Verdict, evidence: &Evidence) -> Option<OpenQuestion> {
     let system = evidence.system();
     let needed = goal.dependencies(system);
     let mut figure = 0.0;
@@ -152,8 +134,8 @@ pub(super) fn condition(
         count => format!("{count} waits, such as `{path}`, delay no recovery"),
     };
     let help = wait.help(evidence.study.scenario).into();
-    let kind = ConditionKind::Ignored { message, help, delay: Some(longest_delay) };
-    Some(VerdictCondition::new(kind, Vec::new(), path.clone(), Some(goal.otherwise(figure, None))))
+    let warning = Warning { message, help, delay: Some(longest_delay) };
+    Some(ignored::question(warning, Vec::new(), path.clone(), Some(goal.otherwise(figure, None)), evidence))
 }
 
 fn has(needed: &Dependencies, subject: TriggerSubject) -> bool {

@@ -1,34 +1,68 @@
 //! A pass that a statement of the file could reverse, if the simulation followed it as it is written.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::evidence::Evidence;
 use crate::goal::Goal;
 use hadr_core::seconds::YEAR;
 use hadr_record::TrialRecord;
 use hadr_results::Verdict;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::figure::amount::time;
 use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::OpenQuestion;
 use hadr_scenario::model::{Blocked, Ignored, Owner};
 use hadr_scenario::without_place;
+use serde::Serialize;
 
-pub(super) fn conditions(goal: &Goal, verdict: &Verdict, evidence: &Evidence) -> Vec<VerdictCondition> {
-    let mut all = Vec::new();
+/// A statement that has no effect may be meant to have one.
+pub(super) const CHALLENGE: Challenge = Challenge { concerns: |_| true, test: Test::Each(examine) };
+
+/// What is said about a statement that is not simulated as it is written.
+#[derive(Serialize)]
+pub(super) struct Warning {
+    pub message: String,
+    pub help: String,
+    /// The most seconds that the statement would add to a recovery. A route or a name has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delay: Option<f64>,
+}
+
+/// Words the question on the statement at `key`.
+pub(super) fn question(
+    warning: Warning,
+    subjects: Vec<String>,
+    key: String,
+    otherwise: Option<Otherwise>,
+    evidence: &Evidence,
+) -> OpenQuestion {
+    let line = evidence.design.line(&key).map_or("a value".into(), |line| format!("line {line}"));
+    let effect = warning.delay.map_or_default(|delay| format!(", and could add {}", time(delay)));
+    OpenQuestion {
+        topic: "a value that is not simulated as written".into(),
+        statement: format!("a value is not simulated as written{effect}"),
+        detailed_statement: Some(format!("{line} is not simulated as written{effect} ({})", warning.message)),
+        advice: format!("; {}", warning.help),
+        is_default: true,
+        ..OpenQuestion::new("ignored", subjects, key, otherwise).with_all(warning)
+    }
+}
+
+fn examine(pass: &mut Pass, evidence: &Evidence) {
+    let Pass { goal, verdict, .. } = *pass;
     let mut helps = Vec::new();
-    let is_on_time = goal.limits_recovery() || goal.limits_downtime();
     for ignored in evidence.design.ignored.iter().filter(|ignored| is_involved(&ignored.owner, goal, evidence)) {
         if goal.limits_recovery() && is_in_uncovered_runbook(&ignored.path, goal, evidence) {
             continue;
         }
         let Ignored { path, message, help, delay, blocks, .. } = ignored.clone();
-        let otherwise = delay.filter(|_| is_on_time).and_then(|delay| with_delay(delay, goal, verdict, evidence));
+        let otherwise =
+            delay.filter(|_| goal.limits_outages()).and_then(|delay| with_delay(delay, goal, verdict, evidence));
         let is_blocked = blocks.iter().any(|&kind| is_of_kind(kind, goal, evidence));
         // One change can mend several statements, such as the two names of an entry and its fallback.
         if (otherwise.is_some() || is_blocked) && !helps.contains(&help) {
             helps.push(help.clone());
-            let kind = ConditionKind::Ignored { message, help, delay };
-            all.push(VerdictCondition::new(kind, Vec::new(), path, otherwise));
+            pass.ask(question(Warning { message, help, delay }, Vec::new(), path, otherwise, evidence));
         }
     }
-    all
 }
 
 fn is_of_kind(kind: Blocked, goal: &Goal, evidence: &Evidence) -> bool {

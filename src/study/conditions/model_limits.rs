@@ -1,53 +1,105 @@
 //! The passes that a known limit of the model or of an import may decide. Their `accepts` settles these.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::evidence::{Evidence, promotions};
 use crate::failures::case::Case;
-use crate::goal::Goal;
 use hadr_core::lists::UniqueList;
 use hadr_core::phrase::some_of;
 use hadr_core::sorted::SortedMap;
 use hadr_record::TrialRecord;
 use hadr_record::dependencies::Dependencies;
 use hadr_results::Kind;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
-use hadr_results::objective::note::Note;
-use hadr_scenario::model::{Enough, Replication};
-use hadr_sim::Injection;
+use hadr_results::objective::question::{NAMED, OpenQuestion};
+use hadr_scenario::model::{Accepted, Enough, Replication};
 use hadr_sim::engine::TICK;
 use hadr_sim::system::{Command, Component, Service, System, Who};
+use hadr_sim::{Injection, LinkUse};
 
 /// How long routers may take to find another route, in seconds: the common default of BGP's hold time.
 const CONVERGENCE: f64 = 180.0;
 
-/// The open question of a note on a limit of the model. The note remains once that is accepted.
-pub(super) fn question(note: &Note, goal: &Goal) -> Option<VerdictCondition> {
-    let kind = ConditionKind::ModelLimit { message: note.model_limit()? };
-    Some(VerdictCondition::new(kind, Vec::new(), goal.key("accepts"), None))
+/// The writes to a service do not rise in the model while a backlog drains.
+pub(super) const DRAINING_BACKLOG: Challenge =
+    Challenge { concerns: |goal| goal.limits_data_loss(), test: Test::Each(draining_backlog) };
+
+/// The model leaves out the time in which the queue of a collapsed pool drains.
+pub(super) const COLLAPSED_QUEUE: Challenge =
+    Challenge { concerns: |goal| goal.limits_recovery(), test: Test::Each(collapsed_queue) };
+
+/// Traffic takes no time to find another route around a failed link.
+pub(super) const INSTANT_REROUTING: Challenge = Challenge {
+    concerns: |goal| goal.limits_recovery() && goal.limit() < CONVERGENCE,
+    test: Test::Each(instant_rerouting),
+};
+
+/// A block copy can be promoted before it has caught up.
+pub(super) const UNFINISHED_RESYNC: Challenge = Challenge {
+    concerns: |goal| goal.limits_recovery() || goal.limits_data_loss(),
+    test: Test::Each(unfinished_resync),
+};
+
+/// The file says itself that the model of a service is incomplete.
+pub(super) const UNMODELED: Challenge = Challenge { concerns: |_| true, test: Test::Each(unmodeled) };
+
+/// A standby that hangs is simulated as if it still acknowledged writes.
+pub(super) const HUNG_STANDBY: Challenge =
+    Challenge { concerns: |goal| goal.limits_outages(), test: Test::Each(hung_standby) };
+
+/// Words the question on a limit that no key settles.
+pub(super) fn question(message: String, subjects: Vec<String>, key: String) -> OpenQuestion {
+    OpenQuestion {
+        topic: "a limit of the model".into(),
+        statement: message.clone(),
+        accepted_as: Some(Accepted::ModelLimits),
+        ..OpenQuestion::new("model_limit", subjects, key, None).with("message", message)
+    }
 }
 
-/// One open question for each text under `unmodeled` of the services that an objective involves.
-pub(super) fn unmodeled(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
+/// Asks about the first service whose writes come from a backlog, and share the bandwidth of a link.
+fn draining_backlog(pass: &mut Pass, evidence: &Evidence) {
+    let system = evidence.system();
+    let mut holders = pass.goal.data_holders(system);
+    holders.retain(|&service| system.has_writes_from_backlog(service));
+    if holders.is_empty() {
+        return;
+    }
+    let links = LinkUse::new(system);
+    let mut senders = links.directions.iter().flat_map(|direction| &direction.senders);
+    if let Some(&sender) = senders.find(|sender| holders.contains(sender)) {
+        let name = &system.service(sender).name;
+        let message = format!("a draining backlog adds lag by writing faster to {name}, which is not counted");
+        pass.ask(question(message, Vec::new(), pass.goal.key("accepts")));
+    }
+}
+
+fn collapsed_queue(pass: &mut Pass, evidence: &Evidence) {
+    if let Some(pool) = pass.goal.collapsed_pool(pass.number as u32, evidence.outcomes, evidence.system()) {
+        let message = format!(
+            "the result is a lower bound: after a collapse, {pool} also has to work off its queue, and neither the \
+             retries of its callers nor the caches that it cannot fill meanwhile are counted"
+        );
+        pass.ask(question(message, Vec::new(), pass.goal.key("accepts")));
+    }
+}
+
+/// Asks one question for each text under `unmodeled` of the services that an objective involves.
+fn unmodeled(pass: &mut Pass, evidence: &Evidence) {
     let system = evidence.system();
     let mut by_text: SortedMap<&str, Vec<String>> = SortedMap::new();
-    for service in goal.dependencies(system).services().map(|service| system.service(service)) {
+    for service in pass.goal.dependencies(system).services().map(|service| system.service(service)) {
         for text in evidence.study.scenario.services.get(&service.name).into_iter().flat_map(|spec| &spec.unmodeled) {
             by_text.entry(text).or_default().push_new(service.base.clone());
         }
     }
-    let mut questions = Vec::new();
     for (text, subjects) in by_text {
-        let message = format!("the model of {} is incomplete ({text})", some_of(&subjects, 3));
+        let message = format!("the model of {} is incomplete ({text})", some_of(&subjects, NAMED));
         let key = evidence.design.service_path(&subjects[0], "unmodeled");
-        questions.push(VerdictCondition::new(ConditionKind::ModelLimit { message }, subjects, key, None));
+        pass.ask(question(message, subjects, key));
     }
-    questions
 }
 
-/// A standby that hangs is simulated as if it still acknowledged writes.
-pub(super) fn hung_standby(goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
-    if !goal.limits_recovery() && !goal.limits_downtime() {
-        return None;
-    }
+fn hung_standby(pass: &mut Pass, evidence: &Evidence) {
+    let goal = pass.goal;
     let system = evidence.system();
     let needed = goal.dependencies(system);
     for (case, _) in evidence.covered_by(goal) {
@@ -60,16 +112,10 @@ pub(super) fn hung_standby(goal: &Goal, evidence: &Evidence) -> Option<VerdictCo
             let when = case.disruption.label();
             let message =
                 format!("a synchronous standby that hangs ({when}) may stall every commit, which is not simulated");
-            let subjects = vec![system.service(service).base.clone()];
-            return Some(VerdictCondition::new(
-                ConditionKind::ModelLimit { message },
-                subjects,
-                goal.key("accepts"),
-                None,
-            ));
+            pass.ask(question(message, vec![system.service(service).base.clone()], goal.key("accepts")));
+            return;
         }
     }
-    None
 }
 
 /// Whether the silence of one standby can hold up a write.
@@ -89,35 +135,42 @@ fn waits_for_any_standby(service: Service, evidence: &Evidence) -> bool {
     }
 }
 
-pub(super) fn notes(goal: &Goal, evidence: &Evidence) -> Vec<Note> {
-    if !goal.limits_recovery() && !goal.limits_data_loss() {
-        return Vec::new();
-    }
+fn instant_rerouting(pass: &mut Pass, evidence: &Evidence) {
     let system = evidence.system();
-    let needed = goal.dependencies(system);
-    let covered = evidence.covered_by(goal);
-    let mut notes = Vec::new();
-    if goal.limits_recovery() && goal.limit() < CONVERGENCE {
-        let mut links = Vec::new();
-        for name in covered.iter().flat_map(|(case, _)| bypassed_links(case, &needed, system)) {
-            if evidence.study.scenario.links.contains_key(&name) && !links.contains(&name) {
-                links.push(name);
+    let needed = pass.goal.dependencies(system);
+    let mut links = Vec::new();
+    for (case, _) in evidence.covered_by(pass.goal) {
+        for name in bypassed_links(case, &needed, system) {
+            if evidence.study.scenario.links.contains_key(&name) {
+                links.push_new(name);
             }
         }
-        if !links.is_empty() {
-            notes.push(Note::InstantRerouting { links });
-        }
     }
+    if !links.is_empty() {
+        let links = some_of(links, NAMED);
+        let message =
+            format!("traffic is rerouted at once when a link fails ({links}), but routers can take up to minutes");
+        pass.ask(question(message, Vec::new(), pass.goal.key("accepts")));
+    }
+}
 
+fn unfinished_resync(pass: &mut Pass, evidence: &Evidence) {
+    let system = evidence.system();
+    let covered = evidence.covered_by(pass.goal);
+    let needed = pass.goal.dependencies(system);
     for service in needed.services().filter(|&service| system.replicates(service)) {
-        let subject = &system.service(service).name;
         if let Some((case, _)) =
             covered.iter().find(|(case, record)| promotes_partial_copy(service, case, record, system))
         {
-            notes.push(Note::UnfinishedResync { subject: subject.clone(), when: case.disruption.label() });
+            let message = format!(
+                "a copy of {} can be promoted while it is catching up ({}), but without a snapshot such a block copy is \
+                 unusable",
+                system.service(service).name,
+                case.disruption.label()
+            );
+            pass.ask(question(message, Vec::new(), pass.goal.key("accepts")));
         }
     }
-    notes
 }
 
 /// The names of the failed links between needed sites that still reach each other.

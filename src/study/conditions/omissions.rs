@@ -1,5 +1,6 @@
 //! What a pass leaves out because the file is silent on the capacity, the primary or the data of services.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::evidence::{Evidence, fails_all_members};
 use crate::failures::case::Case;
 use crate::goal::Goal;
@@ -7,30 +8,36 @@ use crate::search::refine::exceeds;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedSet;
 use hadr_results::failure::overload::FULL;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Note;
 use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::OpenQuestion;
 use hadr_scenario::model::Writers;
 use hadr_scenario::{Scenario, without_place};
 use hadr_sim::engine::TICK;
 use hadr_sim::system::graph::{PoolId, PoolKind};
 
-pub(super) fn note(goal: &Goal, evidence: &Evidence) -> Option<Note> {
-    let judges_only_hosts = !goal.judged_hosts.is_empty() && goal.loaded_pools(evidence.system()).is_empty();
-    if !goal.limits_load() || !goal.watches().is_empty() || judges_only_hosts {
-        return None;
-    }
-    let pools = pools_without_capacity(goal, evidence);
-    (!pools.is_empty()).then_some(Note::PoolsWithoutCapacity { pools })
-}
+/// A pool that states no capacity may be overloaded, which is only noted.
+pub(super) const POOLS_WITHOUT_CAPACITY: Challenge =
+    Challenge { concerns: |goal| goal.limits_load() && goal.watches().is_empty(), test: Test::Each(note_pools) };
 
-pub(super) fn conditions(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
-    if goal.limits_recovery() {
-        stores_without_failover(goal, evidence)
-    } else if goal.limits_data_loss() && goal.watches().is_empty() {
-        destroyed_back_ends(goal, evidence)
-    } else {
-        Vec::new()
+/// A pool that is named like a data store may have a primary.
+pub(super) const STORES_WITHOUT_FAILOVER: Challenge =
+    Challenge { concerns: |goal| goal.limits_recovery(), test: Test::Each(stores_without_failover) };
+
+/// A destroyed service may hold data.
+pub(super) const DESTROYED_BACK_ENDS: Challenge = Challenge {
+    concerns: |goal| goal.limits_data_loss() && goal.watches().is_empty(),
+    test: Test::Each(destroyed_back_ends),
+};
+
+fn note_pools(pass: &mut Pass, evidence: &Evidence) {
+    let judges_only_hosts = !pass.goal.judged_hosts.is_empty() && pass.goal.loaded_pools(evidence.system()).is_empty();
+    if judges_only_hosts {
+        return;
+    }
+    let pools = pools_without_capacity(pass.goal, evidence);
+    if !pools.is_empty() {
+        pass.found.notes.push(Note::PoolsWithoutCapacity { pools });
     }
 }
 
@@ -79,16 +86,16 @@ fn pools_without_capacity(goal: &Goal, evidence: &Evidence) -> Vec<String> {
     pools
 }
 
-/// The services that others need, and of which a covered failure destroys every instance. One that needs others itself
+/// Asks about the services that others need, and of which a covered failure destroys every instance. One that needs others itself
 /// is a middle tier, unless it is named like a data store.
-fn destroyed_back_ends(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
+fn destroyed_back_ends(pass: &mut Pass, evidence: &Evidence) {
+    let goal = pass.goal;
     let system = evidence.system();
     let scenario = evidence.study.scenario;
     let mut destructions = evidence.covered_by(goal);
     destructions.retain(|(case, _)| case.damages_data(system));
     let needs = scenario.services.values().flat_map(|caller| caller.needs.keys());
     let needed: SortedSet<&String> = needs.collect();
-    let mut conditions = Vec::new();
     for (service, (name, stated)) in (0..).zip(&scenario.services) {
         let is_carrier = |other: &String| scenario.services.get(other).is_some_and(|other| other.sla_of.is_some());
         let is_last = stated.needs.keys().all(is_carrier) || Scenario::has_data_name(name);
@@ -100,28 +107,30 @@ fn destroyed_back_ends(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition
         {
             let key = evidence.design.service_path(name, "stateful");
             let otherwise = goal.otherwise(f64::INFINITY, Some(case.disruption.label()));
-            conditions.push(VerdictCondition::new(
-                ConditionKind::TakenAsStateless,
-                vec![name.clone()],
-                key,
-                Some(otherwise),
-            ));
+            pass.ask(OpenQuestion {
+                topic: format!("whether {name} holds data"),
+                statement: format!("the service {name} is assumed to hold no data"),
+                before_figure: Some("; if it does, ".into()),
+                values: vec!["true".into(), "false".into()],
+                is_default: true,
+                ..OpenQuestion::new("taken_as_stateless", vec![name.clone()], key, Some(otherwise))
+            });
         }
     }
-    conditions
 }
 
-/// The needed services with the name of a data store and several instances, which say nothing of a primary or of data.
+/// Asks about the needed services with the name of a data store and several instances, which say nothing of a primary or of data.
 /// If one instance were a primary without a failover, its failure would last until the repair.
-fn stores_without_failover(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
+fn stores_without_failover(pass: &mut Pass, evidence: &Evidence) {
+    let goal = pass.goal;
     let system = evidence.system();
     let scenario = evidence.study.scenario;
-    let mut conditions: Vec<VerdictCondition> = Vec::new();
+    let mut asked = Vec::new();
     for spec in goal.dependencies(system).services().map(|service| system.service(service)) {
         let stated = &scenario.services[&spec.name];
         let is_silent = stated.failover.is_none() && stated.stateful.is_none() && !scenario.holds_data(&spec.name);
         let key = format!("services.{}.stateful", spec.base);
-        let is_known = conditions.iter().any(|condition| condition.key == key);
+        let is_known = asked.contains(&&spec.base);
         if !is_silent || spec.instances.len() < 2 || !Scenario::has_data_name(&spec.name) || is_known {
             continue;
         }
@@ -135,13 +144,16 @@ fn stores_without_failover(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondi
         if let Some(longest) = failures.into_iter().find(fails_instance) {
             let failure = &longest.disruption;
             let otherwise = Otherwise { is_typical: true, ..goal.otherwise(failure.lasts, Some(failure.label())) };
-            conditions.push(VerdictCondition::new(
-                ConditionKind::TakenAsPool,
-                vec![spec.base.clone()],
-                key,
-                Some(otherwise),
-            ));
+            asked.push(&spec.base);
+            pass.ask(OpenQuestion {
+                topic: format!("whether {} has a primary", spec.base),
+                statement: format!("any instance of {} is assumed to serve any request", spec.base),
+                before_figure: Some("; if it has a primary and no failover, ".into()),
+                values: vec!["false".into()],
+                advice: ", or else state its `failover`".into(),
+                is_default: true,
+                ..OpenQuestion::new("taken_as_pool", vec![spec.base.clone()], key, Some(otherwise))
+            });
         }
     }
-    conditions
 }

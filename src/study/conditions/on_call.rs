@@ -1,12 +1,15 @@
 //! A pass that rests on the built-in `on-call`, although the file declares its own people.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::evidence::Evidence;
 use super::ignored::with_delay;
 use crate::goal::Goal;
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::SortedSet;
 use hadr_record::dependencies::Dependencies;
 use hadr_results::Verdict;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::figure::amount::time;
+use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::query::promotion::{is_promotable, omits_on_call};
 use hadr_scenario::query::redirects;
@@ -14,7 +17,14 @@ use hadr_scenario::{Scenario, without_place};
 use hadr_sim::system::dependencies::TriggerSubject;
 use hadr_sim::system::{PersonSpec, Runbook, System, Trigger};
 
-pub(super) fn condition(goal: &Goal, verdict: &Verdict, evidence: &Evidence) -> Option<VerdictCondition> {
+/// The slowest of the declared people may do that work.
+pub(super) const CHALLENGE: Challenge = Challenge { concerns: |_| true, test: Test::Each(examine) };
+
+fn examine(pass: &mut Pass, evidence: &Evidence) {
+    pass.found.questions.extend(question(pass.goal, pass.verdict, evidence));
+}
+
+fn question(goal: &Goal, verdict: &Verdict, evidence: &Evidence) -> Option<OpenQuestion> {
     let system = evidence.system();
     let scenario = evidence.study.scenario;
     let undeclared = undeclared_runbooks(scenario, system);
@@ -36,21 +46,26 @@ pub(super) fn condition(goal: &Goal, verdict: &Verdict, evidence: &Evidence) -> 
     }
     let person = system.person(system.runbook(first).by);
     let delay = response_time(person);
-    let declared = || system.people.iter().filter(|person| person.name != ON_CALL);
+    let declared = Vec::from_iter(system.people.iter().filter(|person| person.name != ON_CALL));
     // Without hours, the question matters only if another person is slower by more than the margin.
     let mut otherwise = None;
-    if declared().all(|person| scenario.people[&person.name].hours.is_none()) {
-        let excess = declared().map(response_time).fold(0.0, f64::max) - delay;
+    if declared.iter().all(|person| scenario.people[&person.name].hours.is_none()) {
+        let excess = declared.iter().copied().map(response_time).fold(0.0, f64::max) - delay;
         if excess <= 0.0 {
             return None;
         }
         otherwise = Some(with_delay(excess, goal, verdict, evidence)?);
     }
     let key = operator_key(first, scenario, system)?;
-    let mut condition = VerdictCondition::new(ConditionKind::BuiltInOperator { delay }, services, key, otherwise);
-    condition.answers =
-        declared().map(|person| &*person.name).chain([ON_CALL]).map(|name| condition.answer(name)).collect();
-    Some(condition)
+    let names = some_of(&services, NAMED);
+    Some(OpenQuestion {
+        topic: format!("who recovers {}", some_of(&services, NAMED_IN_TOPIC)),
+        statement: format!("the built-in `on-call` recovers {names}, and begins after {} at any hour", time(delay)),
+        before_figure: Some("; with your slowest person, ".into()),
+        values: declared.iter().map(|person| person.name.clone()).chain([ON_CALL.into()]).collect(),
+        is_default: true,
+        ..OpenQuestion::new("built_in_operator", services, key, otherwise).with("delay", delay)
+    })
 }
 
 /// The mean time in which a person notices and decides, in seconds.

@@ -3,15 +3,24 @@
 //! The simulated scheduler knows one resource, and packs the largest guests first. That of Kubernetes checks several,
 //! and takes pods of one priority as they come.
 
+use super::challenge::{Challenge, Inquiry, Pass, Test, numbers};
 use super::counterfactual::{self, Changed};
 use super::evidence::{Evidence, counts_for};
+use super::profile_limits;
 use hadr_core::event::EventKind;
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::{SortedMap, SortedSet};
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition, guess_reason};
+use hadr_results::objective::condition::ProductLimit;
+use hadr_results::objective::guess::guess_reason;
+use hadr_results::objective::question::{NAMED, OpenQuestion};
 use hadr_scenario::model::ReschedulePolicy;
 use hadr_sim::engine::TICK;
 use hadr_sim::inspect::room::Arrivals;
 use hadr_sim::system::Service;
+
+/// A guest may find no host.
+pub(super) const CHALLENGE: Challenge =
+    Challenge { concerns: |goal| goal.limits_outages(), test: Test::Together(examine) };
 
 const PRODUCT: &str = "kubernetes";
 const SOURCE: &str = "Kubernetes, kube-scheduler: its filters, and the order of PrioritySort";
@@ -40,13 +49,12 @@ struct Moves<'a> {
     failures: Vec<Changed<'a>>,
 }
 
-/// `by_objective` has the guesses of each. That of a node's capacity gives way to a condition that states its reason,
-/// and that only a pass which needs a move gets.
-pub(super) fn add(evidence: &Evidence, passing: &[usize], by_objective: &mut [Vec<VerdictCondition>]) {
+/// The guess of a node's capacity gives way to a question that states its reason, and that only a pass which needs a
+/// move gets.
+fn examine(passes: &mut [Pass], inquiry: &Inquiry) {
+    let evidence = inquiry.evidence;
     let system = evidence.system();
-    let goals = evidence.study.context.goals;
-    let mut objectives = passing.to_vec();
-    objectives.retain(|&number| goals[number].limits_recovery() || goals[number].limits_downtime());
+    let objectives = numbers(passes);
     let mut pools = Vec::new();
     for (&pool, spec) in &system.hosts {
         if evidence.design.scheduler_profile(&system.service(pool).name) == Some(PRODUCT) {
@@ -58,8 +66,8 @@ pub(super) fn add(evidence: &Evidence, passing: &[usize], by_objective: &mut [Ve
         }
     }
     for doubt in pools.iter().filter_map(|(_, doubt)| doubt.as_ref()) {
-        for &number in &objectives {
-            by_objective[number].retain(|condition| condition.key != doubt.key);
+        for pass in passes.iter_mut() {
+            pass.found.guesses.retain(|guess| guess.key != doubt.key);
         }
     }
 
@@ -69,9 +77,10 @@ pub(super) fn add(evidence: &Evidence, passing: &[usize], by_objective: &mut [Ve
             let spec = pending.services.get_mut(&system.service(service).name).expect("the system has its services");
             spec.placement.reschedule = Some(ReschedulePolicy::Never);
         }
-        let consequences = counterfactual::of_design(evidence, &pending, &failures, &objectives);
-        for (number, otherwise) in consequences.figures {
-            let needed = goals[number].dependencies(system);
+        let mut consequences = counterfactual::of_design(evidence, &pending, &failures, &objectives);
+        for pass in passes.iter_mut() {
+            let Some(otherwise) = consequences.figures.remove(&pass.number) else { continue };
+            let needed = pass.goal.dependencies(system);
             let needed = needed.services().filter(|service| services.contains(service));
             let mut subjects = Vec::from_iter(needed.map(|service| system.service(service).base.clone()));
             subjects.dedup();
@@ -79,19 +88,28 @@ pub(super) fn add(evidence: &Evidence, passing: &[usize], by_objective: &mut [Ve
             let (Some(subject), Some(when)) = (subjects.first(), otherwise.when.clone().or(first_worse)) else {
                 continue;
             };
-            let kind = match &doubt.cause {
-                Cause::Unsized(guest) => ConditionKind::UnsizedGuest { guest: guest.clone() },
-                Cause::Kubernetes { reason, advice } => ConditionKind::ProfileLimit {
-                    product: PRODUCT.into(),
-                    when,
-                    message: format!("a pod may stay Pending, since {reason}"),
-                    advice: (*advice).into(),
-                    source: SOURCE.into(),
-                },
-            };
             let key =
                 if doubt.key.is_empty() { evidence.design.service_path(subject, "tier") } else { doubt.key.clone() };
-            by_objective[number].push(VerdictCondition::new(kind, subjects, key, Some(otherwise)));
+            pass.ask(match &doubt.cause {
+                Cause::Unsized(guest) => OpenQuestion {
+                    topic: format!("the size of {guest}"),
+                    statement: format!("the guest {guest} is assumed to need no room"),
+                    before_figure: Some(format!("; if {} finds no host, ", some_of(&subjects, NAMED))),
+                    advice: format!("; state `{key}`"),
+                    is_default: true,
+                    ..OpenQuestion::new("unsized_guest", subjects, key, Some(otherwise)).with("guest", guest)
+                },
+                Cause::Kubernetes { reason, advice } => {
+                    let limit = ProductLimit {
+                        product: PRODUCT.into(),
+                        when,
+                        message: format!("a pod may stay Pending, since {reason}"),
+                        advice: (*advice).into(),
+                        source: SOURCE.into(),
+                    };
+                    profile_limits::question(limit, subjects, key, Some(otherwise))
+                }
+            });
         }
     }
 }

@@ -1,23 +1,60 @@
 //! The limits of product profiles that bear on a pass: a key settles each, or else `accepts: model_limits`.
 
+use super::challenge::{Challenge, Inquiry, Pass, Test};
 use super::evidence::{Evidence, counts_for};
 use super::model_limits;
 use super::situations::Situations;
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::trial::failure_study::Detail;
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::TrialRecord;
 use hadr_results::Verdict;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
-use hadr_results::objective::note::Note;
+use hadr_results::objective::condition::ProductLimit;
+use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::remark::RemarkData;
 use hadr_scenario::model::{Objective, ServedAt};
 use hadr_scenario::{Harm, ProfileLimit, Situation};
 use hadr_sim::Trial;
 use hadr_sim::engine::RandomSource;
 use hadr_sim::system::Service;
 
-pub(super) struct ProfileLimits<'a> {
+/// A real product may do worse than its profile.
+pub(super) const CHALLENGE: Challenge = Challenge { concerns: |_| true, test: Test::Together(examine) };
+
+fn examine(passes: &mut [Pass], inquiry: &Inquiry) {
+    let mut limits = ProfileLimits::new(inquiry.evidence);
+    if limits.profiles.is_empty() {
+        return;
+    }
+    for pass in passes {
+        limits.examine(pass);
+    }
+}
+
+/// Words the question on a limit for which only the user knows the value of `key`.
+pub(super) fn question(
+    limit: ProductLimit,
+    subjects: Vec<String>,
+    key: String,
+    otherwise: Option<Otherwise>,
+) -> OpenQuestion {
+    OpenQuestion {
+        topic: format!("the real behavior of {}", some_of(&subjects, NAMED_IN_TOPIC)),
+        statement: may_do_worse(&some_of(&subjects, NAMED), &limit.when, &limit.message),
+        before_figure: otherwise.as_ref().map(|figure| format!("; at worst, {}", figure.unnamed_pool())),
+        advice: format!("; set `{key}` to {}", limit.advice),
+        ..OpenQuestion::new(ProductLimit::KIND, subjects, key, otherwise).with_all(limit)
+    }
+}
+
+fn may_do_worse(subject: &str, when: &str, message: &str) -> String {
+    format!("the real {subject} may do worse ({when}): {message}")
+}
+
+struct ProfileLimits<'a> {
     evidence: &'a Evidence<'a>,
     /// The limits with their products, for each service that has any.
     profiles: SortedMap<Service, Vec<(&'a str, &'static ProfileLimit)>>,
@@ -33,7 +70,7 @@ struct Miss {
 }
 
 impl<'a> ProfileLimits<'a> {
-    pub fn new(evidence: &'a Evidence<'a>) -> Self {
+    fn new(evidence: &'a Evidence<'a>) -> Self {
         let mut profiles = SortedMap::new();
         for (service, spec) in (0..).zip(&evidence.system().services) {
             let limits = evidence.design.profile_limits(&spec.name);
@@ -44,16 +81,8 @@ impl<'a> ProfileLimits<'a> {
         Self { evidence, profiles, situations: SortedMap::new() }
     }
 
-    pub fn add(
-        &mut self,
-        goal: &Goal,
-        verdict: &Verdict,
-        conditions: &mut Vec<VerdictCondition>,
-        notes: &mut Vec<Note>,
-    ) {
-        if self.profiles.is_empty() {
-            return;
-        }
+    fn examine(&mut self, pass: &mut Pass) {
+        let Pass { goal, verdict, .. } = *pass;
         let system = self.evidence.system();
         // The places of one entry share their limits.
         let mut shown = SortedSet::new();
@@ -68,29 +97,37 @@ impl<'a> ProfileLimits<'a> {
                 if !is_harmless
                     && !self.is_settled(limit, &spec.name)
                     && !self.is_of_guessed_product(limit, &spec.name)
-                    && let Some(Miss { when, value }) = self.first_miss(limit, service, goal, verdict)
+                    && let Some(miss) = self.first_miss(limit, service, goal, verdict)
                 {
-                    match limit.keys.first() {
-                        Some(key) => {
-                            let key = self.evidence.design.service_path(&spec.name, key);
-                            // An annual figure has no bound, and neither has a wait for an operator.
-                            let otherwise =
-                                (value.is_finite() && !goal.is_annual()).then(|| goal.otherwise(value, None));
-                            let kind = condition(limit, product, when);
-                            let mut question = VerdictCondition::new(kind, vec![spec.name.clone()], key, otherwise);
-                            question.answers = limit.answers.iter().map(|value| question.answer(value)).collect();
-                            conditions.push(question);
-                        }
-                        None => {
-                            let note = note(limit, product, spec.name.clone(), when);
-                            conditions.extend(model_limits::question(&note, goal));
-                            notes.push(note);
-                        }
-                    }
+                    pass.ask(self.question(limit, product, &spec.name, miss, goal));
                     shown.insert((&spec.base, &limit.says));
                 }
             }
         }
+    }
+
+    fn question(&self, limit: &ProfileLimit, product: &str, service: &str, miss: Miss, goal: &Goal) -> OpenQuestion {
+        let Some(key) = limit.keys.first() else {
+            let message = may_do_worse(service, &miss.when, &limit.says);
+            return model_limits::question(message, Vec::new(), goal.key("accepts"));
+        };
+        let key = self.evidence.design.service_path(service, key);
+        let advice = limit.advice.as_ref().expect("a limit with a key says what to write");
+        // An annual figure has no bound, and neither has a wait for an operator.
+        let otherwise = (miss.value.is_finite() && !goal.is_annual()).then(|| goal.otherwise(miss.value, None));
+        let data = ProductLimit {
+            product: product.into(),
+            when: miss.when,
+            message: limit.says.clone(),
+            advice: advice.clone(),
+            source: limit.source.clone(),
+        };
+        let mut question = question(data, vec![service.into()], key, otherwise);
+        if !limit.answers.is_empty() {
+            question.values = limit.answers.clone();
+            question.advice = format!("; {advice}");
+        }
+        question
     }
 
     /// Whether the file says that degraded service meets an RTO, so that it does not wait for the work of a failover.
@@ -172,19 +209,4 @@ impl<'a> ProfileLimits<'a> {
         }
         &self.situations[&position]
     }
-}
-
-fn condition(limit: &ProfileLimit, product: &str, when: String) -> ConditionKind {
-    ConditionKind::ProfileLimit {
-        product: product.into(),
-        when,
-        message: limit.says.clone(),
-        advice: limit.advice.clone().expect("a limit with a key says what to write"),
-        source: limit.source.clone(),
-    }
-}
-
-fn note(limit: &ProfileLimit, product: &str, subject: String, when: String) -> Note {
-    let message = limit.says.clone();
-    Note::ProfileLimit { subject, product: product.into(), when, message, source: limit.source.clone() }
 }

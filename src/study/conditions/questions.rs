@@ -6,15 +6,22 @@
 use super::guesses::Guesses;
 use hadr_core::sorted::SortedMap;
 use hadr_results::objective::answer::Answer;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::{Excluded, Note};
+use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::remark::Remark;
 use hadr_results::{Held, Report};
+use hadr_scenario::edit::Line;
 use hadr_scenario::model::StandbyServes;
 use hadr_scenario::{Design, Setting, objective_entry};
 
-/// The keys of the report's reasons must have been located.
+/// The line to paste for each setting that has been looked up. Many objectives can share an answer, and finding its
+/// line parses the file.
+type Lines = SortedMap<String, Option<Line>>;
+
+/// Gives each verdict its final conditions. The keys of the report's reasons must have been located.
 pub(crate) fn settle(report: &mut Report, design: &Design) {
     let guesses = Guesses::of(design);
+    let mut lines = Lines::new();
     for number in 0..report.objectives.len() {
         let verdict = &report.objectives[number];
         let Some(candidates) = verdict.conditions.as_deref() else { continue };
@@ -22,45 +29,33 @@ pub(crate) fn settle(report: &mut Report, design: &Design) {
         if matches!(verdict.verdict, Held::Met | Held::Missed) {
             conditions = guesses.behind(verdict, verdict.reason.as_ref(), candidates);
         }
-        apply(number, conditions, report, design);
-    }
-    add_lines(report, design);
-}
-
-/// Many objectives can share an answer, and finding its line parses the file.
-fn add_lines(report: &mut Report, design: &Design) {
-    let mut lines = SortedMap::new();
-    for verdict in report.objectives.iter_mut().filter(|verdict| verdict.open_questions().next().is_some()) {
-        let mut conditions = verdict.known_conditions().to_vec();
-        for answer in conditions.iter_mut().flat_map(|condition| &mut condition.answers) {
-            let setting = Setting { path: answer.path.clone(), value: answer.value.clone() };
-            answer.paste = lines.entry(setting.to_string()).or_insert_with(|| design.line_for(&setting)).clone();
-        }
-        verdict.set_conditions(conditions);
+        apply(number, conditions, report, design, &mut lines);
     }
 }
 
 /// For a report that is shown before its annual estimate, and so must show no pass that `settle` takes back.
 pub(crate) fn withhold_early_passes(report: &mut Report, design: &Design) {
+    let mut lines = Lines::new();
     for number in 0..report.objectives.len() {
         if report.objectives[number].conditions.is_some() {
-            apply(number, Vec::new(), report, design);
+            apply(number, Vec::new(), report, design, &mut lines);
         }
     }
 }
 
 /// Replaces the candidates of an objective with its open questions, after the guesses in `conditions`.
-fn apply(number: usize, mut conditions: Vec<VerdictCondition>, report: &mut Report, design: &Design) {
+fn apply(number: usize, mut conditions: Vec<Remark>, report: &mut Report, design: &Design, lines: &mut Lines) {
     let verdict = &mut report.objectives[number];
-    for candidate in verdict.conditions.take().unwrap_or_default() {
-        if verdict.verdict != Held::Met || candidate.is_guess() || is_settled(&candidate, &verdict.name, design) {
+    for candidate in std::mem::take(&mut verdict.candidates) {
+        if verdict.verdict != Held::Met || is_settled(&candidate, &verdict.name, design) {
             continue;
         }
-        match (excluded(&candidate.kind, design), candidate.otherwise.clone()) {
-            (Some(excludes), Some(otherwise)) => {
-                verdict.notes.push(Note::OutOfScope { excludes, subjects: candidate.subjects, otherwise });
-            }
-            _ => conditions.push(as_question(candidate, &verdict.name, design)),
+        if let Some(note) = out_of_scope(&candidate, design) {
+            verdict.notes.push(note);
+        } else {
+            let line = design.line(&candidate.facts.key);
+            let answers = answers(&candidate, &verdict.name, design, lines);
+            conditions.push(candidate.into_remark(line, answers));
         }
     }
     for condition in &conditions {
@@ -74,22 +69,23 @@ fn apply(number: usize, mut conditions: Vec<VerdictCondition>, report: &mut Repo
     report.objectives[number].set_conditions(conditions);
 }
 
-/// A default is a candidate only where some place of its service takes it, so its key needs no check here.
-fn is_settled(condition: &VerdictCondition, objective: &str, design: &Design) -> bool {
-    match condition.kind.accepted_as() {
+/// Whether the objective has answered a question. A default is a candidate only where some place of its service takes
+/// it, so its key needs no check here.
+fn is_settled(candidate: &OpenQuestion, objective: &str, design: &Design) -> bool {
+    match candidate.accepted_as {
         Some(item) => design.scenario.objectives[objective].accepts().contains(&item),
-        None => condition.kind == ConditionKind::FullService && design.states(&condition.key),
+        None => candidate.excludes == Some(Excluded::FullService) && design.states(&candidate.facts.key),
     }
 }
 
-/// What a candidate leaves out of its objective by definition, rather than by a default that could be wrong.
-fn excluded(kind: &ConditionKind, design: &Design) -> Option<Excluded> {
-    match kind {
-        ConditionKind::Features => Some(Excluded::Features),
-        ConditionKind::CommonCause => Some(Excluded::CommonCause),
-        ConditionKind::FullService if !is_degraded_by_profile(design) => Some(Excluded::FullService),
-        _ => None,
+/// Returns a note if the objective leaves something out by definition, rather than by a default that could be wrong.
+fn out_of_scope(candidate: &OpenQuestion, design: &Design) -> Option<Note> {
+    let excludes = candidate.excludes?;
+    if excludes == Excluded::FullService && is_degraded_by_profile(design) {
+        return None;
     }
+    let Remark { subjects, otherwise, .. } = candidate.facts.clone();
+    Some(Note::OutOfScope { excludes, subjects, otherwise: otherwise? })
 }
 
 /// Whether users can get degraded service without the file saying so.
@@ -100,41 +96,38 @@ fn is_degraded_by_profile(design: &Design) -> bool {
     })
 }
 
-/// Adds the line of its key, and the values that answer it.
-fn as_question(mut question: VerdictCondition, objective: &str, design: &Design) -> VerdictCondition {
-    question.line = design.line(&question.key);
-    let values: &[&str] = match question.kind {
-        ConditionKind::DeepCheck | ConditionKind::TakenAsStateless => &["true", "false"],
-        ConditionKind::TakenAsPool => &["false"],
-        ConditionKind::RunningStandby => &["hot", "cold"],
-        ConditionKind::InstantDetection => &["{noticed_after: 0 s}", "{}"],
-        ConditionKind::ConstantDemand => &["{base: 100%}"],
-        ConditionKind::FullService => &["limited", "full"],
-        ConditionKind::ManagedVoters { .. } => &["managed"],
-        _ => &[],
-    };
-    let mut answers = Vec::from_iter(values.iter().map(|value| question.answer(value)));
-    let kind = design.scenario.objectives[objective].key();
-    // The key of managed voters answers for all objectives at once, which the `accepts` of one would not.
-    if let Some(item) = question.kind.accepted_as().filter(|_| answers.is_empty()) {
-        let accepted = design.scenario.objectives[objective].accepts().iter().chain([&item]);
-        let items = Vec::from_iter(accepted.map(ToString::to_string)).join(", ");
-        answers.push(Answer::new(format!("objectives.{objective}.{kind}.accepts"), format!("[{items}]")));
+/// Returns the settings that answer a question, each with the line to paste.
+fn answers(question: &OpenQuestion, objective: &str, design: &Design, lines: &mut Lines) -> Vec<Answer> {
+    let stated = &design.scenario.objectives[objective];
+    let kind = stated.key();
+    let mut settings = Vec::new();
+    for value in &question.values {
+        settings.push(Setting { path: question.facts.key.clone(), value: value.clone() });
     }
-    // An entry with several limits makes an objective of each, under a name that the file does not have.
-    if objective.ends_with(&format!("({kind})")) {
-        for answer in &mut answers {
-            if let Some(key) = answer.path.strip_prefix(&format!("objectives.{objective}.")) {
-                answer.path = format!("objectives.{}.{key}", objective_entry(objective));
-            }
+    // A value of the key answers for all objectives at once, which the `accepts` of one would not.
+    if settings.is_empty()
+        && let Some(item) = &question.accepted_as
+    {
+        let items = Vec::from_iter(stated.accepts().iter().chain([item]).map(ToString::to_string)).join(", ");
+        settings.push(Setting { path: format!("objectives.{objective}.{kind}.accepts"), value: format!("[{items}]") });
+    }
+
+    let mut answers = Vec::new();
+    for mut setting in settings {
+        // An entry with several limits makes an objective of each, under a name that the file does not have.
+        if objective.ends_with(&format!("({kind})"))
+            && let Some(key) = setting.path.strip_prefix(&format!("objectives.{objective}."))
+        {
+            setting.path = format!("objectives.{}.{key}", objective_entry(objective));
         }
+        let paste = lines.entry(setting.to_string()).or_insert_with(|| design.line_for(&setting)).clone();
+        answers.push(Answer { path: setting.path, value: setting.value, paste });
     }
-    question.answers.extend(answers);
-    question
+    answers
 }
 
 /// Makes an objective inconclusive, and with it its services and the failure that a question names.
-fn withhold_pass(number: usize, question: &VerdictCondition, report: &mut Report) {
+fn withhold_pass(number: usize, question: &Remark, report: &mut Report) {
     let failure = report.losses.iter().find(|failure| question.failure() == Some(&failure.label()));
     let verdict = &mut report.objectives[number];
     verdict.verdict = Held::Undecided;

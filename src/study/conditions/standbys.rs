@@ -1,14 +1,18 @@
 //! A pass that takes idle standbys to be running, although they state a `start` and may be switched off.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::counterfactual::{self, Changed};
 use super::evidence::{Evidence, promotions};
-use crate::goal::Goal;
 use hadr_core::lists::UniqueList;
+use hadr_core::phrase::some_of;
 use hadr_record::TrialRecord;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Note;
+use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
 use hadr_scenario::model::{Readiness, Standby};
 use hadr_sim::system::{Service, System};
+
+/// An idle standby may have to start first.
+pub(super) const CHALLENGE: Challenge = Challenge { concerns: |goal| goal.limits_outages(), test: Test::Each(examine) };
 
 /// A standby of which the file does not say whether it runs.
 struct Idle {
@@ -18,18 +22,16 @@ struct Idle {
     group: Option<Service>,
 }
 
-/// A condition if their start would miss the objective, and otherwise a note if it would make an RTO's figure worse.
-pub(super) fn find(number: usize, goal: &Goal, evidence: &Evidence) -> (Option<VerdictCondition>, Option<Note>) {
-    if !goal.limits_recovery() && !goal.limits_downtime() {
-        return (None, None);
-    }
+/// Asks if their start would miss the objective, and otherwise adds a note if it would make an RTO's figure worse.
+fn examine(pass: &mut Pass, evidence: &Evidence) {
+    let Pass { number, goal, .. } = *pass;
     let system = evidence.system();
     let mut idle: Vec<Idle> = goal.dependencies(system).services().flat_map(|one| idle_in(one, evidence)).collect();
     let mut failures: Vec<Changed> = evidence.covered_by(goal);
     idle.retain(|standby| failures.iter().any(|(_, record)| standby.takes_over(record, system)));
     failures.retain(|(_, record)| idle.iter().any(|standby| standby.takes_over(record, system)));
     if idle.is_empty() {
-        return (None, None);
+        return;
     }
 
     let mut switched_off = evidence.study.scenario.clone();
@@ -46,10 +48,17 @@ pub(super) fn find(number: usize, goal: &Goal, evidence: &Evidence) -> (Option<V
     let key = format!("services.{}.standby", names[0]);
     let mut consequences = counterfactual::of_design(evidence, &switched_off, &failures, &[number]);
     if let Some(otherwise) = consequences.figures.remove(&number) {
-        return (Some(VerdictCondition::new(ConditionKind::RunningStandby, names, key, Some(otherwise))), None);
+        pass.ask(OpenQuestion {
+            topic: format!("whether the standby {} is running", some_of(&names, NAMED_IN_TOPIC)),
+            statement: format!("the standby {} is assumed to be running", some_of(&names, NAMED)),
+            before_figure: Some("; if it has to start first, ".into()),
+            values: vec!["hot".into(), "cold".into()],
+            is_default: true,
+            ..OpenQuestion::new("running_standby", names, key, Some(otherwise))
+        });
+    } else if goal.limits_recovery() && !consequences.worse.is_empty() {
+        pass.found.notes.push(Note::TakenAsRunning { services: names, key });
     }
-    let is_worse = goal.limits_recovery() && !consequences.worse.is_empty();
-    (None, is_worse.then_some(Note::TakenAsRunning { services: names, key }))
 }
 
 /// The service itself if it is an idle pool, or the standbys of its failover group.

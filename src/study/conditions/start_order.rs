@@ -1,38 +1,30 @@
 //! Guests that a scheduler starts at the same time as their dependencies. A recovery plan would start them in order.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::counterfactual;
 use super::evidence::Evidence;
 use crate::goal::Goal;
 use hadr_core::event::EventKind;
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_core::value::{Law, Span};
 use hadr_record::TrialRecord;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
-use hadr_results::objective::note::Note;
 use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_scenario::model::Accepted;
 use hadr_sim::system::{Service, System};
+
+/// A guest may have to start after its dependencies.
+pub(super) const CHALLENGE: Challenge = Challenge {
+    concerns: |goal| goal.limits_recovery() && !goal.accepts(Accepted::OverlappingStarts),
+    test: Test::Each(examine),
+};
 
 /// By guest that restarts beside a dependency: the seconds until it would be up, if it started after those.
 type Delayed = SortedMap<Service, f64>;
 
-/// The guests that restart beside a dependency in a covered failure. `seen` has those that earlier objectives have named.
-pub(super) fn note(goal: &Goal, evidence: &Evidence, seen: &mut SortedSet<String>) -> Option<Note> {
-    let system = evidence.system();
-    let timed = timed_services(goal, evidence);
-    let mut services = Vec::new();
-    for (_, record) in evidence.covered_by(goal) {
-        for &guest in delayed(&timed, record, system).keys() {
-            let name = &system.service(guest).base;
-            if seen.insert(name.clone()) {
-                services.push(name.clone());
-            }
-        }
-    }
-    (!services.is_empty()).then_some(Note::StartTogether { services })
-}
-
-/// For the RTO with this number, if starts in order would miss it.
-pub(super) fn condition(number: usize, goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
+fn examine(pass: &mut Pass, evidence: &Evidence) {
+    let Pass { number, goal, .. } = *pass;
     let system = evidence.system();
     let timed = timed_services(goal, evidence);
     let mut worst: Option<(Otherwise, Delayed)> = None;
@@ -53,16 +45,23 @@ pub(super) fn condition(number: usize, goal: &Goal, evidence: &Evidence) -> Opti
             worst = Some((figure, delayed));
         }
     }
-    let (otherwise, delayed) = worst?;
+    let Some((otherwise, delayed)) = worst else { return };
     let mut subjects: Vec<String> = delayed.keys().map(|&guest| system.service(guest).base.clone()).collect();
     subjects.dedup();
-    Some(VerdictCondition::new(ConditionKind::OverlappingStarts, subjects, goal.key("accepts"), Some(otherwise)))
+    pass.ask(OpenQuestion {
+        topic: format!("when {} can start", some_of(&subjects, NAMED_IN_TOPIC)),
+        statement: format!("the start of {} is assumed to overlap that of its dependencies", some_of(&subjects, NAMED)),
+        before_figure: Some("; if it must follow theirs, ".into()),
+        accepted_as: Some(Accepted::OverlappingStarts),
+        advice: ", after adding their time to its `start` if it must follow".into(),
+        ..OpenQuestion::new("overlapping_starts", subjects, goal.key("accepts"), Some(otherwise))
+    });
 }
 
-/// The services with a stated `start` that an RTO needs, dependencies first. Empty for any other objective.
+/// The services with a stated `start` that an RTO needs, dependencies first.
 fn timed_services(goal: &Goal, evidence: &Evidence) -> Vec<Service> {
     let system = evidence.system();
-    if !goal.limits_recovery() || system.hosts.is_empty() {
+    if system.hosts.is_empty() {
         return Vec::new();
     }
     let needed: SortedSet<Service> = goal.dependencies(system).services().collect();

@@ -2,6 +2,7 @@
 //!
 //! Both are read from the state of a trial just before its repair, when everything that can recover has done so.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::evidence::Evidence;
 use crate::failures::case::Case;
 use crate::goal::Goal;
@@ -10,8 +11,8 @@ use crate::search::refine::exceeds;
 use hadr_core::seconds::WEEK;
 use hadr_core::sorted::SortedSet;
 use hadr_record::TrialRecord;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Note;
+use hadr_results::objective::question::OpenQuestion;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Then;
 use hadr_sim::engine::{TICK, on_grid};
@@ -19,6 +20,9 @@ use hadr_sim::inspect::obstacles::stranded_guests;
 use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::system::{Component, Service, System};
 use hadr_sim::{Injection, Trial};
+
+/// The users who stay down would add to the load if they were served.
+pub(super) const CHALLENGE: Challenge = Challenge { concerns: |goal| goal.limits_load(), test: Test::Each(examine) };
 
 /// The time of the first repair after the last failure of a case. Without a repair, a week is time enough to recover.
 fn end_of(case: &Case) -> f64 {
@@ -28,15 +32,13 @@ fn end_of(case: &Case) -> f64 {
     on_grid(repairs.next().map_or(last_failure + WEEK, |(at, _)| *at))
 }
 
-/// The highest utilization that a covered failure would cause, if the users who stay down were served.
-pub(super) fn load(goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition> {
-    if !goal.limits_load() {
-        return None;
-    }
+/// Finds the highest utilization that a covered failure would cause, if the users who stay down were served.
+fn examine(pass: &mut Pass, evidence: &Evidence) {
+    let goal = pass.goal;
     let mut failures = evidence.covered_by(goal);
     failures.retain(|(case, record)| are_users_down(end_of(case) - TICK, record));
     if failures.is_empty() {
-        return None;
+        return;
     }
     let system = Shortcuts::of(evidence.system()).compile(&without_outages(evidence.study.scenario));
     let mut highest = goal.limit();
@@ -52,13 +54,24 @@ pub(super) fn load(goal: &Goal, evidence: &Evidence) -> Option<VerdictCondition>
         }
     }
 
-    let (pool, case) = worst?;
+    let Some((pool, case)) = worst else { return };
     let obstacle = evidence.aside(|study| first_obstacle(study, case)).flatten();
     let key = obstacle.as_ref().and_then(|obstacle| obstacle.key.as_ref());
     let key = key.map_or_else(|| goal.key("at_most"), |key| evidence.design.locate(&key.path).path);
-    let kind = ConditionKind::UnservedLoad { cause: obstacle.map(|obstacle| obstacle.text) };
+    let pool = &system.service(pool).name;
     let otherwise = goal.otherwise(highest, Some(case.disruption.label()));
-    Some(VerdictCondition::new(kind, vec![system.service(pool).name.clone()], key, Some(otherwise)))
+    let mut question = OpenQuestion {
+        topic: "the load of users who are down".into(),
+        statement: "users are down".into(),
+        before_figure: Some(format!("; if they were served, {pool} ")),
+        advice: format!("; see `{key}`"),
+        ..OpenQuestion::new("unserved_load", vec![pool.clone()], key, Some(otherwise))
+    };
+    if let Some(obstacle) = obstacle {
+        question.statement += &format!(", because {}", obstacle.text);
+        question = question.with("cause", obstacle.text);
+    }
+    pass.ask(question);
 }
 
 fn are_users_down(time: f64, record: &TrialRecord) -> bool {

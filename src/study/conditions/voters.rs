@@ -5,19 +5,21 @@
 //!
 //! The figure assumes that the majority is in the primary's site, so it is the mean time for which that site is down.
 
+use super::challenge::{Challenge, Pass, Test};
 use super::evidence::{Evidence, promotions};
 use crate::goal::Goal;
 use hadr_core::sorted::SortedSet;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::OpenQuestion;
+use hadr_scenario::model::Accepted;
 use hadr_scenario::query::find::{site, spots};
 use hadr_sim::system::{Component, Service};
 
-pub(super) fn conditions(goal: &Goal, evidence: &Evidence) -> Vec<VerdictCondition> {
-    let mut all = Vec::new();
-    if !goal.limits_recovery() && !goal.limits_downtime() {
-        return all;
-    }
+/// The voters may fail with one of the two sites.
+pub(super) const CHALLENGE: Challenge = Challenge { concerns: |goal| goal.limits_outages(), test: Test::Each(examine) };
+
+fn examine(pass: &mut Pass, evidence: &Evidence) {
+    let goal = pass.goal;
     let system = evidence.system();
     for service in goal.dependencies(system).services() {
         let spec = system.service(service);
@@ -25,12 +27,20 @@ pub(super) fn conditions(goal: &Goal, evidence: &Evidence) -> Vec<VerdictConditi
             && let Some(key) = unstated_key(&spec.name, evidence)
             && let Some(otherwise) = without_failover(service, goal, evidence)
         {
-            let kind = ConditionKind::ManagedVoters { voters: voters.into() };
+            let name = &spec.name;
             let key = format!("services.{}.failover.{key}", spec.base);
-            all.push(VerdictCondition::new(kind, vec![spec.name.clone()], key, Some(otherwise)));
+            pass.ask(OpenQuestion {
+                topic: format!("where the voters of {name} are"),
+                statement: format!("the failover of {name} needs {voters}, which is assumed to survive either site"),
+                before_figure: Some("; if it does not, ".into()),
+                values: vec!["managed".into()],
+                accepted_as: Some(Accepted::ManagedService),
+                advice: ", or else name the service that votes".into(),
+                is_default: true,
+                ..OpenQuestion::new("managed_voters", vec![name.clone()], key, Some(otherwise)).with("voters", voters)
+            });
         }
     }
-    all
 }
 
 /// The key that is `managed` by default, for a service with members in two sites.

@@ -9,13 +9,16 @@ use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Act, Key, Outcome, TrialRecord};
 use hadr_results::figure::amount::time;
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
 use hadr_results::objective::note::Note;
+use hadr_results::objective::question::OpenQuestion;
 use hadr_results::{Held, Metric, Report, Row};
 use hadr_sim::engine::RandomSource;
 use hadr_sim::system::{Service, System, Trigger};
 use hadr_sim::{OlderRestore, SchedulePhase, Trial};
 use std::cell::LazyCell;
+
+/// The kind of the open question on the ages of backups.
+const BACKUP_AGES: &str = "backup_ages";
 
 /// A verdict that is far from its limit has few random trials, but the newest copies can bring it close.
 const MIN_TRIALS: u32 = 200;
@@ -49,31 +52,31 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
     }
 }
 
-/// Adds a condition to each RPO and RTO that is met, but only as far as the search for the worst ages goes. Programs
-/// also get it as a note.
+/// Raises a question on each RPO and RTO that is met, but only as far as the search for the worst ages goes.
 fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &TrialRecord, report: &mut Report) {
     let system = study.context.system;
     if case.phase != SchedulePhase::Oldest {
         return;
     }
     for (number, goal) in study.context.goals.iter().enumerate() {
-        let verdict = &report.objectives[number];
-        let mut notes = verdict.notes.clone();
-        let applies = verdict.verdict == Held::Met && goal.covers(&case.disruption, record);
-        if !applies || notes.iter().any(|note| matches!(note, Note::AgesPartlySearched { .. })) {
+        let verdict = &mut report.objectives[number];
+        let is_checked_pass = verdict.verdict == Held::Met && verdict.conditions.is_some();
+        let is_asked = verdict.candidates.iter().any(|question| question.facts.kind == BACKUP_AGES);
+        if !is_checked_pass || is_asked || !goal.covers(&case.disruption, record) {
             continue;
         }
         let Some(service) = backup_ages::partly_searched(goal, verdict, case, record, system) else { continue };
-        let spec = system.service(service);
-        if let Some(conditions) = verdict.conditions.as_deref() {
-            let kind = ConditionKind::BackupAges { when: when.into() };
-            let key = format!("services.{}.backups", spec.base);
-            let added = VerdictCondition::new(kind, vec![spec.name.clone()], key, None);
-            let conditions = [conditions, &[added]].concat();
-            report.objectives[number].set_conditions(conditions);
-        }
-        notes.push(Note::AgesPartlySearched { subject: spec.name.clone(), when: when.into() });
-        report.objectives[number].set_notes(notes);
+        let name = &system.service(service).name;
+        let key = format!("services.{}.backups", system.service(service).base);
+        verdict.candidates.push(OpenQuestion {
+            topic: format!("which backup of {name} is restored"),
+            statement: format!(
+                "not every timing of the backups was tried, and after {when}, a service such as {name} may take an \
+                 older or slower backup"
+            ),
+            advice: "; state each service's `restore.from`, or each backup's `at`".into(),
+            ..OpenQuestion::new(BACKUP_AGES, vec![name.clone()], key, None).with("when", when)
+        });
     }
 }
 

@@ -55,19 +55,8 @@ impl Goal<'_> {
         None
     }
 
-    /// For an RPO: a service whose writes share a link's bandwidth, and come from a backlog.
-    pub(crate) fn uncounted_drain(&self, links: &LinkUse, system: &System) -> Option<Note> {
-        if !self.limits_data_loss() || links.directions.is_empty() {
-            return None;
-        }
-        let covered = self.data_holders(system);
-        let mut senders = links.directions.iter().flat_map(|direction| &direction.senders);
-        let sender = senders.find(|&&sender| covered.contains(&sender) && system.has_writes_from_backlog(sender))?;
-        Some(Note::DrainNotCounted { subject: system.service(*sender).name.clone() })
-    }
-
     /// The services that hold the data of the objective's subject.
-    pub(super) fn data_holders(&self, system: &System) -> Vec<Service> {
+    pub(crate) fn data_holders(&self, system: &System) -> Vec<Service> {
         let storages = self.data_services(system).into_iter().map(|service| system.bottom_storage(service));
         let mut holders: Vec<Service> = storages.flat_map(|service| system.with_members(service)).collect();
         holders.retain(|&service| !system.is_stateless(service));

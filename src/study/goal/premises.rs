@@ -5,9 +5,11 @@ use crate::critical_path::Interruption;
 use hadr_record::baseline::Affected;
 use hadr_record::dependencies::Dependencies;
 use hadr_record::{Counted, TrialRecord};
+use hadr_results::objective::note::Excluded;
 use hadr_results::objective::otherwise::Otherwise;
-use hadr_scenario::model::Objective;
-use hadr_sim::system::System;
+use hadr_results::objective::question::OpenQuestion;
+use hadr_scenario::model::{Accepted, Objective};
+use hadr_sim::system::{Service, System};
 use std::ops::Range;
 
 impl Goal<'_> {
@@ -24,6 +26,15 @@ impl Goal<'_> {
         matches!(self.objective, Objective::Availability(_))
     }
 
+    /// Whether the objective is an RTO or an availability.
+    pub(crate) fn limits_outages(&self) -> bool {
+        self.limits_recovery() || self.limits_downtime()
+    }
+
+    pub(crate) fn accepts(&self, reading: Accepted) -> bool {
+        self.objective.accepts().contains(&reading)
+    }
+
     pub(crate) fn limits_loss_frequency(&self) -> bool {
         matches!(self.objective, Objective::TotalLoss(_) | Objective::WriteLoss(_))
     }
@@ -36,6 +47,18 @@ impl Goal<'_> {
     /// A figure of this objective. `when` is the label of a failure.
     pub(crate) fn otherwise(&self, value: f64, when: Option<String>) -> Otherwise {
         Otherwise { metric: self.limited_measure().metric, value, limit: self.limit(), when, is_typical: false }
+    }
+
+    /// Words the question whether degraded service counts, which both the failures and the annual estimate can raise.
+    pub(crate) fn question_on_full_service(&self, otherwise: Otherwise) -> OpenQuestion {
+        OpenQuestion {
+            topic: "whether degraded service counts".into(),
+            statement: "degraded service counts as available".into(),
+            before_figure: Some("; for full service, ".into()),
+            values: vec!["limited".into(), "full".into()],
+            excludes: Some(Excluded::FullService),
+            ..OpenQuestion::new("full_service", Vec::new(), self.key("level"), Some(otherwise))
+        }
     }
 
     /// Its subjects, and all that they need. For an objective on data: the services that hold it.
@@ -59,6 +82,13 @@ impl Goal<'_> {
             }
         }
         Dependencies::of_all(&subjects, system)
+    }
+
+    /// Returns the covered pools with a capacity for users. The load of hosts is their guests.
+    pub(crate) fn loaded_pools(&self, system: &System) -> Vec<Service> {
+        let mut pools = self.covered_pools(system);
+        pools.retain(|&pool| system.service(pool).capacity.is_finite() && !system.hosts.contains_key(&pool));
+        pools
     }
 
     /// The interruptions that an RTO covers, on its clock.

@@ -38,7 +38,8 @@ impl Slide {
     pub fn alert_questions<'v>(&mut self, report: &Report, objectives: impl Iterator<Item = &'v Verdict>) {
         let mut topics = Vec::new();
         for question in objectives.flat_map(Verdict::open_questions) {
-            let topic = names::plain(report, &Backticks::of(report).to_quotes(&report.titled(&question.topic())));
+            let topic =
+                names::plain(report, &Backticks::of(report).to_quotes(&report.titled(&question.topic_or_key())));
             if !topics.contains(&topic) {
                 topics.push(topic);
             }

@@ -8,7 +8,6 @@ use hadr_results::estate::objective_label;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::overloads;
 use hadr_results::figure::cut_set::{CauseKind, CutSet};
-use hadr_results::objective::note::Note;
 use hadr_results::{Held, Kind, Loss, Metric, Redistribution, Report, Row, Verdict};
 
 /// A load above this share of the peak is at its peak.
@@ -61,25 +60,20 @@ pub(crate) fn failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) 
 /// The first failure that would miss an objective under the other reading of an open question.
 fn in_question<'a>(report: &Report, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
     let mut labels = report.objectives.iter().flat_map(Verdict::open_questions).filter_map(|one| one.failure());
-    let summary = labels.find_map(|label| summaries.iter().find(|summary| summary.failure.label() == *label))?;
+    let summary = labels.find_map(|label| summaries.iter().find(|summary| summary.failure.label() == label))?;
     Some(summary.failure.name.as_str())
 }
 
-/// A covered failure that says more than the `tightest` worst case: one in which users stay down beside a utilization
-/// that is met or, if that worst case is harmless, any that takes users down. None if an objective is inconclusive.
+/// Returns a covered failure that takes users down, if the `tightest` worst case is harmless and no objective is
+/// inconclusive.
 fn hidden_outage<'a>(report: &Report, summaries: &[FailureSummary<'a>], tightest: Option<&str>) -> Option<&'a str> {
     if report.objectives.iter().any(|objective| objective.verdict == Held::Undecided) {
         return None;
     }
-    let is_noted = |failure: &Loss| {
-        let mut notes = report.objectives.iter().flat_map(|objective| &objective.notes);
-        notes.any(|note| matches!(note, Note::UsersStayDown { when, .. } if *when == failure.label()))
-    };
     let is_harmless = summaries.iter().any(|summary| tightest == Some(&*summary.failure.name) && !summary.has_impact());
     let is_covered = |failure: &Loss| report.objectives.iter().any(|objective| scope::selects(objective, failure));
-    let outages = || summaries.iter().filter(|summary| summary.recovery_time > 0.0).map(|summary| summary.failure);
-    let noted = outages().find(|failure| is_noted(failure));
-    let found = noted.or_else(|| outages().find(|failure| is_harmless && is_covered(failure)));
+    let mut outages = summaries.iter().filter(|summary| summary.recovery_time > 0.0).map(|summary| summary.failure);
+    let found = outages.find(|failure| is_harmless && is_covered(failure));
     found.map(|failure| failure.name.as_str())
 }
 

@@ -6,8 +6,8 @@ use crate::failure::alike::together;
 use crate::format::terms;
 use hadr_core::phrase::{joined, one_line, some_of};
 use hadr_results::estate::{is_estate, named_services, objective_label, requirements};
-use hadr_results::objective::condition::{self, ConditionKind, VerdictCondition};
-use hadr_results::objective::note::Class;
+use hadr_results::objective::condition::{self, ProductLimit};
+use hadr_results::objective::remark::{Effect, Remark, RemarkData};
 use hadr_results::{Held, Report, Verdict};
 
 /// The most objectives that a shared condition names.
@@ -24,29 +24,35 @@ pub(crate) struct Conditions<'a> {
 /// The conditions that exactly these objectives have.
 struct Group<'a> {
     objectives: Vec<&'a str>,
-    conditions: Vec<&'a VerdictCondition>,
+    conditions: Vec<Remark>,
     /// Whether they are open questions, which make those objectives inconclusive.
     is_open: bool,
+}
+
+/// A condition with the names of the objectives that have it.
+struct Shared<'a> {
+    condition: Remark,
+    objectives: Vec<&'a str>,
 }
 
 impl<'a> Conditions<'a> {
     /// A shared condition has the figure of the first of its `objectives`.
     pub fn of(report: &'a Report, objectives: &[&'a Verdict]) -> Self {
-        let mut distinct: Vec<(&VerdictCondition, Vec<&str>)> = Vec::new();
+        let mut distinct: Vec<Shared> = Vec::new();
         let is_estate = is_estate(report);
         for objective in objectives {
-            for condition in objective.known_conditions() {
+            for condition in objective.worded_conditions().iter() {
                 if is_estate && (condition.is_guess() || is_outranked(report, objective)) {
                     continue;
                 }
-                match distinct.iter_mut().find(|(known, _)| known.is_shared_with(condition)) {
-                    Some((_, names)) => names.push(&objective.name),
-                    None => distinct.push((condition, vec![&objective.name])),
+                match distinct.iter_mut().find(|known| known.condition.is_shared_with(condition)) {
+                    Some(known) => known.objectives.push(&objective.name),
+                    None => distinct.push(Shared { condition: condition.clone(), objectives: vec![&objective.name] }),
                 }
             }
         }
         let mut groups: Vec<Group> = Vec::new();
-        for (condition, objectives) in distinct {
+        for Shared { condition, objectives } in distinct {
             let is_open = !condition.is_guess()
                 && report.objective(objectives[0]).is_some_and(|one| one.verdict == Held::Undecided);
             match groups.iter_mut().find(|group| group.objectives == objectives && group.is_open == is_open) {
@@ -66,8 +72,8 @@ impl<'a> Conditions<'a> {
         }
         let mut labeled = Vec::new();
         for group in self.groups.iter().filter(|group| group.objectives == [&objective.name]) {
-            let class = group.class();
-            labeled.extend(group.clauses(self.report, self.is_for_slide).iter().map(|clause| class.label(clause)));
+            let effect = group.effect(self.report);
+            labeled.extend(group.clauses(self.report, self.is_for_slide).iter().map(|clause| effect.label(clause)));
         }
         labeled
     }
@@ -79,10 +85,11 @@ impl<'a> Conditions<'a> {
             let names: Vec<String> =
                 group.objectives.iter().map(|name| format!("“{}”", one_line(&self.label(name)))).collect();
             let names = if names.len() > NAMED { some_of(&names, NAMED) } else { joined(&names, "and") };
-            let lead = match group.class() {
-                Class::OpenQuestion => "Open question for",
-                Class::Condition => "Condition of",
-                _ => "Assumed for",
+            let lead = match group.effect(self.report) {
+                Effect::OpenQuestion => "Open question for",
+                Effect::Condition => "Condition of",
+                Effect::Assumed => "Assumed for",
+                _ => "Remarks on",
             };
             sentences.extend(
                 group.clauses(self.report, self.is_for_slide).iter().map(|clause| format!("{lead} {names}: {clause}.")),
@@ -97,7 +104,7 @@ impl<'a> Conditions<'a> {
     }
 }
 
-pub(crate) fn clauses(report: &Report, conditions: &[&VerdictCondition]) -> Vec<String> {
+pub(crate) fn clauses(report: &Report, conditions: &[&Remark]) -> Vec<String> {
     condition::clauses(conditions).iter().map(|clause| report.titled(clause)).collect()
 }
 
@@ -113,13 +120,13 @@ impl Group<'_> {
     /// The limit of a product is told once, however many services use that product.
     fn clauses(&self, report: &Report, is_for_slide: bool) -> Vec<String> {
         if is_for_slide {
-            let statements = together(self.conditions.iter().map(|one| one.statement()), String::eq);
-            return statements.into_iter().map(|same| report.titled(&same[0])).collect();
+            let statements = together(self.conditions.iter().map(|one| one.statement()), |first, next| first == next);
+            return statements.into_iter().map(|same| report.titled(same[0])).collect();
         }
-        let (limits, others): (Vec<&VerdictCondition>, Vec<_>) =
-            self.conditions.iter().partition(|one| matches!(one.kind, ConditionKind::ProfileLimit { .. }));
+        let (limits, others): (Vec<&Remark>, Vec<_>) =
+            self.conditions.iter().partition(|one| one.kind == ProductLimit::KIND);
         let mut all = clauses(report, &others);
-        for same in together(limits, |first, next| first.kind == next.kind) {
+        for same in together(limits, |first, next| first.data == next.data) {
             let further = terms::names(report, same[1..].iter().flat_map(|one| &one.subjects), NAMED);
             let likewise = if further.is_empty() { String::new() } else { format!("; the same holds for {further}") };
             all.push(clauses(report, &same[..1]).concat() + &likewise);
@@ -127,13 +134,18 @@ impl Group<'_> {
         all
     }
 
-    fn class(&self) -> Class {
-        if self.is_open {
-            Class::OpenQuestion
-        } else if self.conditions.iter().any(|condition| condition.is_decisive()) {
-            Class::Condition
+    /// Returns the effect under which the conditions are listed.
+    fn effect(&self, report: &Report) -> Effect {
+        let first = report.objective(self.objectives[0]);
+        if first.is_some_and(|verdict| verdict.has_unworded_questions() && !verdict.notes.is_empty()) {
+            // The stored words begin with those of the notes, which have their own labels.
+            Effect::Reason
+        } else if self.is_open {
+            Effect::OpenQuestion
+        } else if self.conditions.iter().any(Remark::is_decisive) {
+            Effect::Condition
         } else {
-            Class::Assumed
+            Effect::Assumed
         }
     }
 }

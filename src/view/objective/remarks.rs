@@ -17,13 +17,11 @@ use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::{FULL, PoolOverload};
 use hadr_results::figure::amount::{beside, count};
 use hadr_results::figure::parameter::parameter;
-use hadr_results::objective::condition::ConditionKind;
 use hadr_results::objective::contract::how_many;
 use hadr_results::objective::note::{self, Class, Note};
 use hadr_results::objective::reason::Arithmetic;
 use hadr_results::report::weakness::{Weakness, WeaknessKind};
 use hadr_results::{ALWAYS, Condition, Held, Kind, Loss, Metric, Report, Row, Verdict};
-use hadr_scenario::without_place;
 
 /// The most overloads with a remark each. The others share one.
 const OVERLOADS: usize = 4;
@@ -62,8 +60,8 @@ pub(crate) enum Doubted {
 
 /// For a view that shows one verdict by itself: all its remarks, and then its conditions.
 pub(crate) fn with_conditions(report: &Report, objective: &Verdict) -> Vec<String> {
-    let conditions = Vec::from_iter(objective.known_conditions());
-    [of_verdict(report, objective, Selection::All), conditions::clauses(report, &conditions)].concat()
+    let conditions = conditions::clauses(report, &Vec::from_iter(&*objective.worded_conditions()));
+    [of_verdict(report, objective, Selection::All), conditions].concat()
 }
 
 /// What limits a verdict, apart from its conditions. Each is a clause that begins with a word of ours.
@@ -104,6 +102,10 @@ pub(crate) fn of_verdict(report: &Report, objective: &Verdict, selection: Select
 
 /// A clause for each note that says more than the figure and its agreement do.
 fn notes(report: &Report, objective: &Verdict, selection: Selection) -> Vec<String> {
+    // The stored words of such questions include those of the notes, and views show them as a condition.
+    if objective.has_unworded_questions() {
+        return Vec::new();
+    }
     let has_contract = report.contract(objective).is_some();
     let notes = &objective.notes;
     let conditions = objective.known_conditions();
@@ -306,21 +308,13 @@ pub(super) fn of_design(report: &Report, conditions: &Conditions, selection: Sel
     notes
 }
 
-/// Whether the reason for a missed utilization, or the condition of a pass, already gives this overload. A crash or a
-/// collapse says more than either.
+/// Whether the reason for a missed utilization already gives this overload. A crash or a collapse says more than that.
 fn is_said_by_objective(report: &Report, overload: &PoolOverload) -> bool {
-    let is_as_high = |utilization: f64| utilization * FULL >= overload.utilization;
     let says_it = |objective: &Verdict| {
-        let is_of_pool = objective.figure.as_ref().is_some_and(|id| id.of.as_ref() == Some(&overload.pool));
-        let is_reason = (objective.metric, objective.verdict) == (Metric::Utilization, Held::Missed)
-            && is_of_pool
+        (objective.metric, objective.verdict) == (Metric::Utilization, Held::Missed)
+            && objective.figure.as_ref().is_some_and(|id| id.of.as_ref() == Some(&overload.pool))
             && objective.when.as_ref() == Some(&overload.when)
-            && is_as_high(objective.value);
-        is_reason
-            || objective.known_conditions().iter().any(|condition| {
-                matches!(condition.kind, ConditionKind::ServedOverload { utilization } if is_as_high(utilization))
-                    && condition.subjects == [without_place(&overload.pool)]
-            })
+            && objective.value * FULL >= overload.utilization
     };
     !overload.crashes && !overload.collapses && overload.when != ALWAYS && report.objectives.iter().any(says_it)
 }

@@ -158,7 +158,7 @@ impl Headline {
             tally += &format!(", {} {}", count(open), terms::verdict(open).0.to_lowercase());
         }
         let questions = report.objectives.iter().flat_map(Verdict::open_questions);
-        let topics = distinct(questions.map(|question| report.titled(&question.topic())));
+        let topics = distinct(questions.map(|question| report.titled(&question.topic_or_key())));
         if verdict == Some(Held::Undecided) && !topics.is_empty() {
             tally += &format!("; open: {}", some_of(topics, 2));
         }

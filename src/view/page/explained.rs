@@ -11,8 +11,9 @@ use crate::objective::summary::{Judgment, Summary};
 use crate::objective::verdicts::sentence;
 use crate::objective::{explanation, objectives, reason, reason_lines};
 use crate::outline::{conclusion, has_own_study, is_run, sensitivity_of};
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition};
+use hadr_results::objective::guess::Guessed;
 use hadr_results::objective::reason::Reason;
+use hadr_results::objective::remark::Remark;
 use hadr_results::studies::explanation::{Explanation, Fix};
 use hadr_results::{Report, Verdict};
 use serde_json::{Value, json};
@@ -131,14 +132,14 @@ impl Writer<'_> {
     /// Doubts come first. Guesses share a sentence, and the page lists them with their values.
     fn conditions(&mut self, verdict: &Verdict) -> Vec<Value> {
         let report = self.report;
-        let all = verdict.known_conditions().iter();
-        let (doubts, others): (Vec<&VerdictCondition>, Vec<_>) = all.partition(|one| one.doubt().is_some());
+        let all = verdict.worded_conditions();
+        let (doubts, others): (Vec<&Remark>, Vec<_>) = all.iter().partition(|one| one.doubt().is_some());
         let mut conditions = Vec::new();
         for group in doubts.chunks(1).chain(others.chunk_by(|a, b| a.is_guess() && b.is_guess())) {
             let text = if let Some(doubt) = group[0].doubt() {
                 sentence(doubt)
             } else if !group[0].is_guess() {
-                sentence(&report.titled(&group[0].clause()))
+                sentence(&report.titled(&group[0].text))
             } else if group.iter().any(|guess| guess.is_decisive()) {
                 "The verdict may rest on what is guessed here:".into()
             } else {
@@ -147,9 +148,7 @@ impl Writer<'_> {
             let paths: Vec<String> = group.iter().map(|condition| condition.key.clone()).collect();
             let mut values = Vec::new();
             for condition in group {
-                if let ConditionKind::Guessed { value, .. } = &condition.kind {
-                    values.push(value);
-                }
+                values.extend(condition.read::<Guessed>().map(|guess| guess.value));
             }
             conditions.push(json!({"text": self.backticks.to_quotes(&text), "paths": paths, "values": values}));
             self.paths.extend(paths);

@@ -24,8 +24,8 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
         row.text("worst case", &objectives::worst_case(report, objective).unwrap_or_default());
         row.range("95% CI", unit, objective.interval);
         // Rows get filtered and copied, so each also has the conditions that it shares.
-        let conditions = Vec::from_iter(objective.known_conditions());
-        row.text("conditions", &clauses(report, &conditions).join("; "));
+        let conditions = objective.worded_conditions();
+        row.text("conditions", &clauses(report, &Vec::from_iter(&*conditions)).join("; "));
         row.text("note", &caveats[*own_conditions..].join("; "));
         row.text("applications", &terms::names(report, named_services(report, objective), usize::MAX));
         row.text("rests on", basis.as_deref().unwrap_or_default());

@@ -20,7 +20,7 @@ fn assert_condition(text: &str, kind: &str, hours: Option<f64>, settling: &[&str
     if let Some(hours) = hours {
         assert_near!(conditions(&report)[0]["otherwise"]["value"].as_f64().unwrap(), hours * HOUR, Relative(0.02));
     }
-    let clause = report.objectives[0].conditions.as_deref().unwrap()[0].clause();
+    let clause = report.objectives[0].conditions.as_deref().unwrap()[0].text.clone();
     assert_says(report.objectives[0].note.as_ref().unwrap(), &[&clause]);
     assert_says(&summary(&report), &["INCONCLUSIVE: 0 of 1 objective met, 1 inconclusive; open: ", &clause]);
     assert!(hadr_results::from_json(&hadr_results::to_json(&report)).unwrap() == report);
@@ -359,12 +359,13 @@ fn an_item_that_no_objective_can_have_gets_a_warning() {
     assert_eq!(warnings("objectives.o.accepts=features"), "");
 }
 
-/// A design has a note on a limit of the model, but not after a setting that takes the decision from that limit.
+/// A design has a question on a limit of the model, but not after a setting that takes the decision from that limit.
 #[track_caller]
-fn assert_limit(text: &str, is_note: fn(&Note) -> bool, setting: &str) {
+fn assert_limit(text: &str, subject: &str, setting: &str) {
     let report = judge(text, &[]);
-    assert!(report.objectives[0].notes.iter().any(is_note), "{:?}", report.objectives[0].note);
-    assert_no_note(&judge(text, &[setting]), is_note);
+    assert_eq!((report.objectives[0].verdict, field(&report, "kind")), (Held::Undecided, vec!["model_limit".into()]));
+    assert_says(&field(&report, "message")[0], &[subject]);
+    assert_eq!(field(&judge(text, &[setting]), "kind"), [""; 0]);
 }
 
 #[test]
@@ -377,7 +378,7 @@ services: {pbx: {in: hq}}
 users: {p: {count: 500, in: branch, enter: pbx}}
 objectives: {o: {rto: 5 s, after: link}}
 ";
-    assert_limit(links, |note| matches!(note, Note::InstantRerouting { .. }), "objectives.o.rto=1 h");
+    assert_limit(links, "mpls", "objectives.o.rto=1 h");
     let drbd = "
 hadr: 1
 services: {nfs: {instances: 2, failover: drbd}}
@@ -385,7 +386,7 @@ users: {p: {count: 500, enter: nfs}}
 incidents: {i: [{at: 1 h, crash: nfs/2, for: 2 h}, {at: 185 min, destroy: nfs/1, for: 2 days}]}
 objectives: {o: {rto: 1 h, rpo: 4 h, after: incident}}
 ";
-    assert_limit(drbd, |note| matches!(note, Note::UnfinishedResync { .. }), "incidents.i.2.at=10 h");
+    assert_limit(drbd, "nfs", "incidents.i.2.at=10 h");
 }
 
 #[test]
@@ -450,11 +451,10 @@ services:
   db: {in: main, instances: 2, failover: patroni, copies: dr}
 users: {u: {count: 900, enter: web, fallback: spare}}
 ";
-    assert_limit(
-        &format!("{text}objectives: {{o: {{utilization: 95%}}}}"),
-        |note| *note == Note::PoolsWithoutCapacity { pools: vec!["spare".into()] },
-        "services.spare.capacity_each=2000 users",
-    );
+    let load = format!("{text}objectives: {{o: {{utilization: 95%}}}}");
+    let is_note = |note: &Note| *note == Note::PoolsWithoutCapacity { pools: vec!["spare".into()] };
+    assert!(judge(&load, &[]).objectives[0].notes.iter().any(is_note));
+    assert_no_note(&judge(&load, &["services.spare.capacity_each=2000 users"]), is_note);
     let rpo = format!("{text}objectives: {{o: {{rpo: 1 min, after: disaster}}}}");
     assert_condition(&rpo, "taken_as_stateless", None, &["services.files.stateful=false"]);
     // A service that needs others is a middle tier, unless it is named like a data store.

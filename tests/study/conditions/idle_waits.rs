@@ -6,7 +6,6 @@ use crate::support::{MustReplace, SHIPPED_MODELS, assert_near, assert_omits, ass
 use crate::support::{designs, files, hadr, read, read_text, run_mean_times, run_with};
 use hadr::results::Held;
 use hadr::{Report, view};
-use hadr_results::objective::condition::ConditionKind;
 use hadr_results::report::weakness::WeaknessKind;
 
 const MINUTE: f64 = 60.0;
@@ -229,7 +228,7 @@ fn no_template_or_shipped_scenario_gets_a_false_alarm() {
             let report = run_mean_times(design);
             alarms.extend(findings(&report).iter().map(|(path, _)| format!("{name}: {path}")));
             let conditions = report.objectives.iter().flat_map(|verdict| verdict.known_conditions());
-            let ignored = conditions.filter(|condition| matches!(condition.kind, ConditionKind::Ignored { .. }));
+            let ignored = conditions.filter(|condition| condition.kind == "ignored");
             alarms.extend(ignored.map(|condition| format!("{name}: the condition {}", condition.key)));
         }
     }

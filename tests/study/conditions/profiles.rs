@@ -4,7 +4,6 @@ use super::{field, judge};
 use crate::support::{assert_says, read};
 use hadr::Report;
 use hadr::results::Held;
-use hadr_results::objective::note::Note;
 
 const ZONES: &str = "
 hadr: 1
@@ -35,10 +34,8 @@ fn limits(text: &str, settings: &[&str]) -> Vec<String> {
             all.push(key.replace("services.db.", ""));
         }
     }
-    for note in &report.objectives[0].notes {
-        if let Note::ProfileLimit { message, .. } = note {
-            all.push(message.clone());
-        }
+    for question in report.objectives[0].open_questions().filter(|question| question.kind == "model_limit") {
+        all.push(question.statement().into());
     }
     assert!(hadr_results::from_json(&hadr_results::to_json(&report)).unwrap() == report);
     all

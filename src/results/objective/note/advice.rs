@@ -1,7 +1,6 @@
 //! What the author of a scenario can write in answer to a note.
 
 use super::kind::Note;
-use crate::objective::condition::STATE_AGES;
 use hadr_scenario::syntax::draft::scalar;
 
 /// It continues the statement of the note, and so begins with its punctuation. Most notes have none.
@@ -16,7 +15,6 @@ pub(super) fn clause(note: &Note) -> String {
             "; if it needs all, state `min_available: all`".into()
         }
         StartTogether { .. } => "; if it must follow theirs, add their time to its `start`".into(),
-        AgesPartlySearched { .. } => format!("; {STATE_AGES}"),
         CommitDelay(delay) if !delay.links_without_latency.is_empty() => {
             "; state the one-way time under `links`".into()
         }

@@ -2,7 +2,6 @@
 
 use super::kind::{NAMED, Note, mean_outage};
 use crate::figure::amount::time;
-use crate::objective::condition;
 use hadr_core::phrase::some_of;
 
 pub(super) fn clause(note: &Note) -> String {
@@ -21,8 +20,12 @@ pub(super) fn clause(note: &Note) -> String {
             "it is met only if {subject} takes its data from {source}, even when {newer} is newer: restoring the newer one takes {} longer",
             time(*delay)
         ),
-        Note::ProfileLimit { subject, when, message, .. } => condition::not_simulated(subject, when, message),
-        Note::AgesPartlySearched { subject, when } => condition::untried_ages(subject, when),
+        Note::ProfileLimit { subject, when, message, .. } => {
+            format!("the real {subject} may do worse ({when}): {message}")
+        }
+        Note::AgesPartlySearched { subject, when } => {
+            format!("after {when}, {subject} may take an older or slower backup")
+        }
         Note::UsersStayDown { subject, when, duration } => {
             let outage = mean_outage(subject, when, *duration);
             format!("users who are down send no load, so the result would be higher if they were served: {outage}")

@@ -7,7 +7,8 @@ mod coverage;
 mod kind;
 mod reasons;
 
-use super::condition::{self, ConditionKind, VerdictCondition};
+use super::condition;
+use super::remark::Remark;
 use crate::{Held, Metric, Verdict};
 pub use coverage::only_site_outage;
 pub(crate) use kind::NAMED_SERVICES;
@@ -54,20 +55,20 @@ impl Verdict {
     /// Replaces its notes, and words `note` again.
     #[doc(hidden)]
     pub fn set_notes(&mut self, notes: Vec<Note>) {
-        self.note = with_conditions(&notes, self.known_conditions(), self);
+        self.note = with_conditions(&notes, &self.worded_conditions(), self);
         self.notes = notes;
     }
 
     /// Replaces its conditions, in `note` too.
     #[doc(hidden)]
-    pub fn set_conditions(&mut self, conditions: Vec<VerdictCondition>) {
+    pub fn set_conditions(&mut self, conditions: Vec<Remark>) {
         self.conditions = Some(conditions);
         self.set_notes(self.notes.clone());
     }
 }
 
 /// The `note` of a verdict: its conditions, after the notes that they do not replace.
-pub fn with_conditions(notes: &[Note], conditions: &[VerdictCondition], verdict: &Verdict) -> Option<String> {
+pub fn with_conditions(notes: &[Note], conditions: &[Remark], verdict: &Verdict) -> Option<String> {
     let mut notes = notes.to_vec();
     notes.retain(|note| !note.is_replaced_by(conditions));
     let mut parts = Vec::from_iter(text(&notes, verdict));
@@ -117,33 +118,11 @@ impl Note {
         matches!(self, Self::Exposed(_)) && verdict.verdict == Held::Untested
     }
 
-    /// Its sentence, if it is on a limit of the model that could reverse a pass.
-    pub fn model_limit(&self) -> Option<String> {
-        match self {
-            Self::InstantRerouting { .. } | Self::UnfinishedResync { .. } | Self::UnflushedWrites { .. } => {
-                Some(assumptions::clause(self))
-            }
-            Self::ProfileLimit { .. } => Some(conditions::clause(self)),
-            Self::DrainNotCounted { subject } => Some(coverage::uncounted_drain(subject) + ", which is not counted"),
-            Self::QueueNotCounted { subject } => Some(coverage::uncounted_queue(subject)),
-            _ => None,
-        }
-    }
-
-    /// Whether a condition says the same. Such a note remains for the programs that read it.
-    pub fn is_replaced_by(&self, conditions: &[VerdictCondition]) -> bool {
-        conditions.iter().any(|condition| match (self, &condition.kind) {
-            (Self::FeaturesBelow { .. }, ConditionKind::Features) => true,
-            (Self::AgesPartlySearched { .. }, ConditionKind::BackupAges { .. }) => true,
-            (Self::UsersStayDown { .. }, ConditionKind::UnservedLoad { .. }) => true,
-            (Self::StartTogether { .. }, ConditionKind::OverlappingStarts) => true,
-            (_, ConditionKind::ModelLimit { .. }) => self.model_limit().is_some(),
-            (
-                Self::DisksComeBack(destruction),
-                ConditionKind::UntestedBackups { .. } | ConditionKind::IntactSite { .. },
-            ) => condition.subjects.contains(&destruction.subject),
-            _ => false,
-        })
+    /// Whether an open question says the same. Such a note remains for the programs that read it.
+    pub fn is_replaced_by(&self, conditions: &[Remark]) -> bool {
+        let Self::DisksComeBack(destruction) = self else { return false };
+        let mut on_backups = conditions.iter().filter(|one| ["untested_backups", "intact_site"].contains(&&*one.kind));
+        on_backups.any(|question| question.subjects.contains(&destruction.subject))
     }
 
     fn class(&self) -> Class {

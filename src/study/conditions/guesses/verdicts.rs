@@ -2,8 +2,9 @@
 
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::{SortedMap, SortedSet};
-use hadr_results::objective::condition::{ConditionKind, VerdictCondition, guess_reason};
+use hadr_results::objective::guess::{Guessed, guess_reason};
 use hadr_results::objective::reason::{Arithmetic, ObstacleKind, Reason, ScenarioKey, Wait, WaitKind};
+use hadr_results::objective::remark::Remark;
 use hadr_results::{Held, Verdict};
 use hadr_scenario::meaning::Aspect;
 use hadr_scenario::{Assumption, Design, KeyPath, RECOVERY_ORDER, RESERVE_PEOPLE, without_place};
@@ -61,16 +62,11 @@ impl<'d> Guesses<'d> {
 
     /// The conditions of a verdict, those with the largest part of its figure first. A pass has every guess among its
     /// `candidates`, since any failure could become its worst. A miss has only those that its reason involves.
-    pub fn behind(
-        &self,
-        verdict: &Verdict,
-        reason: Option<&Reason>,
-        candidates: &[VerdictCondition],
-    ) -> Vec<VerdictCondition> {
+    pub fn behind(&self, verdict: &Verdict, reason: Option<&Reason>, candidates: &[Remark]) -> Vec<Remark> {
         if self.0.is_empty() {
             return Vec::new();
         }
-        let candidates: SortedSet<&str> = candidates.iter().filter(|one| one.is_guess()).map(|one| &*one.key).collect();
+        let candidates: SortedSet<&str> = candidates.iter().map(|one| &*one.key).collect();
         let parts = reason.map(parts).unwrap_or_default();
         let circumstances = reason.map(circumstances).unwrap_or_default();
         let is_on_load = reason.is_some_and(depends_on_load);
@@ -108,12 +104,9 @@ impl<'d> Guesses<'d> {
         for (_, path, guess) in found {
             let doubt =
                 if path.starts_with("objectives.") { guess_reason(&guess.uses[0]).map(String::from) } else { None };
-            let kind = ConditionKind::Guessed { value: guess.uses[0].value.clone(), is_decisive, doubt };
-            conditions.push(VerdictCondition {
-                line: guess.line,
-                was: guess.was.map(String::from),
-                ..VerdictCondition::new(kind, Vec::new(), path.clone(), None)
-            });
+            let data =
+                Guessed { value: guess.uses[0].value.clone(), is_decisive, doubt, was: guess.was.map(String::from) };
+            conditions.push(data.remark(path.clone(), guess.line));
         }
         conditions
     }

@@ -2,7 +2,7 @@
 
 use super::batch::edit_all;
 use super::revision::{BY_HAND, GUESSED, Revision, setting};
-use hadr_results::objective::condition::{guess_reason, titled_required_value};
+use hadr_results::objective::guess::{guess_reason, titled_required_value};
 use hadr_scenario::edit::Source;
 use hadr_scenario::syntax::draft::scalar;
 use hadr_scenario::{Assumption, Design, RECOVERY_ORDER, RESERVE_PEOPLE, Setting};

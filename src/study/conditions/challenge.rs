@@ -1,0 +1,113 @@
+//! What a challenge is, and how it is put to the objectives that pass.
+
+use super::counterfactual::{self, Changed, Consequences};
+use super::evidence::Evidence;
+use super::missed_readings::MissedReadings;
+use super::stricter::{Miss, Stricter};
+use crate::goal::Goal;
+use hadr_core::sorted::SortedSet;
+use hadr_results::objective::note::Note;
+use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::remark::Remark;
+use hadr_results::{Held, Verdict};
+use hadr_scenario::Scenario;
+
+/// An unfavorable reading of the file, under which a pass could be a miss.
+pub(super) struct Challenge {
+    /// Whether the reading could change the figure of an objective.
+    pub concerns: fn(&Goal) -> bool,
+    pub test: Test,
+}
+
+/// The way in which a challenge finds its open questions. None is called unless the challenge concerns a pass.
+pub(super) enum Test {
+    /// All failures are repeated in the design that `propose` returns, and `ask` words each miss.
+    Stricter { propose: fn(&Evidence) -> Stricter, ask: fn(Miss, &Evidence) -> OpenQuestion },
+    /// The function examines one pass at a time.
+    Each(fn(&mut Pass, &Evidence)),
+    /// The function examines all passes at once, so that they can share trials.
+    Together(fn(&mut [Pass], &Inquiry)),
+}
+
+/// All that a challenge may read.
+pub(super) struct Inquiry<'a> {
+    pub evidence: &'a Evidence<'a>,
+    /// The verdict on each objective, by the failures alone.
+    pub verdicts: &'a [Verdict],
+    pub missed_readings: &'a MissedReadings,
+    /// The keys on the critical paths of the failures.
+    pub awaited: &'a SortedSet<String>,
+}
+
+/// What has been found for one objective so far.
+#[derive(Default)]
+pub(super) struct Found {
+    pub guesses: Vec<Remark>,
+    pub questions: Vec<OpenQuestion>,
+    pub notes: Vec<Note>,
+}
+
+/// An objective that is met, or an annual one, which may turn out to be.
+pub(super) struct Pass<'a> {
+    /// The position of the objective.
+    pub number: usize,
+    pub goal: &'a Goal<'a>,
+    pub verdict: &'a Verdict,
+    pub found: &'a mut Found,
+}
+
+impl Pass<'_> {
+    pub fn ask(&mut self, question: OpenQuestion) {
+        self.found.questions.push(question);
+    }
+}
+
+/// Returns the positions of the objectives of some passes.
+pub(super) fn numbers(passes: &[Pass]) -> Vec<usize> {
+    passes.iter().map(|pass| pass.number).collect()
+}
+
+impl Challenge {
+    /// Adds the questions of the challenge to `found`, which has an entry for each objective.
+    pub fn run(&self, inquiry: &Inquiry, found: &mut [Found]) {
+        let evidence = inquiry.evidence;
+        let mut passes = Vec::new();
+        for (number, found) in found.iter_mut().enumerate() {
+            let goal = &evidence.study.context.goals[number];
+            let verdict = &inquiry.verdicts[number];
+            // No failure bears on a commit delay, so only a guess can be among its conditions.
+            let may_pass = !goal.limits_commits() && (goal.is_annual() || verdict.verdict == Held::Met);
+            if may_pass && (self.concerns)(goal) {
+                passes.push(Pass { number, goal, verdict, found });
+            }
+        }
+        if passes.is_empty() {
+            return;
+        }
+
+        match self.test {
+            Test::Stricter { propose, ask } => {
+                let stricter = propose(evidence);
+                let Some(scenario) = stricter.scenario() else { return };
+                let mut figures = in_all_failures(scenario, &passes, evidence).figures;
+                for pass in &mut passes {
+                    if let Some(otherwise) = figures.remove(&pass.number) {
+                        pass.ask(ask(stricter.miss(pass.goal, otherwise, evidence), evidence));
+                    }
+                }
+            }
+            Test::Each(examine) => {
+                for pass in &mut passes {
+                    examine(pass, evidence);
+                }
+            }
+            Test::Together(examine) => examine(&mut passes, inquiry),
+        }
+    }
+}
+
+/// Repeats all failures in another design, and returns what that does to some passes.
+pub(super) fn in_all_failures(scenario: &Scenario, passes: &[Pass], evidence: &Evidence) -> Consequences {
+    let failures: Vec<Changed> = evidence.failures().collect();
+    counterfactual::of_design(evidence, scenario, &failures, &numbers(passes))
+}

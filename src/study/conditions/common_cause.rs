@@ -1,0 +1,57 @@
+//! A pass that covers the failure of one instance, although a stated `beta` lets all fail together.
+
+use super::challenge::{Challenge, Inquiry, Pass, Test, numbers};
+use super::counterfactual;
+use super::readings::one_of_each_kind;
+use crate::failures::case::Case;
+use crate::failures::modes::Failure;
+use hadr_core::sorted::SortedMap;
+use hadr_results::objective::note::Excluded;
+use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::OpenQuestion;
+use hadr_scenario::model::Accepted;
+use hadr_sim::system::Component;
+
+/// An RTO or an RPO leaves out common causes by definition, so a miss is only noted.
+pub(super) const CHALLENGE: Challenge = Challenge {
+    concerns: |goal| (goal.limits_recovery() || goal.limits_data_loss()) && !goal.accepts(Accepted::CommonCause),
+    test: Test::Together(examine),
+};
+
+/// Where an objective covers the failure of an instance that has a `beta`, fails all instances of its service.
+fn examine(passes: &mut [Pass], inquiry: &Inquiry) {
+    let evidence = inquiry.evidence;
+    let system = evidence.system();
+    let objectives = numbers(passes);
+    let mut by_objective: SortedMap<usize, Vec<OpenQuestion>> = SortedMap::new();
+    for common in system.common_causes.iter().filter(|common| common.failure_modes.len() > 1) {
+        let mut parts = Vec::new();
+        for &mode in &common.failure_modes {
+            let failures = Failure::all(system.failure_mode(mode).component, system).into_iter();
+            parts.extend(failures.filter(|failure| failure.failure_mode == Some(mode) && failure.is_stated(system)));
+        }
+        for (case, record) in evidence.failures() {
+            let Some(component @ Component::Instance(instance)) = case.single_component(system) else { continue };
+            let modes = case.failure_modes(system);
+            let is_same_mode = modes.is_empty() || modes.iter().any(|mode| common.failure_modes.contains(mode));
+            if !is_same_mode || parts.iter().all(|part| part.component != component) {
+                continue;
+            }
+            let actions = parts.iter().flat_map(|part| part.actions(case.at, system)).collect();
+            let together = Case::new(case.disruption.clone(), actions);
+            for (number, otherwise) in
+                counterfactual::of_failures(evidence, &[(&together, record)], &objectives).figures
+            {
+                let subjects = vec![system.service(system.service_of(instance)).name.clone()];
+                let key = evidence.study.context.goals[number].key("accepts");
+                by_objective.entry(number).or_default().push(OpenQuestion {
+                    excludes: Some(Excluded::CommonCause),
+                    ..OpenQuestion::new("common_cause", subjects, key, Some(Otherwise { when: None, ..otherwise }))
+                });
+            }
+        }
+    }
+    for pass in passes {
+        pass.found.questions.extend(one_of_each_kind(by_objective.remove(&pass.number).unwrap_or_default()));
+    }
+}

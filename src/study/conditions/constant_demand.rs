@@ -1,0 +1,46 @@
+//! A pass in which nobody signs in during an outage, because the users have no demand profile.
+
+use super::challenge::{Challenge, Test};
+use super::evidence::Evidence;
+use super::stricter::{Miss, Stricter};
+use hadr_core::phrase::some_of;
+use hadr_results::objective::question::{NAMED, OpenQuestion};
+use hadr_scenario::model::Only;
+use hadr_scenario::query::find::find;
+use hadr_scenario::without_place;
+
+/// Users may arrive while a sign-in dependency is down.
+pub(super) const CHALLENGE: Challenge =
+    Challenge { concerns: |goal| goal.limits_outages(), test: Test::Stricter { propose, ask } };
+
+/// Lets the users who have no demand profile need their sign-in dependencies at all times, as one who arrives does.
+fn propose(evidence: &Evidence) -> Stricter {
+    let scenario = evidence.study.scenario;
+    let mut stricter = Stricter::default();
+    for (group, users) in scenario.users.iter().filter(|(_, users)| users.demand.is_none()) {
+        for (name, _) in users.needs.iter().filter(|(_, need)| need.only == Some(Only::SignIn)) {
+            let services = find(scenario, name, users.place.as_deref()).unwrap_or_default();
+            let key = format!("users.{}.demand", without_place(group));
+            let changed =
+                stricter.change(services.first().unwrap_or(&name.as_str()), without_place(name), key, evidence);
+            let need = changed.users.get_mut(group).and_then(|users| users.needs.get_mut(name));
+            need.expect("both designs have the same entries").only = None;
+        }
+    }
+    stricter
+}
+
+fn ask(miss: Miss, _: &Evidence) -> OpenQuestion {
+    OpenQuestion {
+        topic: "when users sign in".into(),
+        statement: format!(
+            "demand is constant, so hardly anyone signs in while {} is down",
+            some_of(&miss.names, NAMED)
+        ),
+        before_figure: Some("; for those who do, ".into()),
+        values: vec!["{base: 100%}".into()],
+        advice: ", or else the real profile".into(),
+        is_default: true,
+        ..miss.question("constant_demand")
+    }
+}

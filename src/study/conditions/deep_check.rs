@@ -1,0 +1,78 @@
+//! A pass that takes health checks to test the dependencies of their services, although the file does not say so.
+
+use super::challenge::{Challenge, Inquiry, Pass, Test, in_all_failures};
+use super::counterfactual::{self, Changed, Consequences};
+use hadr_core::phrase::some_of;
+use hadr_core::sorted::SortedMap;
+use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_scenario::query::check_depth::CheckDepths;
+use hadr_scenario::{Scenario, without_place};
+
+/// The health checks may be shallow.
+pub(super) const CHALLENGE: Challenge =
+    Challenge { concerns: |goal| goal.limits_outages(), test: Test::Together(examine) };
+
+/// Makes all assumed deep checks shallow, and then each service's alone in the failures that this has made worse.
+fn examine(passes: &mut [Pass], inquiry: &Inquiry) {
+    let evidence = inquiry.evidence;
+    let scenario = evidence.study.scenario;
+    let depths = CheckDepths::of(scenario);
+    let mut assumed: Vec<&String> = scenario.services.keys().collect();
+    assumed.retain(|name| depths.is_deep(name) && scenario.services[*name].has_deep_check().is_none());
+    let mut entries: Vec<&str> = assumed.iter().map(|name| without_place(name)).collect();
+    entries.dedup();
+    if entries.is_empty() {
+        return;
+    }
+    let Consequences { mut figures, worse } =
+        in_all_failures(&with_shallow(&entries, &assumed, scenario), passes, evidence);
+    let mut subjects: SortedMap<usize, Vec<String>> = SortedMap::new();
+    if entries.len() > 1 && !figures.is_empty() {
+        let all = Vec::from_iter(evidence.failures());
+        let failures: Vec<Changed> = worse.into_iter().map(|position| all[position]).collect();
+        let affected = Vec::from_iter(figures.keys().copied());
+        for &entry in &entries {
+            let shallow = with_shallow(&[entry], &assumed, scenario);
+            for (number, _) in counterfactual::of_design(evidence, &shallow, &failures, &affected).figures {
+                subjects.entry(number).or_default().push(entry.into());
+            }
+        }
+    }
+
+    // One answer must settle the question, however many checks it concerns.
+    let key = match entries[..] {
+        [only] => format!("services.{only}.health_check.deep"),
+        _ => "assume.health_check.deep".into(),
+    };
+    for pass in passes {
+        let Some(otherwise) = figures.remove(&pass.number) else { continue };
+        let subjects =
+            subjects.remove(&pass.number).unwrap_or_else(|| entries.iter().map(ToString::to_string).collect());
+        pass.ask(question(subjects, key.clone(), otherwise));
+    }
+}
+
+/// Copies the scenario with shallow checks for those of the `assumed` services that belong to the `entries`.
+fn with_shallow(entries: &[&str], assumed: &[&String], scenario: &Scenario) -> Scenario {
+    let mut shallow = scenario.clone();
+    for name in assumed.iter().filter(|name| entries.contains(&without_place(name))) {
+        let check = shallow.services.get_mut(*name).and_then(|service| service.health_check.as_mut());
+        check.expect("a service with a deep check has a check").deep = Some(false);
+    }
+    shallow
+}
+
+fn question(services: Vec<String>, key: String, otherwise: Otherwise) -> OpenQuestion {
+    OpenQuestion {
+        topic: format!("whether the health check of {} is deep", some_of(&services, NAMED_IN_TOPIC)),
+        statement: format!(
+            "the health check of {} is assumed to fail with its dependencies",
+            some_of(&services, NAMED)
+        ),
+        before_figure: Some("; if it does not, ".into()),
+        values: vec!["true".into(), "false".into()],
+        is_default: true,
+        ..OpenQuestion::new("deep_check", services, key, Some(otherwise))
+    }
+}

@@ -1,0 +1,33 @@
+//! A pass that takes a failed member to be replaced before anything has detected its failure.
+
+use super::challenge::{Challenge, Test};
+use super::evidence::Evidence;
+use super::stricter::{Miss, Stricter};
+use hadr_core::phrase::some_of;
+use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_scenario::query::members::replaced_at_once;
+use hadr_scenario::without_place;
+
+/// The members that are replaced at once may need their default health check.
+pub(super) const CHALLENGE: Challenge =
+    Challenge { concerns: |goal| goal.limits_outages(), test: Test::Stricter { propose, ask } };
+
+fn propose(evidence: &Evidence) -> Stricter {
+    let mut stricter = Stricter::default();
+    for name in replaced_at_once(evidence.study.scenario) {
+        let key = evidence.design.service_path(name, "health_check");
+        stricter.change_service(name, without_place(name), key, evidence).health_check_is_stated = true;
+    }
+    stricter
+}
+
+fn ask(miss: Miss, _: &Evidence) -> OpenQuestion {
+    OpenQuestion {
+        topic: format!("how a failure of {} is detected", some_of(&miss.names, NAMED_IN_TOPIC)),
+        statement: format!("the member {} is assumed to be replaced without detection", some_of(&miss.names, NAMED)),
+        before_figure: Some("; with the default health check, ".into()),
+        values: vec!["{noticed_after: 0 s}".into(), "{}".into()],
+        is_default: true,
+        ..miss.question("instant_detection")
+    }
+}

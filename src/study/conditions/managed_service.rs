@@ -1,0 +1,71 @@
+//! A pass that takes a managed service to survive every site, because the file does not say where it runs.
+
+use super::challenge::{Challenge, Inquiry, Pass, Test};
+use super::counterfactual;
+use crate::goal::Goal;
+use hadr_core::sorted::SortedMap;
+use hadr_results::objective::otherwise::Otherwise;
+use hadr_results::objective::question::OpenQuestion;
+use hadr_scenario::model::Accepted;
+use hadr_scenario::query::find::{OUTSIDE, spots};
+use hadr_sim::system::{Component, Service, System};
+
+/// A managed service may fail with a site.
+pub(super) const CHALLENGE: Challenge =
+    Challenge { concerns: |goal| !goal.accepts(Accepted::ManagedService), test: Test::Together(examine) };
+
+/// Lets each managed service that is outside all sites fail with one site at a time.
+fn examine(passes: &mut [Pass], inquiry: &Inquiry) {
+    let evidence = inquiry.evidence;
+    let system = evidence.system();
+    let scenario = evidence.study.scenario;
+    for (service, spec) in (0..).zip(&system.services) {
+        // The instances behind the carrier of an `sla` have their own site.
+        if !spec.is_managed || spec.sla_of.is_some() || spots(scenario, &scenario.services[&spec.name]) != [OUTSIDE] {
+            continue;
+        }
+        let concerned = passes.iter().filter(|pass| needs(pass.goal, service, system));
+        let objectives = Vec::from_iter(concerned.map(|pass| pass.number));
+        if objectives.is_empty() {
+            continue;
+        }
+
+        let mut worst: SortedMap<usize, Otherwise> = SortedMap::new();
+        for (case, record) in evidence.failures() {
+            let joint = case.with_failure_in_sites(Component::Instance(spec.instances.start), system);
+            if joint.script.len() == case.script.len() {
+                continue;
+            }
+            for (number, otherwise) in counterfactual::of_failures(evidence, &[(&joint, record)], &objectives).figures {
+                if worst.get(&number).is_none_or(|known| otherwise.value > known.value) {
+                    worst.insert(number, otherwise);
+                }
+            }
+        }
+        for pass in passes.iter_mut() {
+            if let Some(otherwise) = worst.remove(&pass.number) {
+                pass.ask(question(&spec.name, format!("services.{}.in", spec.base), otherwise));
+            }
+        }
+    }
+}
+
+fn needs(goal: &Goal, service: Service, system: &System) -> bool {
+    if goal.limits_data_loss() {
+        goal.data_services(system).into_iter().any(|judged| system.with_storage(judged).any(|one| one == service))
+    } else {
+        goal.limits_outages() && goal.dependencies(system).contain(service)
+    }
+}
+
+fn question(service: &str, key: String, otherwise: Otherwise) -> OpenQuestion {
+    OpenQuestion {
+        topic: format!("where {service} runs"),
+        statement: format!("the managed service {service} is assumed to survive every site"),
+        before_figure: Some("; if it does not, ".into()),
+        accepted_as: Some(Accepted::ManagedService),
+        advice: ", or else state its `in`".into(),
+        is_default: true,
+        ..OpenQuestion::new("managed_service", vec![service.into()], key, Some(otherwise))
+    }
+}

@@ -1,0 +1,102 @@
+//! The figures with which RTOs would be missed under their stricter readings.
+//!
+//! Of pairs of failures, a stricter reading sees only those that the objective itself needs.
+
+use super::evidence::Evidence;
+use crate::failures::case::Case;
+use crate::goal::Goal;
+use crate::random_trials::run_test;
+use crate::search::refine::exceeds;
+use crate::trial::failure_study::FailureStudy;
+use hadr_core::sorted::SortedMap;
+use hadr_record::binomial::BinomialTest;
+use hadr_record::{Key, Outcome, TrialRecord};
+use hadr_results::objective::otherwise::Otherwise;
+
+#[derive(Default)]
+pub(crate) struct MissedReadings {
+    /// By objective, then by position in `Goal::readings`: the worst figure above the limit.
+    worst: SortedMap<usize, SortedMap<u32, Otherwise>>,
+    undecided: Vec<Undecided>,
+}
+
+/// A reading that the trials of the verdict leave open after a failure.
+struct Undecided {
+    objective: usize,
+    position: u32,
+    case: Case,
+    empty_test: BinomialTest,
+}
+
+impl Undecided {
+    /// Its figure, if more trials put that above the limit.
+    fn decide(&self, goal: &Goal, evidence: &Evidence) -> Option<Otherwise> {
+        let system = evidence.system();
+        let measure =
+            |record: &TrialRecord| goal.measure_reading(goal.readings[self.position as usize], record, system);
+        let value = evidence.aside(|study| run_test(self.empty_test.clone(), &self.case, &measure, study))?.quantile();
+        (value > goal.limit()).then(|| goal.otherwise(value, Some(self.case.disruption.label())))
+    }
+}
+
+impl MissedReadings {
+    /// Only the first `listed` outcomes have a whole record. The others are variations.
+    pub fn find(study: &FailureStudy, outcomes: &[Outcome], listed: usize) -> Self {
+        let context = study.context;
+        let mut all = Self::default();
+        for (number, goal) in context.goals.iter().enumerate() {
+            let key = Key::objective(number as u32);
+            let worst = all.worst.entry(number).or_default();
+            // By position: the objective's own value with mean times, in the outcome that has the worst figure.
+            let mut mean_times: SortedMap<u32, f64> = SortedMap::new();
+            for (index, outcome) in outcomes.iter().enumerate() {
+                let test = outcome.drawn.tests.get(&key).filter(|test| test.trials() > 0);
+                let mut missed = Vec::new();
+                if let Some(test) = test {
+                    missed = test.missed_readings();
+                    for position in test.undecided_readings() {
+                        let case = study.cases[index].clone();
+                        all.undecided.push(Undecided {
+                            objective: number,
+                            position,
+                            case,
+                            empty_test: test.without_trials(),
+                        });
+                    }
+                }
+                // As for the verdict itself, mean times suffice for a pair, which is timed for them.
+                let takes_mean_times = test.is_none() || outcome.disruption.is_sequence();
+                if takes_mean_times && index < listed && outcome.expected.contains_key(&key) {
+                    missed.extend(goal.exceeded_readings(&outcome.history, context.system));
+                }
+                let expected = outcome.expected.get(&key).copied().unwrap_or(0.0);
+                for (position, value) in missed {
+                    // Random trials of the usual case can draw the ages that a variation states. Only the timeline of
+                    // the variation shows that figure.
+                    let is_worse = worst.get(&position).is_none_or(|known| {
+                        let is_tied = !exceeds(known.value, value);
+                        exceeds(value, known.value) || (is_tied && exceeds(expected, mean_times[&position]))
+                    });
+                    if is_worse {
+                        mean_times.insert(position, expected);
+                        worst.insert(position, goal.otherwise(value, Some(outcome.disruption.label())));
+                    }
+                }
+            }
+        }
+        all
+    }
+
+    /// Returns the worst figure of each missed reading of an objective, by its position in [`Goal::readings`].
+    pub(super) fn of(&self, number: usize, goal: &Goal, evidence: &Evidence) -> SortedMap<u32, Otherwise> {
+        let mut worst = self.worst.get(&number).cloned().unwrap_or_default();
+        for undecided in self.undecided.iter().filter(|undecided| undecided.objective == number) {
+            if !worst.contains_key(&undecided.position)
+                && let Some(otherwise) = undecided.decide(goal, evidence)
+            {
+                worst.insert(undecided.position, otherwise);
+            }
+        }
+        worst
+    }
+}

@@ -1,0 +1,54 @@
+//! A pass in which the `start` of a guest replaces the stated one of its scheduler, instead of following it.
+
+use super::challenge::{Challenge, Test};
+use super::evidence::Evidence;
+use super::ignored::{self, Warning};
+use super::stricter::{Miss, Stricter};
+use hadr_core::value::{Law, Span};
+use hadr_results::objective::question::OpenQuestion;
+use hadr_scenario::model::Accepted;
+use hadr_scenario::query::find::host_pools;
+use hadr_scenario::without_place;
+
+/// A guest may take both times.
+pub(super) const CHALLENGE: Challenge = Challenge {
+    concerns: |goal| goal.limits_outages() && !goal.accepts(Accepted::OverlappingStarts),
+    test: Test::Stricter { propose, ask },
+};
+
+/// The `start` that the scheduler of a pool of hosts states.
+struct SchedulerStart<'a> {
+    pool: &'a str,
+    seconds: f64,
+}
+
+fn scheduler_start<'a>(guest: &str, evidence: &Evidence<'a>) -> Option<SchedulerStart<'a>> {
+    let scenario = evidence.study.scenario;
+    let mut pools = host_pools(scenario, &scenario.services[guest]).into_iter();
+    let pool = pools.find(|pool| evidence.design.states(&format!("services.{pool}.reschedule.start")))?;
+    Some(SchedulerStart { pool, seconds: scenario.services[pool].reschedule.as_ref()?.start.mean() })
+}
+
+/// Adds the stated `start` of a scheduler to that of each guest which replaces it.
+fn propose(evidence: &Evidence) -> Stricter {
+    let mut stricter = Stricter::default();
+    for (name, guest) in &evidence.study.scenario.services {
+        if let Some(own) = &guest.start
+            && let Some(replaced) = scheduler_start(name, evidence)
+        {
+            let key = evidence.design.service_path(replaced.pool, "reschedule") + ".start";
+            let changed = stricter.change_service(name, without_place(name), key, evidence);
+            changed.start = Some(Law::Fixed(Span(own.mean() + replaced.seconds)));
+        }
+    }
+    stricter
+}
+
+fn ask(miss: Miss, evidence: &Evidence) -> OpenQuestion {
+    let warning = Warning {
+        message: format!("the `start` of {} replaces that of its scheduler", miss.first.name),
+        help: "include that time in the `start` of each guest, and add `accepts: overlapping_starts`".into(),
+        delay: scheduler_start(&miss.first.service, evidence).map(|replaced| replaced.seconds),
+    };
+    ignored::question(warning, miss.names, miss.first.key.clone(), Some(miss.otherwise), evidence)
+}
